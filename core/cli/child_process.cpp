@@ -21,18 +21,24 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr int kNotFound = 127, kNotStarted = 126;
+// No signal tells that a process has left the group, or that this process has come to the foreground.
+constexpr std::chrono::milliseconds kLookAgain(100);
 
 sigset_t passedOn() {
   sigset_t set;
   sigemptyset(&set);
-  for (const int number : {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2})
+  for (const int number : {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGWINCH})
     sigaddset(&set, number);
   return set;
 }
 
+// The terminal must not stop this process: the command would go on unwatched.
 int blockedSignals() {
+  ::signal(SIGCHLD, SIG_DFL);  // inherited as ignored, it would lose the exit code
   const sigset_t set = passedOn();
-  pthread_sigmask(SIG_BLOCK, &set, nullptr);
+  sigset_t blocked = set;
+  for (const int number : {SIGTSTP, SIGTTIN, SIGTTOU}) sigaddset(&blocked, number);
+  pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
   return ::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 }
 
@@ -44,13 +50,12 @@ std::vector<char*> pointersTo(std::vector<std::string>& texts) {
 }
 
 // [in the child] Only what may be called between fork() and exec().
-[[noreturn]] void become(char* const* command, char* const* environment, pid_t parent, bool ownGroup,
-                         int report) {
+[[noreturn]] void become(char* const* command, char* const* environment, pid_t parent, int report) {
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::signal(SIGPIPE, SIG_DFL);
-  if (ownGroup) ::setpgid(0, 0);
+  ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() == parent) ::execvpe(command[0], command, environment);
   const int error = errno;
@@ -77,9 +82,12 @@ int millisUntil(MonotonicTime until) {
 }  // namespace
 
 ChildProcess::ChildProcess(const std::vector<std::string>& command, const std::string& variable)
-    : ownGroup_(::isatty(STDIN_FILENO) == 0), signals_(blockedSignals()) {
+    : signals_(blockedSignals()), terminal_(::open("/dev/tty", O_RDWR | O_CLOEXEC)) {
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // orphans of the group are reaped here, also where init does not do it
   std::vector<std::string> words = command, variables{variable};
-  for (char** one = environ; *one != nullptr; ++one) variables.emplace_back(*one);
+  const std::string name = variable.substr(0, variable.find('=') + 1);
+  for (char** one = environ; *one != nullptr; ++one)
+    if (!std::string_view(*one).starts_with(name)) variables.emplace_back(*one);
   const std::vector<char*> arguments = pointersTo(words), environment = pointersTo(variables);
   int ends[2];
   if (signals_.get() < 0 || ::pipe2(ends, O_CLOEXEC) != 0)
@@ -89,7 +97,7 @@ ChildProcess::ChildProcess(const std::vector<std::string>& command, const std::s
     const OwnedDescriptor report(ends[1]);
     const pid_t parent = ::getpid();
     pid_ = ::fork();
-    if (pid_ == 0) become(arguments.data(), environment.data(), parent, ownGroup_, report.get());
+    if (pid_ == 0) become(arguments.data(), environment.data(), parent, report.get());
   }
   int error = pid_ < 0 ? errno : 0;
   // Nothing comes once the command runs: exec() closes the pipe.
@@ -105,41 +113,68 @@ ChildProcess::ChildProcess(const std::vector<std::string>& command, const std::s
 }
 
 ChildProcess::~ChildProcess() {
+  if (::tcgetpgrp(terminal_.get()) == pid_) ::tcsetpgrp(terminal_.get(), ::getpgrp());
   if (guard_ && ::write(guard_->get(), "", 1) != 1) guard_.reset();  // it has ended already
 }
 
 // The kernel ends the command with this process, but not the processes that it has started.
 void ChildProcess::guard() {
   int ends[2];
-  if (!ownGroup_ || ::pipe2(ends, O_CLOEXEC) != 0) return;
+  const auto giveUp = [this](int error) {
+    signal(SIGKILL);
+    throw std::system_error(error, std::generic_category(), "the command cannot be watched, and was killed");
+  };
+  if (::pipe2(ends, O_CLOEXEC) != 0) giveUp(errno);
   const OwnedDescriptor reader(ends[0]);
   guard_ = std::make_unique<OwnedDescriptor>(ends[1]);
-  if (::fork() == 0) watchOver(pid_, reader.get(), guard_->get());
+  const pid_t watcher = ::fork();
+  if (watcher < 0) giveUp(errno);
+  if (watcher == 0) watchOver(pid_, reader.get(), guard_->get());
 }
 
 std::optional<int> ChildProcess::wait(MonotonicTime until, int stop) {
   for (;;) {
-    int status = 0;
-    if (::waitpid(pid_, &status, WNOHANG) == pid_)
-      return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+    reap();
+    if (exitCode_ && ::kill(-pid_, 0) != 0 && errno == ESRCH) return exitCode_;
     if (Clock::now() >= until) return std::nullopt;
+    lendTerminal();
+    const MonotonicTime next =
+        exitCode_ || wantsTerminal_ ? std::min(until, Clock::now() + kLookAgain) : until;
     pollfd ready[] = {{signals_.get(), POLLIN, 0}, {stop, POLLIN, 0}};
-    ::poll(ready, std::size(ready), millisUntil(until));
+    ::poll(ready, std::size(ready), millisUntil(next));
     if (ready[1].revents != 0) return std::nullopt;
     passOn();
   }
 }
 
-void ChildProcess::signal(int number) const { ::kill(ownGroup_ ? -pid_ : pid_, number); }
+void ChildProcess::reap() {
+  int status = 0;
+  for (pid_t child = 0; (child = ::waitpid(-1, &status, WNOHANG | WUNTRACED)) > 0;) {
+    const int stoppedBy = WIFSTOPPED(status) ? WSTOPSIG(status) : 0;
+    wantsTerminal_ |= stoppedBy == SIGTTIN || stoppedBy == SIGTTOU;
+    if (stoppedBy == SIGTSTP)
+      signal(SIGCONT);  // Ctrl-Z: no shell knows this group, so none would continue it
+    if (stoppedBy == 0 && child == pid_)
+      exitCode_ = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+  }
+}
 
-// What the terminal sends reaches its whole group.
+// Only on demand, so that a pager behind a pipe, or the calling script, keeps the terminal otherwise.
+void ChildProcess::lendTerminal() {
+  if (!wantsTerminal_ || ::tcgetpgrp(terminal_.get()) != ::getpgrp()) return;
+  wantsTerminal_ = ::tcsetpgrp(terminal_.get(), pid_) != 0;
+  if (!wantsTerminal_) signal(SIGCONT);
+}
+
+void ChildProcess::signal(int number) const {
+  ::kill(-pid_, number);
+  if (wantsTerminal_) ::kill(-pid_, SIGCONT);  // a stopped process handles no signal
+}
+
 void ChildProcess::passOn() {
   signalfd_siginfo info;
-  while (::read(signals_.get(), &info, sizeof info) == sizeof info) {
-    const auto number = static_cast<int>(info.ssi_signo);
-    const bool reachedIt = info.ssi_code == SI_KERNEL && !ownGroup_;
-    if (number != SIGCHLD && !reachedIt) signal(number);
-  }
+  while (::read(signals_.get(), &info, sizeof info) == sizeof info)
+    if (info.ssi_signo != SIGCHLD) signal(static_cast<int>(info.ssi_signo));
 }
 
 }  // namespace clusterkit::cli

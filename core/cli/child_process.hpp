@@ -1,4 +1,5 @@
-// Another program as a child of this one. It gets the signals that this process gets, and does not outlive it.
+// Another program as a child of this one, in a process group of its own. The group gets the signals that this process
+// gets, and does not outlive it.
 #pragma once
 
 #include <sys/types.h>
@@ -23,18 +24,23 @@ class ChildProcess {
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
-  // Its exit code; 128 and the signal that ended it. Nothing: it still runs, and `until` has come, or `stop` (a descriptor;
-  // -1: none) can be read.
+  // Its exit code, or 128 and the signal that ended it, once its whole group has ended. Nothing: some process still runs,
+  // and `until` has come, or `stop` (a descriptor; -1: none) can be read.
   std::optional<int> wait(MonotonicTime until, int stop = -1);
   void signal(int number) const;
 
  private:
   void guard();
+  void reap();
+  void lendTerminal();
   void passOn();
 
   pid_t pid_ = 0;
-  bool ownGroup_ = false;  // with its own children; at a terminal they belong to the group of this process
+  std::optional<int> exitCode_;
+  bool wantsTerminal_ =
+      false;  // the kernel has stopped the group, because it used the terminal from the background
   OwnedDescriptor signals_;
+  OwnedDescriptor terminal_;                // negative without one
   std::unique_ptr<OwnedDescriptor> guard_;  // of a process that ends the group when this one is killed
 };
 

@@ -85,6 +85,17 @@ int endInTime(ChildProcess& command, const LockWish& wish, MonotonicTime end) {
   return *command.wait(MonotonicTime::max());
 }
 
+// False: the lock was lost before.
+bool releaseAfterCommand(Lock& held, const LockWish& wish) {
+  try {
+    return held.release();
+  } catch (const ClientError& error) {
+    std::cerr << "clusterkit: others can have the lock '" << wish.key << "' in "
+              << formatDuration(2 * wish.ttl) << ": " << error.what() << "\n";
+    return true;
+  }
+}
+
 }  // namespace
 
 void lock(const Session& session, const std::vector<std::string>& arguments) {
@@ -97,16 +108,10 @@ void lock(const Session& session, const std::vector<std::string>& arguments) {
     throw CommandFailed(kNotAcquired,
                         "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");
   ChildProcess command(wish.command, "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value));
-  if (const auto code = command.wait(MonotonicTime::max(), lost.get())) {
-    try {
-      held.release();
-    } catch (const ClientError& error) {
-      std::cerr << "clusterkit: others can have the lock '" << wish.key << "' in " << formatDuration(wish.ttl)
-                << ": " << error.what() << "\n";
-    }
-    throw CommandFailed(*code, "");
-  }
-  throw CommandFailed(std::max(1, endInTime(command, wish, held.heldUntil())), "");
+  const auto code = command.wait(MonotonicTime::max(), lost.get());
+  if (!code) throw CommandFailed(std::max(1, endInTime(command, wish, held.heldUntil())), "");
+  if (releaseAfterCommand(held, wish)) throw CommandFailed(*code, "");
+  throw CommandFailed(std::max(1, *code), "the lock '" + wish.key + "' was lost while the command ran");
 }
 
 }  // namespace clusterkit::cli

@@ -147,13 +147,15 @@ bool Lock::acquire(Duration wait) {
   return false;
 }
 
-void Lock::release() {
+bool Lock::release() {
   const std::unique_ptr<KeptSession> session = parts_->takeSession();
-  if (!session) return;
+  if (!session) return false;
+  const bool lost = session->lost();
   try {
-    parts_->put("release", session->id(), session->lost() ? kGoodbye : parts_->client.timeout);
+    return parts_->put("release", session->id(), lost ? kGoodbye : parts_->client.timeout).status != 409;
   } catch (const ClientError&) {
-    if (!session->lost()) throw;
+    if (!lost) throw;
+    return false;
   }
 }
 

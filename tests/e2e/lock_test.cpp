@@ -102,5 +102,51 @@ TEST_F(LockCommand, SaysWhyACommandDoesNotRun) {
   EXPECT_EQ(holder.waitExit(30s), 128 + SIGTERM) << "signals reach the command";
 }
 
+TEST_F(LockCommand, HoldsTheLockUntilTheLastProcessOfTheCommandHasEnded) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  Process holder = lock(node, "holder", "(trap '' TERM; " + std::string(kWork) + ") & wait");
+  ASSERT_TRUE(eventually([&] { return numberIn("holder") > 0; })) << outputOf("holder");
+  holder.signal(SIGTERM);
+  EXPECT_EQ(runToEnd({cliPath(), "--address", node.address(), "lock", "job", "--wait", "300ms", "--", "true"})
+                .exitCode,
+            124);
+  std::filesystem::create_directory(fileOf("done"));
+  EXPECT_EQ(holder.waitExit(30s), 128 + SIGTERM);
+}
+
+TEST_F(LockCommand, AtATerminalTheCommandReadsFromItAndLeavesNothingBehind) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  const std::string command = cliPath() + " --address " + node.address() + " lock job -- sh -c ";
+  // script(1) makes the terminal. Its shell reads again after the first command. The second one kills its clusterkit.
+  const std::string session =
+      command + "'read a; echo got $a'; read b; echo then $b; " + command +
+      "'trap \"\" HUP; sleep 100 & echo $! >$DONE; read c; kill -9 $PPID; wait'; true";
+  const Finished ran =
+      runToEnd({"/bin/sh", "-c", R"(printf 'one\ntwo\nthree\n' | script -qc "$0" /dev/null)", session}, 30s,
+               {{"DONE", fileOf("done")}, {"SHELL", "/bin/sh"}});
+  EXPECT_THAT(ran.output, HasSubstr("got one\r\nthen two"));
+  ASSERT_GT(numberIn("done"), 0U);
+  EXPECT_TRUE(eventually([&] { return ::kill(static_cast<pid_t>(numberIn("done")), 0) != 0; }));
+}
+
+TEST_F(LockCommand, IsNotMisledByWhatItInherits) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  const Finished ran =
+      runToEnd({"/usr/bin/env", "--ignore-signal=CHLD", "CLUSTERKIT_LOCK_INDEX=0", cliPath(), "--address",
+                node.address(), "lock", "job", "--", "sh", "-c", "[ $CLUSTERKIT_LOCK_INDEX -gt 0 ]"});
+  EXPECT_EQ(ran.exitCode, 0) << ran.output;
+}
+
+TEST_F(LockCommand, FailsWhenTheLockWasLostJustBeforeTheEnd) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  Process holder = lock(node, "holder", cliPath() + " --address " + node.address() + " kv delete job", "1h");
+  EXPECT_EQ(holder.waitExit(30s), 1);
+  EXPECT_THAT(outputOf("holder"), HasSubstr("the lock 'job' was lost while the command ran"));
+}
+
 }  // namespace
 }  // namespace clusterkit::test

@@ -18,9 +18,9 @@
 namespace clusterkit {
 
 struct LockOptions {
-  Duration ttl =
-      std::chrono::seconds(15);  // 1s to 48h: others may have the lock when the holder is silent for so long
-  std::string name = {};         // of the holder, for people
+  // 1s to 48h. A holder that is silent for so long loses the lock, and others can have it after as long again.
+  Duration ttl = std::chrono::seconds(15);
+  std::string name = {};  // of the holder, for people
   // The lock cannot be kept: stop what needs it before heldUntil(). Called once for each acquisition, on another thread;
   // it must not call the lock's functions but heldUntil(), held() and index().
   std::function<void()> onLost = {};
@@ -38,12 +38,14 @@ class Lock {
 
   // Waits until nobody else holds the lock. False: somebody did all the time. Throws ClientError.
   bool acquire(Duration wait);
-  // Another program can have it at once. Throws ClientError; then others can when the ttl is over.
-  void release();
+  // Another program can have it at once. False: it was not held any more. Throws ClientError; then others can have it
+  // after twice the ttl.
+  bool release();
 
-  bool held() const;                // [any] false as soon as it cannot be kept any more
-  LogIndex index() const;           // [any] the fencing number: rises with each acquisition
-  MonotonicTime heldUntil() const;  // [any] nobody else has the lock before; later after each renewal
+  bool held() const;       // [any] false as soon as it cannot be kept any more
+  LogIndex index() const;  // [any] the fencing number: rises with each acquisition
+  // [any] Nobody else has the lock before, unless its key is deleted. Later after each renewal.
+  MonotonicTime heldUntil() const;
 
  private:
   struct Parts;

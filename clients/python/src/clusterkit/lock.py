@@ -21,9 +21,10 @@ GOODBYE = 1.0  # seconds, for what would end by itself
 class Lock:
     """At most one program holds the lock on a key. For one thread at a time, but for `held` and `index`.
 
-    Others may have the lock when its holder is silent for `ttl` seconds. A program that stands still may not
-    notice that. So show `index` to whatever the lock protects, and have it refuse a lower number than it has
-    seen. `on_lost` is called on another thread when the lock cannot be kept; a third of `ttl` is left then.
+    A holder that is silent for `ttl` seconds loses the lock, and others can have it after as long again.
+    A program that stands still may not notice that. So show `index` to whatever the lock protects, and have
+    it refuse a lower number than it has seen. `on_lost` is called on another thread when the lock cannot be
+    kept; a third of `ttl` is left then.
     """
 
     def __init__(
@@ -53,7 +54,7 @@ class Lock:
         return acquired
 
     def release(self) -> None:
-        """Another program can have it at once."""
+        """Another program can have it at once. Raises ClusterKitError if the lock was lost unnoticed."""
         try:
             if self._session is not None and self._session.lives:
                 self._put("release")
