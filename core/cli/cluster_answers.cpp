@@ -12,6 +12,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/node_access.hpp"
+#include "http/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -118,6 +119,17 @@ void readPartitions(http::HttpClient& client, ClusterAnswer& cluster) {
     cluster.rebalance = rebalance->getValue<std::string>("state");
 }
 
+void readFollowedService(http::HttpClient& client, ClusterAnswer& cluster) {
+  const Object::Ptr settings = askIfThere(client, "/v1/rebalance/settings");
+  if (!settings.isNull()) cluster.followed = settings->optValue<std::string>("follow", "");
+  if (cluster.followed.empty()) return;
+  const Object::Ptr service = askIfThere(client, "/v1/services/" + http::percentEncode(cluster.followed));
+  forEach(service, "instances", [&cluster](const Object::Ptr& instance) {
+    if (instance->getValue<std::string>("status") == "critical")
+      cluster.failingAt.insert(instance->getValue<std::string>("node"));
+  });
+}
+
 void readVersions(http::HttpClient& client, ClusterAnswer& cluster) {
   const Object::Ptr upgrade = askIfThere(client, "/v1/upgrade");
   if (upgrade.isNull()) return;
@@ -133,6 +145,7 @@ void readVersions(http::HttpClient& client, ClusterAnswer& cluster) {
 void readCluster(http::HttpClient& client, ClusterAnswer& cluster) {
   readConsensus(*objectIn(checked(client.get("/v1/status"))), cluster);
   readPartitions(client, cluster);
+  readFollowedService(client, cluster);
   readVersions(client, cluster);
 }
 

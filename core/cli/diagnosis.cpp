@@ -216,6 +216,12 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
                                " with too few live copies: " + helpForCopies(cluster));
   else if (cluster.rebalance == "paused")
     subject.findings.push_back("a rebalance is paused: clusterkit rebalance resume lets it go on");
+  std::set<std::string> failing;
+  for (const NodeAnswer& node : cluster.nodes)
+    if (!isAway(node) && cluster.failingAt.contains(node.id)) failing.insert(node.id);
+  if (!failing.empty())
+    subject.findings.push_back("service " + cluster.followed + ", which partitions follow, fails at " +
+                               allOf(failing) + ": see clusterkit service list " + cluster.followed);
   return subject;
 }
 

@@ -43,6 +43,8 @@ struct ClusterAnswer {
   std::set<std::string> awaited;        // nodes without which some partitions have no primary
   std::uint64_t replicationFactor = 0;  // 0: not known
   std::string rebalance;                // "idle", "running", "paused"
+  std::string followed;                 // the service of rebalance.follow
+  std::set<std::string> failingAt;      // nodes at which it is critical
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "cluster/services.hpp"
 
@@ -45,6 +46,15 @@ void Absences::observe(const ClusterState& state, const std::string& service, Mo
     if (!isLive(entry.value->status)) away.push_back(entry.value->spec.member);
   observeIn(awaySince_, away, now);
   observeIn(failingSince_, nodesFailing(state, service), now);
+  bool anyWell = false;
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    anyWell |=
+        isLive(node.status) && node.spec.weight > 0 && !node.drainRequested && !fails(node.spec.member);
+  }
+  // After a failure everywhere the grace begins anew. Otherwise the first node that recovers would get the only copies.
+  if (!std::exchange(anyWell_, anyWell) && anyWell)
+    for (auto& [member, since] : failingSince_) since = now;
 }
 
 bool Absences::overdue(MemberId member, Duration grace, MonotonicTime now) const {

@@ -29,6 +29,7 @@ class Absences {
  private:
   using Since = std::map<MemberId, MonotonicTime>;
   Since awaySince_, failingSince_;
+  bool anyWell_ = true;
 };
 
 // Live nodes whose instance of this service is critical.

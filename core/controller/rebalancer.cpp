@@ -184,9 +184,12 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   absences_.observe(state, policy_.follow, now);
   noteCancellation(state);
   Basis basis{placementNodes(state, absences_, damping, policy_.grace, now), state.facts->replicationFactor};
-  Basis serving = servingOf(state, basis);
-  if (!(serving_ == serving)) promotedAtEpoch_.reset();
-  serving_ = std::move(serving);
+  serving_ = servingOf(state, basis);
+  Basis heirs = serving_;
+  for (PlacementNode& node : heirs.nodes)
+    if (absences_.fails(node.member)) node.standing = NodeStanding::Absent;
+  if (!(heirs_ == heirs)) promotedAtEpoch_.reset();
+  heirs_ = std::move(heirs);
   if (!basis_ || !(*basis_ == basis)) {
     // What an operator cancelled stays cancelled until something changes, also under the next leader.
     if (doneAtEpoch_ || cancelledPlan_ || !basis_) firstChangeAt_ = now;
@@ -235,7 +238,7 @@ void Rebalancer::failed(MonotonicTime now) {
 std::optional<CommandBody> Rebalancer::promote(const ClusterState& state) {
   if (promotedAtEpoch_ == state.mapEpoch()) return std::nullopt;
   promotedAtEpoch_ = state.mapEpoch();
-  RebalancePlan plan = promoteReplicas(*state.partitions, serving_.nodes, heirOf(state));
+  RebalancePlan plan = promoteReplicas(*state.partitions, heirs_.nodes, heirOf(state));
   // With handoff = safe a live owner may still copy.
   std::erase_if(plan.moves,
                 [&state](const Move& move) { return !state.holdsLiveCopy(move.to.front(), move.partition); });

@@ -67,7 +67,8 @@ class Rebalancer {
   RebalancePolicy policy_;  // of the newest state
   Absences absences_;
   std::optional<Basis> basis_;
-  Basis serving_;            // the same nodes as a promotion sees them
+  Basis serving_;            // the same nodes as sources of copies
+  Basis heirs_;              // as a promotion sees them: a node whose application fails is no heir
   MonotonicTime staleAt_{};  // when a grace or a hold ends, and with it the basis changes by itself
   MonotonicTime firstChangeAt_{}, lastChangeAt_{};
   std::optional<Epoch> doneAtEpoch_;       // planned on this basis and this map already

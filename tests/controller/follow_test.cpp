@@ -91,5 +91,28 @@ TEST_F(FollowedService, AnotherNodeThatDiesHasNoHeirAmongThoseWhereItFails) {
   }
 }
 
+TEST_F(FollowedService, AfterAFailureEverywhereTheOthersGetTheirGraceAgain) {
+  const std::size_t copies = sim_.copiesOf(2);
+  for (std::uint64_t n = 1; n <= 4; ++n) set(n, CheckStatus::Critical);
+  sim_.run(seconds(30));
+  set(1, CheckStatus::Passing);
+  sim_.run(seconds(8));
+  EXPECT_EQ(sim_.copiesOf(2), copies);
+  sim_.run(seconds(8));
+  EXPECT_EQ(sim_.copiesOf(2), 0U);
+}
+
+TEST_F(FollowedService, ANodeThatFailsForLongIsNoHeirWhileItsCopiesMove) {
+  SetRebalancePolicy slow{*sim_.state().rebalancePolicy};
+  slow.policy.handoff = HandoffMode::Acknowledged;
+  ASSERT_TRUE(sim_.apply(slow).applied());
+  set(1, CheckStatus::Critical);
+  sim_.run(seconds(15));
+  ASSERT_GT(sim_.copiesOf(1), 0U) << "nobody has acknowledged a copy";
+  set(2, CheckStatus::Critical);
+  sim_.run(seconds(1));
+  EXPECT_EQ(sim_.primariesOf(1), 0U);
+}
+
 }  // namespace
 }  // namespace clusterkit

@@ -24,6 +24,11 @@ TEST(Check, SaysWhatIsWrongAndWhatHelps) {
   EXPECT_THAT(well.output, HasSubstr("ok  nodes       3 of 3 answer\n"));
   EXPECT_THAT(well.output, HasSubstr("ok  leader      " + leader.id()));
 
+  ASSERT_EQ(leader.send({"PUT", "/v1/services/kv/kv", R"({"checks":[{"ttl":"1h"}]})"}).status, 200);
+  ASSERT_EQ(command(leader.address(), {"rebalance", "settings", "follow=kv"}).exitCode, 0);
+  EXPECT_THAT(command(leader.address(), {"check"}).output,
+              HasSubstr("service kv, which partitions follow, fails at " + leader.id()));
+
   TestNode& dead = cluster.follower();
   dead.kill9();
   Finished ill{};
