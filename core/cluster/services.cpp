@@ -107,7 +107,10 @@ CheckStatus checkedStatus(const ServiceRecord& service) {
 }
 
 std::string hostOf(const ClusterState& state, const ServiceRecord& service) {
-  if (const NodeRecord* node = state.findNode(service.node)) return hostOf(service.spec, node->spec);
+  if (const NodeRecord* node = state.findNode(service.node)) {
+    const std::string host = hostOf(service.spec, node->spec);
+    return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
+  }
   const ServiceRecord* own = findService(state, service.node, "");
   return service.spec.address.empty() && own != nullptr ? own->spec.address : service.spec.address;
 }

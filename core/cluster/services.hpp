@@ -35,7 +35,7 @@ bool looksOther(const ServiceRecord& a, const ServiceRecord& b);
 
 CheckStatus worst(CheckStatus a, CheckStatus b);
 CheckStatus checkedStatus(const ServiceRecord& service);  // by its own checks; without any it is passing
-// Where clients connect to: its own address, or that of its node, without a port.
+// Where clients connect to: its own address, or that of its node, without port and brackets.
 std::string hostOf(const ClusterState& state, const ServiceRecord& service);
 std::string addressOf(const ClusterState& state,
                       const ServiceRecord& service);  // with the port, if there is one

@@ -9,7 +9,7 @@
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kHeaderBytes = 12;
+constexpr std::size_t kHeaderBytes = 12, kShortestRecord = 16;
 constexpr std::uint16_t kOwnUdpBytes = 4096;  // that we take, for EDNS
 constexpr std::uint32_t kRefresh = 3600, kRetry = 600, kExpire = 86'400;
 
@@ -155,7 +155,9 @@ std::optional<std::string> answerPacket(std::string_view bytes, const PacketOpti
   const auto name = readWireName(asked.owner);
   if (!name || l.ldns_rr_get_class(question) != LDNS_RR_CLASS_IN)
     return write(asked, {Code::Refused, {}, {}, {}}, 0, 0);
-  return writeWithin(asked, ask({*name, static_cast<Type>(asked.type)}), options.ttl);
+  const auto type = static_cast<Type>(asked.type);
+  const std::size_t enough = asked.most / kShortestRecord + 1;
+  return writeWithin(asked, ask({*name, type, enough}), options.ttl);
 }
 
 }  // namespace clusterkit::dns

@@ -33,6 +33,7 @@ enum class Code : std::uint8_t {
 struct Question {
   Name name;  // as it came
   Type type = Type::A;
+  std::size_t enough = SIZE_MAX;  // so many answers overflow the packet: more need not be made
 };
 
 struct Record {

@@ -10,7 +10,6 @@
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kMostRecords = 4000;  // more do not fit into any packet
 constexpr std::size_t kIpv4 = 4, kIpv6 = 16, kMostText = 255;
 
 std::optional<std::uint32_t> numberIn(std::string_view text, int base) {
@@ -60,6 +59,14 @@ std::string reversedAddress(const Name& name) {
   return digits.size() == 2 * kIpv6 ? bytesIn(digits) : std::string();
 }
 
+// Has no records, but names below it. NXDOMAIN would deny them all (RFC 8020).
+bool isEmptyNonTerminal(const Name& path, std::string_view datacenter) {
+  if (path.size() == 2) return path[0].starts_with('_') && isSameLabel(path[1], "service");
+  const std::array<std::string_view, 6> kinds = {"service", "node", "partition", "key", "addr", datacenter};
+  const auto isKind = [&path](std::string_view kind) { return isSameLabel(path[0], kind); };
+  return path.size() == 1 && (path[0].starts_with('_') || std::any_of(kinds.begin(), kinds.end(), isKind));
+}
+
 }  // namespace
 
 Answer Zone::answer(const ClusterState& state, const Question& question) {
@@ -92,7 +99,9 @@ Answer Zone::answerHere(const ClusterState& state, const Question& question, con
     return {Code::Fine, {{question.name, typeOf(address), address}}, {}, {}};
   }
   const auto endpoints = resolve(state, place.path, question.type);
-  if (!endpoints || endpoints->empty()) return nothing(state, Code::NoSuchName, domain);
+  if (!endpoints || endpoints->empty())
+    return nothing(state, isEmptyNonTerminal(place.path, options_.datacenter) ? Code::Fine : Code::NoSuchName,
+                   domain);
   Answer answer = records(state, question, place, *endpoints);
   const bool ofNode = isSameLabel(place.path.back(), "node");
   if (ofNode && wants(question.type, Type::Txt)) {
@@ -141,6 +150,8 @@ std::optional<std::vector<Zone::Endpoint>> Zone::resolve(const ClusterState& sta
                      protocol ? std::vector<std::string>() : std::vector{tag});
   }
   if (!named || rest == 0) return std::nullopt;
+  if (rest > 1 && names_.servicesCalled(state, path[rest - 1]).empty())
+    return instances(state, joined(path, 0, rest), {});  // no tag, but a name with dots
   const std::string tag = joined(path, 0, rest - 1);
   return instances(state, path[rest - 1], tag.empty() ? std::vector<std::string>() : std::vector{tag});
 }
@@ -180,7 +191,6 @@ std::vector<Zone::Endpoint> Zone::instances(const ClusterState& state, std::stri
           view.status == CheckStatus::Passing ? record.passingWeight : record.warningWeight;
       found.push_back({hostOf(state, record), record.node, 1, static_cast<std::uint16_t>(weight),
                        static_cast<std::uint16_t>(record.spec.port), !record.spec.address.empty()});
-      if (found.size() >= kMostRecords) return found;
     }
   }
   return found;
@@ -218,8 +228,11 @@ Answer Zone::records(const ClusterState&, const Question& question, const Place&
                      const std::vector<Endpoint>& endpoints) const {
   Answer answer;
   std::set<std::string> seen;
+  bool anyAddress = false;
   for (const Endpoint& endpoint : endpoints) {
+    if (answer.answers.size() >= question.enough) break;
     const std::string address = addressBytes(endpoint.host);
+    anyAddress |= !address.empty();
     if (!address.empty() && wants(question.type, typeOf(address)) && seen.insert(address).second)
       answer.answers.push_back({question.name, typeOf(address), address});
     if (question.type != Type::Srv) continue;
@@ -234,10 +247,10 @@ Answer Zone::records(const ClusterState&, const Question& question, const Place&
         {question.name, Type::Srv, {}, std::move(target), endpoint.priority, endpoint.weight, endpoint.port});
   }
   const bool asksAddress = wants(question.type, Type::A) || question.type == Type::Aaaa;
-  if (!answer.answers.empty() || !asksAddress) return answer;
+  if (anyAddress || !asksAddress) return answer;
   // One name stands for another: nobody but the resolver knows its addresses.
   const auto named = std::find_if(endpoints.begin(), endpoints.end(), [](const Endpoint& one) {
-    return addressBytes(one.host).empty() && isValid(labelsOf(one.host)) && !one.host.empty();
+    return isValid(labelsOf(one.host)) && !one.host.empty();
   });
   if (named != endpoints.end())
     answer.answers.push_back({question.name, Type::Cname, {}, labelsOf(named->host)});

@@ -99,7 +99,39 @@ TEST_F(ZoneTest, TheDomainItselfSaysWhoServesIt) {
   EXPECT_THAT(answers("ns.consul"), ElementsAre("ns.consul A 10.0.0.1"));
   EXPECT_EQ(ask("example.com").code, Code::Refused);
   EXPECT_EQ(ask("x.query.consul").code, Code::NoSuchName);
-  EXPECT_EQ(ask("service.consul").code, Code::NoSuchName);
+}
+
+TEST_F(ZoneTest, AResolverThatAsksLabelByLabelIsNotTurnedAway) {
+  for (const char* name : {"dc1.consul", "service.dc1.consul", "_tcp.service.consul", "partition.consul"}) {
+    EXPECT_EQ(ask(name).code, Code::Fine) << name;
+    EXPECT_THAT(answers(name), IsEmpty());
+  }
+}
+
+TEST_F(ZoneTest, ANameWithAnAddressIsNoAlias) {
+  add("node-1", {"db", "a", "db.example.com", 5432, {}, {}});
+  add("node-1", {"db", "b", "10.0.0.7", 5432, {}, {}});
+  EXPECT_THAT(answers("db.service.consul", Type::Aaaa), IsEmpty());
+}
+
+TEST_F(ZoneTest, AServiceMayHaveDotsInItsName) {
+  add("node-1", {"shop.api", "a", "10.0.0.7", 80, {}, {}});
+  EXPECT_THAT(answers("shop.api.service.consul"), ElementsAre("shop.api.service.consul A 10.0.0.7"));
+}
+
+TEST_F(ZoneTest, AServiceHasTheIpv6AddressOfItsNode) {
+  NodeSpec three = upgraded(3);
+  three.httpAddress = "[fd00::3]:8080";
+  ASSERT_TRUE(run(AddNode{three, {}}).applied());
+  add("node-3", {"web", "web", "", 80, {}, {}});
+  EXPECT_THAT(answers("web.service.consul", Type::Aaaa), ElementsAre("web.service.consul AAAA"));
+}
+
+TEST_F(ZoneTest, MakesNoMoreRecordsThanAreOfUse) {
+  for (const char* id : {"a", "b", "c"}) add("node-1", {"web", id, "", 80, {}, {}});
+  add("node-2", {"web", "d", "", 80, {}, {}});
+  for (const Type type : {Type::A, Type::Srv})
+    EXPECT_EQ(zone_.answer(state(), {labelsOf("web.service.consul"), type, 2}).answers.size(), 2U);
 }
 
 }  // namespace
