@@ -127,11 +127,13 @@ def dns(cluster):
     """Processor time of an answer; the node has one core, dnsperf the other."""
     for number in range(10):
         cluster.register("web", f"web-{number}", 8000 + number, 1 + number % 3, Address=f"10.0.0.{number + 1}")
+    for number in range(1000):
+        cluster.register("many", f"many-{number}", 80, 1 + number % 3, Address=f"10.1.{number // 250}.{number % 250}")
     pid = pid_of(cluster, 1)
     for thread in os.listdir(f"/proc/{pid}/task"):
         os.sched_setaffinity(int(thread), {0})
     names = "web.service.consul SRV", "web.service.consul A", "primary.p7.partition.consul A", "node-1.node.consul A"
-    for question in names:
+    for question in *names, "many.service.consul SRV":
         file = cluster.write("questions", question + "\n")
         before = processor_seconds(pid)
         command = ["taskset", "-c", "1", "dnsperf", "-s", "127.0.0.1", "-p", str(cluster.dns[1]), "-d", file]

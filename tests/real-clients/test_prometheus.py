@@ -12,6 +12,7 @@ scrape_configs: [{{job_name: app, {discovery}}}]
 """
 BY_HTTP = 'http_sd_configs: [{{url: "http://127.0.0.1:{http}/v1/prometheus-targets", refresh_interval: 1s}}]'
 BY_CONSUL = 'consul_sd_configs: [{{server: "127.0.0.1:{consul}", services: [app]}}]'
+STATUS_LABELS = "__meta_clusterkit_status", "__meta_consul_health"
 PROMETHEUS = ["--config.file={config}", "--storage.tsdb.path={data}", "--web.listen-address={listen}"]
 VICTORIA_METRICS = [
     "-promscrape.config={config}",
@@ -35,15 +36,16 @@ class Targets(unittest.TestCase):
         self.cluster.run("metrics", program, *(option.format(**values) for option in options))
 
     def targets(self):
-        """Addresses of those that answer."""
+        """Addresses of those that the discovery calls passing, and whether each could be scraped."""
         found = ask(f"http://{self.server}/api/v1/targets?state=active")["data"]["activeTargets"]
-        return {one["discoveredLabels"]["__address__"] for one in found if one["health"] == "up"}
+        passing = [one for one in found if "passing" in map(one["discoveredLabels"].get, STATUS_LABELS)]
+        return {one["discoveredLabels"]["__address__"]: one["health"] for one in passing}
 
     def follows(self):
         node = {number: f"127.0.0.1:{port}" for number, port in self.cluster.http.items()}
 
         def expect(numbers, what):
-            eventually(lambda: self.targets() == {node[number] for number in numbers}, 40, what)
+            eventually(lambda: self.targets() == {node[number]: "up" for number in numbers}, 40, what)
 
         for number in node:
             self.cluster.register("app", f"app-{number}", self.cluster.http[number], number)
@@ -64,9 +66,10 @@ class Targets(unittest.TestCase):
         self.start("victoria-metrics", VICTORIA_METRICS, BY_CONSUL)
         self.follows()
 
-    @unittest.skipUnless(os.environ.get("PROMETHEUS_WITH_CONSUL"), "PROMETHEUS_WITH_CONSUL names no program")
+    @unittest.skipUnless(os.environ.get("PROMETHEUS_WITH_CONSUL"), "install micromamba, or set PROMETHEUS_WITH_CONSUL")
     def test_prometheus_by_consul(self):
-        self.start(os.environ["PROMETHEUS_WITH_CONSUL"], PROMETHEUS, BY_CONSUL)
+        discovery = BY_CONSUL.replace("services:", "refresh_interval: 1s, services:")
+        self.start(os.environ["PROMETHEUS_WITH_CONSUL"], PROMETHEUS, discovery)
         self.follows()
 
 
