@@ -1726,6 +1726,7 @@ components:
         headers: {type: object, additionalProperties: {type: string}, description: Never shown}
         body: {type: string, description: Never shown}
         any_certificate: {type: boolean, default: false, description: 'Of https: whoever answers is believed'}
+        server_name: {type: string, description: 'Of https: the name that the certificate must have; the host of the URL if not given'}
     JoinAnswer:
       type: object
       required: [success, message, data]

@@ -4,17 +4,6 @@
 
 namespace clusterkit {
 
-std::string checkOutput(std::string_view said) {
-  constexpr std::string_view kReplacement = "\xef\xbf\xbd";
-  std::string output;
-  while (!said.empty()) {
-    const std::size_t length = utf8SequenceLength(said);
-    const std::string_view next = length > 0 ? said.substr(0, length) : kReplacement;
-    if (output.size() + next.size() > kMaxCheckOutput) break;
-    output += next;
-    said.remove_prefix(length > 0 ? length : 1);
-  }
-  return output;
-}
+std::string checkOutput(std::string_view said) { return cutUtf8(said, kMaxCheckOutput); }
 
 }  // namespace clusterkit

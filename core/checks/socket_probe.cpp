@@ -107,7 +107,8 @@ class SocketProbe final : public CheckProbe {
       if (url_->secure)
         tls_ = std::make_unique<tls::Stream>(
             tls::clientContext({.authorities = tools_.authorities, .anyServer = check_.anyCertificate}),
-            socket_->descriptor(), tls::Stream::Host{server_.host});
+            socket_->descriptor(),
+            tls::Stream::Host{check_.serverName.empty() ? server_.host : check_.serverName});
     } catch (const std::runtime_error& error) {  // a file that cannot be used, or no OpenSSL
       return fail(error.what());
     }
@@ -116,15 +117,26 @@ class SocketProbe final : public CheckProbe {
 
   // Sends and receives what the socket takes and has.
   void exchange() {
-    if (!unsent_.empty() && !send()) return;
+    if (inHandshake() && !shakeHands()) return;
+    if (!inHandshake() && !unsent_.empty() && !send()) return;
     if (unsent_.empty() && !receive()) return;
-    const bool writes = tls_ ? tls_->unsent() : !unsent_.empty();
+    const bool writes = (tls_ && tls_->unsent()) || (!inHandshake() && !unsent_.empty());
     tools_.sockets.watch(socket_->descriptor(),
                          writes ? SocketWatch::For::Writing : SocketWatch::For::Reading,
                          [this] { exchange(); });
   }
 
-  // False: the probe has ended, and may be gone.
+  bool inHandshake() const { return tls_ && !tls_->established(); }
+
+  // False, of these three: the probe has ended, and may be gone.
+  bool shakeHands() {
+    const tls::Stream::State state = tls_->shakeHands();
+    if (state == tls::Stream::State::Ready || state == tls::Stream::State::Blocked) return true;
+    fail("TLS: " +
+         (state == tls::Stream::State::Ended ? "the service closed the connection" : tls_->failure().text));
+    return false;
+  }
+
   bool send() {
     if (tls_) {
       const iovec rest{unsent_.data(), unsent_.size()};
@@ -154,7 +166,9 @@ class SocketProbe final : public CheckProbe {
       if (received < 0) return fail("receive: " + textOf(errno)), false;
       size = static_cast<std::size_t>(received);
     }
-    const auto progress = size == 0 ? answer_->end() : answer_->take({bytes, size});
+    auto progress = size == 0 ? answer_->end() : answer_->take({bytes, size});
+    // TLS can end together with the last bytes, while the socket stays open.
+    if (progress == HttpAnswer::Progress::Incomplete && tls_ && tls_->goodbye()) progress = answer_->end();
     if (progress == HttpAnswer::Progress::Incomplete) return true;
     if (progress == HttpAnswer::Progress::Broken)
       fail("no HTTP answer, or one that was cut short");

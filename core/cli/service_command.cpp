@@ -79,6 +79,9 @@ void writeCheck(JsonText& json, const Words& words) {
   const auto has = [&words](const char* option) { return words.one(option) != nullptr; };
   const auto kinds = has("http") + has("tcp") + has("ttl") + has("script");
   if (kinds > 1) words.fail("a service has one of --http, --tcp, --ttl and --script here");
+  for (const char* option : {"interval", "timeout", "deregister-after"})
+    if (kinds == 0 && has(option))
+      words.fail(std::string("--") + option + " needs a check: --http, --tcp, --ttl or --script");
   json.key("checks").beginArray();
   if (kinds == 1) {
     json.beginObject();

@@ -101,6 +101,12 @@ void touchConsulValue(ApplyStep& step, const std::string& key) {
   noteChange(step.state.consulIndex, key, step.index, Touch::Changed);
 }
 
+Outcome rehearse(ClusterState& copy, LogIndex index, const ConsulChange& change) {
+  std::vector<EventBody> untold;
+  ApplyStep step{copy, index, copy.appliedTerm, copy.lastStamp, untold};
+  return makeChange(step, change).value_or(Outcome{});
+}
+
 Outcome applyBody(ApplyStep& step, const ChangeConsulValues& command) {
   const std::size_t count = command.changes.size();
   if (count == 0 || count > kMaxConsulChanges)

@@ -58,15 +58,6 @@ void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeReco
   for (const ServiceSpec& spec : node.spec.services) storeFixed(step, node.spec.id, spec);
 }
 
-ServiceRecord fixedService(const NodeId& node, const ServiceSpec& spec) {
-  ServiceRecord service;
-  service.node = node;
-  service.spec = spec;
-  service.spec.id = idOnNode(spec);
-  service.fixed = true;
-  return service;
-}
-
 void dropServices(ApplyStep& step, const NodeRecord& node) {
   if (step.state.level == 0) return tellOfChanges(step, instancesOf(&node), {});
   removeServicesOf(step, node.spec.id);

@@ -1,6 +1,5 @@
 // Services are registered, changed and removed at run time, and their checks tell how they are.
 #include <algorithm>
-#include <set>
 
 #include "cluster/apply_locks.hpp"
 #include "cluster/collections.hpp"
@@ -92,43 +91,11 @@ void keepStatuses(ServiceRecord& service, const ServiceRecord& before) {
       if (old.spec == check.spec) check = old;
 }
 
-std::string faultOfSpec(const ServiceRecord& service) {
-  if (!service.ofNode()) {
-    if (service.spec.id.empty()) return "service " + service.spec.service + " has no id";
-    return checkServiceSpec(service.spec);
-  }
-  if (!service.external)
-    return service.spec == ServiceSpec()
-               ? ""
-               : "a service name must have 1 to 128 bytes without control characters";
-  ServiceSpec node = service.spec;  // its address and meta are checked as those of a service
-  node.service = service.node;
-  return service.spec.id.empty() && isServiceName(service.node) ? checkServiceSpec(node)
-                                                                : "an external node needs a name";
-}
-
-}  // namespace
-
-std::string checkService(const ServiceRecord& service) {
-  if (std::string fault = faultOfSpec(service); !fault.empty()) return fault;
-  const std::string where = service.ofNode() ? "" : "service " + service.spec.id + ": ";
-  if (std::max(service.passingWeight, service.warningWeight) > kMaxServiceWeight)
-    return where + "a weight may be 65535 at most";
-  if (service.checks.size() > kMaxChecks) return where + "more than 32 checks";
-  std::set<std::string_view> ids;
-  for (const ServiceCheck& check : service.checks) {
-    if (std::string fault = checkCheckSpec(check.spec); !fault.empty()) return where + fault;
-    if (check.output.size() > kMaxCheckOutput) return where + "a check has said more than 4 KiB";
-    if (!ids.insert(check.spec.id).second) return where + "check " + check.spec.id + " is named twice";
-  }
-  return {};
-}
-
-namespace {
-
-bool hasCheck(const ServiceRecord& service, std::string_view id) {
-  return std::any_of(service.checks.begin(), service.checks.end(),
-                     [id](const ServiceCheck& check) { return check.spec.id == id; });
+ServiceRecord withAttachedChecks(const ClusterState& state, ServiceRecord service) {
+  if (const ServiceRecord* present = findService(state, service.node, service.spec.id))
+    for (const ServiceCheck& check : present->checks)
+      if (check.spec.attached && !hasCheck(service, check.spec.id)) attachCheck(service, check);
+  return service;
 }
 
 // Why the service cannot be stored beside the others; none: it can.
@@ -182,7 +149,9 @@ std::optional<Outcome> whyNotStore(const ClusterState& state, const ServiceRecor
                                    const ServiceRecord* node) {
   if (std::string fault = checkService(service); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
-  if (fields::TableOf<ServiceRecord>::size(service) > kMaxServiceBytes)
+  std::size_t said = 0;  // has a limit of its own, and must not stand in the way of a maintenance
+  for (const ServiceCheck& check : service.checks) said += check.output.size();
+  if (fields::TableOf<ServiceRecord>::size(service) - said > kMaxServiceBytes)
     return refused(OutcomeCode::InvalidArgument, "service " + service.spec.id + " has more than 64 KiB");
   return conflict(state, service, findService(state, service.node, service.spec.id), node);
 }
@@ -228,11 +197,9 @@ void storeService(ApplyStep& step, ServiceRecord service) {
   const CheckStatus statusBefore = before ? statusOf(step, *before) : CheckStatus::Critical;
   const ServicePointer record = putService(step, before.get(), std::move(service));
   if (before) endSessions(step, *before, record.get());
-  if (record->external && record->ofNode()) {
-    step.state.serviceIndex.listedAt = step.index;
-    if (before && looksOther(*before, *record)) markServicesOf(step, record->node);
-  }
-  if (record->ofNode()) return;
+  if (record->external && record->ofNode()) step.state.serviceIndex.listedAt = step.index;
+  if (record->ofNode())
+    return markServicesOf(step, record->node);  // their readers see the node and its checks
   const CheckStatus status = statusOf(step, *record);
   if (!before || looksOther(*before, *record)) {
     if (before && before->spec.service != record->spec.service) markListed(step, before->spec.service);
@@ -252,7 +219,7 @@ void removeService(ApplyStep& step, ServicePointer service) {
   state.serviceIndex.checkedAt = step.index;
   endSessions(step, *service, nullptr);
   if (service->external) state.serviceIndex.listedAt = step.index;
-  if (service->ofNode()) return;
+  if (service->ofNode()) return markServicesOf(step, service->node);
   markListed(step, service->spec.service);
   tell(step, *service, ServiceChange::Kind::Deregistered, status);
 }
@@ -275,8 +242,11 @@ void storeServicesOfNodes(ApplyStep& step) {
 }
 
 Outcome applyBody(ApplyStep& step, const RegisterService& command) {
-  const ServiceRecord& service = command.service;
-  const ServiceRecord* node = command.externalNode ? &*command.externalNode : nullptr;
+  const ServiceRecord service =
+      command.expected ? command.service : withAttachedChecks(step.state, command.service);
+  std::optional<ServiceRecord> externalNode;
+  if (command.externalNode) externalNode = withAttachedChecks(step.state, *command.externalNode);
+  const ServiceRecord* node = externalNode ? &*externalNode : nullptr;
   if (node != nullptr)
     if (auto refusal = whyNotStore(step.state, *node, nullptr)) return *std::move(refusal);
   if (auto refusal = whyNotStore(step.state, service, node)) return *std::move(refusal);

@@ -18,7 +18,7 @@ struct ApplyStep;
 struct Outcome;
 
 inline constexpr std::size_t kMaxServices = 100'000;
-inline constexpr std::size_t kMaxServiceBytes = 64 * 1024;  // encoded, when it is registered
+inline constexpr std::size_t kMaxServiceBytes = 64 * 1024;  // encoded, without the output of its checks
 inline constexpr std::size_t kMaxStatusChanges = 1000;      // in one command
 inline constexpr std::uint32_t kMaxServiceWeight = 65'535;
 
@@ -45,6 +45,8 @@ struct ServiceRecord {
   LogIndex createdAt = {}, changedAt = {};
 
   bool ofNode() const { return spec.service.empty(); }
+  // The check stands in the configuration of the node.
+  bool configures(const ServiceCheck& check) const { return fixed && !check.spec.attached; }
 };
 
 // Empty when the record may be stored, else one line that says what is wrong.
@@ -52,7 +54,13 @@ std::string checkService(const ServiceRecord& service);
 // As the configuration of `node` has it.
 ServiceRecord fixedService(const NodeId& node, const ServiceSpec& spec);
 
-// Replaces the whole service. Checks that are defined as before keep their status.
+bool hasCheck(const ServiceRecord& service, std::string_view id);
+void dropCheck(ServiceRecord& service, std::string_view id);
+// Replaces a check with the same id. Attached checks are ordered by id, so that attaching one again changes nothing.
+void attachCheck(ServiceRecord& service, ServiceCheck check);
+
+// Replaces the service. Checks that are defined as before keep their status. Attached checks stay, unless `expected`
+// shows that the sender has seen them.
 struct RegisterService {
   static constexpr std::string_view name = "register_service";
   static constexpr std::uint32_t since = 1;
@@ -118,7 +126,8 @@ auto tableOf(Type<CheckSpec>)
              Word<4, &CheckSpec::kind>, Data<5, &CheckSpec::target>, Message<6, &CheckSpec::arguments>,
              Data<7, &CheckSpec::method>, Message<8, &CheckSpec::headers>, Data<9, &CheckSpec::body>,
              Varint<10, &CheckSpec::anyCertificate>, Varint<11, &CheckSpec::interval>,
-             Varint<12, &CheckSpec::timeout>, Varint<13, &CheckSpec::deregisterAfter>>;
+             Varint<12, &CheckSpec::timeout>, Varint<13, &CheckSpec::deregisterAfter>,
+             Data<14, &CheckSpec::serverName>, Varint<15, &CheckSpec::attached>>;
 auto tableOf(Type<ServiceCheck>)
     -> Table<Message<1, &ServiceCheck::spec>, Word<2, &ServiceCheck::status>, Data<3, &ServiceCheck::output>,
              Varint<4, &ServiceCheck::changedAt>>;

@@ -3,40 +3,12 @@
 #include "cluster/services.hpp"
 #include "consul/catalog.hpp"
 #include "consul/checks.hpp"
-#include "consul/errors.hpp"
 #include "consul/reads.hpp"
-#include "consul/registration.hpp"
 #include "consul/status_handler.hpp"
-#include "consul/writes.hpp"
+#include "http/api_answers.hpp"
 
 namespace clusterkit::consul {
 namespace {
-
-using http::JsonBody;
-
-constexpr std::size_t kAgentBytes = 128 * 1024;
-constexpr int kAttempts = 10;  // when others change the same service at the same time
-
-// Old clients change things by GET, which a page of any site can make a browser send. Programs send none of these.
-void requireProgram(const http::Request& request) {
-  if (request.method != http::Method::get) return;
-  for (const char* header : {"Origin", "Referer", "Sec-Fetch-Site"})
-    if (request.headers.find(header) != nullptr)
-      throw http::RequestError(http::ErrorCode::forbidden, "a browser may change nothing by GET; use PUT");
-}
-
-http::Response done() {
-  http::Response response;
-  response.contentType = http::kPlainText;
-  return response;
-}
-
-http::Response doneOrError(const Outcome& outcome) {
-  if (!outcome.applied()) fail(outcome.message);
-  return done();
-}
-
-JsonBody bodyOf(const http::Call& call) { return JsonBody(call.request.body, JsonBody::Names::AnyCase); }
 
 // As load balancers ask for it: the status code says how the service is.
 http::Response healthAs(CheckStatus status, std::string json, bool asText) {
@@ -59,18 +31,6 @@ void writeAgentHealth(JsonText& json, const ClusterState& state, const ServiceVi
 
 }  // namespace
 
-// Each by PUT, and by GET for old clients.
-void AgentHandler::addChange(http::Router& router, const char* pattern,
-                             void (AgentHandler::*change)(http::Call&) const) {
-  const auto run = [this, change](http::Call& call) {
-    requireProgram(call.request);
-    (this->*change)(call);
-  };
-  const http::Need writes = http::Need::write(AccessArea::Services);
-  router.add({http::Method::put, pattern, writes, kAgentBytes, run});
-  router.add({http::Method::get, pattern, writes, 0, run});
-}
-
 void AgentHandler::addTo(http::Router& router) {
   const auto addRead = [&](const char* pattern, void (AgentHandler::*read)(http::Call&) const) {
     router.add({http::Method::get, pattern, http::Need::read(AccessArea::Services), 0,
@@ -82,26 +42,6 @@ void AgentHandler::addTo(http::Router& router) {
   addRead("/v1/agent/checks", &AgentHandler::listChecks);
   addRead("/v1/agent/health/service/name/{name...}", &AgentHandler::healthByName);
   addRead("/v1/agent/health/service/id/{id...}", &AgentHandler::healthById);
-  addChange(router, "/v1/agent/service/register", &AgentHandler::registerService);
-  addChange(router, "/v1/agent/service/deregister/{id...}", &AgentHandler::deregisterService);
-  addChange(router, "/v1/agent/check/register", &AgentHandler::registerCheck);
-  addChange(router, "/v1/agent/check/deregister/{id...}", &AgentHandler::deregisterCheck);
-  addChange(router, "/v1/agent/check/update/{id...}", &AgentHandler::updateCheck);
-  addChange(router, "/v1/agent/service/maintenance/{id...}", &AgentHandler::maintainService);
-  addChange(router, "/v1/agent/maintenance", &AgentHandler::maintainNode);
-  for (const auto& [word, status] :
-       {std::pair("pass", CheckStatus::Passing), std::pair("warn", CheckStatus::Warning),
-        std::pair("fail", CheckStatus::Critical)}) {
-    const auto run = [this, status = status](http::Call& call) {
-      requireProgram(call.request);
-      report(call, status, Parameters(call.request.query).text("note"));
-    };
-    const std::string pattern = std::string("/v1/agent/check/") + word + "/{id...}";
-    const http::Need writes = http::Need::write(AccessArea::Services);
-    router.add({http::Method::put, pattern, writes, kAgentBytes, run});
-    router.add({http::Method::get, pattern, writes, 0, run});
-  }
-  // Last: it has the beginning of others.
   addRead("/v1/agent/service/{id...}", &AgentHandler::showService);
 }
 
@@ -121,7 +61,7 @@ void AgentHandler::self(http::Call& call) const {
       .endObject();
   json.key("Coord").beginObject().endObject().key("DebugConfig").beginObject().endObject();
   json.key("Member");
-  writeMember(json, node, node.name, Alive::Yes);
+  writeMember(json, node, node.name, NodeStatus::Active);
   json.key("Meta").beginObject();
   for (const auto& [name, value] : node.meta) json.field(name, value);
   json.endObject().key("Stats").beginObject().key("consul").beginObject();
@@ -130,16 +70,16 @@ void AgentHandler::self(http::Call& call) const {
 }
 
 void AgentHandler::writeMember(JsonText& json, const CatalogNode& node, const std::string& name,
-                               Alive alive) const {
-  constexpr std::uint64_t kAlive = 1, kFailed = 4;
-  json.beginObject().field("Name", name).field("Addr", node.address).field("Port", std::uint64_t{0});
+                               NodeStatus status) const {
+  constexpr std::uint64_t kAlive = 1, kLeft = 3, kFailed = 4;
+  json.beginObject().field("Name", name).field("Addr", node.address).field("Port", std::uint64_t{node.port});
   json.key("Tags")
       .beginObject()
       .field("role", "consul")
       .field("dc", options_.datacenter)
       .field("id", node.id)
       .endObject();
-  json.field("Status", alive == Alive::Yes ? kAlive : kFailed).endObject();
+  json.field("Status", isLive(status) ? kAlive : status == NodeStatus::Left ? kLeft : kFailed).endObject();
 }
 
 void AgentHandler::members(http::Call& call) const {
@@ -149,8 +89,7 @@ void AgentHandler::members(http::Call& call) const {
   json.beginArray();
   for (const auto& node : state->nodes) {
     const CatalogNode view = *findCatalogNode(*state, node.key);
-    writeMember(json, view, wide ? view.name + "." + options_.datacenter : view.name,
-                isLive(node.value->status) ? Alive::Yes : Alive::No);
+    writeMember(json, view, wide ? view.name + "." + options_.datacenter : view.name, node.value->status);
   }
   call.responder.respond(http::jsonResponse(json.endArray().take()));
 }
@@ -220,108 +159,6 @@ void AgentHandler::healthById(http::Call& call) const {
   writeAgentHealth(json, *state, {*service, status});
   const bool asText = Parameters(call.request.query).text("format") == "text";
   call.responder.respond(healthAs(status, json.take(), asText));
-}
-
-void AgentHandler::registerService(http::Call& call) const {
-  ServiceRecord service = serviceIn(bodyOf(call), api_.node().id);
-  if (const std::string refusal = services_.refusalOf(service); !refusal.empty()) fail(refusal);
-  propose(api_, call, RegisterService{std::move(service)}, doneOrError);
-}
-
-void AgentHandler::deregisterService(http::Call& call) const {
-  const ServiceRecord* present = findService(*api_.state(), api_.node().id, call.path[0]);
-  if (present != nullptr && present->fixed)
-    fail("service " + call.path[0] + " is in the configuration of this node: change it there");
-  propose(api_, call, DeregisterService{api_.node().id, call.path[0]},
-          [id = call.path[0]](const Outcome& outcome) {
-            if (outcome.code == OutcomeCode::NotFound)
-              throw http::RequestError(http::ErrorCode::notFound, "Unknown service ID \"" + id + "\"");
-            return doneOrError(outcome);
-          });
-}
-
-void AgentHandler::registerCheck(http::Call& call) const {
-  const JsonBody body = bodyOf(call);
-  const std::string name = body.text("Name").value_or("");
-  if (name.empty()) http::refuseRequest("Missing check name");
-  const ServiceCheck check = checkIn(body, name);
-  const std::string service = body.text("ServiceID").value_or("");
-  if (!service.empty() && findService(*api_.state(), api_.node().id, service) == nullptr)
-    fail("ServiceID \"" + service + "\" does not exist");
-  edit(call, service, [check](ServiceRecord& record) {
-    std::erase_if(record.checks,
-                  [&check](const ServiceCheck& other) { return other.spec.id == check.spec.id; });
-    record.checks.push_back(check);
-  });
-}
-
-void AgentHandler::deregisterCheck(http::Call& call) const {
-  const std::string id = call.path[0];
-  const std::string* owner = api_.state()->serviceIndex.byCheck.find(keyOnNode(api_.node().id, id));
-  if (owner == nullptr)
-    throw http::RequestError(http::ErrorCode::notFound, "Unknown check ID \"" + id + "\"");
-  edit(call, *owner, [id](ServiceRecord& service) {
-    std::erase_if(service.checks, [&id](const ServiceCheck& check) { return check.spec.id == id; });
-  });
-}
-
-void AgentHandler::updateCheck(http::Call& call) const {
-  const JsonBody body = bodyOf(call);
-  const auto status = statusIn(body);
-  if (!status) http::refuseRequest("Invalid check status: ''");
-  report(call, *status, body.text("Output").value_or(""));
-}
-
-void AgentHandler::report(http::Call& call, CheckStatus status, std::string output) const {
-  services_.reportCheck({call.path[0], status, std::move(output)}, answerDeadline(),
-                        http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); }));
-}
-
-void AgentHandler::maintainService(http::Call& call) const {
-  setMaintenance(call, call.path[0], "_service_maintenance:" + call.path[0]);
-}
-void AgentHandler::maintainNode(http::Call& call) const { setMaintenance(call, "", "_node_maintenance"); }
-
-// A check that fails until somebody removes it.
-void AgentHandler::setMaintenance(http::Call& call, const std::string& service,
-                                  const std::string& check) const {
-  const Parameters parameters(call.request.query);
-  const std::string enable = parameters.text("enable");
-  if (enable != "true" && enable != "false") http::refuseRequest("Missing value for enable: true or false");
-  ServiceCheck failing;
-  failing.spec.id = check;
-  failing.spec.name = service.empty() ? "Node Maintenance Mode" : "Service Maintenance Mode";
-  failing.spec.notes = parameters.text("reason");
-  edit(call, service, [failing, add = enable == "true"](ServiceRecord& record) {
-    std::erase_if(record.checks, [&](const ServiceCheck& other) { return other.spec.id == failing.spec.id; });
-    if (add) record.checks.push_back(failing);
-  });
-}
-
-void AgentHandler::edit(http::Call& call, const std::string& service, const Edit& change) const {
-  tryEdit(call.responder, std::string(call.by), service, change, kAttempts);
-}
-
-// On the record as it is, and again if somebody else was faster. `service` empty: of the node itself.
-void AgentHandler::tryEdit(http::Responder& responder, const std::string& by, const std::string& service,
-                           const Edit& change, int attempts) const {
-  const NodeId node = api_.node().id;
-  const auto state = api_.state();
-  const ServiceRecord* present = findService(*state, node, service);
-  if (present == nullptr && !service.empty())
-    throw http::RequestError(http::ErrorCode::notFound, "Unknown service ID \"" + service + "\"");
-  ServiceRecord record = present != nullptr ? *present : ServiceRecord{};
-  record.node = node;
-  change(record);
-  if (const std::string refusal = services_.refusalOf(record); !refusal.empty()) fail(refusal);
-  RegisterService command{std::move(record), present != nullptr ? present->changedAt.value : 0};
-  api_.propose(std::move(command), {answerDeadline(), std::nullopt, by},
-               http::withAnswer<Outcome>(responder, [this, by, service, change, attempts](
-                                                        http::Responder& kept, const Outcome& outcome) {
-                 if (outcome.code == OutcomeCode::VersionConflict && attempts > 1)
-                   return tryEdit(kept, by, service, change, attempts - 1);
-                 kept.respond(doneOrError(outcome));
-               }));
 }
 
 }  // namespace clusterkit::consul

@@ -1,7 +1,6 @@
-// /v1/agent: the node that is asked, its services, and the checks that it runs.
+// /v1/agent, reading: the node that is asked, its services, and the checks that it runs.
 #pragma once
 
-#include <functional>
 #include <string>
 
 #include "consul/catalog.hpp"
@@ -19,10 +18,7 @@ class AgentHandler {
   void addTo(http::Router& router);
 
  private:
-  void addChange(http::Router& router, const char* pattern, void (AgentHandler::*change)(http::Call&) const);
-
-  enum class Alive : std::uint8_t { No, Yes };
-  void writeMember(JsonText& json, const CatalogNode& node, const std::string& name, Alive alive) const;
+  void writeMember(JsonText& json, const CatalogNode& node, const std::string& name, NodeStatus status) const;
   void self(http::Call& call) const;
   void members(http::Call& call) const;
   void listServices(http::Call& call) const;
@@ -30,21 +26,6 @@ class AgentHandler {
   void listChecks(http::Call& call) const;
   void healthByName(http::Call& call) const;
   void healthById(http::Call& call) const;
-
-  void registerService(http::Call& call) const;
-  void deregisterService(http::Call& call) const;
-  void registerCheck(http::Call& call) const;
-  void deregisterCheck(http::Call& call) const;
-  void updateCheck(http::Call& call) const;
-  void report(http::Call& call, CheckStatus status, std::string output) const;
-  void maintainService(http::Call& call) const;
-  void maintainNode(http::Call& call) const;
-
-  using Edit = std::function<void(ServiceRecord&)>;
-  void edit(http::Call& call, const std::string& service, const Edit& change) const;
-  void tryEdit(http::Responder& responder, const std::string& by, const std::string& service,
-               const Edit& change, int attempts) const;
-  void setMaintenance(http::Call& call, const std::string& service, const std::string& check) const;
 
   http::ClusterApi& api_;
   http::ServiceApi& services_;

@@ -27,9 +27,11 @@ Api::Api(http::ClusterApi& cluster, http::ServiceApi& services, Options options,
       catalog_(cluster, options.datacenter),
       externalNodes_(cluster, options.datacenter),
       kv_(cluster),
+      registrations_(cluster, services),
       sessions_(cluster),
       status_(cluster),
       transactions_(cluster) {
+  registrations_.addTo(router_);  // first: the agent's service/{id...} matches its paths, too
   agent_.addTo(router_);
   catalog_.addTo(router_);
   externalNodes_.addTo(router_);
@@ -48,9 +50,12 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
   if (auto refused = http::checkOrigin(head, *allowedHosts_.read()))
     throw http::RequestError(*std::move(refused));
   const http::Router::Match found = router_.match(head.method, head.path);
+  const auto* route = std::get_if<const http::Route*>(&found);
+  if (route == nullptr && head.path.ends_with('/') &&
+      std::holds_alternative<const http::Route*>(router_.match(head.method, head.path + "name")))
+    http::refuseRequest("Missing name or ID behind " + head.path);
   if (const auto* other = std::get_if<http::Router::NoMethod>(&found))
     return noSuchMethod(head.method, other->allow);
-  const auto* route = std::get_if<const http::Route*>(&found);
   // Not 404, which clients take for "nothing there".
   if (route == nullptr)
     throw http::RequestError(http::ErrorCode::notImplemented, "ClusterKit does not serve " + head.path);

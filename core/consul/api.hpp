@@ -10,9 +10,10 @@
 #include "consul/external_nodes.hpp"
 #include "consul/kv_handler.hpp"
 #include "consul/options.hpp"
+#include "consul/registration_handler.hpp"
 #include "consul/session_handler.hpp"
 #include "consul/status_handler.hpp"
-#include "consul/transaction.hpp"
+#include "consul/transaction_handler.hpp"
 #include "http/access_gate.hpp"
 #include "http/http_server.hpp"
 #include "http/request_handler.hpp"
@@ -47,6 +48,7 @@ class Api final : public http::RequestHandler {
   CatalogHandler catalog_;
   ExternalNodes externalNodes_;
   KvHandler kv_;
+  RegistrationHandler registrations_;
   SessionHandler sessions_;
   StatusHandler status_;
   TransactionHandler transactions_;

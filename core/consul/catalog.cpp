@@ -14,7 +14,10 @@ std::string uuidOf(MemberId member) {
 
 CatalogNode memberNode(const NodeRecord& node) {
   CatalogNode out{uuidOf(node.spec.member), node.spec.id, "", {}};
-  if (const auto address = parseAddress(node.spec.httpAddress)) out.address = address->host;
+  if (const auto address = parseAddress(node.spec.httpAddress)) {
+    out.address = address->host;
+    out.port = address->port;
+  }
   if (!node.spec.zone.empty()) out.meta.emplace("zone", node.spec.zone);
   return out;
 }
@@ -23,18 +26,16 @@ CatalogNode externalNode(const ServiceRecord& record) {
   return {"", record.node, record.spec.address, record.spec.meta, record.createdAt, record.changedAt};
 }
 
-void addOwnInstances(const ClusterState& state, std::vector<ServiceView>& out) {
-  for (const auto& node : state.nodes) {
-    auto record = std::make_shared<ServiceRecord>();
-    record->node = node.key;
-    record->spec.service = record->spec.id = kOwnService;
-    if (const auto address = parseAddress(node.value->spec.httpAddress)) record->spec.port = address->port;
-    record->createdAt = record->changedAt = LogIndex(1);
-    out.push_back({std::move(record), conditionOf(state, node.key)});
-  }
-}
-
 }  // namespace
+
+ServiceRecord ownInstance(const NodeRecord& node) {
+  ServiceRecord record;
+  record.node = node.spec.id;
+  record.spec.service = record.spec.id = kOwnService;
+  record.spec.port = memberNode(node).port;
+  record.createdAt = record.changedAt = LogIndex(1);
+  return record;
+}
 
 std::optional<CatalogNode> findCatalogNode(const ClusterState& state, std::string_view name) {
   if (const NodeRecord* member = state.findNode(name)) return memberNode(*member);
@@ -82,11 +83,16 @@ void writeService(JsonText& json, const ServiceRecord& service) {
 
 std::vector<ServiceView> catalogInstances(const ClusterState& state, const InstanceQuery& query) {
   std::vector<ServiceView> instances = findInstances(state, {query.service, query.tags});
-  if (query.service == kOwnService && query.tags.empty()) addOwnInstances(state, instances);
+  if (query.service == kOwnService && query.tags.empty())
+    for (const auto& node : state.nodes)
+      instances.push_back(
+          {std::make_shared<ServiceRecord>(ownInstance(*node.value)), conditionOf(state, node.key)});
   std::erase_if(instances, [&](const ServiceView& one) {
     return (query.passing && one.status != CheckStatus::Passing) ||
            !isOnSuchNode(state, one.service->node, query.nodeMeta);
   });
+  std::stable_partition(instances.begin(), instances.end(),
+                        [&query](const ServiceView& one) { return one.service->node == query.near; });
   return instances;
 }
 

@@ -19,6 +19,7 @@ struct CatalogNode {
   std::string name, address;
   std::map<std::string, std::string> meta;
   LogIndex createdAt{1}, changedAt{1};
+  std::uint16_t port = 0;  // of a member's HTTP API
 };
 std::optional<CatalogNode> findCatalogNode(const ClusterState& state, std::string_view name);
 std::vector<CatalogNode> catalogNodes(const ClusterState& state);  // by name
@@ -29,11 +30,13 @@ void writeService(JsonText& json, const ServiceRecord& service);
 
 // The cluster itself is a service, too: every member has an instance with the port of its API.
 inline constexpr std::string_view kOwnService = "consul";
+ServiceRecord ownInstance(const NodeRecord& node);
 struct InstanceQuery {
   std::string service;
   std::vector<std::string> tags = {};                // it has all of them
   std::map<std::string, std::string> nodeMeta = {};  // its node has all of them
   bool passing = false;
+  std::string near = {};  // the instances of this node come first
 };
 std::vector<ServiceView> catalogInstances(const ClusterState& state, const InstanceQuery& query);
 // All names, with the tags of all instances on nodes that have this meta.

@@ -15,6 +15,11 @@ NodeMeta nodeMetaIn(const Parameters& parameters) {
   return meta;
 }
 
+std::string nearIn(const Parameters& parameters, const http::ClusterApi& api) {
+  const std::string node = parameters.text("near");
+  return node == "_agent" ? api.node().id : node;
+}
+
 void writeServiceNames(JsonText& json, const ClusterState& state, const Wanted& wanted) {
   json.beginObject();
   for (const auto& [name, tags] : catalogServices(state, wanted.nodeMeta)) {
@@ -38,7 +43,8 @@ void writeChecksOfNode(JsonText& json, const ClusterState& state, const Wanted& 
 
 void writeChecksOfService(JsonText& json, const ClusterState& state, const Wanted& wanted) {
   json.beginArray();
-  for (const ServiceView& instance : findInstances(state, {wanted.name}))
+  for (const ServiceView& instance :
+       catalogInstances(state, {wanted.name, {}, wanted.nodeMeta, false, wanted.near}))
     forChecksOf(*instance.service, [&json](const CheckView& check) { writeCheck(json, check); });
   json.endArray();
 }
@@ -63,7 +69,8 @@ void CatalogHandler::addRead(http::Router& router, const char* pattern,
   router.add({http::Method::get, pattern, http::Need::read(AccessArea::Services), 0,
               [this, index, write = std::move(write)](http::Call& call) {
                 const Parameters parameters(call.request.query);
-                const Wanted wanted{call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters)};
+                const Wanted wanted{call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters),
+                                    nearIn(parameters, api_)};
                 answerRead(api_, call, parameters, {index, [write, wanted](const ClusterState& state) {
                                                       JsonText json;
                                                       write(json, state, wanted);
@@ -86,8 +93,11 @@ void CatalogHandler::addTo(http::Router& router) {
       });
   addRead(router, "/v1/catalog/nodes", nodesChangedAt,
           [this](JsonText& json, const ClusterState& state, const Wanted& wanted) {
+            std::vector<CatalogNode> nodes = catalogNodes(state);
+            std::stable_partition(nodes.begin(), nodes.end(),
+                                  [&wanted](const CatalogNode& node) { return node.name == wanted.near; });
             json.beginArray();
-            for (const CatalogNode& node : catalogNodes(state))
+            for (const CatalogNode& node : nodes)
               if (hasMeta(node, wanted.nodeMeta)) writeNode(json, node, datacenter_);
             json.endArray();
           });
@@ -104,7 +114,7 @@ void CatalogHandler::instances(http::Call& call, void (CatalogHandler::*write)(J
                                                                                const ServiceView&) const) {
   const Parameters parameters(call.request.query);
   const InstanceQuery query{call.path[0], parameters.all("tag"), nodeMetaIn(parameters),
-                            parameters.has("passing")};
+                            parameters.flag("passing"), nearIn(parameters, api_)};
   answerRead(
       api_, call, parameters,
       {[service = query.service](const ClusterState& state) { return instancesChangedAt(state, service); },
@@ -165,6 +175,9 @@ void CatalogHandler::writeNodeWithServices(JsonText& json, const ClusterState& s
   json.beginObject().key("Node");
   writeNode(json, *node, datacenter_);
   json.key("Services").beginObject();
+  const NodeRecord* member = state.findNode(name);
+  if (member != nullptr && findService(state, name, kOwnService) == nullptr)
+    writeService(json.key(kOwnService), ownInstance(*member));
   const std::string prefix = keyOnNode(name, "");
   for (auto at = state.services.after(prefix); at && at->key.starts_with(prefix); ++at) {
     json.key(at->value->spec.id);

@@ -15,6 +15,7 @@ namespace clusterkit::consul {
 struct Wanted {
   std::string name;
   NodeMeta nodeMeta;
+  std::string near;  // this node comes first
 };
 
 class CatalogHandler {

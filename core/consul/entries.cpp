@@ -4,15 +4,19 @@
 
 namespace clusterkit::consul {
 
-void writeEntry(JsonText& json, const ClusterState& state, std::string_view key, const ConsulValue& value,
-                WithValue withValue) {
+std::string_view holderOf(const ClusterState& state, std::string_view key) {
+  const LockRecord* lock = state.findLock(LockSpace::Consul, key);
+  return lock != nullptr ? lock->session : std::string_view();
+}
+
+void writeEntry(JsonText& json, std::string_view key, const ConsulValue& value, std::string_view holder) {
   json.beginObject().field("Key", key).key("Value");
-  if (value.bytes.empty() || withValue == WithValue::No)
+  if (value.bytes.empty())
     json.null();
   else
     json.string(toBase64(value.bytes));
   json.field("Flags", value.flags);
-  if (const LockRecord* lock = state.findLock(LockSpace::Consul, key)) json.field("Session", lock->session);
+  if (!holder.empty()) json.field("Session", holder);
   json.field("LockIndex", value.timesLocked).field("CreateIndex", value.createdAt.value);
   json.field("ModifyIndex", value.changedAt.value).endObject();
 }
@@ -21,7 +25,7 @@ std::string entriesBelow(const ClusterState& state, std::string_view prefix) {
   JsonText json;
   json.beginArray();
   for (auto at = state.consulValues.from(prefix); at && at->key.starts_with(prefix); ++at)
-    writeEntry(json, state, at->key, at->value);
+    writeEntry(json, at->key, at->value, holderOf(state, at->key));
   return json.endArray().take();
 }
 

@@ -9,11 +9,11 @@
 
 namespace clusterkit::consul {
 
-enum class WithValue : std::uint8_t { No, Yes };
+// The session that holds the key; empty: none does.
+std::string_view holderOf(const ClusterState& state, std::string_view key);
 
 // {"Key":…,"Value":…,"Flags":…,"Session"?:…,"LockIndex":…,"CreateIndex":…,"ModifyIndex":…}
-void writeEntry(JsonText& json, const ClusterState& state, std::string_view key, const ConsulValue& value,
-                WithValue withValue = WithValue::Yes);
+void writeEntry(JsonText& json, std::string_view key, const ConsulValue& value, std::string_view holder);
 
 // Arrays; empty ones are for the caller to answer.
 std::string entriesBelow(const ClusterState& state, std::string_view prefix);

@@ -12,49 +12,52 @@ using http::JsonBody;
 
 constexpr std::size_t kCatalogBytes = 128 * 1024;
 
-void putCheck(ServiceRecord& record, ServiceCheck check) {
-  std::erase_if(record.checks,
-                [&check](const ServiceCheck& other) { return other.spec.id == check.spec.id; });
-  record.checks.push_back(std::move(check));
-}
-
-// With the checks that it has already.
-ServiceRecord nodeIn(const JsonBody& body, const ClusterState& state, const std::string& name) {
+// None: it is a member of the cluster.
+std::optional<ServiceRecord> externalNodeIn(const JsonBody& body, const ClusterState& state,
+                                            const std::string& name) {
+  if (state.findNode(name) != nullptr) return std::nullopt;
+  const ServiceRecord* present = findService(state, name, "");
+  const bool skipped = present != nullptr && body.flag("SkipNodeUpdate").value_or(false);
+  if (!skipped && body.text("Address").value_or("").empty()) http::refuseRequest("Must provide address");
   ServiceRecord node;
-  if (const ServiceRecord* present = findService(state, name, "")) {
-    if (body.flag("SkipNodeUpdate").value_or(false)) return *present;
-    node.checks = present->checks;
-  }
   node.node = name;
   node.external = true;
   node.spec.address = body.text("Address").value_or("");
   if (const auto meta = body.object("NodeMeta")) node.spec.meta = meta->textMap();
+  if (skipped) node.spec = present->spec;
   return node;
+}
+
+// For a request that has only checks. Apply adds the attached checks as they are by then.
+ServiceRecord presentService(const ClusterState& state, const std::string& node, const std::string& id) {
+  const ServiceRecord* present = findService(state, node, id);
+  if (present == nullptr) fail("node " + node + " has no service \"" + id + "\"");
+  ServiceRecord service = *present;
+  std::erase_if(service.checks, [](const ServiceCheck& check) { return check.spec.attached; });
+  return service;
 }
 
 RegisterService commandIn(const JsonBody& body, const ClusterState& state) {
   const std::string name = body.text("Node").value_or("");
-  if (name.empty() || !body.has("Address")) http::refuseRequest("Must provide node and address");
-  const bool external = state.findNode(name) == nullptr;
-  std::optional<ServiceRecord> node, service;
-  if (external) node = nodeIn(body, state, name);
+  if (name.empty()) http::refuseRequest("Must provide node");
+  std::optional<ServiceRecord> node = externalNodeIn(body, state, name), service;
   if (const auto described = body.object("Service")) {
     service = serviceIn(*described, name);
-    service->external = external;
-    if (const ServiceRecord* present = findService(state, name, service->spec.id))
-      service->checks = present->checks;
+    service->external = node.has_value();
+    if (findService(state, name, service->spec.id) != nullptr)
+      service->checks = presentService(state, name, service->spec.id).checks;
   }
   std::vector<JsonBody> checks = body.objects("Checks");
   if (auto one = body.object("Check")) checks.push_back(*std::move(one));
   for (const JsonBody& check : checks) {
+    // A member runs its checks itself, and would not take over the status that is told here.
+    if (!node) http::refuseRequest("node " + name + " is a member of the cluster; register its checks there");
     const std::string of = check.text("ServiceID").value_or("");
-    ServiceRecord* owner =
-        of.empty() ? (node ? &*node : nullptr) : (service && service->spec.id == of ? &*service : nullptr);
-    if (owner == nullptr)
-      http::refuseRequest(of.empty()
-                              ? "node " + name + " is a member of the cluster; register its checks there"
-                              : "check of service \"" + of + "\", which is not in this request");
-    putCheck(*owner, reportedCheckIn(check));
+    if (!of.empty() && !service) service = presentService(state, name, of);
+    if (!of.empty() && service->spec.id != of)
+      http::refuseRequest("checks of the services \"" + service->spec.id + "\" and \"" + of +
+                          "\"; allowed is one service in a request");
+    attachCheck(of.empty() ? *node : *service, reportedCheckIn(check));
   }
   if (!node && !service)
     http::refuseRequest("node " + name + " is a member of the cluster, and there is no Service");
@@ -76,7 +79,7 @@ void ExternalNodes::add(http::Call& call) const {
   const JsonBody body(call.request.body, JsonBody::Names::AnyCase);
   requireDatacenter(body.text("Datacenter").value_or(""), datacenter_);
   propose(api_, call, commandIn(body, *api_.state()), [](const Outcome& outcome) {
-    if (!outcome.applied()) fail(outcome.message);
+    requireApplied(outcome);
     return sayTrue();
   });
 }
@@ -96,7 +99,7 @@ void ExternalNodes::remove(http::Call& call) const {
     const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(node, check));
     if (owner == nullptr) return call.responder.respond(sayTrue());
     ServiceRecord record = *findService(*state, node, *owner);
-    std::erase_if(record.checks, [&check](const ServiceCheck& other) { return other.spec.id == check; });
+    dropCheck(record, check);
     const std::uint64_t version = record.changedAt.value;
     return propose(api_, call, RegisterService{std::move(record), version}, answer);
   }

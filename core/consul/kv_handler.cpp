@@ -32,7 +32,7 @@ http::Response entryResponse(const ClusterState& state, const std::string& key) 
   if (value == nullptr) return absent();
   JsonText json;
   json.beginArray();
-  writeEntry(json, state, key, *value);
+  writeEntry(json, key, *value, holderOf(state, key));
   return http::jsonResponse(json.endArray().take());
 }
 

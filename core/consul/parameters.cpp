@@ -37,11 +37,21 @@ std::vector<std::string> Parameters::all(std::string_view name) const {
 
 std::optional<std::uint64_t> Parameters::number(std::string_view name) const {
   const std::string* value = find(name);
-  if (value == nullptr || value->empty()) return std::nullopt;
+  if (value == nullptr) return std::nullopt;
   const auto number = http::parseDecimal(*value);
   if (!number)
     http::refuseRequest("Invalid " + std::string(name) + ": it must be a number, not '" + *value + "'");
   return number;
+}
+
+bool Parameters::flag(std::string_view name) const {
+  const std::string* value = find(name);
+  if (value == nullptr) return false;
+  for (const char* yes : {"", "1", "t", "T", "true", "True", "TRUE"})
+    if (*value == yes) return true;
+  for (const char* no : {"0", "f", "F", "false", "False", "FALSE"})
+    if (*value == no) return false;
+  http::refuseRequest("Invalid " + std::string(name) + ": it must be true or false, not '" + *value + "'");
 }
 
 Parameters::Consistency Parameters::consistency() const {
@@ -50,7 +60,9 @@ Parameters::Consistency Parameters::consistency() const {
   return has("stale") ? Consistency::Local : Consistency::Linearizable;
 }
 
-LogIndex Parameters::waitBehind() const { return LogIndex(number("index").value_or(0)); }
+LogIndex Parameters::waitBehind() const {
+  return LogIndex(text("index").empty() ? 0 : number("index").value_or(0));
+}
 
 Duration Parameters::wait() const {
   const std::string value = text("wait");

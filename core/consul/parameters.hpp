@@ -20,6 +20,8 @@ class Parameters {
   std::string text(std::string_view name) const;  // empty when it is not there
   std::vector<std::string> all(std::string_view name) const;
   std::optional<std::uint64_t> number(std::string_view name) const;
+  // Also true without a value; "false" and "0" switch it off.
+  bool flag(std::string_view name) const;
 
   // Whose state answers. Local: this node's own, which may be behind.
   enum class Consistency : std::uint8_t { Linearizable, Local };

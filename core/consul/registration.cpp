@@ -1,10 +1,10 @@
 #include "consul/registration.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "consul/errors.hpp"
 #include "consul/go_duration.hpp"
+#include "host/utf8.hpp"
 #include "http/service_message.hpp"
 
 namespace clusterkit::consul {
@@ -15,11 +15,16 @@ using http::JsonBody;
 
 constexpr Duration kTimeout = 10s, kShortestRemoval = 1min, kShortestInterval = 10ms;
 
-Duration timeIn(const JsonBody& body, const char* name, Duration otherwise) {
-  if (!body.has(name)) return otherwise;
+// Some clients send every field, and leave empty what they do not mean.
+bool isGiven(const JsonBody& body, std::string_view name) {
+  return body.isText(name) ? body.text(name) != "" : body.has(name);
+}
+
+// Zero when it is not given, and clients write zero for "not given".
+Duration timeIn(const JsonBody& body, const char* name) {
+  if (!isGiven(body, name)) return {};
   if (!body.isText(name)) return Duration(body.number(name).value_or(0));
-  const std::string text = *body.text(name);
-  if (text.empty()) return otherwise;
+  const std::string text = body.requiredText(name);
   const auto time = parseGoDuration(text);
   if (!time)
     http::refuseRequest("Request decode failed: " + std::string(name) + " is no time: '" + text + "'");
@@ -36,10 +41,15 @@ void readHeaders(const JsonBody& body, CheckSpec& spec) {
   }
 }
 
-void readProgram(const JsonBody& body, CheckSpec& spec) {
+// Empty: the check runs none.
+std::vector<std::string> programIn(const JsonBody& body) {
   std::vector<std::string> words = body.texts("Args");
   if (words.empty()) words = body.texts("ScriptArgs");
-  if (words.empty()) words = {"/bin/sh", "-c", body.text("Script").value_or("")};
+  if (words.empty() && isGiven(body, "Script")) words = {"/bin/sh", "-c", body.requiredText("Script")};
+  return words;
+}
+
+void takeProgram(std::vector<std::string> words, CheckSpec& spec) {
   if (words.front().find('/') == std::string::npos)
     words.insert(words.begin(), "/usr/bin/env");  // found by its name
   spec.kind = CheckKind::Script;
@@ -48,37 +58,46 @@ void readProgram(const JsonBody& body, CheckSpec& spec) {
 }
 
 bool hasAny(const JsonBody& body, std::initializer_list<const char*> names) {
-  return std::any_of(names.begin(), names.end(), [&body](const char* name) { return body.has(name); });
+  return std::any_of(names.begin(), names.end(), [&body](const char* name) { return isGiven(body, name); });
 }
 
 void readKind(const JsonBody& body, CheckSpec& spec) {
   if (hasAny(body, {"GRPC", "UDP", "DockerContainerID", "AliasNode", "AliasService", "H2PING", "OSService"}))
     http::refuseRequest("this kind of check is not supported; use TTL, HTTP, TCP or Args");
-  if (!body.text("HTTP").value_or("").empty()) {
+  std::vector<std::string> program = programIn(body);
+  const Duration ttl = timeIn(body, "TTL");
+  if (isGiven(body, "HTTP") + isGiven(body, "TCP") + !program.empty() + (ttl > Duration{}) != 1)
+    http::refuseRequest("Check type is not valid: it needs exactly one of TTL, HTTP, TCP and Args");
+  if (isGiven(body, "HTTP")) {
     spec.kind = CheckKind::Http;
     spec.target = *body.text("HTTP");
     spec.method = body.text("Method").value_or("");
     spec.body = body.text("Body").value_or("");
     spec.anyCertificate = body.flag("TLSSkipVerify").value_or(false);
+    spec.serverName = body.text("TLSServerName").value_or("");
     readHeaders(body, spec);
-  } else if (!body.text("TCP").value_or("").empty()) {
+  } else if (isGiven(body, "TCP")) {
     spec.kind = CheckKind::Tcp;
     spec.target = *body.text("TCP");
-  } else if (hasAny(body, {"Args", "ScriptArgs", "Script"})) {
-    readProgram(body, spec);
+  } else if (!program.empty()) {
+    takeProgram(std::move(program), spec);
   } else {
-    spec.interval = timeIn(body, "TTL", {});
-    if (spec.interval <= Duration{})
-      http::refuseRequest("Check type is not valid: it needs a TTL, HTTP, TCP or Args");
-    spec.interval = std::max(spec.interval, kShortestInterval);
+    spec.interval = std::max(ttl, kShortestInterval);
     return;
   }
-  spec.interval = timeIn(body, "Interval", {});
-  spec.timeout = timeIn(body, "Timeout", kTimeout);
+  spec.interval = timeIn(body, "Interval");
+  spec.timeout = timeIn(body, "Timeout");
   if (spec.interval <= Duration{})
     http::refuseRequest("Check type is not valid: Interval must be > 0 for this check");
   spec.interval = std::max(spec.interval, kShortestInterval);
-  spec.timeout = std::max(spec.timeout, kShortestInterval);
+  spec.timeout = spec.timeout == Duration{} ? kTimeout : std::max(spec.timeout, kShortestInterval);
+}
+
+// How some clients write "no check".
+bool isBlank(const JsonBody& body) {
+  const std::vector<std::string> names = body.names();
+  return std::none_of(names.begin(), names.end(),
+                      [&body](const std::string& name) { return isGiven(body, name); });
 }
 
 std::string idIn(const JsonBody& body) {
@@ -103,7 +122,7 @@ ServiceCheck checkIn(const JsonBody& body, const std::string& defaultId) {
   check.spec.name = body.text("Name").value_or("");
   check.spec.notes = body.text("Notes").value_or("");
   readKind(body, check.spec);
-  check.spec.deregisterAfter = timeIn(body, "DeregisterCriticalServiceAfter", {});
+  check.spec.deregisterAfter = timeIn(body, "DeregisterCriticalServiceAfter");
   if (check.spec.deregisterAfter > Duration{})
     check.spec.deregisterAfter = std::max(check.spec.deregisterAfter, kShortestRemoval);
   check.status = statusIn(body).value_or(CheckStatus::Critical);
@@ -116,7 +135,7 @@ ServiceCheck reportedCheckIn(const JsonBody& body) {
   check.spec.name = body.text("Name").value_or("");
   if (check.spec.id.empty()) check.spec.id = check.spec.name;
   check.spec.notes = body.text("Notes").value_or("");
-  check.output = body.text("Output").value_or("");
+  check.output = cutUtf8(body.text("Output").value_or(""), kMaxCheckOutput);
   check.status = statusIn(body).value_or(CheckStatus::Critical);
   return check;
 }
@@ -139,14 +158,17 @@ ServiceRecord serviceIn(const JsonBody& body, const NodeId& node) {
   service.enableTagOverride = body.flag("EnableTagOverride").value_or(false);
   if (const auto weights = body.object("Weights")) {
     const auto weight = [&weights](const char* name) {
-      return static_cast<std::uint32_t>(
-          std::min<std::uint64_t>(weights->number(name).value_or(1), kMaxServiceWeight));
+      const std::uint64_t number = weights->number(name).value_or(1);
+      if (number > kMaxServiceWeight)
+        http::refuseRequest("Weights." + std::string(name) + " " + std::to_string(number) +
+                            " is above 65535");
+      return static_cast<std::uint32_t>(number);
     };
     service.passingWeight = weight("Passing");
     service.warningWeight = weight("Warning");
   }
   std::vector<JsonBody> checks = body.objects("Checks");
-  if (auto one = body.object("Check")) checks.push_back(*std::move(one));
+  if (auto one = body.object("Check"); one && !isBlank(*one)) checks.insert(checks.begin(), *std::move(one));
   http::checkRegistration(spec);
   for (std::size_t i = 0; i < checks.size(); ++i)
     service.checks.push_back(checkIn(checks[i], defaultCheckId(spec.id, i, checks.size())));

@@ -26,6 +26,7 @@ void readTtl(const JsonBody& body, SessionSpec& spec) {
   const std::string text = body.text("TTL").value_or("");
   if (text.empty()) return;
   const auto ttl = parseGoDuration(text);
+  if (ttl == Duration::zero()) return;
   if (!ttl || *ttl < kShortestTtl || *ttl > kLongestTtl)
     fail("Invalid Session TTL '" + text + "', must be between [10s=24h0m0s]");
   spec.ttl = 2 * *ttl;
@@ -145,7 +146,7 @@ void SessionHandler::addTo(http::Router& router) {
 void SessionHandler::create(http::Call& call) const {
   const JsonBody body(call.request.body, JsonBody::Names::AnyCase);
   propose(api_, call, CreateSession{specIn(body, api_.node().id)}, [this](const Outcome& outcome) {
-    if (!outcome.applied()) fail(outcome.message);
+    requireApplied(outcome);
     JsonText json;
     json.beginObject().field("ID", sessionId(api_.state()->facts->seed, outcome.index)).endObject();
     return http::jsonResponse(json.take());

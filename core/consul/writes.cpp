@@ -1,13 +1,12 @@
 #include "consul/writes.hpp"
 
+#include "consul/errors.hpp"
+
 namespace clusterkit::consul {
-namespace {
 
 http::WriteOptions optionsFor(const http::Call& call) {
   return {answerDeadline(), std::nullopt, std::string(call.by)};
 }
-
-}  // namespace
 
 void propose(http::ClusterApi& api, http::Call& call, CommandBody command, Respond respond) {
   http::WriteOptions options = optionsFor(call);
@@ -22,6 +21,11 @@ void proposeLocks(http::ClusterApi& api, http::Call& call, CommandBody command, 
 }
 
 http::Response sayTrue() { return http::jsonResponse("true"); }
+
+void requireApplied(const Outcome& outcome) {
+  if (outcome.code == OutcomeCode::InvalidArgument) http::refuseRequest(outcome.message);
+  if (!outcome.applied()) fail(outcome.message);
+}
 
 http::Response trueOrFalse(const Outcome& outcome) {
   switch (outcome.code) {

@@ -12,6 +12,7 @@ namespace clusterkit::consul {
 inline constexpr std::chrono::seconds kAnswerTime{3};
 
 inline MonotonicTime answerDeadline() { return std::chrono::steady_clock::now() + kAnswerTime; }
+http::WriteOptions optionsFor(const http::Call& call);
 
 using Respond = std::function<http::Response(const Outcome&)>;
 
@@ -23,5 +24,7 @@ void proposeLocks(http::ClusterApi& api, http::Call& call, CommandBody command, 
 // "true" for what was done, "false" when another change or another holder was faster. Everything else is an error.
 http::Response trueOrFalse(const Outcome& outcome);
 http::Response sayTrue();
+// Throws: 400 for bad input, which clients do not send again, and 500 for every other refusal.
+void requireApplied(const Outcome& outcome);
 
 }  // namespace clusterkit::consul

@@ -14,11 +14,6 @@ constexpr Duration kChangeLimit = 10s;  // of a change of the cluster
 constexpr std::size_t kLoggedOutput = 200;
 constexpr std::size_t kMostAtOnce = 200;  // with 4 KiB each
 
-bool has(const ServiceRecord& service, const std::string& check) {
-  return std::any_of(service.checks.begin(), service.checks.end(),
-                     [&check](const ServiceCheck& one) { return one.spec.id == check; });
-}
-
 std::string problemIn(const http::Answer<Outcome>& answer) {
   if (const auto* failure = std::get_if<http::Failure>(&answer)) return failure->message;
   return std::get<Outcome>(answer).message;
@@ -62,13 +57,13 @@ void ServiceChecks::follow() {
     const auto after = now.find(id);
     if (after != now.end() && after->second == before) continue;
     for (const ServiceCheck& check : before->checks)
-      if (after == now.end() || !has(*after->second, check.spec.id)) runner_.remove(check.spec.id);
+      if (after == now.end() || !hasCheck(*after->second, check.spec.id)) runner_.remove(check.spec.id);
   }
   for (const auto& [id, service] : now) {
     const auto before = services_.find(id);
     if (before != services_.end() && before->second == service) continue;
     for (const ServiceCheck& check : service->checks)
-      runner_.put({id, check.spec, check.status, service->fixed, !check.output.empty()});
+      runner_.put({id, check.spec, check.status, service->configures(check), !check.output.empty()});
   }
   services_ = std::move(now);
   registerConfigured(*state);
@@ -146,9 +141,15 @@ void ServiceChecks::told(const http::Answer<Outcome>& answer) {
 void ServiceChecks::removeExpired() {
   for (const std::string& service : runner_.schedule().expired(loop_.now())) {
     if (service.empty()) continue;  // a check of the node itself, which stays
-    log_.warn("service_removed",
-              {{"service", service}, {"reason", "critical for longer than deregister_after"}});
-    propose(DeregisterService{self_.node, service}, loop_.now() + kChangeLimit, [](const auto&) {});
+    propose(DeregisterService{self_.node, service}, loop_.now() + kChangeLimit,
+            [this, service](const auto& answer) {
+              const auto* outcome = std::get_if<Outcome>(&answer);
+              if (outcome != nullptr && outcome->applied())
+                log_.warn("service_removed",
+                          {{"service", service}, {"reason", "critical for longer than deregister_after"}});
+              else  // the schedule names the service again
+                log_.debug("checks_not_told", {{"reason", problemIn(answer)}});
+            });
   }
 }
 

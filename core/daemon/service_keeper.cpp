@@ -34,8 +34,12 @@ void ServiceKeeper::configure(ConfiguredServices configured) {
 
 std::string ServiceKeeper::refusalOf(const ServiceRecord& service) const {
   const auto configured = configured_.read();
+  CheckRules rules = configured->rules;
+  // Another node says in the status of a check what it does not allow.
+  if (service.node != self_.node) rules.scripts = rules.registeredScripts = true;
   for (const ServiceCheck& check : service.checks)
-    if (std::string refusal = clusterkit::refusalOf(check.spec, false, configured->rules); !refusal.empty())
+    if (std::string refusal = clusterkit::refusalOf(check.spec, service.configures(check), rules);
+        !refusal.empty())
       return "check " + check.spec.id + ": " + refusal;
   return {};
 }

@@ -9,7 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kMaxParts = 64;  // arguments, headers
+constexpr std::size_t kMaxCheckIdBytes = 256;  // room for the id of its service, and a prefix
+constexpr std::size_t kMaxParts = 64;          // arguments, headers
 constexpr std::size_t kMaxBodyBytes = 16 * 1024;
 constexpr Duration kShortest = 10ms, kLongest = 24h * 365;
 
@@ -47,6 +48,7 @@ std::string faultOf(const CheckSpec& spec) {
     if (!isWord(name) || !isServiceText(value))
       return "a header has letters, digits and '-' as its name, and one line";
   if (!spec.method.empty() && !isWord(spec.method)) return "the method is one word";
+  if (!isServiceText(spec.serverName)) return "the server name is one line of up to 1024 bytes";
   if (spec.body.size() > kMaxBodyBytes) return "the body has more than 16 KiB";
   return faultOfTimes(spec);
 }
@@ -77,7 +79,8 @@ std::string defaultCheckId(const std::string& service, std::size_t number, std::
 }
 
 std::string checkCheckSpec(const CheckSpec& spec) {
-  if (!isServiceName(spec.id)) return "a check's id must have 1 to 128 bytes without control characters";
+  if (spec.id.empty() || spec.id.size() > kMaxCheckIdBytes || !isServiceText(spec.id))
+    return "a check's id must have 1 to 256 bytes without control characters";
   const std::string fault = faultOf(spec);
   return fault.empty() ? fault : "check " + spec.id + ": " + fault;
 }

@@ -42,6 +42,9 @@ struct CheckSpec {
   Duration interval{};                         // between two runs; of a TTL its time to live, 0: for ever
   Duration timeout{};                          // of one run
   Duration deregisterAfter{};                  // a service that is critical for so long is removed; 0: never
+  std::string serverName = {};  // of HTTPS: the name that the certificate must have; empty: the URL's host
+  // Registered apart from its service, as a maintenance is. It stays when the service is registered again.
+  bool attached = false;
 
   friend bool operator==(const CheckSpec&, const CheckSpec&) = default;
 };

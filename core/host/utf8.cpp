@@ -50,4 +50,17 @@ bool isUtf8(std::string_view bytes) noexcept {
   }
 }
 
+std::string cutUtf8(std::string_view bytes, std::size_t limit) {
+  constexpr std::string_view kReplacement = "\xef\xbf\xbd";
+  std::string text;
+  while (!bytes.empty()) {
+    const std::size_t length = utf8SequenceLength(bytes);
+    const std::string_view next = length > 0 ? bytes.substr(0, length) : kReplacement;
+    if (text.size() + next.size() > limit) break;
+    text += next;
+    bytes.remove_prefix(length > 0 ? length : 1);
+  }
+  return text;
+}
+
 }  // namespace clusterkit

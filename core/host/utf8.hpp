@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace clusterkit {
@@ -9,5 +10,7 @@ namespace clusterkit {
 bool isUtf8(std::string_view bytes) noexcept;
 // Length of the well-formed sequence at the start of `bytes`, 0 when there is none.
 std::size_t utf8SequenceLength(std::string_view bytes) noexcept;
+// The beginning of `bytes` in whole characters, at most `limit` bytes. What is no UTF-8 becomes U+FFFD.
+std::string cutUtf8(std::string_view bytes, std::size_t limit);
 
 }  // namespace clusterkit

@@ -12,7 +12,7 @@ namespace clusterkit::http {
 class ServiceApi {
  public:
   virtual ~ServiceApi() = default;
-  // Why this node could not run the checks of such a service; empty: it can.
+  // Why the checks of such a service could not run, as far as this node knows; empty: they can.
   virtual std::string refusalOf(const ServiceRecord& service) const = 0;
   // What a service says of itself by a check with a time to live. Another status than before is known to the cluster when it
   // answers. NotFound: this node has no such check.

@@ -61,6 +61,7 @@ void takeTarget(CheckSpec& spec, const JsonBody& body) {
   if (const auto headers = body.object("headers")) spec.headers = headers->textMap();
   spec.body = body.text("body").value_or("");
   spec.anyCertificate = body.flag("any_certificate").value_or(false);
+  spec.serverName = body.text("server_name").value_or("");
 }
 
 ServiceCheck parseCheck(const JsonBody& body, const std::string& fallbackId) {
@@ -71,7 +72,7 @@ ServiceCheck parseCheck(const JsonBody& body, const std::string& fallbackId) {
     body.allowOnly({"id", "name", "notes", "status", "deregister_after", "ttl"});
   else if (spec.kind == CheckKind::Http)
     body.allowOnly({"id", "name", "notes", "status", "deregister_after", "interval", "timeout", "http",
-                    "method", "headers", "body", "any_certificate"});
+                    "method", "headers", "body", "any_certificate", "server_name"});
   else
     body.allowOnly(
         {"id", "name", "notes", "status", "deregister_after", "interval", "timeout", toString(spec.kind)});

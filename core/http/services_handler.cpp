@@ -58,7 +58,7 @@ const ServiceRecord& require(const ClusterState& state, const NodeId& node, cons
 std::string onlyTtlOf(const ServiceRecord& service) {
   std::string found;
   for (const ServiceCheck& check : service.checks) {
-    if (check.spec.kind != CheckKind::Ttl) continue;
+    if (check.spec.kind != CheckKind::Ttl || check.spec.attached) continue;
     if (!found.empty())
       refuseRequest("service " + service.spec.id +
                     " has several checks with a time to live: name one with ?check=");
@@ -131,13 +131,13 @@ void ServicesHandler::put(Call& call) const {
   ServiceRecord service = parseService(JsonBody(call.request), node, name, id);
   if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
   checkRegistration(service.spec);
-  const ServiceRecord* present = findService(*cluster_.state(), node, id);
+  const auto state = cluster_.state();
+  const ServiceRecord* present = findService(*state, node, id);
   if (present != nullptr && present->spec.service != name)
     throw RequestError(ErrorCode::conflict,
                        "id " + id + " on node " + node + " is taken by service " + present->spec.service,
                        Applied::no);
-  // What another node lets its checks do, that node says in the status of the check.
-  if (std::string refusal = node == cluster_.node().id ? services_.refusalOf(service) : ""; !refusal.empty())
+  if (std::string refusal = services_.refusalOf(service); !refusal.empty())
     refuseRequest("service " + id + ": " + refusal);
   proposeFor(cluster_, call, RegisterService{std::move(service)}, [this, node, id](const Outcome&) {
     return jsonResponse(instanceJson(*cluster_.state(), node, id));
@@ -148,9 +148,9 @@ void ServicesHandler::remove(Call& call) const {
   const Query query(call.request.query, {"node"});
   const std::string &name = call.path[0], &id = call.path[1];
   const NodeId node = nodeIn(query.text("node"));
+  const auto state = cluster_.state();
   // With an Idempotency-Key it may be gone because of this request.
-  if (call.request.headers.find("Idempotency-Key") == nullptr) {
-    const auto state = cluster_.state();
+  if (call.request.headers.find("Idempotency-Key") == nullptr || findService(*state, node, id) != nullptr) {
     requireServices(*state);
     require(*state, node, name, id);
   }
@@ -169,8 +169,7 @@ void ServicesHandler::report(Call& call, CheckStatus status) const {
   requireServices(*state);
   const ServiceRecord& service = require(*state, cluster_.node().id, name, id);
   const auto asked = query.text("check");
-  const auto isAsked = [&asked](const ServiceCheck& check) { return check.spec.id == *asked; };
-  if (asked && std::none_of(service.checks.begin(), service.checks.end(), isAsked))
+  if (asked && !hasCheck(service, *asked))
     throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);
   const std::string check = asked ? *asked : onlyTtlOf(service);
   services_.reportCheck({check, status, query.text("note").value_or("")}, clusterDeadline(),

@@ -41,7 +41,7 @@ class Stream {
     std::size_t bytes = 0;
   };
 
-  // Read and write do it by the way.
+  // read() does it by the way. write() receives nothing, so whoever writes first calls this until established().
   State shakeHands();
   bool established() const { return established_; }
 

@@ -10,6 +10,8 @@
 #include "support/answering_server.hpp"
 #include "support/dripping_server.hpp"
 #include "support/eventually.hpp"
+#include "support/process.hpp"
+#include "support/test_authority.hpp"
 
 namespace clusterkit {
 namespace {
@@ -150,6 +152,28 @@ TEST_F(Checks, ScriptsRunOnlyWhereTheyAreAllowed) {
               HasSubstr("[checks] registered_scripts = true"));
   rules_.scripts = false;
   EXPECT_THAT(run(script).output, HasSubstr("[checks] scripts = true"));
+}
+
+TEST_F(Checks, AnHttpsCheckWantsAKnownAuthorityAndTheRightName) {
+  const test::TestAuthority authority;
+  const test::Certificate own = authority.issue("web", {.commonName = "web", .hosts = "DNS:web.example"});
+  const std::string address = "127.0.0.1:" + std::to_string(test::freePort());
+  const test::Process server({{"/usr/bin/openssl", "s_server", "-www", "-accept", address, "-cert",
+                               own.certificate, "-key", own.key},
+                              authority.folder() / "log",
+                              {}});
+  CheckSpec spec = check(CheckKind::Http, "https://" + address + "/");
+  const auto found = [&] { return run(spec, CheckStatus::Warning); };
+  spec.anyCertificate = true;
+  ASSERT_TRUE(test::eventually([&] { return found().status == CheckStatus::Passing; })) << found().output;
+
+  spec.anyCertificate = false;
+  spec.serverName = "web.example";
+  EXPECT_THAT(found().output, StartsWith("TLS: ")) << "the authority is unknown";
+  rules_.authorities = authority.file();
+  EXPECT_THAT(found().output, StartsWith("HTTP 200"));
+  spec.serverName.clear();
+  EXPECT_THAT(found().output, StartsWith("TLS: ")) << "the certificate does not name the address";
 }
 
 }  // namespace

@@ -40,6 +40,7 @@ TEST_F(ServiceCommand, SaysWhatIsWrong) {
   EXPECT_THAT(refusal({"web", "--prot", "80"}), HasSubstr("'--prot' is no option"));
   EXPECT_THAT(refusal({"web", "--port"}), HasSubstr("--port has no value"));
   EXPECT_THAT(refusal({"web", "--port", "http"}), HasSubstr("--port 'http' is no number"));
+  EXPECT_THAT(refusal({"web", "--interval", "1s"}), HasSubstr("--interval needs a check"));
   EXPECT_THAT(refusal({"web", "--meta", "rack"}), HasSubstr("allowed is KEY=VALUE"));
   EXPECT_THAT(refusal({"web", "--ttl", "1s", "--tcp", "a:1"}),
               HasSubstr("one of --http, --tcp, --ttl and --script"));

@@ -1,3 +1,4 @@
+#include "cluster/services.hpp"
 #include "consul_fixture.hpp"
 
 namespace clusterkit::consul {
@@ -88,6 +89,49 @@ TEST_F(ConsulAgent, AProgramRunsOnlyWhereTheNodeAllowsIt) {
       put("agent/service/register", R"({"Name":"web","Check":{"Args":["/bin/true"],"Interval":"1s"}})");
   EXPECT_EQ(refusal.status, 500);
   EXPECT_EQ(refusal.body, services_.refusal);
+  EXPECT_EQ(bodyOf("agent/services"), "{}");
+}
+
+TEST_F(ConsulAgent, AServiceThatRegistersAgainStaysInMaintenance) {
+  put("agent/service/register", R"({"Name":"web","Check":{"CheckID":"old","TTL":"10s"}})");
+  put("agent/check/register", R"({"Name":"disk","TTL":"10s","ServiceID":"web","Status":"passing"})");
+  EXPECT_EQ(put("agent/service/maintenance/web?enable=True").status, 200);
+  put("agent/service/register", R"({"Name":"web"})");
+  EXPECT_EQ(put("agent/check/pass/_service_maintenance:web").status, 400);
+  EXPECT_EQ(bodyOf("health/service/web?passing"), "[]");
+  EXPECT_THAT(bodyOf("agent/checks"), testing::AllOf(HasSubstr("disk"), Not(HasSubstr("old"))));
+
+  const std::uint64_t index = indexOf(get("health/service/web"));
+  put("agent/service/register", R"({"Name":"web"})");
+  EXPECT_EQ(indexOf(get("health/service/web")), index) << "nothing is new";
+  put("agent/service/register?replace-existing-checks=true", R"({"Name":"web"})");
+  EXPECT_EQ(bodyOf("agent/checks"), "{}");
+}
+
+TEST_F(ConsulAgent, EmptyFieldsCountAsNotGiven) {
+  EXPECT_EQ(put("agent/service/register", R"({"Name":"web","Check":{}})").status, 200);
+  ASSERT_EQ(
+      put("agent/check/register", R"({"Name":"up","HTTP":"https://127.0.0.1/","TLSServerName":"web.example",)"
+                                  R"("Interval":"1s","Timeout":"0s","TTL":"0s","TCP":"","Args":[]})")
+          .status,
+      200);
+  const CheckSpec check = findCheck(*cluster_.state(), "node-1", "up")->spec;
+  EXPECT_EQ(check.timeout, std::chrono::seconds(10));
+  EXPECT_EQ(check.serverName, "web.example");
+}
+
+TEST_F(ConsulAgent, TheLongestIdLeavesRoomForItsChecks) {
+  const std::string id(kMaxServiceNameBytes, 'i');
+  EXPECT_EQ(put("agent/service/register", R"({"Check":{"TTL":"1s"},"Name":")" + id + "\"}").status, 200);
+  EXPECT_EQ(put("agent/service/maintenance/" + id + "?enable=true").status, 200);
+}
+
+// Clients send a request again after a 500.
+TEST_F(ConsulAgent, BadInputIsA400AndRegistersNothing) {
+  for (const std::string field : {R"("Weights":{"Passing":70000})", R"("Tags":["a\nb"])",
+                                  R"("Check":{"TTL":"1s","TCP":"127.0.0.1:1","Interval":"1s"})"})
+    EXPECT_EQ(put("agent/service/register", R"({"Name":"web",)" + field + "}").status, 400) << field;
+  EXPECT_EQ(put("agent/service/deregister/").status, 400);
   EXPECT_EQ(bodyOf("agent/services"), "{}");
 }
 

@@ -38,6 +38,8 @@ TEST_F(ConsulCatalog, InstancesAreFilteredByTagsHealthAndNode) {
   EXPECT_EQ(ids(""), "ab");
   EXPECT_EQ(ids("?tag=eu&tag=v2"), "a");
   EXPECT_EQ(ids("?passing"), "a");
+  EXPECT_EQ(ids("?passing=false"), "ab");
+  EXPECT_EQ(bodyOf("health/checks/web?node-meta=zone:nowhere"), "[]");
   EXPECT_EQ(ids("?node-meta=zone:nowhere"), "");
   EXPECT_EQ(get("catalog/service/web?filter=Service.Port%3D%3D1").status, 400) << "never an unfiltered list";
   EXPECT_EQ(bodyOf("catalog/service/none"), "[]");
@@ -94,6 +96,33 @@ TEST_F(ConsulCatalog, ChecksAreListedByNodeAndByStatus) {
   EXPECT_THAT(bodyOf("health/state/passing"), Not(HasSubstr("service:web")));
   EXPECT_THAT(bodyOf("health/state/any"), HasSubstr("serfHealth"));
   EXPECT_EQ(bodyOf("catalog/datacenters"), R"(["dc1"])");
+}
+
+TEST_F(ConsulCatalog, AMonitorReportsChecksWithoutDescribingTheService) {
+  put("catalog/register", R"({"Node":"n9","Address":"10.1.10.9","Service":{"Service":"db","Port":5432}})");
+  const auto report = [this](const std::string& fields) {
+    return put("catalog/register",
+               R"({"Node":"n9","SkipNodeUpdate":true,"Check":{"ServiceID":"db",)" + fields + "}}")
+        .body;
+  };
+  EXPECT_EQ(report(R"("Name":"disk","Status":"critical","Output":")" + std::string(5000, 'x') + '"'), "true");
+  EXPECT_EQ(report(R"("Name":"ping","Status":"passing")"), "true");
+  EXPECT_EQ(fieldIn(bodyOf("health/state/critical"), "Output").size(), 4096u);
+  report(R"("Name":"disk","Status":"passing")");
+  EXPECT_THAT(bodyOf("health/service/db?passing"), testing::AllOf(HasSubstr("10.1.10.9"), HasSubstr("5432")));
+}
+
+TEST_F(ConsulCatalog, ReadersOfAServiceHearOfEveryCheckOfItsNode) {
+  put("agent/service/register", R"({"Name":"web"})");
+  const std::uint64_t before = indexOf(get("health/service/web"));
+  put("agent/check/register", R"({"Name":"disk","TTL":"10s","Status":"passing"})");
+  EXPECT_GT(indexOf(get("health/service/web")), before);
+}
+
+TEST_F(ConsulCatalog, TheNearNodeComesFirst) {
+  cluster_.view.id = "node-2";
+  EXPECT_EQ(fieldIn(bodyOf("catalog/service/consul?near=_agent"), "Node"), "node-2");
+  EXPECT_EQ(fieldIn(bodyOf("catalog/nodes?near=node-3"), "Node"), "node-3");
 }
 
 }  // namespace

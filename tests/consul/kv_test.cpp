@@ -95,5 +95,13 @@ TEST_F(ConsulKv, WhatCannotBeMeantIsRefusedInOneLine) {
   EXPECT_EQ(put("kv/a", std::string(kMaxConsulValueBytes + 1, 'x')).status, 413);
 }
 
+// As a script sends it whose variable is not set.
+TEST_F(ConsulKv, AnEmptyConditionIsRefusedAndNotDropped) {
+  put("kv/a", "1");
+  EXPECT_EQ(put("kv/a?cas=", "2").status, 400);
+  EXPECT_EQ(request("DELETE", "kv/a?cas=").status, 400);
+  EXPECT_EQ(bodyOf("kv/a?raw&index="), "1");
+}
+
 }  // namespace
 }  // namespace clusterkit::consul

@@ -64,5 +64,9 @@ TEST_F(ConsulSessions, AreListedByNode) {
   EXPECT_EQ(put("session/create", R"({"Node":"elsewhere"})").status, 500);
 }
 
+TEST_F(ConsulSessions, ATtlOfZeroNeverExpires) {
+  EXPECT_THAT(bodyOf("session/info/" + newSession(R"({"TTL":"0s"})")), HasSubstr(R"("TTL":"")"));
+}
+
 }  // namespace
 }  // namespace clusterkit::consul

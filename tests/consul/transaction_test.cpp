@@ -1,3 +1,6 @@
+#include <list>
+#include <set>
+
 #include "consul_fixture.hpp"
 
 namespace clusterkit::consul {
@@ -52,10 +55,60 @@ TEST_F(ConsulTransactions, ReadsWhatItHasJustWritten) {
 
 TEST_F(ConsulTransactions, WhatIsNoTransactionIsRefused) {
   EXPECT_EQ(put("txn", "{}").status, 400);
-  EXPECT_EQ(put("txn", "[]").status, 400);
+  EXPECT_EQ(run(std::vector(129, op(R"("Verb":"set","Key":"a")"))).status, 400);
   EXPECT_EQ(run({op(R"("Verb":"paint","Key":"a")")}).body, "unknown KV verb \"paint\"");
   EXPECT_EQ(run({op(R"("Verb":"set","Key":"a","Value":"???")")}).status, 400);
   EXPECT_EQ(run({R"({"Node":{}})"}).status, 400);
+}
+
+TEST_F(ConsulTransactions, EachOperationSeesOnlyThoseBeforeIt) {
+  const std::string read = op(R"("Verb":"get","Key":"q/a")"), remove = op(R"("Verb":"delete","Key":"q/a")");
+  put("kv/q/a", "1");
+  EXPECT_EQ(fieldIn(run({read, op(R"("Verb":"set","Key":"q/a","Value":"Mg==")")}).body, "Value"), "MQ==");
+  EXPECT_THAT(run({remove, read}).body, HasSubstr(R"("OpIndex":1)"));
+  EXPECT_EQ(fieldIn(run({read, remove}).body, "Value"), "Mg==");
+  EXPECT_EQ(get("kv/q/a").status, 404);
+}
+
+TEST_F(ConsulTransactions, TakesAWholeTreeAway) {
+  const std::string read = op(R"("Verb":"get-tree","Key":"q/")");
+  put("kv/q/a", "1");
+  const std::string taken = run({read, op(R"("Verb":"delete-tree","Key":"q")"), read}).body;
+  EXPECT_EQ(fieldIn(taken, "Value"), "MQ==");
+  EXPECT_EQ(taken.find("q/a"), taken.rfind("q/a")) << "the second read finds nothing";
+  EXPECT_EQ(bodyOf("kv/?keys"), "[]");
+}
+
+TEST_F(ConsulTransactions, GivesTheIndexOfItsOwnWrite) {
+  const std::string written = run({op(R"("Verb":"set","Key":"a")")}).body;
+  const std::string index = get("kv/a").header("X-Consul-Index");
+  EXPECT_THAT(written, HasSubstr("\"CreateIndex\":" + index + ",\"ModifyIndex\":" + index + "}"));
+}
+
+TEST_F(ConsulTransactions, ClientsThatSwapAtOnceEachGetAnotherValue) {
+  put("kv/baton", "1");
+  cluster_.holdBack();
+  std::set<std::string> unseen = {"MQ=="};
+  std::list<RawClient> clients;
+  for (const std::string value : {"Mg==", "Mw==", "NA==", "NQ=="}) {
+    unseen.insert(value);
+    const std::string write = op(R"("Verb":"set","Key":"baton","Value":")" + value + '"');
+    clients.emplace_back(server_.port())
+        .send(textOf("PUT", "txn", "[" + op(R"("Verb":"get","Key":"baton")") + "," + write + "]"));
+  }
+  EXPECT_EQ(bodyOf("kv/baton?raw&stale"), "1");
+  cluster_.release();
+  for (RawClient& client : clients)
+    EXPECT_EQ(unseen.erase(fieldIn(client.receive().value().body, "Value")), 1u);
+  EXPECT_THAT(unseen, testing::ElementsAre(fieldIn(bodyOf("kv/baton"), "Value")));
+}
+
+TEST_F(ConsulTransactions, OneThatReadsTooMuchIsRefusedBeforeItWrites) {
+  for (const char* key : {"kv/big/1", "kv/big/2"}) put(key, std::string(400'000, 'x'));
+  std::vector<std::string> operations(100, op(R"("Verb":"get-tree","Key":"big/")"));
+  operations.front() = op(R"("Verb":"set","Key":"a")");
+  EXPECT_EQ(run(operations).body, "a transaction may read 64 MiB, this one reads more");
+  EXPECT_EQ(get("kv/a").status, 404);
 }
 
 }  // namespace

@@ -87,6 +87,8 @@ TEST_F(Services, GoWithTheirNodeAndComeBackWithIt) {
   TestNode& second = cluster_.node(2);
   add(second, "web/a", "{}");
   add(first, "web/b?node=node-2", R"({"checks":[{"ttl":"1h","status":"passing"}]})");
+  EXPECT_EQ(first.send({"PUT", "/v1/services/web/x?node=node-2", everyMoment(R"("http":"no URL")")}).status,
+            400);
   add(first, "web/c", "{}");
   ASSERT_TRUE(finds(first, "web", {"c", "a", "b"}));
   second.kill9();

@@ -25,6 +25,7 @@ class EveryCommand {
     moveWithHandoffs();
     upgrade();
     lock();
+    attachACheck();
   }
   History take() { return std::move(history_); }
 
@@ -278,6 +279,15 @@ class EveryCommand {
                                     {Kind::Check, "pg/leader", "", 0, {}, session}}});
       runThrice(ChangeConsulValues{{{Kind::Delete, "pg/l\xc3\xa4"}}});
     }
+  }
+
+  void attachACheck() {
+    ServiceRecord service = *state().services.first()->value;
+    ServiceCheck check;
+    check.spec.id = "attached";
+    check.spec.serverName = "web.example";
+    attachCheck(service, check);
+    run(RegisterService{service});
   }
 
   History history_;

@@ -101,5 +101,12 @@ TEST_F(ApiTest, ServicesWaitForTheUpgradeOfAllNodes) {
   expectError(put("/v1/services/web/a", "{}"), 409, "upgrade_needed", "not_applied");
 }
 
+TEST_F(ServicesOverHttp, AreNotRemovedUnderAnotherName) {
+  put("/v1/services/db/one", "{}");
+  expectError(request("DELETE", "/v1/services/web/one", "", "Idempotency-Key: k\r\n"), 404, "not_found",
+              "not_applied");
+  EXPECT_THAT(get("/v1/services/db").body, HasSubstr(R"("id":"one")"));
+}
+
 }  // namespace
 }  // namespace clusterkit::http::test

@@ -1,0 +1,177 @@
+#include "consul/registration_handler.hpp"
+
+#include <algorithm>
+
+#include "cluster/services.hpp"
+#include "consul/errors.hpp"
+#include "consul/parameters.hpp"
+#include "consul/registration.hpp"
+#include "consul/writes.hpp"
+
+namespace clusterkit::consul {
+namespace {
+
+using http::JsonBody;
+
+constexpr std::size_t kAgentBytes = 128 * 1024;
+constexpr const char* kNodeMaintenance = "_node_maintenance";
+constexpr const char* kServiceMaintenance = "_service_maintenance:";
+
+// Old clients change things by GET, which a page of any site can make a browser send. Programs send none of these.
+void requireProgram(const http::Request& request) {
+  if (request.method != http::Method::get) return;
+  for (const char* header : {"Origin", "Referer", "Sec-Fetch-Site"})
+    if (request.headers.find(header) != nullptr)
+      throw http::RequestError(http::ErrorCode::forbidden, "a browser may change nothing by GET; use PUT");
+}
+
+// By PUT, and by GET for old clients.
+void addChange(http::Router& router, const std::string& path, const http::Endpoint& change) {
+  const auto run = [change](http::Call& call) {
+    requireProgram(call.request);
+    change(call);
+  };
+  const http::Need writes = http::Need::write(AccessArea::Services);
+  router.add({http::Method::put, "/v1/agent/" + path, writes, kAgentBytes, run});
+  router.add({http::Method::get, "/v1/agent/" + path, writes, 0, run});
+}
+
+http::Response done() {
+  http::Response response;
+  response.contentType = http::kPlainText;
+  return response;
+}
+
+http::Response doneOrError(const Outcome& outcome) {
+  requireApplied(outcome);
+  return done();
+}
+
+[[noreturn]] void unknown(const std::string& what, const std::string& id) {
+  throw http::RequestError(http::ErrorCode::notFound, "Unknown " + what + " ID \"" + id + "\"");
+}
+
+JsonBody bodyOf(const http::Call& call) { return JsonBody(call.request.body, JsonBody::Names::AnyCase); }
+
+}  // namespace
+
+void RegistrationHandler::addTo(http::Router& router) {
+  using http::Call;
+  const auto reports = [this](CheckStatus status) {
+    return [this, status](Call& call) { report(call, status, Parameters(call.request.query).text("note")); };
+  };
+  addChange(router, "service/register", [this](Call& call) { registerService(call); });
+  addChange(router, "service/deregister/{id...}", [this](Call& call) { deregisterService(call); });
+  addChange(router, "service/maintenance/{id...}",
+            [this](Call& call) { setMaintenance(call, call.path[0]); });
+  addChange(router, "maintenance", [this](Call& call) { setMaintenance(call, ""); });
+  addChange(router, "check/register", [this](Call& call) { registerCheck(call); });
+  addChange(router, "check/deregister/{id...}", [this](Call& call) { deregisterCheck(call); });
+  addChange(router, "check/update/{id...}", [this](Call& call) { updateCheck(call); });
+  addChange(router, "check/pass/{id...}", reports(CheckStatus::Passing));
+  addChange(router, "check/warn/{id...}", reports(CheckStatus::Warning));
+  addChange(router, "check/fail/{id...}", reports(CheckStatus::Critical));
+}
+
+// Clients expect 500 where scripts are off.
+void RegistrationHandler::requireRunnable(const ServiceRecord& service) const {
+  const std::string refusal = services_.refusalOf(service);
+  if (refusal.empty()) return;
+  const auto isScript = [](const ServiceCheck& check) { return check.spec.kind == CheckKind::Script; };
+  if (std::any_of(service.checks.begin(), service.checks.end(), isScript)) fail(refusal);
+  http::refuseRequest(refusal);
+}
+
+void RegistrationHandler::registerService(http::Call& call) const {
+  const ServiceRecord service = serviceIn(bodyOf(call), api_.node().id);
+  requireRunnable(service);
+  if (Parameters(call.request.query).flag("replace-existing-checks") &&
+      findService(*api_.state(), service.node, service.spec.id) != nullptr)
+    return edit(call.responder, optionsFor(call), service.spec.id,
+                [service](ServiceRecord& record) { record = service; });
+  propose(api_, call, RegisterService{service}, doneOrError);
+}
+
+void RegistrationHandler::deregisterService(http::Call& call) const {
+  const std::string id = call.path[0];
+  const auto state = api_.state();
+  const ServiceRecord* present = findService(*state, api_.node().id, id);
+  if (present != nullptr && present->fixed)
+    fail("service " + id + " is in the configuration of this node: change it there");
+  propose(api_, call, DeregisterService{api_.node().id, id}, [id](const Outcome& outcome) {
+    if (outcome.code == OutcomeCode::NotFound) unknown("service", id);
+    return doneOrError(outcome);
+  });
+}
+
+void RegistrationHandler::registerCheck(http::Call& call) const {
+  const JsonBody body = bodyOf(call);
+  const std::string name = body.text("Name").value_or("");
+  if (name.empty()) http::refuseRequest("Missing check name");
+  const ServiceCheck check = checkIn(body, name);
+  const std::string service = body.text("ServiceID").value_or("");
+  if (!service.empty() && findService(*api_.state(), api_.node().id, service) == nullptr)
+    fail("ServiceID \"" + service + "\" does not exist");
+  edit(call.responder, optionsFor(call), service, [this, check](ServiceRecord& record) {
+    attachCheck(record, check);
+    requireRunnable(record);
+  });
+}
+
+void RegistrationHandler::deregisterCheck(http::Call& call) const {
+  const std::string id = call.path[0];
+  const auto state = api_.state();
+  const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(api_.node().id, id));
+  if (owner == nullptr) unknown("check", id);
+  edit(call.responder, optionsFor(call), *owner, [id](ServiceRecord& record) { dropCheck(record, id); });
+}
+
+void RegistrationHandler::updateCheck(http::Call& call) const {
+  const JsonBody body = bodyOf(call);
+  const auto status = statusIn(body);
+  if (!status) http::refuseRequest("Invalid check status: ''");
+  report(call, *status, body.text("Output").value_or(""));
+}
+
+void RegistrationHandler::report(http::Call& call, CheckStatus status, std::string output) const {
+  const std::string& check = call.path[0];
+  if (check == kNodeMaintenance || check.starts_with(kServiceMaintenance))
+    http::refuseRequest("check " + check + " takes no reports; a maintenance ends by enable=false");
+  services_.reportCheck({check, status, std::move(output)}, answerDeadline(),
+                        http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); }));
+}
+
+// A check that fails until somebody removes it.
+void RegistrationHandler::setMaintenance(http::Call& call, const std::string& service) const {
+  const Parameters parameters(call.request.query);
+  if (parameters.text("enable").empty()) http::refuseRequest("Missing value for enable: true or false");
+  ServiceCheck failing;
+  failing.spec.id = service.empty() ? kNodeMaintenance : kServiceMaintenance + service;
+  failing.spec.name = service.empty() ? "Node Maintenance Mode" : "Service Maintenance Mode";
+  failing.spec.notes = parameters.text("reason");
+  edit(call.responder, optionsFor(call), service,
+       [failing, enable = parameters.flag("enable")](ServiceRecord& record) {
+         dropCheck(record, failing.spec.id);
+         if (enable) attachCheck(record, failing);
+       });
+}
+
+void RegistrationHandler::edit(http::Responder& responder, const http::WriteOptions& options,
+                               const std::string& service, const Edit& change) const {
+  const NodeId node = api_.node().id;
+  const auto state = api_.state();
+  const ServiceRecord* present = findService(*state, node, service);
+  if (present == nullptr && !service.empty()) unknown("service", service);
+  ServiceRecord record = present != nullptr ? *present : ServiceRecord{};
+  record.node = node;
+  change(record);
+  const auto finish = [this, options, service, change](http::Responder& kept, const Outcome& outcome) {
+    if (outcome.code == OutcomeCode::VersionConflict && std::chrono::steady_clock::now() < options.deadline)
+      return edit(kept, options, service, change);
+    kept.respond(doneOrError(outcome));
+  };
+  api_.propose(RegisterService{std::move(record), present != nullptr ? present->changedAt.value : 0}, options,
+               http::withAnswer<Outcome>(responder, finish));
+}
+
+}  // namespace clusterkit::consul

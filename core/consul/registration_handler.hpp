@@ -1,0 +1,37 @@
+// /v1/agent, changing: services and checks come and go at the node that is asked, report, and go into maintenance.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "http/cluster_api.hpp"
+#include "http/router.hpp"
+#include "http/service_api.hpp"
+
+namespace clusterkit::consul {
+
+class RegistrationHandler {
+ public:
+  RegistrationHandler(http::ClusterApi& api, http::ServiceApi& services) : api_(api), services_(services) {}
+  void addTo(http::Router& router);
+
+ private:
+  void registerService(http::Call& call) const;
+  void deregisterService(http::Call& call) const;
+  void registerCheck(http::Call& call) const;
+  void deregisterCheck(http::Call& call) const;
+  void updateCheck(http::Call& call) const;
+  void report(http::Call& call, CheckStatus status, std::string output) const;
+  void setMaintenance(http::Call& call, const std::string& service) const;
+  void requireRunnable(const ServiceRecord& service) const;
+
+  // Changes the record as it is now, and again if another change came between. `service` empty: the node's own record.
+  using Edit = std::function<void(ServiceRecord&)>;
+  void edit(http::Responder& responder, const http::WriteOptions& options, const std::string& service,
+            const Edit& change) const;
+
+  http::ClusterApi& api_;
+  http::ServiceApi& services_;
+};
+
+}  // namespace clusterkit::consul

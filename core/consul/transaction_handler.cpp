@@ -1,0 +1,69 @@
+#include "consul/transaction_handler.hpp"
+
+#include "consul/errors.hpp"
+#include "consul/reads.hpp"
+#include "consul/transaction.hpp"
+#include "consul/writes.hpp"
+
+namespace clusterkit::consul {
+namespace {
+
+constexpr std::size_t kTransactionBytes = 2 * 1024 * 1024;
+
+void answerRolledBack(http::Responder& responder, const RolledBack& failure) {
+  http::Response response = http::jsonResponse(errorsJson(failure));
+  response.status = 409;
+  responder.respond(std::move(response));
+}
+
+void answerResults(http::Responder& responder, const std::shared_ptr<const Rehearsal>& rehearsal,
+                   LogIndex appliedAt) {
+  answerLater(responder,
+              [rehearsal, appliedAt] { return http::jsonResponse(resultsJson(*rehearsal, appliedAt)); });
+}
+
+}  // namespace
+
+struct TransactionHandler::Transaction {
+  std::vector<Operation> operations;
+  http::WriteOptions options;  // one deadline for all attempts
+};
+
+void TransactionHandler::addTo(http::Router& router) {
+  router.add({http::Method::put, "/v1/txn", http::Need::write(AccessArea::Values), kTransactionBytes,
+              [this](http::Call& call) {
+                Transaction transaction{operationsIn(call.request.body), optionsFor(call)};
+                begin(call.responder, std::make_shared<const Transaction>(std::move(transaction)));
+              }});
+}
+
+void TransactionHandler::begin(http::Responder& responder,
+                               const std::shared_ptr<const Transaction>& transaction) const {
+  const MonotonicTime deadline = transaction->options.deadline;
+  if (std::chrono::steady_clock::now() >= deadline)
+    fail("others keep changing what the transaction reads; nothing was written, try again");
+  const auto next = [this, transaction](http::Responder& kept, LogIndex) { attempt(kept, transaction); };
+  api_.readBarrier(deadline, http::withAnswer<LogIndex>(responder, next));
+}
+
+void TransactionHandler::attempt(http::Responder& responder,
+                                 const std::shared_ptr<const Transaction>& transaction) const {
+  auto tried = rehearse(transaction->operations, *api_.state());
+  if (const auto* failure = std::get_if<RolledBack>(&tried)) return answerRolledBack(responder, *failure);
+  const auto rehearsal = std::make_shared<const Rehearsal>(std::get<Rehearsal>(std::move(tried)));
+  if (!rehearsal->writes) return answerResults(responder, rehearsal, {});
+
+  const auto finish = [this, transaction, rehearsal](http::Responder& kept, const Outcome& outcome) {
+    if (outcome.applied()) return answerResults(kept, rehearsal, outcome.index);
+    // The next rehearsal shows whether a condition of the client has failed, or one that guards a read.
+    if (outcome.code == OutcomeCode::VersionConflict) return begin(kept, transaction);
+    if (outcome.code == OutcomeCode::UpgradeNeeded) fail(outcome.message);
+    answerRolledBack(kept, {rehearsal->operationOf.at(outcome.version), outcome.message});
+  };
+  if (rehearsal->locks)
+    api_.acquireLocks(rehearsal->command, transaction->options, http::withAnswer<Outcome>(responder, finish));
+  else
+    api_.propose(rehearsal->command, transaction->options, http::withAnswer<Outcome>(responder, finish));
+}
+
+}  // namespace clusterkit::consul

@@ -1,0 +1,24 @@
+// /v1/txn: rehearses a transaction, proposes it, and begins again when another write came between.
+#pragma once
+
+#include <memory>
+
+#include "http/cluster_api.hpp"
+#include "http/router.hpp"
+
+namespace clusterkit::consul {
+
+class TransactionHandler {
+ public:
+  explicit TransactionHandler(http::ClusterApi& api) : api_(api) {}
+  void addTo(http::Router& router);
+
+ private:
+  struct Transaction;
+  void begin(http::Responder& responder, const std::shared_ptr<const Transaction>& transaction) const;
+  void attempt(http::Responder& responder, const std::shared_ptr<const Transaction>& transaction) const;
+
+  http::ClusterApi& api_;
+};
+
+}  // namespace clusterkit::consul
