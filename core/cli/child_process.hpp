@@ -1,5 +1,7 @@
-// Another program as a child of this one, in a process group of its own. The group gets the signals that this process
-// gets, and does not outlive it.
+// Another program below this one. It and all that it starts get the signals that this process gets, and do not outlive it.
+//
+// A supervisor process stands between the two. It adopts orphans, so it finds them all, also after this process was killed.
+// The program stays in the caller's process group, so the terminal and the shell's job control work as usual.
 #pragma once
 
 #include <sys/types.h>
@@ -20,28 +22,24 @@ class ChildProcess {
   // held back from now on: wait() passes them on. Throws CommandFailed when it cannot be started, with the exit codes of
   // shells.
   ChildProcess(const std::vector<std::string>& command, const std::string& variable);
-  ~ChildProcess();
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
-  // Its exit code, or 128 and the signal that ended it, once its whole group has ended. Nothing: some process still runs,
+  // Its exit code, or 128 and the signal that ended it, once all its processes have ended. Nothing: some process still runs,
   // and `until` has come, or `stop` (a descriptor; -1: none) can be read.
   std::optional<int> wait(MonotonicTime until, int stop = -1);
   void signal(int number) const;
+  // After Ctrl-C has ended the program: ends this process by SIGINT, too, so that a calling script stops.
+  void shareInterrupt(int exitCode) const;
 
  private:
-  void guard();
-  void reap();
-  void lendTerminal();
   void passOn();
 
-  pid_t pid_ = 0;
-  std::optional<int> exitCode_;
-  bool wantsTerminal_ =
-      false;  // the kernel has stopped the group, because it used the terminal from the background
+  pid_t supervisor_ = 0;
+  bool interrupted_ = false;
   OwnedDescriptor signals_;
-  OwnedDescriptor terminal_;                // negative without one
-  std::unique_ptr<OwnedDescriptor> guard_;  // of a process that ends the group when this one is killed
+  std::unique_ptr<OwnedDescriptor>
+      orders_;  // to the supervisor: each byte is a signal to send, the end is SIGKILL
 };
 
 }  // namespace clusterkit::cli

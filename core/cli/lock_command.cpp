@@ -110,7 +110,9 @@ void lock(const Session& session, const std::vector<std::string>& arguments) {
   ChildProcess command(wish.command, "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value));
   const auto code = command.wait(MonotonicTime::max(), lost.get());
   if (!code) throw CommandFailed(std::max(1, endInTime(command, wish, held.heldUntil())), "");
-  if (releaseAfterCommand(held, wish)) throw CommandFailed(*code, "");
+  const bool kept = releaseAfterCommand(held, wish);
+  command.shareInterrupt(*code);
+  if (kept) throw CommandFailed(*code, "");
   throw CommandFailed(std::max(1, *code), "the lock '" + wish.key + "' was lost while the command ran");
 }
 

@@ -72,7 +72,8 @@ TEST_F(LockCommand, EndsACommandThatHasLostItsLockBeforeAnotherOneHasIt) {
 TEST_F(LockCommand, KilledItLeavesNothingOfItsCommandBehind) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
-  Process holder = lock(node, "holder", "sleep 1000 & echo $!; wait");
+  // timeout(1) makes a process group of its own.
+  Process holder = lock(node, "holder", "timeout 1000 sh -c 'echo $$; exec sleep 1000'; true");
   ASSERT_TRUE(eventually([&] { return numberIn("holder") > 0; })) << outputOf("holder");
   const auto child = static_cast<pid_t>(numberIn("holder"));
   ASSERT_EQ(::kill(child, 0), 0);
@@ -119,10 +120,9 @@ TEST_F(LockCommand, AtATerminalTheCommandReadsFromItAndLeavesNothingBehind) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
   const std::string command = cliPath() + " --address " + node.address() + " lock job -- sh -c ";
-  // script(1) makes the terminal. Its shell reads again after the first command. The second one kills its clusterkit.
-  const std::string session =
-      command + "'read a; echo got $a'; read b; echo then $b; " + command +
-      "'trap \"\" HUP; sleep 100 & echo $! >$DONE; read c; kill -9 $PPID; wait'; true";
+  // script(1) makes the terminal. The second clusterkit takes the place of the shell, and its command kills it.
+  const std::string session = command + "'read a; echo got $a'; read b; echo then $b; exec " + command +
+                              "'trap \"\" HUP; sleep 100 & echo $! >$DONE; read c; kill -9 $0; wait' $$";
   const Finished ran =
       runToEnd({"/bin/sh", "-c", R"(printf 'one\ntwo\nthree\n' | script -qc "$0" /dev/null)", session}, 30s,
                {{"DONE", fileOf("done")}, {"SHELL", "/bin/sh"}});
