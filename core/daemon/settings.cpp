@@ -3,12 +3,10 @@
 #include <algorithm>
 #include <clusterkit/plugin.hpp>
 #include <set>
-#include <sstream>
 
-#include "checks/check_url.hpp"
-#include "checks/target_rules.hpp"
 #include "cluster/cluster_options.hpp"
 #include "cluster/event.hpp"
+#include "daemon/check_settings.hpp"
 #include "daemon/cluster_secrets.hpp"
 #include "daemon/settings_schema.hpp"
 #include "host/plugin_kinds.hpp"
@@ -247,46 +245,6 @@ SinkSettings readSink(const CheckedOptions& options, const ConfigSection& sectio
   return sink;
 }
 
-CheckRules readChecks(const CheckedOptions& options) {
-  CheckRules rules{options.flag("scripts"), options.flag("registered_scripts"), options.list("targets"),
-                   options.has("authorities") ? options.text("authorities") : ""};
-  if (rules.registeredScripts && !rules.scripts)
-    throw options.fault("registered_scripts", "needs 'scripts = true'");
-  try {
-    const TargetRules checked(rules.targets);
-  } catch (const std::invalid_argument& error) {
-    throw options.fault("targets", std::string("is wrong: ") + error.what());
-  }
-  return rules;
-}
-
-CheckSpec readCheck(const CheckedOptions& options, const ServiceSettings& service, const CheckRules& rules) {
-  const std::string& text = options.text("check");
-  CheckSpec check;
-  check.id = defaultCheckId(service.name, 0, 1);
-  check.interval = options.duration("interval");
-  check.deregisterAfter = options.duration("deregister_after");
-  if (text == "ttl") return check;
-  check.timeout = options.duration("timeout");
-  if (text == "tcp") {
-    check.kind = CheckKind::Tcp;
-    check.target = toString(service.address);
-  } else if (text == "script") {
-    check.kind = CheckKind::Script;
-    std::istringstream words(options.text("check_command"));
-    words >> check.target;
-    for (std::string word; words >> word;) check.arguments.push_back(word);
-    if (std::string refusal = refusalOf(check, true, rules); !refusal.empty())
-      throw options.fault("check_command", "cannot run: " + refusal);
-  } else {
-    check.kind = CheckKind::Http;
-    check.target = text;
-    if (!parseCheckUrl(text))
-      throw options.fault("check", "is no check; allowed: none, ttl, tcp, script or http://host:port/path");
-  }
-  return check;
-}
-
 ConsulSettings readConsul(const CheckedOptions& options, const HttpSettings& http) {
   ConsulSettings consul;
   if (options.has("listen")) consul.listen = readAddress(options, "listen");
@@ -305,7 +263,8 @@ DnsSettings readDns(const CheckedOptions& options) {
   dns.domain = options.text("domain");
   const bool hasEmptyPart = ("." + dns.domain + ".").find("..") != std::string::npos;
   if (!parseAddress(dns.domain + ":0") || hasEmptyPart)
-    throw options.fault("domain", "is no domain; allowed: names such as consul or ck.example");
+    throw options.fault(
+        "domain", "is no domain; allowed: names such as consul or ck.example, without a dot at the end");
   dns.ttl = options.duration("ttl");
   return dns;
 }
@@ -316,7 +275,11 @@ ServiceSettings readService(const CheckedOptions& options, const ConfigSection& 
   service.name = section.instance;
   service.address = readReachable(options, "address");
   service.tags = options.list("tags");
-  if (options.text("check") != "none") service.check = readCheck(options, service, rules);
+  if (service.tags.size() > kMaxServiceTags ||
+      !std::all_of(service.tags.begin(), service.tags.end(), isServiceText))
+    throw options.fault("tags",
+                        "is too much; allowed: 64 tags of 1024 bytes each, without control characters");
+  service.check = readCheck(options, service, rules);
   return service;
 }
 

@@ -217,6 +217,16 @@ TEST(Settings, ScriptsOfChecksHaveToBeAllowed) {
               HasSubstr("'10.0.0.0/33' is no host, IP address or network"));
 }
 
+TEST(Settings, WhatWouldLeaveAServiceUnknownOrUncheckedIsRefused) {
+  const std::string service = kBase + "[service.a]\naddress = a:80\n";
+  std::string tags = "tags = 0";
+  for (int i = 1; i <= 64; ++i) tags += "," + std::to_string(i);
+  EXPECT_THAT(errorOf(service + tags + "\n"), HasSubstr("allowed: 64 tags"));
+  EXPECT_THAT(errorOf(service + "check_command = /bin/true\n"), HasSubstr("needs 'check = script'"));
+  EXPECT_THAT(errorOf(kBase + "[checks]\nauthorities = /no/such.pem\n"),
+              HasSubstr("authorities = '/no/such.pem': cannot be used"));
+}
+
 TEST(Settings, WhoJoinsOthersMustSayWhereTheyFindIt) {
   const std::string anyPort = "[node]\nid = n\n[http]\nlisten = 127.0.0.1:0\n";
   EXPECT_NO_THROW(settingsOf(anyPort));

@@ -38,7 +38,7 @@ const std::map<std::string, std::string> kValues = {
     {"sink.audit.backoff", "2s"},
     {"service.orders.address", "127.0.0.1:7001"},
     {"service.orders.tags", "blue"},
-    {"service.orders.check", "ttl"},
+    {"service.orders.check", "script"},
     {"service.orders.check_command", "/bin/true"},
     {"checks.targets", "127.0.0.0/8"},
     {"consul.listen", "127.0.0.1:1"},
@@ -57,7 +57,7 @@ std::string fileFor(const std::string& key) {
   static const Certificate certificate = authority.issue("node");
   if (key == "http.tls_certificate") return certificate.certificate;
   if (key == "http.tls_key") return certificate.key;
-  if (key == "http.tls_authorities") return authority.file();
+  if (key.ends_with("authorities")) return authority.file();
   if (key != "cluster.secret_file") return {};
   const auto file = folder.write("secret", "0123456789abcdef0123456789abcdef");
   std::filesystem::permissions(file, std::filesystem::perms(0600));
@@ -117,11 +117,16 @@ TEST_F(ReloadKeys, EachIsTakenOrNamedAsTheTableOfKeysSays) {
       old[key] = node.setting(key);
       node.set(key, otherValue(key, row));
     }
+    if (section.kind == "service") {  // its check is a script
+      old["checks.scripts"] = std::nullopt;
+      node.set("checks.scripts", "true");
+    }
     const Object::Ptr answer = reload(node);
     for (const auto& [key, expected] : listed)
       for (const char* list : {"taken", "restart", "cluster"})
         EXPECT_EQ(keysIn(answer, list).contains(key), list == expected) << key << " in " << list;
     for (const auto& [key, value] : old) value ? node.set(key, *value) : node.unset(key);
+    reload(node);
   }
   const Object::Ptr last = reload(node);
   EXPECT_TRUE(keysIn(last, "restart").empty()) << "what was taken back waits for nothing";
