@@ -8,7 +8,7 @@ namespace {
 std::string faultOfTarget(const CheckSpec& check) {
   const std::string target = "'" + check.target + "'";
   if (check.kind == CheckKind::Http && !parseCheckUrl(check.target))
-    return target + " is no URL; allowed is http://host:port/path";
+    return target + " is no URL; allowed is http[s]://host:port/path";
   if (!check.serverName.empty() && !parseAddress(check.serverName + ":1"))
     return "server name '" + check.serverName + "' is no host name";
   const auto server = parseAddress(check.target);

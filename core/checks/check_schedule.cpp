@@ -89,7 +89,8 @@ void CheckSchedule::finish(const Run& run, CheckResult result, MonotonicTime now
 
 bool CheckSchedule::report(const std::string& name, CheckResult result, MonotonicTime now) {
   const auto at = checks_.find(name);
-  if (at == checks_.end() || at->second.known.spec.kind != CheckKind::Ttl) return false;
+  if (at == checks_.end() || at->second.known.spec.kind != CheckKind::Ttl || isMaintenance(name))
+    return false;
   Check& check = at->second;
   const Duration live = check.known.spec.interval;
   if (live > Duration{}) setTime(lives_, name, check.nextAt, now + live);

@@ -99,6 +99,7 @@ void ExternalNodes::remove(http::Call& call) const {
     const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(node, check));
     if (owner == nullptr) return call.responder.respond(sayTrue());
     ServiceRecord record = *findService(*state, node, *owner);
+    requireChangeable(record, check);
     dropCheck(record, check);
     const std::uint64_t version = record.changedAt.value;
     return propose(api_, call, RegisterService{std::move(record), version}, answer);

@@ -140,6 +140,12 @@ ServiceCheck reportedCheckIn(const JsonBody& body) {
   return check;
 }
 
+void requireChangeable(const ServiceRecord& service, std::string_view check) {
+  for (const ServiceCheck& one : service.checks)
+    if (one.spec.id == check && service.configures(one))
+      fail("check " + one.spec.id + " is in the configuration of node " + service.node + ": change it there");
+}
+
 ServiceRecord serviceIn(const JsonBody& body, const NodeId& node) {
   ServiceRecord service;
   service.node = node;

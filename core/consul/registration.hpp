@@ -15,5 +15,7 @@ ServiceCheck checkIn(const http::JsonBody& body, const std::string& defaultId);
 // A check that somebody else runs: it has only a status.
 ServiceCheck reportedCheckIn(const http::JsonBody& body);
 std::optional<CheckStatus> statusIn(const http::JsonBody& body);
+// Throws when the check stands in the configuration of its node.
+void requireChangeable(const ServiceRecord& service, std::string_view check);
 
 }  // namespace clusterkit::consul

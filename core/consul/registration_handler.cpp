@@ -14,8 +14,6 @@ namespace {
 using http::JsonBody;
 
 constexpr std::size_t kAgentBytes = 128 * 1024;
-constexpr const char* kNodeMaintenance = "_node_maintenance";
-constexpr const char* kServiceMaintenance = "_service_maintenance:";
 
 // Old clients change things by GET, which a page of any site can make a browser send. Programs send none of these.
 void requireProgram(const http::Request& request) {
@@ -113,6 +111,7 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
   if (!service.empty() && findService(*api_.state(), api_.node().id, service) == nullptr)
     fail("ServiceID \"" + service + "\" does not exist");
   edit(call.responder, optionsFor(call), service, [this, check](ServiceRecord& record) {
+    requireChangeable(record, check.spec.id);
     attachCheck(record, check);
     requireRunnable(record);
   });
@@ -123,7 +122,10 @@ void RegistrationHandler::deregisterCheck(http::Call& call) const {
   const auto state = api_.state();
   const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(api_.node().id, id));
   if (owner == nullptr) unknown("check", id);
-  edit(call.responder, optionsFor(call), *owner, [id](ServiceRecord& record) { dropCheck(record, id); });
+  edit(call.responder, optionsFor(call), *owner, [id](ServiceRecord& record) {
+    requireChangeable(record, id);
+    dropCheck(record, id);
+  });
 }
 
 void RegistrationHandler::updateCheck(http::Call& call) const {
@@ -134,10 +136,7 @@ void RegistrationHandler::updateCheck(http::Call& call) const {
 }
 
 void RegistrationHandler::report(http::Call& call, CheckStatus status, std::string output) const {
-  const std::string& check = call.path[0];
-  if (check == kNodeMaintenance || check.starts_with(kServiceMaintenance))
-    http::refuseRequest("check " + check + " takes no reports; a maintenance ends by enable=false");
-  services_.reportCheck({check, status, std::move(output)}, answerDeadline(),
+  services_.reportCheck({call.path[0], status, std::move(output)}, answerDeadline(),
                         http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); }));
 }
 
@@ -146,7 +145,7 @@ void RegistrationHandler::setMaintenance(http::Call& call, const std::string& se
   const Parameters parameters(call.request.query);
   if (parameters.text("enable").empty()) http::refuseRequest("Missing value for enable: true or false");
   ServiceCheck failing;
-  failing.spec.id = service.empty() ? kNodeMaintenance : kServiceMaintenance + service;
+  failing.spec.id = maintenanceCheckId(service);
   failing.spec.name = service.empty() ? "Node Maintenance Mode" : "Service Maintenance Mode";
   failing.spec.notes = parameters.text("reason");
   edit(call.responder, optionsFor(call), service,

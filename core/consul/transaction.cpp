@@ -19,6 +19,8 @@ using Gives = Operation::Gives;
 using Kind = ConsulChange::Kind;
 
 constexpr std::uint64_t kMaxResultBytes = 64 * 1024 * 1024;
+// Trees are walked on the node's loop, which must not miss a heartbeat for it.
+constexpr std::size_t kMaxTreeKeys = 10'000;
 // Stands for the index of the command, which has none yet.
 constexpr LogIndex kOwnIndex(std::numeric_limits<std::uint64_t>::max());
 
@@ -74,6 +76,17 @@ bool isWrittenBy(std::span<const Operation> operations, std::string_view key) {
     return change.kind == Kind::DeleteTree ? key.starts_with(change.key)
                                            : isWrite(change) && key == change.key;
   });
+}
+
+void requireSmallTrees(const std::vector<Operation>& operations, const ClusterState& state) {
+  std::size_t keys = 0;
+  for (const auto& [change, gives] : operations) {
+    if (change.kind != Kind::CheckTree && change.kind != Kind::DeleteTree) continue;
+    for (auto at = state.consulValues.from(change.key); at && at->key.starts_with(change.key); ++at)
+      if (++keys > kMaxTreeKeys)
+        http::refuseRequest(
+            "the trees of a transaction may have 10000 keys together; for more use /v1/kv with ?recurse");
+  }
 }
 
 // Each read becomes a condition: what it reads is still as in `state`.
@@ -144,6 +157,7 @@ std::vector<Operation> operationsIn(const std::string& body) {
 
 std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& operations,
                                              const ClusterState& state) {
+  requireSmallTrees(operations, state);
   ClusterState copy = state;
   Results results;
   for (std::size_t i = 0; i < operations.size(); ++i) {

@@ -36,7 +36,7 @@ struct RolledBack {
   std::size_t operation = 0;
   std::string reason;
 };
-// Throws RequestError when the results are too large.
+// Throws RequestError when trees or results are too large.
 std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& operations,
                                              const ClusterState& state);
 

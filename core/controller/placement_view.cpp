@@ -103,7 +103,9 @@ std::vector<PlacementNode> placementNodes(const ClusterState& state, const Absen
     const auto standing = standingOf(*entry.value, absences, damping, grace, now);
     if (standing) nodes.push_back({spec.member, spec.id, spec.zone, spec.weight, *standing});
   }
-  const auto isWell = [](const PlacementNode& node) { return node.standing == NodeStanding::Available; };
+  const auto isWell = [](const PlacementNode& node) {
+    return node.standing == NodeStanding::Available && node.weight > 0;
+  };
   if (std::any_of(nodes.begin(), nodes.end(), isWell)) return nodes;
   // An application that fails everywhere is no reason to move anything.
   for (PlacementNode& node : nodes)

@@ -13,6 +13,8 @@ constexpr std::size_t kMaxCheckIdBytes = 256;  // room for the id of its service
 constexpr std::size_t kMaxParts = 64;          // arguments, headers
 constexpr std::size_t kMaxBodyBytes = 16 * 1024;
 constexpr Duration kShortest = 10ms, kLongest = 24h * 365;
+constexpr const char* kNodeMaintenance = "_node_maintenance";
+constexpr const char* kServiceMaintenance = "_service_maintenance:";
 
 bool isDuration(Duration duration) { return duration >= kShortest && duration <= kLongest; }
 
@@ -76,6 +78,14 @@ std::string_view toString(CheckStatus status) {
 
 std::string defaultCheckId(const std::string& service, std::size_t number, std::size_t count) {
   return "service:" + service + (count > 1 ? ":" + std::to_string(number + 1) : "");
+}
+
+std::string maintenanceCheckId(const std::string& service) {
+  return service.empty() ? kNodeMaintenance : kServiceMaintenance + service;
+}
+
+bool isMaintenance(std::string_view check) {
+  return check == kNodeMaintenance || check.starts_with(kServiceMaintenance);
 }
 
 std::string checkCheckSpec(const CheckSpec& spec) {

@@ -52,6 +52,10 @@ struct CheckSpec {
 // What check `number` of `count` of a service is called when it has no id: "service:web-1", "service:web-1:2".
 std::string defaultCheckId(const std::string& service, std::size_t number, std::size_t count);
 
+// A maintenance is a check that fails until it is removed, and takes no reports. `service` empty: of the node.
+std::string maintenanceCheckId(const std::string& service);
+bool isMaintenance(std::string_view check);
+
 // Empty when the specification may be stored, else one line that says what is wrong.
 std::string checkCheckSpec(const CheckSpec& spec);
 

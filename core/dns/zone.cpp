@@ -150,10 +150,12 @@ std::optional<std::vector<Zone::Endpoint>> Zone::resolve(const ClusterState& sta
                      protocol ? std::vector<std::string>() : std::vector{tag});
   }
   if (!named || rest == 0) return std::nullopt;
-  if (rest > 1 && names_.servicesCalled(state, path[rest - 1]).empty())
-    return instances(state, joined(path, 0, rest), {});  // no tag, but a name with dots
-  const std::string tag = joined(path, 0, rest - 1);
-  return instances(state, path[rest - 1], tag.empty() ? std::vector<std::string>() : std::vector{tag});
+  // Tags and names may both have dots: the shortest name of a service counts.
+  std::size_t name = rest - 1;
+  while (name > 0 && names_.servicesCalled(state, joined(path, name, rest - name)).empty()) --name;
+  const std::string tag = joined(path, 0, name);
+  return instances(state, joined(path, name, rest - name),
+                   tag.empty() ? std::vector<std::string>() : std::vector{tag});
 }
 
 // With the port of its API.

@@ -58,7 +58,7 @@ const ServiceRecord& require(const ClusterState& state, const NodeId& node, cons
 std::string onlyTtlOf(const ServiceRecord& service) {
   std::string found;
   for (const ServiceCheck& check : service.checks) {
-    if (check.spec.kind != CheckKind::Ttl || check.spec.attached) continue;
+    if (check.spec.kind != CheckKind::Ttl || isMaintenance(check.spec.id)) continue;
     if (!found.empty())
       refuseRequest("service " + service.spec.id +
                     " has several checks with a time to live: name one with ?check=");

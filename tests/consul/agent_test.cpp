@@ -97,7 +97,6 @@ TEST_F(ConsulAgent, AServiceThatRegistersAgainStaysInMaintenance) {
   put("agent/check/register", R"({"Name":"disk","TTL":"10s","ServiceID":"web","Status":"passing"})");
   EXPECT_EQ(put("agent/service/maintenance/web?enable=True").status, 200);
   put("agent/service/register", R"({"Name":"web"})");
-  EXPECT_EQ(put("agent/check/pass/_service_maintenance:web").status, 400);
   EXPECT_EQ(bodyOf("health/service/web?passing"), "[]");
   EXPECT_THAT(bodyOf("agent/checks"), testing::AllOf(HasSubstr("disk"), Not(HasSubstr("old"))));
 
@@ -133,6 +132,16 @@ TEST_F(ConsulAgent, BadInputIsA400AndRegistersNothing) {
     EXPECT_EQ(put("agent/service/register", R"({"Name":"web",)" + field + "}").status, 400) << field;
   EXPECT_EQ(put("agent/service/deregister/").status, 400);
   EXPECT_EQ(bodyOf("agent/services"), "{}");
+}
+
+TEST_F(ConsulAgent, ACheckOfTheConfigurationStays) {
+  ServiceRecord service = fixedService("node-1", {"web", "", "", 80, {}, {}});
+  service.checks.emplace_back().spec.id = "up";
+  ASSERT_TRUE(cluster_.apply(RegisterService{service}).applied());
+  EXPECT_THAT(put("agent/check/deregister/up").body, HasSubstr("change it there"));
+  put("agent/check/register", R"({"Name":"up","ServiceID":"web","TTL":"1h","Status":"passing"})");
+  put("catalog/deregister", R"({"Node":"node-1","CheckID":"up"})");
+  EXPECT_EQ(bodyOf("health/service/web?passing"), "[]");
 }
 
 }  // namespace

@@ -1,3 +1,5 @@
+#include "consul/transaction.hpp"
+
 #include <list>
 #include <set>
 
@@ -109,6 +111,24 @@ TEST_F(ConsulTransactions, OneThatReadsTooMuchIsRefusedBeforeItWrites) {
   operations.front() = op(R"("Verb":"set","Key":"a")");
   EXPECT_EQ(run(operations).body, "a transaction may read 64 MiB, this one reads more");
   EXPECT_EQ(get("kv/a").status, 404);
+}
+
+TEST_F(ConsulTransactions, OneThatWalksTooManyKeysIsRefused) {
+  for (int i = 0; i < 100; ++i) put("kv/t/" + std::to_string(i));
+  std::vector<std::string> operations(101, op(R"("Verb":"get-tree","Key":"t/")"));
+  operations.front() = op(R"("Verb":"delete-tree","Key":"t/")");
+  EXPECT_THAT(run(operations).body, HasSubstr("may have 10000 keys together"));
+  operations.pop_back();
+  EXPECT_EQ(run(operations).status, 200);
+}
+
+TEST_F(ConsulTransactions, ItsCommandFailsWhenWhatItHasReadHasChanged) {
+  for (const std::string read : {R"("Verb":"get-or-empty","Key":"t/a")", R"("Verb":"get-tree","Key":"t/")"}) {
+    const auto operations = operationsIn("[" + op(R"("Verb":"set","Key":"t/b")") + "," + op(read) + "]");
+    const Rehearsal rehearsal = std::get<Rehearsal>(rehearse(operations, *cluster_.state()));
+    put("kv/t/a", "meanwhile");
+    EXPECT_EQ(cluster_.apply(rehearsal.command).code, OutcomeCode::VersionConflict) << read;
+  }
 }
 
 }  // namespace

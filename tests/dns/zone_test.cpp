@@ -115,7 +115,8 @@ TEST_F(ZoneTest, ANameWithAnAddressIsNoAlias) {
 }
 
 TEST_F(ZoneTest, AServiceMayHaveDotsInItsName) {
-  add("node-1", {"shop.api", "a", "10.0.0.7", 80, {}, {}});
+  add("node-1", {"shop.api", "a", "10.0.0.7", 80, {"eu"}, {}});
+  EXPECT_EQ(answers("eu.shop.api.service.consul").size(), 1U);
   EXPECT_THAT(answers("shop.api.service.consul"), ElementsAre("shop.api.service.consul A 10.0.0.7"));
 }
 

@@ -8,11 +8,14 @@ from nodes import Cluster, ask, eventually, free_ports
 
 CONFIG = """
 global: {{scrape_interval: 1s, scrape_timeout: 1s}}
-scrape_configs: [{{job_name: app, {discovery}}}]
+scrape_configs:
+  - job_name: app
+    {discovery}
+    relabel_configs:
+      - {{source_labels: [__meta_clusterkit_status, __meta_consul_health], regex: ";?passing;?", action: keep}}
 """
 BY_HTTP = 'http_sd_configs: [{{url: "http://127.0.0.1:{http}/v1/prometheus-targets", refresh_interval: 1s}}]'
 BY_CONSUL = 'consul_sd_configs: [{{server: "127.0.0.1:{consul}", services: [app]}}]'
-STATUS_LABELS = "__meta_clusterkit_status", "__meta_consul_health"
 PROMETHEUS = ["--config.file={config}", "--storage.tsdb.path={data}", "--web.listen-address={listen}"]
 VICTORIA_METRICS = [
     "-promscrape.config={config}",
@@ -38,8 +41,7 @@ class Targets(unittest.TestCase):
     def targets(self):
         """Addresses of those that the discovery calls passing, and whether each could be scraped."""
         found = ask(f"http://{self.server}/api/v1/targets?state=active")["data"]["activeTargets"]
-        passing = [one for one in found if "passing" in map(one["discoveredLabels"].get, STATUS_LABELS)]
-        return {one["discoveredLabels"]["__address__"]: one["health"] for one in passing}
+        return {one["discoveredLabels"]["__address__"]: one["health"] for one in found}
 
     def follows(self):
         node = {number: f"127.0.0.1:{port}" for number, port in self.cluster.http.items()}

@@ -4,7 +4,7 @@ import subprocess
 import unittest
 
 import consul
-from nodes import Cluster, eventually
+from nodes import Cluster, ask, eventually
 
 
 class ShortStory(unittest.TestCase):
@@ -31,6 +31,12 @@ class ShortStory(unittest.TestCase):
         ann.agent.check.ttl_pass("service:web-1")
         self.assertEqual(len(self.dig("web.service.consul", "SRV", "+tcp", node=3)), 2)
         self.assertEqual(self.dig("eu.web.service.consul", "A", node=3), ["127.0.0.1"])
+
+        ann.agent.service.maintenance("web-1", True)
+        self.assertFalse(ann.agent.check.ttl_pass("_service_maintenance:web-1"), "no report ends a maintenance")
+        ask(f"http://127.0.0.1:{self.cluster.http[1]}/v1/services/web/web-1/pass", "POST")
+        self.assertEqual(len(self.dig("web.service.consul", "SRV")), 1)
+        ann.agent.service.maintenance("web-1", False)
 
         self.cluster.lead(3)
         index, _ = bob.kv.get("jobs/backup")
