@@ -171,12 +171,13 @@ void LeaderPath::lost(Tickets::iterator ticket) {
 }
 
 // No log tells what became of a request.
-void LeaderPath::settle(Tickets::iterator ticket) {
+void LeaderPath::settle(Tickets::iterator ticket, Role role) {
   const Ticket& t = ticket->second;
   if (t.stage != Stage::Sent || t.asked == leader_) return;
   SettledBy& settledBy = std::get<Request>(ticket->second.what).settledBy;
-  if (settledBy && !leader_) return;  // not yet
-  if (auto result = settledBy ? settledBy(leader_) : std::nullopt) return answer(ticket, *std::move(result));
+  if (settledBy && !leader_ && role != Role::Removed) return;  // not yet
+  if (auto result = settledBy ? settledBy(role, leader_) : std::nullopt)
+    return answer(ticket, *std::move(result));
   fail(ticket, Fate::Unknown,
        {Status::Unknown, "the leader was lost before it answered; it may have done it"});
 }
@@ -212,7 +213,7 @@ void LeaderPath::roleChanged(Role role, Term term, MemberId leader) {
   for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
     const auto present = ticket++;
     if (std::holds_alternative<Request>(present->second.what))
-      settle(present);
+      settle(present, role);
     else if (present->second.stage == Stage::Sent && known && another)
       doubt(present);  // it may be in the old leader's log; the new one may bring it or not
   }

@@ -48,8 +48,9 @@ class LeaderPath {
     MemberId member;
     std::uint64_t boot = 0;
   };
-  // The answer to a request whose own answer was lost because another node leads now; none: nobody knows it.
-  using SettledBy = UniqueFunction<std::optional<std::string>(MemberId leader)>;
+  // The answer to a request whose own answer will not come, because another node leads now or this node was removed
+  // (then there is no leader). None: nobody knows it.
+  using SettledBy = UniqueFunction<std::optional<std::string>(Role role, MemberId leader)>;
 
   LeaderPath(EventLoop& loop, PluginStack& stack, PeerLink& peers, ClusterClock& clock, Self self);
   ~LeaderPath();
@@ -109,7 +110,7 @@ class LeaderPath {
   void refused(std::uint64_t id, Status status, std::string text);
   void doubt(Tickets::iterator ticket);
   void lost(Tickets::iterator ticket);
-  void settle(Tickets::iterator ticket);
+  void settle(Tickets::iterator ticket, Role role);
   Failure givenUp(const Ticket& ticket) const;
   static Failure overdue(const Ticket& ticket);
   void sweep();

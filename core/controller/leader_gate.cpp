@@ -17,15 +17,33 @@ Result<Duty> dutyIn(std::string_view bytes) {
 }
 
 // Who hands leadership over may not be able to say so any more: then the new leader is the answer.
-LeaderPath::SettledBy settledBy(const Duty& duty, const Coordinator& coordinator) {
-  const auto* transfer = std::get_if<TransferDuty>(&duty);
-  if (transfer == nullptr) return {};
-  return [&coordinator, wanted = transfer->node](MemberId leader) -> std::optional<std::string> {
-    if (!wanted.empty() && wanted != coordinator.current().nodeIdOf(leader)) return std::nullopt;
+LeaderPath::SettledBy byNewLeader(NodeId wanted, const Coordinator& coordinator) {
+  return [&coordinator, wanted = std::move(wanted)](Role, MemberId leader) -> std::optional<std::string> {
+    if (!leader || (!wanted.empty() && wanted != coordinator.current().nodeIdOf(leader))) return std::nullopt;
     DutyResult done;
     done.leader = leader;
     return fields::encode(done);
   };
+}
+
+// The consensus can tell a node of its removal before the leader's answer arrives, and the node ends at once.
+LeaderPath::SettledBy byOwnRemoval(const Coordinator& coordinator) {
+  return [&coordinator](Role role, MemberId) -> std::optional<std::string> {
+    if (role != Role::Removed) return std::nullopt;
+    DutyResult done;
+    done.outcomeCode = static_cast<std::uint32_t>(OutcomeCode::Applied);
+    done.index = coordinator.current().appliedIndex;
+    return fields::encode(done);
+  };
+}
+
+LeaderPath::SettledBy settledBy(const Duty& duty, const Coordinator& coordinator) {
+  if (const auto* transfer = std::get_if<TransferDuty>(&duty))
+    return byNewLeader(transfer->node, coordinator);
+  const auto* removal = std::get_if<RemoveDuty>(&duty);
+  if (removal != nullptr && removal->node == coordinator.current().nodeIdOf(coordinator.self()))
+    return byOwnRemoval(coordinator);
+  return {};
 }
 
 }  // namespace

@@ -106,6 +106,24 @@ TEST_F(Gate, AHandOverIsDoneWhenTheWantedNodeLeads) {
   EXPECT_EQ(failureOf(toAnother), Status::Unknown);
 }
 
+// The notice of the consensus has a lane of its own, and overtakes the leader's answer now and then.
+TEST_F(Gate, ANodeThatAskedForItsOwnRemovalTakesBeingRemovedForTheAnswer) {
+  cluster_.lead(2, 2);
+  const auto itself = ask(1, 10s, RemoveDuty{"node-1", {}, {}, {}});
+  const auto another = ask(1, 10s, RemoveDuty{"node-3", {}, {}, {}});
+  const auto handOver = ask(1, 10s, TransferDuty{});
+  cluster_.runFor(20ms);
+  ASSERT_EQ(handledAt(2).size(), 3U);
+  Coordinator& removed = cluster_.node(1).coordinator;
+  removed.role(Role::Removed, Term(2), MemberId());
+  removed.stop();
+  ASSERT_EQ(failureOf(itself), Status::Ok);
+  EXPECT_EQ(static_cast<OutcomeCode>((*itself)->value().outcomeCode), OutcomeCode::Applied);
+  EXPECT_EQ((*itself)->value().index, removed.current().appliedIndex);
+  EXPECT_EQ(failureOf(another), Status::Unknown);
+  EXPECT_EQ(failureOf(handOver), Status::Unknown);
+}
+
 TEST_F(Gate, AnAnswerToAnEarlierAttemptSaysNothingAboutThisOne) {
   const auto answer = ask(2);
   cluster_.runFor(20ms);
