@@ -20,8 +20,8 @@ add_library(clusterkit_cli_parts STATIC
             command_line.cpp commands.cpp descriptor_stream.cpp diagnosis.cpp durable_files.cpp events_command.cpp facts.cpp
             hidden_input.cpp lock_command.cpp login_command.cpp logins.cpp new_secret.cpp new_sink.cpp node_access.cpp offline_consensus.cpp
             offline_host.cpp recover_command.cpp recovery_plan.cpp reload_command.cpp restored_store.cpp service_command.cpp sessions_command.cpp
-            settings_command.cpp snapshot_command.cpp snapshot_target.cpp stopped_store.cpp store_command.cpp table.cpp
-            wait_command.cpp whole_file.cpp
+            settings_command.cpp snapshot_command.cpp snapshot_target.cpp stopped_store.cpp store_command.cpp supervisor.cpp
+            table.cpp wait_command.cpp whole_file.cpp
             ${CMAKE_CURRENT_BINARY_DIR}/sink_template.cpp)
 target_link_libraries(clusterkit_cli_parts PUBLIC clusterkit_http PRIVATE clusterkit_client clusterkit_node clusterkit_warnings OpenSSL::Crypto Poco::JSON Poco::Foundation)
 

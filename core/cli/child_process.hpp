@@ -1,7 +1,7 @@
 // Another program below this one. It and all that it starts get the signals that this process gets, and do not outlive it.
 //
-// A supervisor process stands between the two. It adopts orphans, so it finds them all, also after this process was killed.
-// The program stays in the caller's process group, so the terminal and the shell's job control work as usual.
+// A supervisor process stands between the two (supervisor.hpp). The program stays in the caller's process group, so the
+// terminal and the shell's job control work as usual.
 #pragma once
 
 #include <sys/types.h>
@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/supervisor.hpp"
 #include "host/owned_descriptor.hpp"
 
 namespace clusterkit::cli {
@@ -21,7 +22,7 @@ class ChildProcess {
   // `command` is looked up in PATH. `variable`, "NAME=VALUE", is added to its environment. Signals to this process are
   // held back from now on: wait() passes them on. Throws CommandFailed when it cannot be started, with the exit codes of
   // shells.
-  ChildProcess(const std::vector<std::string>& command, const std::string& variable);
+  ChildProcess(const std::vector<std::string>& command, const std::string& variable, MonotonicTime killAt);
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
@@ -29,17 +30,22 @@ class ChildProcess {
   // and `until` has come, or `stop` (a descriptor; -1: none) can be read.
   std::optional<int> wait(MonotonicTime until, int stop = -1);
   void signal(int number) const;
+  // All its processes get SIGKILL at this time instead of the one before, whatever this process does then.
+  void killAt(MonotonicTime time);
   // After Ctrl-C has ended the program: ends this process by SIGINT, too, so that a calling script stops.
   void shareInterrupt(int exitCode) const;
 
  private:
   void passOn();
+  void order(const SupervisorOrder& order) const;
+  void killOrphans() const;
 
   pid_t supervisor_ = 0;
+  std::vector<pid_t> inherited_;  // children from before this program took the place of another
+  MonotonicTime killAt_;
   bool interrupted_ = false;
   OwnedDescriptor signals_;
-  std::unique_ptr<OwnedDescriptor>
-      orders_;  // to the supervisor: each byte is a signal to send, the end is SIGKILL
+  std::unique_ptr<OwnedDescriptor> orders_;  // to the supervisor
 };
 
 }  // namespace clusterkit::cli

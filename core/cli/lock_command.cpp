@@ -77,11 +77,21 @@ std::string holderName() {
 }
 
 // The command has the time until another program may have the lock, but for a little.
-int endInTime(ChildProcess& command, const LockWish& wish, MonotonicTime end) {
-  std::cerr << "clusterkit: the lock '" << wish.key << "' is lost; the command has to end\n";
+MonotonicTime lastMoment(const Lock& held, const LockWish& wish) { return held.heldUntil() - wish.ttl / 15; }
+
+// The exit code of the command. Nothing: the lock is lost, which `lost` tells at once.
+std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockWish& wish, int lost) {
+  do {
+    if (const auto code = command.wait(std::chrono::steady_clock::now() + wish.ttl / 10, lost)) return code;
+    command.killAt(lastMoment(held, wish));
+  } while (held.held());
+  return std::nullopt;
+}
+
+// The signal comes before the words: their reader may stand still.
+int endWithoutLock(ChildProcess& command, const LockWish& wish) {
   command.signal(SIGTERM);
-  if (const auto code = command.wait(end - wish.ttl / 15)) return *code;
-  command.signal(SIGKILL);
+  std::cerr << "clusterkit: the lock '" << wish.key << "' is lost; the command has to end\n";
   return *command.wait(MonotonicTime::max());
 }
 
@@ -107,9 +117,10 @@ void lock(const Session& session, const std::vector<std::string>& arguments) {
   if (!held.acquire(wish.wait))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");
-  ChildProcess command(wish.command, "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value));
-  const auto code = command.wait(MonotonicTime::max(), lost.get());
-  if (!code) throw CommandFailed(std::max(1, endInTime(command, wish, held.heldUntil())), "");
+  ChildProcess command(wish.command, "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),
+                       lastMoment(held, wish));
+  const auto code = waitWhileHeld(command, held, wish, lost.get());
+  if (!code) throw CommandFailed(std::max(1, endWithoutLock(command, wish)), "");
   const bool kept = releaseAfterCommand(held, wish);
   command.shareInterrupt(*code);
   if (kept) throw CommandFailed(*code, "");

@@ -13,8 +13,8 @@ namespace clusterkit::cli {
 namespace {
 
 // The file has "PID (NAME) STATE PARENT …", and a name may hold anything. 0: the process is gone.
-pid_t parentOf(const std::filesystem::path& process) {
-  std::ifstream file(process / "stat");
+pid_t parentOf(pid_t process) {
+  std::ifstream file("/proc/" + std::to_string(process) + "/stat");
   std::string text;
   std::getline(file, text, '\0');
   char state = 0;
@@ -23,22 +23,33 @@ pid_t parentOf(const std::filesystem::path& process) {
   return parent;
 }
 
-}  // namespace
-
-std::vector<pid_t> descendantsInSession() {
-  const pid_t session = ::getsid(0);
-  std::multimap<pid_t, pid_t> children;
+std::vector<pid_t> allProcesses() {
+  std::vector<pid_t> processes;
   for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
     const std::string name = entry.path().filename();
     pid_t process = 0;
     std::from_chars(name.data(), name.data() + name.size(), process);
-    if (process > 0 && ::getsid(process) == session) children.emplace(parentOf(entry.path()), process);
+    if (process > 0) processes.push_back(process);
   }
-  std::vector<pid_t> found{::getpid()};
-  for (std::size_t i = 0; i < found.size(); ++i)
-    while (const auto child = children.extract(found[i])) found.push_back(child.mapped());
-  found.erase(found.begin());
+  return processes;
+}
+
+}  // namespace
+
+std::vector<pid_t> children(const std::set<pid_t>& sessions) {
+  std::vector<pid_t> found = allProcesses();
+  std::erase_if(found, [&sessions, self = ::getpid()](pid_t process) {
+    return (!sessions.empty() && !sessions.contains(::getsid(process))) || parentOf(process) != self;
+  });
   return found;
+}
+
+std::vector<pid_t> withDescendants(std::vector<pid_t> roots) {
+  std::multimap<pid_t, pid_t> byParent;
+  for (const pid_t process : allProcesses()) byParent.emplace(parentOf(process), process);
+  for (std::size_t i = 0; i < roots.size(); ++i)
+    while (const auto child = byParent.extract(roots[i])) roots.push_back(child.mapped());
+  return roots;
 }
 
 }  // namespace clusterkit::cli

@@ -3,11 +3,15 @@
 
 #include <sys/types.h>
 
+#include <set>
 #include <vector>
 
 namespace clusterkit::cli {
 
-// Parents come before their children. A process that has begun a session of its own (setsid) is left out with its children.
-std::vector<pid_t> descendantsInSession();
+// The children of this process, also those that it has adopted; if `sessions` are given, only those in one of them.
+std::vector<pid_t> children(const std::set<pid_t>& sessions = {});
+
+// `roots` and all processes below them. Parents come before their children.
+std::vector<pid_t> withDescendants(std::vector<pid_t> roots);
 
 }  // namespace clusterkit::cli

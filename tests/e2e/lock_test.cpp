@@ -81,6 +81,63 @@ TEST_F(LockCommand, KilledItLeavesNothingOfItsCommandBehind) {
   EXPECT_TRUE(eventually([&] { return ::kill(child, 0) != 0; }));
 }
 
+// As `su -c` does it, with a child that takes longer to end than its parent.
+TEST_F(LockCommand, AProcessInASessionOfItsOwnIsPartOfTheCommand) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  Process holder = lock(node, "holder", "setsid -fw sh -c \"trap '' TERM; \"'" + std::string(kWork) + "'");
+  ASSERT_TRUE(eventually([&] { return numberIn("holder") > 0; })) << outputOf("holder");
+  holder.signal(SIGTERM);
+  EXPECT_EQ(runToEnd({cliPath(), "--address", node.address(), "lock", "job", "--wait", "300ms", "--", "true"})
+                .exitCode,
+            124);
+  std::filesystem::create_directory(fileOf("done"));
+  EXPECT_EQ(holder.waitExit(30s), 128 + SIGTERM);
+}
+
+TEST_F(LockCommand, ADaemonOutlivesTheLock) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  Process holder = lock(node, "holder", "setsid -f sh -c 'echo $$; exec sleep 100'");
+  EXPECT_EQ(holder.waitExit(30s), 0);
+  ASSERT_TRUE(eventually([&] { return numberIn("holder") > 0; })) << outputOf("holder");
+  EXPECT_EQ(::kill(static_cast<pid_t>(numberIn("holder")), SIGKILL), 0);
+}
+
+TEST_F(LockCommand, EndsItsCommandBeforeItReleasesWhenTheSupervisorIsKilled) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  Process holder = lock(node, "holder", "sleep 100 & echo $! >$DONE; kill -9 $PPID; wait");
+  EXPECT_EQ(holder.waitExit(30s), 128 + SIGKILL) << outputOf("holder");
+  ASSERT_GT(numberIn("done"), 0U);
+  EXPECT_NE(::kill(static_cast<pid_t>(numberIn("done")), 0), 0);
+}
+
+TEST_F(LockCommand, ItsCommandEndsInTimeWhileItStandsStillItself) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  Process first = lock(node, "first", "echo $$ >$DONE; exec sleep 100", "2s");
+  ASSERT_TRUE(eventually([&] { return numberIn("done") > 0; })) << outputOf("first");
+  first.signal(SIGSTOP);
+  Process second = lock(node, "second", "! kill -0 $(cat $DONE)");
+  EXPECT_EQ(second.waitExit(30s), 0) << outputOf("second");
+  first.signal(SIGCONT);
+  EXPECT_EQ(first.waitExit(30s), 128 + SIGKILL);
+  EXPECT_THAT(outputOf("first"), HasSubstr("the command is killed"));
+}
+
+TEST_F(LockCommand, CtrlCReachesAProcessInAGroupOfItsOwn) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  const std::string session = "exec " + cliPath() + " --address " + node.address() +
+                              " lock job -- timeout 100 sh -c 'echo $$ >$DONE; exec sleep 100'";
+  const std::string typist =
+      R"(for i in $(seq 600); do [ -s $DONE ] && break; sleep 0.05; done; printf '\003')";
+  const Finished ran = runToEnd({"/bin/sh", "-c", "(" + typist + ") | script -qec \"$0\" /dev/null", session},
+                                40s, {{"DONE", fileOf("done")}, {"SHELL", "/bin/sh"}});
+  EXPECT_EQ(ran.exitCode, 128 + SIGINT) << ran.output;
+}
+
 TEST_F(LockCommand, SaysWhyACommandDoesNotRun) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
