@@ -43,6 +43,9 @@ RegisterService commandIn(const JsonBody& body, const ClusterState& state) {
   std::optional<ServiceRecord> node = externalNodeIn(body, state, name), service;
   if (const auto described = body.object("Service")) {
     service = serviceIn(*described, name);
+    if (!service->checks.empty())
+      http::refuseRequest(
+          "Service has checks; allowed are Check and Checks beside it, or /v1/agent/service/register");
     service->external = node.has_value();
     if (findService(state, name, service->spec.id) != nullptr)
       service->checks = presentService(state, name, service->spec.id).checks;

@@ -53,21 +53,7 @@ class BlockingQuery final : public http::LongPoll {
   const std::optional<http::Permit> permit_;  // none: everybody may read it
 };
 
-class LaterAnswer final : public http::LongPoll {
- public:
-  explicit LaterAnswer(std::function<http::Response()> answer) : answer_(std::move(answer)) {}
-  std::optional<http::Response> look() override { return answer_(); }
-  http::Response giveUp() override { return answer_(); }
-
- private:
-  const std::function<http::Response()> answer_;
-};
-
 }  // namespace
-
-void answerLater(http::Responder& responder, std::function<http::Response()> answer) {
-  responder.poll(std::chrono::steady_clock::now(), std::make_unique<LaterAnswer>(std::move(answer)));
-}
 
 void answerRead(http::ClusterApi& api, http::Call& call, const Parameters& parameters, Subject subject) {
   const LogIndex behind = parameters.waitBehind();

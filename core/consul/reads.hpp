@@ -19,9 +19,6 @@ struct Subject {
 
 void answerRead(http::ClusterApi& api, http::Call& call, const Parameters& parameters, Subject subject);
 
-// On the HTTP thread, for what takes a while to write: callbacks of the cluster come on the node's loop. [any]
-void answerLater(http::Responder& responder, std::function<http::Response()> answer);
-
 // For what is no part of the replicated state.
 inline LogIndex lastChange(const ClusterState& state) { return state.appliedIndex; }
 

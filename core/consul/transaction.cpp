@@ -19,7 +19,7 @@ using Gives = Operation::Gives;
 using Kind = ConsulChange::Kind;
 
 constexpr std::uint64_t kMaxResultBytes = 64 * 1024 * 1024;
-// Trees are walked on the node's loop, which must not miss a heartbeat for it.
+// Apply walks the trees on the node's loop, which must not miss a heartbeat for it.
 constexpr std::size_t kMaxTreeKeys = 10'000;
 // Stands for the index of the command, which has none yet.
 constexpr LogIndex kOwnIndex(std::numeric_limits<std::uint64_t>::max());

@@ -1,9 +1,9 @@
 #include "consul/transaction_handler.hpp"
 
 #include "consul/errors.hpp"
-#include "consul/reads.hpp"
 #include "consul/transaction.hpp"
 #include "consul/writes.hpp"
+#include "http/api_answers.hpp"
 
 namespace clusterkit::consul {
 namespace {
@@ -18,8 +18,9 @@ void answerRolledBack(http::Responder& responder, const RolledBack& failure) {
 
 void answerResults(http::Responder& responder, const std::shared_ptr<const Rehearsal>& rehearsal,
                    LogIndex appliedAt) {
-  answerLater(responder,
-              [rehearsal, appliedAt] { return http::jsonResponse(resultsJson(*rehearsal, appliedAt)); });
+  responder.resume([rehearsal, appliedAt](http::Responder& resumed) {
+    resumed.respond(http::jsonResponse(resultsJson(*rehearsal, appliedAt)));
+  });
 }
 
 }  // namespace
@@ -42,7 +43,9 @@ void TransactionHandler::begin(http::Responder& responder,
   const MonotonicTime deadline = transaction->options.deadline;
   if (std::chrono::steady_clock::now() >= deadline)
     fail("others keep changing what the transaction reads; nothing was written, try again");
-  const auto next = [this, transaction](http::Responder& kept, LogIndex) { attempt(kept, transaction); };
+  const auto next = [this, transaction](http::Responder& kept, LogIndex) {
+    kept.resume([this, transaction](http::Responder& resumed) { attempt(resumed, transaction); });
+  };
   api_.readBarrier(deadline, http::withAnswer<LogIndex>(responder, next));
 }
 

@@ -1,5 +1,7 @@
 #include "controller/leader_sessions.hpp"
 
+#include <algorithm>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -19,15 +21,28 @@ struct LockWish {
   LockSpace space;
   std::string_view key, session;
   std::optional<std::size_t> place = {};  // in its transaction
+  bool freedBefore = false;               // by an earlier change of the transaction
 };
+
+bool frees(const ConsulChange& change, std::string_view key) {
+  using Kind = ConsulChange::Kind;
+  if (change.kind == Kind::DeleteTree) return key.starts_with(change.key);
+  return (change.kind == Kind::Unlock || change.kind == Kind::Delete) && change.key == key;
+}
 
 std::vector<LockWish> wishesIn(const CommandBody& body) {
   if (const auto* one = std::get_if<AcquireLock>(&body)) return {{LockSpace::Values, one->key, one->session}};
+  const auto* many = std::get_if<ChangeConsulValues>(&body);
+  if (many == nullptr) return {};
   std::vector<LockWish> wishes;
-  if (const auto* many = std::get_if<ChangeConsulValues>(&body))
-    for (std::size_t i = 0; i < many->changes.size(); ++i)
-      if (const ConsulChange& change = many->changes[i]; change.kind == ConsulChange::Kind::Lock)
-        wishes.push_back({LockSpace::Consul, change.key, change.session, i});
+  for (std::size_t i = 0; i < many->changes.size(); ++i) {
+    const ConsulChange& change = many->changes[i];
+    if (change.kind != ConsulChange::Kind::Lock) continue;
+    const bool freed =
+        std::ranges::any_of(std::span(many->changes).first(i),
+                            [&](const ConsulChange& earlier) { return frees(earlier, change.key); });
+    wishes.push_back({LockSpace::Consul, change.key, change.session, i, freed});
+  }
   return wishes;
 }
 
@@ -130,7 +145,7 @@ void LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime deadline,
 std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const {
   const ClusterState& state = coordinator_.current();
   for (const LockWish& wish : wishesIn(body)) {
-    auto refusal = whyNotAcquire(state, wish.space, wish.key, wish.session);
+    auto refusal = wish.freedBefore ? std::nullopt : whyNotAcquire(state, wish.space, wish.key, wish.session);
     const Duration delay = keeper_.delayOf(wish.space, wish.key, loop_.now());
     if (!refusal && delay > Duration{}) refusal = delayed(delay);
     if (!refusal) continue;

@@ -211,14 +211,15 @@ void Connection::onComplete(MonotonicTime now) {
   phase_ = Phase::handling;
   activeSince_ = now;
   phaseDeadline_ = now + environment_.options.answerTimeout;
-  dispatch(now);
+  ++serial_;
+  dispatch([this](Responder& responder) { environment_.handler.handle(request_, responder); }, now);
 }
 
-void Connection::dispatch(MonotonicTime now) {
-  Responder responder(environment_.mailbox, RequestId{id_, ++serial_}, request_.method,
+void Connection::dispatch(const std::function<void(Responder&)>& work, MonotonicTime now) {
+  Responder responder(environment_.mailbox, RequestId{id_, serial_}, request_.method,
                       environment_.handler.errors());
   try {
-    environment_.handler.handle(request_, responder);
+    work(responder);
   } catch (const RequestError& refused) {
     responder.fail(refused.error());
   } catch (const std::exception& broken) {
@@ -245,6 +246,8 @@ void Connection::onDelivery(Delivery delivery, MonotonicTime now) {
     beginPoll(std::move(*poll), now);
   } else if (auto* stream = std::get_if<StreamBegin>(&delivery.what)) {
     beginStream(std::move(*stream), now);
+  } else {
+    dispatch(std::get<Resumption>(delivery.what).work, now);
   }
 }
 

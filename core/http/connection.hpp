@@ -86,7 +86,7 @@ class Connection {
   std::size_t consume(std::string_view input, MonotonicTime now);
   void onHead(MonotonicTime now);
   void onComplete(MonotonicTime now);
-  void dispatch(MonotonicTime now);
+  void dispatch(const std::function<void(Responder&)>& work, MonotonicTime now);
   void refuse(const Error& error, MonotonicTime now);
   void answer(Response response, MonotonicTime now);
   void writeHead(const Response& response, Framing framing);

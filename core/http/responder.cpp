@@ -80,4 +80,12 @@ void Responder::stream(Response head, std::unique_ptr<StreamSource> source) {
     mailbox->push({id_, StreamBegin{std::move(head), std::move(source)}});
 }
 
+void Responder::resume(std::function<void(Responder&)> work) {
+  auto goOn = [finish = std::move(finish_), work = std::move(work)](Responder& next) {
+    next.beforeAnswer(finish);
+    work(next);
+  };
+  if (auto mailbox = std::exchange(mailbox_, nullptr)) mailbox->push({id_, Resumption{std::move(goOn)}});
+}
+
 }  // namespace clusterkit::http

@@ -23,6 +23,8 @@ struct RequestId {
   friend bool operator==(const RequestId&, const RequestId&) = default;
 };
 
+class Responder;
+
 // What a responder tells the loop.
 struct WholeAnswer {
   Response response;
@@ -35,9 +37,12 @@ struct StreamBegin {
   Response head;
   std::unique_ptr<StreamSource> source;
 };
+struct Resumption {
+  std::function<void(Responder&)> work;
+};
 struct Delivery {
   RequestId id;
-  std::variant<WholeAnswer, PollBegin, StreamBegin> what;
+  std::variant<WholeAnswer, PollBegin, StreamBegin, Resumption> what;
 };
 
 // Carries deliveries from any thread to the loop and wakes it. Deliveries made on the loop's own thread take
@@ -104,6 +109,9 @@ class Responder {
   void poll(MonotonicTime deadline, std::unique_ptr<LongPoll> poll);
   // `head`, then what `source` gives, until it or the client ends.
   void stream(Response head, std::unique_ptr<StreamSource> source);
+  // `work` goes on with the request on its HTTP loop, as a handler does, unless the client has left. For what takes
+  // too long for the node's loop, on which the cluster calls back.
+  void resume(std::function<void(Responder&)> work);
 
   bool pending() const { return mailbox_ != nullptr; }  // not yet answered by this object
 

@@ -73,6 +73,15 @@ TEST_F(ConsulCatalog, ANodeAndItsServiceCannotHaveTheSameCheck) {
   EXPECT_EQ(bodyOf("catalog/node/n9"), "null");
 }
 
+TEST_F(ConsulCatalog, ChecksThatAnAgentWouldRunAreRefusedInsideAService) {
+  const RawResponse answer =
+      put("catalog/register",
+          R"({"Node":"node-1","Service":{"Service":"web","Check":{"HTTP":"no url","Interval":"1s"}}})");
+  EXPECT_EQ(answer.status, 400);
+  EXPECT_THAT(answer.body, HasSubstr("/v1/agent/service/register"));
+  EXPECT_EQ(bodyOf("catalog/service/web"), "[]");
+}
+
 TEST_F(ConsulCatalog, ReadersHearOfANewAddressOfANode) {
   const std::string service = R"("Service":{"Service":"s1"}})";
   put("catalog/register", R"({"Node":"n9","Address":"10.1.10.9",)" + service);

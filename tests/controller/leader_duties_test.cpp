@@ -208,6 +208,23 @@ class SessionDuties : public Duties {
   std::string ann_, bob_;
 };
 
+TEST_F(SessionDuties, ATransactionHandsALockOver) {
+  using Kind = ConsulChange::Kind;
+  const auto change = [](Kind kind, const std::string& session) {
+    return ConsulChange{.kind = kind, .key = "job", .session = session};
+  };
+  const auto run = [this](std::vector<ConsulChange> changes) {
+    Command command;
+    command.body = ChangeConsulValues{std::move(changes)};
+    return indexOf(handle(AcquireLockDuty{encodeCommand(command)}));
+  };
+  ASSERT_NE(run({change(Kind::Lock, ann_)}), 0U) << reason_;
+  EXPECT_EQ(run({change(Kind::Unlock, bob_), change(Kind::Lock, bob_)}), 0U) << "only its holder unlocks it";
+  EXPECT_NE(run({change(Kind::Unlock, ann_), change(Kind::Lock, bob_)}), 0U) << reason_;
+  EXPECT_NE(run({change(Kind::Delete, ""), change(Kind::Lock, ann_)}), 0U) << reason_;
+  EXPECT_EQ(state().findLock(LockSpace::Consul, "job")->session, ann_);
+}
+
 TEST_F(SessionDuties, ASessionThatNobodyRenewsEndsAndItsLockIsKeptBackForAWhile) {
   const std::uint64_t first = lock(ann_, "first");
   ASSERT_NE(first, 0U) << reason_;

@@ -106,6 +106,29 @@ class Pending : public testing::Test {
 
 using LongPolls = Pending;
 
+class ResumedRequests : public Pending {};
+
+TEST_F(ResumedRequests, GoOnOnAnotherThreadAndKeepWhatWasToBeAdded) {
+  RawClient client(server_.port());
+  client.send(get("/keep") + get("/hello"));
+  Responder kept = server_.handler().takeKept();
+  kept.beforeAnswer([](Response& response) { response.with("X-Added", "yes"); });
+  kept.resume([caller = std::this_thread::get_id()](Responder& resumed) {
+    resumed.respond(saying(std::this_thread::get_id() == caller ? "here" : "elsewhere"));
+  });
+  const RawResponse answer = client.receive().value_or(RawResponse{});
+  EXPECT_EQ(answer.body, "elsewhere");
+  EXPECT_EQ(answer.header("X-Added"), "yes");
+  EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "hello") << "the request behind it";
+}
+
+TEST_F(ResumedRequests, ThatThrowAreAnswered500) {
+  RawClient client(server_.port());
+  client.send(get("/keep"));
+  server_.handler().takeKept().resume([](Responder&) { throw std::runtime_error("broken on purpose"); });
+  EXPECT_EQ(client.receive().value_or(RawResponse{}).status, 500);
+}
+
 TEST_F(LongPolls, AreAnsweredWhenASignalBringsSomething) {
   RawClient client = polling(in(60s), get("/hello"));
   EXPECT_TRUE(server_.answers()) << "a waiting request must not hold up other clients";
