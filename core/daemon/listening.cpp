@@ -19,10 +19,12 @@ std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
 std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator) {
   const std::string where = "[dns] listen = " + toString(*settings.dns.listen) + ": ";
   try {
-    return std::make_unique<dns::Server>(dnsServerOptions(settings),
-                                         [&coordinator](dns::Zone& zone, const dns::Question& question) {
-                                           return zone.answer(*coordinator.state(), question);
-                                         });
+    return std::make_unique<dns::Server>(
+        dnsServerOptions(settings),
+        [&coordinator](dns::Zone& zone, const dns::Question& question) {
+          return zone.answer(*coordinator.state(), question);
+        },
+        [&coordinator] { return dns::Zone::changedAt(*coordinator.state()); });
   } catch (const std::system_error& error) {
     const bool inUse = error.code() == std::errc::address_in_use;
     throw NodeFailure(inUse ? kExitAddressInUse : kExitConfiguration, where + error.code().message());

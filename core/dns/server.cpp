@@ -41,9 +41,10 @@ net::Socket udpBeside(const net::Socket& tcp) {
 
 }  // namespace
 
-Server::Server(ServerOptions options, Ask ask)
+Server::Server(ServerOptions options, Ask ask, ChangedAt changedAt)
     : options_(std::move(options)),
       ask_(std::move(ask)),
+      changedAt_(std::move(changedAt)),
       zone_(options_.zone),
       tcp_((ldns(), net::listenOn(options_.listen, kBacklog))),
       buffer_(kLongestQuestion, '\0') {
@@ -75,8 +76,10 @@ void Server::start() {
 }
 
 std::optional<std::string> Server::answer(std::string_view packet, bool udp) {
-  return answerPacket(packet, {options_.ttl, kMostBytes, udp},
-                      [this](const Question& question) { return ask_(zone_, question); });
+  return cache_.answer(packet, udp, changedAt_(), [&] {
+    return answerPacket(packet, {options_.ttl, kMostBytes, udp},
+                        [this](const Question& question) { return ask_(zone_, question); });
+  });
 }
 
 void Server::readFrom(const net::Socket& socket) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "dns/packet.hpp"
+#include "dns/packet_cache.hpp"
 #include "dns/tcp_clients.hpp"
 #include "dns/zone.hpp"
 #include "host/thread_loop.hpp"
@@ -23,10 +24,12 @@ struct ServerOptions {
 
 class Server {
  public:
-  using Ask = std::function<Answer(Zone&, const Question&)>;  // on the server's thread
+  // Both on the server's thread.
+  using Ask = std::function<Answer(Zone&, const Question&)>;
+  using ChangedAt = std::function<LogIndex()>;  // Zone::changedAt() of the present state
 
   // Listens at once. Throws std::runtime_error: the library is missing, or std::system_error: the address.
-  Server(ServerOptions options, Ask ask);
+  Server(ServerOptions options, Ask ask, ChangedAt changedAt);
   ~Server();  // ends the thread
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -40,7 +43,9 @@ class Server {
 
   const ServerOptions options_;
   const Ask ask_;
+  const ChangedAt changedAt_;
   Zone zone_;
+  PacketCache cache_;
   net::Listening tcp_;
   std::vector<net::Socket> udp_;
   std::string buffer_;

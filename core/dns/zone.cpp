@@ -88,6 +88,10 @@ Answer Zone::answer(const ClusterState& state, const Question& question) {
   return answerHere(state, question, place);
 }
 
+LogIndex Zone::changedAt(const ClusterState& state) {
+  return std::max(state.topologyIndex, state.serviceIndex.checkedAt);
+}
+
 Answer Zone::answerHere(const ClusterState& state, const Question& question, const Place& place) {
   const Name domain(place.suffix.begin() + 1, place.suffix.end());
   if (place.path.size() == 1 && isSameLabel(place.path.back(), "ns"))
@@ -205,7 +209,6 @@ std::optional<std::vector<Zone::Endpoint>> Zone::owners(const ClusterState& stat
   const bool primaryOnly = !path.empty() && isSameLabel(path.back(), "primary");
   const bool replicasOnly = !path.empty() && isSameLabel(path.back(), "replica");
   if (primaryOnly || replicasOnly) path.pop_back();
-  if (path.size() > 1) return std::nullopt;
   std::vector<Endpoint> found;
   std::uint16_t priority = 1;
   for (const MemberId owner : state.partitions->ownersOf(partition)) {
@@ -218,7 +221,7 @@ std::optional<std::vector<Zone::Endpoint>> Zone::owners(const ClusterState& stat
       found.back().priority = own;
       continue;
     }
-    for (Endpoint& one : instances(state, path.front(), {}, node->spec.id)) {
+    for (Endpoint& one : instances(state, joined(path, 0, path.size()), {}, node->spec.id)) {
       one.priority = own;
       found.push_back(std::move(one));
     }

@@ -23,6 +23,8 @@ class Zone {
 
   // Instances come in a stable order, so that an answer that is cut has always the same ones.
   Answer answer(const ClusterState& state, const Question& question);
+  // No answer has changed since. It only rises.
+  static LogIndex changedAt(const ClusterState& state);
 
  private:
   // Where clients connect to.

@@ -45,7 +45,7 @@ class DnsServer : public testing::Test {
   const std::string question_ =
       std::string{0, 7, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0} + wireName({"a", "consul"}) + std::string{0, 1, 0, 1};
   const std::string framed_ = std::string{0, static_cast<char>(question_.size())} + question_;
-  Server server_{{Address{"127.0.0.1", 0}}, one};
+  Server server_{{Address{"127.0.0.1", 0}}, one, [] { return LogIndex(1); }};
 };
 
 TEST_F(DnsServer, AnswersOverUdpAndTcp) {

@@ -93,6 +93,31 @@ TEST_F(ZoneTest, OwnersOfAPartitionAndOfAKeyHaveNames) {
   EXPECT_EQ(ask("x.kv.primary.p3.partition.consul").code, Code::NoSuchName);
 }
 
+TEST_F(ZoneTest, AServiceWithDotsInItsNameIsFoundAtTheOwners) {
+  add("node-2", {"shop.api", "shop", "", 7002, {}, {}});
+  EXPECT_THAT(answers("shop.api.primary.p3.partition.consul"),
+              ElementsAre("shop.api.primary.p3.partition.consul A 10.0.0.2"));
+}
+
+TEST_F(ZoneTest, CountsAsChangedByWhatChangesAnAnswerAndNotByValues) {
+  LogIndex last = Zone::changedAt(state());
+  const auto changed = [&] {
+    return std::exchange(last, Zone::changedAt(state())) != Zone::changedAt(state());
+  };
+  add("node-2", {"web", "web", "", 80, {}, {}});
+  EXPECT_TRUE(changed());
+  run(SetCheckStatuses{"node-2", {{"check-web", CheckStatus::Critical, ""}}});
+  EXPECT_TRUE(changed());
+  run(DeregisterService{"node-2", "web"});
+  EXPECT_TRUE(changed());
+  assign({{PartitionId(3), owners({1})}});
+  EXPECT_TRUE(changed());
+  run(status(2, NodeStatus::Down));
+  EXPECT_TRUE(changed());
+  ASSERT_TRUE(run(ChangeConsulValues{{{ConsulChange::Kind::Set, "a"}}}).applied());
+  EXPECT_FALSE(changed());
+}
+
 TEST_F(ZoneTest, TheDomainItselfSaysWhoServesIt) {
   EXPECT_THAT(answers("consul", Type::Ns), ElementsAre("consul NS ns.consul"));
   EXPECT_THAT(answers("consul", Type::Soa), ElementsAre("consul SOA"));

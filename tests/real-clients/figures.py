@@ -4,6 +4,7 @@ Names: killed, dead, many, watchers, dns. CLUSTERKIT_BUILD is a release build. d
 """
 
 import http.client
+import itertools
 import json
 import os
 import re
@@ -123,6 +124,15 @@ def watchers(cluster):
           f"{times[len(times) // 2]:.1f} ms median, {times[-1]:.1f} ms at most")
 
 
+def dnsperf(cluster, questions):
+    """Microseconds of a core that node 1 takes for an answer."""
+    pid, file = pid_of(cluster, 1), cluster.write("questions", "\n".join(questions) + "\n")
+    before = processor_seconds(pid)
+    command = ["taskset", "-c", "1", "dnsperf", "-s", "127.0.0.1", "-p", str(cluster.dns[1]), "-d", file]
+    said = subprocess.run([*command, "-l", "5", "-e"], check=True, capture_output=True, text=True).stdout
+    return 1e6 * (processor_seconds(pid) - before) / int(re.search(r"Queries completed:\s+(\d+)", said)[1])
+
+
 def dns(cluster):
     """Processor time of an answer; the node has one core, dnsperf the other."""
     for number in range(10):
@@ -132,15 +142,14 @@ def dns(cluster):
     pid = pid_of(cluster, 1)
     for thread in os.listdir(f"/proc/{pid}/task"):
         os.sched_setaffinity(int(thread), {0})
-    names = "web.service.consul SRV", "web.service.consul A", "primary.p7.partition.consul A", "node-1.node.consul A"
-    for question in *names, "many.service.consul SRV":
-        file = cluster.write("questions", question + "\n")
-        before = processor_seconds(pid)
-        command = ["taskset", "-c", "1", "dnsperf", "-s", "127.0.0.1", "-p", str(cluster.dns[1]), "-d", file]
-        said = subprocess.run([*command, "-l", "5", "-e"], check=True, capture_output=True, text=True).stdout
-        answers = int(re.search(r"Queries completed:\s+(\d+)", said)[1])
-        used = 1e6 * (processor_seconds(pid) - before) / answers
-        print(f"{question}: {used:.1f} us of a core for an answer, {answers // 5} a second")
+    names = "web.service.consul SRV", "web.service.consul A", "primary.p7.partition.consul A", "node-1.node.dc1.consul A"
+    for question in *names, "many.service.consul SRV", "many.service.consul A":
+        name, kind = question.split()
+        # A node keeps its answers. Each spelling is a new question, and there are more of them than it keeps.
+        spellings = itertools.islice(itertools.product(*({c, c.upper()} for c in name)), 50_000)
+        again = dnsperf(cluster, [question])
+        anew = dnsperf(cluster, ["".join(letters) + " " + kind for letters in spellings])
+        print(f"{question}: {again:.1f} us of a core for a repeated answer, {anew:.1f} us for a new one")
 
 
 for name in sys.argv[1:] or ["killed", "dead", "many", "watchers", "dns"]:

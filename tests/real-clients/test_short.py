@@ -17,7 +17,9 @@ class ShortStory(unittest.TestCase):
         return consul.Consul(port=self.cluster.consul[node])
 
     def dig(self, name, kind, *options, node=1):
-        command = ["dig", "@127.0.0.1", "-p", str(self.cluster.dns[node]), "+short", "+tries=1", *options, name, kind]
+        # Without a cookie a repeated question has the same bytes, as those of HAProxy have.
+        server = ["@127.0.0.1", "-p", str(self.cluster.dns[node])]
+        command = ["dig", *server, "+short", "+tries=1", "+nocookie", *options, name, kind]
         return subprocess.run(command, check=True, capture_output=True, text=True).stdout.split("\n")[:-1]
 
     def test_a_lock_and_a_service_outlive_the_leader(self):
@@ -27,8 +29,9 @@ class ShortStory(unittest.TestCase):
         self.assertFalse(bob.kv.put("jobs/backup", "bob", acquire=bob.session.create("bob")))
         bob.agent.service.register("web", service_id="web-2", port=8082, tags=["eu"])
         ann.agent.service.register("web", service_id="web-1", port=8081, check=consul.Check.ttl("30s"))
-        self.assertEqual(self.dig("web.service.consul", "SRV", node=3), ["1 1 8082 node-2.node.dc1.consul."])
+        eventually(lambda: self.dig("web.service.consul", "SRV", node=3) == ["1 1 8082 node-2.node.dc1.consul."])
         ann.agent.check.ttl_pass("service:web-1")
+        eventually(lambda: len(self.dig("web.service.consul", "SRV", node=3)) == 2)
         self.assertEqual(len(self.dig("web.service.consul", "SRV", "+tcp", node=3)), 2)
         self.assertEqual(self.dig("eu.web.service.consul", "A", node=3), ["127.0.0.1"])
 
