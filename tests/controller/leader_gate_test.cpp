@@ -109,8 +109,9 @@ TEST_F(Gate, AHandOverIsDoneWhenTheWantedNodeLeads) {
 // The notice of the consensus has a lane of its own, and overtakes the leader's answer now and then.
 TEST_F(Gate, ANodeThatAskedForItsOwnRemovalTakesBeingRemovedForTheAnswer) {
   cluster_.lead(2, 2);
-  const auto itself = ask(1, 10s, RemoveDuty{"node-1", {}, {}, {}});
-  const auto another = ask(1, 10s, RemoveDuty{"node-3", {}, {}, {}});
+  const auto consent = RemoveNode::Consent::KeepLastCopies;
+  const auto itself = ask(1, 10s, RemoveDuty{"node-1", consent, {}, {}});
+  const auto another = ask(1, 10s, RemoveDuty{"node-3", consent, {}, {}});
   const auto handOver = ask(1, 10s, TransferDuty{});
   cluster_.runFor(20ms);
   ASSERT_EQ(handledAt(2).size(), 3U);

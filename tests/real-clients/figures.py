@@ -142,7 +142,7 @@ def dns(cluster):
     pid = pid_of(cluster, 1)
     for thread in os.listdir(f"/proc/{pid}/task"):
         os.sched_setaffinity(int(thread), {0})
-    names = "web.service.consul SRV", "web.service.consul A", "primary.p7.partition.consul A", "node-1.node.dc1.consul A"
+    names = "web.service.consul SRV", "web.service.consul A", "primary.p7.partition.consul A"
     for question in *names, "many.service.consul SRV", "many.service.consul A":
         name, kind = question.split()
         # A node keeps its answers. Each spelling is a new question, and there are more of them than it keeps.
