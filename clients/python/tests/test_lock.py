@@ -41,6 +41,10 @@ class LockTest(Story):
         self.assertEqual(released.query, {"release": "s1"})
         self.assertEqual((ended.method, ended.path), ("DELETE", "/v1/sessions/s1"))
 
+    def test_names_a_ttl_that_is_no_number(self) -> None:
+        with self.assertRaisesRegex(TypeError, "ttl '15s': allowed is a number of seconds"):
+            self.client(self.node(Cluster()).address).lock("job", ttl="15s")
+
     def test_waits_for_the_event_of_its_release(self) -> None:
         node = self.node(Cluster())
         lock = self.client(node.address).lock("job")

@@ -32,6 +32,8 @@ class Lock:
     ) -> None:
         if not key:
             raise ValueError("a lock needs a key")
+        if not isinstance(ttl, int | float):
+            raise TypeError(f"ttl {ttl!r}: allowed is a number of seconds")
         self.index = 0  # the fencing number: rises with each acquisition
         self._calls, self._key = calls, key
         self._begin: Callable[[], _Session] = lambda: _Session(calls, ttl, name, on_lost)

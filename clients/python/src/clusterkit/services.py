@@ -51,7 +51,7 @@ class Services:
         key: File | None = None,
         context: ssl.SSLContext | None = None,
     ) -> None:
-        listed = [addresses] if isinstance(addresses, str) else addresses
+        listed = _listed(addresses)
         if not listed:
             raise ValueError("a client needs the address of a node")
         checked = [checked_address(address) for address in listed]
@@ -73,9 +73,9 @@ class Services:
         id: str | None = None,
         address: str = "",
         port: int = 0,
-        tags: Sequence[str] = (),
+        tags: str | Sequence[str] = (),
         meta: Mapping[str, str] | None = None,
-        checks: Sequence[Mapping[str, object]] = (),
+        checks: Mapping[str, object] | Sequence[Mapping[str, object]] = (),
     ) -> None:
         """Registers a service, or replaces the one with this id, which is the name if not given.
 
@@ -85,9 +85,9 @@ class Services:
         body = {
             "address": address,
             "port": port,
-            "tags": list(tags),
+            "tags": _listed(tags),
             "meta": dict(meta or {}),
-            "checks": [dict(check) for check in checks],
+            "checks": [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)],
         }
         self._home.change("PUT", _target(name, id), json.dumps(body).encode())
 
@@ -103,11 +103,13 @@ class Services:
 
     def report(self, name: str, status: Status = "passing", note: str = "", *, id: str | None = None) -> None:
         """How a service is whose only check with a time to live is meant."""
+        if status not in _REPORTS:
+            raise ValueError(f"status {status!r}: allowed are 'passing', 'warning' and 'critical'")
         self._home.change("POST", f"{_target(name, id)}/{_REPORTS[status]}?{urlencode({'note': note})}")
 
-    def find(self, name: str, *, tags: Sequence[str] = (), passing: bool = True) -> list[Service]:
+    def find(self, name: str, *, tags: str | Sequence[str] = (), passing: bool = True) -> list[Service]:
         """By node, then by id. With `passing=False` also those that are not well."""
-        query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in tags)]
+        query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in _listed(tags))]
         answer = self._all.read(f"/v1/services/{quote(name, safe='')}?{urlencode(query)}").json()
         return [_service(instance) for instance in answer["instances"]]
 
@@ -123,6 +125,10 @@ class Services:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.close()
+
+
+def _listed(texts: str | Sequence[str]) -> list[str]:
+    return [texts] if isinstance(texts, str) else list(texts)
 
 
 def _target(name: str, id: str | None) -> str:
