@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <iostream>
 #include <system_error>
 #include <utility>
 
@@ -111,7 +112,10 @@ std::optional<int> ChildProcess::wait(MonotonicTime until, int stop) {
     int status = 0;
     for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
       if (ended != supervisor_) continue;
-      if (WIFSIGNALED(status)) killOrphans();
+      if (WIFSIGNALED(status)) {
+        killOrphans();
+        std::cerr << "clusterkit: its process ck-supervisor was killed, so the command was killed, too\n";
+      }
       return exitCodeOf(status);
     }
     if (Clock::now() >= until) return std::nullopt;

@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <clusterkit/lock.hpp>
 #include <iostream>
+#include <set>
+#include <utility>
 
 #include "cli/child_process.hpp"
 #include "host/units.hpp"
@@ -21,7 +23,7 @@ constexpr const char* kUsage = "usage: clusterkit lock KEY [--ttl 15s] [--wait T
 constexpr int kNotAcquired = 124;  // as `timeout` has it
 
 struct LockWish {
-  std::string key;
+  std::string key = {};
   Duration ttl = std::chrono::seconds(15);
   Duration wait = Duration::max();
   std::vector<std::string> command;
@@ -32,15 +34,24 @@ Duration timeIn(const std::string& option, const std::string& text) {
   throw UsageError(option + " '" + text + "': allowed is a time such as 30s or 2m");
 }
 
+[[noreturn]] void refuse(const std::string& what) { throw UsageError(what + "; " + kUsage); }
+
 LockWish lockWishOf(const std::vector<std::string>& arguments) {
   const auto end = std::find(arguments.begin(), arguments.end(), "--");
-  if (end == arguments.end() || end + 1 == arguments.end() || (end - arguments.begin()) % 2 != 1)
-    throw UsageError(kUsage);
-  LockWish wish{.key = arguments.front(), .command = {end + 1, arguments.end()}};
-  for (auto option = arguments.begin() + 1; option != end; option += 2) {
-    if (*option != "--ttl" && *option != "--wait") throw UsageError(kUsage);
-    (*option == "--ttl" ? wish.ttl : wish.wait) = timeIn(*option, option[1]);
+  if (end == arguments.end() || end + 1 == arguments.end()) refuse("'-- COMMAND' is missing");
+  LockWish wish{.command = {end + 1, arguments.end()}};
+  for (auto word = arguments.begin(); word != end; ++word) {
+    if (*word == "--ttl" || *word == "--wait") {
+      const std::string& option = *word;
+      if (++word == end) refuse(option + " has no value");
+      (option == "--ttl" ? wish.ttl : wish.wait) = timeIn(option, *word);
+    } else if (word->starts_with("--")) {
+      refuse("'" + *word + "' is no option");
+    } else if (!std::exchange(wish.key, *word).empty()) {
+      refuse("'" + *word + "' is one key too many");
+    }
   }
+  if (wish.key.empty()) refuse("KEY is missing");
   if (wish.ttl < std::chrono::seconds(1) || wish.ttl > std::chrono::hours(48))
     throw UsageError("--ttl '" + formatDuration(wish.ttl) + "': allowed are 1s to 48h");
   return wish;
@@ -74,6 +85,25 @@ std::string holderName() {
   char host[256] = "";
   ::gethostname(host, sizeof host - 1);
   return std::string(host) + ", process " + std::to_string(::getpid());
+}
+
+// A cluster that is away for a while is waited for, as a holder is.
+bool acquireInTime(Lock& held, const LockWish& wish) {
+  static const std::set<std::string> outages = {"unreachable", "no_leader", "not_leader",     "not_ready",
+                                                "unavailable", "timeout",   "outcome_unknown"};
+  const MonotonicTime begin = std::chrono::steady_clock::now();
+  const auto left = [&] {
+    return std::max<Duration>(wish.wait - (std::chrono::steady_clock::now() - begin), {});
+  };
+  for (bool told = false;;) {
+    try {
+      return held.acquire(left());
+    } catch (const ClientError& error) {
+      if (!outages.contains(error.code()) || left() == Duration{}) throw;
+      if (!std::exchange(told, true))
+        std::cerr << "clusterkit: still waiting for the lock '" << wish.key << "': " << error.what() << "\n";
+    }
+  }
 }
 
 // The command has the time until another program may have the lock, but for a little.
@@ -114,7 +144,7 @@ void lock(const Session& session, const std::vector<std::string>& arguments) {
   LockOptions options{.ttl = wish.ttl, .name = holderName()};
   options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };
   Lock held(nodesOf(session.client), wish.key, std::move(options), optionsOf(session.client.access().get()));
-  if (!held.acquire(wish.wait))
+  if (!acquireInTime(held, wish))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");
   ChildProcess command(wish.command, "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),

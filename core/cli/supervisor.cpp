@@ -21,7 +21,8 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int kLookAgainMillis = 50;  // no signal tells that a process has left its session
+constexpr int kLookAgainMillis = 50;            // no signal tells that a process has left its session
+constexpr std::chrono::seconds kLooksStuck(1);  // to a person who waits for the prompt
 
 // A reader of standard error that stands still must not hold the supervisor up.
 void sayIfHeard(const std::string& text) {
@@ -44,8 +45,16 @@ class CommandProcesses {
       if (ended != first_) continue;
       exitCode_ = exitCodeOf(status);
       first_ = 0;
+      firstEndedAt_ = Clock::now();
     }
-    return !firstRuns() && children(sessions_).empty() ? std::optional(exitCode_) : std::nullopt;
+    if (firstRuns()) return std::nullopt;
+    const std::vector<pid_t> left = children(sessions_);
+    if (left.empty()) return exitCode_;
+    if (Clock::now() > firstEndedAt_ + kLooksStuck && !std::exchange(toldOfRest_, true) &&
+        ::isatty(STDERR_FILENO) == 1)
+      sayIfHeard("the lock is held until process " + std::to_string(left.front()) +
+                 " of the command has ended");
+    return std::nullopt;
   }
 
   void signal(int number, pid_t sparedGroup = 0) {
@@ -75,7 +84,8 @@ class CommandProcesses {
   pid_t first_;  // 0: it has ended
   int exitCode_ = 0;
   std::set<pid_t> sessions_{::getsid(0)};
-  bool toldOfRefusal_ = false;
+  MonotonicTime firstEndedAt_{};
+  bool toldOfRefusal_ = false, toldOfRest_ = false;
 };
 
 }  // namespace

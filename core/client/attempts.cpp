@@ -39,6 +39,12 @@ void Attempts::silent(const http::ClientError& error) {
   maybeApplied_ |= changes_ && error.reached() == http::ClientError::Reached::Possibly;
   code_ = "unreachable";
   message_ = error.what();
+  answered_ = false;
+}
+
+void Attempts::cutShort(const http::ClientError& error) {
+  if (!answered_) return silent(error);
+  maybeApplied_ |= changes_ && error.reached() == http::ClientError::Reached::Possibly;
 }
 
 bool Attempts::decided(const http::ClientAnswer& answer) {
@@ -47,6 +53,7 @@ bool Attempts::decided(const http::ClientAnswer& answer) {
   maybeApplied_ |= changes_ && refusal.outcome == "unknown";
   code_ = std::move(refusal.code);
   message_ = std::move(refusal.message);
+  answered_ = true;
   return false;
 }
 

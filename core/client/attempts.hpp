@@ -20,6 +20,8 @@ class Attempts {
   explicit Attempts(bool changes) : changes_(changes) {}
 
   void silent(const http::ClientError& error);
+  // Likewise, but the request's own time ran out. That says less than what the attempts before it were told.
+  void cutShort(const http::ClientError& error);
   // True: the cluster has decided, and this is its answer. False: the request is to be sent again.
   bool decided(const http::ClientAnswer& answer);
 
@@ -29,7 +31,7 @@ class Attempts {
 
  private:
   const bool changes_;
-  bool maybeApplied_ = false;
+  bool maybeApplied_ = false, answered_ = false;  // the latter: the last attempt
   std::string code_ = "unreachable", message_ = "no node was asked";
 };
 

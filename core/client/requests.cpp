@@ -36,7 +36,7 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
       }
       pause = std::max(pause, pauseAfter(answer));
     } catch (const http::ClientError& error) {
-      attempts.silent(error);
+      Clock::now() < until ? attempts.silent(error) : attempts.cutShort(error);
     }
     const bool isVain = pause > kRoundPause && Clock::now() + pause >= until;
     if (connections.aborted() || Clock::now() >= until || isVain) throw attempts.givenUp();

@@ -40,6 +40,14 @@ TEST(Attempts, AChangeWhoseAnswerWasLostStaysUnknownWhateverComesLater) {
   EXPECT_EQ(attempts.givenUp().applied(), clusterkit::Applied::Unknown);
 }
 
+TEST(Attempts, TheEndOfTheTimeDoesNotHideWhatANodeHasSaid) {
+  Attempts attempts(true);
+  EXPECT_FALSE(attempts.decided(kNoLeader));
+  attempts.cutShort(kCut);
+  EXPECT_EQ(attempts.givenUp().code(), "no_leader");
+  EXPECT_EQ(attempts.givenUp().applied(), clusterkit::Applied::Unknown);
+}
+
 TEST(Attempts, WhatTheLogDecidedHoldsForAllAttempts) {
   Attempts attempts(true);
   attempts.silent(kCut);

@@ -51,6 +51,18 @@ TEST_F(LockCommand, KeepsItsLockWhenTheLeaderDies) {
   EXPECT_GT(numberIn("second"), numberIn("first"));
 }
 
+TEST_F(LockCommand, WaitsForAClusterThatHasNoMajority) {
+  cluster_.startThree();
+  const auto nodes = cluster_.running();
+  nodes[1]->kill9();
+  nodes[2]->kill9();
+  Process waiter = lock(*nodes[0], "waiter", "true");
+  ASSERT_TRUE(eventually([&] { return !outputOf("waiter").empty(); }, 60s));
+  EXPECT_THAT(outputOf("waiter"), HasSubstr("still waiting for the lock 'job'"));
+  nodes[1]->start();
+  EXPECT_EQ(waiter.waitExit(90s), 0) << outputOf("waiter");
+}
+
 TEST_F(LockCommand, EndsACommandThatHasLostItsLockBeforeAnotherOneHasIt) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
@@ -150,6 +162,8 @@ TEST_F(LockCommand, SaysWhyACommandDoesNotRun) {
   EXPECT_THAT(missing.output, HasSubstr("'no-such-program' cannot be started: No such file or directory"));
   EXPECT_EQ(run({"job", "--ttl", "soon", "--", "true"}).exitCode, 2);
   EXPECT_EQ(run({"job", "true", "--"}).exitCode, 2);
+  EXPECT_THAT(run({"job", "--tll", "5s", "--", "true"}).output, HasSubstr("'--tll' is no option; usage:"));
+  EXPECT_EQ(run({"--ttl", "5s", "job", "--", "true"}).exitCode, 0);
   EXPECT_EQ(run({"job", "--", "/bin/echo", "--json"}).output, "--json\n") << "what follows is the command's";
   Process holder = lock(node, "holder", kWork);
   ASSERT_TRUE(eventually([&] { return numberIn("holder") > 0; })) << outputOf("holder");
