@@ -1665,7 +1665,7 @@ components:
         warning: {type: integer, minimum: 0, maximum: 65535, default: 1}
     ServiceInstance:
       type: object
-      required: [service, id, node, address, port, status, tags, meta, weights, enable_tag_override, configured, checks, created_at, changed_at]
+      required: [service, id, node, address, port, status, tags, meta, weights, enable_tag_override, configured, checks, created_at, changed_at, problem]
       properties:
         service: {type: string}
         id: {type: string, description: Unique on the node}
@@ -1681,6 +1681,7 @@ components:
         checks: {type: array, items: {$ref: '#/components/schemas/ServiceCheck'}}
         created_at: {$ref: '#/components/schemas/LogIndex'}
         changed_at: {$ref: '#/components/schemas/LogIndex'}
+        problem: {type: string, description: 'For people: why it is not passing, in one line; else empty'}
     ServiceCheck:
       type: object
       required: [id, name, kind, status, output, notes, changed_at]

@@ -22,12 +22,12 @@ std::string faultOfTarget(const CheckSpec& check) {
 }  // namespace
 
 std::string refusalOf(const CheckSpec& check, bool configured, const CheckRules& rules) {
-  if (check.kind == CheckKind::Script && !rules.scripts)
+  if (check.kind == CheckKind::Script && !rules.scripts && configured)
     return "scripts are not allowed on this node: [checks] scripts = true allows them";
-  if (check.kind == CheckKind::Script && !configured && !rules.registeredScripts)
+  if (check.kind == CheckKind::Script && !(rules.scripts && rules.registeredScripts) && !configured)
     return "scripts that are registered at run time are not allowed on this node: [checks] "
            "registered_scripts = true "
-           "allows them";
+           "with scripts = true allows them";
   return faultOfTarget(check);
 }
 

@@ -192,6 +192,8 @@ std::string helpForCopies(const ClusterAnswer& cluster) {
            std::to_string(nodes);
   if (withStatus(cluster, "down") > 0)
     return "start the nodes that are down, or replace them (docs/operations.md)";
+  if (cluster.replicationFactor + cluster.failingAt.size() > nodes)
+    return "make service " + cluster.followed + " well again, or add nodes (docs/operations.md)";
   if (cluster.rebalance == "paused") return "the rebalance is paused: clusterkit rebalance resume";
   return "the cluster makes them by itself, see clusterkit rebalance show";
 }

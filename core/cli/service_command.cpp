@@ -82,6 +82,8 @@ void writeCheck(JsonText& json, const Words& words) {
   for (const char* option : {"interval", "timeout", "deregister-after"})
     if (kinds == 0 && has(option))
       words.fail(std::string("--") + option + " needs a check: --http, --tcp, --ttl or --script");
+  for (const char* option : {"interval", "timeout"})
+    if (has("ttl") && has(option)) words.fail(std::string("--") + option + " does not go with --ttl");
   json.key("checks").beginArray();
   if (kinds == 1) {
     json.beginObject();
@@ -141,25 +143,13 @@ std::string addressOf(const Object::Ptr& instance) {
   return (bareIpv6 ? "[" + host + "]" : host) + ":" + port;
 }
 
-// What the first check that is not passing has said, in one line.
-std::string problemOf(const Object::Ptr& instance) {
-  const Array::Ptr checks = instance->getArray("checks");
-  for (unsigned i = 0; i < checks->size(); ++i) {
-    const Object::Ptr check = checks->getObject(i);
-    if (fieldOf(check, "status") == "passing") continue;
-    const std::string output = fieldOf(check, "output");
-    return output.substr(0, output.find('\n'));
-  }
-  return "-";
-}
-
 std::string instancesTable(const Object::Ptr& answer) {
   Table table({"ID", "NODE", "ADDRESS", "STATUS", "TAGS", "PROBLEM"});
   const Array::Ptr all = answer->getArray("instances");
   for (unsigned i = 0; i < all->size(); ++i) {
     const Object::Ptr one = all->getObject(i);
     table.add({fieldOf(one, "id"), fieldOf(one, "node"), addressOf(one), fieldOf(one, "status"), tagsOf(one),
-               problemOf(one)});
+               fieldOf(one, "problem")});
   }
   return table.text();
 }

@@ -18,7 +18,8 @@ std::string faultOf(const SessionSpec& spec) {
   if (spec.name.size() > kMaxSessionNameBytes || !isUtf8(spec.name))
     return "the name of a session may have 255 bytes of UTF-8";
   if (spec.checks.size() > kMaxSessionChecks) return "a session may depend on 32 checks";
-  if (!spec.checks.empty() && spec.node.empty()) return "checks need the node that has them";
+  if (!spec.checks.empty() && spec.node.empty())
+    return "checks need the field node, which names the node that has them";
   std::string fault = rangeFault("lock_delay", spec.lockDelay, {}, kMaxLockDelay);
   if (fault.empty() && spec.ttl != Duration{})
     fault = rangeFault("ttl", spec.ttl, kMinSessionTtl, kMaxSessionTtl);

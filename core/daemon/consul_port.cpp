@@ -11,7 +11,7 @@ ConsulPort::ConsulPort(const Settings& settings, http::ClusterApi& cluster, http
                        std::shared_ptr<tls::ServerContext> tls)
     : api_(cluster, services, {settings.consul.datacenter, kVersion}, std::move(access),
            std::move(allowedHosts)),
-      server_(listenFor(consulServerOptions(settings, std::move(tls)), {&api_})) {
+      server_(listenFor(consulServerOptions(settings, std::move(tls)), {&api_}, "[consul] listen: ")) {
   api_.attach(*server_);
 }
 

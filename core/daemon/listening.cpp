@@ -7,12 +7,13 @@
 namespace clusterkit {
 
 std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
-                                            const std::vector<http::RequestHandler*>& handlers) {
+                                            const std::vector<http::RequestHandler*>& handlers,
+                                            const std::string& where) {
   try {
     return std::make_unique<http::HttpServer>(options, handlers);
   } catch (const http::ListenError& error) {
     const bool inUse = error.reason() == http::ListenError::Reason::AddressInUse;
-    throw NodeFailure(inUse ? kExitAddressInUse : kExitConfiguration, error.what());
+    throw NodeFailure(inUse ? kExitAddressInUse : kExitConfiguration, where + error.what());
   }
 }
 

@@ -11,9 +11,10 @@
 
 namespace clusterkit {
 
-// Listens at once. Throws NodeFailure.
+// Listens at once. Throws NodeFailure, whose text begins with `where`.
 std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
-                                            const std::vector<http::RequestHandler*>& handlers);
+                                            const std::vector<http::RequestHandler*>& handlers,
+                                            const std::string& where = {});
 
 std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator);
 

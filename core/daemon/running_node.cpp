@@ -134,6 +134,8 @@ void RunningNode::start() {
   server_->start();
   if (consul_) consul_->start();
   if (dns_) dns_->start();
+  if (consul_) log_.info("consul_listening", {{"address", toString(*settings_.consul.listen)}});
+  if (dns_) log_.info("dns_listening", {{"address", toString(*settings_.dns.listen)}});
   loop_.post([this] { enterCluster(); });
 }
 

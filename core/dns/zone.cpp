@@ -187,7 +187,7 @@ std::vector<Zone::Endpoint> Zone::instances(const ClusterState& state, std::stri
   // The cluster itself, as the clients' own API lists it.
   if (isSameLabel(service, "consul") && tags.empty())
     for (const auto& member : state.nodes)
-      if (isLive(member.value->status) && (node.empty() || node == member.key))
+      if ((node.empty() || node == member.key) && conditionOf(state, member.key) != CheckStatus::Critical)
         found.push_back(ofNode(state, *member.value));
   for (const std::string& name : names_.servicesCalled(state, service)) {
     for (const ServiceView& view : findInstances(state, {name, {}, node})) {

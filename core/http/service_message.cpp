@@ -42,8 +42,10 @@ CheckKind kindIn(const JsonBody& body) {
     if (found) refuseRequest("a check has one of ttl, http, tcp and script");
     found = kind;
   }
-  if (!found) refuseRequest("a check has ttl, http, tcp or script");
-  return *found;
+  if (found) return *found;
+  std::string given;
+  for (const std::string& name : body.names()) given += (given.empty() ? "; this one has " : ", ") + name;
+  refuseRequest("a check has ttl, http, tcp or script" + given);
 }
 
 void takeTarget(CheckSpec& spec, const JsonBody& body) {
@@ -106,6 +108,28 @@ void writeCheck(JsonText& json, const ServiceCheck& check) {
   json.field("changed_at", check.changedAt.value).endObject();
 }
 
+std::string firstLine(const std::string& text) { return text.substr(0, text.find('\n')); }
+
+// The first line of what the worst check has said.
+std::string problemOfChecks(const ServiceRecord& service) {
+  const auto check = std::ranges::max_element(service.checks, {}, &ServiceCheck::status);
+  if (check == service.checks.end() || check->status == CheckStatus::Passing) return {};
+  if (isMaintenance(check->spec.id))
+    return check->spec.notes.empty() ? "maintenance" : "maintenance: " + firstLine(check->spec.notes);
+  const std::string said = firstLine(check->output);
+  return said.empty() ? "check " + check->spec.id + " has not passed" : said;
+}
+
+std::string problemOf(const ClusterState& state, const ServiceRecord& service) {
+  const NodeRecord* member = state.findNode(service.node);
+  if (member != nullptr && !isLive(member->status))
+    return member->status == NodeStatus::Left ? "its node has left" : "its node is down";
+  const ServiceRecord* ofNode = findService(state, service.node, "");
+  if (ofNode != nullptr && checkedStatus(*ofNode) > checkedStatus(service))
+    return "its node: " + problemOfChecks(*ofNode);
+  return problemOfChecks(service);
+}
+
 }  // namespace
 
 ServiceRecord parseService(const JsonBody& body, const NodeId& node, const std::string& name,
@@ -154,7 +178,7 @@ void writeService(JsonText& json, const ClusterState& state, const ServiceView& 
   json.key("checks").beginArray();
   for (const ServiceCheck& check : service.checks) writeCheck(json, check);
   json.endArray().field("created_at", service.createdAt.value).field("changed_at", service.changedAt.value);
-  json.endObject();
+  json.field("problem", problemOf(state, service)).endObject();
 }
 
 }  // namespace clusterkit::http

@@ -72,6 +72,15 @@ TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
             "versions: feature level 1\n");
 }
 
+TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {
+  cluster_.followed = "kv";
+  cluster_.failingAt = {"n1"};
+  cluster_.withFewCopies = 64;
+  EXPECT_THAT(
+      of("partitions").findings,
+      ElementsAre(HasSubstr("too few live copies: make service kv well again"), HasSubstr("fails at n1")));
+}
+
 TEST_F(Diagnosis, ADeadNodeIsToBeStartedOrReplaced) {
   stop(2);
   cluster_.withFewCopies = 40;

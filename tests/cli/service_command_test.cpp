@@ -23,7 +23,7 @@ TEST_F(ServiceCommand, RegistersListsAndDeregisters) {
             "web      0        0        1         eu,v2\n");
   EXPECT_EQ(run("service list", {"web"}),
             "ID     NODE    ADDRESS         STATUS    TAGS   PROBLEM\n"
-            "web-1  node-1  127.0.0.1:8080  critical  eu,v2  -\n");
+            "web-1  node-1  127.0.0.1:8080  critical  eu,v2  check service:web-1 has not passed\n");
   EXPECT_THAT(run("service list", {"mail"}), HasSubstr("mail  node-2  [::1]:25  passing"));
   EXPECT_THAT(run("service list", {"web"}, Output::Json), HasSubstr(R"("interval":"5s")"));
   run("service deregister", {"web", "--id", "web-1"});
@@ -41,6 +41,7 @@ TEST_F(ServiceCommand, SaysWhatIsWrong) {
   EXPECT_THAT(refusal({"web", "--port"}), HasSubstr("--port has no value"));
   EXPECT_THAT(refusal({"web", "--port", "http"}), HasSubstr("--port 'http' is no number"));
   EXPECT_THAT(refusal({"web", "--interval", "1s"}), HasSubstr("--interval needs a check"));
+  EXPECT_THAT(refusal({"web", "--ttl", "9s", "--interval", "1s"}), HasSubstr("does not go with --ttl"));
   EXPECT_THAT(refusal({"web", "--meta", "rack"}), HasSubstr("allowed is KEY=VALUE"));
   EXPECT_THAT(refusal({"web", "--ttl", "1s", "--tcp", "a:1"}),
               HasSubstr("one of --http, --tcp, --ttl and --script"));

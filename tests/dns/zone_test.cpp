@@ -118,6 +118,14 @@ TEST_F(ZoneTest, CountsAsChangedByWhatChangesAnAnswerAndNotByValues) {
   EXPECT_FALSE(changed());
 }
 
+TEST_F(ZoneTest, ANodeInMaintenanceIsNoInstanceOfTheClusterItself) {
+  ServiceRecord node;
+  node.node = "node-2";
+  node.checks.emplace_back().spec.id = maintenanceCheckId("");
+  ASSERT_TRUE(run(RegisterService{node}).applied());
+  EXPECT_THAT(answers("consul.service.consul"), ElementsAre("consul.service.consul A 10.0.0.1"));
+}
+
 TEST_F(ZoneTest, TheDomainItselfSaysWhoServesIt) {
   EXPECT_THAT(answers("consul", Type::Ns), ElementsAre("consul NS ns.consul"));
   EXPECT_THAT(answers("consul", Type::Soa), ElementsAre("consul SOA"));

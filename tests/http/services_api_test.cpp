@@ -42,6 +42,22 @@ TEST_F(ServicesOverHttp, AreRegisteredReportedFoundAndRemoved) {
   EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
 }
 
+TEST_F(ServicesOverHttp, SayWhyTheyAreNotPassing) {
+  const auto has = [](const std::string& problem) { return HasSubstr(R"("problem":")" + problem + R"(")"); };
+  put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})");
+  post("/v1/services/web/a/warn?note=slow%0Adetails");
+  EXPECT_THAT(get("/v1/services/web").body, has("slow"));
+  post("/v1/services/web/a/pass");
+  EXPECT_THAT(get("/v1/services/web").body, has(""));
+  ServiceRecord node;
+  node.node = "node-1";
+  CheckSpec& maintenance = node.checks.emplace_back().spec;
+  maintenance.id = maintenanceCheckId("");
+  maintenance.notes = "new disk";
+  ASSERT_TRUE(cluster_.apply(RegisterService{node}).applied());
+  EXPECT_THAT(get("/v1/services/web").body, has("its node: maintenance: new disk"));
+}
+
 TEST_F(ServicesOverHttp, AnyNodeRegistersThemForAnother) {
   EXPECT_THAT(put("/v1/services/web/a%2Fb?node=node-2", R"({"port":80})").body,
               HasSubstr(R"("id":"a/b","node":"node-2","address":"127.0.0.1","port":80,"status":"passing")"));
@@ -55,7 +71,7 @@ TEST_F(ServicesOverHttp, AnyNodeRegistersThemForAnother) {
 TEST_F(ServicesOverHttp, WhatIsWrongIsNamed) {
   refuses(R"({"prot":80})", "field prot is not known here");
   refuses(R"({"port":65536})", "port 65536 is above 65535");
-  refuses(R"({"checks":[{"interval":"5s"}]})", "a check has ttl, http, tcp or script");
+  refuses(R"({"checks":[{"interval":"5s"}]})", "a check has ttl, http, tcp or script; this one has interval");
   refuses(R"({"checks":[{"ttl":"5s","tcp":"a:1"}]})", "a check has one of ttl, http, tcp and script");
   refuses(R"({"checks":[{"tcp":"a:1","interval":"5"}]})", "'5' is no duration; allowed is 500ms, 10s, 5m");
   refuses(R"({"checks":[{"tcp":"a:1","interval":"1ms"}]})", "an interval is from 10ms to a year");
