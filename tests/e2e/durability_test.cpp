@@ -128,7 +128,7 @@ TEST(ForgottenSyncs, S046_ANodeWhoseDiskForgotAcknowledgedEntriesDoesNotVoteAndI
   ASSERT_TRUE(eventually([&] { return hasAll(forgetful, 20); }));
 
   disk.forgetSyncs();
-  forgetful.process().signal(SIGSTOP);
+  forgetful.process().freeze();
   const fs::path store = forgetful.dataDir() / "store", kept = cluster.folder() / "kept";
   fs::copy(store, kept, fs::copy_options::recursive);
   forgetful.process().signal(SIGCONT);

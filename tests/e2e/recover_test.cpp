@@ -298,7 +298,7 @@ TEST(RecoverAlone, S046_ASoleVoterThatLostItsTailGoesOnWithWhatItHas) {
   for (int i = 0; i < 20; ++i)
     ASSERT_TRUE(eventually([&] { return node.put("k-" + std::to_string(i), "v").status == 200; }));
   const fs::path older = cluster.folder() / "older";
-  node.process().signal(SIGSTOP);
+  node.process().freeze();
   fs::copy(node.dataDir() / "store", older, fs::copy_options::recursive);
   node.process().signal(SIGCONT);
   for (int i = 20; i < 30; ++i)

@@ -176,9 +176,12 @@ TestNode& TestCluster::add(const Settings& settings, Format format, const Host& 
   return *nodes_.back();
 }
 
-TestNode& TestCluster::addCopyOf(const TestNode& original) {
+TestNode& TestCluster::addCopyOf(TestNode& original) {
   TestNode& copy = add({{"node.id", original.id()}});
+  // As a snapshot of the disk: files that are copied while a node writes them do not fit together.
+  if (original.running()) original.process().freeze();
   std::filesystem::copy(original.dataDir(), copy.dataDir(), std::filesystem::copy_options::recursive);
+  if (original.running()) original.process().signal(SIGCONT);
   return copy;
 }
 

@@ -90,7 +90,7 @@ class TestCluster {
   ~TestCluster();
 
   // One more node on a copy of another's data folder, under the same id. Not started.
-  TestNode& addCopyOf(const TestNode& original);
+  TestNode& addCopyOf(TestNode& original);
   // Configured, not started.
   TestNode& add(const Settings& settings = {}, Format format = Format::ini, const Host& host = {});
   TestNode& addStarted(const Settings& settings = {}, Format format = Format::ini);

@@ -86,6 +86,15 @@ void Process::signal(int number) {
   if (running()) ::kill(pid_, number);
 }
 
+void Process::freeze() {
+  if (!running()) return;
+  ::kill(pid_, SIGSTOP);
+  siginfo_t stopped{};
+  while (::waitid(P_PID, static_cast<id_t>(pid_), &stopped, WSTOPPED | WEXITED | WNOWAIT) != 0 &&
+         errno == EINTR) {
+  }
+}
+
 std::optional<int> Process::waitExit(std::chrono::milliseconds limit) {
   eventually([this] { return !running(); }, limit);
   return exit_;

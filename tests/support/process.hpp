@@ -28,6 +28,7 @@ class Process {
   pid_t pid() const { return pid_; }
   bool running();
   void signal(int number);
+  void freeze();  // returns when all its threads stand still; SIGCONT lets it go on
   // Exit code, or 128 + signal number; empty when it still runs after `limit`.
   std::optional<int> waitExit(std::chrono::milliseconds limit);
   void kill9();  // and waits for the end
