@@ -1,7 +1,15 @@
 # Functions of scripts that run real nodes on this machine; sourced. Expects `build` to be set; sets `folder` and `base`, and
 # ends every node it started when the script ends.
 folder=$(mktemp -d "${TMPDIR:-/tmp}/clusterkit-XXXXXX")
-base=$((12000 + $$ % 8000))
+
+# Scripts that run at once each hold one of 33 slots: the 30 ports from `base` on, and those 1000 below, 1000 and 2000 above.
+for ((slot = $$; slot < $$ + 33; slot++)); do
+  base=$((12000 + slot % 33 * 30))
+  claim=${TMPDIR:-/tmp}/clusterkit-ports-$base
+  mkdir -p "$claim" && exec {claimed}<"$claim" && flock --nonblock "$claimed" && break
+  base=
+done
+[ -n "$base" ] || { echo "33 other scripts run nodes on this machine: no ports are left" >&2; rmdir "$folder"; exit 1; }
 declare -A pids
 writer=
 
@@ -15,6 +23,7 @@ cleanup() {
     tail -n 15 "$folder"/*.log >&2 || true
   fi
   rm -rf "$folder"
+  rmdir "$claim" 2>/dev/null || true  # it may be another user's
   exit $status
 }
 trap cleanup EXIT

@@ -145,7 +145,7 @@ bool isOurs(std::uint16_t port) {
 // at once stay apart. And it stays this process's, also while the node that listens there is not running: a
 // name without a file (unix(7), abstract sockets) says so until the process ends.
 std::uint16_t freePort() {
-  constexpr int kFirst = 10000, kCount = 20000;
+  constexpr int kFirst = 15000, kCount = 17000;  // those below are for scripts/nodes.bash
   static int next = static_cast<int>(::getpid()) * 61 % kCount;
   for (int attempt = 0; attempt < kCount; ++attempt) {
     const auto port = static_cast<std::uint16_t>(kFirst + next);

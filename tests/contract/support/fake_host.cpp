@@ -134,8 +134,9 @@ bool FakeHost::runDue() {
   }
   for (const auto& [fn, arg] : posted) fn(arg);
   std::vector<std::uint64_t> due;
+  const std::uint64_t present = now();  // once, or a later timer could be due and an earlier one not
   for (const auto& [id, timer] : timers_)
-    if (timer.when <= now()) due.push_back(id);
+    if (timer.when <= present) due.push_back(id);
   for (const std::uint64_t id : due) {
     const auto found = timers_.find(id);
     if (found == timers_.end()) continue;
