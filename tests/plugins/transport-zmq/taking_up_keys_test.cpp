@@ -212,7 +212,9 @@ TEST_F(TakingUpKeys, ANewNodeIsReachedByALeaderThatItDoesNotKnowYet) {
   EXPECT_FALSE(believed(joiner, "I am the leader"));
   joiner.setPeers({records[0], joiner.asPeer()});
   EXPECT_TRUE(passes(leader, joiner));
-  EXPECT_FALSE(sends(liar, {frameBytes(1, 0, 77, 4, 9, 1)}, 300ms)) << "a member does not even answer";
+  const std::vector<std::string> hello{frameBytes(1, 0, 77, 4, 9, 1)};
+  ASSERT_TRUE(net.until([&] { return !liar.send(hello); })) << "its connection ends";
+  EXPECT_FALSE(sends(liar, hello, 300ms)) << "a member does not even answer";
 }
 
 TEST_F(TakingUpKeys, WhoHasNoneAfterwardsIsToldWhatToSet) {
