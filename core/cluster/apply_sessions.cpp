@@ -44,7 +44,7 @@ std::string sessionId(HashSeed seed, LogIndex created) {
   const std::string text = "session " + std::to_string(created.value);
   std::string id = hex64(sipHash(seed, text)) + hex64(sipHash(seed, text + "'"));
   id[12] = id[16] = '8';  // version and variant of RFC 9562: made by a rule of our own
-  for (const std::size_t dash : {20, 16, 12, 8}) id.insert(dash, 1, '-');
+  for (const std::size_t dash : {20U, 16U, 12U, 8U}) id.insert(dash, 1, '-');
   return id;
 }
 
