@@ -22,13 +22,11 @@ std::string faultOfTarget(const CheckSpec& check) {
 }  // namespace
 
 std::string refusalOf(const CheckSpec& check, bool configured, const CheckRules& rules) {
-  if (check.kind == CheckKind::Script && !rules.scripts && configured)
-    return "scripts are not allowed on this node: [checks] scripts = true allows them";
-  if (check.kind == CheckKind::Script && !(rules.scripts && rules.registeredScripts) && !configured)
-    return "scripts that are registered at run time are not allowed on this node: [checks] "
-           "registered_scripts = true "
-           "with scripts = true allows them";
-  return faultOfTarget(check);
+  const bool allowed = rules.scripts && (configured || rules.registeredScripts);
+  if (check.kind != CheckKind::Script || allowed) return faultOfTarget(check);
+  if (configured) return "scripts are not allowed on this node: [checks] scripts = true allows them";
+  return "scripts that are registered at run time are not allowed on this node: "
+         "[checks] registered_scripts = true with scripts = true allows them";
 }
 
 }  // namespace clusterkit
