@@ -50,7 +50,8 @@ struct Record {
 
 struct Answer {
   Code code = Code::Fine;
-  std::vector<Record> answers, authority, additional;
+  std::vector<Record> answers, authority;
+  std::vector<Record> additional;  // addresses of the answers' targets, in their order; one at most for each
 };
 
 }  // namespace clusterkit::dns
