@@ -2,10 +2,11 @@
 // A function that this folder needs is one more word in the list.
 #pragma once
 
+#define HAVE_STDBOOL_H  // or ldns defines "bool" and "true" as macros, for all that follows
+#include <ldns/ldns.h>
+
 #include <memory>
 #include <stdexcept>
-
-#include <ldns/ldns.h>  // after the C++ headers, which its "bool" breaks for clang
 
 namespace clusterkit::dns {
 
