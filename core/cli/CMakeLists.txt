@@ -16,7 +16,7 @@ configure_file(sink_template.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/sink_template.cp
 
 # Everything but main, so that the tests can link it.
 add_library(clusterkit_cli_parts STATIC
-            access_command.cpp certificates.cpp certificates_command.cpp check_command.cpp child_process.cpp process_tree.cpp cluster_answers.cpp
+            access_command.cpp new_life.cpp stores_command.cpp certificates.cpp certificates_command.cpp check_command.cpp child_process.cpp process_tree.cpp cluster_answers.cpp
             command_line.cpp commands.cpp descriptor_stream.cpp diagnosis.cpp durable_files.cpp events_command.cpp facts.cpp
             hidden_input.cpp lock_command.cpp login_command.cpp logins.cpp new_secret.cpp new_sink.cpp node_access.cpp offline_consensus.cpp
             offline_host.cpp recover_command.cpp recovery_plan.cpp reload_command.cpp restored_store.cpp service_command.cpp sessions_command.cpp

@@ -111,8 +111,13 @@ void readPartitions(http::HttpClient& client, ClusterAnswer& cluster) {
     ++cluster.partitions;
     cluster.offline += state == "offline" || state == "unassigned" ? 1 : 0;
     cluster.withFewCopies += state == "under_replicated" ? 1 : 0;
-    for (std::string& id : texts(partition->getArray("waits_for"))) cluster.awaited.insert(std::move(id));
+    if (partition->has("whole") && partition->getArray("whole")->size() == 0)
+      ++cluster.withoutWhole;
+    else
+      for (std::string& id : texts(partition->getArray("waits_for"))) cluster.awaited.insert(std::move(id));
   });
+  if (const Object::Ptr stores = askIfThere(client, "/v1/stores"); !stores.isNull())
+    cluster.storeProblems = texts(stores->getArray("problems"));
   if (const Object::Ptr settings = askIfThere(client, "/v1/cluster/settings"); !settings.isNull())
     cluster.replicationFactor = settings->getValue<std::uint64_t>("replication_factor");
   if (const Object::Ptr rebalance = askIfThere(client, "/v1/rebalance"); !rebalance.isNull())

@@ -24,6 +24,7 @@
 #include "cli/settings_command.hpp"
 #include "cli/snapshot_command.hpp"
 #include "cli/store_command.hpp"
+#include "cli/stores_command.hpp"
 #include "cli/table.hpp"
 #include "cli/wait_command.hpp"
 #include "cluster/cluster_options.hpp"
@@ -236,12 +237,7 @@ void removeNode(const Session& session, const Arguments& arguments) {
   session.out << checked(session.client.del("/v1/nodes/" + http::percentEncode(arguments[0]))) << "\n";
 }
 
-void promote(const Session& session, const Arguments& arguments) {
-  Arguments names = arguments;
-  if (std::erase(names, "--lose-writes") != 1 || names.size() != 1)
-    throw UsageError("usage: clusterkit promote PARTITION --lose-writes");
-  post(session, "/v1/partitions/" + http::percentEncode(names.front()) + "/promote?lose_writes=true");
-}
+void resumeLocks(const Session& session, const Arguments&) { post(session, "/v1/locks/resume"); }
 
 void transfer(const Session& session, const Arguments& arguments) {
   post(session, arguments.empty() ? "/v1/consensus/transfer"
@@ -335,6 +331,7 @@ std::vector<Command> valuesAndServices() {
        kAnyNumber, lock},
       {"sessions", "", "who may hold locks, and for how long without a sign of life", 0, 0, sessions},
       {"session end", "ID", "ends a session, and releases its locks", 1, 1, endSession},
+      {"locks resume", "", "after a restore: gives locks again, because no holder from before runs", 0, 0, resumeLocks},
   };
 }
 
@@ -351,8 +348,10 @@ std::vector<Command> operations() {
        2, drain},
       {"undrain", "NODE", "takes a drain back", 1, 1, undrain},
       {"remove", "NODE", "takes a node out of the cluster for good", 1, 1, removeNode},
-      {"promote", "PARTITION --lose-writes", "goes on without the owners that the partition waits for", 2, 2,
+      {"stores", "", "the applications' stores, and what is wrong with them", 0, 0, listStores},
+      {"promote", "PARTITION|--all --lose-writes", "goes on without the stores that partitions wait for", 2, 2,
        promote},
+      {"adopt", "[--above EPOCH]", "goes on with the data that the stores have of another cluster", 0, 2, adopt},
       {"transfer", "[NODE]", "hands leadership over", 0, 1, transfer},
       {"reload", "", "the asked node takes its configuration as it is now", 0, 0, reload},
   };
@@ -379,16 +378,16 @@ std::vector<Command> dataAndFiles() {
        snapshotSave},
       {"snapshot inspect", "FILE", "reads such a copy and says what is in it; asks no node", 1, 1,
        snapshotInspect, Asks::Nobody},
-      {"snapshot restore", "FILE FOLDER NODE [--force] [STORE [CONSENSUS]]",
-       "a new cluster of one node that begins with it", 3, 6, snapshotRestore},
+      {"snapshot restore", "FILE FOLDER NODE [OPTION...] [STORE [CONSENSUS]]",
+       "a new cluster of one node that begins with it; --dry-run, --force, --lock-wait TIME, --keep-level", 3, 10, snapshotRestore},
       {"store inspect", "FOLDER [PLUGIN]", "what the store of a stopped node holds; asks no node", 1, 2,
        storeInspect, Asks::Nobody},
       {"store verify", "FOLDER [PLUGIN]", "reads all of a stopped node's store and says if it is whole", 1, 2,
        storeVerify, Asks::Nobody},
       {"store dump", "FOLDER [PLUGIN]", "the log of a stopped node, entry by entry", 1, 2, storeDump,
        Asks::Nobody},
-      {"recover", "FOLDER [--as-sole-voter] [STORE [CONSENSUS]]",
-       "a stopped survivor becomes the whole cluster; asks no node", 1, 4, recover, Asks::Nobody},
+      {"recover", "FOLDER [--as-sole-voter] [OPTION...] [STORE [CONSENSUS]]",
+       "a stopped survivor becomes the whole cluster; --lock-wait TIME, --keep-level; asks no node", 1, 7, recover, Asks::Nobody},
       {"upgrade", "[finish]", "which versions the nodes have; finish: use what is new, once all are upgraded",
        0, 1, upgrade},
       {"plugins", "", "what the asked node has loaded", 0, 0, plugins},

@@ -192,6 +192,7 @@ std::string helpForCopies(const ClusterAnswer& cluster) {
            std::to_string(nodes);
   if (withStatus(cluster, "down") > 0)
     return "start the nodes that are down, or replace them (docs/operations.md)";
+  if (!cluster.storeProblems.empty()) return "make the stores well again, see clusterkit stores";
   if (cluster.replicationFactor + cluster.failingAt.size() > nodes)
     return "make service " + cluster.followed + " well again, or add nodes (docs/operations.md)";
   if (cluster.rebalance == "paused") return "the rebalance is paused: clusterkit rebalance resume";
@@ -205,13 +206,14 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
                        (cluster.replicationFactor == 1 ? " copy each" : " copies each");
   if (cluster.rebalance != "idle" && !cluster.rebalance.empty())
     subject.summary += ", a rebalance is " + cluster.rebalance;
+  subject.findings = cluster.storeProblems;
   if (!cluster.awaited.empty())
     subject.findings.push_back(
         "some partitions wait for " + allOf(cluster.awaited) +
         ", which alone has all their writes: start it again, or see clusterkit promote "
         "in docs/replication.md");
-  else if (cluster.offline > 0)
-    subject.findings.push_back(count(cluster.offline, "partition") +
+  else if (cluster.offline > cluster.withoutWhole)
+    subject.findings.push_back(count(cluster.offline - cluster.withoutWhole, "partition") +
                                " without a live owner: start the nodes that are down");
   if (cluster.withFewCopies > 0)
     subject.findings.push_back(count(cluster.withFewCopies, "partition") +

@@ -11,6 +11,7 @@
 
 #include "cli/durable_files.hpp"
 #include "cli/facts.hpp"
+#include "cli/new_life.hpp"
 #include "cli/offline_consensus.hpp"
 #include "cli/recovery_plan.hpp"
 #include "cli/restored_store.hpp"
@@ -35,15 +36,17 @@ constexpr const char* kHowToConfirm =
 struct Wanted {
   std::string folder, store = "sqlite", consensus = "raft";
   bool confirmed = false;
+  LifeOptions options;
 };
 
 Wanted wantedBy(Arguments arguments) {
   Wanted wanted;
   wanted.confirmed = std::erase(arguments, "--as-sole-voter") > 0;
+  wanted.options = takeLifeOptions(arguments);
   const bool option = std::any_of(arguments.begin(), arguments.end(),
                                   [](const std::string& word) { return word.starts_with("--"); });
   if (option || arguments.empty() || arguments.size() > 3)
-    throw UsageError("usage: clusterkit recover FOLDER [--as-sole-voter] [STORE [CONSENSUS]]");
+    throw UsageError("usage: clusterkit recover FOLDER [--as-sole-voter] [--lock-wait TIME] [--keep-level] [STORE [CONSENSUS]]");
   wanted.folder = std::filesystem::absolute(arguments[0]).string();
   if (arguments.size() > 1) wanted.store = arguments[1];
   if (arguments.size() > 2) wanted.consensus = arguments[2];
@@ -135,14 +138,17 @@ void recover(const Session& session, const Arguments& arguments) {
   const FolderLock lock = lockStore(wanted.folder);  // nobody writes to it between the look and the new store
   Patient patient(wanted);
   const Survivor& survivor = patient.survivor();
-  const RecoveryPlan plan = planRecovery(survivor, random64(), std::chrono::system_clock::now());
+  RecoveryPlan plan = planRecovery(survivor, random64(), std::chrono::system_clock::now());
+  plan.life.options = wanted.options;
   const bool needed = !isWholeCluster(survivor, plan, patient.members());
   Object facts = factsOf(survivor, plan);
   facts.set("recovery", needed ? "not confirmed" : "not needed: start the node, it is the whole cluster");
+  const ClusterState restored = needed ? restoredState(survivor.state, plan.life) : ClusterState();
+  if (needed) announce(session, differencesOf(survivor.state, restored), facts);
   if (needed && wanted.confirmed) {
     const auto before =
         replaceStore({wanted.folder, wanted.store, wanted.consensus, plan.identity, patient.sinks()},
-                     restoredState(survivor.state, plan.life),
+restored,
                      "store.before-generation-" + std::to_string(generationOf(plan.life.cluster)));
     facts.set("recovery", "done");
     facts.set("backup", before.string());

@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "cli/facts.hpp"
+#include "cli/new_life.hpp"
 #include "cli/node_access.hpp"
 #include "cli/restored_store.hpp"
 #include "cli/snapshot_target.hpp"
@@ -155,15 +156,18 @@ void snapshotInspect(const Session& session, const Arguments& arguments) {
 void snapshotRestore(const Session& session, const Arguments& words) {
   Arguments arguments = words;
   const bool forced = std::erase(arguments, "--force") > 0;
-  if (arguments.size() < 3 || arguments.size() > 5)
-    throw UsageError("usage: clusterkit snapshot restore FILE FOLDER NODE [--force] [STORE [CONSENSUS]]");
+  const bool onlyShows = std::erase(arguments, "--dry-run") > 0;
+  const LifeOptions options = takeLifeOptions(arguments);
+  const auto isFlag = [](const std::string& word) { return word.starts_with("--"); };
+  if (arguments.size() < 3 || arguments.size() > 5 || std::any_of(arguments.begin() + 3, arguments.end(), isFlag))
+    throw UsageError("usage: clusterkit snapshot restore FILE FOLDER NODE [--dry-run] [--force] [--lock-wait TIME] [--keep-level] [STORE [CONSENSUS]]");
   const fs::path file = pathOf(arguments[0]);
-  Copy copy = load(session, file);
+  const Copy copy = load(session, file);
   const NodeRecord* node = copy.state.findNode(arguments[2]);
   if (node == nullptr)
     throw FileError(file,
                     "there is no node '" + arguments[2] + "' in it; its nodes are " + nodesOf(copy.state));
-  if (const std::string runs = forced ? "" : runningOf(copy.state, session.client.access()); !runs.empty())
+  if (const std::string runs = forced || onlyShows ? "" : runningOf(copy.state, session.client.access()); !runs.empty())
     throw FileError(file,
                     runs +
                         " of this cluster still runs, and would be superseded by the restored one. A node "
@@ -175,11 +179,15 @@ void snapshotRestore(const Session& session, const Arguments& words) {
                               arguments.size() > 3 ? arguments[3] : "sqlite",
                               arguments.size() > 4 ? arguments[4] : "raft",
                               {node->spec.member, *next, node->spec.boot, node->spec.id}};
-  const NewLife life{*next, node->spec.member, {}, {}, std::chrono::system_clock::now()};
-  const Copy restoredCopy{restoredState(std::move(copy.state), life), copy.bytes};
-  createStore(restored, restoredCopy.state);
+  const NewLife life{*next, node->spec.member, {}, {}, std::chrono::system_clock::now(), options};
+  const Copy restoredCopy{restoredState(copy.state, life), copy.bytes};
   Object facts = factsOf(restoredCopy, file);
   facts.set("folder", restored.dataDir.string());
+  announce(session, differencesOf(copy.state, restoredCopy.state), facts);
+  if (onlyShows)
+    facts.set("dry_run", true);
+  else
+    createStore(restored, restoredCopy.state);
   print(session, facts);
 }
 

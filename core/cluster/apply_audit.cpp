@@ -51,10 +51,18 @@ std::optional<AuditView> auditOf(const ClusterState& state, const ControlRebalan
 }
 
 std::optional<AuditView> auditOf(const ClusterState& state, const GiveUpWaiting& command) {
-  if (!state.partitions->contains(command.partition)) return AuditView{};
-  const auto owners = state.partitions->ownersOf(command.partition);
-  const MemberId primary = owners.empty() ? MemberId() : owners.front();
-  return AuditView{toString(command.partition), {{"primary", std::string(state.nodeIdOf(primary))}}};
+  if (command.all || !state.partitions->contains(command.partition)) return AuditView{};
+  const MemberId primary = state.partitions->primaryOf(command.partition);
+  AuditView view{toString(command.partition), {{"primary", std::string(state.nodeIdOf(primary))}}};
+  if (tracksStores(state))  // the primary may stay the same
+    view.facts.emplace_back("epoch", std::to_string(state.partitions->epochOf(command.partition).value));
+  return view;
+}
+
+std::optional<AuditView> auditOf(const ClusterState&, const AdoptStores&) { return AuditView{}; }
+
+std::optional<AuditView> auditOf(const ClusterState& state, const ResumeLocks&) {
+  return AuditView{{}, {{"locks", state.lockWait > Duration{} ? "wait" : "given"}}};
 }
 
 AuditView settingsView(const ClusterState& state, const SettingsGroup& group) {

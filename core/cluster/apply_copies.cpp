@@ -8,19 +8,10 @@
 
 namespace clusterkit {
 
-PartitionCopies& CopyChanges::of(PartitionId partition) {
-  const auto found = changes_.find(partition);
-  if (found != changes_.end()) return found->second.copies;
-  const ClusterState& state = step_.state;
-  const auto owners = state.partitions->ownersOf(partition);
-  Change change{{owners, state.copies.find(BigEndianKey(partition))}, state.partitions->primaryOf(partition)};
-  return changes_.emplace(partition, std::move(change)).first->second.copies;
-}
-
-void CopyChanges::prefer(PartitionId partition, MemberId primary) {
-  of(partition);
-  changes_.at(partition).preferred = primary;
-}
+CopyChanges::Change::Change(const ApplyStep& step, PartitionId partition)
+    : copies(step.state.copiesOf(partition)),
+      gathering(step.state, partition, copies, step.index),
+      oldPrimary(step.state.partitions->primaryOf(partition)) {}
 
 NodeId CopyChanges::idOf(MemberId member) const {
   return member == gone_.first ? gone_.second : NodeId(step_.state.nodeIdOf(member));
@@ -38,19 +29,54 @@ void CopyChanges::commit() {
   completeIfDone(step_);
 }
 
+bool CopyChanges::giveUp(Change& change) {
+  const ClusterState& state = step_.state;
+  if (change.gathering.isServed()) return false;
+  if (tracksStores(state)) return change.gathering.giveUp();
+  const MemberId heir = change.copies.bestHeir([this](MemberId member) { return isUp(member); });
+  if (heir) change.copies.promote(heir, step_.index);
+  return static_cast<bool>(heir);
+}
+
+// A partition without owners has lost its last one with the operator's consent. A store that only fails is waited for,
+// and so is the first store after a restore, and a merge that can go on.
+bool CopyChanges::givesUpByItself(const Change& change) const {
+  const ClusterState& state = step_.state;
+  const auto lives = [&state](MemberId member) { return state.isLiveMember(member); };
+  const auto answers = [&state](MemberId member) { return storeAnswers(state, member); };
+  if (!change.oldPrimary && !change.gathering.isOpen()) return true;
+  if (state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote) return false;  // rule Last
+  if (change.gathering.isOpen()) return std::ranges::any_of(change.copies.owners(), answers);
+  if (const Owners sources = change.gathering.sources(); !sources.empty())
+    return !std::ranges::all_of(sources, answers);
+  return std::ranges::none_of(change.copies.whole(), lives);
+}
+
 void CopyChanges::settle(PartitionId partition, Change& change) {
-  ClusterState& state = step_.state;
-  const auto isUp = [this](MemberId member) { return this->isUp(member); };
-  if (state.rebalancePolicy->noWholeOwner == NoWholeOwner::Promote)  // rule Last
-    change.copies.giveUpWaiting(isUp);
-  change.copies.settle(isUp, change.preferred);
+  const ClusterState& state = step_.state;
+  if (tracksStores(state)) change.gathering.settle();
+  if (givesUpByItself(change) && giveUp(change) && tracksStores(state)) change.gathering.settle();
+  change.released = change.gathering.dismissed();
+  change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
   endHandoff(partition, change);
-  if (const auto record = change.copies.record(partition))
-    put(state.copies, step_.seed(), *record);
-  else
-    state.copies.erase(BigEndianKey(partition));
-  if (change.copies.mayHaveLostWrites())
-    put(state.unproven, step_.seed(), {partition, change.copies.whole()});
+  const auto hasStarted = [&state](MemberId member) { return storeAnswers(state, member); };
+  if (std::ranges::any_of(change.copies.whole(), hasStarted)) change.copies.setUnwritten(false);
+  save(partition, change);
+}
+
+void CopyChanges::save(PartitionId partition, const Change& change) {
+  ClusterState& state = step_.state;
+  const auto keep = [&](auto& collection, const auto& record) {
+    if (record)
+      put(collection, step_.seed(), *record);
+    else
+      collection.erase(BigEndianKey(partition));
+  };
+  keep(state.copies, change.copies.record(partition));
+  keep(state.gatherings, change.gathering.record());
+  const Owners& lacking = change.copies.whole().empty() ? change.copies.owners() : change.copies.whole();
+  if (change.copies.mayHaveLostWrites() && !lacking.empty())
+    put(state.unproven, step_.seed(), {partition, lacking});
   else if (state.copies.find(BigEndianKey(partition)) == nullptr)
     state.unproven.erase(BigEndianKey(partition));
 }
@@ -67,8 +93,9 @@ void CopyChanges::endHandoff(PartitionId partition, Change& change) {
   const std::size_t ready = handoff.target.size() - handoff.waiting.size();
   const std::size_t wanted = std::min<std::size_t>(state.facts->replicationFactor, handoff.target.size());
   if (ready < wanted) return putHandoff(step_, handoff);  // rule Release
-  change.released = difference(change.copies.owners(), handoff.target);
-  change.copies.remove(change.released);
+  const Owners released = difference(change.copies.owners(), handoff.target);
+  change.released.insert(change.released.end(), released.begin(), released.end());
+  change.copies.remove(released, step_.index);
   change.copies.settle([this](MemberId member) { return isUp(member); }, handoff.target.front());
   state.handoffs.erase(BigEndianKey(partition));
   ++state.rebalance->partitionsMoved;
@@ -80,10 +107,11 @@ void CopyChanges::tell(PartitionId partition, const Change& change) {
   const Epoch epoch = state.partitions->epochOf(partition);
   const NodeId before = idOf(change.oldPrimary), now = idOf(state.partitions->primaryOf(partition));
   if (change.ready) step_.emit(PartitionReady{partition, idOf(change.ready), epoch});
+  const Owners sources = change.copies.whole().empty() ? change.gathering.sources() : change.copies.whole();
   bool told = false;
   for (const FillingOwner& copier : change.copies.filling()) {
     if (copier.order != step_.index) continue;
-    step_.emit(PartitionChange{partition, copySources(state, change.copies.whole(), copier.member),
+    step_.emit(PartitionChange{partition, copySources(state, sources, copier.member),
                                idOf(copier.member), reason_, before, now, epoch});
     told = true;
   }
@@ -109,8 +137,13 @@ void nodeCameBack(ApplyStep& step, MemberId member) {
 void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id) {
   CopyChanges changes(step, ChangeReason::NodeRemoved);
   changes.name(member, id);
-  for (const PartitionId partition : ownedBy(step.state, member).all())
-    changes.of(partition).remove({member});
+  for (const PartitionId partition : ownedBy(step.state, member).all()) {
+    PartitionCopies& copies = changes.of(partition);
+    const bool wasAwaited = copies.whole() == Owners{member} || copies.awaitedHeir() == member;
+    copies.remove({member}, step.index);
+    // The operator has given its last copy up.
+    if (wasAwaited && copies.whole().empty() && !copies.awaitedHeir()) changes.giveUp(partition);
+  }
   changes.commit();
 }
 
@@ -138,14 +171,17 @@ void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
 // Nobody knows who has what. The primary has served, so what it has counts, and the others copy it.
 void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   ClusterState& state = step.state;
-  while (const auto* entry = state.copies.first()) state.copies.erase(std::string(entry->key));
+  state.copies = PersistentMap<CopiesRecord>(step.seed());
+  state.gatherings = PersistentMap<GatheringRecord>(step.seed());
+  state.stores = PersistentMap<StoreRecord>(step.seed());
   if (after != HandoffMode::Safe) return;
   CopyChanges changes(step, ChangeReason::HandoffMode);
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
     const Owners owners = presentOwners(state, PartitionId(p));
-    if (owners.size() > 1) changes.of(PartitionId(p)).trustOnly(owners.front(), step.index);
+    if (owners.size() > 1) changes.of(PartitionId(p)).trustOnly({owners.front()}, step.index);
   }
   changes.commit();
+  if (tracksStores(state)) beginToTrackStores(step);
 }
 
 void promoteWhatWaits(ApplyStep& step) {
@@ -159,43 +195,22 @@ void promoteWhatWaits(ApplyStep& step) {
   changes.commit();
 }
 
-Outcome applyBody(ApplyStep& step, const StartStore& command) {
-  const NodeRecord* node = step.state.findNode(command.member);
-  if (!node) return refused(OutcomeCode::NotFound, "no such member in the cluster");
-  if (!isLive(node->status)) {
-    return refused(OutcomeCode::IllegalTransition, "node " + node->spec.id + " is " +
-                                                       std::string(toString(node->status)) +
-                                                       "; its store can start when it is back");
-  }
-  if (!isSafe(step.state)) {
-    return refused(OutcomeCode::IllegalTransition,
-                   "stores start only with handoff = safe: clusterkit rebalance settings handoff=safe");
-  }
-  const bool first = !node->storeStart;
-  NodeRecord started = *node;
-  started.storeStart = step.index;
-  putNode(step, std::make_shared<const NodeRecord>(std::move(started)));
-  CopyChanges changes(step, ChangeReason::StoreStart);
-  for (const PartitionId partition : ownedBy(step.state, command.member).all()) {
-    PartitionCopies& copies = changes.of(partition);
-    // A store says this before it does anything else: where there was no other one yet, nothing is lost.
-    const bool nothingYet = first && copies.whole() == Owners{command.member};
-    copies.returned(command.member, nothingYet ? StoredData::Complete : command.data, step.index);
-  }
-  changes.commit();
-  return {};
-}
-
 Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
   const ClusterState& state = step.state;
   if (!state.partitions->contains(command.partition))
     return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
-  CopyChanges changes(step, ChangeReason::Failover);
-  const auto isUp = [&state](MemberId member) { return state.isLiveMember(member); };
-  if (!isSafe(state) || !changes.of(command.partition).giveUpWaiting(isUp)) {
-    return refused(OutcomeCode::NotWaiting,
-                   toString(command.partition) + " has a primary, or no live owner that could become it");
+  std::vector<PartitionId> waiting;
+  for (std::uint32_t p = 0; isSafe(state) && p < state.partitions->partitionCount(); ++p) {
+    const PartitionId partition(p);
+    if (!command.all && partition != command.partition) continue;
+    if (CopyChanges(step, ChangeReason::Failover).giveUp(partition)) waiting.push_back(partition);
   }
+  if (waiting.empty()) {
+    return refused(OutcomeCode::NotWaiting, (command.all ? "each partition" : toString(command.partition)) +
+                                                " has a primary, or no live owner that could become it");
+  }
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const PartitionId partition : waiting) changes.giveUp(partition);
   changes.commit();
   return {};
 }

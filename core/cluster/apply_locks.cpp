@@ -122,6 +122,28 @@ void endSessionsOf(ApplyStep& step, const NodeId& removed) {
   for (const std::string& id : ids) endSession(step, id, SessionEnd::NodeRemoved);
 }
 
+// A holder without a time limit would never notice its loss. It keeps the lock, with a number above all lost ones.
+void doubtLocks(ApplyStep& step, Duration wait) {
+  ClusterState& state = step.state;
+  state.lockWait = wait;  // rule LockWait
+  const Locks held = state.locks;
+  for (const auto& entry : held) {
+    LockRecord lock = entry.value;
+    const Session* session = state.sessions.find(lock.session);
+    if (session == nullptr) continue;
+    lock.index = step.index;
+    if (session->spec.ttl > Duration{})
+      endSession(step, lock.session, SessionEnd::Restored);
+    else
+      put(state.locks, step.seed(), lock);
+  }
+}
+
+Outcome applyBody(ApplyStep& step, const ResumeLocks&) {
+  step.state.lockWait = {};
+  return {};
+}
+
 void indexChecks(ClusterState& state, const std::string& id, const SessionSpec& spec) {
   for (const std::string& check : spec.checks)
     state.sessionsByCheck.set(checkPrefix(spec.node, check) + id, id, 0);

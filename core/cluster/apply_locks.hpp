@@ -20,6 +20,8 @@ void release(ApplyStep& step, LockSpace space, std::string_view key);
 // With all that it holds. Nothing when there is no such session.
 void endSession(ApplyStep& step, const std::string& id, SessionEnd reason);
 void endSessionsOf(ApplyStep& step, const NodeId& removed);
+// After a restore: any lock may have had another holder since the copy was made. Nobody gets one for `wait`.
+void doubtLocks(ApplyStep& step, Duration wait);
 // Ends the sessions that depend on this check of the node.
 void failedCheck(ApplyStep& step, const NodeId& node, std::string_view check);
 

@@ -57,7 +57,8 @@ void emitRejoin(ApplyStep& step, std::shared_ptr<const NodeRecord> node, const E
   step.emit(NodeRejoin{std::move(node), offline, before.lastSeenAt, before.partitions});
 }
 
-// The same id with a new data folder: the old member is gone for good, and with it the copies it held.
+// The same id with a new data folder: the old member is gone for good. So are the copies that it held, unless
+// its store can confirm them.
 void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& command) {
   const MemberId oldMember = old.spec.member;
   const EarlierLife before{old.incarnation, old.joinedAt, lastSign(step, old, command.lastSeenAt),
@@ -67,7 +68,10 @@ void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& comman
   put(step.state.tombstones, step.seed(), {oldMember, step.index});
   dropNode(step, old);
   putNode(step, node);
-  stripOwner(step, oldMember, command.node.id);
+  if (tracksStores(step.state))
+    storeChangesMember(step, oldMember, command.node);
+  else
+    stripOwner(step, oldMember, command.node.id);
   dropMovesTo(step, oldMember);
   completeIfDone(step);
 }
@@ -91,6 +95,8 @@ Outcome addUnknownMember(ApplyStep& step, const AddNode& command) {
     emitRejoin(step, node, before);
     state.departed.erase(spec.id);
     putNode(step, node);
+    unparkServices(step, spec.id);
+    if (tracksStores(state)) storeMayReturn(step, spec, before.partitions);
     return {};
   }
   if (state.nodes.size() >= kMaxNodes) {

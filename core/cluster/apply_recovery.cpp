@@ -1,6 +1,8 @@
 // A cluster that lost its majority goes on with one survivor, as a new generation.
 #include <utility>
 
+#include "cluster/apply_copies.hpp"
+#include "cluster/apply_locks.hpp"
 #include "cluster/apply_moves.hpp"
 #include "cluster/cluster_generation.hpp"
 
@@ -20,8 +22,13 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   facts.earlier.push_back({facts.id, state.nextEvent});
   facts.id = command.to;
   state.facts = std::make_shared<const ClusterFacts>(std::move(facts));
+  if (tracksStores(state)) doubtAllStores(step, command.from, command.survivor);
   state.partitions = std::make_shared<const PartitionMap>(state.partitions->withEpochsRaised(command.missed));
   if (!isSafe(state)) serveWhatIsWhole(step, command.survivor);
+  if (state.level >= 2) {
+    doubtLocks(step, command.lockWait);
+    for (const auto& node : others) parkServices(step, node->spec.id);
+  }
   for (auto& node : others) takeOut(step, std::move(node), LeaveReason::RemovedByAdmin);
   return {};
 }

@@ -63,6 +63,7 @@ Outcome applyBody(ApplyStep& step, const CreateSession& command) {
   put(state.sessions, step.seed(), id, {spec, step.index});
   indexChecks(state, id, spec);
   state.sessionsChangedAt = step.index;
+  if (state.level >= 2) state.longestLease = std::max(state.longestLease, spec.lease());
   step.emit(SessionChange{SessionChange::Kind::Created, id, spec.name});
   return {};
 }

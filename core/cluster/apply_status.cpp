@@ -122,6 +122,8 @@ void remember(ApplyStep& step, const NodeRecord& node, std::vector<PartitionId> 
   }
   const NodeId id = oldest->key;
   state.departed.erase(id);
+  state.stores.erase(id);
+  takeParkedServices(state, id);
 }
 
 }  // namespace
@@ -213,6 +215,7 @@ Outcome applyBody(ApplyStep& step, const RemoveNode& command) {
   }
   const auto last = lastCopiesAt(state, command.member);
   if (!last.empty() && command.consent == RemoveNode::Consent::KeepLastCopies) return lastCopy(*record, last);
+  if (tracksStores(state)) storeIsRemoved(step, *record);
   takeOut(step, record, command.reason);
   return {};
 }

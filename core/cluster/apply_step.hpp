@@ -76,6 +76,10 @@ void removeService(ApplyStep& step, ServicePointer service);
 void removeServicesOf(ApplyStep& step, const NodeId& node);
 // Those of all configurations: from feature level 1 on they are stored. They have been told of before.
 void storeServicesOfNodes(ApplyStep& step);
+// The services of a node that a recovery takes out come back with it. (apply_parked_services.cpp)
+void parkServices(ApplyStep& step, const NodeId& node);
+void unparkServices(ApplyStep& step, const NodeId& node);
+std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId& node);
 
 // --- Values (apply_values.cpp) ---
 

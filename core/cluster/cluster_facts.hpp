@@ -37,6 +37,7 @@ struct ClusterFacts : ChangeableFacts {
   WallTime createdAt{};
   std::vector<EarlierGeneration> earlier;  // oldest first
   std::uint64_t settingsVersion = 0;       // log index of the last SetClusterSettings; 0: as founded
+  std::vector<ClusterId> adopted = {};     // whose stores' data is this cluster's now (stores.hpp)
 
   // What the cluster was called when it told of this event: an event keeps its id over a recovery.
   ClusterId idAt(EventSeq event) const;

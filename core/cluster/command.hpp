@@ -28,6 +28,7 @@
 #include "cluster/session.hpp"
 #include "cluster/shared_text.hpp"
 #include "cluster/sink_cursor.hpp"
+#include "cluster/stores.hpp"
 #include "clusterkit/compiled_once.hpp"
 #include "clusterkit/types.hpp"
 #include "placement/partition_map.hpp"
@@ -123,6 +124,7 @@ struct RecoverCluster {
   ClusterId to;    // supersedes `from` (cluster_generation.hpp)
   MemberId survivor;
   std::uint64_t missed = 0;  // possiblyMissed(): epochs rise by so much, so that none is given out twice
+  Duration lockWait{};       // nobody gets a lock for so long; since level 2
 };
 
 // A new leader names itself. Its epoch is that of the entry.
@@ -190,6 +192,11 @@ struct StartStore {
   static constexpr std::uint32_t since = 1;
   MemberId member;
   StoredData data = StoredData::Incomplete;  // has it every write that it ever took?
+  // Since level 2, and only of a store that sends heartbeats, marks its partitions and can merge:
+  std::uint64_t run = 0;
+  ClusterId cluster = {};                   // guard; 0: any
+  std::optional<std::uint64_t> after = {};  // guard: NodeRecord::storeStart, so that a late start does not count
+  std::optional<MarkList> marks = {};
 };
 
 // All whole owners of the partition are down: another one takes over, and the writes that only they have are lost.
@@ -197,6 +204,7 @@ struct GiveUpWaiting {
   static constexpr std::string_view name = "give_up_waiting";
   static constexpr std::uint32_t since = 1;
   PartitionId partition;
+  bool all = false;  // every partition that waits; since level 2
 };
 
 // --- Values ---
@@ -245,7 +253,7 @@ using CommandKinds =
                  ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
                  RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
                  RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
-                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues>;
+                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

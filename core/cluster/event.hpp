@@ -73,6 +73,10 @@ enum class ChangeReason : std::uint8_t {
   Rejoin = 6,       // a node is back, and may have missed something
   StoreStart = 7,   // a store has started
   HandoffMode = 8,  // the cluster has `handoff = safe` from now on
+  // Since feature level 2:
+  StoreFailure = 9,  // a store does not take writes, which go on without it
+  StoreReturn = 10,  // it answers its primary again
+  Gathering = 11,    // the partition waits for what stores offer
 };
 std::string_view toString(ChangeReason reason);  // "rebalance", ...
 

@@ -59,6 +59,12 @@ struct ReleaseLock {
   SharedText bytes;
   std::string session;
 };
+// The wait after a restore is over: no holder from before can still run.
+struct ResumeLocks {
+  static constexpr std::string_view name = "resume_locks";
+  static constexpr std::uint32_t since = 2;
+};
+Outcome applyBody(ApplyStep& step, const ResumeLocks& command);
 Outcome applyBody(ApplyStep& step, const AcquireLock& command);
 Outcome applyBody(ApplyStep& step, const ReleaseLock& command);
 
@@ -71,5 +77,6 @@ auto tableOf(fields::Type<AcquireLock>)
 auto tableOf(fields::Type<ReleaseLock>)
     -> fields::Table<fields::Data<1, &ReleaseLock::key>, fields::Data<2, &ReleaseLock::bytes>,
                      fields::Data<3, &ReleaseLock::session>>;
+auto tableOf(fields::Type<ResumeLocks>) -> fields::Table<>;
 
 }  // namespace clusterkit

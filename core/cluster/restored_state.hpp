@@ -5,6 +5,7 @@
 // events is told of the gap. Pure.
 #pragma once
 
+#include <optional>
 #include <stdexcept>
 
 #include "cluster/state.hpp"
@@ -18,12 +19,19 @@ class NotRestorable : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+struct LifeOptions {
+  std::optional<Duration> lockWait;  // none: as long as a holder may run, by what the state knows
+  // The state stays at its feature level, for older nodes. Below level 2 it forgets stores, services and lock holders.
+  bool keepsLevel = false;
+};
+
 struct NewLife {
   ClusterId cluster;  // of a later generation than the state's
   MemberId survivor;  // the only node in it
   LogIndex after;     // the highest index that is known to have been used
   Term above;         // and the highest term
   WallTime now;
+  LifeOptions options = {};
 };
 
 // Throws NotRestorable: the state is of no cluster, or the survivor is no member of it.

@@ -104,6 +104,15 @@ inline bool fits(const PersistentMap<ServicePointer>::Entry& service) {
   return checkService(*service.value).empty();
 }
 
+// A service whose node a recovery has taken out. No lookup finds it until that node joins again.
+struct ParkedService {
+  ServicePointer service;  // never null
+};
+inline std::string keyOf(const ParkedService& parked) { return keyOf(parked.service); }
+inline bool fits(const PersistentMap<ParkedService>::Entry& parked) {
+  return parked.value.service && checkService(*parked.value.service).empty();
+}
+
 // What follows from the services and their nodes.
 struct ServiceIndex {
   PersistentMap<ServicePointer> byName;  // by serviceKey(name, key on the node)
@@ -137,6 +146,7 @@ auto tableOf(Type<ServiceRecord>)
              Varint<5, &ServiceRecord::passingWeight>, Varint<6, &ServiceRecord::warningWeight>,
              Message<7, &ServiceRecord::checks>, Varint<8, &ServiceRecord::createdAt>,
              Varint<9, &ServiceRecord::changedAt>, Varint<10, &ServiceRecord::external>>;
+auto tableOf(Type<ParkedService>) -> Table<Message<1, &ParkedService::service>>;
 auto tableOf(Type<RegisterService>)
     -> Table<Message<1, &RegisterService::service>, OptionalVarint<2, &RegisterService::expected>,
              Message<3, &RegisterService::externalNode>>;

@@ -42,6 +42,9 @@ struct SessionSpec {
   SessionBehavior behavior = SessionBehavior::Release;
   std::string consulTtl = {};  // as a client of Consul has written it; `ttl` is twice as long
 
+  // After its last renewal, a holder of its locks may run for so long.
+  Duration lease() const { return ttl + lockDelay; }
+
   friend bool operator==(const SessionSpec&, const SessionSpec&) = default;
 };
 
@@ -69,8 +72,10 @@ enum class SessionEnd : std::uint8_t {
   CheckFailed = 2,  // a check that it depends on
   Deleted = 3,      // by hand
   NodeRemoved = 4,
+  Restored = 5,  // it held a lock in a backup, which may have passed on since
 };
 std::string_view toString(SessionEnd reason);
+constexpr FeatureLevel sinceLevel(SessionEnd reason) { return reason == SessionEnd::Restored ? 2 : 0; }
 
 // In the same step its keys are released or deleted. When a check fails, apply does the same by failedCheck()
 // (apply_locks.hpp), without a command of its own.

@@ -133,11 +133,16 @@ class SnapshotReader::Parser {
   }
   bool admit(const EntryOf<CopiesRecord>& copies) {
     const CopiesRecord& record = copies.value;
-    if (record.partition.value >= partitions_.size() || record.whole.empty()) return false;
-    const Owners& owners = partitions_[record.partition.value].owners;
-    return std::all_of(record.whole.begin(), record.whole.end(), [&owners](MemberId member) {
-      return std::find(owners.begin(), owners.end(), member) != owners.end();
-    });
+    return (!record.whole.empty() || state_.level >= kStoreLevel) &&
+           areOwners(record.partition, record.whole) && areOwners(record.partition, record.earlier);
+  }
+  bool admit(const EntryOf<GatheringRecord>& gathering) {
+    Owners offering;
+    for (const Offer& offer : gathering.value.offers) offering.push_back(offer.member);
+    return areOwners(gathering.value.newest.partition, offering);
+  }
+  bool admit(const EntryOf<StoreRecord>& store) {
+    return std::ranges::all_of(store.value.lastCopies, [this](PartitionId id) { return areOwners(id, {}); });
   }
   bool admit(const EntryOf<Session>& session) {
     indexChecks(state_, session.key, session.value.spec);
@@ -169,6 +174,12 @@ class SnapshotReader::Parser {
 
   bool areMembers(const Owners& members) const {
     return std::all_of(members.begin(), members.end(), [this](MemberId m) { return state_.findNode(m); });
+  }
+
+  bool areOwners(PartitionId partition, const Owners& members) const {
+    if (partition.value >= partitions_.size()) return false;
+    const Owners& owners = partitions_[partition.value].owners;
+    return std::ranges::all_of(members, [&owners](MemberId m) { return std::ranges::count(owners, m) > 0; });
   }
 
   // Empty when the state is whole and has the hash that the trailer names.

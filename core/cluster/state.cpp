@@ -48,8 +48,23 @@ bool ClusterState::isLiveMember(MemberId member) const noexcept {
   return node && isLive(node->status);
 }
 
+const StoreRecord* ClusterState::findStore(MemberId member) const noexcept {
+  return stores.empty() ? nullptr : stores.find(nodeIdOf(member));
+}
+
+bool ClusterState::canServe(MemberId member) const noexcept {
+  const StoreRecord* store = findStore(member);
+  return isLiveMember(member) &&
+         (store == nullptr || (store->state != StoreState::Silent && store->state != StoreState::Foreign));
+}
+
+PartitionCopies ClusterState::copiesOf(PartitionId partition) const {
+  return {partitions->ownersOf(partition), copies.find(BigEndianKey(partition)),
+          level >= kStoreLevel ? Succession::Proven : Succession::Anybody};
+}
+
 bool ClusterState::holdsLiveCopy(MemberId owner, PartitionId partition) const noexcept {
-  if (!isLiveMember(owner)) return false;
+  if (!canServe(owner)) return false;
   const CopiesRecord* known = copies.find(BigEndianKey(partition));
   return !known || std::find(known->whole.begin(), known->whole.end(), owner) != known->whole.end();
 }

@@ -19,6 +19,7 @@
 #include "cluster/event.hpp"
 #include "cluster/event_window.hpp"
 #include "cluster/feature_level.hpp"
+#include "cluster/gathering.hpp"
 #include "cluster/health.hpp"
 #include "cluster/lock.hpp"
 #include "cluster/node.hpp"
@@ -99,6 +100,9 @@ struct StateHeader {
   std::optional<RebalancePolicy>
       rebalancePolicy;        // none below feature level 1, and until the leader has set it
   bool accessClosed = false;  // who shows no token may do nothing
+  // Since feature level 2:
+  Duration longestLease{};  // the highest sum of ttl and lock delay that a session has had
+  Duration lockWait{};      // after a restore: each leader gives no lock for so long; 0: it does
 };
 
 struct ClusterState : StateHeader {
@@ -115,10 +119,13 @@ struct ClusterState : StateHeader {
   PersistentMap<OwnerChange> unproven;
   // With handoff = safe, by BigEndianKey(partition): where not every owner is whole.
   PersistentMap<CopiesRecord> copies;
+  PersistentMap<GatheringRecord> gatherings;  // likewise: where stores offer or have offered data
+  PersistentMap<StoreRecord> stores;          // by node id, where tracksStores()
   ClusterHealth health;
 
   PersistentMap<ServicePointer> services;  // none below feature level 1
   ServiceIndex serviceIndex;
+  PersistentMap<ParkedService> parkedServices;  // of nodes that a recovery took out, until they are back
 
   PersistentMap<StoredValue> values;        // weight: valueWeight()
   PersistentMap<ConsulValue> consulValues;  // likewise
@@ -153,8 +160,12 @@ struct ClusterState : StateHeader {
   // The node's id, or "" for an unknown member.
   std::string_view nodeIdOf(MemberId member) const noexcept;
   bool isLiveMember(MemberId member) const noexcept;
-  // Lives, and is not known to lack anything of the partition.
+  const StoreRecord* findStore(MemberId member) const noexcept;
+  // Lives, and so does its store as far as anybody knows.
+  bool canServe(MemberId member) const noexcept;
+  // Can serve, and is not known to lack anything of the partition.
   bool holdsLiveCopy(MemberId owner, PartitionId partition) const noexcept;
+  PartitionCopies copiesOf(PartitionId partition) const;  // with handoff = safe
   std::size_t liveNodeCount() const;
   // Null when absent.
   const StoredValue* findValue(std::string_view key) const noexcept { return values.find(key); }
@@ -207,7 +218,8 @@ using Collections =
                    Collection<12, &ClusterState::sinkCursors>, Collection<13, &ClusterState::unproven>,
                    Collection<16, &ClusterState::copies>, Collection<17, &ClusterState::tokens>,
                    Collection<18, &ClusterState::sessions>, Collection<19, &ClusterState::locks>,
-                   Collection<20, &ClusterState::services>, Collection<21, &ClusterState::consulValues>>;
+                   Collection<20, &ClusterState::services>, Collection<21, &ClusterState::consulValues>,
+ Collection<22, &ClusterState::gatherings>, Collection<23, &ClusterState::stores>, Collection<24, &ClusterState::parkedServices>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

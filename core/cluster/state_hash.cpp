@@ -54,6 +54,7 @@ void add(HashChain& chain, const ClusterFacts& f) {
             f.valueQuotaBytes, f.eventsRetain, f.idempotencyRetain, f.createdAt, f.earlier.size());
   for (const EarlierGeneration& generation : f.earlier) chain.add(generation.id, generation.end);
   if (f.settingsVersion > 0) chain.add(f.settingsVersion);
+  for (const ClusterId adopted : f.adopted) chain.add(adopted);
 }
 
 void add(HashChain& chain, const LeaderRecord& l) { chain.add(l.member, l.node, l.term, l.electedAt); }
@@ -91,6 +92,7 @@ std::uint64_t headerHash(const ClusterState& state) {
   if (state.level > 0) chain.add(state.level);
   if (state.rebalancePolicy) add(chain, *state.rebalancePolicy);
   if (state.accessClosed) chain.add(state.accessClosed);
+  if (state.longestLease + state.lockWait > Duration{}) chain.add(state.longestLease, state.lockWait);
   return chain.value();
 }
 

@@ -104,6 +104,9 @@ std::string_view toString(ChangeReason reason) {
     case ChangeReason::Rejoin: return "rejoin";
     case ChangeReason::StoreStart: return "store_start";
     case ChangeReason::HandoffMode: return "handoff_mode";
+    case ChangeReason::StoreFailure: return "store_failure";
+    case ChangeReason::StoreReturn: return "store_return";
+    case ChangeReason::Gathering: return "gathering";
   }
   return {};
 }
@@ -158,6 +161,7 @@ std::string_view toString(SessionEnd reason) {
     case SessionEnd::CheckFailed: return "check_failed";
     case SessionEnd::Deleted: return "deleted";
     case SessionEnd::NodeRemoved: return "node_removed";
+    case SessionEnd::Restored: return "restored";
   }
   return {};
 }

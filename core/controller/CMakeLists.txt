@@ -5,5 +5,5 @@ clusterkit_library(clusterkit_controller
 
 # The shell around it, with the node loop, the coordinator and messages.
 clusterkit_library(clusterkit_duties
-  SOURCES admission.cpp announcer.cpp join_check.cpp leader_duties.cpp leader_gate.cpp leader_sessions.cpp probe_news.cpp probe_responder.cpp
+  SOURCES admission.cpp announcer.cpp store_watch.cpp join_check.cpp leader_duties.cpp leader_gate.cpp leader_sessions.cpp probe_news.cpp probe_responder.cpp
   LINK clusterkit_controller clusterkit_cluster)

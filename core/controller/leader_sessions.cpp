@@ -15,6 +15,7 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEndLimit = 10s;
 constexpr Duration kEndRetry = 200ms;
+constexpr Duration kAskAgain = 5s;  // after a restore: an operator may end the wait early
 constexpr std::size_t kMaxEnding = 64;  // at once; many expire together when their programs do
 
 struct LockWish {
@@ -54,13 +55,13 @@ Result<Command> lockCommandIn(const std::string& bytes) {
   return std::move(*command);
 }
 
-Outcome delayed(Duration left) {
-  const auto millis = std::chrono::ceil<std::chrono::milliseconds>(left).count();
+// Clients try again after `pause`.
+Outcome delayed(Duration left, const std::string& why, Duration pause) {
+  const auto millis = [](Duration time) { return std::chrono::ceil<std::chrono::milliseconds>(time).count(); };
   return {OutcomeCode::LockDelayed,
           {},
-          static_cast<std::uint64_t>(millis),
-          "the session that held the lock has just ended: nobody gets the lock for another " +
-              std::to_string(millis) + " ms"};
+          static_cast<std::uint64_t>(millis(std::min(left, pause))),
+          why + ": nobody gets the lock for another " + std::to_string(millis(left)) + " ms"};
 }
 
 }  // namespace
@@ -80,6 +81,8 @@ void LeaderSessions::onState(const ClusterState& state, ClusterObserver::Events 
 void LeaderSessions::takeOffice() {
   ++office_;
   keeper_.onBecomeLeader(coordinator_.current(), loop_.now());
+  if (const Duration wait = keeper_.lockWait(loop_.now()); wait > Duration{})
+    log_.warn("locks_wait", {{"for_ms", wait}, {"why", "a holder from before the restore may still run"}});
   wake();
 }
 
@@ -104,7 +107,21 @@ void LeaderSessions::wake() {
 
 void LeaderSessions::endExpired() {
   for (const std::string& id : keeper_.takeExpired(loop_.now(), kMaxEnding - ending_)) end(id);
+  if (keeper_.takeResumption(loop_.now())) resumeLocks();
   wake();
+}
+
+// So that no later leader waits again.
+void LeaderSessions::resumeLocks() {
+  coordinator_.propose(
+      ResumeLocks{}, {}, loop_.now() + kEndLimit,
+      [this, alive = lifetime_.watch(), office = office_](const WriteResult& result) {
+        if (alive.expired() || office != office_) return;
+        if (result.fate == WriteResult::Fate::Applied) return log_.info("locks_resumed");
+        keeper_.resumeAgain(loop_.now() + kEndRetry);
+        wake();
+      },
+      Route::HereOnly);
 }
 
 void LeaderSessions::end(const std::string& id) {
@@ -147,7 +164,11 @@ std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const 
   for (const LockWish& wish : wishesIn(body)) {
     auto refusal = wish.freedBefore ? std::nullopt : whyNotAcquire(state, wish.space, wish.key, wish.session);
     const Duration delay = keeper_.delayOf(wish.space, wish.key, loop_.now());
-    if (!refusal && delay > Duration{}) refusal = delayed(delay);
+    const Duration wait = keeper_.lockWait(loop_.now());
+    if (!refusal && wait > delay)
+      refusal = delayed(wait, "the cluster was restored, and a holder from before may still run", kAskAgain);
+    if (!refusal && delay > Duration{})
+      refusal = delayed(delay, "the session that held the lock has just ended", delay);
     if (!refusal) continue;
     refusal->index = state.appliedIndex;
     if (wish.place) refusal->version = *wish.place;

@@ -28,6 +28,7 @@ class LeaderSessions {
   void wake();
   void endExpired();
   void end(const std::string& id);
+  void resumeLocks();
 
   EventLoop& loop_;
   Log& log_;

@@ -31,6 +31,11 @@ bool isOverdue(const std::map<MemberId, MonotonicTime>& since, MemberId member, 
 
 std::vector<MemberId> nodesFailing(const ClusterState& state, const std::string& service) {
   std::vector<MemberId> failing;
+  for (const auto& store : state.stores) {
+    const NodeRecord* node = state.findNode(store.key);
+    if (node != nullptr && isLive(node->status) && !storeWorks(state, node->spec.member))
+      failing.push_back(node->spec.member);
+  }
   if (service.empty()) return failing;
   for (const ServiceView& instance : findInstances(state, {service})) {
     const NodeRecord* node = state.findNode(instance.service->node);

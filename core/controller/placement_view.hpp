@@ -19,7 +19,7 @@ class Absences {
   void observe(const ClusterState& state, const std::string& service, MonotonicTime now);
   // Down or Left, and longer than `grace`.
   bool overdue(MemberId member, Duration grace, MonotonicTime now) const;
-  // The node lives, but its service fails a check: a partition has its primary elsewhere, where another owner lives.
+  // The node lives, but its store or its service fails: a partition has its primary elsewhere, where another owner lives.
   bool fails(MemberId member) const { return failingSince_.contains(member); }
   // Likewise, and longer than `grace`: it owns nothing any more.
   bool failsForLong(MemberId member, Duration grace, MonotonicTime now) const;
@@ -32,7 +32,7 @@ class Absences {
   bool anyWell_ = true;
 };
 
-// Live nodes whose instance of this service is critical.
+// Live nodes whose store has failed, or whose instance of this service is critical.
 std::vector<MemberId> nodesFailing(const ClusterState& state, const std::string& service);
 
 // Active: may own. Draining, or with an application that fails for longer than `grace`: gives away. Joining, held back for

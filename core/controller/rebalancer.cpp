@@ -19,6 +19,15 @@ bool movesCopies(const RebalancePlan& plan) {
                      [](const Move& move) { return !move.added().empty() || !move.removed().empty(); });
 }
 
+// Without a whole owner there is nothing to copy, and such moves would hold all later plans up.
+RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan) {
+  if (!tracksStores(state)) return plan;
+  std::erase_if(plan.moves, [&state](const Move& move) {
+    return !move.from.empty() && state.copiesOf(move.partition).whole().empty();
+  });
+  return plan;
+}
+
 struct Cause {
   RebalanceTrigger trigger = RebalanceTrigger::Manual;
   NodeId node;
@@ -294,8 +303,8 @@ std::optional<CommandBody> Rebalancer::start(const ClusterState& state, Monotoni
   manualRequested_ = false;
   cancelledPlan_.reset();
   doneAtEpoch_ = state.mapEpoch();
-  const RebalancePlan plan = planRebalance(*state.partitions, basis_->nodes, *strategy,
-                                           state.facts->replicationFactor, serving_.nodes);
+  const RebalancePlan plan = withoutWaiting(state, planRebalance(*state.partitions, basis_->nodes, *strategy,
+                                           state.facts->replicationFactor, serving_.nodes));
   if (manual ? plan.empty() : !movesCopies(plan)) return std::nullopt;
   const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes);
   return StartRebalance{state.mapEpoch(), cause.trigger, cause.node, policy_.handoff, plan.ownerChanges()};
@@ -314,8 +323,8 @@ RebalancePlan Rebalancer::plan(const ClusterState& state, const FlapDamping& dam
   const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
   if (!strategy) return {};
   const auto nodes = placementNodes(state, absences_, damping, policy_.grace, now);
-  return planRebalance(*state.partitions, nodes, *strategy, state.facts->replicationFactor,
-                       servingOf(state, {nodes, state.facts->replicationFactor}).nodes);
+  return withoutWaiting(state, planRebalance(*state.partitions, nodes, *strategy, state.facts->replicationFactor,
+                       servingOf(state, {nodes, state.facts->replicationFactor}).nodes));
 }
 
 MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now) const {

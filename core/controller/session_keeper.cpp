@@ -11,6 +11,15 @@ void SessionKeeper::onState(const ClusterState& state, Events events, MonotonicT
   for (const auto& event : events)
     if (const auto* change = std::get_if<SessionChange>(&event->body)) take(state, *change, now);
   nextEvent_ = state.nextEvent;
+  if (state.lockWait > Duration{}) return;
+  waitsUntil_ = {};
+  resumesAt_ = MonotonicTime::max();
+}
+
+bool SessionKeeper::takeResumption(MonotonicTime now) {
+  if (now < resumesAt_) return false;
+  resumesAt_ = MonotonicTime::max();
+  return true;
 }
 
 void SessionKeeper::take(const ClusterState& state, const SessionChange& change, MonotonicTime now) {
@@ -50,12 +59,14 @@ void SessionKeeper::onBecomeLeader(const ClusterState& state, MonotonicTime now)
   onStepDown();
   leads_ = true;
   for (const auto& entry : state.sessions) countFrom(entry.key, entry.value, now);
+  if (state.lockWait > Duration{}) waitsUntil_ = resumesAt_ = now + state.lockWait;
 }
 
 void SessionKeeper::onStepDown() {
   leads_ = false;
   expiry_.clear();
   ending_.clear();
+  resumesAt_ = MonotonicTime::max();
 }
 
 bool SessionKeeper::renew(const ClusterState& state, const std::string& id, MonotonicTime now) {

@@ -5,6 +5,7 @@
 // shorter.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <span>
 #include <string>
@@ -32,7 +33,13 @@ class SessionKeeper {
   std::vector<std::string> takeExpired(MonotonicTime now, std::size_t most);
   // Its end was not committed, or nobody knows: it is to be proposed again.
   void stillThere(const std::string& id, MonotonicTime again) { expiry_.set(id, again); }
-  MonotonicTime nextExpiry() const { return expiry_.next(); }
+  MonotonicTime nextExpiry() const { return std::min(expiry_.next(), resumesAt_); }
+
+  // How long nobody gets any lock yet, after a restore; 0: that is over.
+  Duration lockWait(MonotonicTime now) const { return std::max(Duration{}, waitsUntil_ - now); }
+  // That wait is over, and the cluster is to be told; true once.
+  bool takeResumption(MonotonicTime now);
+  void resumeAgain(MonotonicTime at) { resumesAt_ = at; }
 
   // How long nobody gets this lock yet; 0: it may be had.
   Duration delayOf(LockSpace space, std::string_view key, MonotonicTime now) const;
@@ -47,6 +54,7 @@ class SessionKeeper {
   std::set<std::string, std::less<>> ending_;  // expired, and the end is not applied yet
   Deadlines delays_;                           // by lockName()
   EventSeq nextEvent_;
+  MonotonicTime waitsUntil_ = {}, resumesAt_ = MonotonicTime::max();  // on the leader
 };
 
 }  // namespace clusterkit

@@ -5,7 +5,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 # What runs a node is a library of its own: the settings can be read and tested without it.
 set(node_sources command_line.cpp data_copy.cpp fixed_facts.cpp identity.cpp joiner.cpp launch.cpp membership_log.cpp settings_check.cpp
                  formation.cpp lookout.cpp lookout_round.cpp membership_check.cpp metrics_registry.cpp node.cpp node_api.cpp node_data.cpp node_questions.cpp prepared_folder.cpp public_view.cpp running_node.cpp settings_view.cpp sighting.cpp start_check.cpp exposure.cpp access_control.cpp access_memory.cpp operator_token.cpp refused_nodes.cpp
-                 sink_assembly.cpp sink_control.cpp sink_reload.cpp callback_sink.cpp departure.cpp sharded_store.cpp sharded_store_client.cpp store_home_beside.cpp store_home_inside.cpp store_requests.cpp cluster_map.cpp reload.cpp settings_change.cpp running_node_left_behind.cpp running_node_rehearsal.cpp running_node_reload.cpp running_node_sinks.cpp running_node_stop.cpp machine_metrics.cpp consul_port.cpp listening.cpp service_checks.cpp service_keeper.cpp service_report.cpp)
+                 sink_assembly.cpp sink_control.cpp sink_reload.cpp callback_sink.cpp departure.cpp sharded_store.cpp sharded_store_client.cpp store_home_beside.cpp store_home_inside.cpp store_requests.cpp store_report_request.cpp history_file.cpp cluster_map.cpp reload.cpp settings_change.cpp running_node_left_behind.cpp running_node_rehearsal.cpp running_node_reload.cpp running_node_sinks.cpp running_node_stop.cpp machine_metrics.cpp consul_port.cpp listening.cpp service_checks.cpp service_keeper.cpp service_report.cpp)
 foreach(file main.cpp allocator.cpp process_id.cpp ${node_sources})
   list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/${file})
 endforeach()

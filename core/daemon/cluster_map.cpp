@@ -3,9 +3,20 @@
 #include <stdexcept>
 
 #include "client/topology.hpp"
+#include "host/text.hpp"
 #include "http/refusal.hpp"
 
 namespace clusterkit {
+namespace {
+
+// A state of a later version counts as one in which the cluster does not know the store.
+StoreStanding standingIn(const http::JsonBody& json) {
+  return {parseStoreState(json.requiredText("state")).value_or(StoreState::Awaited),
+          parseHex64(json.text("run").value_or("")).value_or(0), LogIndex(json.number("start").value_or(0)),
+          json.text("problem").value_or("")};
+}
+
+}  // namespace
 
 MemberId ClusterMapReader::memberOf(const std::string& nodeId) {
   return members_.try_emplace(nodeId, MemberId(members_.size() + 1)).first->second;
@@ -19,7 +30,15 @@ ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpCl
     map.ownership.epoch = Epoch(answer.number(http::kEpochHeader).value_or(0));
     const http::JsonBody body(answer.body);
     const Topology told = topologyIn(answer, [&](const std::string& target) { return client.get(target); });
-    for (const auto& [id, node] : told.nodes) map.nodes.emplace(memberOf(id), node);
+    map.ownership.cluster = told.cluster;
+    map.ownership.index = told.index;
+    for (const auto& [id, node] : told.nodes) {
+      map.nodes.emplace(memberOf(id), node);
+      map.ownership.nodes.emplace(memberOf(id), id);
+    }
+    map.ownership.tracksStores = body.has("stores");
+    for (const http::JsonBody& store : body.objects("stores"))
+      map.ownership.stores[memberOf(store.requiredText("node"))] = standingIn(store);
     const http::JsonBody partitions = partitionsIn(body);
     for (const Partition& known : told.partitions)
       if (const auto json = partitions.object(known.id))
@@ -43,6 +62,9 @@ PartitionOwnership ClusterMapReader::ownershipOf(const Partition& known, const h
   for (const http::JsonBody& copier : json.objects("filling"))
     partition.filling.push_back(
         {memberOf(copier.requiredText("node")), LogIndex(copier.number("handoff").value_or(0))});
+  for (const std::string& node : json.texts("out_of_sync")) partition.outOfSync.push_back(memberOf(node));
+  for (const std::string& node : json.texts("merge_from")) partition.mergeFrom.push_back(memberOf(node));
+  partition.waitsFor = json.texts("waits_for");
   return partition;
 }
 

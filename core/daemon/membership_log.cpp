@@ -8,10 +8,23 @@ MembershipLog::MembershipLog(Coordinator& coordinator, const NodeApi& api, Log& 
   coordinator.addObserver(*this);
 }
 
+void MembershipLog::tellOfStores(const PersistentMap<StoreRecord>& before, const ClusterState& state) {
+  for (const auto& entry : state.stores) {
+    const StoreRecord* old = before.find(entry.key);
+    const std::string problem = problemOf(state, entry.value), was = old ? problemOf(state, *old) : "";
+    if (!problem.empty() && problem != was)
+      log_.warn("application_store_failed", {{"node", entry.key}, {"problem", problem}});
+    else if (!was.empty() && entry.value.state == StoreState::Running)
+      log_.info("application_store_is_back", {{"node", entry.key}});
+  }
+}
+
 void MembershipLog::onState(const ClusterState& state, Events events) {
   const bool rises = std::exchange(level_, state.level) < state.level;
   present_ = present_ || api_.caughtUp();
+  const PersistentMap<StoreRecord> storesBefore = std::exchange(stores_, state.stores);
   if (!present_) return;
+  if (storesBefore.hash() != state.stores.hash()) tellOfStores(storesBefore, state);
   if (rises)
     log_.info("feature_level", {{"feature_level", state.level}, {"effect", "older versions are refused"}});
   for (const auto& event : events) {

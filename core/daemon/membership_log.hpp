@@ -16,10 +16,13 @@ class MembershipLog final : public ClusterObserver {
   void onMembers(std::span<const Member>, LogIndex) override {}
 
  private:
+  void tellOfStores(const PersistentMap<StoreRecord>& before, const ClusterState& state);
+
   const NodeApi& api_;
   Log& log_;
   bool present_ = false;  // the past has been read
   FeatureLevel level_ = 0;
+  PersistentMap<StoreRecord> stores_;
 };
 
 }  // namespace clusterkit

@@ -11,6 +11,7 @@
 
 #include "cluster/event_lines.hpp"
 #include "controller/leader_gate.hpp"
+#include "controller/store_watch.hpp"
 #include "daemon/exposure.hpp"
 #include "daemon/metrics_registry.hpp"
 #include "http/cluster_api.hpp"
@@ -72,6 +73,7 @@ class NodeApi final : public http::ClusterApi, public ClusterObserver {
   void onEvents(std::function<void()> notice) override;
   void onChanges(std::function<void()> notice) override;
   void seenBy(const std::string& asker) override;
+  void storeHeartbeat(std::uint64_t run) override { storeWatch_.heartbeat(run); }
 
   void propose(CommandBody body, http::WriteOptions options, http::Callback<Outcome> done) override;
   void readBarrier(MonotonicTime deadline, http::Callback<LogIndex> done) override;
@@ -115,6 +117,7 @@ class NodeApi final : public http::ClusterApi, public ClusterObserver {
   EventLoop& loop_;
   Coordinator& coordinator_;
   LeaderGate& gate_;
+  StoreWatch storeWatch_{loop_, coordinator_};
   const MetricsRegistry& metrics_;
   Timing &writeSeconds_, &readSeconds_;
   EventLines& lines_;

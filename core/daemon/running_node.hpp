@@ -90,6 +90,7 @@ class RunningNode {
   void reload(std::function<void()> done);
 
   EventLoop& loop() { return loop_; }
+  Log& log() { return log_; }
   Coordinator& coordinator() { return coordinator_; }
   NodeApi& api() { return *api_; }
   EventJournal& journal() { return *journal_; }

@@ -4,8 +4,10 @@
 
 #include <future>
 
+#include "daemon/history_file.hpp"
 #include "daemon/store_home.hpp"
 #include "daemon/store_requests.hpp"
+#include "host/line_log.hpp"
 #include "host/thread_loop.hpp"
 #include "placement/partition_hash.hpp"
 #include "sharding/store_codec.hpp"
@@ -25,6 +27,18 @@ T waitFor(std::future<T>& answer) {
   }
 }
 
+class CallbackLog final : public Log {
+ public:
+  explicit CallbackLog(std::function<void(const std::string&)> callback) : callback_(std::move(callback)) {}
+  bool enabled(LogLevel) const override { return true; }
+  void write(LogLevel level, std::string_view event, Fields fields) override {
+    callback_(formatLogLine(LogFormat::Text, std::chrono::system_clock::now(), level, event, fields));
+  }
+
+ private:
+  const std::function<void(const std::string&)> callback_;
+};
+
 }  // namespace
 
 struct ShardedStore::Parts final : StoreData, StorePorts {
@@ -33,7 +47,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
         functions(std::move(functionsGiven)),
         options(std::move(chosen)),
         requests(options),
-        rules(loop.loop(), home->self(), loop.loop().random64(), *this, *this) {
+        rules(loop.loop(), home->self(), loop.loop().random64() | 1, *this, *this) {
     home->follow([this](const OwnershipMap& map) { loop.loop().post([this, map] { rules.follow(map); }); });
   }
   ~Parts() override { loop.stop(); }  // before anything that the rules use
@@ -66,23 +80,24 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   void copy(PartitionId partition, MemberId from, Told told) override {
     auto answer = std::make_shared<Told>(std::move(told));
     const bool taken = copies.tryRun([this, partition, node = home->nodeOf(from), answer] {
-      bool copied = false;
+      std::string problem;
       try {
-        copied = node && functions.copy(partition.value, *node);
-      } catch (const std::exception&) {
-        // tried again, as the header says
+        if (node && !functions.copy(partition.value, *node)) problem = "it has returned false";
+      } catch (const std::exception& error) {
+        problem = "it throws: " + std::string(error.what());
       }
-      loop.loop().post([answer, copied] { (*answer)(copied); });
+      loop.loop().post([this, answer, partition, node, problem] {
+        if (!problem.empty()) rules.copyFailed(partition, "from node " + node->id + " " + problem);
+        (*answer)(node && problem.empty());
+      });
     });
     if (!taken) loop.loop().post([answer] { (*answer)(false); });
   }
 
-  void startStore(StoredData data, std::uint64_t run, Told told) override {
-    home->startStore(data, run, onLoop(std::move(told)));
-  }
-  void reportCopy(PartitionId partition, LogIndex order, Told told) override {
-    home->reportCopy(partition, order, onLoop(std::move(told)));
-  }
+  void report(StoreReport report, Told told) override { home->report(std::move(report), onLoop(std::move(told))); }
+  void refresh(Told told) override { home->refresh(onLoop(std::move(told))); }
+  void heartbeat(std::uint64_t run) override { home->heartbeat(run); }
+  Log& log() override { return callbackLog ? *callbackLog : home->log(); }
   void catchUp(Told told) override { home->catchUp(options.timeout, onLoop(std::move(told))); }
 
   StoreHome::Told onLoop(Told told) {
@@ -107,16 +122,39 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     });
     StoreResult result = waitFor(answer);
     if (result.thrown) std::rethrow_exception(result.thrown);
-    if (result.code == StoreResult::Code::NotPrimary) throw NotPrimary(home->nodeOf(result.primary));
-    if (result.code == StoreResult::Code::Unknown)
-      throw StoreError("an owner did not answer in time, or others own the key now", 0, Applied::Unknown);
-    return result;
+    if (result.code == StoreResult::Code::NotPrimary) throw NotPrimary(home->nodeOf(result.primary), result.reason);
+    if (result.code == StoreResult::Code::Done) return result;
+    throw StoreError(result.reason.empty() ? "an owner did not answer in time, or others own the key now" : result.reason,
+                     0, result.code == StoreResult::Code::Unknown ? Applied::Unknown : Applied::No);
+  }
+
+  void start(StoreClaim claim, Duration limit) {
+    auto promise = std::make_shared<std::optional<std::promise<void>>>(std::in_place);
+    auto end = (*promise)->get_future();
+    // After a refusal it is called again, when the cluster has adopted the data.
+    const auto started = [this, promise](const std::optional<std::string>& refusal) {
+      auto waiting = std::exchange(*promise, std::nullopt);
+      try {
+        if (refusal) throw StoreError(*refusal, 0);
+        if (!options.historyFile.empty()) HistoryFile(options.historyFile).create();
+        if (waiting) waiting->set_value();
+      } catch (const StoreError& error) {
+        if (waiting) waiting->set_exception(std::current_exception());
+        if (!refusal) log().error("store_history_not_written", {{"error", error.what()}});
+      }
+    };
+    loop.loop().post([this, claim, started] { rules.start(claim, started); });
+    if (end.wait_for(limit) == std::future_status::ready) return waitFor(end);
+    std::string reason;
+    loop.call([&] { reason = lastRefusal; });
+    throw StoreError("the cluster has not accepted the store's start" + (reason.empty() ? "" : ": " + reason), 0);
   }
 
   RunningLoop loop;  // outlives all that posts to it
   const std::unique_ptr<StoreHome> home;
   const StoreFunctions functions;
   const StoreOptions options;
+  const std::unique_ptr<Log> callbackLog = options.log ? std::make_unique<CallbackLog>(options.log) : nullptr;
   std::string lastRefusal;  // by the cluster; [loop]
   StoreRequests requests;
   ThreadWorkers copies{{.threads = 4, .queued = kMaxPartitionCount}};
@@ -132,17 +170,14 @@ ShardedStore::ShardedStore(const std::string& nodeAddress, StoreFunctions functi
 ShardedStore::~ShardedStore() = default;
 
 void ShardedStore::start(StoreHistory history, Duration limit) {
-  auto started = std::make_shared<std::promise<void>>();
-  auto end = started->get_future();
-  parts_->loop.loop().post([this, history, started] {
-    parts_->rules.start(history == StoreHistory::Complete ? StoredData::Complete : StoredData::Incomplete,
-                        [started] { started->set_value(); });
-  });
-  if (end.wait_for(limit) == std::future_status::ready) return;
-  std::string reason;
-  parts_->loop.call([&] { reason = parts_->lastRefusal; });
-  throw StoreError("the cluster has not accepted the store's start" + (reason.empty() ? "" : ": " + reason),
-                   0);
+  const std::string& path = parts_->options.historyFile;
+  const bool hasFile = !path.empty() && HistoryFile(path).exists();
+  if (history == StoreHistory::FromFile && path.empty())
+    throw StoreError("StoreHistory::FromFile needs StoreOptions::historyFile", 0);
+  if (history == StoreHistory::Complete) return parts_->start(StoreClaim::Complete, limit);
+  if (history == StoreHistory::FromFile && hasFile) return parts_->start(StoreClaim::CompleteUnlessWiped, limit);
+  if (hasFile) HistoryFile(path).remove();
+  parts_->start(StoreClaim::Incomplete, limit);
 }
 
 std::optional<ClusterNode> ShardedStore::primaryOf(const std::string& key) const {
@@ -182,9 +217,12 @@ std::string ShardedStore::answer(const std::string& request) {
   return waitFor(reply);
 }
 
-NotPrimary::NotPrimary(std::optional<ClusterNode> primary)
-    : StoreError(
-          primary ? "the key is served by node " + primary->id : "nobody serves the key at this moment", 0),
+NotPrimary::NotPrimary(std::optional<ClusterNode> primary) : NotPrimary(std::move(primary), "") {}
+
+NotPrimary::NotPrimary(std::optional<ClusterNode> primary, const std::string& reason)
+    : StoreError((primary ? "the key is served by node " + primary->id : "nobody serves the key at this moment") +
+                     (reason.empty() ? "" : ": " + reason),
+                 0),
       primary_(std::move(primary)) {}
 
 }  // namespace clusterkit

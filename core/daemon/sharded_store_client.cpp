@@ -61,7 +61,9 @@ struct ShardedStoreClient::Parts final : ClientPorts {
     told(std::move(owners));
   }
 
-  void ask(const std::vector<std::string>& owners, const StoreRequest& request, Replies replied) override {
+  void ask(const std::vector<std::string>& owners, const StoreRequest& asked, Replies replied) override {
+    StoreRequest request = asked;
+    request.cluster = map.ownership.cluster;
     std::vector<std::future<std::optional<std::string>>> answers;
     const std::string bytes = encode(request);
     for (const std::string& owner : owners) {

@@ -9,7 +9,9 @@
 #include <optional>
 #include <string>
 
+#include "host/random.hpp"
 #include "sharding/ownership.hpp"
+#include "sharding/store_ports.hpp"
 
 namespace clusterkit {
 
@@ -27,22 +29,29 @@ class StoreHome {
   virtual std::optional<ClusterNode> nodeOf(MemberId member) const = 0;
 
   // Before each of these answers with `done`, `news` has had a map with everything that it was about.
-  virtual void startStore(StoredData data, std::uint64_t run, Told told) = 0;
-  virtual void reportCopy(PartitionId partition, LogIndex order, Told told) = 0;
+  virtual void report(StoreReport report, Told told) = 0;
+  virtual void refresh(Told told) = 0;
   virtual void catchUp(Duration limit, Told told) = 0;
+
+  virtual void heartbeat(std::uint64_t run) = 0;
+  virtual Log& log() = 0;  // the node's, or standard error
 };
 
-// The Idempotency-Key of a store's start. Tried again, it is the same start, or all copies would begin anew. A refusal is
-// remembered with its key, so the next try has another one. [any]
+// The Idempotency-Key of a start below feature level 2. Tried again, it is the same start, or all copies would begin
+// anew. Its outcome is remembered with the key, so the start after that has another one. [any]
 class StartKey {
  public:
-  std::string of(std::uint64_t run) const {
-    return "store-start/" + hex64(run) + "/" + std::to_string(refusals_);
+  // Empty for all other reports.
+  std::string of(const StoreReport& report) const {
+    const auto* start = std::get_if<StartStore>(&report);
+    if (start == nullptr || start->run != 0) return {};
+    return "store-start/" + hex64(store_) + "/" + std::to_string(outcomes_);
   }
-  void refused() { ++refusals_; }
+  void decided() { ++outcomes_; }
 
  private:
-  std::atomic<unsigned> refusals_{0};
+  const std::uint64_t store_ = random64();
+  std::atomic<unsigned> outcomes_{0};
 };
 
 class RunningNode;

@@ -4,13 +4,13 @@
 #include <mutex>
 #include <thread>
 
-#include "cluster/json_text.hpp"
 #include "daemon/cluster_map.hpp"
 #include "daemon/store_access.hpp"
 #include "daemon/store_home.hpp"
+#include "daemon/store_report_request.hpp"
+#include "host/line_log.hpp"
 #include "host/workers.hpp"
 #include "http/json_body.hpp"
-#include "http/query.hpp"
 #include "http/refusal.hpp"
 
 namespace clusterkit {
@@ -21,6 +21,7 @@ using namespace std::chrono_literals;
 constexpr auto kNodeAway = 200ms;  // after a node that did not answer
 constexpr http::ClientTimeouts kPollTimeouts{.connect = 1000ms, .answer = 35'000ms, .whole = 40'000ms};
 constexpr http::ClientTimeouts kRequest{.connect = 1000ms, .answer = 12'000ms, .whole = 15'000ms};
+constexpr http::ClientTimeouts kHeartbeat{.connect = 1000ms, .answer = 1000ms, .whole = 1500ms};
 
 using Access = std::shared_ptr<const http::ClientAccess>;
 
@@ -54,6 +55,7 @@ class HomeBeside final : public StoreHome {
     }
     changed_.notify_all();
     if (watcher_.joinable()) watcher_.join();
+    heart_.finish();
     workers_.finish();
   }
 
@@ -68,16 +70,31 @@ class HomeBeside final : public StoreHome {
     return found != nodes_.end() ? std::optional(found->second) : std::nullopt;
   }
 
-  void startStore(StoredData data, std::uint64_t run, Told told) override {
-    post("/v1/nodes/" + http::percentEncode(nodeId_) +
-             "/store?complete=" + (data == StoredData::Complete ? "true" : "false"),
-         "", std::move(told), {{"Idempotency-Key", startKey_.of(run)}});
+  void report(StoreReport report, Told told) override {
+    run([this, report = std::move(report), told = std::move(told)](http::HttpClient& client) {
+      tell(told, [&] { post(client, report); });
+    });
   }
-  void reportCopy(PartitionId partition, LogIndex order, Told told) override {
-    JsonText report;
-    report.beginObject().field("node", nodeId_).field("handoff", order.value).endObject();
-    post("/v1/partitions/" + std::to_string(partition.value) + "/ready", report.take(), std::move(told));
+  void refresh(Told told) override {
+    run([this, told = std::move(told)](http::HttpClient& client) { tell(told, [&] { readMap(client); }); });
   }
+
+  // On a thread of their own, for other requests may wait long. A node that is away says so at those.
+  void heartbeat(std::uint64_t storeRun) override {
+    heart_.tryRun([this, storeRun] {
+      try {
+        const StoreReportRequest request = heartbeatRequest(nodeId_, storeRun);
+        const http::ClientAnswer answer = heartClient_.post(request.target, request.body);
+        if (answer.status != 200) return;
+        const bool isNews = std::exchange(lastBeat_, answer.body) != answer.body;
+        if (mapIsOld_.exchange(false) || isNews)
+          refresh([this](bool done, const std::string&) { mapIsOld_ = mapIsOld_ || !done; });
+      } catch (const std::exception&) {
+        mapIsOld_ = true;
+      }
+    });
+  }
+  Log& log() override { return log_; }
 
   // Those who wait when a worker begins share its answer.
   void catchUp(Duration, Told told) override {
@@ -97,7 +114,7 @@ class HomeBeside final : public StoreHome {
       try {
         const http::ClientAnswer answer = client.get("/v1/kv?limit=1");  // linearizable
         done = answer.status == 200;
-        done ? refresh(client) : void(reason = answer.body);
+        done ? readMap(client) : void(reason = answer.body);
       } catch (const std::exception& error) {
         done = false;
         reason = error.what();
@@ -118,22 +135,33 @@ class HomeBeside final : public StoreHome {
     while (!workers_.tryRun(task)) std::this_thread::yield();  // 65,536 wait already
   }
 
-  void post(const std::string& target, const std::string& body, Told told,
-            const std::vector<http::Header>& headers = {}) {
-    run([this, target, body, told = std::move(told), headers](http::HttpClient& client) {
-      try {
-        const http::ClientAnswer answer = client.post(target, body, headers);
-        const bool done = answer.status == 200;
-        if (answer.status / 100 == 4) startKey_.refused();
-        if (done) refresh(client);
-        told(done, done ? "" : answer.body);
-      } catch (const std::exception& error) {
-        told(false, error.what());
-      }
-    });
+  static void tell(const Told& told, const std::function<void()>& work) {
+    try {
+      work();
+    } catch (const std::exception& error) {
+      return told(false, error.what());
+    }
+    told(true, "");
   }
 
-  void refresh(http::HttpClient& client) {
+  void post(http::HttpClient& client, const StoreReport& report) {
+    const StoreReportRequest request =
+        requestFor(report, [this](MemberId member) { return member == self_ ? nodeId_ : idOf(member); });
+    std::vector<http::Header> headers;
+    if (std::string key = startKey_.of(report); !key.empty()) headers.push_back({"Idempotency-Key", key});
+    const http::ClientAnswer answer = client.post(request.target, request.body, headers);
+    const bool isRefused = answer.status / 100 == 4;
+    if (answer.status == 200) readMap(client);
+    if (!headers.empty() && (answer.status == 200 || isRefused)) startKey_.decided();
+    if (answer.status != 200) throw std::runtime_error(answer.body);
+  }
+
+  NodeId idOf(MemberId member) const {
+    const auto node = nodeOf(member);
+    return node ? node->id : NodeId();
+  }
+
+  void readMap(http::HttpClient& client) {
     const std::lock_guard order(refreshing_);  // maps are told in their order
     std::vector<http::Header> known;
     if (!etag_.empty()) known.push_back({"If-None-Match", etag_});
@@ -162,7 +190,7 @@ class HomeBeside final : public StoreHome {
           continue;
         }
         since = "&since=" + std::to_string(http::JsonBody(events.body).number("last_seq").value_or(0));
-        refresh(client);
+        readMap(client);
         continue;
       } catch (const std::exception&) {
         // the node is away, or not part of a cluster: the store's own calls say so
@@ -187,6 +215,11 @@ class HomeBeside final : public StoreHome {
   bool ends_ = false;                      // guarded by mutex_
   std::map<MemberId, ClusterNode> nodes_;  // guarded by mutex_
   std::vector<Told> behind_;               // guarded by mutex_
+  LineLog log_{{}};
+  http::HttpClient heartClient_{address_, kHeartbeat, abort_, access_};  // on heart_
+  std::string lastBeat_;                                                 // likewise
+  std::atomic<bool> mapIsOld_{false};
+  ThreadWorkers heart_{{.threads = 1, .queued = 1}};
   ThreadWorkers workers_{{.threads = 4, .queued = 65'536}};
   std::thread watcher_;
 };

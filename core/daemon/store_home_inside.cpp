@@ -37,14 +37,14 @@ class Relay final : public ClusterObserver {
 
  private:
   void tell(const ClusterState& state) {
-    if (state.mapEpoch() <= epoch_ || !news_) return;
-    epoch_ = state.mapEpoch();
+    if (state.topologyIndex <= told_ || !news_) return;
+    told_ = state.topologyIndex;
     news_(ownershipOf(state));
   }
 
   std::mutex mutex_;
   StoreHome::News news_;  // guarded by mutex_
-  Epoch epoch_;           // guarded by mutex_
+  LogIndex told_;  // guarded by mutex_
 };
 
 class HomeInside final : public StoreHome {
@@ -65,11 +65,22 @@ class HomeInside final : public StoreHome {
     return record != nullptr ? std::optional(publicNode(*record)) : std::nullopt;
   }
 
-  void startStore(StoredData data, std::uint64_t run, Told told) override {
-    propose(StartStore{self(), data}, std::move(told), Idempotency{startKey_->of(run), {}});
+  void report(StoreReport report, Told told) override {
+    std::optional<Idempotency> idempotency;
+    if (std::string key = startKey_->of(report); !key.empty()) idempotency = {std::move(key), {}};
+    const auto key = idempotency ? startKey_ : nullptr;
+    node_.api().propose(
+        std::visit([](auto& command) { return CommandBody(std::move(command)); }, report),
+        {node_.loop().now() + kProposalLimit, std::move(idempotency)},
+        [relay = relay_, &node = node_, told = std::move(told), key](const http::Answer<Outcome>& answer) {
+          const auto* outcome = std::get_if<Outcome>(&answer);
+          if (outcome != nullptr && key) key->decided();
+          relay->answer(told, node, outcome != nullptr && outcome->applied(),
+                        outcome != nullptr ? outcome->message : std::get<http::Failure>(answer).message);
+        });
   }
-  void reportCopy(PartitionId partition, LogIndex order, Told told) override {
-    propose(ReportPartitionReady{partition, self(), order}, std::move(told));
+  void refresh(Told told) override {
+    relay_->answer(told, node_, node_.api().state()->exists(), "this node is not yet part of a cluster");
   }
   void catchUp(Duration limit, Told told) override {
     node_.api().readBarrier(
@@ -79,21 +90,10 @@ class HomeInside final : public StoreHome {
           relay->answer(told, node, failure == nullptr, failure != nullptr ? failure->message : "");
         });
   }
+  void heartbeat(std::uint64_t run) override { node_.api().storeHeartbeat(run); }
+  Log& log() override { return node_.log(); }
 
  private:
-  void propose(CommandBody body, Told told, std::optional<Idempotency> idempotency = {}) {
-    node_.api().propose(
-        std::move(body), {node_.loop().now() + kProposalLimit, std::move(idempotency)},
-        [relay = relay_, &node = node_, told = std::move(told),
-         startKey = startKey_](const http::Answer<Outcome>& answer) {
-          const auto* outcome = std::get_if<Outcome>(&answer);
-          const bool done = outcome != nullptr && outcome->applied();
-          if (outcome != nullptr && !done) startKey->refused();
-          relay->answer(told, node, done,
-                        outcome != nullptr ? outcome->message : std::get<http::Failure>(answer).message);
-        });
-  }
-
   RunningNode& node_;
   const std::shared_ptr<StartKey> startKey_ = std::make_shared<StartKey>();
   std::shared_ptr<Relay> relay_;

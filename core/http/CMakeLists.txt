@@ -15,7 +15,7 @@ clusterkit_library(clusterkit_http
     health_handler.cpp http_loop.cpp http_loop_clients.cpp http_server.cpp join_handler.cpp join_message.cpp
     kv_handler.cpp lookup_handler.cpp member_gate.cpp member_proof.cpp metrics_handler.cpp nodes_handler.cpp origin_check.cpp
     partitions_handler.cpp rebalance_handler.cpp request_parser.cpp responder.cpp
-    router.cpp sessions_handler.cpp settings_handler.cpp sinks_handler.cpp snapshot_handler.cpp spare_descriptor.cpp state_reads.cpp status_handler.cpp topology_view.cpp upgrade_handler.cpp
+    router.cpp sessions_handler.cpp settings_handler.cpp sinks_handler.cpp snapshot_handler.cpp spare_descriptor.cpp state_reads.cpp status_handler.cpp store_health.cpp stores_handler.cpp topology_view.cpp upgrade_handler.cpp
     ended_stream.cpp http_date.cpp cluster_health.cpp cluster_metrics.cpp prometheus_targets.cpp reload_handler.cpp service_message.cpp services_handler.cpp
   LINK clusterkit_http_client clusterkit_state Threads::Threads
   PRIVATE_LINK Poco::JSON prometheus-cpp::core)

@@ -32,6 +32,7 @@ Api::Api(ClusterApi& cluster, std::vector<std::string> allowedHosts, IpFormat ip
       rebalanceSettings_(cluster, rebalanceSettings()),
       clusterSettings_(cluster, clusterSettings()),
       nodes_(cluster),
+      stores_(cluster),
       events_(cluster),
       sessions_(cluster),
       snapshot_(cluster),
@@ -50,6 +51,7 @@ Api::Api(ClusterApi& cluster, std::vector<std::string> allowedHosts, IpFormat ip
   rebalanceSettings_.addTo(router_);
   clusterSettings_.addTo(router_);
   nodes_.addTo(router_);
+  stores_.addTo(router_);
   events_.addTo(router_);
   sessions_.addTo(router_);
   snapshot_.addTo(router_);

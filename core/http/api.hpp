@@ -26,6 +26,7 @@
 #include "http/settings_handler.hpp"
 #include "http/snapshot_handler.hpp"
 #include "http/status_handler.hpp"
+#include "http/stores_handler.hpp"
 #include "http/upgrade_handler.hpp"
 
 namespace clusterkit::http {
@@ -78,6 +79,7 @@ class Api : public RequestHandler {
   RebalanceHandler rebalance_;
   SettingsHandler rebalanceSettings_, clusterSettings_;
   NodesHandler nodes_;
+  StoresHandler stores_;
   EventsHandler events_;
   SessionsHandler sessions_;
   SnapshotHandler snapshot_;

@@ -89,6 +89,18 @@ void requireCluster(const ClusterState& state) {
   }
 }
 
+const NodeRecord& requireNode(const ClusterState& state, const NodeId& id) {
+  requireCluster(state);
+  const NodeRecord* node = state.findNode(id);
+  if (node == nullptr) throw RequestError(ErrorCode::notFound, "there is no node " + id, Applied::no);
+  return *node;
+}
+
+Response respondWithIndex(const Outcome& outcome) {
+  JsonText json;
+  return jsonResponse(json.beginObject().field("index", outcome.index.value).endObject().take());
+}
+
 Position positionOf(const ClusterState& state) { return {state.appliedIndex, state.mapEpoch()}; }
 
 Response madeElsewhere(const Outcome& outcome) {

@@ -91,6 +91,10 @@ void proposeFor(ClusterApi& api, Call& call, CommandBody command, Respond respon
 
 // Throws RequestError 503 when this node is not yet part of a cluster.
 void requireCluster(const ClusterState& state);
+// Likewise, and 404 when there is no such node.
+const NodeRecord& requireNode(const ClusterState& state, const NodeId& id);
+// For a change that has nothing else to show.
+Response respondWithIndex(const Outcome& outcome);
 
 Position positionOf(const ClusterState& state);
 

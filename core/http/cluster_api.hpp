@@ -180,6 +180,8 @@ class ClusterApi {
 
   // Another node has asked for this one's status, and says who it is (kAskerHeader).
   virtual void seenBy(const std::string& asker) { (void)asker; }
+  // The application's store beside this node lives.
+  virtual void storeHeartbeat(std::uint64_t run) { (void)run; }
 
   // Proposes at the leader, wherever it is. The callback comes after this node has published a state that
   // contains the command, so that the client's next read here sees its own write.

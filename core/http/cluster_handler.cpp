@@ -14,6 +14,12 @@ constexpr std::uint64_t kDefaultPage = 50;
 constexpr std::uint64_t kLargestPage = 1000;
 constexpr std::uint64_t kLargestOffset = 1'000'000'000;
 
+// A node that joins a restored cluster first has the state without itself. Its store would take that for a release.
+void requireOwnRecord(const ClusterState& state, const NodeId& self) {
+  if (state.findNode(self) == nullptr && state.stores.find(self) != nullptr)
+    throw RequestError(ErrorCode::notReady, "this node is catching up with the cluster", Applied::no);
+}
+
 }  // namespace
 
 void ClusterHandler::addTo(Router& router) {
@@ -30,6 +36,7 @@ void ClusterHandler::cluster(Call& call) const {
   const Query none(call.request.query, {});
   const auto state = api_.state();
   requireCluster(*state);
+  if (tracksStores(*state)) requireOwnRecord(*state, api_.node().id);
   Response response = cachedResponse(topology_.of(*state).cluster(), call.request);
   response.position = positionOf(*state);
   call.responder.respond(std::move(response));

@@ -6,6 +6,7 @@
 #include "cluster/cluster_clock.hpp"
 #include "cluster/event_json.hpp"
 #include "cluster/services.hpp"
+#include "http/store_health.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -67,7 +68,7 @@ std::set<std::string> awaitedOwners(const ClusterState& state) {
   std::set<std::string> ids;
   for (const auto& entry : state.copies) {
     const Owners& whole = entry.value.whole;
-    const auto lives = [&state](MemberId member) { return state.isLiveMember(member); };
+    const auto lives = [&state](MemberId member) { return state.canServe(member); };
     if (std::any_of(whole.begin(), whole.end(), lives)) continue;
     for (const MemberId member : whole) ids.emplace(state.nodeIdOf(member));
   }
@@ -97,6 +98,8 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
     reasons.push_back(std::to_string(health.partitionsUnderReplicated) +
                       " partitions have fewer live owners than the replication factor");
   }
+  const std::vector<std::string> ofStores = storeProblems(state);
+  reasons.insert(reasons.end(), ofStores.begin(), ofStores.end());
   for (const std::string& id : awaitedOwners(state))
     reasons.push_back("only node " + id +
                       " has all writes of some partitions; they wait for it (handoff = safe)");
@@ -108,7 +111,7 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
 
 HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node) {
   if (!membership.leader) return HealthStatus::Critical;
-  const bool writesLack = node.storeFull || node.commitsWait || !node.news.fullDisks.empty();
+  const bool writesLack = node.storeFull || node.commitsWait || !node.news.fullDisks.empty() || !failedStores(state).empty();
   return writesLack ? std::max(state.health.status, HealthStatus::Degraded) : state.health.status;
 }
 
@@ -123,6 +126,7 @@ std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const Nod
   if (node.status != NodeStatus::Active || node.drainRequested) return std::nullopt;
   for (const HeldNode& held : news.heldBack)
     if (held.node == node.spec.member) return NoPartitions{"it went down too often", held.until};
+  if (!storeWorks(state, node.spec.member)) return NoPartitions{"its store has failed", std::nullopt};
   const std::string followed = state.rebalancePolicy ? state.rebalancePolicy->follow : "";
   if (followed.empty()) return std::nullopt;
   for (const ServiceView& instance : findInstances(state, {.service = followed, .node = node.spec.id}))

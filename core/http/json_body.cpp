@@ -163,6 +163,19 @@ std::vector<std::string> JsonBody::texts(std::string_view name) const {
   return all;
 }
 
+std::vector<std::uint64_t> JsonBody::numbers(std::string_view name) const {
+  std::vector<std::uint64_t> all;
+  if (!has(name)) return all;
+  const Poco::Dynamic::Var found = value_->get(name);
+  if (found.type() != typeid(Poco::JSON::Array::Ptr)) refuse(name, "must be an array");
+  for (const Poco::Dynamic::Var& element : *found.extract<Poco::JSON::Array::Ptr>()) {
+    if (!element.isInteger() || element.isBoolean() || element.toString().starts_with('-'))
+      refuse(name, "must be an array of whole numbers");
+    all.push_back(element.convert<Poco::UInt64>());
+  }
+  return all;
+}
+
 std::map<std::string, std::string> JsonBody::scalars() const {
   std::map<std::string, std::string> all;
   for (const auto& [name, value] : *value_->object)

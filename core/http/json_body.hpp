@@ -35,6 +35,7 @@ class JsonBody {
   std::optional<JsonBody> object(std::string_view name) const;
   std::vector<JsonBody> objects(std::string_view name) const;   // an array of objects
   std::vector<std::string> texts(std::string_view name) const;  // an array of strings
+  std::vector<std::uint64_t> numbers(std::string_view name) const;  // an array of whole numbers
   bool isObject(std::string_view name) const;
   bool isText(std::string_view name) const;
   std::vector<std::string> names() const;              // of all fields

@@ -10,6 +10,12 @@ Need Need::orAnotherNode() const {
   return need;
 }
 
+Need Need::withoutRateLimit() const {
+  Need need = *this;
+  need.limited_ = false;
+  return need;
+}
+
 std::optional<AccessRule> Need::ruleFor(const Request& head, const std::vector<std::string>& path) const {
   if (!hasRule()) return std::nullopt;
   AccessRule rule = rule_;

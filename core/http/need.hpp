@@ -23,11 +23,12 @@ class Need {
   static Need readKeys() { return {Kind::Prefix, AccessArea::Values, AccessRight::Read}; }
   static Need anotherNode() { return Need(Kind::Node); }
   Need orAnotherNode() const;
+  Need withoutRateLimit() const;  // it needs the right to write, and writes nothing
 
   bool isNothing() const { return kind_ == Kind::Nothing; }
   bool isOnlyForNodes() const { return kind_ == Kind::Node; }
   bool letsNodesIn() const { return isOnlyForNodes() || nodes_; }
-  bool changes() const { return hasRule() && rule_.right == AccessRight::Write; }
+  bool changes() const { return hasRule() && rule_.right == AccessRight::Write && limited_; }
   // The rule that this request needs; none: no rule is needed, or none helps. `path`: the {…} parts of the pattern,
   // decoded.
   std::optional<AccessRule> ruleFor(const Request& head, const std::vector<std::string>& path) const;
@@ -41,7 +42,7 @@ class Need {
 
   Kind kind_;
   AccessRule rule_ = {};
-  bool nodes_ = false;
+  bool nodes_ = false, limited_ = true;
 };
 
 }  // namespace clusterkit::http

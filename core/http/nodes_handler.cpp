@@ -10,10 +10,6 @@
 namespace clusterkit::http {
 namespace {
 
-[[noreturn]] void noSuchNode(const NodeId& id) {
-  throw RequestError(ErrorCode::notFound, "there is no node " + id, Applied::no);
-}
-
 // Of a node that is no more, which change it was.
 std::string gone(const NodeId& id, LogIndex index) {
   JsonText json;
@@ -23,8 +19,7 @@ std::string gone(const NodeId& id, LogIndex index) {
 
 // What is left of the cluster once the node has left.
 std::string costOfDrain(const ClusterState& state, const NodeId& id) {
-  const NodeRecord* leaves = state.findNode(id);
-  if (leaves == nullptr) noSuchNode(id);
+  const NodeRecord* leaves = &requireNode(state, id);
   std::size_t staying = 0, partitions = 0;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
@@ -68,17 +63,11 @@ void NodesHandler::addTo(Router& router) {
               [this](Call& call) { drain(call); }});
   router.add({Method::post, "/v1/nodes/{id}/undrain", Need::write(AccessArea::Nodes), 0,
               [this](Call& call) { undrain(call); }});
-  router.add({Method::get, "/v1/nodes/{id}/partitions", Need::read(AccessArea::Nodes), 0,
-              [this](Call& call) { partitions(call); }});
-  router.add({Method::post, "/v1/nodes/{id}/store", Need::write(AccessArea::Services), 0,
-              [this](Call& call) { startStore(call); }});
 }
 
 std::string NodesHandler::describe(const NodeId& id) const {
   const auto state = api_.state();
-  requireCluster(*state);
-  const NodeRecord* node = state->findNode(id);
-  if (node == nullptr) noSuchNode(id);
+  const NodeRecord* node = &requireNode(*state, id);
   JsonText more;
   more.beginObject().field("member", hex64(node->spec.member.value));
   more.field("transport_address", node->spec.transportAddress).field("version", node->spec.version);
@@ -112,13 +101,7 @@ void NodesHandler::change(Call& call, const char* verb) const {
                }));
 }
 
-MemberId NodesHandler::memberOf(const NodeId& id) const {
-  const auto state = api_.state();
-  requireCluster(*state);
-  const NodeRecord* node = state->findNode(id);
-  if (node == nullptr) noSuchNode(id);
-  return node->spec.member;
-}
+MemberId NodesHandler::memberOf(const NodeId& id) const { return requireNode(*api_.state(), id).spec.member; }
 
 void NodesHandler::drain(Call& call) const {
   const Query query(call.request.query, {"dry_run"});
@@ -130,48 +113,6 @@ void NodesHandler::drain(Call& call) const {
 void NodesHandler::undrain(Call& call) const {
   const Query none(call.request.query, {});
   change<UndrainNode>(call, "undrain");
-}
-
-// What the node's store has to copy and may serve: for its start, and for whoever has missed events.
-std::string NodesHandler::partitionsOf(const NodeId& id) const {
-  const auto state = api_.state();
-  requireCluster(*state);
-  const NodeRecord* node = state->findNode(id);
-  if (node == nullptr) noSuchNode(id);
-  JsonText json;
-  json.beginObject()
-      .field("node", id)
-      .field("map_epoch", state->mapEpoch().value)
-      .key("partitions")
-      .beginArray();
-  for (std::uint32_t p = 0; p < state->partitions->partitionCount(); ++p) {
-    const PartitionId partition(p);
-    if (!state->partitions->owns(node->spec.member, partition)) continue;
-    const MemberId primary = state->partitions->primaryOf(partition);
-    json.beginObject()
-        .field("id", toString(partition))
-        .field("epoch", state->partitions->epochOf(partition).value);
-    json.field("primary_node", state->holdsLiveCopy(primary, partition) ? state->nodeIdOf(primary) : "");
-    if (isSafe(*state)) writeCopies(json, *state, partition);
-    json.endObject();
-  }
-  json.endArray().endObject();
-  return json.take();
-}
-
-void NodesHandler::partitions(Call& call) const {
-  const Query none(call.request.query, {});
-  Response response = jsonResponse(partitionsOf(call.path[0]));
-  response.position = positionOf(*api_.state());
-  call.responder.respond(std::move(response));
-}
-
-void NodesHandler::startStore(Call& call) const {
-  const Query query(call.request.query, {"complete"});
-  const NodeId id = call.path[0];
-  const StartStore start{memberOf(id),
-                         query.flag("complete") ? StoredData::Complete : StoredData::Incomplete};
-  proposeFor(api_, call, start, [this, id](const Outcome&) { return jsonResponse(partitionsOf(id)); });
 }
 
 void NodesHandler::remove(Call& call) const {

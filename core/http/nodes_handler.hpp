@@ -1,4 +1,4 @@
-// /v1/nodes/{id}: the node, its drain and removal, its partitions, the start of its store.
+// /v1/nodes/{id}: the node, its drain and removal.
 #pragma once
 
 #include "http/cluster_api.hpp"
@@ -18,9 +18,6 @@ class NodesHandler {
   void drain(Call& call) const;
   void undrain(Call& call) const;
   void remove(Call& call) const;
-  void partitions(Call& call) const;
-  void startStore(Call& call) const;
-  std::string partitionsOf(const NodeId& id) const;
   MemberId memberOf(const NodeId& id) const;
   std::string describe(const NodeId& id) const;
 

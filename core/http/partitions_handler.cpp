@@ -35,6 +35,8 @@ void PartitionsHandler::addTo(Router& router) {
               [this](Call& call) { ready(call); }});
   router.add({Method::post, "/v1/partitions/{id}/promote", Need::write(AccessArea::Nodes), 0,
               [this](Call& call) { promote(call); }});
+  router.add({Method::post, "/v1/partitions/promote", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { promote(call); }});
 }
 
 void PartitionsHandler::show(Call& call) const {
@@ -84,6 +86,7 @@ void PartitionsHandler::promote(Call& call) const {
   if (!query.flag("lose_writes"))
     refuseRequest(
         "this loses the writes that only owners which are down have; to do it, add ?lose_writes=true");
+  if (call.path.empty()) return proposeFor(api_, call, GiveUpWaiting{{}, true}, respondWithIndex);
   const PartitionId partition = partitionOf(*api_.state(), call.path[0]);
   change(call, GiveUpWaiting{partition}, partition);
 }

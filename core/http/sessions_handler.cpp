@@ -92,6 +92,8 @@ void SessionsHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/sessions/{id}", reads, 0, [this](Call& call) { show(call); }});
   router.add({Method::del, "/v1/sessions/{id}", writes, 0, [this](Call& call) { end(call); }});
   router.add({Method::post, "/v1/sessions/{id}/renew", writes, 0, [this](Call& call) { renew(call); }});
+  router.add({Method::post, "/v1/locks/resume", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { resumeLocks(call); }});
 }
 
 // A repeated request is answered like the first one, also when the session has ended meanwhile.
@@ -125,6 +127,11 @@ void SessionsHandler::renew(Call& call) const {
                     answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
                       return sessionResponse(*api_.state(), id);
                     }));
+}
+
+void SessionsHandler::resumeLocks(Call& call) const {
+  const Query query(call.request.query, {});
+  proposeFor(api_, call, ResumeLocks{}, respondWithIndex);
 }
 
 void SessionsHandler::end(Call& call) const {

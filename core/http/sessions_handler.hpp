@@ -1,4 +1,4 @@
-// POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew.
+// POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; POST /v1/locks/resume.
 #pragma once
 
 #include "http/cluster_api.hpp"
@@ -17,6 +17,7 @@ class SessionsHandler {
   void show(Call& call) const;
   void renew(Call& call) const;
   void end(Call& call) const;
+  void resumeLocks(Call& call) const;
 
   ClusterApi& api_;
 };

@@ -36,8 +36,9 @@ std::string withoutHost(const NodeRecord& node, const Membership& membership) {
   return nodeJson(shown, membership);
 }
 
-std::string clusterJson(const ClusterFacts& facts, const std::vector<std::string>& nodes,
+std::string clusterJson(const ClusterState& state, const std::vector<std::string>& nodes,
                         const std::vector<std::string>& partitions) {
+  const ClusterFacts& facts = *state.facts;
   std::string map = "{";
   for (std::size_t p = 0; p < partitions.size(); ++p) {
     if (p > 0) map += ',';
@@ -55,7 +56,11 @@ std::string clusterJson(const ClusterFacts& facts, const std::vector<std::string
   std::string text = "{\"cluster\":" + names.take();
   text.pop_back();  // further fields follow in the same object
   text += ",\"nodes\":" + arrayOf(nodes) + ",\"partition_map\":{\"partitions\":" + map;
-  return text + "},\"config\":" + config.take() + "},\"hash_config\":" + hash.take() + "}";
+  text += "},\"config\":" + config.take() + "},\"hash_config\":" + hash.take();
+  if (!tracksStores(state)) return text + "}";
+  JsonText stores;
+  writeStores(stores.beginObject(), state);
+  return text + "," + stores.endObject().take().substr(1);
 }
 
 std::string statsJson(const ClusterState& state) {
@@ -81,8 +86,7 @@ std::string statsJson(const ClusterState& state) {
 }  // namespace
 
 void writeCopies(JsonText& json, const ClusterState& state, PartitionId partition) {
-  const PartitionCopies copies(state.partitions->ownersOf(partition),
-                               state.copies.find(BigEndianKey(partition)));
+  const PartitionCopies copies = state.copiesOf(partition);
   writeNodes(json.key("whole"), state, copies.whole());
   json.key("filling").beginArray();
   for (const FillingOwner& copier : copies.filling()) {
@@ -90,9 +94,28 @@ void writeCopies(JsonText& json, const ClusterState& state, PartitionId partitio
     json.field("handoff", copier.order.value).endObject();
   }
   json.endArray();
-  Owners missed = copies.whole();
-  std::erase_if(missed, [&state](MemberId member) { return state.isLiveMember(member); });
-  if (missed.size() == copies.whole().size()) writeNodes(json.key("waits_for"), state, missed);
+  if (const Owners behind = outOfSync(state, partition); !behind.empty())
+    writeNodes(json.key("out_of_sync"), state, behind);
+  if (std::ranges::any_of(copies.whole(), [&state](MemberId member) { return state.canServe(member); })) return;
+  json.key("waits_for").beginArray();
+  for (const NodeId& node : waitsFor(state, partition)) json.string(node);
+  json.endArray();
+  if (const Owners sources = mergeSources(state, partition); !sources.empty())
+    writeNodes(json.key("merge_from"), state, sources);
+}
+
+void writeStores(JsonText& json, const ClusterState& state) {
+  json.key("stores").beginArray();
+  for (const auto& entry : state.stores) {
+    const StoreRecord& store = entry.value;
+    const NodeRecord* node = state.findNode(store.node);
+    json.beginObject().field("node", store.node).field("state", toString(store.state));
+    json.field("start", node != nullptr ? node->storeStart.value : 0);
+    if (store.run != 0) json.field("run", hex64(store.run));
+    if (const std::string problem = problemOf(state, store); !problem.empty()) json.field("problem", problem);
+    json.endObject();
+  }
+  json.endArray();
 }
 
 std::string_view roleOf(const Membership& membership, MemberId member) {
@@ -141,7 +164,7 @@ TopologyView::TopologyView(const ClusterState& state, const Membership& membersh
   }
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p)
     partitions.push_back(partitionJson(state, PartitionId(p)));
-  cluster_ = withEtag(clusterJson(*state.facts, nodes, partitions));
+  cluster_ = withEtag(clusterJson(state, nodes, partitions));
   partitions_ = withEtag("{\"partitions\":" + arrayOf(partitions) +
                          ",\"count\":" + std::to_string(partitions.size()) + "}");
   stats_ = std::make_shared<const std::string>(statsJson(state));

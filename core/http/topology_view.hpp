@@ -68,6 +68,7 @@ std::string nodeJson(const NodeRecord& node, const Membership& membership);
 // With handoff = safe: which owners have everything (`whole`), which copy (`filling`, with the order that a report
 // names), and who has to come back before anybody can serve (`waits_for`).
 void writeCopies(JsonText& json, const ClusterState& state, PartitionId partition);
+void writeStores(JsonText& json, const ClusterState& state);  // "stores"
 std::string partitionJson(const ClusterState& state, PartitionId partition);
 
 // As of RFC 9110 section 13.1.2, by weak comparison.

@@ -20,16 +20,37 @@ LogIndex PartitionOwnership::orderFor(MemberId member) const {
   return {};
 }
 
+bool OwnershipMap::isNewerThan(const OwnershipMap& other) const {
+  return cluster != other.cluster || std::pair(epoch, index) > std::pair(other.epoch, other.index);
+}
+
+NodeId OwnershipMap::idOf(MemberId member) const {
+  const auto found = nodes.find(member);
+  return found != nodes.end() ? found->second : NodeId();
+}
+
+const StoreStanding* OwnershipMap::storeOf(MemberId member) const {
+  const auto found = stores.find(member);
+  return found != stores.end() ? &found->second : nullptr;
+}
+
 OwnershipMap ownershipOf(const ClusterState& state) {
-  OwnershipMap map{state.mapEpoch(), {}};
+  OwnershipMap map{state.mapEpoch(), {}, state.facts->id, state.appliedIndex, {}, tracksStores(state)};
   const PartitionMap& partitions = *state.partitions;
   map.partitions.reserve(partitions.partitionCount());
   for (std::uint32_t p = 0; p < partitions.partitionCount(); ++p) {
     const PartitionId id(p);
-    const PartitionCopies copies(partitions.ownersOf(id), state.copies.find(BigEndianKey(id)));
-    const MemberId primary = partitions.primaryOf(id);
-    map.partitions.push_back({partitions.epochOf(id), state.holdsLiveCopy(primary, id) ? primary : MemberId(),
-                              copies.owners(), copies.whole(), copies.filling()});
+    const PartitionCopies copies = state.copiesOf(id);
+    const bool isServed = state.holdsLiveCopy(partitions.primaryOf(id), id);
+    map.partitions.push_back({partitions.epochOf(id), isServed ? partitions.primaryOf(id) : MemberId(),
+                              copies.owners(), copies.whole(), copies.filling(), outOfSync(state, id),
+                              mergeSources(state, id), isServed ? std::vector<NodeId>() : waitsFor(state, id)});
+  }
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    map.nodes.emplace(node.spec.member, node.spec.id);
+    if (const StoreRecord* store = state.stores.find(node.spec.id))
+      map.stores[node.spec.member] = {store->state, store->run, node.storeStart, problemOf(state, *store)};
   }
   return map;
 }

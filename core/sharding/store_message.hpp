@@ -25,6 +25,7 @@ struct StoreRequest {
   Epoch epoch;
   std::string key = {};
   VersionedValue value = {};
+  ClusterId cluster = {};  // the sender's, for epochs of two clusters may be equal; 0: it does not say
 };
 
 struct StoreReply {
@@ -37,7 +38,7 @@ struct StoreReply {
   };
   Code code = Code::Done;
   Epoch epoch;
-  std::uint64_t run = 0;                     // of the store: another one after each start
+  std::uint64_t run = 0;                     // another one after each start, and each break in being whole
   std::optional<VersionedValue> value = {};  // of a Read
 };
 

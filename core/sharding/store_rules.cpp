@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "host/text.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -14,34 +16,56 @@ constexpr std::size_t kMaxWaiting = 10'000;  // of these
 }  // namespace
 
 StoreRules::StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreData& data, StorePorts& ports)
-    : loop_(loop), self_(self), run_(run), data_(data), ports_(ports) {}
+    : loop_(loop),
+      self_(self),
+      run_(run),
+      ports_(ports),
+      data_(loop, data, ports.log()),
+      marks_(data_, map_, self),
+      registration_({loop, ports, map_, marks_, data_}, self, run,
+                    [this](bool serves) { serves ? beginToServe() : stopServing(); }),
+      inSync_(loop, ports, map_, self) {}
 
-void StoreRules::start(StoredData data, Task started) {
-  ports_.startStore(
-      data, run_,
-      [this, alive = lifetime_.watch(), data, started = std::move(started)](bool accepted) mutable {
-        if (alive.expired()) return;
-        if (!accepted) {
-          loop_.timerAfter(kStoreRetry, [this, alive, data, started = std::move(started)]() mutable {
-            if (!alive.expired()) start(data, std::move(started));
-          });
-          return;
-        }
-        if (!started_) beginToServe();
-        if (started) started();
-      });
+void StoreRules::start(StoreClaim claim, StoreRegistration::Started started) {
+  registration_.start(claim, std::move(started));
+  if (!std::exchange(ticks_, true)) tick();
+}
+
+void StoreRules::tick() {
+  loop_.timerAfter(kStoreTick, [this, alive = lifetime_.watch()] {
+    if (!alive.expired()) tick();
+  });
+  registration_.tick();
+  if (!started_) return;
+  inSync_.tick(countWaits());
+  if (behindFor_ && ++*behindFor_ % kStorePatience == 0)
+    registration_.reportFailure("its node does not get the newest changes of the cluster");
 }
 
 void StoreRules::beginToServe() {
   started_ = true;
   shards_.assign(map_.partitions.size(), Shard());
-  for (std::uint32_t p = 0; p < shards_.size(); ++p) followOne(PartitionId(p));
+  for (std::uint32_t p = 0; p < shards_.size(); ++p) {
+    const PartitionMark* mark = marks_.find(PartitionId(p));
+    shards_[p].mayHaveData = mark == nullptr || mark->hasData();
+    shards_[p].life = ++lastLife_;
+    followOne(PartitionId(p));
+  }
   answerWaiting();
 }
 
+void StoreRules::stopServing() {
+  started_ = false;
+  chores_.clear();
+  while (!writes_.empty()) expire(writes_.rbegin()->first);
+}
+
 void StoreRules::follow(OwnershipMap map) {
-  if (map.epoch <= map_.epoch) return;  // told twice, or too late
+  if (map.partitions.empty() || !map.isNewerThan(map_)) return;  // told twice, or too late
+  if (registration_.isForgottenIn(map)) registration_.stopServing();  // rule Forgotten
   map_ = std::move(map);
+  behindFor_.reset();
+  registration_.onMap();
   if (!started_) return;
   for (std::uint32_t p = 0; p < shards_.size(); ++p)
     if (shards_[p].epoch != map_.partitions[p].epoch) followOne(PartitionId(p));
@@ -52,11 +76,14 @@ void StoreRules::follow(OwnershipMap map) {
 // attention: who was away meanwhile copies by a new order.
 void StoreRules::followOne(PartitionId partition) {
   Shard& shard = shards_[partition.value];
-  const bool first = shard.epoch == Epoch();
   shard.epoch = at(partition).epoch;
-  const bool owns = at(partition).isOwner(self_);
-  if (!owns && (first || shard.owned)) drop(partition);
-  shard.owned = owns;
+  shard.mayHaveData = shard.mayHaveData || at(partition).isOwner(self_);
+  if (std::exchange(shard.whole, at(partition).isWhole(self_)) && !shard.whole)
+    shard.life = ++lastLife_;  // rule Unbroken
+  if (shard.mayHaveData) addChore(partition);
+  const PartitionMark* mark = marks_.find(partition);
+  if (at(partition).whole.empty() && !at(partition).isOwner(self_) && mark != nullptr && mark->hasData())
+    registration_.offer();
 
   const auto why = whyNotPrimary(partition);
   if (why)
@@ -67,7 +94,7 @@ void StoreRules::followOne(PartitionId partition) {
   const LogIndex order = at(partition).orderFor(self_);
   const bool isNew = order && order != shard.order;
   shard.order = order;
-  if (isNew) copyFrom(partition, order, 0);
+  if (isNew) beginCopy({map_.cluster, partition, order});
 
   // Writes under way begin again under the new epoch, or at the new primary.
   std::vector<WriteId> begun, queued;
@@ -79,12 +106,12 @@ void StoreRules::followOne(PartitionId partition) {
   for (const WriteId id : begun) why ? handOver(id) : begin(id);  // rule Same
 }
 
-void StoreRules::drop(PartitionId partition) {
-  try {
-    data_.drop(partition);
-  } catch (const std::exception&) {
-    // Data that is too much does no harm.
-  }
+void StoreRules::send(MemberId to, StoreRequest request, StorePorts::Replied replied) {
+  request.cluster = map_.cluster;
+  ports_.send(to, request,
+              [alive = lifetime_.watch(), replied = std::move(replied)](std::optional<StoreReply> reply) mutable {
+                if (!alive.expired()) replied(std::move(reply));
+              });
 }
 
 MemberId StoreRules::primaryOf(const std::string& key) const {
@@ -95,51 +122,12 @@ MemberId StoreRules::primaryOf(const std::string& key) const {
 std::optional<StoreResult> StoreRules::whyNotPrimary(PartitionId partition) const {
   const MemberId primary = at(partition).primary;
   if (started_ && primary == self_) return std::nullopt;
-  return StoreResult{StoreResult::Code::NotPrimary, primary};
-}
-
-// --- Copying ---
-
-bool StoreRules::copies(PartitionId partition, LogIndex order) const {
-  return shards_[partition.value].order == order;
-}
-
-void StoreRules::copyAgain(PartitionId partition, LogIndex order, std::size_t attempt) {
-  loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch(), partition, order, attempt] {
-    if (!alive.expired() && copies(partition, order)) copyFrom(partition, order, attempt + 1);
-  });
-}
-
-// From a whole owner that knows of this copy: what it does not have by then comes here as a new write.
-void StoreRules::copyFrom(PartitionId partition, LogIndex order, std::size_t attempt) {
-  const Owners& sources = at(partition).whole;  // rule Source
-  if (sources.empty()) return copyAgain(partition, order, attempt);
-  const MemberId from = sources[attempt % sources.size()];
-  const auto alive = lifetime_.watch();
-  const StoreRequest question{StoreRequest::Kind::BeginCopy, partition, shards_[partition.value].epoch};
-  ports_.send(from, question, [=, this](const std::optional<StoreReply>& reply) {
-    if (alive.expired() || !copies(partition, order)) return;
-    if (!reply || reply->code != StoreReply::Code::Done) return copyAgain(partition, order, attempt);
-    ports_.copy(partition, from, [=, this, run = reply->run](bool copied) {
-      if (alive.expired() || !copies(partition, order)) return;
-      copied ? endCopy(partition, order, from, run) : copyAgain(partition, order, attempt);
-    });
-  });
-}
-
-// A source that has started anew meanwhile may have lost what was still to come.
-void StoreRules::endCopy(PartitionId partition, LogIndex order, MemberId from, std::uint64_t run) {
-  const auto alive = lifetime_.watch();
-  const StoreRequest question{StoreRequest::Kind::EndCopy, partition, shards_[partition.value].epoch};
-  ports_.send(from, question, [=, this](const std::optional<StoreReply>& reply) {
-    if (alive.expired() || !copies(partition, order)) return;
-    if (!reply || reply->code != StoreReply::Code::Done || reply->run != run)
-      return copyAgain(partition, order, 0);
-    ports_.reportCopy(partition, order, [=, this](bool accepted) {
-      if (alive.expired() || !copies(partition, order) || accepted) return;
-      copyAgain(partition, order, 0);
-    });
-  });
+  StoreResult result{StoreResult::Code::NotPrimary, primary};
+  const std::vector<NodeId>& awaited = at(partition).waitsFor;
+  if (!primary)
+    result.reason = toString(partition) + (awaited.empty() ? " has no whole owner: see 'clusterkit check'"
+                                                            : " waits for the store of " + joined(awaited));
+  return result;
 }
 
 // --- Reads ---
@@ -159,6 +147,7 @@ void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done
   const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
   const auto why = whyNotPrimary(partition);
   if (why) return done(*why);  // rule One
+  if (key == markKey(partition)) return done({});
   std::optional<VersionedValue> value;
   try {
     value = data_.read(partition, key);
@@ -174,7 +163,7 @@ void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done
 
 void StoreRules::receive(StoreRequest request, Reply reply) {
   StoreReply answer = answerTo(request);
-  if (answer.code != StoreReply::Code::NotReady || waiting_.size() >= kMaxWaiting)
+  if (!isEarly(request) || waiting_.size() >= kMaxWaiting)
     return respond(std::move(request), std::move(answer), std::move(reply));
   const MonotonicTime until = loop_.now() + kCatchUpLimit;
   waiting_.push_back({std::move(request), std::move(reply), until});
@@ -187,7 +176,7 @@ void StoreRules::answerWaiting() {
   std::deque<Waiting> waiting = std::exchange(waiting_, {});
   for (Waiting& one : waiting) {
     StoreReply answer = answerTo(one.request);
-    if (answer.code == StoreReply::Code::NotReady && loop_.now() < one.until)
+    if (isEarly(one.request) && loop_.now() < one.until)
       waiting_.push_back(std::move(one));
     else
       respond(std::move(one.request), std::move(answer), std::move(one.reply));
@@ -211,11 +200,16 @@ void StoreRules::respond(StoreRequest request, StoreReply answer, Reply reply) {
            .earlier = std::move(request.value.version)});
 }
 
+bool StoreRules::isEarly(const StoreRequest& request) const {
+  return !started_ || (request.cluster && request.cluster != map_.cluster) ||
+         request.partition.value >= shards_.size() ||
+         request.epoch > shards_[request.partition.value].epoch;  // rules Newer, Carry
+}
+
 StoreReply StoreRules::answerTo(const StoreRequest& request) {
   using Code = StoreReply::Code;
-  if (!started_ || request.partition.value >= shards_.size()) return {Code::NotReady, {}};
+  if (isEarly(request)) return {Code::NotReady, {}};
   const Epoch epoch = shards_[request.partition.value].epoch;
-  if (request.epoch > epoch) return {Code::NotReady, epoch};  // rules Newer, Carry
   if (request.kind == StoreRequest::Kind::Finish)
     return {whyNotPrimary(request.partition) ? Code::OldEpoch : Code::Done, epoch, run_};
   if (request.epoch < epoch) return {Code::OldEpoch, epoch};  // rule Older
@@ -228,15 +222,22 @@ StoreReply StoreRules::answerTo(const StoreRequest& request) {
 
 StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) {
   using Code = StoreReply::Code;
+  const PartitionId partition = request.partition;
+  const Shard& shard = shards_[partition.value];
+  const bool isServed = !at(partition).whole.empty();
   switch (request.kind) {
     case StoreRequest::Kind::Keep:
-      data_.keep(request.partition, request.key, request.value);
+      if (!isServed || request.key == markKey(partition)) break;
+      marks_.mark(partition);  // rule Mark
+      data_.keep(partition, request.key, request.value);
       return {Code::Done, epoch, run_};
     case StoreRequest::Kind::Read:
-      return {Code::Done, epoch, run_, data_.read(request.partition, request.key)};
+      if (!isServed) break;
+      return {Code::Done, epoch, run_, data_.read(partition, request.key)};
     case StoreRequest::Kind::BeginCopy:
     case StoreRequest::Kind::EndCopy:
-      return {at(request.partition).isWhole(self_) ? Code::Done : Code::NotWhole, epoch, run_};
+      if (shard.whole) tryToMark(partition);  // a full disk must not keep the last copy from getting away
+      return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.life};
     case StoreRequest::Kind::Finish: break;  // above
   }
   return {Code::NotReady, epoch};

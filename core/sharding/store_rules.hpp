@@ -1,6 +1,5 @@
 // The rules that a store beside a node keeps so that nothing is lost (docs/ownership.md): for all its partitions, as
-// primary, as another owner, and while it copies. They do no I/O: StorePorts reaches the other stores and the cluster,
-// StoreData is the application's data. Everything [loop].
+// primary, as another owner, and while it copies. They do no I/O (store_ports.hpp). Everything [loop].
 #pragma once
 
 #include <deque>
@@ -12,54 +11,23 @@
 #include <string>
 #include <vector>
 
-#include "host/event_loop.hpp"
-#include "host/lifetime.hpp"
-#include "sharding/ownership.hpp"
-#include "sharding/store_message.hpp"
+#include "sharding/in_sync_watch.hpp"
+#include "sharding/store_registration.hpp"
 
 namespace clusterkit {
-
-// Of a request that nobody answered, or that came too early.
-inline constexpr Duration kStoreRetry = std::chrono::milliseconds(100);
-
-// What these throw ends a write or read of this store. Another store is told to ask again.
-class StoreData {
- public:
-  virtual ~StoreData() = default;
-  // Keeps the value if its version is higher than that of the one that is there.
-  virtual void keep(PartitionId partition, const std::string& key, const VersionedValue& value) = 0;
-  virtual std::optional<VersionedValue> read(PartitionId partition, const std::string& key) = 0;
-  virtual void drop(PartitionId partition) = 0;
-};
-
-// Each answer comes once and never inside the call; what is lost on the way is answered with nothing or false.
-class StorePorts {
- public:
-  using Replied = UniqueFunction<void(std::optional<StoreReply>)>;
-  using Told = UniqueFunction<void(bool)>;
-
-  virtual ~StorePorts() = default;
-  virtual void send(MemberId to, const StoreRequest& request, Replied replied) = 0;
-  // Brings everything that this node's store has of the partition, each by StoreData::keep.
-  virtual void copy(PartitionId partition, MemberId from, Told told) = 0;
-  // To the cluster. True: it is in the log, and StoreRules::follow has been called with what came of it.
-  // `run` names this start: tried again it counts once, or all copies would begin anew.
-  virtual void startStore(StoredData data, std::uint64_t run, Told told) = 0;
-  virtual void reportCopy(PartitionId partition, LogIndex order, Told told) = 0;
-  // True: follow has been called with everything that was committed before the call.
-  virtual void catchUp(Told told) = 0;
-};
 
 struct StoreResult {
   enum class Code : std::uint8_t {
     Done,
     NotPrimary,  // `primary` is; nothing was written
     Unknown,     // the write may take effect, or may have; `value` is a later one
+    Refused,     // nothing was written
   };
   Code code = Code::Done;
   MemberId primary = {};  // 0: nobody is
   std::optional<VersionedValue> value = {};
   std::exception_ptr thrown = {};  // by the application's data
+  std::string reason = {};         // for people: which store it is about
 };
 
 class StoreRules {
@@ -70,9 +38,8 @@ class StoreRules {
   // `run` differs after each start. All outlive this object.
   StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreData& data, StorePorts& ports);
 
-  // First of all; `data` says whether the store has every write that it ever took. Tries until it is accepted, and
-  // calls `started` then.
-  void start(StoredData data, Task started = {});
+  // First of all.
+  void start(StoreClaim claim, StoreRegistration::Started started = {});
   // The newest that this node knows, as often as it likes.
   void follow(OwnershipMap map);
   MemberId primaryOf(const std::string& key) const;  // 0: nobody is
@@ -83,6 +50,9 @@ class StoreRules {
   void read(std::string key, MonotonicTime deadline, Done done);
   // Of another store or a client.
   void receive(StoreRequest request, Reply reply);
+
+  // What the application's `copy` has thrown.
+  void copyFailed(PartitionId partition, std::string_view what) { data_.logThrown("copy", partition, what); }
 
  private:
   struct Write {
@@ -97,12 +67,14 @@ class StoreRules {
     VersionedValue value = {};
     Epoch epoch = {};
     std::set<MemberId> missing = {};  // owners that have not stored it
+    InSyncWatch::Ticks waited = {};   // for each of them
   };
   using WriteId = std::uint64_t;
 
   struct Shard {
     Epoch epoch;  // known last; 0: none yet
-    bool owned = false;
+    bool whole = false, mayHaveData = true;
+    std::uint64_t life = 0;  // another one when it ceases to be whole, and at a drop
     Epoch office;    // since which this store is primary without a break; 0: it is not
     LogIndex order;  // to copy; 0: none
     std::uint64_t lastNumber = 0;
@@ -114,13 +86,31 @@ class StoreRules {
     MonotonicTime until;
   };
 
+  struct Copy {
+    ClusterId cluster;
+    PartitionId partition;
+    LogIndex order;
+    std::size_t attempt = 0;
+    Owners sources = {};  // still to copy from, the last one first
+  };
+
   void beginToServe();
+  void stopServing();
   void followOne(PartitionId partition);
-  void drop(PartitionId partition);
-  void copyFrom(PartitionId partition, LogIndex order, std::size_t attempt);
-  void endCopy(PartitionId partition, LogIndex order, MemberId from, std::uint64_t run);
-  void copyAgain(PartitionId partition, LogIndex order, std::size_t attempt);
-  bool copies(PartitionId partition, LogIndex order) const;
+  void tick();
+  void send(MemberId to, StoreRequest request, StorePorts::Replied replied);
+
+  bool copies(const Copy& copy) const;
+  void beginCopy(Copy copy);
+  void copyAgain(Copy copy);
+  void askSource(const Copy& copy, StoreRequest::Kind kind, std::function<void(std::uint64_t)> then);
+  void copyFromNext(Copy copy);
+  void endCopy(const Copy& copy, std::uint64_t run);
+  void reportCopy(const Copy& copy);
+  bool tryToMark(PartitionId partition);
+  void addChore(PartitionId partition);
+  void doNextChore();
+  void dropIfOthersHaveIt(PartitionId partition);
 
   void enqueue(Write write);
   void begin(WriteId id);
@@ -131,10 +121,12 @@ class StoreRules {
   void complete(WriteId id);
   void finish(WriteId id, StoreResult result);
   void expire(WriteId id);
+  InSyncWatch::Ticks countWaits();
   void answerRead(const std::string& key, MonotonicTime deadline, Done done);
 
   const PartitionOwnership& at(PartitionId partition) const { return map_.partitions[partition.value]; }
   std::optional<StoreResult> whyNotPrimary(PartitionId partition) const;
+  bool isEarly(const StoreRequest& request) const;
   StoreReply answerTo(const StoreRequest& request);
   StoreReply answerFromData(const StoreRequest& request, Epoch epoch);
   static StoreResult thrownByData() {
@@ -146,10 +138,16 @@ class StoreRules {
   EventLoop& loop_;
   const MemberId self_;
   const std::uint64_t run_;
-  StoreData& data_;
   StorePorts& ports_;
   OwnershipMap map_;
-  bool started_ = false;
+  WatchedData data_;
+  StoreMarks marks_;
+  StoreRegistration registration_;
+  InSyncWatch inSync_;
+  bool ticks_ = false, started_ = false, doesChores_ = false;
+  std::optional<int> behindFor_;  // ticks since another store has shown a newer epoch than the node's
+  std::uint64_t lastLife_ = 0;
+  std::set<PartitionId> chores_;  // to mark or to drop
   std::vector<Shard> shards_;
   std::map<WriteId, Write> writes_;
   WriteId lastWrite_ = 0;

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <utility>
 
+#include "host/text.hpp"
 #include "sharding/store_rules.hpp"
 
 namespace clusterkit {
@@ -33,12 +34,22 @@ WriteVersion writtenAs(const std::optional<VersionedValue>& value) {
   return value->version.number == 0 ? before(value->version) : value->version;
 }
 
+// Data without marks has come into a new cluster: `keep` would ignore the write.
+StoreResult foreignValue(const VersionedValue& sent, const VersionedValue& present) {
+  return {.code = sent.version.epoch == 0 ? StoreResult::Code::Refused : StoreResult::Code::Unknown,
+          .reason = "the key has a value of epoch " + std::to_string(present.version.epoch) +
+                    ", which this cluster has not reached: if the data is of an earlier cluster, run " +
+                    "'clusterkit adopt --above EPOCH' with the highest epoch in all stores"};
+}
+
 }  // namespace
 
 void StoreRules::write(std::string key, std::optional<std::string> bytes, MonotonicTime deadline, Done done) {
   if (!started_) return done({StoreResult::Code::NotPrimary});
   const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
   if (const auto why = whyNotPrimary(partition)) return done(*why);
+  if (key == markKey(partition))
+    return done({.code = StoreResult::Code::Refused, .reason = "the key " + key + " is the library's own"});
   enqueue({partition, std::move(key), std::move(bytes), deadline, std::move(done)});
 }
 
@@ -62,10 +73,12 @@ void StoreRules::begin(WriteId id) {
   write.epoch = shard.epoch;
   std::optional<VersionedValue> present;
   try {
+    marks_.mark(write.partition);  // rule Mark
     present = data_.read(write.partition, write.key);
   } catch (const std::exception&) {
     return finish(id, thrownByData());
   }
+  if (present && present->version.epoch > shard.epoch.value) return finish(id, foreignValue(write.value, *present));
   const WriteVersion written = writtenAs(present);
   const bool isPresent = write.earlier && before(written) == *write.earlier;
   // It may have been replaced, and does not come back. Or it began after the other was done, and is in no store.
@@ -101,12 +114,13 @@ void StoreRules::handOver(WriteId id) {
   if (write.again) return finish(id, {StoreResult::Code::NotPrimary, now.primary});
   if (!write.earlier) write.earlier = write.value.version;
   write.epoch = now.epoch;
+  write.missing.clear();
   if (!now.primary) return;  // there will be one in another epoch
-  ports_.send(
+  send(
       now.primary,
       {StoreRequest::Kind::Finish, write.partition, write.epoch, write.key, {*write.earlier, write.bytes}},
       [this, alive = lifetime_.watch(), id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
-        if (alive.expired() || !isAt(id, epoch)) return;
+        if (!isAt(id, epoch)) return;
         const VersionedValue& value = writes_.at(id).value;
         if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
         if (reply && reply->code == StoreReply::Code::Replaced)
@@ -119,16 +133,19 @@ void StoreRules::handOver(WriteId id) {
 
 void StoreRules::sendTo(WriteId id, MemberId owner) {
   const Write& write = writes_.at(id);
-  ports_.send(owner, {StoreRequest::Kind::Keep, write.partition, write.epoch, write.key, write.value},
-              [this, alive = lifetime_.watch(), id, epoch = write.epoch,
-               owner](const std::optional<StoreReply>& reply) {
-                if (!alive.expired()) onReply(id, epoch, owner, reply);
-              });
+  send(owner, {StoreRequest::Kind::Keep, write.partition, write.epoch, write.key, write.value},
+       [this, id, epoch = write.epoch, owner](const std::optional<StoreReply>& reply) {
+         onReply(id, epoch, owner, reply);
+       });
 }
 
-// Who does not answer holds the write up until the cluster declares it down: then the epoch is another one.
+// Who does not answer holds the write up until the cluster takes it out: then the epoch is another one.
 void StoreRules::onReply(WriteId id, Epoch epoch, MemberId owner, const std::optional<StoreReply>& reply) {
+  const bool answers = reply && reply->code != StoreReply::Code::NotReady;
+  if (answers) inSync_.answered(owner);
   if (!isAt(id, epoch)) return;
+  if (answers) writes_.at(id).waited.erase(owner);
+  if (reply && reply->code == StoreReply::Code::OldEpoch && !behindFor_) behindFor_ = 0;
   if (!reply || reply->code != StoreReply::Code::Done) {
     loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch(), id, epoch, owner] {
       if (!alive.expired() && isAt(id, epoch)) sendTo(id, owner);
@@ -138,6 +155,16 @@ void StoreRules::onReply(WriteId id, Epoch epoch, MemberId owner, const std::opt
   Write& write = writes_.at(id);
   write.missing.erase(owner);
   if (write.missing.empty()) complete(id);  // rule All
+}
+
+InSyncWatch::Ticks StoreRules::countWaits() {
+  InSyncWatch::Ticks longest;
+  for (auto& entry : writes_) {
+    Write& write = entry.second;
+    std::erase_if(write.waited, [&write](const auto& owner) { return !write.missing.contains(owner.first); });
+    for (const MemberId owner : write.missing) longest[owner] = std::max(longest[owner], ++write.waited[owner]);
+  }
+  return longest;
 }
 
 void StoreRules::complete(WriteId id) {
@@ -169,7 +196,12 @@ void StoreRules::expire(WriteId id) {
   if (found == writes_.end()) return;
   const bool begun = found->second.epoch != Epoch();
   // Whoever is sent to a primary asks it at once, and this one has its hands full.
-  finish(id, {begun ? StoreResult::Code::Unknown : StoreResult::Code::NotPrimary});
+  StoreResult result{begun ? StoreResult::Code::Unknown : StoreResult::Code::NotPrimary};
+  const Write& first = writes_.at(shards_[found->second.partition.value].lines.at(found->second.key).front());
+  std::vector<NodeId> silent;
+  for (const MemberId owner : first.missing) silent.push_back(map_.idOf(owner));
+  if (!silent.empty()) result.reason = "the store of " + joined(silent) + " did not take the write in time";
+  finish(id, std::move(result));
 }
 
 }  // namespace clusterkit

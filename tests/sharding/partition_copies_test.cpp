@@ -57,13 +57,12 @@ TEST_F(PartitionStory, AnOperatorCanGoOnWithoutTheLastWholeOwner) {
   returns(copies_, A, LogIndex(7));
   goesDown(copies_, B);
   const auto isUp = [this](MemberId member) { return !down_.contains(member); };
-  ASSERT_TRUE(copies_.giveUpWaiting(isUp));
+  copies_.promote(copies_.bestHeir(isUp), LogIndex(8));
   settle(copies_);
   EXPECT_EQ(copies_.owners().front(), A);
   EXPECT_TRUE(copies_.mayHaveLostWrites());
   returns(copies_, B, LogIndex(9));
   EXPECT_FALSE(copies_.isWhole(B)) << "it copies like anybody else";
-  EXPECT_FALSE(copies_.giveUpWaiting(isUp)) << "somebody serves";
 }
 
 TEST_F(PartitionStory, AReportCountsOnlyForItsOwnOrder) {

@@ -8,18 +8,24 @@ using namespace std::chrono_literals;
 
 void SimulatedStore::start() {
   loop_ = std::make_unique<SimulatedLoop>(around_.scheduler());
-  rules_ = std::make_unique<StoreRules>(*loop_, member_, ++run_, *this, *this);
+  run_ += std::uint64_t{1} << 32;
+  rules_ = std::make_unique<StoreRules>(*loop_, member_, run_, *this, *this);
   rules_->follow(map_);
-  rules_->start(lost_ ? StoredData::Incomplete : StoredData::Complete);
+  rules_->start(lost_ ? StoreClaim::Incomplete : StoreClaim::Complete, [this](const auto& refusal) {
+    refusal_ = refusal.value_or("");
+    lost_ = lost_ && refusal;
+  });
 }
 
-void SimulatedStore::die(bool withData) {
+void SimulatedStore::die() {
   life_ = std::make_shared<char>();
   rules_.reset();
   loop_.reset();
   map_ = {};
-  if (withData) return;
-  data_.clear();
+}
+
+void SimulatedStore::replaceDisk(Disk disk) {
+  data_ = std::move(disk);
   lost_ = true;
 }
 
@@ -75,10 +81,11 @@ void SimulatedStore::copy(PartitionId partition, MemberId from, Told told) {
 // Key by key, so that much can happen meanwhile.
 void SimulatedStore::copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys,
                               Told told) {
-  loop_->timerAfter(around_.delay(),
+  loop_->timerAfter(around_.copyDelay(),
                     [this, partition, from, keys = std::move(keys), told = std::move(told)]() mutable {
                       SimulatedStore* source = around_.storeOf(from);
                       if (source == nullptr || !around_.arrives(from, member_)) return told(false);
+                      if (source->broken_ || broken_) return told(false);
                       if (keys.empty()) return told(true);
                       if (const auto value = source->read(partition, keys.back()))
                         keep(partition, keys.back(), *value);
@@ -87,17 +94,14 @@ void SimulatedStore::copyNext(PartitionId partition, MemberId from, std::vector<
                     });
 }
 
-void SimulatedStore::startStore(StoredData data, std::uint64_t run, Told told) {
-  around_.propose(member_, StartStore{member_, data},
-                  Idempotency{"start-" + std::to_string(member_.value) + "-" + std::to_string(run), {}},
-                  ofThisLife([this, told = std::move(told)](bool done) mutable {
-                    if (done) lost_ = false;
-                    told(done);
-                  }));
+void SimulatedStore::drop(PartitionId partition) {
+  around_.dropped(member_, partition);
+  data_.erase(partition);
 }
 
-void SimulatedStore::reportCopy(PartitionId partition, LogIndex order, Told told) {
-  around_.propose(member_, ReportPartitionReady{partition, member_, order}, {}, ofThisLife(std::move(told)));
+// Its node has told it all that it knows.
+void SimulatedStore::refresh(Told told) {
+  loop_->post([told = std::move(told)]() mutable { told(true); });
 }
 
 }  // namespace clusterkit

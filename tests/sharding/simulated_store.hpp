@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "cluster/command.hpp"
+#include "host/line_log.hpp"
 #include "host/simulated_loop.hpp"
 #include "sharding/store_rules.hpp"
 
@@ -22,13 +22,17 @@ class StoreSurroundings {
   virtual bool arrives(MemberId from, MemberId to) = 0;  // the next one
   virtual SimulatedStore* storeOf(MemberId member) = 0;  // null: it is dead
   // Both answer on any occasion, once; true: the node knows everything that it was about, and so does its store.
-  virtual void propose(MemberId from, CommandBody body, std::optional<Idempotency> idempotency,
-                       StorePorts::Told told) = 0;
+  virtual void propose(MemberId from, StoreReport report, StorePorts::Told told) = 0;
   virtual void catchUp(MemberId from, StorePorts::Told told) = 0;
+  virtual void heartbeat(MemberId, std::uint64_t /*run*/) {}
+  virtual void dropped(MemberId, PartitionId) {}
+  virtual Duration copyDelay() { return delay(); }  // of the next key
 };
 
 class SimulatedStore final : public StoreData, public StorePorts {
  public:
+  using Disk = std::map<PartitionId, std::map<std::string, VersionedValue>>;
+
   SimulatedStore(StoreSurroundings& around, MemberId member) : around_(around), member_(member) {}
 
   MemberId member() const { return member_; }
@@ -37,20 +41,29 @@ class SimulatedStore final : public StoreData, public StorePorts {
   StoreRules& rules() { return *rules_; }
   const OwnershipMap& map() const { return map_; }
 
+  const Disk& disk() const { return data_; }
+  const std::string& refusal() const { return refusal_; }  // of its last start
+
   void start();
-  void die(bool withData);
+  void die();
+  // While it is dead: the disk is empty, or an older copy of itself.
+  void replaceDisk(Disk disk);
   void hear(OwnershipMap map);
   void breakData(bool broken) { broken_ = broken; }  // it can neither be read nor written
 
   // StoreData
   void keep(PartitionId partition, const std::string& key, const VersionedValue& value) override;
   std::optional<VersionedValue> read(PartitionId partition, const std::string& key) override;
-  void drop(PartitionId partition) override { data_.erase(partition); }
+  void drop(PartitionId partition) override;
   // StorePorts
   void send(MemberId to, const StoreRequest& request, Replied replied) override;
   void copy(PartitionId partition, MemberId from, Told told) override;
-  void startStore(StoredData data, std::uint64_t run, Told told) override;
-  void reportCopy(PartitionId partition, LogIndex order, Told told) override;
+  void report(StoreReport report, Told told) override {
+    around_.propose(member_, std::move(report), ofThisLife(std::move(told)));
+  }
+  void refresh(Told told) override;
+  void heartbeat(std::uint64_t run) override { around_.heartbeat(member_, run); }
+  Log& log() override { return log_; }
   void catchUp(Told told) override { around_.catchUp(member_, ofThisLife(std::move(told))); }
 
  private:
@@ -60,7 +73,9 @@ class SimulatedStore final : public StoreData, public StorePorts {
 
   StoreSurroundings& around_;
   const MemberId member_;
-  std::map<PartitionId, std::map<std::string, VersionedValue>> data_;
+  Disk data_;
+  NoLog log_;
+  std::string refusal_;
   std::unique_ptr<SimulatedLoop> loop_;
   std::unique_ptr<StoreRules> rules_;  // null: it is dead
   std::shared_ptr<char> life_ = std::make_shared<char>();

@@ -108,7 +108,9 @@ void StoreClients::begin(Call call) {
 void StoreClients::ask(const Call& call, MemberId member) {
   SimulatedStore* store = around_.storeOf(member);
   if (store == nullptr) return;
-  const auto done = [this, call](const StoreResult& result) {
+  const auto done = [this, call, store, began = around_.scheduler().now()](const StoreResult& result) {
+    if (result.code == StoreResult::Code::Done && call.value != 0 && onAnswer_)
+      onAnswer_(*store, call.key, result.value->version, began);
     if (result.code == StoreResult::Code::Done) return end(call, result.value);
     if (result.code == StoreResult::Code::Unknown) {
       ++unknown_;

@@ -22,6 +22,9 @@ class StoreClients {
 
   void addMember(MemberId member) { members_.push_back(member); }
   void giveNothingUp() { patient_ = true; }
+  // Hears of each write that a primary answers: at which store, and when it began.
+  using Answered = std::function<void(const SimulatedStore&, const std::string& key, const WriteVersion&, MonotonicTime)>;
+  void onAnswer(Answered answered) { onAnswer_ = std::move(answered); }
   void write(const std::string& key);
   void read(const std::string& key);
 
@@ -51,6 +54,7 @@ class StoreClients {
   std::vector<MemberId> members_;
   const Way way_;
   bool patient_ = false;
+  Answered onAnswer_;
   std::vector<std::unique_ptr<Writer>> writers_;
   std::map<std::string, sim::History> histories_;
   std::uint64_t clock_ = 0, lastValue_ = 0, answered_ = 0, unknown_ = 0, read_ = 0, overruled_ = 0;

@@ -32,12 +32,12 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
 
   void hears(std::initializer_list<MemberId> members, std::uint64_t epoch, MemberId primary) {
     for (const MemberId member : members)
-      at(member).hear({Epoch(epoch), {{Epoch(epoch), primary, {A, B, C}, {A, B, C}, {}}}});
+      at(member).hear({Epoch(epoch), {{Epoch(epoch), primary, {A, B, C}, {A, B, C}, {}}}, ClusterId(1)});
   }
   // Until heal() nothing that `from` sends arrives at `to`.
   void cut(MemberId from, MemberId to) { cut_ = {from, to}; }
   void heal() { cut_ = {}; }
-  void startAgain(MemberId member) { at(member).rules().start(StoredData::Complete); }
+  void startAgain(MemberId member) { at(member).rules().start(StoreClaim::Complete); }
   void breakData(MemberId member, bool broken = true) { at(member).breakData(broken); }
   void pass(Duration time = 50ms) { scheduler_.runFor(time); }
 
@@ -57,7 +57,7 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
   Duration delay() override { return delay_; }
   bool arrives(MemberId from, MemberId to) override { return cut_ != std::pair(from, to); }
   SimulatedStore* storeOf(MemberId member) override { return &at(member); }
-  void propose(MemberId, CommandBody, std::optional<Idempotency>, StorePorts::Told told) override {
+  void propose(MemberId, StoreReport, StorePorts::Told told) override {
     soon(std::move(told));
   }
   void catchUp(MemberId, StorePorts::Told told) override { soon(std::move(told)); }

@@ -34,7 +34,7 @@ void Stores::look() {
     }
     SimNode* const node = cluster_.node(member);
     const bool runs = node != nullptr && node->isRunning();
-    if (beside.store->runs() && (!runs || node->boot() != beside.boot)) beside.store->die(true);
+    if (beside.store->runs() && (!runs || node->boot() != beside.boot)) beside.store->die();
     if (!runs || !isSafe(node->coordinator().current())) continue;
     if (!beside.store->runs()) {
       beside.boot = node->boot();
@@ -48,7 +48,7 @@ void Stores::look() {
 void Stores::hear(SimNode& node) {
   SimulatedStore& store = *stores_.at(node.member()).store;
   const ClusterState& state = node.coordinator().current();
-  if (state.mapEpoch() == store.map().epoch) return;
+  if (state.topologyIndex <= store.map().index) return;
   OwnershipMap map = ownershipOf(state);
   for (std::uint32_t p = 0; p < map.partitions.size(); ++p) {
     const PartitionOwnership& known = map.partitions[p];
@@ -80,18 +80,13 @@ void Stores::answer(MemberId member, std::shared_ptr<StorePorts::Told> told, boo
   });
 }
 
-void Stores::propose(MemberId from, CommandBody body, std::optional<Idempotency> idempotency,
-                     StorePorts::Told told) {
+void Stores::propose(MemberId from, StoreReport report, StorePorts::Told told) {
   auto kept = std::make_shared<StorePorts::Told>(std::move(told));
   SimNode* const node = cluster_.node(from);
   if (node == nullptr || !node->isRunning()) return answer(from, std::move(kept), false);
-  // A refusal is remembered with its key.
-  if (idempotency) idempotency->key += "-" + text(refusals_[from]);
-  node->coordinator().propose(std::move(body), {.idempotency = std::move(idempotency)},
+  node->coordinator().propose(std::visit([](const auto& command) { return CommandBody(command); }, report), {},
                               scheduler().now() + kLimit, [this, from, kept](const WriteResult& r) {
-                                const bool decided = r.fate == WriteResult::Fate::Applied;
-                                if (decided && !r.outcome.applied()) ++refusals_[from];
-                                answer(from, kept, decided && r.outcome.applied());
+                                answer(from, kept, r.fate == WriteResult::Fate::Applied && r.outcome.applied());
                               });
 }
 

@@ -34,8 +34,7 @@ class Stores final : private StoreSurroundings {
   Duration delay() override { return dice_.between(Duration(100'000), Duration(5'000'000)); }
   bool arrives(MemberId from, MemberId to) override;
   SimulatedStore* storeOf(MemberId member) override;
-  void propose(MemberId from, CommandBody body, std::optional<Idempotency> idempotency,
-               StorePorts::Told told) override;
+  void propose(MemberId from, StoreReport report, StorePorts::Told told) override;
   void catchUp(MemberId from, StorePorts::Told told) override;
 
   void look();
@@ -46,7 +45,6 @@ class Stores final : private StoreSurroundings {
 
   Cluster& cluster_;
   Dice dice_;
-  std::map<MemberId, std::uint64_t> refusals_;  // of starts
   std::map<MemberId, Beside> stores_;
   std::map<std::pair<PartitionId, Epoch>, MemberId> primaries_;  // that anybody has heard of
   StoreClients clients_;

@@ -36,8 +36,10 @@ struct VersionedValue {
   friend bool operator==(const VersionedValue&, const VersionedValue&) = default;
 };
 
-// Called one at a time, but for `copy`, which runs beside the others for as long as it takes. What `keep` and `read` throw
-// for a call of this store, that call throws; other stores ask again.
+// `keep`, `read` and `drop` run on one thread of the library's own, one at a time. A call that takes three seconds
+// makes the store count as dead. `copy` runs on up to four other threads, beside them, for as long as it takes.
+// What they throw is logged. What `keep` and `read` throw for a call of this store, that call throws, too.
+// Each partition has one deleted key of the library's own, "clusterkit.mark.N": keep it like any other.
 struct StoreFunctions {
   // Keeps the value if its version is higher than that of the value that is there.
   std::function<void(std::uint32_t partition, const std::string& key, const VersionedValue& value)> keep;
@@ -60,10 +62,21 @@ struct StoreOptions {
   // For a node that is a process of its own: who asks it, and TLS, as in ClientOptions.
   std::string token = {}, tokenFile = {}, authorities = {}, certificate = {}, key = {};
   bool https = false;  // the other stores speak TLS, too: with the same files, and never with the token
+  // A file of the library's own, on the disk that has the data and not in its backups. With it the library knows by itself
+  // whether the store has lost anything. Its folder must exist.
+  std::string historyFile = {};
+  // Gets each line of the store's log, on the thread of `keep`; must not throw. Without it the lines go to the log of a
+  // node in this process, or to standard error.
+  std::function<void(const std::string& line)> log = {};
 };
 
-// Has the store every write that it ever took? A store in memory has not after a restart.
-enum class StoreHistory : std::uint8_t { Complete = 1, Incomplete = 2 };
+// Has the store every write that it ever took? A store in memory has not after a restart, and neither has one
+// whose disk was wiped or comes from a backup.
+enum class StoreHistory : std::uint8_t {
+  Complete = 1,
+  Incomplete = 2,
+  FromFile = 3,  // for a store on disk: StoreOptions::historyFile tells
+};
 
 // Nothing was read. A write: see applied().
 class StoreError : public NodeError {
@@ -82,7 +95,7 @@ class ShardedStore {
   ShardedStore& operator=(const ShardedStore&) = delete;
 
   // Returns once the cluster has accepted this start; nothing is read or written before. Throws StoreError when
-  // `limit` is over, or when the cluster has another `handoff`.
+  // `limit` is over, when the cluster has another `handoff`, or when the data is of another cluster.
   void start(StoreHistory history, Duration limit = std::chrono::seconds(30));
 
   // The node that these work at now; none: nobody serves the key, and the partition waits for an owner.
@@ -104,6 +117,7 @@ class ShardedStore {
 class NotPrimary : public StoreError {
  public:
   explicit NotPrimary(std::optional<ClusterNode> primary);
+  NotPrimary(std::optional<ClusterNode> primary, const std::string& reason);
   const std::optional<ClusterNode>& primary() const { return primary_; }
 
  private:

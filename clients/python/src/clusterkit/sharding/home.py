@@ -6,15 +6,19 @@ import json
 import threading
 import uuid
 from collections.abc import Callable, Mapping
-from urllib.parse import quote
 
 from clusterkit.access import Access
 from clusterkit.calls import Calls
 from clusterkit.cluster_map import Node, node_of
-from clusterkit.connections import checked_address
+from clusterkit.connections import NoAnswer, Request, checked_address
 from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.followed_map import keep_up
+from clusterkit.retrying import Refused
 from clusterkit.sharding.ownership import OwnershipMap, ownership_of
+from clusterkit.sharding.reports import Report, Start, store_path
+
+_JSON = {"Content-Type": "application/json"}
+_HEARTBEAT_TIMEOUT = 1.0  # seconds
 
 
 class Home:
@@ -28,7 +32,8 @@ class Home:
         self._watcher: threading.Thread | None = None
         self._refreshing = threading.Lock()  # maps are told in their order
         self._etag = ""
-        self._start = str(uuid.uuid4())  # names the start of the store
+        self._start = str(uuid.uuid4())  # names a start below feature level 2
+        self._cluster = 0
 
     def follow(self, follow: Callable[[OwnershipMap], object]) -> None:
         """Once, before the calls below. `follow` gets every map that is newer than the last one."""
@@ -41,22 +46,24 @@ class Home:
 
     # When one of these returns, `follow` has had a map with everything that it was about.
 
-    def start_store(self, complete: bool) -> None:
-        target = f"/v1/nodes/{quote(self.node, safe='')}/store?complete={str(complete).lower()}"
-        # A start that is told a second time, maybe late, would make all copies begin anew.
-        key = {"Idempotency-Key": self._start}
-        try:
-            index = self._calls.change("POST", target, headers=key).index
-        except ClusterKitError as error:
-            if error.outcome == Outcome.NOT_APPLIED:
-                self._start = str(uuid.uuid4())  # the refusal would be repeated with the key
-            raise
-        self._refresh(index)
+    def report(self, report: Report) -> None:
+        target, body = report.post(self.node)
+        if isinstance(report, Start) and body is None:
+            return self._start_untracked(target)
+        compact = json.dumps(body, separators=(",", ":")).encode()
+        self._refresh(self._calls.change("POST", target, compact, _JSON).index)
 
-    def report_copy(self, partition: int, order: int) -> None:
-        report = json.dumps({"node": self.node, "handoff": order}).encode()
-        headers = {"Content-Type": "application/json"}
-        self._refresh(self._calls.change("POST", f"/v1/partitions/{partition}/ready", report, headers).index)
+    def refresh(self) -> None:
+        self._refresh(0)
+
+    def heartbeat(self, run: int) -> bytes | None:
+        """Its answer is another one when the map has changed. None: the node is away, or too old for it."""
+        body = json.dumps({"run": f"{run:x}"}).encode()
+        request = Request("POST", f"{store_path(self.node)}/heartbeat", body, _JSON)
+        try:
+            return self._calls.ask(0, request, _HEARTBEAT_TIMEOUT).body
+        except (NoAnswer, Refused, ClusterKitError):
+            return None
 
     def catch_up(self) -> None:
         self._refresh(self._calls.read("/v1/kv?limit=1").index)  # linearizable
@@ -66,14 +73,26 @@ class Home:
         if self._watcher:
             self._watcher.join()
 
+    def _start_untracked(self, target: str) -> None:
+        """A start that is told a second time, maybe late, would make all copies begin anew."""
+        try:
+            self._refresh(self._calls.change("POST", target, headers={"Idempotency-Key": self._start}).index)
+        except ClusterKitError as error:
+            if error.outcome == Outcome.NOT_APPLIED:
+                self._start = str(uuid.uuid4())  # the refusal would be repeated with the key
+            raise
+        self._start = str(uuid.uuid4())
+
     def _refresh(self, at_least: int) -> bool:
         with self._refreshing:
             known = {"If-None-Match": self._etag} if self._etag else {}
             answer = self._calls.read("/cluster", at_least, known)
-            if answer.status != 304:
-                told = answer.json()
-                ownership = ownership_of(told, answer.number("x-clusterkit-epoch"))
-                self.nodes = {record["id"]: node_of(record) for record in told["cluster"]["nodes"]}
-                self._etag = answer.headers.get("etag", "")
-                self._follow(ownership)
-            return True
+            if answer.status == 304:
+                return True
+            told = answer.json()
+            ownership = ownership_of(told, answer.number("x-clusterkit-epoch"), answer.index)
+            self.nodes = {record["id"]: node_of(record) for record in told["cluster"]["nodes"]}
+            self._etag = answer.headers.get("etag", "")
+            self._follow(ownership)
+            before, self._cluster = self._cluster, ownership.cluster
+            return before in (0, ownership.cluster)

@@ -46,26 +46,26 @@ class StoreRequest:
     epoch: int  # of the partition, as the sender knows it
     key: str = ""
     value: VersionedValue = VersionedValue(WriteVersion(), None)
+    cluster: int = 0  # the sender's, for epochs of two clusters may be equal; 0: it does not say
 
     def encode(self) -> bytes:
         numbers = number(1, self.kind) + number(2, self.partition) + number(3, self.epoch)
-        return numbers + text(4, self.key.encode("utf-8")) + _value(5, self.value)
+        return numbers + text(4, self.key.encode("utf-8")) + _value(5, self.value) + number(6, self.cluster)
 
     @staticmethod
     def decode(data: bytes) -> StoreRequest:
         """Raises ValueError for what is no request."""
         fields = fields_of(data)
         key = bytes_in(fields, 4).decode("utf-8")
-        return StoreRequest(
-            Kind(number_in(fields, 1)), number_in(fields, 2), number_in(fields, 3), key, _value_in(fields, 5)
-        )
+        kind, partition, epoch, cluster = (number_in(fields, field) for field in (1, 2, 3, 6))
+        return StoreRequest(Kind(kind), partition, epoch, key, _value_in(fields, 5), cluster)
 
 
 @dataclass(frozen=True)
 class StoreReply:
     code: Code
     epoch: int = 0  # as this store knows it
-    run: int = 0  # another one after each start of the store
+    run: int = 0  # another one after each start of the store, and each break in being whole
     value: VersionedValue | None = None
 
     def encode(self) -> bytes:

@@ -14,6 +14,7 @@ from clusterkit.errors import ClusterKitError
 from clusterkit.sharding.home import Home
 from clusterkit.sharding.lane import Lane
 from clusterkit.sharding.messages import StoreReply, StoreRequest
+from clusterkit.sharding.reports import Report
 from clusterkit.sharding.shards import StoreData
 
 SEND_TIMEOUT = 3.0  # seconds; an owner that answers later is asked again
@@ -28,8 +29,8 @@ class Application(StoreData, Protocol):
     def copy(self, partition: int, source: Node) -> bool:
         """Brings everything that the store beside `source` has of the partition, each value by `keep`.
 
-        Called beside the other functions, for as long as it takes. After False or an exception it is called
-        again.
+        Called on up to four threads, beside the other functions, for as long as it takes. After False or an
+        exception, which are logged, it is called again.
         """
 
 
@@ -49,6 +50,9 @@ class HttpPorts:
         self._lanes: defaultdict[str, Lane] = defaultdict(lambda: Lane(THREADS))
         self._catching_up = asyncio.Lock()
         self._next_catch_up: asyncio.Task[bool] | None = None
+        self._beating: asyncio.Task[None] | None = None
+        self._refreshing: asyncio.Task[None] | None = None
+        self._refreshed_for: bytes | None = None  # the answer to a heartbeat
 
     async def send(self, to: str, request: StoreRequest) -> StoreReply | None:
         return await self._run(f"to {to}", lambda: self._post(to, request))
@@ -56,19 +60,30 @@ class HttpPorts:
     async def copy(self, partition: int, source: str) -> bool:
         def copy() -> bool:
             node = self._home.nodes.get(source)
-            try:
-                return node is not None and self._application.copy(partition, node)
-            except Exception as error:
-                self.problem = f"partition {partition} cannot be copied from {source}: {error}"
-                return False
+            return node is not None and self._application.copy(partition, node)
 
         return await self._run("copies", copy)
 
-    async def start_store(self, complete: bool) -> bool:
-        return await self._ask_home(lambda: self._home.start_store(complete))
+    async def report(self, report: Report) -> bool:
+        return await self._ask_home(lambda: self._home.report(report))
 
-    async def report_copy(self, partition: int, order: int) -> bool:
-        return await self._ask_home(lambda: self._home.report_copy(partition, order))
+    async def refresh(self) -> bool:
+        return await self._ask_home(self._home.refresh)
+
+    def heartbeat(self, run: int) -> None:
+        if self._beating is None or self._beating.done():
+            self._beating = asyncio.create_task(self._beat(run))
+
+    async def _beat(self, run: int) -> None:
+        """On a thread of its own, for other requests may wait long."""
+        answer = await self._run("heartbeats", lambda: self._home.heartbeat(run))
+        is_news = answer not in (None, self._refreshed_for)
+        if is_news and (self._refreshing is None or self._refreshing.done()):
+            self._refreshing = asyncio.create_task(self._refresh_for(answer))
+
+    async def _refresh_for(self, answer: bytes | None) -> None:
+        if await self.refresh():
+            self._refreshed_for = answer
 
     async def catch_up(self) -> bool:
         """All who wait when a request begins share its answer."""

@@ -7,43 +7,52 @@ and does no I/O: StorePorts reaches the other stores and the cluster, StoreData 
 from __future__ import annotations
 
 import asyncio
-import logging
 
+from clusterkit.sharding.copies import Copies
+from clusterkit.sharding.marks import Marks, mark_key
 from clusterkit.sharding.messages import Code, Kind, StoreReply, StoreRequest
 from clusterkit.sharding.ownership import OwnershipMap
-from clusterkit.sharding.shards import RETRY, End, Result, Shard, Shards, StoreData, StorePorts
+from clusterkit.sharding.registration import Claim, Registration, Started
+from clusterkit.sharding.shards import PATIENCE, TICK, End, Result, Shard, Shards, StoreData, StorePorts
+from clusterkit.sharding.watched_data import WatchedData
 from clusterkit.sharding.writes import Write, Writes
 
 CATCH_UP_LIMIT = 2.0  # seconds that a request waits for this node to hear of its epoch
-
-_log = logging.getLogger("clusterkit")
 
 
 class StoreRules:
     def __init__(self, node: str, run: int, data: StoreData, ports: StorePorts) -> None:
         """`run` differs after each start."""
-        self._run = run
-        self._data = data
+        self._data = WatchedData(data)
         self._ports = ports
-        self._shards = Shards(node)
-        self._writes = Writes(self._shards, data, ports)
+        self._shards = Shards(node, run)
+        self._marks = Marks(self._data, self._shards)
+        self._registration = Registration(self._shards, self._marks, self._data, ports, self._begin_to_serve)
+        self._writes = Writes(self._shards, self._marks, self._data, ports)
+        self._copies = Copies(self._shards, self._marks, self._data, ports)
         self._news = asyncio.Event()  # set when there is a newer map, or the store has started
+        self._ticks: asyncio.Task[None] | None = None
 
-    async def start(self, complete: bool) -> None:
-        """First of all; tries until it is accepted. `complete`: no write that it ever took is missing."""
-        while not await self._ports.start_store(complete):
-            await asyncio.sleep(RETRY)
-        if self._shards.started:  # by another attempt
-            return
-        self._shards.started = True
-        self._shards.shards = [Shard() for _ in self._shards.map.partitions]
-        self._follow_changes()
+    def start(self, claim: Claim, started: Started) -> None:
+        """First of all."""
+        self._registration.start(claim, started)
+        self._ticks = self._ticks or asyncio.create_task(self._tick())
+
+    def cancel_start(self) -> None:
+        if not self._shards.started:
+            self._registration.cancel()
 
     def follow(self, ownership: OwnershipMap) -> None:
         """The newest that this node knows, as often as it likes."""
-        if ownership.epoch > self._shards.map.epoch:  # else it was told twice, or comes too late
-            self._shards.map = ownership
-            self._follow_changes()
+        if not ownership.is_newer_than(self._shards.map):  # it was told twice, or comes too late
+            return
+        if self._registration.is_forgotten_in(ownership):
+            self._stop_serving()
+            self._registration.start_over()
+        self._shards.map = ownership
+        self._writes.is_behind = False
+        self._registration.on_map()
+        self._follow_changes()
 
     def primary_of(self, key: str) -> str | None:
         shards = self._shards
@@ -53,7 +62,10 @@ class StoreRules:
         """As the primary. Ends once every owner has it, or at `deadline`, a time of the event loop."""
         if not self._shards.started:
             return Result(End.NOT_PRIMARY)
-        return await self._writes.carry_out(Write(self._shards.partition_of(key), key, data), deadline)
+        partition = self._shards.partition_of(key)
+        if key == mark_key(partition):
+            return Result(End.REFUSED, reason=f"the key {key} is the library's own")
+        return await self._writes.carry_out(Write(partition, key, data), deadline)
 
     async def read(self, key: str, deadline: float) -> Result:
         """As the primary. Linearizable."""
@@ -62,7 +74,7 @@ class StoreRules:
         partition = self._shards.partition_of(key)
         if why := self._shards.why_not_primary(partition):
             return why
-        value = self._data.read(partition, key)
+        value = None if key == mark_key(partition) else self._data.read(partition, key)
         if value is None or value.version.epoch >= self._shards.shards[partition].office:
             return Result(End.DONE, value=value)
         # What is older than this primary's time in office may not have reached every owner.
@@ -70,41 +82,75 @@ class StoreRules:
 
     async def receive(self, request: StoreRequest) -> StoreReply:
         """Of another store or a client."""
-        reply = self._answer(request)
         try:
             async with asyncio.timeout(CATCH_UP_LIMIT):
-                while reply.code == Code.NOT_READY:
+                while self._is_early(request):
                     await self._news.wait()
-                    reply = self._answer(request)
         except TimeoutError:
-            return reply
-        if request.kind != Kind.FINISH or reply.code != Code.DONE:
-            return reply
+            return StoreReply(Code.NOT_READY)
+        epoch = self._shards.shards[request.partition].epoch
+        try:
+            if request.kind == Kind.FINISH:
+                return StoreReply(await self._finish(request), epoch, self._shards.run)
+            return self._answer(request) if request.epoch == epoch else StoreReply(Code.OLD_EPOCH, epoch)
+        except Exception:  # of the application, and logged
+            return StoreReply(Code.NOT_READY, epoch)
+
+    def _is_early(self, request: StoreRequest) -> bool:
+        shards = self._shards
+        if not shards.started or request.cluster not in (0, shards.map.cluster):
+            return True
+        partition = request.partition
+        return partition >= len(shards.shards) or request.epoch > shards.shards[partition].epoch
+
+    async def _finish(self, request: StoreRequest) -> Code:
+        if self._shards.why_not_primary(request.partition):
+            return Code.OLD_EPOCH
         write = Write(request.partition, request.key, request.value.data, earlier=request.value.version)
         result = await self._writes.carry_out(write, asyncio.get_running_loop().time() + CATCH_UP_LIMIT)
         if result.end == End.DONE:
-            return reply
-        is_replaced = result.end == End.UNKNOWN and result.value is not None
-        return StoreReply(Code.REPLACED if is_replaced else Code.NOT_READY, reply.epoch, self._run)
+            return Code.DONE
+        return Code.REPLACED if result.end == End.UNKNOWN and result.value is not None else Code.NOT_READY
 
     def _answer(self, request: StoreRequest) -> StoreReply:
-        if not self._shards.started or request.partition >= len(self._shards.shards):
-            return StoreReply(Code.NOT_READY)
-        epoch = self._shards.shards[request.partition].epoch
-        if request.epoch > epoch:
-            return StoreReply(Code.NOT_READY, epoch)
-        if request.kind == Kind.FINISH:
-            is_primary = self._shards.why_not_primary(request.partition) is None
-            return StoreReply(Code.DONE if is_primary else Code.OLD_EPOCH, epoch, self._run)
-        if request.epoch < epoch:
-            return StoreReply(Code.OLD_EPOCH, epoch)
-        if request.kind == Kind.KEEP:
-            self._data.keep(request.partition, request.key, request.value)
-        elif request.kind == Kind.READ:
-            return StoreReply(Code.DONE, epoch, self._run, self._data.read(request.partition, request.key))
-        elif self._shards.node not in self._shards.ownership(request.partition).whole:
-            return StoreReply(Code.NOT_WHOLE, epoch, self._run)
-        return StoreReply(Code.DONE, epoch, self._run)
+        partition, run = request.partition, self._shards.run
+        shard = self._shards.shards[partition]
+        if request.kind in (Kind.BEGIN_COPY, Kind.END_COPY):
+            if shard.whole:  # a full disk must not keep the last copy from getting away
+                self._marks.try_to_mark(partition)
+            return StoreReply(Code.DONE if shard.whole else Code.NOT_WHOLE, shard.epoch, run + shard.life)
+        if not self._shards.ownership(partition).whole:
+            return StoreReply(Code.NOT_READY, shard.epoch)
+        if request.kind == Kind.READ:
+            return StoreReply(Code.DONE, shard.epoch, run, self._data.read(partition, request.key))
+        if request.key == mark_key(partition):
+            return StoreReply(Code.NOT_READY, shard.epoch)
+        self._marks.mark(partition)
+        self._data.keep(partition, request.key, request.value)
+        return StoreReply(Code.DONE, shard.epoch, run)
+
+    async def _tick(self) -> None:
+        behind_for = 0
+        while True:
+            self._registration.tick()
+            self._writes.tick()
+            behind_for = behind_for + 1 if self._writes.is_behind else 0
+            if behind_for and behind_for % PATIENCE == 0:
+                self._registration.report_failure("its node does not get the newest changes of the cluster")
+            await asyncio.sleep(TICK)
+
+    def _begin_to_serve(self) -> None:
+        shards = self._shards
+        marks = map(self._marks.known.get, range(len(shards.map.partitions)))
+        shards.shards = [Shard(may_have_data=not m or m.has_data, life=next(shards.lives)) for m in marks]
+        shards.started = True
+        self._follow_changes()
+
+    def _stop_serving(self) -> None:
+        for shard in self._shards.shards:
+            shard.end()
+        self._shards.shards = []
+        self._shards.started = False
 
     def _follow_changes(self) -> None:
         for partition, shard in enumerate(self._shards.shards):
@@ -119,51 +165,22 @@ class StoreRules:
         A store that was away meanwhile copies by a new order.
         """
         now, node = self._shards.ownership(partition), self._shards.node
-        is_first = shard.epoch == 0
         shard.epoch = now.epoch
-        is_owner = node in now.owners
-        if not is_owner and (is_first or shard.owned):
-            self._drop(partition)
-        shard.owned = is_owner
+        if shard.whole and node not in now.whole:
+            shard.life = next(self._shards.lives)
+        shard.whole = node in now.whole
+        shard.may_have_data |= node in now.owners
+        if shard.may_have_data:
+            self._copies.add_chore(partition)
+        mark = self._marks.known.get(partition)
+        if not now.whole and node not in now.owners and mark and mark.has_data:
+            self._registration.offer()
         shard.office = 0 if now.primary != node else shard.office or shard.epoch
         order = now.filling.get(node, 0)
         if order != shard.order:
             if shard.copying:
                 shard.copying.cancel()
-            shard.copying = asyncio.create_task(self._copy(partition, order)) if order else None
+            shard.copying = asyncio.create_task(self._copies.copy(partition, order)) if order else None
         shard.order = order
         shard.changed.set()  # writes under way begin again, or at the new primary
         shard.changed = asyncio.Event()
-
-    def _drop(self, partition: int) -> None:
-        try:
-            self._data.drop(partition)
-        except Exception:  # the rules go on: data that is too much does no harm
-            _log.exception("the application did not drop partition %d", partition)
-
-    async def _copy(self, partition: int, order: int) -> None:
-        attempt = 0
-        while not await self._has_copied(partition, order, attempt):
-            attempt += 1
-            await asyncio.sleep(RETRY)
-
-    async def _has_copied(self, partition: int, order: int, attempt: int) -> bool:
-        """From a whole owner that knows of this copy: what it lacks by then comes here as a new write."""
-        sources = self._shards.ownership(partition).whole
-        if not sources:
-            return False
-        source = sources[attempt % len(sources)]
-
-        async def ask(kind: Kind) -> StoreReply | None:
-            epoch = self._shards.shards[partition].epoch
-            reply = await self._ports.send(source, StoreRequest(kind, partition, epoch))
-            return reply if reply is not None and reply.code == Code.DONE else None
-
-        before = await ask(Kind.BEGIN_COPY)
-        if before is None or not await self._ports.copy(partition, source):
-            return False
-        after = await ask(Kind.END_COPY)
-        # A source that has started anew meanwhile may have lost what was still to come.
-        if after is None or after.run != before.run:
-            return False
-        return await self._ports.report_copy(partition, order)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import itertools
 from collections.abc import Coroutine
 from dataclasses import dataclass, field
 from enum import Enum, auto
@@ -10,16 +11,23 @@ from typing import Any, Protocol, TypeVar
 from weakref import WeakValueDictionary
 
 from clusterkit.cluster_map import partition_number
-from clusterkit.sharding.messages import StoreReply, StoreRequest, VersionedValue
+from clusterkit.sharding.messages import Kind, StoreReply, StoreRequest, VersionedValue
 from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership
+from clusterkit.sharding.reports import Report
 
 RETRY = 0.1  # seconds; of a request that nobody answered, or that came too early
+TICK = 0.5  # seconds between two heartbeats
+PATIENCE = 6  # ticks without a sign of life, after which a store counts as failed
 
 T = TypeVar("T")
 
 
 class StoreData(Protocol):
-    """Called one at a time."""
+    """Called one at a time, on a thread of the library's own. What they raise is logged.
+
+    A call that takes three seconds makes the store count as dead. Each partition has one deleted key of the
+    library's own, "clusterkit.mark.N": keep it like any other.
+    """
 
     def keep(self, partition: int, key: str, value: VersionedValue) -> None:
         """Keeps the value if its version is higher than that of the value that is there."""
@@ -38,12 +46,15 @@ class StorePorts(Protocol):
         ...
 
     async def copy(self, partition: int, source: str) -> bool:
-        """Brings everything that the store beside `source` has of the partition."""
+        """Brings everything that the store beside `source` has of the partition. May raise."""
 
-    async def start_store(self, complete: bool) -> bool:
+    async def report(self, report: Report) -> bool:
         """To the cluster. True: it was accepted, and StoreRules.follow was called with what came of it."""
 
-    async def report_copy(self, partition: int, order: int) -> bool:
+    async def refresh(self) -> bool:
+        """True: StoreRules.follow was called with what the node knows."""
+
+    def heartbeat(self, run: int) -> None:
         ...
 
     async def catch_up(self) -> bool:
@@ -54,6 +65,7 @@ class End(Enum):
     DONE = auto()
     NOT_PRIMARY = auto()  # `primary` is; nothing was written
     UNKNOWN = auto()  # the write may take effect, or may have; `value` is a later one
+    REFUSED = auto()  # nothing was written
 
 
 @dataclass(frozen=True)
@@ -61,18 +73,28 @@ class Result:
     end: End
     primary: str | None = None
     value: VersionedValue | None = None
+    reason: str = ""  # for people: which store it is about
 
 
 @dataclass
 class Shard:
     epoch: int = 0  # known last; 0: none yet
-    owned: bool = False
+    whole: bool = False
+    may_have_data: bool = True
+    life: int = 0  # another one when it ceases to be whole, and at a drop
     office: int = 0  # since which this store is primary without a break; 0: it is not
     order: int = 0  # to copy; 0: none
     last_number: int = 0
     copying: asyncio.Task[None] | None = None
     changed: asyncio.Event = field(default_factory=asyncio.Event)  # set when the epoch is another one
     lines: WeakValueDictionary[str, asyncio.Lock] = field(default_factory=WeakValueDictionary)  # by key
+
+    def end(self) -> None:
+        """The store does not serve any more."""
+        if self.copying:
+            self.copying.cancel()
+        self.epoch = 0
+        self.changed.set()
 
     async def unless_changed(self, work: Coroutine[Any, Any, T]) -> T | None:
         """None when the epoch changes before the work is done."""
@@ -89,8 +111,10 @@ class Shard:
 class Shards:
     """Of the store beside the node `node`."""
 
-    def __init__(self, node: str) -> None:
+    def __init__(self, node: str, run: int) -> None:
         self.node = node
+        self.run = run
+        self.lives = itertools.count(1)
         self.started = False
         self.map = OwnershipMap(0, ())
         self.shards: list[Shard] = []
@@ -101,8 +125,17 @@ class Shards:
     def partition_of(self, key: str) -> int:
         return partition_number(key, len(self.map.partitions))
 
+    def request(self, kind: Kind, partition: int, key: str = "") -> StoreRequest:
+        return StoreRequest(kind, partition, self.ownership(partition).epoch, key, cluster=self.map.cluster)
+
     def why_not_primary(self, partition: int) -> Result | None:
-        primary = self.ownership(partition).primary
-        if self.started and primary == self.node:
+        if not self.started:
+            return Result(End.NOT_PRIMARY)
+        now = self.ownership(partition)
+        if now.primary == self.node:
             return None
-        return Result(End.NOT_PRIMARY, primary)
+        if now.primary:
+            return Result(End.NOT_PRIMARY, now.primary)
+        waits = f"waits for the store of {', '.join(now.waits_for)}"
+        lacks = "has no whole owner: see 'clusterkit check'"
+        return Result(End.NOT_PRIMARY, reason=f"partition-{partition} {waits if now.waits_for else lacks}")

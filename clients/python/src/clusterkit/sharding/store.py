@@ -17,10 +17,12 @@ from typing import Any, TypeVar
 from clusterkit.access import Access, File
 from clusterkit.cluster_map import Node
 from clusterkit.errors import Closed, ClusterKitError, Outcome
+from clusterkit.sharding.history_file import HistoryFile
 from clusterkit.sharding.home import Home
 from clusterkit.sharding.messages import Code, StoreReply, StoreRequest
 from clusterkit.sharding.ownership import OwnershipMap
 from clusterkit.sharding.ports import Application, HttpPorts
+from clusterkit.sharding.registration import Claim
 from clusterkit.sharding.rules import StoreRules
 from clusterkit.sharding.shards import End, Result
 
@@ -30,11 +32,11 @@ T = TypeVar("T")
 class NotPrimary(ClusterKitError):
     """This node does not serve the key: ask `primary`, or a moment later when there is none."""
 
-    def __init__(self, primary: Node | None) -> None:
+    def __init__(self, primary: Node | None, reason: str = "") -> None:
         where = (
             f"the key is served by node {primary.id}" if primary else "nobody serves the key at this moment"
         )
-        super().__init__("not_primary", where, Outcome.NOT_APPLIED)
+        super().__init__("not_primary", f"{where}: {reason}" if reason else where, Outcome.NOT_APPLIED)
         self.primary = primary
 
 
@@ -49,6 +51,7 @@ class ShardedStore:
         service: str,
         path: str = "/clusterkit/store",
         timeout: float = 10.0,
+        history_file: File | None = None,
         https: bool = False,
         token: str | None = None,
         token_file: File | None = None,
@@ -61,8 +64,10 @@ class ShardedStore:
 
         `timeout` in seconds, of a read or write: longer than it takes to notice a dead node. `https`: the
         other stores speak TLS, too. The rest is as in Client; only the node is shown the token.
+        `history_file`: a file of the library's own, on the disk that has the data and not in its backups.
         """
         self._timeout = timeout
+        self._history = HistoryFile(history_file) if history_file is not None else None
         access = Access(
             token=token,
             token_file=token_file,
@@ -88,12 +93,15 @@ class ShardedStore:
             self.close()
             raise
 
-    def start(self, *, complete: bool, timeout: float = 30.0) -> None:
+    def start(self, *, complete: bool | None = None, timeout: float = 30.0) -> None:
         """Returns once the cluster has accepted this start; nothing is read or written before.
 
-        `complete`: the store has every write that it ever took. A store in memory has not after a restart.
+        `complete`: the store has every write that it ever took. A store in memory has not after a restart,
+        and neither has one whose disk was wiped or comes from a backup. None: `history_file` tells.
+        A store whose data is of another cluster raises an error with the code `foreign_data`.
         """
-        started = self._begin(lambda: self._rules.start(complete))
+        claim = self._claim(complete)
+        started = self._begin(lambda: self._start(claim))
         try:
             self._wait(started, timeout)
         except TimeoutError:
@@ -128,7 +136,7 @@ class ShardedStore:
         return self._wait(self._begin(lambda: self._rules.receive(question))).encode()
 
     def close(self) -> None:
-        """Calls that are under way in other threads end, too. Raises nothing; the cluster notices nothing."""
+        """Calls that are under way in other threads end, too. Raises nothing."""
         with self._ending:
             if self._closed:
                 return
@@ -137,6 +145,41 @@ class ShardedStore:
         self._home.close()
         self._thread.join()
         self._ports.close()
+
+    def _claim(self, complete: bool | None) -> Claim:
+        if complete is None and self._history is None:
+            raise TypeError("start() needs `complete`, or the store needs a `history_file`")
+        has_file = self._history is not None and self._history.exists()
+        if complete:
+            return Claim.COMPLETE
+        if self._history is None or not has_file:
+            return Claim.INCOMPLETE
+        if complete is None:
+            return Claim.COMPLETE_UNLESS_WIPED
+        self._history.remove()
+        return Claim.INCOMPLETE
+
+    async def _start(self, claim: Claim) -> None:
+        outcome: asyncio.Future[None] = self._loop.create_future()
+
+        def started(refusal: str | None) -> None:
+            try:
+                if refusal:
+                    raise ClusterKitError("foreign_data", refusal, Outcome.NOT_APPLIED)
+                if self._history:
+                    self._history.create()
+                if not outcome.done():
+                    outcome.set_result(None)
+            except ClusterKitError as error:
+                if not outcome.done():
+                    outcome.set_exception(error)
+
+        self._rules.start(claim, started)
+        try:
+            await outcome
+        except BaseException:
+            self._rules.cancel_start()
+            raise
 
     def _follow(self, ownership: OwnershipMap) -> None:
         with self._ending:
@@ -169,8 +212,10 @@ class ShardedStore:
     ) -> Result:
         result = self._wait(self._begin(lambda: ask(self._loop.time() + self._timeout)))
         if result.end == End.NOT_PRIMARY:
-            raise NotPrimary(self._home.nodes.get(result.primary or ""))
+            raise NotPrimary(self._home.nodes.get(result.primary or ""), result.reason)
         if result.end == End.UNKNOWN:
-            message = "an owner did not answer in time, or others own the key now"
+            message = result.reason or "an owner did not answer in time, or others own the key now"
             raise ClusterKitError("timeout", message, unfinished)
+        if result.end == End.REFUSED:
+            raise ClusterKitError("invalid", result.reason, Outcome.NOT_APPLIED)
         return result

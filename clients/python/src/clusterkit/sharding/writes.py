@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
+from clusterkit.sharding.in_sync import InSyncWatch
+from clusterkit.sharding.marks import Marks
 from clusterkit.sharding.messages import Code, Kind, StoreRequest, VersionedValue, WriteVersion
 from clusterkit.sharding.shards import RETRY, End, Result, Shard, Shards, StoreData, StorePorts
 
@@ -29,7 +32,17 @@ def _written_as(value: VersionedValue | None) -> WriteVersion:
     return _before(value.version) if value.version.number == 0 else value.version
 
 
-@dataclass
+def _foreign_value(write: Write, present: VersionedValue) -> Result:
+    """Data without marks has come into a new cluster: `keep` would ignore the write."""
+    return Result(
+        End.UNKNOWN if write.value else End.REFUSED,
+        reason=f"the key has a value of epoch {present.version.epoch}, which this cluster has not reached: "
+        "if the data is of an earlier cluster, run 'clusterkit adopt --above EPOCH' with the highest epoch "
+        "in all stores",
+    )
+
+
+@dataclass(eq=False)
 class Write:
     partition: int
     key: str
@@ -37,37 +50,64 @@ class Write:
     again: bool = False  # a value from before this primary's time
     earlier: WriteVersion | None = None  # the version that it had when another primary took over
     value: VersionedValue | None = None  # as it was sent last
+    missing: set[str] = field(default_factory=set)  # owners that have not stored it
+    waited: Counter[str] = field(default_factory=Counter)  # ticks, for each of them
 
 
 class Writes:
-    def __init__(self, shards: Shards, data: StoreData, ports: StorePorts) -> None:
+    def __init__(self, shards: Shards, marks: Marks, data: StoreData, ports: StorePorts) -> None:
+        self.in_sync = InSyncWatch(shards, ports)
+        self.is_behind = False  # another store has shown a newer epoch than the node's
         self._shards = shards
+        self._marks = marks
         self._data = data
         self._ports = ports
+        self._begun: dict[tuple[int, str], Write] = {}  # by partition and key
+
+    def tick(self) -> None:
+        longest: Counter[str] = Counter()
+        for write in self._begun.values():
+            write.waited = Counter({owner: write.waited[owner] + 1 for owner in sorted(write.missing)})
+            longest |= write.waited
+        self.in_sync.tick(longest)
 
     async def carry_out(self, write: Write, deadline: float) -> Result:
         """`deadline` is a time of the running event loop."""
         shard = self._shards.shards[write.partition]
         line = shard.lines.setdefault(write.key, asyncio.Lock())
-        begun = False
+        name = (write.partition, write.key)
         try:
             async with asyncio.timeout_at(deadline), line:
+                if not shard.epoch:
+                    return Result(End.NOT_PRIMARY)
                 if why := self._shards.why_not_primary(write.partition):
                     return why
-                begun = True
-                while True:
-                    is_primary = self._shards.why_not_primary(write.partition) is None
-                    if result := await (
-                        self._store(write, shard) if is_primary else self._hand_over(write, shard)
-                    ):
-                        return result
+                self._begun[name] = write
+                try:
+                    return await self._see_through(write, shard)
+                finally:
+                    if self._begun.get(name) is write:
+                        del self._begun[name]
         except TimeoutError:
+            first = write if write.value else self._begun.get(name, write)
+            silent = ", ".join(sorted(first.missing))
+            reason = silent and f"the store of {silent} did not take the write in time"
             # Whoever is sent to a primary asks it at once, and this one has its hands full.
-            return Result(End.UNKNOWN if begun else End.NOT_PRIMARY)
+            return Result(End.UNKNOWN if write.value else End.NOT_PRIMARY, reason=reason)
+
+    async def _see_through(self, write: Write, shard: Shard) -> Result:
+        while shard.epoch:  # else the store does not serve any more
+            is_primary = self._shards.why_not_primary(write.partition) is None
+            if result := await (self._store(write, shard) if is_primary else self._hand_over(write, shard)):
+                return result
+        return Result(End.UNKNOWN)
 
     async def _store(self, write: Write, shard: Shard) -> Result | None:
         """At all owners, whole and filling, and here last. None: they have changed meanwhile."""
+        self._marks.mark(write.partition)
         present = self._data.read(write.partition, write.key)
+        if present is not None and present.version.epoch > shard.epoch:
+            return _foreign_value(write, present)
         written = _written_as(present)
         is_present = write.earlier is not None and _before(written) == write.earlier
         if write.earlier and not is_present and written > write.earlier:
@@ -85,25 +125,30 @@ class Writes:
             value = VersionedValue(WriteVersion(shard.epoch, shard.last_number, name), write.data)
         write.value = value
         owners = self._shards.ownership(write.partition)
-        others = {*owners.whole, *owners.filling} - {self._shards.node}
-        request = StoreRequest(Kind.KEEP, write.partition, shard.epoch, write.key, value)
-        if not await shard.unless_changed(self._store_at(others, request)):
+        write.missing = {*owners.whole, *owners.filling} - {self._shards.node}
+        request = replace(self._shards.request(Kind.KEEP, write.partition, write.key), value=value)
+        if not await shard.unless_changed(self._store_at(write, sorted(write.missing), request)):
             return None
         self._data.keep(write.partition, write.key, value)
         return Result(End.DONE, value=value)
 
-    async def _store_at(self, owners: Iterable[str], request: StoreRequest) -> bool:
-        """Asks silent owners again, until the cluster declares them down: then there is a new epoch."""
+    async def _store_at(self, write: Write, owners: Iterable[str], request: StoreRequest) -> bool:
+        """Asks silent owners again, until the cluster takes them out: then there is a new epoch."""
+        missing, shard = write.missing, self._shards.shards[write.partition]
 
         async def store_at(owner: str) -> None:
             while True:
                 reply = await self._ports.send(owner, request)
+                if reply is not None and reply.code != Code.NOT_READY:
+                    self.in_sync.answered(owner)
+                    del write.waited[owner]
+                    self.is_behind |= 0 < shard.epoch < reply.epoch
                 if reply is not None and reply.code == Code.DONE:
-                    return
+                    return missing.discard(owner)
                 await asyncio.sleep(RETRY)
 
         async with asyncio.TaskGroup() as group:
-            for owner in sorted(owners):
+            for owner in owners:
                 group.create_task(store_at(owner))
         return True
 
@@ -113,8 +158,9 @@ class Writes:
         if write.again or write.value is None:
             return Result(End.NOT_PRIMARY, primary)
         write.earlier = write.earlier or write.value.version
+        write.missing = set()
         value = VersionedValue(write.earlier, write.data)
-        request = StoreRequest(Kind.FINISH, write.partition, shard.epoch, write.key, value)
+        request = replace(self._shards.request(Kind.FINISH, write.partition, write.key), value=value)
         end = await shard.unless_changed(self._finish_at(primary, request))
         return Result(end, value=write.value) if end else None
 

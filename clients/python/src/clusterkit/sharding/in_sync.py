@@ -1,0 +1,74 @@
+"""A primary's eye on the other owners, as a Kafka leader has on its in-sync replicas.
+
+An owner that holds writes up is reported, and so is one that answers again. It counts ticks, not time: a
+store that stood still itself has yet to read the replies.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from clusterkit.sharding.backoff import Backoff
+from clusterkit.sharding.marks import mark_key
+from clusterkit.sharding.messages import Code, Kind, StoreRequest
+from clusterkit.sharding.reports import OwnerSync
+from clusterkit.sharding.shards import PATIENCE, Shards, StorePorts
+
+_log = logging.getLogger("clusterkit")
+
+
+@dataclass
+class _Owner:
+    silent_ticks: int = 0  # in which writes waited for it, since its last answer
+    idle_ticks: int = 0  # since a write has waited for it
+    work: asyncio.Task[None] | None = None  # a report or a probe
+    backoff: Backoff = field(default_factory=Backoff)
+
+    @property
+    def is_busy(self) -> bool:
+        return self.work is not None and not self.work.done()
+
+
+class InSyncWatch:
+    def __init__(self, shards: Shards, ports: StorePorts) -> None:
+        self._shards = shards
+        self._ports = ports
+        self._owners: defaultdict[str, _Owner] = defaultdict(_Owner)
+
+    def answered(self, node: str) -> None:
+        self._owners[node].silent_ticks = 0
+
+    def tick(self, waits: Mapping[str, int]) -> None:
+        """`waits`: for each owner that holds a write up, the longest that one has waited for it."""
+        if not self._shards.map.tracks_stores:
+            return
+        for node, owner in self._owners.items():
+            owner.idle_ticks = 0 if node in waits else owner.idle_ticks + 1
+            if owner.idle_ticks >= PATIENCE:
+                owner.silent_ticks = 0
+        for node, ticks in waits.items():
+            owner = self._owners[node]
+            owner.silent_ticks += 1
+            if max(owner.silent_ticks, ticks) >= PATIENCE and not owner.is_busy:
+                owner.work = asyncio.create_task(self._report_lag(node))
+        for partition, ownership in enumerate(self._shards.map.partitions):
+            for node in ownership.out_of_sync if ownership.primary == self._shards.node else ():
+                owner = self._owners[node]
+                if not owner.is_busy and owner.backoff.is_over():
+                    request = self._shards.request(Kind.READ, partition, mark_key(partition))
+                    owner.work = asyncio.create_task(self._probe(node, request))
+
+    async def _report_lag(self, node: str) -> None:
+        if await self._ports.report(OwnerSync(node, in_sync=False)):
+            self.answered(node)
+            self._owners[node].backoff.failed()
+            _log.warning("the store of node %s is out of sync: writes go on without it", node)
+
+    async def _probe(self, node: str, request: StoreRequest) -> None:
+        reply = await self._ports.send(node, request)
+        if reply is not None and reply.code == Code.DONE:
+            await self._ports.report(OwnerSync(node, in_sync=True))

@@ -1,0 +1,36 @@
+#include "controller/store_watch.hpp"
+
+#include <utility>
+
+namespace clusterkit {
+
+StoreWatch::StoreWatch(EventLoop& loop, Coordinator& coordinator) : loop_(loop), coordinator_(coordinator) {
+  coordinator.addObserver(*this);
+}
+
+void StoreWatch::heartbeat(std::uint64_t run) {
+  if (run == run_) missed_ = 0;
+}
+
+void StoreWatch::onState(const ClusterState& state, Events) {
+  const StoreRecord* store = state.findStore(coordinator_.self());
+  const std::uint64_t run = store != nullptr && storeAnswers(state, coordinator_.self()) ? store->run : 0;
+  if (run_ != run) missed_ = 0;
+  run_ = run;
+  if (run != 0 && !std::exchange(looks_, true)) look();
+}
+
+void StoreWatch::look() {
+  looks_ = run_ != 0;
+  if (!looks_) return;
+  if (++missed_ > kStorePatience) {
+    missed_ = kStorePatience - 1;  // a report that comes to nothing is made again
+    coordinator_.propose(ReportStoreFailure{coordinator_.self(), run_, StoreState::Silent}, {},
+                         loop_.now() + 2 * kStoreTick, [](const WriteResult&) {});
+  }
+  loop_.timerAfter(kStoreTick, [this, alive = lifetime_.watch()] {
+    if (!alive.expired()) look();
+  });
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,162 @@
+#include "sharding/store_marks.hpp"
+
+#include <Poco/Exception.h>
+#include <Poco/URI.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "host/text.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr std::size_t kFixedParts = 5;  // before the whole owners
+
+std::string escaped(const NodeId& id) {
+  std::string text;
+  Poco::URI::encode(id, "/", text);
+  return text;
+}
+
+NodeId unescaped(const std::string& text) {
+  NodeId id;
+  Poco::URI::decode(text, id);
+  return id;
+}
+
+template <class Number>
+bool readNumber(std::string_view text, Number& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size();
+}
+
+}  // namespace
+
+std::string markKey(PartitionId partition) { return "clusterkit.mark." + std::to_string(partition.value); }
+
+std::string markText(const StoredMark& stored) {
+  const PartitionMark& mark = stored.mark;
+  std::string text = hex64(mark.cluster.value) + "/" + std::to_string(stored.partitionCount) + "/" +
+                     std::to_string(mark.epoch.value) + "/" + std::string(toString(mark.holding)) + "/" +
+                     escaped(stored.author);
+  for (const NodeId& owner : mark.whole) text += "/" + escaped(owner);
+  return text;
+}
+
+std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text) try {
+  const std::vector<std::string> parts = splitTrimmed(text, '/');
+  if (parts.size() < kFixedParts) return std::nullopt;
+  const ClusterId cluster(parseHex64(parts[0]).value_or(0));
+  const auto holding = parseHolding(parts[3]);
+  StoredMark stored{{partition, cluster, {}, {}, holding.value_or(Holding::Partial)}, 0, unescaped(parts[4])};
+  if (!cluster || !holding || !readNumber(parts[1], stored.partitionCount) ||
+      !readNumber(parts[2], stored.mark.epoch.value))
+    return std::nullopt;
+  for (std::size_t i = kFixedParts; i < parts.size(); ++i) stored.mark.whole.push_back(unescaped(parts[i]));
+  return stored;
+} catch (const Poco::SyntaxException&) {
+  return std::nullopt;
+}
+
+void StoreMarks::readAll() {
+  std::vector<std::optional<StoredMark>> marks(map_.partitions.size());
+  for (std::uint32_t p = 0; p < marks.size(); ++p) {
+    const PartitionId partition(p);
+    try {
+      const auto value = data_.unwatched().read(partition, markKey(partition));
+      if (value) marks[p] = parseMark(partition, value->version.writer);
+    } catch (const std::exception& error) {
+      data_.logThrown("read", partition, error.what());
+      if (accepted_ || p > 0) throw;
+      break;
+    }
+    if (!marks[p]) continue;
+    accepted_ = true;
+    if (marks[p]->author != map_.idOf(self_)) marks[p]->mark.holding = Holding::Partial;  // rule Author
+  }
+  marks_ = std::move(marks);
+}
+
+MarkList StoreMarks::list() const {
+  MarkList list;
+  for (const auto& stored : marks_) {
+    if (!stored) continue;
+    list.add(stored->mark);
+    if (stored->mark.hasData() || list.partitionCount == 0) list.partitionCount = stored->partitionCount;
+  }
+  return list;
+}
+
+bool StoreMarks::hasOwn() const {
+  const NodeId self = map_.idOf(self_);
+  return std::ranges::any_of(marks_, [&self](const auto& stored) { return stored && stored->author == self; });
+}
+
+const PartitionMark* StoreMarks::find(PartitionId partition) const {
+  const auto& stored = marks_[partition.value];
+  return stored ? &stored->mark : nullptr;
+}
+
+StoredMark StoreMarks::present(PartitionId partition, Holding holding) const {
+  const PartitionOwnership& now = map_.partitions[partition.value];
+  StoredMark stored{{partition, map_.cluster, now.epoch, {}, holding},
+                    static_cast<std::uint32_t>(map_.partitions.size()),
+                    map_.idOf(self_)};
+  for (const MemberId owner : now.whole) stored.mark.whole.push_back(map_.idOf(owner));
+  return stored;
+}
+
+bool StoreMarks::isCurrent(PartitionId partition) const {
+  const PartitionMark* known = find(partition);
+  const PartitionMark now = present(partition, Holding::Complete).mark;
+  return known != nullptr && known->cluster == now.cluster && known->holding == now.holding &&
+         std::ranges::is_permutation(known->whole, now.whole);
+}
+
+void StoreMarks::mark(PartitionId partition, Holding holding) {
+  const PartitionMark* known = find(partition);
+  const bool isThere = known != nullptr && known->epoch == map_.partitions[partition.value].epoch &&
+                       known->cluster == map_.cluster && known->holding == holding;
+  if (!isThere) write(present(partition, holding));
+}
+
+void StoreMarks::doubt(PartitionId partition) {
+  if (partition.value >= marks_.size()) return;
+  if (auto& stored = marks_[partition.value]) stored->mark.holding = Holding::Partial;
+}
+
+void StoreMarks::markAllPartial() {
+  for (auto stored : marks_) {
+    if (!stored || stored->mark.holding != Holding::Complete) continue;
+    stored->mark.holding = Holding::Partial;
+    write(*stored);
+  }
+}
+
+void StoreMarks::renewOne() {
+  const auto found = std::ranges::find_if(marks_, [](const auto& stored) { return stored.has_value(); });
+  if (found != marks_.end() && accepted_) write(StoredMark(**found));
+}
+
+// The version only makes `keep` take it.
+void StoreMarks::write(const StoredMark& stored) {
+  const PartitionId partition = stored.mark.partition;
+  const std::string key = markKey(partition);
+  try {
+    const auto before = data_.unwatched().read(partition, key);
+    const std::uint64_t epoch = std::max(stored.mark.epoch.value, before ? before->version.epoch : 0);
+    const std::uint64_t number = before ? before->version.number + 1 : 1;
+    data_.unwatched().keep(partition, key, {{epoch, number, markText(stored)}, std::nullopt});
+    accepted_ = true;
+  } catch (const std::exception& error) {
+    if (accepted_) {
+      data_.keepFailed(partition, error.what());
+      throw;
+    }
+    data_.logThrown("keep", partition, error.what());
+  }
+  marks_[partition.value] = stored;
+}
+
+}  // namespace clusterkit
