@@ -24,8 +24,12 @@ std::optional<GatheringRecord> Gathering::record() const {
   return isBlank ? std::nullopt : std::optional(record_);
 }
 
-bool Gathering::names(std::string_view node) const {
-  return std::ranges::find(record_.newest.whole, node) != record_.newest.whole.end();
+bool Gathering::isWitness(std::string_view node) const {
+  return std::ranges::count(record_.newest.witnesses(), node) > 0;
+}
+
+bool Gathering::wasWhole(MemberId member) const {
+  return std::ranges::count(record_.newest.whole, state_.nodeIdOf(member)) > 0;
 }
 
 Offer* Gathering::find(MemberId member) {
@@ -46,9 +50,10 @@ void Gathering::put(const Offer& offer) {
 }
 
 void Gathering::reopen(ClusterId before, Epoch epoch) {
-  const Owners whole = copies_.trustNobody();  // rule Doubt
   PartitionMark newest{record_.newest.partition, before, epoch};
-  for (const MemberId member : whole) newest.whole.emplace_back(state_.nodeIdOf(member));
+  for (const MemberId member : copies_.whole()) newest.whole.emplace_back(state_.nodeIdOf(member));
+  for (const FillingOwner& copier : copies_.filling()) newest.filling.emplace_back(state_.nodeIdOf(copier.member));
+  copies_.trustNobody();  // rule Doubt
   record_ = {isOpen() ? record_.newest : newest, Phase::Open};
 }
 
@@ -106,30 +111,27 @@ void Gathering::replace(MemberId old, MemberId member) {
 // --- The stores have reported ---
 
 bool Gathering::isIntact(const Offer& offer) const {
-  return offer.complete && offer.cluster == record_.newest.cluster &&
-         names(state_.nodeIdOf(offer.member));
+  return offer.complete && offer.cluster == record_.newest.cluster && isWitness(state_.nodeIdOf(offer.member));
 }
 
 // Where an owner of the newest mark has lost its data, a newer mark may have gone with it: then every store is heard.
 void Gathering::judge() {
-  const std::vector<NodeId>& whole = record_.newest.whole;
+  const std::vector<NodeId> witnesses = record_.newest.witnesses();  // rule Witness
   const auto reported = [this](const NodeId& node) { return hasReported(state_, node); };
   std::size_t intact = 0;
-  Epoch latest;
+  std::optional<Epoch> latest;  // of the intact whole owners' own marks
   for (const Offer& offer : record_.offers) {
-    if (!isIntact(offer)) continue;
-    ++intact;
-    latest = std::max(latest, offer.epoch);
+    intact += isIntact(offer) ? 1 : 0;
+    if (isIntact(offer) && wasWhole(offer.member)) latest = std::max(latest.value_or(Epoch()), offer.epoch);
   }
-  const bool hasWhole = intact > 0 && std::ranges::all_of(whole, reported);  // rule Witness
-  const bool isProven = hasWhole && intact == whole.size(), hasOwnWrites = has(Worth::Base);
+  const bool hasWhole = latest && std::ranges::all_of(witnesses, reported);
+  const bool isProven = hasWhole && intact == witnesses.size(), hasOwnWrites = has(Worth::Base);
   if (!isProven && !((hasWhole || hasOwnWrites) && awaitedStores(state_).empty())) return;
   for (Offer& offer : record_.offers) {
     if (offer.worth == Worth::Base) continue;
     const bool isCovered = offer.cluster ? offer.cluster == record_.newest.cluster : isProven;
-    offer.worth = hasOwnWrites || !isCovered                    ? Worth::Extra
-                  : isIntact(offer) && offer.epoch == latest ? Worth::Base
-                                                                : Worth::Spare;
+    const bool isBase = isIntact(offer) && wasWhole(offer.member) && offer.epoch == latest;
+    offer.worth = hasOwnWrites || !isCovered ? Worth::Extra : isBase ? Worth::Base : Worth::Spare;
   }
   if (!hasWhole) record_.newest = {record_.newest.partition, {}, {}};
   record_.phase = Phase::Merging;
@@ -202,7 +204,7 @@ MemberId Gathering::heir() const {
     const auto offer = std::ranges::find(record_.offers, owner, &Offer::member);
     const Offer known = offer != record_.offers.end() ? *offer : Offer{};
     return std::tuple(works(owner), storeAnswers(state_, owner), known.worth == Worth::Base,
-                      names(state_.nodeIdOf(owner)), known.epoch, known.member == owner);
+                      wasWhole(owner), known.epoch, known.member == owner);
   };
   const auto best = std::ranges::max_element(copies_.owners(), {}, rank);
   return best != copies_.owners().end() && works(*best) ? *best : MemberId();

@@ -1,8 +1,8 @@
 // How one partition gets a whole owner again from what stores offer: after a restore, a recovery, an adoption, or when
 // the operator gives up waiting. Internal to apply.
 //
-// A store marks a partition before it takes a write or is copied from in a new epoch. So when all whole owners of the
-// newest mark have their data and know no newer one, no write was answered without them.
+// A store marks a partition before it takes a write or is copied from in a new epoch. So when all owners of the newest
+// mark, whole and filling, have their data and know no newer one, no write was answered without its whole ones.
 #pragma once
 
 #include <optional>
@@ -18,7 +18,7 @@ class Gathering {
   Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies, LogIndex order);
 
   bool isOpen() const { return record_.phase == Phase::Open; }
-  bool names(std::string_view node) const;  // as a whole owner of the newest mark
+  bool isWitness(std::string_view node) const;  // of the newest mark
   // The cluster knows the time of this mark: its whole owners have had every write that was answered then.
   bool isCovered(const PartitionMark& mark) const;
   bool isServed() const;  // a whole owner can serve
@@ -54,6 +54,7 @@ class Gathering {
   Offer* find(MemberId member);
   bool has(Worth worth) const;
   void put(const Offer& offer);
+  bool wasWhole(MemberId member) const;  // by the newest mark
   bool isIntact(const Offer& offer) const;
   void judge();
   void merge();

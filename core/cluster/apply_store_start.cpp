@@ -12,7 +12,8 @@ constexpr std::uint64_t kEpochMargin = 1'000'000;
 
 std::string faultOfMarks(const ClusterState& state, const MarkList& marks) {
   const auto isNoId = [](const NodeId& id) { return id.size() > kMaxNodeIdBytes || !isUtf8(id); };
-  if (std::ranges::any_of(marks.nodes, isNoId)) return "a node id may have 128 bytes of UTF-8";
+  if (marks.nodes.size() > kMaxNodes || std::ranges::any_of(marks.nodes, isNoId))
+    return "marks may name 10000 nodes, with ids of up to 128 bytes of UTF-8";
   const MarkList::Entry* before = nullptr;
   for (const MarkList::Entry& mark : marks.entries) {
     const std::string name = "the mark of " + toString(mark.partition);
@@ -21,8 +22,9 @@ std::string faultOfMarks(const ClusterState& state, const MarkList& marks) {
     if (!mark.cluster || mark.epoch.value > kMaxStoredEpoch)
       return name + " needs a cluster, and an epoch up to " + std::to_string(kMaxStoredEpoch);
     const auto isNoPlace = [&marks](std::uint32_t place) { return place >= marks.nodes.size(); };
-    if (mark.whole.size() > kMaxMarkedOwners || std::ranges::any_of(mark.whole, isNoPlace))
-      return name + " may name up to " + std::to_string(kMaxMarkedOwners) + " places in the list of nodes";
+    if (mark.whole.size() + mark.filling.size() > marks.nodes.size() || std::ranges::any_of(mark.whole, isNoPlace) ||
+        std::ranges::any_of(mark.filling, isNoPlace))
+      return name + " names each owner once, by its place in the list of nodes";
     before = &mark;
   }
   return {};
@@ -126,7 +128,7 @@ class StoreStart {
     if (state_.partitions->owns(start_.member, partition)) return true;
     PartitionCopies copies = state_.copiesOf(partition);
     const Gathering gathering(state_, partition, copies, step_.index);
-    if (gathering.isOpen()) return mark != nullptr || mayHaveAnything() || isLastAwaited_ || gathering.names(node_);
+    if (gathering.isOpen()) return mark != nullptr || mayHaveAnything() || isLastAwaited_ || gathering.isWitness(node_);
     if (mark == nullptr || !mark->hasData()) return false;
     return !gathering.isCovered(*mark) || wasGivenUp(partition) ||
            !state_.holdsLiveCopy(state_.partitions->primaryOf(partition), partition);

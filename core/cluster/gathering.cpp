@@ -13,9 +13,9 @@ std::vector<NodeId> idsOf(const ClusterState& state, const Owners& members) {
   return ids;
 }
 
-// The whole owners of the newest mark; when those have reported and do not suffice, everybody else.
+// The owners of the newest mark; when those have reported and do not suffice, everybody else.
 std::vector<NodeId> stillToReport(const ClusterState& state, const GatheringRecord& gathering) {
-  std::vector<NodeId> nodes = gathering.newest.whole;
+  std::vector<NodeId> nodes = gathering.newest.witnesses();
   std::erase_if(nodes, [&state](const NodeId& node) { return hasReported(state, node); });
   return nodes.empty() ? awaitedStores(state) : nodes;
 }

@@ -51,17 +51,28 @@ std::string_view toString(StoreState state) {
   return {};
 }
 
+std::vector<NodeId> PartitionMark::witnesses() const {
+  std::vector<NodeId> all = whole;
+  all.insert(all.end(), filling.begin(), filling.end());
+  return all;
+}
+
 void MarkList::add(const PartitionMark& mark) {
-  Entry& entry = entries.emplace_back(Entry{mark.partition, mark.cluster, mark.epoch, {}, mark.holding});
-  for (const NodeId& owner : mark.whole) {
-    entry.whole.push_back(static_cast<std::uint32_t>(std::ranges::find(nodes, owner) - nodes.begin()));
-    if (entry.whole.back() == nodes.size()) nodes.push_back(owner);
-  }
+  const auto placesOf = [this](const std::vector<NodeId>& owners) {
+    std::vector<std::uint32_t> places;
+    for (const NodeId& owner : owners) {
+      places.push_back(static_cast<std::uint32_t>(std::ranges::find(nodes, owner) - nodes.begin()));
+      if (places.back() == nodes.size()) nodes.push_back(owner);
+    }
+    return places;
+  };
+  entries.push_back({mark.partition, mark.cluster, mark.epoch, placesOf(mark.whole), mark.holding, placesOf(mark.filling)});
 }
 
 PartitionMark MarkList::markOf(const Entry& entry) const {
   PartitionMark mark{entry.partition, entry.cluster, entry.epoch, {}, entry.holding};
   for (const std::uint32_t place : entry.whole) mark.whole.push_back(nodes[place]);
+  for (const std::uint32_t place : entry.filling) mark.filling.push_back(nodes[place]);
   return mark;
 }
 

@@ -23,7 +23,6 @@ inline constexpr FeatureLevel kStoreLevel = 2;
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
 inline constexpr int kStorePatience = 6;
 inline constexpr std::size_t kMaxStoreProblemBytes = 512;
-inline constexpr std::size_t kMaxMarkedOwners = 64;
 inline constexpr std::size_t kMaxAdoptedClusters = 64;
 // Epochs stay exact in programs that read JSON numbers as doubles.
 inline constexpr std::uint64_t kMaxStoredEpoch = std::uint64_t{1} << 52;
@@ -45,7 +44,9 @@ struct PartitionMark {
   Epoch epoch;
   std::vector<NodeId> whole = {};  // the whole owners in that epoch
   Holding holding = Holding::Complete;
+  std::vector<NodeId> filling = {};  // in that epoch: they may have become whole without this store hearing of it
 
+  std::vector<NodeId> witnesses() const;  // whole and filling
   bool hasData() const { return holding != Holding::Dropped; }
   friend bool operator==(const PartitionMark&, const PartitionMark&) = default;
 };
@@ -58,6 +59,7 @@ struct MarkList {
     Epoch epoch;
     std::vector<std::uint32_t> whole;  // places in `nodes`
     Holding holding = Holding::Complete;
+    std::vector<std::uint32_t> filling = {};  // likewise
   };
   std::uint32_t partitionCount = 0;  // of the cluster that they were written in
   std::vector<NodeId> nodes = {};
@@ -149,11 +151,11 @@ namespace fields {
 auto tableOf(Type<PartitionMark>)
     -> Table<Varint<1, &PartitionMark::partition>, Fixed64<2, &PartitionMark::cluster>,
              Varint<3, &PartitionMark::epoch>, Message<4, &PartitionMark::whole>,
-             Word<5, &PartitionMark::holding>>;
+             Word<5, &PartitionMark::holding>, Message<6, &PartitionMark::filling>>;
 auto tableOf(Type<MarkList::Entry>)
     -> Table<Varint<1, &MarkList::Entry::partition>, Fixed64<2, &MarkList::Entry::cluster>,
              Varint<3, &MarkList::Entry::epoch>, Varints<4, &MarkList::Entry::whole>,
-             Word<5, &MarkList::Entry::holding>>;
+             Word<5, &MarkList::Entry::holding>, Varints<6, &MarkList::Entry::filling>>;
 auto tableOf(Type<MarkList>)
     -> Table<Varint<1, &MarkList::partitionCount>, Message<2, &MarkList::nodes>, Message<3, &MarkList::entries>>;
 auto tableOf(Type<ForeignData>) -> Table<Fixed64<1, &ForeignData::cluster>, Varint<2, &ForeignData::epoch>,

@@ -18,6 +18,8 @@ void writeMarks(JsonText& json, const MarkList& marks) {
     json.beginObject().field("partition", mark.partition.value).field("cluster", hex64(mark.cluster.value));
     json.field("epoch", mark.epoch.value).field("holding", toString(mark.holding)).key("whole").beginArray();
     for (const std::uint32_t place : mark.whole) json.number(place);
+    json.endArray().key("filling").beginArray();
+    for (const std::uint32_t place : mark.filling) json.number(place);
     json.endArray().endObject();
   }
   json.endArray();

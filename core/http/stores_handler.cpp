@@ -31,11 +31,12 @@ std::uint32_t partitionsIn(const JsonBody& body, std::string_view name) {
 }
 
 MarkList::Entry markIn(const JsonBody& body) {
-  body.allowOnly({"partition", "cluster", "epoch", "whole", "holding"});
+  body.allowOnly({"partition", "cluster", "epoch", "holding", "whole", "filling"});
   MarkList::Entry mark{PartitionId(partitionsIn(body, "partition")), ClusterId(hexIn(body, "cluster")),
                        Epoch(body.number("epoch").value_or(0)), {}};
-  for (const std::uint64_t place : body.numbers("whole"))
-    mark.whole.push_back(static_cast<std::uint32_t>(std::min<std::uint64_t>(place, UINT32_MAX)));
+  for (const auto& [name, places] : {std::pair("whole", &mark.whole), std::pair("filling", &mark.filling)})
+    for (const std::uint64_t place : body.numbers(name))
+      places->push_back(static_cast<std::uint32_t>(std::min<std::uint64_t>(place, UINT32_MAX)));
   const std::string word = body.requiredText("holding");
   const auto holding = parseHolding(word);
   if (!holding) refuseRequest("holding must be complete, partial or dropped, it is " + inQuotes(word));

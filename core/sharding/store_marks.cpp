@@ -5,17 +5,18 @@
 
 #include <algorithm>
 #include <charconv>
+#include <stdexcept>
 
 #include "host/text.hpp"
 
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kFixedParts = 5;  // before the whole owners
+constexpr std::size_t kMarkParts = 7;
 
 std::string escaped(const NodeId& id) {
   std::string text;
-  Poco::URI::encode(id, "/", text);
+  Poco::URI::encode(id, "/,", text);
   return text;
 }
 
@@ -23,6 +24,19 @@ NodeId unescaped(const std::string& text) {
   NodeId id;
   Poco::URI::decode(text, id);
   return id;
+}
+
+std::string listOf(const std::vector<NodeId>& ids) {
+  std::string text;
+  for (const NodeId& id : ids) text += (text.empty() ? "" : ",") + escaped(id);
+  return text;
+}
+
+std::vector<NodeId> idsIn(const std::string& list) {
+  std::vector<NodeId> ids;
+  for (const std::string& id : splitTrimmed(list, ','))
+    if (!id.empty()) ids.push_back(unescaped(id));
+  return ids;
 }
 
 template <class Number>
@@ -37,23 +51,20 @@ std::string markKey(PartitionId partition) { return "clusterkit.mark." + std::to
 
 std::string markText(const StoredMark& stored) {
   const PartitionMark& mark = stored.mark;
-  std::string text = hex64(mark.cluster.value) + "/" + std::to_string(stored.partitionCount) + "/" +
+  return hex64(mark.cluster.value) + "/" + std::to_string(stored.partitionCount) + "/" +
                      std::to_string(mark.epoch.value) + "/" + std::string(toString(mark.holding)) + "/" +
-                     escaped(stored.author);
-  for (const NodeId& owner : mark.whole) text += "/" + escaped(owner);
-  return text;
+                     escaped(stored.author) + "/" + listOf(mark.whole) + "/" + listOf(mark.filling);
 }
 
 std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text) try {
   const std::vector<std::string> parts = splitTrimmed(text, '/');
-  if (parts.size() < kFixedParts) return std::nullopt;
+  if (parts.size() < kMarkParts) return std::nullopt;
   const ClusterId cluster(parseHex64(parts[0]).value_or(0));
   const auto holding = parseHolding(parts[3]);
-  StoredMark stored{{partition, cluster, {}, {}, holding.value_or(Holding::Partial)}, 0, unescaped(parts[4])};
+  StoredMark stored{{partition, cluster, {}, idsIn(parts[5]), holding.value_or(Holding::Partial), idsIn(parts[6])}, 0, unescaped(parts[4])};
   if (!cluster || !holding || !readNumber(parts[1], stored.partitionCount) ||
       !readNumber(parts[2], stored.mark.epoch.value))
     return std::nullopt;
-  for (std::size_t i = kFixedParts; i < parts.size(); ++i) stored.mark.whole.push_back(unescaped(parts[i]));
   return stored;
 } catch (const Poco::SyntaxException&) {
   return std::nullopt;
@@ -61,6 +72,7 @@ std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text
 
 void StoreMarks::readAll() {
   std::vector<std::optional<StoredMark>> marks(map_.partitions.size());
+  blind_ = false;
   for (std::uint32_t p = 0; p < marks.size(); ++p) {
     const PartitionId partition(p);
     try {
@@ -69,6 +81,7 @@ void StoreMarks::readAll() {
     } catch (const std::exception& error) {
       data_.logThrown("read", partition, error.what());
       if (accepted_ || p > 0) throw;
+      blind_ = true;
       break;
     }
     if (!marks[p]) continue;
@@ -76,6 +89,13 @@ void StoreMarks::readAll() {
     if (marks[p]->author != map_.idOf(self_)) marks[p]->mark.holding = Holding::Partial;  // rule Author
   }
   marks_ = std::move(marks);
+}
+
+bool StoreMarks::seesAgain() try {
+  if (blind_) data_.unwatched().read(PartitionId(0), markKey(PartitionId(0)));
+  return blind_;
+} catch (const std::exception&) {
+  return false;  // as before, when it was logged
 }
 
 MarkList StoreMarks::list() const {
@@ -104,6 +124,7 @@ StoredMark StoreMarks::present(PartitionId partition, Holding holding) const {
                     static_cast<std::uint32_t>(map_.partitions.size()),
                     map_.idOf(self_)};
   for (const MemberId owner : now.whole) stored.mark.whole.push_back(map_.idOf(owner));
+  for (const FillingOwner& copier : now.filling) stored.mark.filling.push_back(map_.idOf(copier.member));
   return stored;
 }
 
@@ -111,7 +132,7 @@ bool StoreMarks::isCurrent(PartitionId partition) const {
   const PartitionMark* known = find(partition);
   const PartitionMark now = present(partition, Holding::Complete).mark;
   return known != nullptr && known->cluster == now.cluster && known->holding == now.holding &&
-         std::ranges::is_permutation(known->whole, now.whole);
+         std::ranges::is_permutation(known->whole, now.whole) && std::ranges::is_permutation(known->filling, now.filling);
 }
 
 void StoreMarks::mark(PartitionId partition, Holding holding) {
@@ -143,6 +164,8 @@ void StoreMarks::renewOne() {
 void StoreMarks::write(const StoredMark& stored) {
   const PartitionId partition = stored.mark.partition;
   const std::string key = markKey(partition);
+  if (seesAgain()) throw std::runtime_error("the store could not be read at its start, and starts again");
+  if (blind_) return;
   try {
     const auto before = data_.unwatched().read(partition, key);
     const std::uint64_t epoch = std::max(stored.mark.epoch.value, before ? before->version.epoch : 0);

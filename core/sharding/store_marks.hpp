@@ -33,10 +33,14 @@ class StoreMarks {
   StoreMarks(WatchedData& data, const OwnershipMap& map, MemberId self) : data_(data), map_(map), self_(self) {}
 
   void readAll();
+  // readAll() has failed, and the application may refuse the keys or have been out of order.
+  bool isBlind() const { return blind_; }
+  // It was out of order: what the store has reported is wrong.
+  bool seesAgain();
   MarkList list() const;
   bool hasOwn() const;  // one that this node's store has written
   const PartitionMark* find(PartitionId partition) const;
-  // It names the cluster and the whole owners as they are now.
+  // It names the cluster and the owners as they are now.
   bool isCurrent(PartitionId partition) const;
 
   // Before the store acts on the partition in its present epoch.
@@ -57,6 +61,7 @@ class StoreMarks {
   const MemberId self_;
   std::vector<std::optional<StoredMark>> marks_;  // by partition
   bool accepted_ = false;                         // the application has been seen to keep a mark
+  bool blind_ = false;
 };
 
 }  // namespace clusterkit

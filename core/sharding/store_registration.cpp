@@ -68,6 +68,10 @@ void StoreRegistration::onMap() {
 void StoreRegistration::tick() {
   ports_.heartbeat(run_);
   if (!servesIn_ || busy_) return;
+  if (marks_.seesAgain()) {
+    stopServing();
+    return attempt();
+  }
   if (hasFailed(own())) {
     if (backoff_.isOver(loop_.now()) && canWrite()) attempt();
     return;

@@ -47,7 +47,7 @@ void StoreRules::beginToServe() {
   shards_.assign(map_.partitions.size(), Shard());
   for (std::uint32_t p = 0; p < shards_.size(); ++p) {
     const PartitionMark* mark = marks_.find(PartitionId(p));
-    shards_[p].mayHaveData = mark == nullptr || mark->hasData();
+    shards_[p].mayHaveData = mark != nullptr ? mark->hasData() : !marks_.isBlind();  // to drop
     shards_[p].life = ++lastLife_;
     followOne(PartitionId(p));
   }
@@ -236,7 +236,7 @@ StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) 
       return {Code::Done, epoch, run_, data_.read(partition, request.key)};
     case StoreRequest::Kind::BeginCopy:
     case StoreRequest::Kind::EndCopy:
-      if (shard.whole) tryToMark(partition);  // a full disk must not keep the last copy from getting away
+      if (shard.whole || !at(partition).mergeFrom.empty()) tryToMark(partition);  // a full disk must not keep the last copy from getting away
       return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.life};
     case StoreRequest::Kind::Finish: break;  // above
   }

@@ -28,7 +28,7 @@ void StoreWorld::nemesis() {
   } else if (now(plan_.lostFolders)) {
     if (chance(0.5)) crashStore(node, true);
     stopNode(node, false);
-  } else if (now(plan_.removals) && node.runs && commit(RemoveNode{node.member}).applied()) {
+  } else if (now(plan_.removals) && node.runs && mayLoseData(node) && commit(RemoveNode{node.member}).applied()) {
     stopNode(node, false);
   } else if (now(plan_.restores) && !backups_.empty()) {
     restore(ClusterState(backups_[below(backups_.size())]), node);
@@ -81,7 +81,7 @@ void StoreWorld::stopAll(const Node* survivor) {
 
 void StoreWorld::breakForAWhile(Node& node, bool disk) {
   const std::pair link(node.store.member(), nodes_[below(nodes_.size())]->store.member());
-  if (disk) node.store.breakData(true);
+  if (disk && !awaitsAdoption_) node.store.breakData(true);
   if (!disk && link.first != link.second) cuts_.insert(link);
   scheduler_.after(upTo(6s), [this, &node, link] {
     node.store.breakData(false);
@@ -104,7 +104,7 @@ void StoreWorld::restore(const ClusterState& copy, Node& survivor) {
 // A new cluster cannot know that its empty stores ought to have data: its first one is to be refused.
 void StoreWorld::foundAnew(Node& founder) {
   const auto hasValues = [](const auto& partition) { return partition.second.size() > 1; };
-  if (awaitsAdoption_ || std::ranges::none_of(founder.store.disk(), hasValues)) return;
+  if (awaitsAdoption_ || founder.store.isBroken() || std::ranges::none_of(founder.store.disk(), hasValues)) return;
   crashStore(founder, true);
   stopAll(nullptr);
   awaitsAdoption_ = true;

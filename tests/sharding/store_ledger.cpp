@@ -18,13 +18,9 @@ void StoreLedger::answered(const std::string& key, const WriteVersion& version, 
 }
 
 void StoreLedger::isWhole(const SimulatedStore& store, PartitionId partition) {
-  static const std::map<std::string, VersionedValue> kNothing;
-  const auto found = store.disk().find(partition);
-  const auto& values = found != store.disk().end() ? found->second : kNothing;
   for (Write& write : writes_[partition]) {
     if (write.holders.empty()) continue;
-    const auto value = values.find(write.key);
-    if (value == values.end() || value->second.version < write.version) fail("is whole without", store.member(), write);
+    if (!store.has(write.key, write.version, partitions_)) fail("is whole without", store.member(), write);
     write.holders.insert(store.member());
   }
 }

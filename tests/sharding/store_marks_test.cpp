@@ -12,12 +12,12 @@ namespace {
 const PartitionId kFirst(0);
 
 // clients/python/tests/test_store_marks.py has the same text.
-TEST(MarkText, NamesClusterEpochAuthorAndWholeOwners) {
-  const StoredMark stored{{PartitionId(7), ClusterId(0x1122334400010001), Epoch(12), {"a/b", "ü 1"}}, 64, "node-1"};
+TEST(MarkText, NamesClusterEpochAuthorAndOwners) {
+  const StoredMark stored{{PartitionId(7), ClusterId(0x1122334400010001), Epoch(12), {"a/b", "ü,1"}, Holding::Complete, {"c"}}, 64, "node-1"};
   EXPECT_EQ(markKey(PartitionId(7)), "clusterkit.mark.7");
-  EXPECT_EQ(markText(stored), "1122334400010001/64/12/complete/node-1/a%2Fb/%C3%BC%201");
+  EXPECT_EQ(markText(stored), "1122334400010001/64/12/complete/node-1/a%2Fb,%C3%BC%2C1/c");
   EXPECT_EQ(parseMark(PartitionId(7), markText(stored)), stored);
-  for (const char* other : {"", "@12.5.", "0/64/12/complete/a", "1/64/x/complete/a", "1/64/1/all/a", "1/1/1/partial/%"})
+  for (const char* other : {"", "@12.5.", "0/64/12/complete/a//", "1/64/x/complete/a//", "1/64/1/all/a//", "1/1/1/partial/%//"})
     EXPECT_EQ(parseMark(kFirst, other), std::nullopt) << other;
 }
 
@@ -57,7 +57,7 @@ TEST_F(MarksOfAStore, AreDeletedKeysSoThatNoListShowsThem) {
 }
 
 TEST_F(MarksOfAStore, ProveNothingWhenACopyHasBroughtThem) {
-  keep(kFirst, markKey(kFirst), {{900, 4, "0000000000000001/1/3/complete/b/a/b"}, std::nullopt});
+  keep(kFirst, markKey(kFirst), {{900, 4, "0000000000000001/1/3/complete/b/a,b/"}, std::nullopt});
   EXPECT_EQ(holdingAfterARestart(), Holding::Partial);
   EXPECT_FALSE(marks_.hasOwn());
   marks_.mark(kFirst);
@@ -69,6 +69,9 @@ TEST_F(MarksOfAStore, AreLeftOutByAnApplicationThatNeverTookOne) {
   EXPECT_NO_THROW(marks_.readAll());
   EXPECT_NO_THROW(marks_.mark(kFirst));
   refuses_ = false;
+  EXPECT_TRUE(marks_.seesAgain()) << "it was out of order, and may have marks of another cluster";
+  EXPECT_THROW(marks_.mark(kFirst), std::runtime_error);
+  marks_.readAll();
   map_.partitions[0].epoch = Epoch(4);
   marks_.mark(kFirst);
   refuses_ = true;

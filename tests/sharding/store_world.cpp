@@ -66,7 +66,12 @@ StoreWorld::StoreWorld(std::uint64_t seed, const StorePlan& plan)
   clients_.onAnswer([this](const SimulatedStore& primary, const std::string& key, const WriteVersion& version,
                            MonotonicTime began) {
     Owners whole = primary.map().partitions[partitionOfKey(key, plan_.partitions).value].whole;
-    std::erase_if(whole, [this](MemberId name) { return at(name).store.hasLostData(); });
+    std::erase_if(whole, [&](MemberId name) {  // it may have been released since
+      return at(name).store.hasLostData() || !at(name).store.has(key, version, plan_.partitions);
+    });
+    if (kTraces)
+      std::cout << now().time_since_epoch() / 1ms << "ms store " << primary.member().value << " answers " << key << " "
+                << version.epoch << "." << version.number << version.writer << "\n";
     ledger_.answered(key, version, began, whole);
     judge();
   });

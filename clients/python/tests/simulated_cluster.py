@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
-from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership
+from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership, StoreStanding
+from clusterkit.sharding.reports import Copied, OwnerSync, Report, Start
 
 
 @dataclass
@@ -19,6 +20,12 @@ class Partition:
 
     def away(self, node: str) -> None:
         self.filling.pop(node, None)
+
+    def fall_behind(self, node: str) -> None:
+        self.away(node)
+        if node in self.whole:
+            self.whole.remove(node)
+            self.earlier.append(node)
 
     def returned(self, node: str, complete: bool, order: int) -> None:
         if not complete:
@@ -79,6 +86,7 @@ class SimulatedCluster:
         self.copies = copies
         self.down: set[str] = set()
         self.index = 1  # of the log
+        self.stores: dict[str, StoreStanding] = {}
         self.partitions = [Partition(nodes[:copies], nodes[:copies]) for _ in range(partitions)]
 
     def is_up(self, node: str) -> bool:
@@ -106,6 +114,30 @@ class SimulatedCluster:
             partition.returned(node, complete, self.index)
         self.change(self.owned_by(node))
 
+    def take(self, node: str, report: Report) -> bool:
+        match report:
+            case Start() if self.is_up(node) and report.after == self.stores.get(node, StoreStanding()).start:
+                self.regain(node, report.complete)
+                self.stores[node] = StoreStanding("running", report.run, self.index)
+                return True
+            case Copied():
+                return self.report(report.partition, node, report.order)
+            case OwnerSync():
+                self.sync(node, report)
+                return True
+        return False
+
+    def sync(self, primary: str, report: OwnerSync) -> None:
+        self.index += 1
+        for partition in self.owned_by(report.owner):
+            if partition.owners[0] != primary:
+                continue
+            if not report.in_sync:
+                partition.fall_behind(report.owner)
+            elif report.owner not in partition.filling and self.is_up(report.owner):
+                partition.returned(report.owner, True, self.index)
+            self.change([partition])
+
     def report(self, number: int, node: str, order: int) -> bool:
         self.index += 1
         accepted = self.partitions[number].report(node, order)
@@ -127,7 +159,8 @@ class SimulatedCluster:
         return all(len(p.whole) == len(p.owners) == self.copies for p in self.partitions)
 
     def ownership(self) -> OwnershipMap:
-        return OwnershipMap(self.index, [self._ownership(partition) for partition in self.partitions])
+        partitions = [self._ownership(partition) for partition in self.partitions]
+        return OwnershipMap(self.index, partitions, 1 << 32, self.index, True, dict(self.stores))
 
     def _ownership(self, partition: Partition) -> PartitionOwnership:
         first = partition.owners[0]
@@ -137,4 +170,5 @@ class SimulatedCluster:
             tuple(partition.owners),
             tuple(partition.whole),
             dict(partition.filling),
+            tuple(filter(self.is_up, sorted({*partition.owners} - {*partition.whole, *partition.filling}))),
         )

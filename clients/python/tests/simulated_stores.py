@@ -7,6 +7,8 @@ import random
 from typing import Never
 
 from clusterkit.sharding.messages import StoreReply, StoreRequest, VersionedValue
+from clusterkit.sharding.registration import Claim
+from clusterkit.sharding.reports import Report
 from clusterkit.sharding.rules import StoreRules
 from simulated_cluster import SimulatedCluster
 
@@ -75,17 +77,15 @@ class Life:
                 self.keep(partition, key, value)
         return first is not None
 
-    async def start_store(self, complete: bool) -> bool:
+    async def report(self, report: Report) -> bool:
         await self.world.delay()
-        if not self.world.cluster.is_up(self.store.node):
-            return False
-        self.world.cluster.regain(self.store.node, complete)
-        self.store.lacks_data = False
+        return self.world.cluster.take(self.store.node, report) and await self._heard()
+
+    async def refresh(self) -> bool:
         return await self._heard()
 
-    async def report_copy(self, partition: int, order: int) -> bool:
-        await self.world.delay()
-        return self.world.cluster.report(partition, self.store.node, order) and await self._heard()
+    def heartbeat(self, run: int) -> None:
+        pass
 
     async def catch_up(self) -> bool:
         await self.world.delay()
@@ -114,11 +114,14 @@ class SimulatedStore:
         self._tasks: list[asyncio.Task[None]] = []
 
     def start(self) -> None:
-        self._run += 1
+        self._run += 1 << 32
         self.life = Life(self, self._run, {number: dict(values) for number, values in self._data.items()})
         self._lives.append(self.life)
         self._tasks.append(asyncio.create_task(self._follow(self.life)))
-        self._tasks.append(asyncio.create_task(self.life.rules.start(complete=not self.lacks_data)))
+        self.life.rules.start(Claim.INCOMPLETE if self.lacks_data else Claim.COMPLETE, self._started)
+
+    def _started(self, refusal: str | None) -> None:
+        self.lacks_data = False
 
     async def _follow(self, life: Life) -> None:
         """The node beside hears of the cluster late, and not of everything."""

@@ -2,6 +2,7 @@ import unittest
 
 from clusterkit.access import Access
 from clusterkit.sharding.home import Home
+from clusterkit.sharding.reports import Start
 from fake_node import HANG_UP, Asked, Reply, refusal
 from story import Gate, Story
 from test_cluster_map import cluster
@@ -28,9 +29,9 @@ class StoreStartTest(Story):
         home = Home(node.address, 2.0, Access())
         self.addCleanup(home.close)
         home.follow(lambda ownership: None)
-        self.refused(lambda: home.start_store(complete=True))
+        self.refused(lambda: home.report(Start(complete=True)))
         accepts.open()
-        home.start_store(complete=True)
+        home.report(Start(complete=True))
         return {asked.headers["Idempotency-Key"] for asked in node.asked if asked.method == "POST"}
 
     def test_without_an_answer_it_is_told_again_as_the_same(self) -> None:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import logging
 import unittest
 from collections import Counter
 
+from clusterkit.sharding.registration import Claim
 from clusterkit.sharding.shards import End, Result
 from simulated_stores import World
 from simulated_time import run_simulated
@@ -153,6 +155,10 @@ class Troubled(World):
 
 
 class StoreRulesTest(unittest.TestCase):
+    def setUp(self) -> None:
+        logging.disable(logging.ERROR)  # of copies that fail
+        self.addCleanup(logging.disable, logging.NOTSET)
+
     def test_nothing_with_an_answer_is_lost(self) -> None:
         faults = {"crash": 0.4, "store crash": 0.2, "loss": 0.2, "suspicion": 0.3, "move": 1.0}
         for seed in range(1, 16):
@@ -192,7 +198,8 @@ class StoreRulesTest(unittest.TestCase):
             deadline = asyncio.get_running_loop().time() + 9.0
             write = asyncio.create_task(life.rules.write("key", b"1", deadline))
             await asyncio.sleep(0.1)
-            await life.rules.start(complete=True)
+            life.rules.start(Claim.COMPLETE, lambda refusal: None)
+            await asyncio.sleep(1.0)
             world.cluster.promote(0, "node-1")
             world.loss = 0.0
             self.assertEqual((await write).end, End.DONE)

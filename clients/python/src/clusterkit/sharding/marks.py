@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 from urllib.parse import quote, unquote
 
+from clusterkit.errors import ClusterKitError
 from clusterkit.sharding.messages import VersionedValue, WriteVersion
 from clusterkit.sharding.reports import Holding, Mark
 from clusterkit.sharding.shards import Shards
@@ -18,17 +19,25 @@ def mark_key(partition: int) -> str:
     return f"clusterkit.mark.{partition}"
 
 
+def _list_of(*nodes: str) -> str:
+    return ",".join(quote(node, safe="") for node in nodes)
+
+
+def _nodes_in(text: str) -> tuple[str, ...]:
+    return tuple(unquote(node) for node in text.split(",") if node)
+
+
 def mark_text(mark: Mark) -> bytes:
-    nodes = (quote(node, safe="") for node in (mark.author, *mark.whole))
     facts = f"{mark.cluster:016x}/{mark.partition_count}/{mark.epoch}/{mark.holding}"
-    return "/".join((facts, *nodes)).encode()
+    return "/".join((facts, _list_of(mark.author), _list_of(*mark.whole), _list_of(*mark.filling))).encode()
 
 
 def parse_mark(partition: int, text: bytes) -> Mark | None:
     """None for a text that is no mark."""
     try:
-        cluster, count, epoch, holding, author, *whole = map(unquote, text.decode().split("/"))
-        return Mark(partition, int(cluster, 16), int(count), int(epoch), Holding(holding), author, (*whole,))
+        cluster, count, epoch, holding, author, whole, filling, *_ = text.decode().split("/")
+        nodes = (unquote(author), _nodes_in(whole), _nodes_in(filling))
+        return Mark(partition, int(cluster, 16), int(count), int(epoch), Holding(holding), *nodes)
     except ValueError:
         return None
 
@@ -44,9 +53,11 @@ class Marks:
         self._data = data
         self._shards = shards
         self._accepted = False  # the application has been seen to keep a mark
+        self.is_blind = False  # read_all() has failed: the keys are refused, or the data was out of order
 
     def read_all(self) -> None:
         known = {}
+        self.is_blind = False
         for partition in range(len(self._shards.map.partitions)):
             try:
                 value = self._data.unwatched.read(partition, mark_key(partition))
@@ -54,6 +65,7 @@ class Marks:
                 self._data.log_raised("read", partition, error)
                 if self._accepted or partition > 0:
                     raise
+                self.is_blind = True
                 break
             if mark := value and parse_mark(partition, value.version.writer):
                 self._accepted = True
@@ -61,17 +73,24 @@ class Marks:
                 known[partition] = mark if is_own else replace(mark, holding=Holding.PARTIAL)
         self.known = known
 
+    def sees_again(self) -> bool:
+        """The data was out of order: what the store has reported is wrong."""
+        try:
+            if self.is_blind:
+                self._data.unwatched.read(0, mark_key(0))
+        except Exception:  # as before, when it was logged
+            return False
+        return self.is_blind
+
     def has_own(self) -> bool:
         return any(mark.author == self._shards.node for mark in self.known.values())
 
     def is_current(self, partition: int) -> bool:
-        """It names the cluster and the whole owners as they are now."""
+        """It names the cluster and the owners as they are now."""
         mark, now = self.known.get(partition), self._present(partition, Holding.COMPLETE)
-        return mark is not None and (mark.cluster, mark.holding, {*mark.whole}) == (
-            now.cluster,
-            now.holding,
-            {*now.whole},
-        )
+        if mark is None or (mark.cluster, mark.holding) != (now.cluster, now.holding):
+            return False
+        return {*mark.whole} == {*now.whole} and {*mark.filling} == {*now.filling}
 
     def mark(self, partition: int, holding: Holding = Holding.COMPLETE) -> None:
         """Before the store acts on the partition in its present epoch."""
@@ -109,12 +128,16 @@ class Marks:
 
     def _present(self, partition: int, holding: Holding) -> Mark:
         known, now = self._shards.map, self._shards.ownership(partition)
-        count = len(known.partitions)
-        return Mark(partition, known.cluster, count, now.epoch, holding, self._shards.node, now.whole)
+        nodes = (self._shards.node, now.whole, tuple(now.filling))
+        return Mark(partition, known.cluster, len(known.partitions), now.epoch, holding, *nodes)
 
     def _write(self, mark: Mark) -> None:
         """The version only makes `keep` take it."""
         key = mark_key(mark.partition)
+        if self.sees_again():
+            raise ClusterKitError("not_started", "the store could not be read at its start, and starts again")
+        if self.is_blind:
+            return
         try:
             value = self._data.unwatched.read(mark.partition, key)
             before = value.version if value else WriteVersion()

@@ -30,6 +30,7 @@ class Mark:
     holding: Holding
     author: str  # copies bring the marks of their sources along
     whole: tuple[str, ...]  # the whole owners in that epoch
+    filling: tuple[str, ...]  # they may have become whole without this store hearing of it
 
     @property
     def has_data(self) -> bool:
@@ -60,6 +61,7 @@ class Start:
                 "epoch": mark.epoch,
                 "holding": mark.holding,
                 "whole": [places.setdefault(owner, len(places)) for owner in mark.whole],
+                "filling": [places.setdefault(owner, len(places)) for owner in mark.filling],
             }
             for mark in self.marks
         ]

@@ -48,7 +48,6 @@ class StoreRules:
             return
         if self._registration.is_forgotten_in(ownership):
             self._stop_serving()
-            self._registration.start_over()
         self._shards.map = ownership
         self._writes.is_behind = False
         self._registration.on_map()
@@ -116,8 +115,8 @@ class StoreRules:
         partition, run = request.partition, self._shards.run
         shard = self._shards.shards[partition]
         if request.kind in (Kind.BEGIN_COPY, Kind.END_COPY):
-            if shard.whole:  # a full disk must not keep the last copy from getting away
-                self._marks.try_to_mark(partition)
+            if shard.whole or self._shards.ownership(partition).merge_from:
+                self._marks.try_to_mark(partition)  # a full disk must not keep the last copy here
             return StoreReply(Code.DONE if shard.whole else Code.NOT_WHOLE, shard.epoch, run + shard.life)
         if not self._shards.ownership(partition).whole:
             return StoreReply(Code.NOT_READY, shard.epoch)
@@ -132,6 +131,8 @@ class StoreRules:
     async def _tick(self) -> None:
         behind_for = 0
         while True:
+            if self._shards.started and self._marks.sees_again():
+                self._stop_serving()
             self._registration.tick()
             self._writes.tick()
             behind_for = behind_for + 1 if self._writes.is_behind else 0
@@ -142,7 +143,8 @@ class StoreRules:
     def _begin_to_serve(self) -> None:
         shards = self._shards
         marks = map(self._marks.known.get, range(len(shards.map.partitions)))
-        shards.shards = [Shard(may_have_data=not m or m.has_data, life=next(shards.lives)) for m in marks]
+        to_drop = (mark.has_data if mark else not self._marks.is_blind for mark in marks)
+        shards.shards = [Shard(may_have_data=has_data, life=next(shards.lives)) for has_data in to_drop]
         shards.started = True
         self._follow_changes()
 
@@ -151,6 +153,7 @@ class StoreRules:
             shard.end()
         self._shards.shards = []
         self._shards.started = False
+        self._registration.start_over()
 
     def _follow_changes(self) -> None:
         for partition, shard in enumerate(self._shards.shards):
