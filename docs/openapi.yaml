@@ -229,7 +229,7 @@ paths:
       tags: [owners]
       operationId: promotePartition
       summary: Goes on without the owners that a partition waits for, and loses their writes
-      parameters:
+      parameters: &promotion
         - name: lose_writes
           in: query
           required: true
@@ -243,6 +243,22 @@ paths:
         '409':
           $ref: '#/components/responses/Conflict'
           description: '`not_waiting`: the partition has a primary, or no live owner that could become it.'
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/partitions/promote:
+    post:
+      tags: [owners]
+      operationId: promoteAllPartitions
+      summary: The same for every partition that waits
+      parameters: *promotion
+      responses:
+        '200': &done
+          description: It is done.
+          headers: *position
+          content:
+            application/json:
+              schema: {type: object, required: [index], properties: {index: {$ref: '#/components/schemas/LogIndex'}}}
+        '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no partition waits that could go on.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -386,10 +402,123 @@ paths:
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/StoreStart'}}}
       responses:
         '200': *ownedPartitions
         '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`foreign_data`: the data of the store is of another cluster.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/nodes/{id}/store/heartbeat:
+    parameters: [{$ref: '#/components/parameters/NodeId'}]
+    post:
+      tags: [nodes]
+      operationId: sendStoreHeartbeat
+      summary: Tells this node that its store lives; every half second
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [run]
+              properties:
+                run: {$ref: '#/components/schemas/StoreRun'}
+      responses:
+        '200':
+          description: When this differs from the last response, the store reads the owners again.
+          headers: *position
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [cluster, changed_at]
+                properties: {cluster: {$ref: '#/components/schemas/Hex64'}, changed_at: {$ref: '#/components/schemas/LogIndex'}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/nodes/{id}/store/failure:
+    parameters: [{$ref: '#/components/parameters/NodeId'}]
+    post:
+      tags: [nodes]
+      operationId: reportStoreFailure
+      summary: Reports that the store cannot write. Its next start ends that
+      parameters: &repeatable
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [run, problem]
+              properties:
+                run: {$ref: '#/components/schemas/StoreRun'}
+                problem: {type: string, description: For people; up to 512 bytes}
+      responses:
+        '200': *done
+        '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/nodes/{id}/store/sync:
+    parameters: [{$ref: '#/components/parameters/NodeId'}]
+    post:
+      tags: [nodes]
+      operationId: reportOwnerSync
+      summary: A primary reports that the store beside this node does not take its writes, or answers again
+      parameters: *repeatable
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [primary, in_sync]
+              properties:
+                primary: {$ref: '#/components/schemas/NodeId'}
+                in_sync: {type: boolean}
+      responses:
+        '200': *done
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/stores:
+    get:
+      tags: [nodes]
+      operationId: listStores
+      summary: The stores of applications, with `handoff = safe`, and what is wrong with them
+      responses:
+        '200': &stores
+          description: The stores.
+          headers: *position
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [stores, problems]
+                properties:
+                  stores: {$ref: '#/components/schemas/Stores'}
+                  problems: {type: array, items: {type: string}, description: 'For people: what is wrong, and what helps'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/stores/adopt:
+    post:
+      tags: [nodes]
+      operationId: adoptStores
+      summary: Goes on with the data that stores have of another cluster
+      parameters:
+        - name: above
+          in: query
+          description: 'For data without marks: all epochs rise above this one.'
+          schema: {type: integer, minimum: 1, maximum: 4503599627370496}
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
+      responses:
+        '200': *stores
+        '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no store has reported such data.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -537,6 +666,17 @@ paths:
       responses:
         '200': *session
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/locks/resume:
+    post:
+      tags: [locks]
+      operationId: resumeLocks
+      summary: After a restore, gives locks again, because no holder from before runs
+      parameters: *repeatable
+      responses:
+        '200': *done
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
@@ -1354,6 +1494,7 @@ components:
                           - no_administrator  # nobody could open access again
                           - name_taken  # by another service
                           - not_waiting
+                          - foreign_data  # the store has the data of another cluster
                           - rebalance_running
                           - rebalance_paused
                           - stale_plan
@@ -1775,7 +1916,9 @@ components:
             properties: {node: {$ref: '#/components/schemas/NodeId'}, handoff: {$ref: '#/components/schemas/LogIndex'}}
         waits_for: &waitsFor
           $ref: '#/components/schemas/NodeIds'
-          description: Only while no whole owner lives. The partition waits for the return of one of these nodes.
+          description: 'Only while no whole owner serves. The partition waits for the stores of these nodes. Empty: for the operator, or a merge.'
+        merge_from: &mergeFrom {$ref: '#/components/schemas/NodeIds', description: 'Only while nobody is whole: the filling owner copies from all of these.'}
+        out_of_sync: &outOfSync {$ref: '#/components/schemas/NodeIds', description: Owners that live and do not take the writes of the primary}
     PartitionDetails:
       allOf:
         - $ref: '#/components/schemas/Partition'
@@ -1816,6 +1959,48 @@ components:
               whole: *whole
               filling: *filling
               waits_for: *waitsFor
+              merge_from: *mergeFrom
+              out_of_sync: *outOfSync
+    Stores:
+      type: array
+      items:
+        type: object
+        required: [node, state, start]
+        properties:
+          node: {$ref: '#/components/schemas/NodeId'}
+          state:
+            enum:
+              - running
+              - awaited  # it may have data, and has not started since the cluster forgot which
+              - silent  # its node gets no heartbeats
+              - failing  # it cannot write
+              - foreign  # its data is of another cluster
+              - removed  # its node was removed with last copies
+          start: {$ref: '#/components/schemas/LogIndex', description: 'Of its last start; 0: none'}
+          run: {$ref: '#/components/schemas/Hex64'}
+          problem: {type: string}
+    StoreRun: {type: string, pattern: '^[0-9a-fA-F]{1,16}$', description: A random number for each process of a store; not 0}
+    StoreStart:
+      type: object
+      description: docs/store-protocol.md explains it.
+      properties:
+        run: {$ref: '#/components/schemas/StoreRun', description: Required with any other field}
+        cluster: {$ref: '#/components/schemas/Hex64', description: The start counts only in this cluster.}
+        after: {$ref: '#/components/schemas/LogIndex', description: It counts only if this is the last start of the store.}
+        partition_count: {$ref: '#/components/schemas/Count', description: Of the cluster that the marks were written in}
+        nodes: {$ref: '#/components/schemas/NodeIds'}
+        marks:
+          type: array
+          items:
+            type: object
+            required: [partition, cluster, holding]
+            properties:
+              partition: {$ref: '#/components/schemas/Count'}
+              cluster: {$ref: '#/components/schemas/Hex64'}
+              epoch: {$ref: '#/components/schemas/Epoch'}
+              holding: {enum: [complete, partial, dropped]}
+              whole: {type: array, items: {$ref: '#/components/schemas/Count'}, description: Places in `nodes`}
+              filling: {type: array, items: {$ref: '#/components/schemas/Count'}, description: Places in `nodes`}
     ClusterMap:
       type: object
       required: [cluster, hash_config]
@@ -1847,6 +2032,7 @@ components:
             encoding: {const: big_endian_uint32}
             modulo: {$ref: '#/components/schemas/Count'}
             format: {const: partition-%d}
+        stores: {$ref: '#/components/schemas/Stores', description: 'Only with `handoff = safe`, from feature level 2 on'}
     KeyOwners:
       type: object
       required: [keys, map_epoch]
@@ -2466,6 +2652,9 @@ components:
                 - rejoin
                 - store_start
                 - handoff_mode
+                - store_failure
+                - store_return
+                - gathering
             old_primary: {$ref: '#/components/schemas/NodeId', description: 'Empty: there was none.'}
             new_primary: {$ref: '#/components/schemas/NodeId'}
             partition_epoch: {$ref: '#/components/schemas/Epoch', description: The fencing token}
@@ -2586,7 +2775,7 @@ components:
             lock_index: {$ref: '#/components/schemas/LogIndex', description: 'Likewise: the fencing number'}
             lock_delay: {$ref: '#/components/schemas/Duration', description: 'With `released`: nobody gets the lock for so long'}
             space: {const: consul, description: 'Of a key that a client of Consul has locked'}
-            reason: {enum: [expired, check_failed, deleted, node_removed], description: 'With `ended`'}
+            reason: {enum: [expired, check_failed, deleted, node_removed, restored], description: 'With `ended`'}
     Gap:
       description: Only for hook sinks, which missed events that are not kept any more. It stands for those events.
       allOf:

@@ -86,6 +86,20 @@ std::optional<ForeignData> foreignDataOf(const ClusterState& state, const StartS
   return foreign;
 }
 
+// An empty store would answer that keys do not exist, which the other one has.
+std::optional<Outcome> whyNotServeYet(const ClusterState& state, MemberId member) {
+  const auto isUnwritten = [&](PartitionId partition) {
+    const PartitionCopies copies = state.copiesOf(partition);
+    return copies.isUnwritten() && copies.isWhole(member);
+  };
+  for (const auto& entry : state.stores) {
+    if (entry.value.state != StoreState::Foreign || entry.key == state.nodeIdOf(member)) continue;
+    if (std::ranges::none_of(ownedBy(state, member).all(), isUnwritten)) break;
+    return refused(OutcomeCode::IllegalTransition, problemOf(state, entry.value));
+  }
+  return std::nullopt;
+}
+
 // One start of a store whose data is this cluster's own.
 class StoreStart {
  public:
@@ -166,6 +180,8 @@ Outcome applyBody(ApplyStep& step, const StartStore& command) {
   } else if (const auto foreign = foreignDataOf(step.state, command)) {  // rule Origin
     const NodeId node(step.state.nodeIdOf(command.member));
     storeFailed(step, command.member, {node, StoreState::Foreign, command.run, {}, *foreign});
+  } else if (auto refusal = whyNotServeYet(step.state, command.member)) {
+    return *std::move(refusal);
   } else {
     StoreStart(step, command).carryOut();
   }

@@ -20,7 +20,7 @@ class NotRestorable : public std::runtime_error {
 };
 
 struct LifeOptions {
-  std::optional<Duration> lockWait;  // none: as long as a holder may run, by what the state knows
+  std::optional<Duration> lockWait = {};  // none: as long as a holder may run, by what the state knows
   // The state stays at its feature level, for older nodes. Below level 2 it forgets stores, services and lock holders.
   bool keepsLevel = false;
 };

@@ -82,7 +82,7 @@ void LeaderSessions::takeOffice() {
   ++office_;
   keeper_.onBecomeLeader(coordinator_.current(), loop_.now());
   if (const Duration wait = keeper_.lockWait(loop_.now()); wait > Duration{})
-    log_.warn("locks_wait", {{"for_ms", wait}, {"why", "a holder from before the restore may still run"}});
+    log_.warn("locks_wait", {{"for_ms", wait}, {"reason", "a holder from before the restore may still run"}});
   wake();
 }
 

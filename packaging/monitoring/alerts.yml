@@ -96,6 +96,14 @@ groups:
           summary: '{{ $value }} partitions wait for an owner to copy them, says the leader {{ $labels.instance }}'
           runbook: docs/monitoring.md#clusterkitcopystuck
 
+      - alert: ClusterKitStoreFailed
+        expr: clusterkit_stores_failed > 0 and clusterkit_is_leader == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} stores of applications have failed, says the leader {{ $labels.instance }}'
+          runbook: docs/monitoring.md#clusterkitstorefailed
+
       - alert: ClusterKitDataMissing
         expr: clusterkit_partitions_unproven > 0 and clusterkit_is_leader == 1
         for: 1m

@@ -170,5 +170,11 @@ TEST_F(Diagnosis, AnUpgradeIsToBeFinished) {
   EXPECT_THAT(of("versions").findings, ElementsAre(HasSubstr("clusterkit upgrade finish")));
 }
 
+TEST_F(Diagnosis, NamesTheStoreOfAnApplicationThatHasFailed) {
+  cluster_.storeProblems = {"the store of node n2 is dead or stands still: start it again"};
+  cluster_.withFewCopies = 64;
+  EXPECT_THAT(of("partitions").findings, ElementsAre(cluster_.storeProblems[0], HasSubstr("see clusterkit stores")));
+}
+
 }  // namespace
 }  // namespace clusterkit::cli

@@ -4,4 +4,5 @@ add_test(NAME clients_python COMMAND /usr/bin/python3 -W error -m unittest disco
 set_tests_properties(clients_python PROPERTIES LABELS unit TIMEOUT 480 ENVIRONMENT "PYTHONPATH=src;PYTHONDONTWRITEBYTECODE=1")
 
 add_test(NAME clients_python_stores COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_stores ${CMAKE_BINARY_DIR})
-set_tests_properties(clients_python_stores PROPERTIES LABELS e2e TIMEOUT 480)
+add_test(NAME clients_python_disasters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_disasters ${CMAKE_BINARY_DIR})
+set_tests_properties(clients_python_stores clients_python_disasters PROPERTIES LABELS e2e TIMEOUT 480)

@@ -35,7 +35,7 @@ class RandomCommands {
     if (!state.exists()) return below(2) == 0 ? CommandBody(DeleteValue{key(), {}}) : create();
     if (below(80) == 0) return create();
     if (below(60) == 0) return recovery(state);
-    if (below(60) == 0) return RaiseLevel{below(2)};
+    if (below(40) == 0) return RaiseLevel{below(kNewestLevel + 1)};
     if (below(30) == 0) return policy(state);
     if (below(40) == 0) return settings(state);
     if (below(30) == 0) return access();
@@ -81,6 +81,7 @@ class RandomCommands {
     }
     const auto* entry = below(2) == 0 ? state.sessions.first() : state.sessions.last();
     const std::string id = below(10) == 0 ? "gone" : entry->key;
+    if (below(20) == 0) return ResumeLocks{};
     if (below(4) == 0) return EndSession{id, SessionEnd(1 + below(4))};
     if (below(3) == 0) return consulValues(id);
     if (below(3) == 0) return ReleaseLock{key(), std::string(below(9), 'r'), id};
@@ -138,7 +139,7 @@ class RandomCommands {
 
   CommandBody recovery(const ClusterState& state) {
     const ClusterId from = below(4) == 0 ? ClusterId(below(9)) : state.facts->id;
-    return RecoverCluster{from, nextGeneration(from, random_()).value_or(from), member(state)};
+    return RecoverCluster{from, nextGeneration(from, random_()).value_or(from), member(state), 0, below(2) * 1min};
   }
 
   CommandBody create() {
@@ -224,11 +225,24 @@ class RandomCommands {
 
   CommandBody ofStores(const ClusterState& state) {
     if (below(5) == 0) return StartStore{member(state), static_cast<StoredData>(1 + below(2))};
-    if (below(5) == 0) return GiveUpWaiting{PartitionId(below(9))};
+    if (tracksStores(state) && below(2) == 0) return ofTrackedStores(state);
+    if (below(5) == 0) return GiveUpWaiting{PartitionId(below(9)), below(4) == 0};
     const auto* entry = state.copies.first();
     if (!entry || entry->value.filling.empty()) return StartStore{member(state), StoredData::Complete};
     const FillingOwner& copier = entry->value.filling.front();
     return ReportPartitionReady{entry->value.partition, copier.member, copier.order};
+  }
+
+  CommandBody ofTrackedStores(const ClusterState& state) {
+    if (below(5) == 0) return ReportStoreFailure{member(state), 1, StoreState(1 + below(6)), "full"};
+    if (below(4) == 0) return ReportOwnerSync{member(state), member(state), below(2) == 0};
+    if (below(6) == 0) return AdoptStores{Epoch(below(2) * 50)};
+    const auto nodes = [this] { return std::vector<NodeId>(below(2), "node-" + std::to_string(1 + below(5))); };
+    MarkList marks{.partitionCount = 8};
+    const ClusterId cluster = below(8) == 0 ? ClusterId(std::uint64_t{9} << 40) : state.facts->id;
+    for (std::uint32_t p = below(3); p < 8; p += 1 + below(3))
+      marks.add({PartitionId(p), cluster, Epoch(below(30)), nodes(), Holding(1 + below(3)), nodes()});
+    return StartStore{member(state), StoredData(1 + below(2)), 1, {}, {}, marks};
   }
 
   CommandBody startRebalance(const ClusterState& state) {

@@ -2,6 +2,7 @@
 #include "controller/session_keeper.hpp"
 
 #include "cluster/state_fixture.hpp"
+#include "cluster/store_fixture.hpp"
 
 namespace clusterkit {
 namespace {
@@ -91,6 +92,26 @@ TEST_F(SessionTime, ANodeThatBeginsWithASnapshotKnowsTheDelaysThatAreNotOver) {
   for (int second = 0; second < 6; ++second) tell(SetValue{"other", "", {}});
   late.onState(state(), {}, clock_);
   EXPECT_EQ(delayAt(late), 0s);
+}
+
+using SessionTimeAfterARestore = StoreFixture;
+
+TEST_F(SessionTimeAfterARestore, EachLeaderWaitsUntilTheClusterKnowsThatItIsOver) {
+  found(0x11);
+  restore(ClusterState(state()), 1);
+  const MonotonicTime start{1h};
+  SessionKeeper first, second;
+  first.onBecomeLeader(state(), start);
+  EXPECT_EQ(first.lockWait(start + 40s), 20s);
+  second.onBecomeLeader(state(), start + 40s);
+  EXPECT_EQ(second.nextExpiry(), start + 100s) << "it cannot know for how long the first one has led";
+  EXPECT_FALSE(second.takeResumption(start + 99s));
+  EXPECT_TRUE(second.takeResumption(start + 100s));
+  EXPECT_FALSE(second.takeResumption(start + 100s));
+
+  must(ResumeLocks{});
+  first.onState(state(), events_, start + 1s);
+  EXPECT_EQ(first.lockWait(start + 1s), 0s) << "an operator may end it early";
 }
 
 }  // namespace

@@ -26,6 +26,7 @@ class EveryCommand {
     upgrade();
     lock();
     attachACheck();
+    trackStores();
   }
   History take() { return std::move(history_); }
 
@@ -288,6 +289,34 @@ class EveryCommand {
     check.spec.serverName = "web.example";
     attachCheck(service, check);
     run(RegisterService{service});
+  }
+
+  // Everything of feature level 2. Ends with partitions that wait for what stores offer.
+  void trackStores() {
+    run(ControlRebalance{state().rebalance->plan, ControlRebalance::Action::Cancel});
+    run(RemoveNode{memberOf(4, 2), LeaveReason::RemovedByAdmin, RemoveNode::Consent::LoseLastCopies});
+    for (const std::uint32_t node : {1u, 2u, 3u}) {
+      NodeSpec spec = state().findNode(nameOf(node))->spec;
+      spec.version = versionWithLevel("1.1.0", 2);
+      run(UpdateNode{spec});
+    }
+    run(RaiseLevel{2});
+    run(SetRebalancePolicy{{300ms, 20s, 9, HandoffMode::Safe, 600s, NoWholeOwner::Wait, 0}, {}, {}});
+    const MemberId a = memberOf(1), b = memberOf(2, 2);
+    const ClusterId from = state().facts->id;
+    MarkList marks{.partitionCount = 6};
+    marks.add({PartitionId(1), ClusterId(0x7700000000000001), Epoch(300), {nameOf(2)}, Holding::Partial, {nameOf(3)}});
+    const StartStore start{b, StoredData::Complete, 0xfeed0000beef, from, 0, marks};
+    runThrice(start);
+    runThrice(AdoptStores{Epoch(400)});
+    run(start);
+    runThrice(GiveUpWaiting{{}, true});
+    runThrice(ReportOwnerSync{b, a, true});
+    runThrice(ReportStoreFailure{b, start.run, StoreState::Failing, "the disk is f\xc3\xbcll"});
+    runThrice(ResumeLocks{});
+    run(RecoverCluster{from, *nextGeneration(from, 0xdcba), b, 6'000'000, 90s});
+    marks.entries[0].holding = Holding::Complete;
+    run(StartStore{b, StoredData::Complete, start.run, {}, {}, marks});
   }
 
   History history_;

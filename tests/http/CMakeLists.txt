@@ -13,7 +13,7 @@ clusterkit_test(http_events_test LABEL unit
   LINK clusterkit_http clusterkit_http_test_support)
 
 clusterkit_test(http_api_test LABEL unit
-  SOURCES access_test.cpp client_limits_test.cpp route_rules_test.cpp api_reads_test.cpp api_writes_test.cpp cluster_settings_test.cpp rebalance_settings_test.cpp sessions_test.cpp services_api_test.cpp snapshot_test.cpp upgrade_test.cpp
+  SOURCES access_test.cpp client_limits_test.cpp route_rules_test.cpp api_reads_test.cpp api_writes_test.cpp cluster_settings_test.cpp rebalance_settings_test.cpp sessions_test.cpp services_api_test.cpp snapshot_test.cpp stores_test.cpp upgrade_test.cpp
   LINK clusterkit_http clusterkit_http_test_support clusterkit_test_support name_service)
 
 # The same servers again, with threads that share the clients, and with limits that come while they run.

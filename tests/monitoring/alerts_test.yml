@@ -160,6 +160,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'clusterkit_stores_failed{instance="bad"}', values: '2x10'}
+      - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x60'}
+      - {series: 'clusterkit_stores_failed{instance="good"}', values: '0x10'}
+      - {series: 'clusterkit_is_leader{instance="good"}', values: '1x60'}
+    alert_rule_test:
+      - alertname: ClusterKitStoreFailed
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations:
+              summary: 2 stores of applications have failed, says the leader bad
+              runbook: docs/monitoring.md#clusterkitstorefailed
+
+  - interval: 1m
+    input_series:
       - {series: 'clusterkit_partitions_unproven{instance="bad"}', values: '7x10'}
       - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x60'}
       - {series: 'clusterkit_partitions_unproven{instance="good"}', values: '0x10'}

@@ -116,6 +116,7 @@ class RealNodes(unittest.TestCase):
         self.change_the_leader()
         self.ask("PATCH /v1/cluster/settings", body={"max_voters": 3, "events.retain": 20000})
         self.hand_partitions_over()
+        self.report_of_a_store()
         self.change_members()
         unasked = sorted(DESCRIPTION.operations.keys() - self.asked)
         expect_none([f"tests/openapi/openapi_test.py lacks a request for {name}" for name in unasked])
@@ -165,6 +166,7 @@ class RealNodes(unittest.TestCase):
         self.ask("PUT /v1/kv/{key}", path={"key": "mine"}, query={"acquire": second})
         self.ask("POST /v1/sessions/{id}/renew", path={"id": second})
         self.ask("GET /v1/sessions/{id}", 404, path={"id": first})
+        self.ask("POST /v1/locks/resume")
 
     def control_the_sink(self):
         for name in ("pause", "resume", "reload"):
@@ -184,6 +186,7 @@ class RealNodes(unittest.TestCase):
         self.ask("PATCH /v1/rebalance/settings", body={"handoff": "safe", "delay": "1h"})
         self.ask("POST /v1/nodes/{id}/store", query={"complete": "true"})
         self.ask("POST /v1/partitions/{id}/promote", 409, query={"lose_writes": "true"})
+        self.ask("POST /v1/partitions/promote", 409, query={"lose_writes": "true"})
         self.ask("POST /v1/nodes/{id}/drain", path={"id": "node-3"})
         self.ask("GET /v1/rebalance", query={"dry_run": "true"})
         self.ask("POST /v1/rebalance", 202)
@@ -192,6 +195,19 @@ class RealNodes(unittest.TestCase):
         self.ask("POST /v1/partitions/{id}/ready", body=copier)
         for name in ("pause", "resume", "cancel"):
             self.ask("POST /v1/rebalance/" + name)
+
+    def report_of_a_store(self):
+        run = {"run": "5f3a"}
+        mark = {"partition": 0, "cluster": "0123456789abcdef", "epoch": 5, "holding": "complete", "whole": [0]}
+        marks = {"partition_count": self.ask("GET /partitions").json()["count"], "nodes": ["node-1"], "marks": [mark]}
+        self.ask("POST /v1/nodes/{id}/store/sync", path={"id": "node-2"}, body={"primary": "node-1", "in_sync": False})
+        self.ask("POST /v1/nodes/{id}/store", body=run)
+        self.ask("POST /v1/nodes/{id}/store/heartbeat", body=run)
+        self.ask("POST /v1/nodes/{id}/store/failure", body=run | {"problem": "the disk is full"})
+        self.ask("POST /v1/stores/adopt", 409)
+        self.ask("POST /v1/nodes/{id}/store", 409, body=run | marks)
+        self.read_everything()
+        self.ask("POST /v1/stores/adopt")
 
     def change_members(self):
         self.ask("POST /v1/nodes/{id}/undrain", path={"id": "node-3"})

@@ -103,7 +103,10 @@ void StoreWorld::restore(const ClusterState& copy, Node& survivor) {
 
 // A new cluster cannot know that its empty stores ought to have data: its first one is to be refused.
 void StoreWorld::foundAnew(Node& founder) {
-  const auto hasValues = [](const auto& partition) { return partition.second.size() > 1; };
+  const auto hasValues = [](const auto& partition) {
+    const auto mark = partition.second.find(markKey(partition.first));
+    return mark != partition.second.end() && parseMark(partition.first, mark->second.version.writer)->mark.hasData();
+  };
   if (awaitsAdoption_ || founder.store.isBroken() || std::ranges::none_of(founder.store.disk(), hasValues)) return;
   crashStore(founder, true);
   stopAll(nullptr);

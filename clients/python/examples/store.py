@@ -43,10 +43,12 @@ class Table:
                 )
         return True
 
-    def save(self, partition: int) -> bytes:
+    def items(self, partition: int) -> list[tuple[str, VersionedValue]]:
         with self.lock:
-            values = list(self.partitions.get(partition, {}).items())
-        return json.dumps([self.row(key, value) for key, value in values]).encode()
+            return list(self.partitions.get(partition, {}).items())
+
+    def save(self, partition: int) -> bytes:
+        return json.dumps([self.row(key, value) for key, value in self.items(partition)]).encode()
 
     @staticmethod
     def row(key: str, value: VersionedValue) -> list[object]:
@@ -99,15 +101,25 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
+def serve(address: str, table: Table, store: ShardedStore, complete: bool | None) -> None:
+    host, port = address.rsplit(":", 1)
+    Handler.table, Handler.store = table, store
+    server = ThreadingHTTPServer((host, int(port)), Handler)
+    serving = threading.Thread(target=server.serve_forever, daemon=True)
+    serving.start()  # other stores ask before this one has started
+    try:
+        store.start(complete=complete)
+    except clusterkit.ClusterKitError as error:
+        sys.exit(str(error))
+    print("ready", flush=True)
+    serving.join()
+
+
 def main() -> None:
     node, own = sys.argv[1:]
-    host, port = own.rsplit(":", 1)
-    Handler.table = Table()
-    Handler.store = ShardedStore(node, Handler.table, service="store")
-    server = ThreadingHTTPServer((host, int(port)), Handler)
-    threading.Thread(target=server.serve_forever).start()  # other stores ask before this one has started
-    Handler.store.start(complete=False)  # the data of the last run is lost; the others have it
-    print("ready", flush=True)
+    table = Table()
+    # The data of the last run is lost; the others have it.
+    serve(own, table, ShardedStore(node, table, service="store"), complete=False)
 
 
 if __name__ == "__main__":

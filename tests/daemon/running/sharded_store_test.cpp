@@ -4,6 +4,7 @@
 #include <clusterkit/sharded_store.hpp>
 #include <clusterkit/sharded_store_client.hpp>
 
+#include <atomic>
 #include <future>
 #include <map>
 #include <mutex>
@@ -25,6 +26,8 @@ struct Memory {
   std::map<std::pair<std::uint32_t, std::string>, VersionedValue> values;
   std::shared_mutex asked;        // shared by who asks the store
   ShardedStore* store = nullptr;  // guarded by asked
+  std::atomic<bool> isFull = false;
+  std::string log;  // guarded by mutex
 };
 
 class ShardedStores : public testing::Test {
@@ -60,12 +63,15 @@ class ShardedStores : public testing::Test {
     if (handoff_ == "safe") startStore(site, home, port);
   }
 
+  // A store with a history file keeps its values, as on a disk.
   void startStore(Site& site, Home home, std::uint16_t port) {
-    {
-      const std::lock_guard lock(replacing_);
-      site.memory = std::make_shared<Memory>();
-    }
+    if (!isOnDisk_) wipe(site);
     StoreOptions options;
+    if (isOnDisk_) options.historyFile = folder_.path() / ("history-" + std::to_string(port));
+    options.log = [memory = site.memory](const std::string& line) {
+      const std::lock_guard lock(memory->mutex);
+      memory->log += line;
+    };
     options.send = [this](const ClusterNode& to, const std::string& request) { return send(to.id, request); };
     if (home == Home::Inside)
       site.store = std::make_unique<ShardedStore>(*site.node, functionsOf(site.memory), options);
@@ -76,7 +82,11 @@ class ShardedStores : public testing::Test {
       const std::lock_guard lock(site.memory->asked);
       site.memory->store = site.store.get();
     }
-    site.store->start(StoreHistory::Incomplete);
+    site.store->start(isOnDisk_ ? StoreHistory::FromFile : StoreHistory::Incomplete);
+  }
+  void wipe(Site& site) {
+    const std::lock_guard lock(replacing_);
+    site.memory = std::make_shared<Memory>();
   }
 
   void stop(const std::string& id) {
@@ -96,6 +106,7 @@ class ShardedStores : public testing::Test {
     return {
         .keep =
             [memory](std::uint32_t partition, const std::string& key, const VersionedValue& value) {
+              if (memory->isFull) throw std::runtime_error("the disk is full");
               const std::lock_guard lock(memory->mutex);
               VersionedValue& mine = memory->values[{partition, key}];
               if (value.version > mine.version) mine = value;
@@ -171,7 +182,12 @@ class ShardedStores : public testing::Test {
     for (int i = 0; i < 20; ++i) EXPECT_EQ(get("key-" + std::to_string(i)), value) << i;
   }
 
+  std::string ask(const std::string& method, const std::string& target) {
+    return http({"127.0.0.1", ports_["a"]}, {.method = method, .target = target}).body;
+  }
+
   TempDir folder_;
+  bool isOnDisk_ = false;
   std::string handoff_ = "safe";
   std::mutex replacing_;  // of Site::memory
   std::map<std::string, std::uint16_t> ports_;
@@ -200,6 +216,58 @@ TEST_F(ShardedStores, CanStandBesideTheirNodesAndStartAnewAlone) {
   startStore(sites_["b"], Home::Beside, ports_["b"]);
   awaitWhole();
   expectAll("1");
+}
+
+TEST_F(ShardedStores, GoOnWithoutOneThatCannotWriteAndOneThatIsDead) {
+  for (const char* id : {"a", "b"}) start(id, Home::Beside);
+  awaitWhole();
+  Memory& full = *sites_["b"].memory;
+  full.isFull = true;
+  ASSERT_TRUE(eventually([&] {
+    try {
+      writeAll("1");
+      return true;
+    } catch (const std::runtime_error&) {
+      return false;  // it was the primary
+    }
+  }));
+  EXPECT_TRUE(eventually([&] { return ask("GET", "/health/detailed").find("b cannot write: the disk is full") != std::string::npos; }));
+  {
+    const std::lock_guard lock(full.mutex);
+    EXPECT_THAT(full.log, testing::HasSubstr("store_function_failed function=keep"));
+  }
+  full.isFull = false;
+  awaitWhole();
+  endStore(sites_["a"]);
+  writeAll("2");
+  expectAll("2");
+}
+
+TEST_F(ShardedStores, KnowByTheirHistoryFileWhetherTheyHaveLostAnything) {
+  isOnDisk_ = true;
+  start("a");
+  writeAll("1");
+  stop("a");
+  start("a");
+  expectAll("1");
+  stop("a");
+  wipe(sites_["a"]);  // also if the file is on another disk
+  start("a");
+  EXPECT_THROW(sites_["a"].store->get("key-1"), NotPrimary);
+  EXPECT_THAT(ask("GET", "/v1/stores"), testing::HasSubstr("4 partitions wait because no store is known"));
+}
+
+TEST_F(ShardedStores, RefuseANewClusterUntilItAdoptsTheirData) {
+  isOnDisk_ = true;
+  start("a");
+  writeAll("1");
+  stop("a");
+  std::filesystem::remove_all(folder_.path() / "a");
+  EXPECT_THAT([&] { start("a"); }, testing::ThrowsMessage<StoreError>(testing::HasSubstr("run 'clusterkit adopt'")));
+  ask("POST", "/v1/stores/adopt");
+  expectAll("1");
+  writeAll("2");
+  expectAll("2");
 }
 
 // The cluster remembers a refusal with the key of the request.
