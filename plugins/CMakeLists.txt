@@ -1,3 +1,6 @@
+# The plugins of this tree have its version.
+add_compile_definitions(CLUSTERKIT_VERSION="${PROJECT_VERSION}")
+
 foreach(folder store-memory store-sqlite transport-inproc transport-zmq consensus-raft hooks-script hooks-webhook hooks-file)
   add_subdirectory(${folder})
 endforeach()

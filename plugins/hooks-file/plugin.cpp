@@ -53,4 +53,4 @@ class FileSink final : public Sink {
 }  // namespace clusterkit::file
 
 using clusterkit::file::FileSink;
-CK_SINK(FileSink, "file", "0.1.0", "Appends each event to a file, as a line of JSON");
+CK_SINK(FileSink, "file", CLUSTERKIT_VERSION, "Appends each event to a file, as a line of JSON");

@@ -41,4 +41,5 @@ class ScriptSink final : public Sink {
 }  // namespace clusterkit::script
 
 using clusterkit::script::ScriptSink;
-CK_CONCURRENT_SINK(ScriptSink, "script", "0.1.0", "Runs a script or a Lua function for each event");
+CK_CONCURRENT_SINK(ScriptSink, "script", CLUSTERKIT_VERSION,
+                   "Runs a script or a Lua function for each event");

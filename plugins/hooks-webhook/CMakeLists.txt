@@ -15,7 +15,6 @@ add_library(hooks_webhook_parts STATIC
   connection_pool.cpp dialer.cpp request.cpp watchdog.cpp webhook_sink.cpp)
 target_link_libraries(hooks_webhook_parts PUBLIC hooks_webhook_reading clusterkit_net PkgConfig::OPENSSL_SHARED Poco::NetSSL Poco::Net
   Poco::Crypto Poco::Foundation Threads::Threads PRIVATE clusterkit_warnings)
-target_compile_definitions(hooks_webhook_parts PRIVATE CLUSTERKIT_VERSION="${PROJECT_VERSION}")
 foreach(part hooks_webhook_reading hooks_webhook_parts)
   target_compile_options(${part} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)
 endforeach()

@@ -5,5 +5,5 @@
 
 using clusterkit::memory::MemoryStore;
 
-CK_STORE(MemoryStore, "memory", "0.1.0", "log, state and snapshots in memory, for tests and simulation",
-         CK_COMPONENT_DETERMINISTIC);
+CK_STORE(MemoryStore, "memory", CLUSTERKIT_VERSION,
+         "log, state and snapshots in memory, for tests and simulation", CK_COMPONENT_DETERMINISTIC);

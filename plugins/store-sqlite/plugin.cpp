@@ -5,4 +5,4 @@
 
 using clusterkit::sqlite::SqliteStore;
 
-CK_STORE(SqliteStore, "sqlite", "0.1.0", "durable log, state and snapshots in SQLite", 0);
+CK_STORE(SqliteStore, "sqlite", CLUSTERKIT_VERSION, "durable log, state and snapshots in SQLite", 0);

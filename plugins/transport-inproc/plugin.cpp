@@ -105,5 +105,5 @@ const ck_transport_faults_1 InprocTransport::faultsTable = {
 
 }  // namespace clusterkit::inproc
 
-CK_TRANSPORT(clusterkit::inproc::InprocTransport, "inproc", "0.1.0",
+CK_TRANSPORT(clusterkit::inproc::InprocTransport, "inproc", CLUSTERKIT_VERSION,
              "Messages between nodes of one process, for tests and simulations", CK_COMPONENT_DETERMINISTIC);
