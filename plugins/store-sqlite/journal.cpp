@@ -1,31 +1,10 @@
 #include "journal.hpp"
 
-#include "log_files.hpp"
-
 namespace clusterkit::sqlite {
 
 namespace {
 
-constexpr std::uint64_t copiedAtOnce = 4 << 20;
-constexpr std::uint64_t fewEntries = 2000;
 constexpr std::uint64_t triedAgainAfter = 1000;  // transactions
-
-// Nothing of it counts before the database knows of it, so it may take many commits.
-void copyLog(Log& from, LogFiles& to, std::uint64_t step) {
-  to.begin(step);
-  to.clear(from.base().index);
-  for (std::uint64_t next = from.base().index + 1; next <= from.last();) {
-    const std::unique_ptr<LogSlice> slice = from.read(next, from.last() + 1, copiedAtOnce);
-    std::vector<ck_log_entry>& entries = slice->entries;
-    next += entries.size();
-    std::string records = roomFor(entries);
-    for (ck_log_entry& entry : entries) entry = addRecord(records, entry);
-    to.append(entries);
-    to.commit(false);
-    to.begin(step);
-  }
-  to.commit(false);
-}
 
 }  // namespace
 
@@ -164,33 +143,6 @@ void Journal::releaseWaste() {
   }
   db_->checkpoint();
   log_->release(control_.step);
-}
-
-bool Journal::logIsShort() const { return compacted_ || log_->last() - log_->base().index <= fewEntries; }
-
-void Journal::moveLogToFiles() {
-  if (!log_->isInDatabase()) return;
-  std::unique_ptr<LogFiles> files = logInFiles();
-  std::unique_ptr<Log> rows;
-  begin();
-  try {
-    files->create();
-    copyLog(*log_, *files, control_.step + 1);
-    log_->clear(log_->base().index);
-    rows = std::exchange(log_, std::move(files));
-    db_->run("PRAGMA user_version=" + std::to_string(formatWithFiles));
-    controlChanged_ = true;
-    commit();
-  } catch (const Error& e) {
-    if (rows) log_ = std::move(rows);
-    rollback();
-    files.reset();
-    // After any other failure the database may know them at the next start.
-    std::error_code ignored;
-    if (e.status() == CK_NO_SPACE) std::filesystem::remove_all(options_.folder / "log", ignored);
-    throw;
-  }
-  checkpoint();  // so that no damage to the WAL takes the change back
 }
 
 void Journal::abandon() noexcept {

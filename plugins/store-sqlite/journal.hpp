@@ -26,8 +26,8 @@ struct JournalOptions {
 
 class Journal {
  public:
-  // The first that was released has the log in the database; the other one in files.
-  static constexpr int formatWithRows = 3, formatWithFiles = 4;
+  // Where the log is: in the database, in files, in files with salts. Each is that of a release.
+  static constexpr int formatWithRows = 3, formatWithFiles = 4, formatWithSalts = 5;
 
   explicit Journal(JournalOptions options);
   ~Journal();
@@ -65,11 +65,12 @@ class Journal {
   // A full disk is no failure here: it is tried again later. Says whether it was done.
   bool checkpoint();
 
-  // Between two transactions: writes the log to files of its own. All of it counts from one commit on; a
-  // failure before that leaves everything as it was. No batch is written meanwhile, so better while the log
-  // is short.
-  void moveLogToFiles();
-  bool logIsShort() const;
+  // Between two transactions: gives the folder this format, if it has a lower one. All of it counts from one
+  // commit on; a failure before that leaves everything as it was.
+  void upgrade(int format);
+  // No batch is written while the log is copied out of the database, so that waits until the log is short.
+  bool upgradeIsDue(int format) const;
+  int format() const { return format_; }
 
   void close() noexcept;
   // After a failed write or sync: closes without one more attempt to write.
@@ -93,7 +94,7 @@ class Journal {
   void createTables();
   void settle(const std::filesystem::path& database);
   int checkedFormat();
-  std::unique_ptr<LogFiles> logInFiles() const;
+  std::unique_ptr<LogFiles> logInFiles(int format) const;
   Evidence collect(const HighWater::Found& found);
   void chooseSnapshot(Evidence& evidence);
   std::string copyDamaged();
@@ -101,6 +102,9 @@ class Journal {
   Tables& tables();  // in the database's transaction
   void writeControl();
   void releaseWaste();
+  void moveLogToFiles(int format);
+  void saltLog();
+  void commitFormat(int format);
   std::filesystem::path databasePath() const { return options_.folder / "store.db"; }
   std::filesystem::path markPath() const { return options_.folder / "high-water"; }
   [[noreturn]] void refuse(const std::string& why) const;
@@ -113,6 +117,7 @@ class Journal {
   std::unique_ptr<Database> db_;
   std::unique_ptr<Tables> tables_;
   std::unique_ptr<Log> log_;
+  int format_ = formatWithRows;
 
   Control control_;  // its step is that of the last transaction, whether the row was rewritten for it or not
   LogShape shape_;

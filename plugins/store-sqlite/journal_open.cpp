@@ -76,7 +76,9 @@ Journal::Opened Journal::recover() {
   opened.markDamaged = found.damaged && found.mark.has_value();
   control_.hard = opened.verdict.hard;
   control_.step = opened.verdict.step;
-  if (evidence.damagedFrom != 0) opened.copyFailed = copyDamaged();
+  // Behind a damaged header no frame is found, and only the mark tells that there are some.
+  const bool hidden = !log_->isInDatabase() && opened.verdict.endsBeforeMark;
+  if (evidence.damagedFrom != 0 || hidden) opened.copyFailed = copyDamaged();
   if (opened.verdict.repairing()) repair(evidence, opened.verdict);
   opened.snapshots = tables_->snapshots.all().rows;
   snapshotFolder_.keepOnly(opened.snapshots);
@@ -86,7 +88,7 @@ Journal::Opened Journal::recover() {
   acknowledge();  // both slots, so that neither keeps something unreadable or older
   syncMark();
   opened.shape = shape_;
-  opened.format = log_->isInDatabase() ? formatWithRows : formatWithFiles;
+  opened.format = static_cast<std::uint64_t>(format_);
   return opened;
 }
 
@@ -112,7 +114,7 @@ void Journal::openDatabase(HighWater::Found& found) {
   db_->setPragma("locking_mode", "EXCLUSIVE", "exclusive");  // first of all: no shared memory file then
   const bool empty = db_->number("SELECT count(*) FROM sqlite_schema") == 0;
   const bool isNew = empty && db_->number("PRAGMA user_version") == 0;
-  const int format = isNew ? formatWithRows : checkedFormat();
+  format_ = isNew ? formatWithRows : checkedFormat();
   db_->setPragma("journal_mode", "WAL", "wal");
   db_->setPragma("synchronous", options_.synchronous, options_.synchronous == "full" ? "2" : "1");
   db_->setPragma("secure_delete", "OFF", "0");  // Debian's default would write every deleted page once more
@@ -128,8 +130,8 @@ void Journal::openDatabase(HighWater::Found& found) {
     refuse("the database's tables are not this store's");
   if (const std::string verdict = db_->text("PRAGMA quick_check(1)"); verdict != "ok")
     refuse("the database is damaged: " + verdict);
-  if (format == formatWithFiles)
-    log_ = logInFiles();
+  if (format_ >= formatWithFiles)
+    log_ = logInFiles(format_);
   else
     log_ = std::make_unique<LogTable>(*db_);
   syncFolder(options_.folder);
@@ -147,11 +149,13 @@ void Journal::settle(const std::filesystem::path& database) {
   }
 }
 
-std::unique_ptr<LogFiles> Journal::logInFiles() const {
+std::unique_ptr<LogFiles> Journal::logInFiles(int format) const {
   const bool always = options_.synchronous == "full";
-  return std::make_unique<LogFiles>(options_.folder / "log",
-                                    always ? LogFiles::Sync::Always : LogFiles::Sync::Never,
-                                    options_.segmentBytes);
+  auto files = std::make_unique<LogFiles>(options_.folder / "log",
+                                          always ? LogFiles::Sync::Always : LogFiles::Sync::Never,
+                                          options_.segmentBytes);
+  if (format >= formatWithSalts) files->startSalting();
+  return files;
 }
 
 int Journal::checkedFormat() {
@@ -159,11 +163,11 @@ int Journal::checkedFormat() {
   if (id != applicationId) refuse("store.db is not a ClusterKit store");
   const std::int64_t found = db_->number("PRAGMA user_version");
   if (found < 1) refuse("the format of the data is not readable");
-  if (found == formatWithRows || found == formatWithFiles) return static_cast<int>(found);
+  if (found >= formatWithRows && found <= formatWithSalts) return static_cast<int>(found);
   const std::string which = options_.folder.string() + " has format " + std::to_string(found) +
-                            "; this version reads format " + std::to_string(formatWithRows) + " and " +
-                            std::to_string(formatWithFiles);
-  throw Error(CK_INVALID, found > formatWithFiles
+                            "; this version reads format " + std::to_string(formatWithRows) + " to " +
+                            std::to_string(formatWithSalts);
+  throw Error(CK_INVALID, found > formatWithSalts
                               ? which + ". Use the newer version that wrote it"
                               : which +
                                     ", the first released. Use the build that wrote it, or remove "

@@ -1,7 +1,5 @@
 #include "log_files.hpp"
 
-#include <pthread.h>
-
 #include <algorithm>
 
 #include "log_records.hpp"
@@ -9,9 +7,6 @@
 namespace clusterkit::sqlite {
 
 namespace {
-
-// An idle node keeps no more.
-constexpr std::uint64_t mostBytes = 16 << 20;
 
 // Whoever needs one entry reads its whole frame, so a frame takes no more entries when it has so many bytes.
 constexpr std::size_t fullFrameBytes = 64 * 1024;
@@ -29,13 +24,6 @@ void syncForGood(File& file) {
   } catch (const Error& e) {
     throw Error(CK_IO, e.what(), e.osErrno());
   }
-}
-
-template <class Segments>
-std::uint64_t bytesIn(const Segments& segments) {
-  std::uint64_t bytes = 0;
-  for (const auto& segment : segments) bytes += segment->size;
-  return bytes;
 }
 
 }  // namespace
@@ -108,10 +96,16 @@ void LogFiles::cut(std::uint64_t from) {
   extents_.push_back(std::move(first));
 }
 
+// Whether the present segment takes a frame of so many bytes.
+bool LogFiles::takes(std::uint64_t space) const {
+  if (live_.empty() || (salting_ && live_.back()->use.salt == 0)) return false;
+  return end_.position + space <= live_.back()->size;
+}
+
 void LogFiles::put(FrameKind kind, std::uint64_t first, std::uint64_t last, std::string_view body,
                    bool withDatabase) {
   const std::uint64_t space = spaceOf(body.size());
-  if (live_.empty() || end_.position + space > live_.back()->size) enterSegment(space);
+  if (!takes(space)) enterSegment(space);
   Frame frame;
   frame.kind = kind;
   frame.first = first;
@@ -125,7 +119,7 @@ void LogFiles::addToSegment(Frame frame, std::string_view body) {
   if (writes_.empty() || writes_.back().segment != segment)
     writes_.push_back({segment, end_.position, std::exchange(memory_, {})});
   frame.before = end_.chain;
-  frame.segment = segment->number;
+  frame.stamp = segment->use.stamp();
   frame.step = step_;
   frame.offset = static_cast<std::uint32_t>(end_.position);
   end_.chain = addFrame(writes_.back().bytes, frame, body);
@@ -133,62 +127,18 @@ void LogFiles::addToSegment(Frame frame, std::string_view body) {
 }
 
 void LogFiles::enterSegment(std::uint64_t space) {
+  Frame header;
+  header.first = salting_ ? drawSalt() : 0;
   SegmentPtr next = freeSegment(spaceOf(0) + space);
-  next->number = ++lastNumber_;
+  next->use = {++lastNumber_, header.first};
   live_.push_back(std::move(next));
   end_.segments = live_.size();
   end_.position = 0;
-  addToSegment(Frame(), {});
-}
-
-// One without a file gets it with the commit: a full disk shows there, and until then all that was taken
-// can be read.
-LogFiles::SegmentPtr LogFiles::freeSegment(std::uint64_t space) {
-  const auto found =
-      std::find_if(free_.begin(), free_.end(), [space](const SegmentPtr& s) { return s->size >= space; });
-  if (found == free_.end()) {
-    auto segment = std::make_shared<Segment>();
-    segment->size = std::max(space, segmentBytes_);
-    return segment;
-  }
-  SegmentPtr segment = *found;
-  free_.erase(found);
-  return segment;
-}
-
-// Null when there is none, or there was no room for it: there may be some by now.
-LogFiles::SegmentPtr LogFiles::takeSpare() {
-  try {
-    return spare_.valid() ? spare_.get() : nullptr;
-  } catch (const Error& e) {
-    if (e.status() != CK_NO_SPACE) throw;
-    return nullptr;
-  }
-}
-
-void LogFiles::giveFile(Segment& segment) {
-  SegmentPtr made = takeSpare();
-  if (made && made->size < segment.size) free_.push_back(std::exchange(made, nullptr));
-  if (!made) made = Segment::make(nextPath(), segment.size);
-  segment.file = std::move(made->file);
-  segment.size = made->size;
-}
-
-// Made before it is needed, and on a thread of its own, so that no commit waits for it.
-void LogFiles::prepareSpare() {
-  if (!free_.empty() || spare_.valid() || end_.position < live_.back()->size / 2) return;
-  try {
-    spare_ = std::async(std::launch::async, [path = nextPath(), size = segmentBytes_] {
-      pthread_setname_np(pthread_self(), "ck-segment");
-      return Segment::make(path, size);
-    });
-  } catch (const std::system_error&) {
-    // No thread can be had now: the next segment is made when it is needed.
-  }
+  addToSegment(header, {});
 }
 
 void LogFiles::commit(bool withDatabase) {
-  put(FrameKind::Commit, live_.front()->number, end_.last, {}, withDatabase);
+  put(FrameKind::Commit, live_.front()->use.number, end_.last, {}, withDatabase);
   writeAndSync();
   prepareSpare();
 }
@@ -237,7 +187,7 @@ void LogFiles::release(std::uint64_t step) {
   const SegmentPtr needed = oldestNeeded();
   begin(step);
   try {
-    put(FrameKind::Commit, needed->number, end_.last, {});
+    put(FrameKind::Commit, needed->use.number, end_.last, {});
     writeAndSync();
   } catch (...) {
     rollback();
@@ -250,13 +200,6 @@ void LogFiles::release(std::uint64_t step) {
   end_.segments = live_.size();
   begin(step);
   removeExcess();
-}
-
-void LogFiles::removeExcess() {
-  while (!free_.empty() && bytesIn(live_) + bytesIn(free_) > mostBytes) {
-    removeFile(free_.back()->file.path());
-    free_.pop_back();
-  }
 }
 
 std::string LogFiles::bytesOf(const Extent& extent) const {

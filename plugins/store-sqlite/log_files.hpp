@@ -6,6 +6,7 @@
 #pragma once
 
 #include <future>
+#include <set>
 
 #include "log.hpp"
 #include "log_frames.hpp"
@@ -20,6 +21,10 @@ class LogFiles final : public Log {
   LogFiles(std::filesystem::path folder, Sync sync, std::uint64_t segmentBytes = Segment::usualSize);
   // Makes the folder anew, for a log that has no files yet.
   void create();
+  // What is written from now on goes to segments with a salt, which format 4 does not know.
+  void startSalting() { salting_ = true; }
+  // Makes sure that there is a file for the next segment. Between two transactions.
+  void reserveSegment();
 
   bool isInDatabase() const override { return false; }
   Scan scan(LogBase base, std::uint64_t step) override;
@@ -60,6 +65,7 @@ class LogFiles final : public Log {
   };
   class Replay;  // log_files_scan.cpp
 
+  bool takes(std::uint64_t space) const;
   void put(FrameKind kind, std::uint64_t first, std::uint64_t last, std::string_view body,
            bool withDatabase = false);
   void addToSegment(Frame frame, std::string_view body);
@@ -79,11 +85,12 @@ class LogFiles final : public Log {
   const std::filesystem::path folder_;
   const Sync sync_;
   const std::uint64_t segmentBytes_;
+  bool salting_ = false;
   std::vector<SegmentPtr> live_, free_;  // oldest first
   std::future<SegmentPtr> spare_;        // on its way
   std::uint64_t lastNumber_ = 0, lastPath_ = 0;
   std::deque<Extent> extents_;
-  std::vector<SegmentPtr> damaged_;  // as the scan found them
+  std::set<std::filesystem::path> suspects_;  // files that may hold what the scan has not reached
 
   std::uint64_t step_ = 0;
   End end_, saved_;            // now, and before the open transaction

@@ -12,6 +12,9 @@ namespace {
 
 constexpr std::string_view prefix = "segment-";
 
+// Numbers that one start skips at most, so that no value can use them up.
+constexpr std::uint64_t mostSkipped = std::uint64_t{1} << 32;
+
 // The number in "segment-7"; 0 for other names.
 std::uint64_t numberIn(const std::string& name) {
   std::uint64_t number = 0;
@@ -49,6 +52,8 @@ class LogFiles::Replay {
     std::vector<std::pair<const Found*, const Frame*>> frames;  // the last one is its commit
   };
 
+  void lookAt(const std::filesystem::path& path);
+  std::uint64_t lastNumber() const;
   const Found* oldest() const;
   const Found* next();
   bool continuesAt(std::uint64_t before);
@@ -60,7 +65,8 @@ class LogFiles::Replay {
 
   LogFiles& log_;
   const std::uint64_t known_, databaseStep_;
-  std::vector<Found> found_;  // by number
+  std::vector<Found> found_;         // by number
+  std::set<std::uint64_t> claimed_;  // stamps, also those in values
   const Found* present_ = nullptr;
   std::uint64_t position_ = 0, chain_ = 0;  // behind the last frame that was read
   Transaction open_;
@@ -73,23 +79,37 @@ void LogFiles::Replay::look() {
     const std::uint64_t number = numberIn(entry.path().filename().string());
     if (number == 0) continue;
     log_.lastPath_ = std::max(log_.lastPath_, number);
-    SegmentPtr segment = Segment::open(entry.path());
-    segment->file.sync();  // see Journal::settle()
-    segment->file.dropCached();
-    std::vector<Frame> frames = framesOf(segment->file.read(0, segment->size));
-    if (frames.empty()) {
-      if (segment->size < log_.segmentBytes_)
-        removeFile(entry.path());  // its maker was interrupted
-      else
-        log_.free_.push_back(std::move(segment));
-      continue;
-    }
-    segment->number = frames.front().segment;
-    log_.lastNumber_ = std::max(log_.lastNumber_, segment->number);
-    found_.push_back({std::move(segment), std::move(frames)});
+    lookAt(entry.path());
   }
+  syncFolder(log_.folder_);  // the maker of a file may have been killed before its name was on the disk
   std::sort(found_.begin(), found_.end(),
-            [](const Found& a, const Found& b) { return a.segment->number < b.segment->number; });
+            [](const Found& a, const Found& b) { return a.segment->use.number < b.segment->use.number; });
+  log_.lastNumber_ = lastNumber();
+}
+
+void LogFiles::Replay::lookAt(const std::filesystem::path& path) {
+  SegmentPtr segment = Segment::open(path);
+  segment->file.sync();  // see Journal::settle()
+  segment->file.dropCached();
+  const std::string bytes = segment->file.read(0, segment->size);
+  if (!log_.salting_) claimed_.merge(stampsClaimedIn(bytes));
+  if (std::vector<Frame> frames = framesOf(bytes); !frames.empty()) {
+    segment->use = useOf(frames.front());
+    found_.push_back({std::move(segment), std::move(frames)});
+  } else if (segment->size < log_.segmentBytes_) {
+    removeFile(path);  // its maker was interrupted
+  } else {
+    if (bytes.find_first_not_of('\0') != std::string::npos) log_.suspects_.insert(path);
+    log_.free_.push_back(std::move(segment));
+  }
+}
+
+// A torn write may have left frames without their header. Version 0.2.0, to which a folder of format 4 can go
+// back, takes them for a use of their file, so their number must not be given again.
+std::uint64_t LogFiles::Replay::lastNumber() const {
+  const std::uint64_t known = found_.empty() ? 0 : found_.back().segment->use.number;
+  const auto beyond = claimed_.upper_bound(known + mostSkipped);
+  return beyond == claimed_.begin() ? known : std::max(known, *std::prev(beyond));
 }
 
 // The number that commits name only rises.
@@ -98,15 +118,15 @@ const LogFiles::Replay::Found* LogFiles::Replay::oldest() const {
   for (const Found& found : found_)
     for (const Frame& frame : found.frames)
       if (frame.kind == FrameKind::Commit) number = std::max(number, frame.first);
-  const auto first =
-      std::find_if(found_.begin(), found_.end(), [&](const Found& f) { return f.segment->number == number; });
+  const auto first = std::find_if(found_.begin(), found_.end(),
+                                  [&](const Found& f) { return f.segment->use.number == number; });
   return first == found_.end() ? nullptr : &*first;
 }
 
 // The newest of those that continue what was read.
 const LogFiles::Replay::Found* LogFiles::Replay::next() {
   for (auto found = found_.rbegin(); found != found_.rend(); ++found) {
-    if (found->segment->number <= present_->segment->number) break;
+    if (found->segment->use.number <= present_->segment->use.number) break;
     if (found->frames.front().offset == 0 && continuesAt(found->frames.front().before)) return &*found;
   }
   return nullptr;
@@ -132,6 +152,7 @@ void LogFiles::Replay::run() {
     if (std::find(log_.live_.begin(), log_.live_.end(), found.segment) == log_.live_.end())
       log_.free_.push_back(found.segment);
   log_.end_.segments = log_.live_.size();
+  if (present_ != nullptr) log_.suspects_.insert(present_->segment->file.path());
 }
 
 void LogFiles::Replay::follow(const Found& found) {
@@ -162,7 +183,7 @@ void LogFiles::Replay::take(const Transaction& transaction) {
         scan.lastStep = frame->step;
         commits_.push_back(frame->crc);
         log_.end_.chain = frame->crc;
-        log_.end_.position = frame->offset + spaceOf(frame->size);
+        log_.end_.position = endOf(*frame);
         break;
     }
   }
@@ -194,13 +215,11 @@ bool LogFiles::Replay::hasLost() const {
 }
 
 void LogFiles::Replay::addLost() {
-  if (present_ != nullptr) log_.damaged_.push_back(present_->segment);
   forLost([this](const Found& found, const Frame& frame) {
     scan.highestSeen = std::max(scan.highestSeen, frame.last);
     scan.highestStep = std::max(scan.highestStep, frame.step);
     if (frame.kind == FrameKind::Hard) takeHard(found, frame);
-    if (log_.damaged_.empty() || log_.damaged_.back() != found.segment)
-      log_.damaged_.push_back(found.segment);
+    log_.suspects_.insert(found.segment->file.path());
   });
 }
 
@@ -233,15 +252,13 @@ Log::Scan LogFiles::scan(LogBase base, std::uint64_t step) {
 
 // Beside each of them, as "segment-7.damaged".
 void LogFiles::keepDamaged() {
-  const auto copyOf = [](const SegmentPtr& segment) { return segment->file.path().string() + ".damaged"; };
-  const std::vector<SegmentPtr> damaged = std::exchange(damaged_, {});
+  const auto copyOf = [](const std::filesystem::path& file) { return file.string() + ".damaged"; };
   try {
-    for (const SegmentPtr& segment : damaged)
-      std::filesystem::copy_file(segment->file.path(), copyOf(segment),
-                                 std::filesystem::copy_options::overwrite_existing);
+    for (const std::filesystem::path& file : suspects_)
+      std::filesystem::copy_file(file, copyOf(file), std::filesystem::copy_options::overwrite_existing);
   } catch (const std::filesystem::filesystem_error&) {
     std::error_code ignored;  // they may take the room that the repair needs
-    for (const SegmentPtr& segment : damaged) std::filesystem::remove(copyOf(segment), ignored);
+    for (const std::filesystem::path& file : suspects_) std::filesystem::remove(copyOf(file), ignored);
     throw;
   }
 }

@@ -1,6 +1,5 @@
 #include "log_frames.hpp"
 
-#include <algorithm>
 #include <bit>
 #include <clusterkit/checksum.hpp>
 #include <cstring>
@@ -18,6 +17,42 @@ std::uint64_t crcOf(const Frame& frame, std::string_view body) {
   return crc.value();
 }
 
+// Whatever stands there, unchecked. Nothing behind the end.
+std::optional<Frame> headAt(std::string_view bytes, std::uint64_t offset) {
+  Frame head;
+  if (offset + sizeof head > bytes.size()) return std::nullopt;
+  std::memcpy(&head, bytes.data() + offset, sizeof head);
+  return head;
+}
+
+// The stamp is compared first: a value full of heads would otherwise cost a long checksum for each of them.
+std::optional<Frame> frameAt(std::string_view segment, std::uint64_t offset, std::uint64_t stamp) {
+  const auto head = headAt(segment, offset);
+  return head && head->stamp == stamp ? frameIn(segment.substr(offset), offset) : std::nullopt;
+}
+
+// No value has the salt, so each frame with the header's stamp is one, wherever it stands.
+std::optional<Frame> nextByStamp(std::string_view segment, const Frame& frame) {
+  for (std::uint64_t at = endOf(frame); at < segment.size(); at += sizeof frame)
+    if (const auto next = frameAt(segment, at, frame.stamp)) return next;
+  return std::nullopt;
+}
+
+// Without a salt a value can have the stamp, but it cannot know the checksum of a frame that was written later.
+// So this follows the chain and never searches. It steps over one damaged frame whose size is intact.
+std::optional<Frame> nextByChain(std::string_view segment, const Frame& frame) {
+  const std::uint64_t at = endOf(frame);
+  if (const auto next = frameAt(segment, at, frame.stamp); next && next->before == frame.crc) return next;
+  auto damaged = headAt(segment, at);
+  if (!damaged) return std::nullopt;
+  const auto behind = frameAt(segment, at + spaceOf(damaged->size), frame.stamp);
+  if (!behind) return std::nullopt;
+  if (damaged->before == frame.crc && behind->before == damaged->crc) return behind;
+  damaged->before = frame.crc;  // one of these two checksums may be what is damaged
+  const std::uint64_t written = crcOf(*damaged, segment.substr(at + sizeof frame, damaged->size));
+  return behind->before == written ? behind : std::nullopt;
+}
+
 }  // namespace
 
 std::uint64_t addFrame(std::string& out, Frame frame, std::string_view body) {
@@ -31,26 +66,24 @@ std::uint64_t addFrame(std::string& out, Frame frame, std::string_view body) {
 }
 
 std::optional<Frame> frameIn(std::string_view bytes, std::uint64_t offset) {
-  Frame frame;
-  if (bytes.size() < sizeof frame) return std::nullopt;
-  std::memcpy(&frame, bytes.data(), sizeof frame);
-  const bool fits = frame.segment != 0 && frame.offset == offset && frame.size <= bytes.size() - sizeof frame;
-  if (!fits || frame.crc != crcOf(frame, bytes.substr(sizeof frame, frame.size))) return std::nullopt;
-  return frame;
+  const auto frame = headAt(bytes, 0);
+  if (!frame || frame->offset != offset || frame->size > bytes.size() - sizeof(Frame)) return std::nullopt;
+  return frame->crc == crcOf(*frame, bytes.substr(sizeof(Frame), frame->size)) ? frame : std::nullopt;
 }
 
 std::vector<Frame> framesOf(std::string_view segment) {
+  std::optional<Frame> frame = frameIn(segment, 0);
+  const auto next = frame && useOf(*frame).salt != 0 ? nextByStamp : nextByChain;
   std::vector<Frame> frames;
-  std::uint64_t newest = 0;
-  for (std::uint64_t at = 0; at < segment.size();) {
-    const auto frame = frameIn(segment.substr(at), at);
-    at += spaceOf(frame ? frame->size : 0);
-    if (!frame) continue;
-    frames.push_back(*frame);
-    newest = std::max(newest, frame->segment);
-  }
-  std::erase_if(frames, [newest](const Frame& frame) { return frame.segment != newest; });
+  for (; frame; frame = next(segment, *frame)) frames.push_back(*frame);
   return frames;
+}
+
+std::set<std::uint64_t> stampsClaimedIn(std::string_view segment) {
+  std::set<std::uint64_t> stamps;
+  for (std::uint64_t at = 0; const auto head = headAt(segment, at); at += sizeof(Frame))
+    if (head->offset == at) stamps.insert(head->stamp);
+  return stamps;
 }
 
 }  // namespace clusterkit::sqlite

@@ -42,7 +42,8 @@ Verdict judge(const Evidence& e) {
   Verdict v;
   const std::uint64_t foundStep = std::max(e.control.step, e.lastStep);
   const LogShape::Position end = e.shape.end();
-  const bool behindMark = e.mark && (foundStep < e.mark->step || controlIsStale(e));
+  v.endsBeforeMark = e.mark && foundStep < e.mark->step;
+  const bool behindMark = e.mark && (v.endsBeforeMark || controlIsStale(e));
   const bool beforeMark =
       e.mark && foundStep <= e.mark->step;  // later truncations cannot explain a shorter log
 

@@ -28,6 +28,7 @@ struct Verdict {
   ck_hard_state hard{};         // the newest that was acknowledged
   std::uint64_t step = 0;       // the newest transaction that was acknowledged or found
   std::uint64_t highWater = 0;  // the last index that was ever acknowledged, as far as it is known
+  bool endsBeforeMark = false;  // an acknowledged transaction was not found
   std::string missing;          // why acknowledged work is missing; empty = all is there
   std::string refusal;          // why the store must not be opened at all; empty = it may
 

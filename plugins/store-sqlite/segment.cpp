@@ -1,6 +1,9 @@
 #include "segment.hpp"
 
+#include <sys/random.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <string>
 
 namespace clusterkit::sqlite {
@@ -26,6 +29,15 @@ std::shared_ptr<Segment> Segment::open(const std::filesystem::path& path) {
   segment->file = File(path, File::Mode::readWrite);
   segment->size = segment->file.size();
   return segment;
+}
+
+std::uint64_t drawSalt() {
+  std::uint64_t salt = 0;
+  while (salt == 0) {
+    const int error = ::getrandom(&salt, sizeof salt, 0) < 0 ? errno : 0;
+    if (error != 0 && error != EINTR) throw Error(CK_IO, "cannot draw a salt: " + systemReason(error), error);
+  }
+  return salt;
 }
 
 }  // namespace clusterkit::sqlite

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "file.hpp"
+#include "log_frames.hpp"
 
 namespace clusterkit::sqlite {
 
@@ -18,7 +19,10 @@ struct Segment {
 
   File file;  // not open: there will be one
   std::uint64_t size = 0;
-  std::uint64_t number = 0;  // of its newest life
+  SegmentUse use;  // the newest
 };
+
+// Random, and not 0.
+std::uint64_t drawSalt();
 
 }  // namespace clusterkit::sqlite

@@ -160,9 +160,10 @@ void SqliteStore::metaGet(const char* name, ck_token token) {
   writer_->push(ReadMeta{name, token});
 }
 
-// Versions of level 0 read only a log in the database.
+// Versions of level 0 read only a log in the database, and those of level 1 no salts.
 void SqliteStore::levelReached(std::uint64_t level) {
-  if (state_ == State::open && level >= 1) writer_->moveLogToFiles();
+  if (state_ != State::open || level == 0) return;
+  writer_->allowFormat(level == 1 ? Journal::formatWithFiles : Journal::formatWithSalts);
 }
 
 const void* SqliteStore::extension(const char* wanted) {

@@ -9,7 +9,7 @@ namespace {
 // How long a batch without SYNC may wait for company.
 constexpr auto lazyDelay = std::chrono::milliseconds(20);
 
-constexpr auto moveRetry = std::chrono::minutes(1);
+constexpr auto upgradeRetry = std::chrono::minutes(1);
 
 bool waitsForCompany(const Step& step) {
   const auto* batch = std::get_if<std::unique_ptr<Batch>>(&step);
@@ -53,9 +53,10 @@ void Writer::push(Step step) {
   if (mustWake) wake_.notify_one();
 }
 
-void Writer::moveLogToFiles() {
+void Writer::allowFormat(int format) {
   const std::lock_guard lock(mutex_);
-  movesLog_ = urgent_ = true;
+  allowedFormat_ = format;
+  urgent_ = true;
   wake_.notify_one();
 }
 
@@ -241,33 +242,33 @@ void Writer::settle(Group& group) {
 void Writer::maintain() {
   bool idle = false;
   bool lacks = false;
-  bool movesLog = false;
+  int format = Journal::formatWithRows;
   {
     const std::lock_guard lock(mutex_);
     if (failure_) return;
     idle = queue_.empty();
     lacks = lack_ != CK_OK;
-    movesLog = movesLog_ && !stopping_;
+    if (!stopping_) format = allowedFormat_;
   }
   if (!journal_.markIsSynced() && Clock::now() >= markDue_) journal_.syncMark();
   if (lacks) return;
-  if (movesLog && journal_.logIsShort() && Clock::now() >= moveAt_) moveLog();
+  if (journal_.upgradeIsDue(format) && Clock::now() >= upgradeAt_) upgrade(format);
   if (!journal_.checkpointIsDue(idle ? Journal::Load::idle : Journal::Load::busy)) return;
   if (!journal_.checkpoint())
     host_.log(CK_LOG_WARN, "store_checkpoint_put_off", {{"reason", "no room on the disk, or in memory"}});
 }
 
-// Without room for it the log stays where it is, and serves there.
-void Writer::moveLog() {
+// Without room for it the log stays as it is, and serves so.
+void Writer::upgrade(int format) {
   try {
-    journal_.moveLogToFiles();
+    journal_.upgrade(format);
   } catch (const Error& e) {
     if (e.status() != CK_NO_SPACE && e.status() != CK_AGAIN) throw;
-    moveAt_ = Clock::now() + moveRetry;
-    return host_.log(CK_LOG_WARN, "store_log_stays_in_database", {{"reason", e.what()}});
+    upgradeAt_ = Clock::now() + upgradeRetry;
+    const bool inDatabase = journal_.format() == Journal::formatWithRows;
+    host_.log(CK_LOG_WARN, inDatabase ? "store_log_stays_in_database" : "store_log_stays_unsalted",
+              {{"reason", e.what()}});
   }
-  const std::lock_guard lock(mutex_);
-  movesLog_ = false;
 }
 
 // The reason goes to the host before a submit can be refused because of it: what is heard first names the

@@ -55,8 +55,8 @@ class Writer {
   // FATAL. [any]
   ck_status admits();
   void push(Step step);  // [any]
-  // The log may leave the database. Done once it is short and nothing else waits for room or memory. [any]
-  void moveLogToFiles();
+  // The folder may take this format. Done once that is due and nothing else waits for room or memory. [any]
+  void allowFormat(int format);
   // Writes what is queued, closes the journal, then calls `stopped` on its own thread. [any]
   void stop(std::function<void()> stopped);
   void join();
@@ -76,7 +76,7 @@ class Writer {
   void putOff(const Error& why);
   void settle(Group& group);
   void maintain();
-  void moveLog();
+  void upgrade(int format);
   void fail(Group& group, const ck_error& why);
   void failTokens(Group& group, const ck_error& why);
   void finish(Group& group);
@@ -86,7 +86,7 @@ class Writer {
   const Upcalls upcalls_;
   Journal journal_;                // writer's thread only, and so are the next four
   std::uint64_t lastDurable_ = 0;  // seq
-  Clock::time_point retryAt_{}, markDue_{}, moveAt_{};
+  Clock::time_point retryAt_{}, markDue_{}, upgradeAt_{};
 
   std::mutex mutex_;
   std::condition_variable wake_;
@@ -96,7 +96,7 @@ class Writer {
   std::uint64_t bytes_ = 0;                   // of all batches that are not yet written
   ck_status lack_ = CK_OK;                    // NO_SPACE: of room on the disk; AGAIN: of memory
   bool refused_ = false, stopping_ = false;
-  bool movesLog_ = false;
+  int allowedFormat_ = Journal::formatWithRows;
   std::optional<ck_error> failure_;
   std::function<void()> stopped_;
 

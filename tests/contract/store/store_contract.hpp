@@ -44,6 +44,7 @@ class StoreContract : public testing::TestWithParam<std::string> {
 inline std::string nameOfStore(const testing::TestParamInfo<std::string>& info) { return info.param; }
 
 #define CLUSTERKIT_EVERY_STORE(suite) \
-  INSTANTIATE_TEST_SUITE_P(Stores, suite, testing::Values("sqlite", "sqlite_files", "memory"), nameOfStore)
+  INSTANTIATE_TEST_SUITE_P(           \
+      Stores, suite, testing::Values("sqlite", "sqlite_unsalted", "sqlite_files", "memory"), nameOfStore)
 
 }  // namespace clusterkit::contract

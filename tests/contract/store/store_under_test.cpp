@@ -91,6 +91,7 @@ StoreUnderTest::StoreUnderTest(const std::string& name, const std::filesystem::p
   table_ = instance_->iface<ck_store_1>(CK_STORE_KIND);
   if (table_ == nullptr) throw std::runtime_error("the store lacks " CK_STORE_KIND);
   if (name != id) upgrade_ = instance_->iface<ck_store_upgrade_1>(CK_STORE_UPGRADE);
+  level_ = name.ends_with("_unsalted") ? 1 : 2;
 }
 
 StoreUnderTest::Opened StoreUnderTest::open() {
@@ -103,7 +104,7 @@ StoreUnderTest::Opened StoreUnderTest::open() {
     opened.snapshotConfig = view(opened.image.snapshot.config);
   }
   if (c.status == CK_OK && upgrade_ != nullptr) {
-    upgrade_->level_reached(self(), 1);
+    upgrade_->level_reached(self(), level_);
     for (int turn = 0; turn < 2; ++turn) {  // it takes its new form between the two
       const ck_token read = host_.issue();
       table_->meta_get(self(), "none", read);

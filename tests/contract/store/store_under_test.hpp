@@ -63,7 +63,7 @@ class TempFolder {
 class StoreUnderTest {
  public:
   using Options = std::map<std::string, std::string>;
-  // "sqlite_files" is "sqlite" in a cluster whose feature level lets it keep its log in files.
+  // "sqlite_files" is "sqlite" at feature level 2, with its log in files; "sqlite_unsalted" at level 1.
   StoreUnderTest(const std::string& id, const std::filesystem::path& dataDir, Options options = {});
 
   struct Opened {
@@ -134,6 +134,7 @@ class StoreUnderTest {
   std::unique_ptr<PluginInstance> instance_;  // last: its threads use what is above
   const ck_store_1* table_ = nullptr;
   const ck_store_upgrade_1* upgrade_ = nullptr;  // null: the level is not told
+  std::uint64_t level_ = 0;
 };
 
 }  // namespace clusterkit::contract

@@ -7,7 +7,8 @@ add_dependencies(store_sqlite_test store-sqlite)
 # Its own program, because it stands in front of the C library's file calls: the plugin and SQLite must find
 # them among its exported symbols.
 clusterkit_test(store_sqlite_power_test OWN_HEADERS LABEL unit TIMEOUT 300
-  SOURCES disk_model.cpp full_at_any_change_test.cpp journal_random_test.cpp move_to_files_test.cpp power_loss_test.cpp store_model.cpp volatile_calls.cpp volatile_disk.cpp
+  SOURCES disk_model.cpp format_upgrade_test.cpp full_at_any_change_test.cpp journal_random_test.cpp look_alike_test.cpp look_alikes.cpp
+          power_loss_test.cpp store_model.cpp volatile_calls.cpp volatile_disk.cpp
   LINK store_under_test store_sqlite_parts ${CMAKE_DL_LIBS})
 set_target_properties(store_sqlite_power_test PROPERTIES ENABLE_EXPORTS ON)
 add_dependencies(store_sqlite_power_test store-sqlite)

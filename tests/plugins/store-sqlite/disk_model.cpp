@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <fstream>
-#include <iterator>
 #include <set>
+#include <sstream>
 #include <utility>
 
 namespace clusterkit::sqlite {
@@ -15,8 +15,9 @@ constexpr std::uint64_t sector = 512;
 std::string parentOf(const std::string& path) { return std::filesystem::path(path).parent_path().string(); }
 
 std::string contentOf(const std::filesystem::path& path) {
-  std::ifstream in(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
+  std::ostringstream content;
+  content << std::ifstream(path, std::ios::binary).rdbuf();
+  return std::move(content).str();
 }
 
 }  // namespace

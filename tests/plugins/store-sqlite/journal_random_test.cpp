@@ -1,14 +1,14 @@
 // Lives of a journal whose log is in small files: full disks, given up transactions, truncations,
-// compactions, and power that is lost at any change. What it holds afterwards is what it held after some
+// compactions, values in the shape of frames, the upgrade to salts, and power that is lost at any change. What it holds afterwards is what it held after some
 // transaction, and none that was acknowledged is missing.
 #include <gtest/gtest.h>
 
 #include <mutex>
-#include <numeric>
 #include <random>
 
 #include "contract/store/store_under_test.hpp"
 #include "journal.hpp"
+#include "look_alikes.hpp"
 #include "volatile_disk.hpp"
 
 namespace clusterkit::sqlite {
@@ -40,12 +40,15 @@ std::string textOf(const Held& held) {
   return text + "\n";
 }
 
+enum class Values { Plain, AlsoLookAlikes };
+
 class JournalLife {
  public:
-  explicit JournalLife(std::uint64_t seed) : random_(seed) {}
+  JournalLife(std::uint64_t seed, Values values) : random_(seed), values_(values) {}
 
   // What the folder holds must be one of the states since the last that was acknowledged.
   void begin(const fs::path& folder) {
+    folder_ = folder;
     journal_ = std::make_unique<Journal>(JournalOptions{folder, "full", 50, 32 * 1024});
     const Journal::Opened opened = journal_->open();
     ASSERT_FALSE(opened.verdict.repairing()) << opened.verdict.missing;
@@ -56,8 +59,9 @@ class JournalLife {
                                         << textOf(states_.back());
     remember({*known});
     ended_ = false;
-    journal_->moveLogToFiles();
+    journal_->upgrade(Journal::formatWithFiles);
   }
+  void salt() { journal_->upgrade(Journal::formatWithSalts); }
   void end() { journal_.reset(); }
   bool ended() const { return ended_; }
   // What it may hold if power is lost now. [any]
@@ -74,7 +78,8 @@ class JournalLife {
   void step(VolatileDisk& disk) {
     const Held before = states_.back();
     Held next = before;
-    const std::vector<BatchOf> group = randomGroup(next);
+    const bool alike = values_ == Values::AlsoLookAlikes && random_() % 6 == 0;
+    const std::vector<BatchOf> group = alike ? lookAlikeGroup(next) : randomGroup(next);
     const bool full = random_() % 8 == 0;
     if (full) disk.fillAt(1 + random_() % 3, needsRoom);
     remember({before, next});
@@ -97,6 +102,15 @@ class JournalLife {
   static bool needsRoom(VolatileDisk::Change kind, const std::string& path) {
     if (path.find("/segment-") != std::string::npos) return kind == VolatileDisk::Change::make;
     return kind == VolatileDisk::Change::write && path.find("store.db") != std::string::npos;
+  }
+  // With a named value, the transaction may be written to the log and come to nothing all the same.
+  std::vector<BatchOf> lookAlikeGroup(Held& state) {
+    state.log.push_back(
+        {state.last() + 1, ++term_, lookAlikesFor(folder_, 500 + random_() % 12'000, random_)});
+    std::vector<BatchOf> group(1);
+    group.front().entry(state.log.back());
+    if (random_() % 2 == 0) group.front().meta("value", state.value = std::to_string(random_()));
+    return group;
   }
   std::vector<BatchOf> randomGroup(Held& state) {
     std::vector<BatchOf> group(1 + random_() % 3);
@@ -155,6 +169,8 @@ class JournalLife {
   }
 
   std::mt19937_64 random_;
+  const Values values_;
+  fs::path folder_;
   std::unique_ptr<Journal> journal_;
   std::vector<Held> states_{Held()};
   mutable std::mutex mutex_;  // of states_, which the log's own thread may ask for
@@ -162,38 +178,56 @@ class JournalLife {
   bool ended_ = false;
 };
 
-TEST(RandomJournal, HoldsWhatItAcknowledgedThroughEverything) {
-  std::vector<std::uint64_t> seeds(12);
-  std::iota(seeds.begin(), seeds.end(), 1);
-  seeds.push_back(2312);  // a transaction given up behind one that only the database vouched for
-  for (const std::uint64_t seed : seeds) {
-    TempFolder folder(contract::memoryFolder());
-    std::mt19937_64 random(seed);
-    JournalLife life(seed);
-    fs::path data = folder.path() / "0";
-    fs::create_directory(data);
-    for (int round = 1; round <= 25; ++round) {
-      SCOPED_TRACE("seed " + std::to_string(seed) + ", round " + std::to_string(round));
-      const fs::path image = folder.path() / std::to_string(round);
-      const bool powerIsLost = random() % 3 != 0;
-      {
-        VolatileDisk disk(data);
-        life.begin(data / "store");
-        if (testing::Test::HasFatalFailure()) return;
-        std::vector<Held> left;
-        if (powerIsLost) disk.losePowerAt(1 + random() % 120, image, random(), [&] { left = life.states(); });
-        for (int i = 0; i < 40 && !disk.hasLostPower() && !life.ended(); ++i) {
-          life.step(disk);
-          if (testing::Test::HasFatalFailure()) return;
-        }
-        life.end();
-        if (!disk.hasLostPower()) continue;
-        life.remember(std::move(left));
-      }
-      fs::remove_all(data);
-      data = image;
+constexpr int roundsOfALife = 25;
+
+// Its folder has format 4 until the round `salted`, and takes format 5 while power may be lost. `bare` counts
+// the starts that had look-alikes outside of any frame.
+void live(std::uint64_t seed, Values values, int salted, int& bare) {
+  TempFolder folder(contract::memoryFolder());
+  std::mt19937_64 random(seed);
+  JournalLife life(seed, values);
+  fs::path data = folder.path() / "0";
+  fs::create_directory(data);
+  for (int round = 1; round <= roundsOfALife; ++round) {
+    SCOPED_TRACE("seed " + std::to_string(seed) + ", round " + std::to_string(round));
+    const fs::path image = folder.path() / std::to_string(round);
+    const bool powerIsLost = random() % 3 != 0;
+    {
+      VolatileDisk disk(data);
+      ASSERT_NO_FATAL_FAILURE(life.begin(data / "store"));
+      bare += hasBareLookAlikes(data / "store") ? 1 : 0;
+      std::vector<Held> left;
+      const std::uint64_t changes = round == salted ? 20 : 120;
+      if (powerIsLost)
+        disk.losePowerAt(1 + random() % changes, image, random(), [&] { left = life.states(); });
+      if (round >= salted) life.salt();
+      for (int i = 0; i < 40 && !disk.hasLostPower() && !life.ended(); ++i)
+        ASSERT_NO_FATAL_FAILURE(life.step(disk));
+      life.end();
+      if (!disk.hasLostPower()) continue;
+      life.remember(std::move(left));
     }
+    fs::remove_all(data);
+    data = image;
   }
+}
+
+TEST(RandomJournal, HoldsWhatItAcknowledgedThroughEverything) {
+  constexpr int seeds = 4;
+  for (const int salted : {1, roundsOfALife / 2, roundsOfALife + 1}) {
+    SCOPED_TRACE("salts from round " + std::to_string(salted));
+    int bare = 0;
+    for (int seed = 1; seed <= seeds; ++seed)
+      ASSERT_NO_FATAL_FAILURE(
+          live(static_cast<std::uint64_t>(100 * salted + seed), Values::AlsoLookAlikes, salted, bare));
+    EXPECT_GT(bare, seeds * roundsOfALife / 4);
+  }
+}
+
+TEST(RandomJournal, ForgetsATransactionGivenUpBehindOneThatOnlyTheDatabaseVouchedFor) {
+  int bare = 0;
+  live(2312, Values::Plain, roundsOfALife + 1, bare);
+  EXPECT_EQ(bare, 0);
 }
 
 }  // namespace

@@ -11,13 +11,13 @@ namespace fs = std::filesystem;
 using contract::BatchOf;
 using contract::StoreUnderTest;
 
-class LogInFiles : public Reopen {
+class LogInFiles : public Reopen, public testing::WithParamInterface<std::string> {
  protected:
   StoreUnderTest::Opened restart() {
     if (store) {
       EXPECT_EQ(store->stop(), CK_OK);
     }
-    store = std::make_unique<StoreUnderTest>("sqlite_files", folder.path());
+    store = std::make_unique<StoreUnderTest>(GetParam(), folder.path());
     return store->open();
   }
   void expectWhole(std::uint64_t first, std::uint64_t last) {
@@ -46,8 +46,10 @@ class LogInFiles : public Reopen {
     file << bytes;
   }
 };
+INSTANTIATE_TEST_SUITE_P(, LogInFiles, testing::Values("sqlite_unsalted", "sqlite_files"),
+                         [](const auto& p) { return p.param; });
 
-TEST_F(LogInFiles, CompactionsGiveTheirRoomToWhatFollows) {
+TEST_P(LogInFiles, CompactionsGiveTheirRoomToWhatFollows) {
   ASSERT_EQ(restart().status, CK_OK);
   std::uint64_t last = 0;
   for (int round = 1; round <= 12; ++round) {
@@ -64,7 +66,7 @@ TEST_F(LogInFiles, CompactionsGiveTheirRoomToWhatFollows) {
   expectWhole(last - 4, last);
 }
 
-TEST_F(LogInFiles, AnEntryLargerThanAFileGetsOneOfItsSize) {
+TEST_P(LogInFiles, AnEntryLargerThanAFileGetsOneOfItsSize) {
   ASSERT_EQ(restart().status, CK_OK);
   appendLarge(1, 100);
   appendLarge(2, 9 << 20);
@@ -74,7 +76,7 @@ TEST_F(LogInFiles, AnEntryLargerThanAFileGetsOneOfItsSize) {
   EXPECT_EQ(store->read(2, 3).entries.at(0).bytes.size(), std::size_t{9} << 20);
 }
 
-TEST_F(LogInFiles, WhatWasCutAwayStaysAway) {
+TEST_P(LogInFiles, WhatWasCutAwayStaysAway) {
   ASSERT_EQ(restart().status, CK_OK);
   appendDurably(1, 30, 1);
   ASSERT_EQ(store->submit(BatchOf().truncateFrom(11)), CK_OK);
@@ -87,7 +89,7 @@ TEST_F(LogInFiles, WhatWasCutAwayStaysAway) {
 }
 
 // One bit in turn in every byte of the frames' heads, and in their bodies in short steps.
-TEST_F(LogInFiles, ADamagedByteIsFoundAndNoWrongEntryIsServed) {
+TEST_P(LogInFiles, ADamagedByteIsFoundAndNoWrongEntryIsServed) {
   ASSERT_EQ(restart().status, CK_OK);
   appendOneByOne(1, 12, 1);
   ASSERT_EQ(store->submit(BatchOf().hard(7, 3, 12)), CK_OK);
@@ -122,7 +124,7 @@ TEST_F(LogInFiles, ADamagedByteIsFoundAndNoWrongEntryIsServed) {
 }
 
 // Or the node would vote while its leader still counts on what is lost.
-TEST_F(LogInFiles, DamageIsFoundWithoutTheMarkToo) {
+TEST_P(LogInFiles, DamageIsFoundWithoutTheMarkToo) {
   ASSERT_EQ(restart().status, CK_OK);
   appendOneByOne(1, 12, 1);
   ASSERT_EQ(store->stop(), CK_OK);
@@ -146,7 +148,7 @@ TEST_F(LogInFiles, DamageIsFoundWithoutTheMarkToo) {
 }
 
 // The database has not lost what it knows of the entries that replaced them.
-TEST_F(LogInFiles, EntriesThatCameBackByDamageAreNotTakenForThoseThatWereCommitted) {
+TEST_P(LogInFiles, EntriesThatCameBackByDamageAreNotTakenForThoseThatWereCommitted) {
   for (const std::uint64_t snapshot : {5u, 8u}) {
     SCOPED_TRACE(snapshot);
     store.reset();
@@ -176,7 +178,7 @@ TEST_F(LogInFiles, EntriesThatCameBackByDamageAreNotTakenForThoseThatWereCommitt
   }
 }
 
-TEST_F(LogInFiles, MissingFilesAreRepairing) {
+TEST_P(LogInFiles, MissingFilesAreRepairing) {
   ASSERT_EQ(restart().status, CK_OK);
   appendDurably(1, 12, 1);
   ASSERT_EQ(store->stop(), CK_OK);

@@ -66,7 +66,8 @@ class PowerLoss : public testing::TestWithParam<std::string> {
   static void expectWhole(const fs::path& folder, Model& model, std::uint64_t told,
                           std::uint64_t snapshotTold);
 };
-INSTANTIATE_TEST_SUITE_P(, PowerLoss, testing::Values("sqlite", "sqlite_files", "sqlite_files_alone"),
+INSTANTIATE_TEST_SUITE_P(, PowerLoss,
+                         testing::Values("sqlite", "sqlite_unsalted", "sqlite_files", "sqlite_files_alone"),
                          [](const auto& p) { return p.param; });
 
 void PowerLoss::expectWhole(const fs::path& folder, Model& model, std::uint64_t told,

@@ -1,0 +1,85 @@
+// A folder takes a newer format. The database's commit of `user_version` is the moment of the change.
+#include "journal.hpp"
+#include "log_files.hpp"
+
+namespace clusterkit::sqlite {
+
+namespace {
+
+constexpr std::uint64_t copiedAtOnce = 4 << 20;
+constexpr std::uint64_t fewEntries = 2000;
+
+// Nothing of it counts before the database knows of it, so it may take many commits.
+void copyLog(Log& from, LogFiles& to, std::uint64_t step) {
+  to.begin(step);
+  to.clear(from.base().index);
+  for (std::uint64_t next = from.base().index + 1; next <= from.last();) {
+    const std::unique_ptr<LogSlice> slice = from.read(next, from.last() + 1, copiedAtOnce);
+    std::vector<ck_log_entry>& entries = slice->entries;
+    next += entries.size();
+    std::string records = roomFor(entries);
+    for (ck_log_entry& entry : entries) entry = addRecord(records, entry);
+    to.append(entries);
+    to.commit(false);
+    to.begin(step);
+  }
+  to.commit(false);
+}
+
+}  // namespace
+
+bool Journal::upgradeIsDue(int format) const {
+  if (format <= format_) return false;
+  return !log_->isInDatabase() || compacted_ || log_->last() - log_->base().index <= fewEntries;
+}
+
+void Journal::upgrade(int format) {
+  if (format <= format_) return;
+  log_->isInDatabase() ? moveLogToFiles(format) : saltLog();
+  checkpoint();  // so that no damage to the WAL takes the change back
+}
+
+void Journal::moveLogToFiles(int format) {
+  std::unique_ptr<LogFiles> files = logInFiles(format);
+  std::unique_ptr<Log> rows;
+  begin();
+  try {
+    files->create();
+    copyLog(*log_, *files, control_.step + 1);
+    log_->clear(log_->base().index);
+    rows = std::exchange(log_, std::move(files));
+    commitFormat(format);
+  } catch (const Error& e) {
+    if (rows) log_ = std::move(rows);
+    rollback();
+    files.reset();
+    // After any other failure the database may know them at the next start.
+    std::error_code ignored;
+    if (e.status() == CK_NO_SPACE) std::filesystem::remove_all(options_.folder / "log", ignored);
+    throw;
+  }
+}
+
+// Nothing is copied: a header says whether its segment has a salt, and compactions take the others away.
+void Journal::saltLog() {
+  auto& files = static_cast<LogFiles&>(*log_);
+  files.reserveSegment();  // or a full disk would stop the next write, for which the present segment has room
+  begin();
+  try {
+    commitFormat(formatWithSalts);
+  } catch (...) {
+    rollback();
+    throw;
+  }
+  files.startSalting();
+}
+
+void Journal::commitFormat(int format) {
+  tables();
+  db_->run("PRAGMA user_version=" + std::to_string(format));
+  controlChanged_ = true;
+  commit();
+  format_ = format;
+}
+
+}  // namespace clusterkit::sqlite
