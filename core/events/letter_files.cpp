@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <system_error>
 #include <utility>
@@ -26,6 +27,24 @@ std::string lineOf(const DeadLetters::Letter& letter) {
   std::string line = json.take();
   line += ",\"event\":" + *letter.json + "}\n";
   return line;
+}
+
+// A crash may have left the beginning of a letter, and the next one would be a part of that line. Its event was
+// not acknowledged, and comes again. `size` becomes that of the whole lines.
+int cutTornLine(int fd, off_t& size) {
+  char piece[4096];
+  off_t whole = size;
+  for (bool ended = false; whole > 0 && !ended;) {
+    const off_t length = std::min<off_t>(whole, sizeof piece);
+    const ssize_t got = ::pread(fd, piece, static_cast<std::size_t>(length), whole - length);
+    if (got != length) return got < 0 ? errno : EIO;
+    const std::size_t end = std::string_view(piece, static_cast<std::size_t>(length)).rfind('\n');
+    ended = end != std::string_view::npos;
+    whole -= ended ? length - static_cast<off_t>(end) - 1 : length;
+  }
+  if (whole != size && ::ftruncate(fd, whole) != 0) return errno;
+  size = whole;
+  return 0;
 }
 
 // Appends and syncs; what was written of a line that did not fit is taken back.
@@ -81,10 +100,11 @@ SinkAnswer LetterFiles::write(Place& place, const Letter& letter) {
   if (full || !exists) place.synced.erase(letter.sink);
   if (full) fs::rename(path, place.folder / (letter.sink + ".1.jsonl"), error);
   if (error) return failedAt(path, error.value());
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (fd < 0) return failedAt(path, errno);
   struct stat now {};
-  int failed = ::fstat(fd, &now) != 0 ? errno : append(fd, lineOf(letter), now.st_size);
+  int failed = ::fstat(fd, &now) != 0 ? errno : cutTornLine(fd, now.st_size);
+  if (failed == 0) failed = append(fd, lineOf(letter), now.st_size);
   ::close(fd);
   // A file that is there already may be that of a run which ended before this.
   const bool synced = place.synced.contains(letter.sink);

@@ -34,10 +34,10 @@ using ::testing::UnorderedElementsAre;
 
 class LetterFilesTest : public ::testing::Test {
  protected:
-  Status keep(LetterFiles& files) {
+  Status keep(LetterFiles& files, const std::string& reason = "no") {
     Status status = Status::Unknown;
     synced().clear();
-    files.keep({"audit", nullptr, std::make_shared<const std::string>("{}"), 1, "no", {}},
+    files.keep({"audit", nullptr, std::make_shared<const std::string>("{}"), 1, reason, {}},
                [&](SinkAnswer kept) { status = kept.status; });
     scheduler_.runFor(std::chrono::seconds(0));
     return status;
@@ -65,6 +65,21 @@ TEST_F(LetterFilesTest, AFileThatAKilledRunHasBegunIsMadeDurableByTheNext) {
   LetterFiles files(loop_, workers_, letters_);
   EXPECT_EQ(keep(files), Status::Ok);
   EXPECT_THAT(synced(), UnorderedElementsAre(letters_, folder_.path()));
+}
+
+TEST_F(LetterFilesTest, ALetterThatACrashHasTornIsCutOffHoweverMuchItLooksLikeOthers) {
+  const std::filesystem::path file = letters_ / "audit.jsonl";
+  LetterFiles files(loop_, workers_, letters_);
+  ASSERT_EQ(keep(files), Status::Ok);
+  const std::string plain = test::readFile(file);
+  ASSERT_EQ(keep(files, "\"}\n" + plain + std::string(9000, 'x') + "\n" + plain), Status::Ok);
+  const std::string both = test::readFile(file);
+  EXPECT_EQ(std::ranges::count(both, '\n'), 2);
+  for (const std::size_t size : {std::size_t{5}, plain.size() + 1, plain.size() + 4096, both.size() - 1}) {
+    std::ofstream(file) << both.substr(0, size);
+    ASSERT_EQ(keep(files), Status::Ok);
+    EXPECT_EQ(test::readFile(file), size < plain.size() ? plain : plain + plain) << size;
+  }
 }
 
 }  // namespace
