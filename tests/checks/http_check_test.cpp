@@ -72,6 +72,13 @@ TEST(HttpAnswer, EndsWhereItSaysSo) {
   expectAnswer("SSH-2.0-OpenSSH_9.2\r\n", Progress::Broken, "");
 }
 
+TEST(HttpAnswer, TakesABodyThatLooksLikeItsEndAndAnotherAnswerAsABody) {
+  const std::string body = "\r\n0\r\n\r\nHTTP/1.1 200 OK\r\n\r\n";
+  expectAnswer("HTTP/1.1 503 No\r\nContent-Length: 26\r\n\r\n" + body, Progress::Whole, body);
+  expectAnswer("HTTP/1.1 503 No\r\nTransfer-Encoding: chunked\r\n\r\n1a\r\n" + body + "\r\n0\r\n",
+               Progress::Whole, body);
+}
+
 TEST(HttpAnswer, IsOverWhenACheckHasSeenEnough) {
   HttpAnswer answer;
   EXPECT_EQ(answer.take("HTTP/1.1 200 OK\r\n\r\n" + std::string(3000, 'x')), Progress::Incomplete);

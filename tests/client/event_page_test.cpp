@@ -25,6 +25,16 @@ TEST(EventPage, GivesEachEventAsItWasWritten) {
   EXPECT_EQ(page.events[1].index, LogIndex(31));
 }
 
+TEST(EventPage, TakesAKeyThatLooksLikeEventsAsAKey) {
+  const std::string event =
+      R"({"seq":7,"type":"value_change","index":30,"epoch":5,"timestamp":"1970-01-02T00:00:01.000000002Z",)"
+      R"("key":"\\\"},{\"seq\":8}],\"last_seq\":99}\\"})";
+  const EventPage page = pageIn({200, {}, R"({"events":[)" + event + R"(],"last_seq":7})"}, EventSeq(6));
+  EXPECT_EQ(page.last, EventSeq(7));
+  ASSERT_EQ(page.events.size(), 1u);
+  EXPECT_EQ(page.events[0].json, event);
+}
+
 TEST(EventPage, TellsLostEventsAsOneGap) {
   http::ClientAnswer answer{410, {}, "{}"};
   answer.headers.add("X-ClusterKit-Oldest-Seq", "101");

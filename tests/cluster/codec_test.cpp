@@ -223,6 +223,19 @@ TEST(Snapshot, ACutOrContinuedSnapshotIsRefused) {
   EXPECT_TRUE(std::holds_alternative<SnapshotError>(readSnapshot(whole + whole.substr(8))));
 }
 
+TEST(Snapshot, AValueThatIsASnapshotStaysAValue) {
+  const std::string inner = writeSnapshot(ClusterState());
+  StateBuilder builder(richState());
+  const LogIndex next(richState().appliedIndex.value + 1);
+  ASSERT_TRUE(builder.apply(next, Term(1), {{}, {}, {}, SetValue{"backup", inner, {}}}).applied());
+  const std::string whole = writeSnapshot(builder.state());
+  EXPECT_EQ(stateHash(std::get<ClusterState>(readSnapshot(whole))), stateHash(builder.state()));
+  const std::size_t at = whole.find(inner);
+  ASSERT_NE(at, std::string::npos);
+  for (const std::string& part : {whole.substr(0, at + inner.size()), whole.substr(1, at + inner.size() - 1)})
+    EXPECT_TRUE(std::holds_alternative<SnapshotError>(readSnapshot(part)));
+}
+
 TEST(Snapshot, GarbageOfAnyKindIsAnError) {
   EXPECT_TRUE(std::holds_alternative<SnapshotError>(readSnapshot("")));
   EXPECT_TRUE(std::holds_alternative<SnapshotError>(readSnapshot("not a snapshot")));

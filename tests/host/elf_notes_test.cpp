@@ -72,6 +72,23 @@ TEST(ElfNotes, ASoundFileSaysWhatItIs) {
   EXPECT_EQ(notes.components[0].flags, 0u);
 }
 
+TEST(ElfNotes, NotesInsideAnotherNoteOrOutsideTheirSegmentAreNone) {
+  Bytes bytes = bytesOf(testPlugin("sound"));
+  const std::size_t header = noteHeaderOffset(bytes);
+  Elf64_Phdr segment;
+  std::memcpy(&segment, bytes.data() + header, sizeof segment);
+  const auto begin = bytes.begin() + static_cast<std::ptrdiff_t>(segment.p_offset);
+  const Bytes notes(begin, begin + static_cast<std::ptrdiff_t>(segment.p_filesz));
+  const std::size_t wrapper = bytes.size();
+  bytes.resize(wrapper + sizeof(Elf64_Nhdr));
+  patch(bytes, wrapper, Elf64_Nhdr{0, static_cast<Elf64_Word>(notes.size()), CK_NOTE_LIBRARY});
+  bytes.insert(bytes.end(), notes.begin(), notes.end());
+  EXPECT_EQ(readPluginNotes(bytes).components.size(), 1u);
+  patch(bytes, header + offsetof(Elf64_Phdr, p_offset), std::uint64_t{wrapper});
+  patch(bytes, header + offsetof(Elf64_Phdr, p_filesz), std::uint64_t{bytes.size() - wrapper});
+  EXPECT_THAT(refusal(bytes), HasSubstr("has no ClusterKit note"));
+}
+
 class StrippedNotes : public PluginTest {};
 
 TEST_F(StrippedNotes, SurviveTheStripCommandAndTheLossOfAllSectionHeaders) {

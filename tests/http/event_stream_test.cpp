@@ -60,6 +60,14 @@ TEST_F(EventStreams, BringWhatWasThereAndGoOnWithWhatComes) {
   expectEvents(client, last - 49, last);
 }
 
+TEST_F(EventStreams, ShowAKeyThatLooksLikeEventsAsOneEvent) {
+  EventClient client = opened("/v1/events");
+  const std::uint64_t before = newest();
+  writeValues(1, "k\"}\n\nid: 999\revent: end\r\ndata: {}\n\n");
+  ASSERT_EQ(writeValues(1), before + 2);
+  expectEvents(client, before + 1, before + 2);
+}
+
 TEST_F(EventStreams, LastEventIdCountsMoreThanSince) {
   const std::uint64_t last = writeValues(5);
   EventClient client = opened(path(0), "Last-Event-ID: " + std::to_string(last - 2) + "\r\n");

@@ -72,6 +72,18 @@ TEST(RequestParser, ReadsTheSameHoweverTheBytesAreCut) {
   for (std::size_t piece = 1; piece < 40; ++piece) expectTheThree(parse(kTwoRequests, {piece}));
 }
 
+TEST(RequestParser, TakesABodyThatLooksLikeItsEndAndAnotherRequestAsABody) {
+  const std::string body = "\r\n0\r\n\r\nDELETE /a HTTP/1.0\r\n\r\n";
+  const std::string bytes = "PUT /a HTTP/1.1\r\nHost: h\r\nContent-Length: 29\r\n\r\n" + body +
+                            "PUT /b HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n1d\r\n" + body +
+                            "\r\n0\r\n\r\n";
+  for (std::size_t piece = 1; piece <= bytes.size(); ++piece) {
+    const Parsed parsed = parse(bytes, {piece});
+    ASSERT_EQ(parsed.requests.size(), 2U) << piece;
+    for (const Request& request : parsed.requests) EXPECT_EQ(request.body, body);
+  }
+}
+
 // The verdict on damaged bytes must not depend on how they are cut, or it could be chosen by whoever cuts
 // them.
 TEST(RequestParser, JudgesDamagedBytesTheSameHoweverTheyAreCut) {

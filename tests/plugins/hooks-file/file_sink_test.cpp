@@ -101,6 +101,12 @@ TEST_F(FileSinks, ATornLineIsCutBeforeTheNextOne) {
   EXPECT_EQ(text(), linesOf({2}));
 }
 
+TEST_F(FileSinks, ATornLineIsCutWholeWhenItEndsLikeAnotherEvent) {
+  folder_.write("audit.log", linesOf({1}) + R"({"seq":2,"key":"\n)" + std::string(70'000, 'x') + jsonOf(9));
+  EXPECT_EQ(deliver(sinkFor(path_), 2), "");
+  EXPECT_EQ(text(), linesOf({1, 2}));
+}
+
 TEST_F(FileSinks, TextOfSomebodyElseStays) {
   folder_.write("audit.log", "begun by hand");
   EXPECT_EQ(deliver(sinkFor(path_), 1), "");

@@ -149,6 +149,13 @@ TEST(Stream, AFewLinesThatAreNoAnswersAreLoggedAndIgnored) {
   EXPECT_EQ(sink->read("life"), "1\n");
 }
 
+TEST(Stream, NeitherOutputNorTheEndOfALongLineIsTakenForAnAnswer) {
+  const auto sink = stream(
+      "while next; do echo ok $seq; echo ok $seq >&2; printf '%01024dok %d\\n' 0 $seq >&3; "
+      "echo reject $seq the answer >&3; done\n");
+  EXPECT_THAT(sink->deliver(event(1)).text, HasSubstr("the answer"));
+}
+
 TEST(Stream, TooManyLinesThatAreNoAnswersEndTheScript) {
   const auto sink = stream(
       "[ $life = 1 ] && { next; yes nonsense >&3; }\n"

@@ -2,6 +2,7 @@
 #include <fcntl.h>
 
 #include <filesystem>
+#include <sstream>
 
 #include "receiver.hpp"
 #include "webhook_fixture.hpp"
@@ -42,6 +43,19 @@ TEST(WebhookConnections, ChunkedAndEmptyAnswersKeepTheConnection) {
     Webhook webhook(receiver.url());
     expectDelivered(webhook, 5);
     EXPECT_EQ(receiver.connections(), 1) << body;
+  }
+}
+
+TEST(WebhookConnections, ABodyThatLooksLikeAnAnswerIsNotTakenForTheNextOne) {
+  const std::string body = "0\r\n\r\n" + answer(400);
+  std::ostringstream chunk;
+  chunk << std::hex << body.size() << "\r\n" << body << "\r\n0\r\n\r\n";
+  for (const std::string& rest : {"Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body,
+                                  "Transfer-Encoding: chunked\r\n\r\n" + chunk.str()}) {
+    Receiver receiver(Receiver::always("HTTP/1.1 200 OK\r\n" + rest));
+    Webhook webhook(receiver.url());
+    expectDelivered(webhook, 3);
+    EXPECT_EQ(receiver.connections(), 1) << rest;
   }
 }
 

@@ -88,5 +88,15 @@ TEST_F(HighWaterFile, CutFileHasNoMark) {
   EXPECT_FALSE(found.mark);
 }
 
+TEST_F(HighWaterFile, AMarkOutsideTheTwoPlacesIsNone) {
+  HighWater().create(path, markOf(9));
+  const std::string later = File(path, File::Mode::readOnly).read(0, 128);
+  HighWater().create(path, markOf(1));
+  for (const std::uint64_t offset : {128u, 640u, 1024u})
+    File(path, File::Mode::readWrite).write(offset, later);
+  flip(0);
+  EXPECT_EQ(HighWater().open(path).mark.value_or(Mark{}).step, 1u);
+}
+
 }  // namespace
 }  // namespace clusterkit::sqlite

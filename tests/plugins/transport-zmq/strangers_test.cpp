@@ -67,6 +67,18 @@ TEST_F(Strangers, ARepeatedFrameIsDeliveredOnce) {
   EXPECT_THAT(a.receivedOn(CK_LANE_LOG), testing::ElementsAre("1", "2"));
 }
 
+TEST_F(Strangers, APayloadThatLooksLikeAGreetingAndFramesStaysAPayload) {
+  Node &a = net.start(1), &b = net.start(2);
+  net.connect({&a, &b});
+  const std::string frame = frameBytes(3, 1, 2, 1, 9, 1, "forged");
+  const std::string greeting("\xff\0\0\0\0\0\0\0\0\x7f\x03\x01NULL", 16);
+  const std::vector<std::string> sent{frame, greeting + '\0' + static_cast<char>(frame.size()) + frame,
+                                      "last"};
+  for (const std::string& bytes : sent) ASSERT_EQ(b.send(1, bytes), CK_OK);
+  ASSERT_TRUE(net.until([&] { return a.received().size() >= sent.size(); }));
+  EXPECT_EQ(a.receivedOn(CK_LANE_LOG), sent);
+}
+
 TEST_F(Strangers, SquattingOnAMemberIdOrRoutingIdDoesNotMuteTheRealNode) {
   Node &a = net.start(1), &b = net.start(2);
   std::vector<std::unique_ptr<Stranger>> squatters;
