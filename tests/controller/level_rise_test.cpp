@@ -18,9 +18,9 @@ void restartAs(ClusterSim& sim, std::uint64_t n, const std::string& version) {
   ASSERT_TRUE(sim.apply(RejoinNode{spec, {}}).applied());
 }
 
-void upgradeAll(ClusterSim& sim) {
+void upgradeAll(ClusterSim& sim, const std::string& version = "0.2.0+level.1") {
   for (const std::uint64_t n : {3, 2, 1}) {
-    restartAs(sim, n, "0.2.0+level.1");
+    restartAs(sim, n, version);
     sim.run(minutes(1));
   }
 }
@@ -33,6 +33,26 @@ TEST(LevelRise, ComesTenMinutesAfterTheLastNodeWasUpgraded) {
   sim.run(minutes(1) + seconds(1));
   EXPECT_EQ(sim.state().level, 1U);
   EXPECT_EQ(sim.proposed<RaiseLevel>(), 1U);
+}
+
+TEST(LevelRise, GoesToLevel2InOneStepFromEachLevelBefore) {
+  for (const FeatureLevel level : {0U, 1U}) {
+    ClusterSim sim({.rebalance = {}, .level = level}, 3);
+    upgradeAll(sim, "0.3.0+level.2");
+    sim.run(minutes(8));
+    EXPECT_EQ(sim.state().level, level);
+    sim.run(minutes(1) + seconds(1));
+    EXPECT_EQ(sim.state().level, 2U);
+    EXPECT_EQ(sim.proposed<RaiseLevel>(), 1U);
+  }
+}
+
+TEST(LevelRise, GoesNoFurtherThanTheOldestNodeKnows) {
+  ClusterSim sim({}, 3);
+  upgradeAll(sim, "0.3.0+level.2");
+  restartAs(sim, 2, "0.1.0+level.1");
+  sim.run(minutes(30));
+  EXPECT_EQ(sim.state().level, 1U);
 }
 
 TEST(LevelRise, WaitsAnewForANodeThatWentBackToItsOldVersion) {

@@ -22,20 +22,20 @@ class UpgradeApi : public ApiTest {
 };
 
 TEST_F(UpgradeApi, ShowsWhichNodesAreOlderAndFinishesOnlyWithoutThem) {
-  restart(1, "0.2.0+level.1");
-  restart(2, "0.2.0+level.1");
+  restart(1, "0.3.0+level.2");
+  restart(2, "0.3.0+level.2");
   restart(3, "0.1.0");
-  const std::string before = R"({"level":0,"possible":0,"newest":1,"nodes":[)"
-                             R"({"id":"node-1","version":"0.2.0+level.1","level":1,"status":"active"},)"
-                             R"({"id":"node-2","version":"0.2.0+level.1","level":1,"status":"active"},)"
+  const std::string before = R"({"level":0,"possible":0,"newest":2,"nodes":[)"
+                             R"({"id":"node-1","version":"0.3.0+level.2","level":2,"status":"active"},)"
+                             R"({"id":"node-2","version":"0.3.0+level.2","level":2,"status":"active"},)"
                              R"({"id":"node-3","version":"0.1.0","level":0,"status":"active"}]})";
   EXPECT_EQ(get("/v1/upgrade").body, before);
   const RawResponse early = post("/v1/upgrade/finish");
   expectError(early, 409, "upgrade_needed", "not_applied");
   EXPECT_THAT(early.body, HasSubstr("the upgrade cannot be finished: upgrade or remove node-3 (0.1.0)"));
   EXPECT_EQ(get("/v1/upgrade").body, before);
-  restart(3, "0.2.0+level.1");
-  EXPECT_THAT(post("/v1/upgrade/finish").body, HasSubstr(R"({"level":1,"possible":1,"newest":1,)"));
+  restart(3, "0.3.0+level.2");
+  EXPECT_THAT(post("/v1/upgrade/finish").body, HasSubstr(R"({"level":2,"possible":2,"newest":2,)"));
   EXPECT_EQ(post("/v1/upgrade/finish").status, 200) << "nothing is left to do";
 }
 
