@@ -31,7 +31,8 @@ foreach(set Targets Daemon)
 endforeach()
 configure_package_config_file(cmake/ClusterKitConfig.cmake.in
   ${PROJECT_BINARY_DIR}/ClusterKitConfig.cmake INSTALL_DESTINATION ${package_dir})
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/ClusterKitConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+# A program that was written against an earlier release builds with this one.
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/ClusterKitConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/ClusterKitConfig.cmake ${PROJECT_BINARY_DIR}/ClusterKitConfigVersion.cmake
   cmake/ClusterKitPlugin.cmake cmake/plugin.map DESTINATION ${package_dir} COMPONENT development)
 

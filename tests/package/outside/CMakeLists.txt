@@ -1,6 +1,9 @@
 cmake_minimum_required(VERSION 3.25)
 project(Outside LANGUAGES CXX)
-find_package(ClusterKit REQUIRED COMPONENTS node)
+
+foreach(release 0.1 0.1.0 0.2 0.3)
+  find_package(ClusterKit ${release} REQUIRED COMPONENTS node)
+endforeach()
 
 add_executable(embedded embedded.cpp)
 target_link_libraries(embedded PRIVATE ClusterKit::node)
