@@ -1,5 +1,5 @@
-// The data folders of released versions (tests/formats): this version's daemon opens each of them and has lost
-// nothing.
+// The data folders and backups of released versions (tests/formats): this version opens each of them and has
+// lost nothing.
 #include <Poco/Base64Decoder.h>
 #include <Poco/URI.h>
 
@@ -47,6 +47,29 @@ std::string shown(const Poco::Dynamic::Var& json) {
   return out.str();
 }
 
+void unpack(const fs::path& archive, const TestNode& node) {
+  fs::create_directory(node.dataDir());
+  fs::permissions(node.dataDir(), fs::perms::owner_all);
+  const Finished unpacked = runToEnd({"/bin/tar", "--extract", "--file", archive.string(), "--directory",
+                                      node.dataDir().string(), "--no-same-owner"});
+  ASSERT_EQ(unpacked.exitCode, 0) << unpacked.output;
+}
+
+// Stops the node.
+std::string formatOf(TestNode& node) {
+  EXPECT_EQ(node.stop(), 0);
+  const Finished facts = runToEnd({cliPath(), "--json", "store", "inspect", node.dataDir().string()});
+  return text(Poco::JSON::Parser().parse(facts.output).extract<Object::Ptr>(), "format");
+}
+
+// The store takes its new format before the second of these writes at the latest.
+void finishUpgrade(const TestNode& node) {
+  const HttpAnswer finished = node.send({.method = "POST", .target = "/v1/upgrade/finish"});
+  ASSERT_EQ(finished.status, 200) << finished.body;
+  ASSERT_EQ(node.put("upgraded", "yes").status, 200);
+  ASSERT_EQ(node.send({.method = "DELETE", .target = "/v1/kv/upgraded"}).status, 200);
+}
+
 class OldData : public testing::TestWithParam<std::string> {
  protected:
   void SetUp() override {
@@ -59,13 +82,7 @@ class OldData : public testing::TestWithParam<std::string> {
       hooks_.emplace(name, Hook(cluster_.folder(), name));
       settings.merge(hooks_.at(name).settings(name));
     }
-    TestNode& node = cluster_.add(settings);
-    fs::create_directory(node.dataDir());
-    fs::permissions(node.dataDir(), fs::perms::owner_all);
-    const Finished unpacked =
-        runToEnd({"/bin/tar", "--extract", "--file", (released / "data-folder.tar.gz").string(),
-                  "--directory", node.dataDir().string(), "--no-same-owner"});
-    ASSERT_EQ(unpacked.exitCode, 0) << unpacked.output;
+    unpack(released / "data-folder.tar.gz", cluster_.add(settings));
   }
 
   // A hook that outlives its node would write into a folder that is being removed.
@@ -85,6 +102,19 @@ class OldData : public testing::TestWithParam<std::string> {
     for (const auto& entry : *old_->getArray("sinks"))
       if (text(entry.extract<Object::Ptr>(), "name") == name) return entry.extract<Object::Ptr>();
     throw std::out_of_range("no sink " + name);
+  }
+  void expectEveryValue() {
+    const Array::Ptr keys = node().json("/v1/kv?limit=1000")->getArray("keys");
+    const Array::Ptr before = old_->getArray("values");
+    ASSERT_EQ(keys->size(), before->size()) << shown(keys);
+    for (unsigned i = 0; i < keys->size(); ++i) {
+      Object::Ptr value = keys->getObject(i);
+      std::string path, bytes;
+      Poco::URI::encode(text(value, "key"), "", path);
+      Poco::URI::encode(node().get("/v1/kv/" + path).body, "%", bytes);
+      value->set("value", bytes);
+      EXPECT_TRUE(saysStill(value, before->get(i))) << shown(value) << "\nbefore: " << shown(before->get(i));
+    }
   }
 
   TestCluster cluster_;
@@ -135,17 +165,32 @@ TEST_P(OldData, MakesTheSameMemberOfTheSameCluster) {
 
 TEST_P(OldData, HasEveryValueWithItsVersion) {
   start();
-  const Array::Ptr keys = node().json("/v1/kv?limit=1000")->getArray("keys");
-  const Array::Ptr before = old_->getArray("values");
-  ASSERT_EQ(keys->size(), before->size()) << shown(keys);
-  for (unsigned i = 0; i < keys->size(); ++i) {
-    Object::Ptr value = keys->getObject(i);
-    std::string path, bytes;
-    Poco::URI::encode(text(value, "key"), "", path);
-    Poco::URI::encode(node().get("/v1/kv/" + path).body, "%", bytes);
-    value->set("value", bytes);
-    EXPECT_TRUE(saysStill(value, before->get(i))) << shown(value) << "\nbefore: " << shown(before->get(i));
+  expectEveryValue();
+}
+
+TEST_P(OldData, KeepsItsFormatUntilTheUpgradeIsFinishedAndThenTakesTheNewest) {
+  start();
+  EXPECT_EQ(formatOf(node()), GetParam() == "902bc94" ? "3" : "4");
+  start();
+  for (const std::string old : {"node-2", "node-3"}) {
+    const HttpAnswer removed = node().send({.method = "DELETE", .target = "/v1/nodes/" + old});
+    ASSERT_EQ(removed.status, 200) << removed.body;
   }
+  ASSERT_NO_FATAL_FAILURE(finishUpgrade(node()));
+  EXPECT_EQ(formatOf(node()), "5");
+  start();
+  expectEveryValue();
+}
+
+TEST_P(OldData, IsRestoredFromItsBackupWithEveryValue) {
+  node().loseData();
+  const fs::path backup = kReleased / GetParam() / "backup";
+  const Finished restored =
+      runToEnd({cliPath(), "snapshot", "restore", backup.string(), node().dataDir().string(), node().id()});
+  ASSERT_EQ(restored.exitCode, 0) << restored.output;
+  start();
+  expectEveryValue();
+  EXPECT_EQ(node().put("after", "the restore").status, 200);
 }
 
 TEST_P(OldData, HasEveryOwnerEpochNodeAndEvent) {
@@ -196,6 +241,22 @@ TEST_P(OldData, LetsEachSinkGoOnBehindItsCursor) {
 
 INSTANTIATE_TEST_SUITE_P(Released, OldData, testing::ValuesIn(releasedVersions()),
                          [](const auto& version) { return "Of" + version.param; });
+
+TEST(OldLookAlikes, HideNoWriteBeforeOrAfterTheUpgradeIsFinished) {
+  TestCluster cluster;
+  TestNode& node = cluster.add();
+  ASSERT_NO_FATAL_FAILURE(unpack(kReleased / "cc25dd8" / "look-alike-folder.tar.gz", node));
+  for (const std::string format : {"4", "5", "5"}) {
+    const Finished verified = runToEnd({cliPath(), "store", "verify", node.dataDir().string()});
+    ASSERT_EQ(verified.exitCode, 0) << verified.output;
+    node.start();
+    ASSERT_TRUE(eventually([&] { return node.ready(); })) << node.log();
+    EXPECT_EQ(node.value("last"), "1");
+    EXPECT_TRUE(node.value("filler") == std::string(450'000, '\0'));
+    if (format == "5") finishUpgrade(node);
+    EXPECT_EQ(formatOf(node), format);
+  }
+}
 
 }  // namespace
 }  // namespace clusterkit::test

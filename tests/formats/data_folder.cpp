@@ -109,6 +109,12 @@ class LastOfFour {
     return all;
   }
 
+  void saveBackup(const std::filesystem::path& file) {
+    const Finished saved =
+        runToEnd({cliPath(), "--address", node().address(), "snapshot", "save", file.string()});
+    if (saved.exitCode != 0) throw std::runtime_error("no backup is saved: " + saved.output);
+  }
+
   std::filesystem::path stop() {
     if (node().stop() != 0) throw std::runtime_error("the last node does not stop");
     return node().dataDir();
@@ -208,6 +214,7 @@ std::string inLines(const Object& all) {
 void writeDataFolder(const std::filesystem::path& folder) {
   LastOfFour story;
   story.live();
+  story.saveBackup(folder / "backup");
   std::ofstream(folder / "expected.json") << inLines(story.expected());
   // Without the copies of the plugins' files, which a node makes at every start.
   const Finished packed = runToEnd(

@@ -6,8 +6,8 @@
 namespace clusterkit::formats {
 
 // Runs four nodes of this version on loopback addresses until one is left, stops that one, and writes its data
-// folder (data-folder.tar.gz) and what its HTTP API told of it (expected.json) into `folder`. Takes some ten
-// seconds; throws when something does not come about.
+// folder (data-folder.tar.gz), its backup (backup) and what its HTTP API told of it (expected.json) into `folder`.
+// Takes some ten seconds; throws when something does not come about.
 void writeDataFolder(const std::filesystem::path& folder);
 
 }  // namespace clusterkit::formats
