@@ -44,7 +44,7 @@ class ZoneTest : public StateFixture {
     one.httpAddress = "10.0.0.1:8080";
     one.zone = "rack-7";
     two.httpAddress = "10.0.0.2:8080";
-    ASSERT_TRUE(run(CreateCluster{clusterFacts(4, 2), one, kNewestLevel}).applied());
+    ASSERT_TRUE(run(CreateCluster{clusterFacts(4, 2), one, levelOf(one.version)}).applied());
     ASSERT_TRUE(run(AddNode{two, {}}).applied());
     ASSERT_TRUE(run(status(2, NodeStatus::Active)).applied());
     assign({{PartitionId(3), owners({2, 1})}});
