@@ -331,7 +331,8 @@ std::vector<Command> valuesAndServices() {
        kAnyNumber, lock},
       {"sessions", "", "who may hold locks, and for how long without a sign of life", 0, 0, sessions},
       {"session end", "ID", "ends a session, and releases its locks", 1, 1, endSession},
-      {"locks resume", "", "after a restore: gives locks again, because no holder from before runs", 0, 0, resumeLocks},
+      {"locks resume", "", "after a restore: gives locks again, because no holder from before runs", 0, 0,
+       resumeLocks},
   };
 }
 
@@ -349,9 +350,10 @@ std::vector<Command> operations() {
       {"undrain", "NODE", "takes a drain back", 1, 1, undrain},
       {"remove", "NODE", "takes a node out of the cluster for good", 1, 1, removeNode},
       {"stores", "", "the applications' stores, and what is wrong with them", 0, 0, listStores},
-      {"promote", "PARTITION|--all --lose-writes", "goes on without the stores that partitions wait for", 2, 2,
-       promote},
-      {"adopt", "[--above EPOCH]", "goes on with the data that the stores have of another cluster", 0, 2, adopt},
+      {"promote", "PARTITION|--all --lose-writes", "goes on without the stores that partitions wait for", 2,
+       2, promote},
+      {"adopt", "[--above EPOCH]", "goes on with the data that the stores have of another cluster", 0, 2,
+       adopt},
       {"transfer", "[NODE]", "hands leadership over", 0, 1, transfer},
       {"reload", "", "the asked node takes its configuration as it is now", 0, 0, reload},
   };
@@ -379,7 +381,8 @@ std::vector<Command> dataAndFiles() {
       {"snapshot inspect", "FILE", "reads such a copy and says what is in it; asks no node", 1, 1,
        snapshotInspect, Asks::Nobody},
       {"snapshot restore", "FILE FOLDER NODE [OPTION...] [STORE [CONSENSUS]]",
-       "a new cluster of one node that begins with it; --dry-run, --force, --lock-wait TIME, --keep-level", 3, 10, snapshotRestore},
+       "a new cluster of one node that begins with it; --dry-run, --force, --lock-wait TIME, --keep-level", 3,
+       10, snapshotRestore},
       {"store inspect", "FOLDER [PLUGIN]", "what the store of a stopped node holds; asks no node", 1, 2,
        storeInspect, Asks::Nobody},
       {"store verify", "FOLDER [PLUGIN]", "reads all of a stopped node's store and says if it is whole", 1, 2,
@@ -387,7 +390,8 @@ std::vector<Command> dataAndFiles() {
       {"store dump", "FOLDER [PLUGIN]", "the log of a stopped node, entry by entry", 1, 2, storeDump,
        Asks::Nobody},
       {"recover", "FOLDER [--as-sole-voter] [OPTION...] [STORE [CONSENSUS]]",
-       "a stopped survivor becomes the whole cluster; --lock-wait TIME, --keep-level; asks no node", 1, 7, recover, Asks::Nobody},
+       "a stopped survivor becomes the whole cluster; --lock-wait TIME, --keep-level; asks no node", 1, 7,
+       recover, Asks::Nobody},
       {"upgrade", "[finish]", "which versions the nodes have; finish: use what is new, once all are upgraded",
        0, 1, upgrade},
       {"plugins", "", "what the asked node has loaded", 0, 0, plugins},

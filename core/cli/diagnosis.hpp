@@ -40,13 +40,13 @@ struct ClusterAnswer {
   std::vector<std::string> voters;
   std::vector<NodeAnswer> nodes;
   std::size_t partitions = 0, offline = 0, withFewCopies = 0;
-  std::set<std::string> awaited;        // nodes without which some partitions have no primary
+  std::set<std::string> awaited;           // nodes without which some partitions have no primary
   std::vector<std::string> storeProblems;  // of the applications' stores, each with what helps
-  std::size_t withoutWhole = 0;  // offline partitions that these problems explain
-  std::uint64_t replicationFactor = 0;  // 0: not known
-  std::string rebalance;                // "idle", "running", "paused"
-  std::string followed;                 // the service of rebalance.follow
-  std::set<std::string> failingAt;      // nodes at which it is critical
+  std::size_t withoutWhole = 0;            // offline partitions that these problems explain
+  std::uint64_t replicationFactor = 0;     // 0: not known
+  std::string rebalance;                   // "idle", "running", "paused"
+  std::string followed;                    // the service of rebalance.follow
+  std::set<std::string> failingAt;         // nodes at which it is critical
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
 };

@@ -81,7 +81,8 @@ std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterSta
                               {"partitions", ofPartitions(restored)}};
   if (restored.level > copy.level)
     all.push_back({"versions", "the feature level rises from " + std::to_string(copy.level) + " to " +
-                                   std::to_string(restored.level) + ", so older nodes are refused; --keep-level " +
+                                   std::to_string(restored.level) +
+                                   ", so older nodes are refused; --keep-level " +
                                    "lets them run, without the protection of locks, services and stores"});
   return all;
 }

@@ -46,7 +46,9 @@ Wanted wantedBy(Arguments arguments) {
   const bool option = std::any_of(arguments.begin(), arguments.end(),
                                   [](const std::string& word) { return word.starts_with("--"); });
   if (option || arguments.empty() || arguments.size() > 3)
-    throw UsageError("usage: clusterkit recover FOLDER [--as-sole-voter] [--lock-wait TIME] [--keep-level] [STORE [CONSENSUS]]");
+    throw UsageError(
+        "usage: clusterkit recover FOLDER [--as-sole-voter] [--lock-wait TIME] [--keep-level] [STORE "
+        "[CONSENSUS]]");
   wanted.folder = std::filesystem::absolute(arguments[0]).string();
   if (arguments.size() > 1) wanted.store = arguments[1];
   if (arguments.size() > 2) wanted.consensus = arguments[2];
@@ -148,8 +150,7 @@ void recover(const Session& session, const Arguments& arguments) {
   if (needed && wanted.confirmed) {
     const auto before =
         replaceStore({wanted.folder, wanted.store, wanted.consensus, plan.identity, patient.sinks()},
-restored,
-                     "store.before-generation-" + std::to_string(generationOf(plan.life.cluster)));
+                     restored, "store.before-generation-" + std::to_string(generationOf(plan.life.cluster)));
     facts.set("recovery", "done");
     facts.set("backup", before.string());
   }

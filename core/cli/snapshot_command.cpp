@@ -159,15 +159,19 @@ void snapshotRestore(const Session& session, const Arguments& words) {
   const bool onlyShows = std::erase(arguments, "--dry-run") > 0;
   const LifeOptions options = takeLifeOptions(arguments);
   const auto isFlag = [](const std::string& word) { return word.starts_with("--"); };
-  if (arguments.size() < 3 || arguments.size() > 5 || std::any_of(arguments.begin() + 3, arguments.end(), isFlag))
-    throw UsageError("usage: clusterkit snapshot restore FILE FOLDER NODE [--dry-run] [--force] [--lock-wait TIME] [--keep-level] [STORE [CONSENSUS]]");
+  if (arguments.size() < 3 || arguments.size() > 5 ||
+      std::any_of(arguments.begin() + 3, arguments.end(), isFlag))
+    throw UsageError(
+        "usage: clusterkit snapshot restore FILE FOLDER NODE [--dry-run] [--force] [--lock-wait TIME] "
+        "[--keep-level] [STORE [CONSENSUS]]");
   const fs::path file = pathOf(arguments[0]);
   const Copy copy = load(session, file);
   const NodeRecord* node = copy.state.findNode(arguments[2]);
   if (node == nullptr)
     throw FileError(file,
                     "there is no node '" + arguments[2] + "' in it; its nodes are " + nodesOf(copy.state));
-  if (const std::string runs = forced || onlyShows ? "" : runningOf(copy.state, session.client.access()); !runs.empty())
+  if (const std::string runs = forced || onlyShows ? "" : runningOf(copy.state, session.client.access());
+      !runs.empty())
     throw FileError(file,
                     runs +
                         " of this cluster still runs, and would be superseded by the restored one. A node "

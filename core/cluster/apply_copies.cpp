@@ -111,8 +111,8 @@ void CopyChanges::tell(PartitionId partition, const Change& change) {
   bool told = false;
   for (const FillingOwner& copier : change.copies.filling()) {
     if (copier.order != step_.index) continue;
-    step_.emit(PartitionChange{partition, copySources(state, sources, copier.member),
-                               idOf(copier.member), reason_, before, now, epoch});
+    step_.emit(PartitionChange{partition, copySources(state, sources, copier.member), idOf(copier.member),
+                               reason_, before, now, epoch});
     told = true;
   }
   if (!told) emitOwners(step_, partition, before, reason_);

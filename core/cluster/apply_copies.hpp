@@ -40,7 +40,9 @@ class CopyChanges {
     Owners released = {};
   };
 
-  Change& changeOf(PartitionId partition) { return changes_.try_emplace(partition, step_, partition).first->second; }
+  Change& changeOf(PartitionId partition) {
+    return changes_.try_emplace(partition, step_, partition).first->second;
+  }
   bool isUp(MemberId member) const { return storeWorks(step_.state, member); }
   bool giveUp(Change& change);
   bool givesUpByItself(const Change& change) const;

@@ -14,7 +14,8 @@ bool canMerge(const ClusterState& state, MemberId member) {
 
 }  // namespace
 
-Gathering::Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies, LogIndex order)
+Gathering::Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies,
+                     LogIndex order)
     : state_(state), copies_(copies), order_(order), record_{{partition, {}, {}}} {
   if (const GatheringRecord* known = state.gatherings.find(BigEndianKey(partition))) record_ = *known;
 }
@@ -37,7 +38,9 @@ Offer* Gathering::find(MemberId member) {
   return found != record_.offers.end() ? &*found : nullptr;
 }
 
-bool Gathering::has(Worth worth) const { return std::ranges::count(record_.offers, worth, &Offer::worth) > 0; }
+bool Gathering::has(Worth worth) const {
+  return std::ranges::count(record_.offers, worth, &Offer::worth) > 0;
+}
 
 // An owner does not drop its data. A merge that is under way lacks this offer, and begins again.
 void Gathering::put(const Offer& offer) {
@@ -52,7 +55,8 @@ void Gathering::put(const Offer& offer) {
 void Gathering::reopen(ClusterId before, Epoch epoch) {
   PartitionMark newest{record_.newest.partition, before, epoch};
   for (const MemberId member : copies_.whole()) newest.whole.emplace_back(state_.nodeIdOf(member));
-  for (const FillingOwner& copier : copies_.filling()) newest.filling.emplace_back(state_.nodeIdOf(copier.member));
+  for (const FillingOwner& copier : copies_.filling())
+    newest.filling.emplace_back(state_.nodeIdOf(copier.member));
   copies_.trustNobody();  // rule Doubt
   record_ = {isOpen() ? record_.newest : newest, Phase::Open};
 }
@@ -111,7 +115,8 @@ void Gathering::replace(MemberId old, MemberId member) {
 // --- The stores have reported ---
 
 bool Gathering::isIntact(const Offer& offer) const {
-  return offer.complete && offer.cluster == record_.newest.cluster && isWitness(state_.nodeIdOf(offer.member));
+  return offer.complete && offer.cluster == record_.newest.cluster &&
+         isWitness(state_.nodeIdOf(offer.member));
 }
 
 // Where an owner of the newest mark has lost its data, a newer mark may have gone with it: then every store is heard.
@@ -146,8 +151,8 @@ void Gathering::judge() {
 // Of those that can, the one that has least to copy.
 MemberId Gathering::merger() const {
   const auto rank = [this](const Offer& offer) {
-    return std::tuple(offer.worth != Worth::Spare && canMerge(state_, offer.member), offer.worth == Worth::Base,
-                      offer.epoch);
+    return std::tuple(offer.worth != Worth::Spare && canMerge(state_, offer.member),
+                      offer.worth == Worth::Base, offer.epoch);
   };
   const auto best = std::ranges::max_element(record_.offers, {}, rank);
   return best != record_.offers.end() && std::get<0>(rank(*best)) ? best->member : MemberId();
@@ -178,7 +183,9 @@ void Gathering::finish(const Owners& whole) {
 void Gathering::settle() {
   std::erase_if(record_.offers, [this](const Offer& offer) { return !copies_.owns(offer.member); });
   if (!copies_.whole().empty()) {
-    const auto isSpareAndWhole = [this](const Offer& o) { return o.worth == Worth::Spare && copies_.isWhole(o.member); };
+    const auto isSpareAndWhole = [this](const Offer& o) {
+      return o.worth == Worth::Spare && copies_.isWhole(o.member);
+    };
     std::erase_if(record_.offers, isSpareAndWhole);
     if (record_.phase == Phase::Merging) return finish(Owners(copies_.whole()));  // the merge was reported
     if (!has(Worth::Extra)) {
@@ -203,8 +210,8 @@ MemberId Gathering::heir() const {
   const auto rank = [&](MemberId owner) {
     const auto offer = std::ranges::find(record_.offers, owner, &Offer::member);
     const Offer known = offer != record_.offers.end() ? *offer : Offer{};
-    return std::tuple(works(owner), storeAnswers(state_, owner), known.worth == Worth::Base,
-                      wasWhole(owner), known.epoch, known.member == owner);
+    return std::tuple(works(owner), storeAnswers(state_, owner), known.worth == Worth::Base, wasWhole(owner),
+                      known.epoch, known.member == owner);
   };
   const auto best = std::ranges::max_element(copies_.owners(), {}, rank);
   return best != copies_.owners().end() && works(*best) ? *best : MemberId();
@@ -226,7 +233,8 @@ bool Gathering::giveUp() {
     return true;
   }
   copies_.trustNobody();
-  for (const MemberId source : sources) put({source, source == best ? Worth::Base : Worth::Extra});  // rule Merge
+  for (const MemberId source : sources)
+    put({source, source == best ? Worth::Base : Worth::Extra});  // rule Merge
   record_.phase = Phase::Merging;
   record_.givenUp = true;
   return true;

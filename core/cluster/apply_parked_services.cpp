@@ -46,7 +46,8 @@ std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId
 // A registration is refused where the node's configuration has taken its id: the configuration wins.
 void unparkServices(ApplyStep& step, const NodeId& node) {
   for (const ServicePointer& parked : takeParkedServices(step.state, node))
-    if (auto service = asItReturns(step.state, *parked)) applyBody(step, RegisterService{*std::move(service)});
+    if (auto service = asItReturns(step.state, *parked))
+      applyBody(step, RegisterService{*std::move(service)});
 }
 
 }  // namespace clusterkit

@@ -18,12 +18,13 @@ std::string faultOfMarks(const ClusterState& state, const MarkList& marks) {
   for (const MarkList::Entry& mark : marks.entries) {
     const std::string name = "the mark of " + toString(mark.partition);
     if (!state.partitions->contains(mark.partition)) return name + ": there is no such partition";
-    if (before != nullptr && before->partition >= mark.partition) return name + " is out of order, or there twice";
+    if (before != nullptr && before->partition >= mark.partition)
+      return name + " is out of order, or there twice";
     if (!mark.cluster || mark.epoch.value > kMaxStoredEpoch)
       return name + " needs a cluster, and an epoch up to " + std::to_string(kMaxStoredEpoch);
     const auto isNoPlace = [&marks](std::uint32_t place) { return place >= marks.nodes.size(); };
-    if (mark.whole.size() + mark.filling.size() > marks.nodes.size() || std::ranges::any_of(mark.whole, isNoPlace) ||
-        std::ranges::any_of(mark.filling, isNoPlace))
+    if (mark.whole.size() + mark.filling.size() > marks.nodes.size() ||
+        std::ranges::any_of(mark.whole, isNoPlace) || std::ranges::any_of(mark.filling, isNoPlace))
       return name + " names each owner once, by its place in the list of nodes";
     before = &mark;
   }
@@ -52,7 +53,8 @@ std::optional<Outcome> whyNotStart(const ClusterState& state, const StartStore& 
   const bool isStale = (start.cluster && start.cluster != state.facts->id) ||
                        (start.after && *start.after != node->storeStart.value);  // rule Fresh
   if (isStale)
-    return refused(OutcomeCode::StaleNode, "the cluster or the store has had another start than the request names");
+    return refused(OutcomeCode::StaleNode,
+                   "the cluster or the store has had another start than the request names");
   if (std::string fault = start.marks ? faultOfMarks(state, *start.marks) : ""; !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
   return std::nullopt;
@@ -81,7 +83,8 @@ std::optional<ForeignData> foreignDataOf(const ClusterState& state, const StartS
   std::optional<ForeignData> foreign;
   for (const PartitionMark& mark : marksOf(start)) {
     if (!mark.hasData() || isOwnData(state, mark.cluster)) continue;
-    if (!foreign || mark.epoch > foreign->epoch) foreign = {mark.cluster, mark.epoch, start.marks->partitionCount};
+    if (!foreign || mark.epoch > foreign->epoch)
+      foreign = {mark.cluster, mark.epoch, start.marks->partitionCount};
   }
   return foreign;
 }
@@ -122,13 +125,15 @@ class StoreStart {
       if (!isOwnData(state_, mark.cluster)) continue;  // of data that it has dropped
       marks[mark.partition.value] = &mark;
       const std::uint64_t epoch = state_.partitions->epochOf(mark.partition).value;
-      const bool mayCollide = mark.cluster != state_.facts->id ? mark.epoch.value >= epoch : mark.epoch.value > epoch;
+      const bool mayCollide =
+          mark.cluster != state_.facts->id ? mark.epoch.value >= epoch : mark.epoch.value > epoch;
       if (mayCollide) ahead = std::max(ahead, mark.epoch.value - epoch + kEpochMargin);
     }
     for (std::uint32_t p = 0; p < marks.size(); ++p)
       if (ahead > 0 || concerns(PartitionId(p), marks[p])) tell(PartitionId(p), marks[p]);
     if (ahead > 0)  // rule Above
-      step_.state.partitions = std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));
+      step_.state.partitions =
+          std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));
     noteStart(step_, start_.member);
     changes_.commit();
   }
@@ -142,7 +147,8 @@ class StoreStart {
     if (state_.partitions->owns(start_.member, partition)) return true;
     PartitionCopies copies = state_.copiesOf(partition);
     const Gathering gathering(state_, partition, copies, step_.index);
-    if (gathering.isOpen()) return mark != nullptr || mayHaveAnything() || isLastAwaited_ || gathering.isWitness(node_);
+    if (gathering.isOpen())
+      return mark != nullptr || mayHaveAnything() || isLastAwaited_ || gathering.isWitness(node_);
     if (mark == nullptr || !mark->hasData()) return false;
     return !gathering.isCovered(*mark) || wasGivenUp(partition) ||
            !state_.holdsLiveCopy(state_.partitions->primaryOf(partition), partition);
@@ -190,7 +196,8 @@ Outcome applyBody(ApplyStep& step, const StartStore& command) {
 
 Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
   ClusterState& state = step.state;
-  if (!tracksStores(state)) return refused(OutcomeCode::IllegalTransition, "the cluster has no handoff = safe");
+  if (!tracksStores(state))
+    return refused(OutcomeCode::IllegalTransition, "the cluster has no handoff = safe");
   ClusterFacts facts = *state.facts;
   Epoch highest = command.above;
   for (const auto& entry : state.stores) {
@@ -199,13 +206,16 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
     if (store.foreign.partitionCount != facts.partitionCount)
       return refused(OutcomeCode::IllegalTransition, problemOf(state, store));
     highest = std::max(highest, store.foreign.epoch);
-    if (std::ranges::count(facts.adopted, store.foreign.cluster) == 0) facts.adopted.push_back(store.foreign.cluster);
+    if (std::ranges::count(facts.adopted, store.foreign.cluster) == 0)
+      facts.adopted.push_back(store.foreign.cluster);
   }
   const bool hasForeign = facts.adopted.size() > state.facts->adopted.size();
   if (!hasForeign && !command.above)
-    return refused(OutcomeCode::NotWaiting, "no store has reported the data of another cluster: start the stores first");
+    return refused(OutcomeCode::NotWaiting,
+                   "no store has reported the data of another cluster: start the stores first");
   if (facts.adopted.size() > kMaxAdoptedClusters || highest.value > kMaxStoredEpoch)
-    return refused(OutcomeCode::InvalidArgument, "a cluster may adopt 64 others, and epochs up to " + std::to_string(kMaxStoredEpoch));
+    return refused(OutcomeCode::InvalidArgument,
+                   "a cluster may adopt 64 others, and epochs up to " + std::to_string(kMaxStoredEpoch));
   state.facts = std::make_shared<const ClusterFacts>(std::move(facts));
   if (hasForeign) awaitAdoptedStores(step);
   Epoch lowest = highest;

@@ -194,8 +194,9 @@ struct StartStore {
   StoredData data = StoredData::Incomplete;  // has it every write that it ever took?
   // Since level 2, and only of a store that sends heartbeats, marks its partitions and can merge:
   std::uint64_t run = 0;
-  ClusterId cluster = {};                   // guard; 0: any
-  std::optional<std::uint64_t> after = {};  // guard: NodeRecord::storeStart, so that a late start does not count
+  ClusterId cluster = {};  // guard; 0: any
+  std::optional<std::uint64_t> after =
+      {};  // guard: NodeRecord::storeStart, so that a late start does not count
   std::optional<MarkList> marks = {};
 };
 
@@ -253,7 +254,8 @@ using CommandKinds =
                  ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
                  RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
                  RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
-                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks>;
+                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
+                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -32,7 +32,8 @@ auto tableOf(Type<CreateCluster>)
              Since<1, Varint<3, &CreateCluster::level>>, Since<1, Message<4, &CreateCluster::policy>>>;
 auto tableOf(Type<RecoverCluster>)
     -> Table<Fixed64<1, &RecoverCluster::from>, Fixed64<2, &RecoverCluster::to>,
-             Fixed64<3, &RecoverCluster::survivor>, Varint<4, &RecoverCluster::missed>, Since<2, Varint<5, &RecoverCluster::lockWait>>>;
+             Fixed64<3, &RecoverCluster::survivor>, Varint<4, &RecoverCluster::missed>,
+             Since<2, Varint<5, &RecoverCluster::lockWait>>>;
 auto tableOf(Type<AddNode>) -> Table<Message<1, &AddNode::node>, Varint<2, &AddNode::lastSeenAt>>;
 auto tableOf(Type<RejoinNode>) -> Table<Message<1, &RejoinNode::node>, Varint<2, &RejoinNode::lastSeenAt>>;
 auto tableOf(Type<UpdateNode>) -> Table<Message<1, &UpdateNode::node>>;
@@ -65,8 +66,12 @@ auto tableOf(Type<DeleteValue>)
     -> Table<Data<1, &DeleteValue::key>, OptionalVarint<2, &DeleteValue::expectedVersion>>;
 auto tableOf(Type<NamedCursor>) -> Named<&NamedCursor::sink, &NamedCursor::cursor>;
 auto tableOf(Type<SetSinkCursor>) -> Table<Message<1, &SetSinkCursor::to>, Word<2, &SetSinkCursor::change>>;
-auto tableOf(Type<StartStore>) -> Table<Fixed64<1, &StartStore::member>, Word<2, &StartStore::data>, Since<2, Fixed64<3, &StartStore::run>>, Since<2, Fixed64<4, &StartStore::cluster>>, Since<2, OptionalVarint<5, &StartStore::after>>, Since<2, Message<6, &StartStore::marks>>>;
-auto tableOf(Type<GiveUpWaiting>) -> Table<Varint<1, &GiveUpWaiting::partition>, Since<2, Varint<2, &GiveUpWaiting::all>>>;
+auto tableOf(Type<StartStore>)
+    -> Table<Fixed64<1, &StartStore::member>, Word<2, &StartStore::data>,
+             Since<2, Fixed64<3, &StartStore::run>>, Since<2, Fixed64<4, &StartStore::cluster>>,
+             Since<2, OptionalVarint<5, &StartStore::after>>, Since<2, Message<6, &StartStore::marks>>>;
+auto tableOf(Type<GiveUpWaiting>)
+    -> Table<Varint<1, &GiveUpWaiting::partition>, Since<2, Varint<2, &GiveUpWaiting::all>>>;
 auto tableOf(Type<TransferLeadership>) -> Table<Fixed64<1, &TransferLeadership::to>>;
 auto tableOf(Type<RaiseLevel>) -> Table<Varint<1, &RaiseLevel::level>>;
 

@@ -14,7 +14,9 @@ bool has(const Owners& members, MemberId member) {
 
 PartitionCopies::PartitionCopies(std::span<const MemberId> owners, const CopiesRecord* record,
                                  Succession succession)
-    : succession_(succession), owners_(owners.begin(), owners.end()), whole_(record ? record->whole : owners_) {
+    : succession_(succession),
+      owners_(owners.begin(), owners.end()),
+      whole_(record ? record->whole : owners_) {
   if (record == nullptr) return;
   earlier_ = record->earlier;
   unconfirmed_ = record->unconfirmed;
@@ -86,7 +88,8 @@ void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order)
   if (data == StoredData::Incomplete && !unwritten_) {  // rule Empty
     if (whole_ == Owners{member} || member == awaitedHeir()) admitLoss();
     forget(member);
-    if (std::erase(whole_, member) > 0 && whole_.empty() && succession_ == Succession::Proven) filling_.clear();
+    if (std::erase(whole_, member) > 0 && whole_.empty() && succession_ == Succession::Proven)
+      filling_.clear();
     if (whole_.empty()) replaceLastWhole(order);
   }
   if (isWhole(member)) return;
@@ -139,7 +142,8 @@ void PartitionCopies::remove(const Owners& members, LogIndex order) {
   bool wasSource = false;
   for (const MemberId member : members) {
     wasSource = wasSource || isWhole(member) || has(earlier_, member);
-    if (succession_ == Succession::Proven && (whole_ == Owners{member} || member == awaitedHeir())) admitLoss();
+    if (succession_ == Succession::Proven && (whole_ == Owners{member} || member == awaitedHeir()))
+      admitLoss();
     std::erase(owners_, member);
     std::erase(whole_, member);
     forget(member);
@@ -193,7 +197,8 @@ void PartitionCopies::settle(const IsUp& isUp, MemberId preferred) {
     std::erase_if(filling_, [&isUp](const FillingOwner& f) { return !isUp(f.member); });
   auto primary = std::find(owners_.begin(), owners_.end(), preferred);
   if (primary == owners_.end() || !isWhole(preferred))
-    primary = std::ranges::find_if(owners_, [&](MemberId m) { return whole_.empty() ? isUp(m) : isWhole(m); });
+    primary =
+        std::ranges::find_if(owners_, [&](MemberId m) { return whole_.empty() ? isUp(m) : isWhole(m); });
   if (primary != owners_.end()) std::rotate(owners_.begin(), primary, primary + 1);
 }
 

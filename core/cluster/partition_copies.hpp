@@ -123,7 +123,8 @@ auto tableOf(Type<FillingOwner>) -> Table<Fixed64<1, &FillingOwner::member>, Var
 auto tableOf(Type<CopiesRecord>)
     -> Table<Varint<1, &CopiesRecord::partition>, Fixed64s<2, &CopiesRecord::whole>,
              Message<3, &CopiesRecord::filling>, Fixed64s<4, &CopiesRecord::earlier>,
-             Since<2, Fixed64s<5, &CopiesRecord::unconfirmed>>, Since<2, Varint<6, &CopiesRecord::unwritten>>>;
+             Since<2, Fixed64s<5, &CopiesRecord::unconfirmed>>,
+             Since<2, Varint<6, &CopiesRecord::unwritten>>>;
 
 }  // namespace fields
 

@@ -33,7 +33,8 @@ ClusterState restoredState(ClusterState state, const NewLife& life) {
   if (!life.options.keepsLevel) raiseLevel(state);
   if (state.level < 2 && life.options.lockWait.value_or(Duration{}) > Duration{})
     throw NotRestorable("locks cannot wait below feature level 2");
-  const Duration lockWait = state.level >= 2 ? life.options.lockWait.value_or(lockWaitFor(state)) : Duration{};
+  const Duration lockWait =
+      state.level >= 2 ? life.options.lockWait.value_or(lockWaitFor(state)) : Duration{};
   const std::uint64_t missed = possiblyMissed(state.lastStamp, life.now);
   Command recovery;
   recovery.stamp = life.now;

@@ -41,7 +41,8 @@ auto tableOf(Type<SnapshotHeader>)
              Message<9, &StateHeader::lastRebalance>, Varint<10, &StateHeader::topologyIndex>,
              Varint<11, &StateHeader::nextIdempotencySequence>, Varint<12, &StateHeader::idempotencyHorizon>,
              Varint<13, &StateHeader::nextEvent>, Varint<14, &StateHeader::level>,
-             Message<15, &StateHeader::rebalancePolicy>, Varint<16, &StateHeader::accessClosed>, Varint<17, &StateHeader::longestLease>, Varint<18, &StateHeader::lockWait>>;
+             Message<15, &StateHeader::rebalancePolicy>, Varint<16, &StateHeader::accessClosed>,
+             Varint<17, &StateHeader::longestLease>, Varint<18, &StateHeader::lockWait>>;
 auto tableOf(Type<SnapshotTrailer>)
     -> Table<Varint<1, &SnapshotTrailer::records>, Fixed64<2, &SnapshotTrailer::stateHash>>;
 auto tableOf(Type<PartitionRecord>)

@@ -219,7 +219,8 @@ using Collections =
                    Collection<16, &ClusterState::copies>, Collection<17, &ClusterState::tokens>,
                    Collection<18, &ClusterState::sessions>, Collection<19, &ClusterState::locks>,
                    Collection<20, &ClusterState::services>, Collection<21, &ClusterState::consulValues>,
- Collection<22, &ClusterState::gatherings>, Collection<23, &ClusterState::stores>, Collection<24, &ClusterState::parkedServices>>;
+                   Collection<22, &ClusterState::gatherings>, Collection<23, &ClusterState::stores>,
+                   Collection<24, &ClusterState::parkedServices>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

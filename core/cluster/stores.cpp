@@ -11,7 +11,8 @@ namespace {
 std::string foreignProblem(const ClusterState& state, const ForeignData& data) {
   const std::string known = "has the data of another cluster (" + hex64(data.cluster.value) + ")";
   if (data.partitionCount == state.facts->partitionCount)
-    return known + ": if this cluster is to go on with that data, run 'clusterkit adopt' and start the store " +
+    return known +
+           ": if this cluster is to go on with that data, run 'clusterkit adopt' and start the store " +
            "again; otherwise empty the store";
   const std::string count = std::to_string(data.partitionCount);
   return known + " in " + count + " partitions: found a cluster with cluster.partition_count = " + count +
@@ -66,7 +67,8 @@ void MarkList::add(const PartitionMark& mark) {
     }
     return places;
   };
-  entries.push_back({mark.partition, mark.cluster, mark.epoch, placesOf(mark.whole), mark.holding, placesOf(mark.filling)});
+  entries.push_back(
+      {mark.partition, mark.cluster, mark.epoch, placesOf(mark.whole), mark.holding, placesOf(mark.filling)});
 }
 
 PartitionMark MarkList::markOf(const Entry& entry) const {

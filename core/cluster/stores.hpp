@@ -44,7 +44,8 @@ struct PartitionMark {
   Epoch epoch;
   std::vector<NodeId> whole = {};  // the whole owners in that epoch
   Holding holding = Holding::Complete;
-  std::vector<NodeId> filling = {};  // in that epoch: they may have become whole without this store hearing of it
+  std::vector<NodeId> filling =
+      {};  // in that epoch: they may have become whole without this store hearing of it
 
   std::vector<NodeId> witnesses() const;  // whole and filling
   bool hasData() const { return holding != Holding::Dropped; }
@@ -156,8 +157,8 @@ auto tableOf(Type<MarkList::Entry>)
     -> Table<Varint<1, &MarkList::Entry::partition>, Fixed64<2, &MarkList::Entry::cluster>,
              Varint<3, &MarkList::Entry::epoch>, Varints<4, &MarkList::Entry::whole>,
              Word<5, &MarkList::Entry::holding>, Varints<6, &MarkList::Entry::filling>>;
-auto tableOf(Type<MarkList>)
-    -> Table<Varint<1, &MarkList::partitionCount>, Message<2, &MarkList::nodes>, Message<3, &MarkList::entries>>;
+auto tableOf(Type<MarkList>) -> Table<Varint<1, &MarkList::partitionCount>, Message<2, &MarkList::nodes>,
+                                      Message<3, &MarkList::entries>>;
 auto tableOf(Type<ForeignData>) -> Table<Fixed64<1, &ForeignData::cluster>, Varint<2, &ForeignData::epoch>,
                                          Varint<3, &ForeignData::partitionCount>>;
 auto tableOf(Type<StoreRecord>)

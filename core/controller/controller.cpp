@@ -52,9 +52,9 @@ ClusterState topologyOf(const ClusterState& state) {
 bool sameTopology(const ClusterState& a, const ClusterState& b) {
   return a.facts == b.facts && a.level == b.level && a.partitions == b.partitions &&
          a.nodes.hash() == b.nodes.hash() && a.pendingMoves.hash() == b.pendingMoves.hash() &&
-         a.handoffs.hash() == b.handoffs.hash() && a.copies.hash() == b.copies.hash() && a.stores.hash() == b.stores.hash() &&
-         a.rebalance == b.rebalance && a.lastRebalance == b.lastRebalance &&
-         a.rebalancePolicy == b.rebalancePolicy &&
+         a.handoffs.hash() == b.handoffs.hash() && a.copies.hash() == b.copies.hash() &&
+         a.stores.hash() == b.stores.hash() && a.rebalance == b.rebalance &&
+         a.lastRebalance == b.lastRebalance && a.rebalancePolicy == b.rebalancePolicy &&
          (followed(a).empty() || changedAt(a, followed(a)) == changedAt(b, followed(b)));
 }
 

@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 
 constexpr Duration kEndLimit = 10s;
 constexpr Duration kEndRetry = 200ms;
-constexpr Duration kAskAgain = 5s;  // after a restore: an operator may end the wait early
+constexpr Duration kAskAgain = 5s;      // after a restore: an operator may end the wait early
 constexpr std::size_t kMaxEnding = 64;  // at once; many expire together when their programs do
 
 struct LockWish {
@@ -57,7 +57,9 @@ Result<Command> lockCommandIn(const std::string& bytes) {
 
 // Clients try again after `pause`.
 Outcome delayed(Duration left, const std::string& why, Duration pause) {
-  const auto millis = [](Duration time) { return std::chrono::ceil<std::chrono::milliseconds>(time).count(); };
+  const auto millis = [](Duration time) {
+    return std::chrono::ceil<std::chrono::milliseconds>(time).count();
+  };
   return {OutcomeCode::LockDelayed,
           {},
           static_cast<std::uint64_t>(millis(std::min(left, pause))),

@@ -303,8 +303,9 @@ std::optional<CommandBody> Rebalancer::start(const ClusterState& state, Monotoni
   manualRequested_ = false;
   cancelledPlan_.reset();
   doneAtEpoch_ = state.mapEpoch();
-  const RebalancePlan plan = withoutWaiting(state, planRebalance(*state.partitions, basis_->nodes, *strategy,
-                                           state.facts->replicationFactor, serving_.nodes));
+  const RebalancePlan plan =
+      withoutWaiting(state, planRebalance(*state.partitions, basis_->nodes, *strategy,
+                                          state.facts->replicationFactor, serving_.nodes));
   if (manual ? plan.empty() : !movesCopies(plan)) return std::nullopt;
   const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes);
   return StartRebalance{state.mapEpoch(), cause.trigger, cause.node, policy_.handoff, plan.ownerChanges()};
@@ -323,8 +324,9 @@ RebalancePlan Rebalancer::plan(const ClusterState& state, const FlapDamping& dam
   const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
   if (!strategy) return {};
   const auto nodes = placementNodes(state, absences_, damping, policy_.grace, now);
-  return withoutWaiting(state, planRebalance(*state.partitions, nodes, *strategy, state.facts->replicationFactor,
-                       servingOf(state, {nodes, state.facts->replicationFactor}).nodes));
+  return withoutWaiting(state,
+                        planRebalance(*state.partitions, nodes, *strategy, state.facts->replicationFactor,
+                                      servingOf(state, {nodes, state.facts->replicationFactor}).nodes));
 }
 
 MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now) const {

@@ -94,7 +94,9 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     if (!taken) loop.loop().post([answer] { (*answer)(false); });
   }
 
-  void report(StoreReport report, Told told) override { home->report(std::move(report), onLoop(std::move(told))); }
+  void report(StoreReport report, Told told) override {
+    home->report(std::move(report), onLoop(std::move(told)));
+  }
   void refresh(Told told) override { home->refresh(onLoop(std::move(told))); }
   void heartbeat(std::uint64_t run) override { home->heartbeat(run); }
   Log& log() override { return callbackLog ? *callbackLog : home->log(); }
@@ -122,10 +124,12 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     });
     StoreResult result = waitFor(answer);
     if (result.thrown) std::rethrow_exception(result.thrown);
-    if (result.code == StoreResult::Code::NotPrimary) throw NotPrimary(home->nodeOf(result.primary), result.reason);
+    if (result.code == StoreResult::Code::NotPrimary)
+      throw NotPrimary(home->nodeOf(result.primary), result.reason);
     if (result.code == StoreResult::Code::Done) return result;
-    throw StoreError(result.reason.empty() ? "an owner did not answer in time, or others own the key now" : result.reason,
-                     0, result.code == StoreResult::Code::Unknown ? Applied::Unknown : Applied::No);
+    throw StoreError(
+        result.reason.empty() ? "an owner did not answer in time, or others own the key now" : result.reason,
+        0, result.code == StoreResult::Code::Unknown ? Applied::Unknown : Applied::No);
   }
 
   void start(StoreClaim claim, Duration limit) {
@@ -147,7 +151,8 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     if (end.wait_for(limit) == std::future_status::ready) return waitFor(end);
     std::string reason;
     loop.call([&] { reason = lastRefusal; });
-    throw StoreError("the cluster has not accepted the store's start" + (reason.empty() ? "" : ": " + reason), 0);
+    throw StoreError("the cluster has not accepted the store's start" + (reason.empty() ? "" : ": " + reason),
+                     0);
   }
 
   RunningLoop loop;  // outlives all that posts to it
@@ -175,7 +180,8 @@ void ShardedStore::start(StoreHistory history, Duration limit) {
   if (history == StoreHistory::FromFile && path.empty())
     throw StoreError("StoreHistory::FromFile needs StoreOptions::historyFile", 0);
   if (history == StoreHistory::Complete) return parts_->start(StoreClaim::Complete, limit);
-  if (history == StoreHistory::FromFile && hasFile) return parts_->start(StoreClaim::CompleteUnlessWiped, limit);
+  if (history == StoreHistory::FromFile && hasFile)
+    return parts_->start(StoreClaim::CompleteUnlessWiped, limit);
   if (hasFile) HistoryFile(path).remove();
   parts_->start(StoreClaim::Incomplete, limit);
 }
@@ -220,9 +226,10 @@ std::string ShardedStore::answer(const std::string& request) {
 NotPrimary::NotPrimary(std::optional<ClusterNode> primary) : NotPrimary(std::move(primary), "") {}
 
 NotPrimary::NotPrimary(std::optional<ClusterNode> primary, const std::string& reason)
-    : StoreError((primary ? "the key is served by node " + primary->id : "nobody serves the key at this moment") +
-                     (reason.empty() ? "" : ": " + reason),
-                 0),
+    : StoreError(
+          (primary ? "the key is served by node " + primary->id : "nobody serves the key at this moment") +
+              (reason.empty() ? "" : ": " + reason),
+          0),
       primary_(std::move(primary)) {}
 
 }  // namespace clusterkit

@@ -44,7 +44,7 @@ class Relay final : public ClusterObserver {
 
   std::mutex mutex_;
   StoreHome::News news_;  // guarded by mutex_
-  LogIndex told_;  // guarded by mutex_
+  LogIndex told_;         // guarded by mutex_
 };
 
 class HomeInside final : public StoreHome {

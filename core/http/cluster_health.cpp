@@ -111,7 +111,8 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
 
 HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node) {
   if (!membership.leader) return HealthStatus::Critical;
-  const bool writesLack = node.storeFull || node.commitsWait || !node.news.fullDisks.empty() || !failedStores(state).empty();
+  const bool writesLack =
+      node.storeFull || node.commitsWait || !node.news.fullDisks.empty() || !failedStores(state).empty();
   return writesLack ? std::max(state.health.status, HealthStatus::Degraded) : state.health.status;
 }
 

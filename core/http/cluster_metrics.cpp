@@ -85,7 +85,8 @@ void addPartitions(Gauges& gauges, const ClusterState& state, MemberId self) {
              static_cast<double>(partitionsCopying(state)));
   gauges.add("clusterkit_partitions_unproven", "Partitions with an owner that counts, but may lack data.",
              static_cast<double>(state.unproven.size()));
-  gauges.add("clusterkit_stores_failed", "Applications' stores that are dead, cannot write or have foreign data.",
+  gauges.add("clusterkit_stores_failed",
+             "Applications' stores that are dead, cannot write or have foreign data.",
              static_cast<double>(failedStores(state).size()));
   gauges.add(partitionsOwned(*state.partitions, self));
 }

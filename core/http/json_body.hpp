@@ -33,8 +33,8 @@ class JsonBody {
   std::optional<bool> flag(std::string_view name) const;
   std::string requiredText(std::string_view name) const;  // not empty
   std::optional<JsonBody> object(std::string_view name) const;
-  std::vector<JsonBody> objects(std::string_view name) const;   // an array of objects
-  std::vector<std::string> texts(std::string_view name) const;  // an array of strings
+  std::vector<JsonBody> objects(std::string_view name) const;       // an array of objects
+  std::vector<std::string> texts(std::string_view name) const;      // an array of strings
   std::vector<std::uint64_t> numbers(std::string_view name) const;  // an array of whole numbers
   bool isObject(std::string_view name) const;
   bool isText(std::string_view name) const;

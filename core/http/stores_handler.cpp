@@ -19,7 +19,8 @@ std::uint64_t hexIn(const JsonBody& body, std::string_view name) {
   const std::string text = body.requiredText(name);
   const auto number = parseHex64(text);
   if (!number || *number == 0)
-    refuseRequest(std::string(name) + " must be 1 to 16 hexadecimal digits other than 0, it is " + inQuotes(text));
+    refuseRequest(std::string(name) + " must be 1 to 16 hexadecimal digits other than 0, it is " +
+                  inQuotes(text));
   return *number;
 }
 
@@ -32,8 +33,10 @@ std::uint32_t partitionsIn(const JsonBody& body, std::string_view name) {
 
 MarkList::Entry markIn(const JsonBody& body) {
   body.allowOnly({"partition", "cluster", "epoch", "holding", "whole", "filling"});
-  MarkList::Entry mark{PartitionId(partitionsIn(body, "partition")), ClusterId(hexIn(body, "cluster")),
-                       Epoch(body.number("epoch").value_or(0)), {}};
+  MarkList::Entry mark{PartitionId(partitionsIn(body, "partition")),
+                       ClusterId(hexIn(body, "cluster")),
+                       Epoch(body.number("epoch").value_or(0)),
+                       {}};
   for (const auto& [name, places] : {std::pair("whole", &mark.whole), std::pair("filling", &mark.filling)})
     for (const std::uint64_t place : body.numbers(name))
       places->push_back(static_cast<std::uint32_t>(std::min<std::uint64_t>(place, UINT32_MAX)));
@@ -162,7 +165,8 @@ void StoresHandler::failure(Call& call) const {
   const JsonBody body(call.request);
   body.allowOnly({"run", "problem"});
   const MemberId member = requireNode(*api_.state(), call.path[0]).spec.member;
-  report(call, ReportStoreFailure{member, hexIn(body, "run"), StoreState::Failing, body.requiredText("problem")});
+  report(call,
+         ReportStoreFailure{member, hexIn(body, "run"), StoreState::Failing, body.requiredText("problem")});
 }
 
 void StoresHandler::sync(Call& call) const {

@@ -96,7 +96,8 @@ void writeCopies(JsonText& json, const ClusterState& state, PartitionId partitio
   json.endArray();
   if (const Owners behind = outOfSync(state, partition); !behind.empty())
     writeNodes(json.key("out_of_sync"), state, behind);
-  if (std::ranges::any_of(copies.whole(), [&state](MemberId member) { return state.canServe(member); })) return;
+  if (std::ranges::any_of(copies.whole(), [&state](MemberId member) { return state.canServe(member); }))
+    return;
   json.key("waits_for").beginArray();
   for (const NodeId& node : waitsFor(state, partition)) json.string(node);
   json.endArray();

@@ -18,7 +18,8 @@ class Backoff {
 
  private:
   static constexpr Duration kFirst = std::chrono::milliseconds(500), kLongest = std::chrono::seconds(30);
-  static constexpr Duration kCalm = std::chrono::minutes(1);  // without a failure: the next one is a first one
+  static constexpr Duration kCalm =
+      std::chrono::minutes(1);  // without a failure: the next one is a first one
 
   Duration pause_{};
   MonotonicTime until_{};

@@ -35,7 +35,8 @@ void InSyncWatch::report(MemberId owner, bool inSync) {
     known.silentTicks = 0;
     if (inSync) return;
     known.backoff.failed(loop_.now());
-    ports_.log().warn("store_out_of_sync", {{"node", map_.idOf(owner)}, {"effect", "writes go on without it"}});
+    ports_.log().warn("store_out_of_sync",
+                      {{"node", map_.idOf(owner)}, {"effect", "writes go on without it"}});
   });
 }
 
@@ -46,11 +47,12 @@ void InSyncWatch::probe(MemberId owner, PartitionId partition) {
                              .epoch = map_.partitions[partition.value].epoch,
                              .key = markKey(partition),
                              .cluster = map_.cluster};
-  ports_.send(owner, request, [this, alive = lifetime_.watch(), owner](const std::optional<StoreReply>& reply) {
-    if (alive.expired()) return;
-    owners_[owner].busy = false;
-    if (reply && reply->code == StoreReply::Code::Done) report(owner, true);
-  });
+  ports_.send(owner, request,
+              [this, alive = lifetime_.watch(), owner](const std::optional<StoreReply>& reply) {
+                if (alive.expired()) return;
+                owners_[owner].busy = false;
+                if (reply && reply->code == StoreReply::Code::Done) report(owner, true);
+              });
 }
 
 }  // namespace clusterkit

@@ -44,7 +44,8 @@ OwnershipMap ownershipOf(const ClusterState& state) {
     const bool isServed = state.holdsLiveCopy(partitions.primaryOf(id), id);
     map.partitions.push_back({partitions.epochOf(id), isServed ? partitions.primaryOf(id) : MemberId(),
                               copies.owners(), copies.whole(), copies.filling(), outOfSync(state, id),
-                              mergeSources(state, id), isServed ? std::vector<NodeId>() : waitsFor(state, id)});
+                              mergeSources(state, id),
+                              isServed ? std::vector<NodeId>() : waitsFor(state, id)});
   }
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;

@@ -17,7 +17,7 @@ struct PartitionOwnership {
   Owners whole;
   std::vector<FillingOwner> filling;
   Owners outOfSync = {};
-  Owners mergeFrom = {};             // while nobody is whole: what the filling owner copies
+  Owners mergeFrom = {};              // while nobody is whole: what the filling owner copies
   std::vector<NodeId> waitsFor = {};  // without a primary
 
   bool isWhole(MemberId member) const;

@@ -34,7 +34,8 @@ auto tableOf(Type<VersionedValue>)
     -> Table<Message<1, &VersionedValue::version>, Message<2, &VersionedValue::bytes>>;
 auto tableOf(Type<StoreRequest>)
     -> Table<Word<1, &StoreRequest::kind>, Varint<2, &StoreRequest::partition>,
-             Varint<3, &StoreRequest::epoch>, Data<4, &StoreRequest::key>, Message<5, &StoreRequest::value>, Varint<6, &StoreRequest::cluster>>;
+             Varint<3, &StoreRequest::epoch>, Data<4, &StoreRequest::key>, Message<5, &StoreRequest::value>,
+             Varint<6, &StoreRequest::cluster>>;
 auto tableOf(Type<StoreReply>) -> Table<Word<1, &StoreReply::code>, Varint<2, &StoreReply::epoch>,
                                         Varint<3, &StoreReply::run>, Message<4, &StoreReply::value>>;
 

@@ -30,7 +30,8 @@ void StoreRules::copyAgain(Copy copy) {
 }
 
 // `then` gets the source's `run`. In a merge nobody is whole.
-void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind, std::function<void(std::uint64_t)> then) {
+void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind,
+                           std::function<void(std::uint64_t)> then) {
   send(copy.sources.back(), {kind, copy.partition, at(copy.partition).epoch},
        [this, copy, then = std::move(then)](const std::optional<StoreReply>& reply) {
          if (!copies(copy)) return;
@@ -45,12 +46,13 @@ void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind, std::funct
 void StoreRules::copyFromNext(Copy copy) {
   if (copy.sources.empty()) return reportCopy(copy);
   askSource(copy, StoreRequest::Kind::BeginCopy, [this, copy](std::uint64_t run) {
-    ports_.copy(copy.partition, copy.sources.back(), [this, alive = lifetime_.watch(), copy, run](bool copied) {
-      if (alive.expired() || !started_ || copy.cluster != map_.cluster) return;
-      marks_.doubt(copy.partition);
-      addChore(copy.partition);
-      if (copies(copy)) copied ? endCopy(copy, run) : copyAgain(copy);
-    });
+    ports_.copy(copy.partition, copy.sources.back(),
+                [this, alive = lifetime_.watch(), copy, run](bool copied) {
+                  if (alive.expired() || !started_ || copy.cluster != map_.cluster) return;
+                  marks_.doubt(copy.partition);
+                  addChore(copy.partition);
+                  if (copies(copy)) copied ? endCopy(copy, run) : copyAgain(copy);
+                });
   });
 }
 

@@ -52,8 +52,8 @@ std::string markKey(PartitionId partition) { return "clusterkit.mark." + std::to
 std::string markText(const StoredMark& stored) {
   const PartitionMark& mark = stored.mark;
   return hex64(mark.cluster.value) + "/" + std::to_string(stored.partitionCount) + "/" +
-                     std::to_string(mark.epoch.value) + "/" + std::string(toString(mark.holding)) + "/" +
-                     escaped(stored.author) + "/" + listOf(mark.whole) + "/" + listOf(mark.filling);
+         std::to_string(mark.epoch.value) + "/" + std::string(toString(mark.holding)) + "/" +
+         escaped(stored.author) + "/" + listOf(mark.whole) + "/" + listOf(mark.filling);
 }
 
 std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text) try {
@@ -61,7 +61,10 @@ std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text
   if (parts.size() < kMarkParts) return std::nullopt;
   const ClusterId cluster(parseHex64(parts[0]).value_or(0));
   const auto holding = parseHolding(parts[3]);
-  StoredMark stored{{partition, cluster, {}, idsIn(parts[5]), holding.value_or(Holding::Partial), idsIn(parts[6])}, 0, unescaped(parts[4])};
+  StoredMark stored{
+      {partition, cluster, {}, idsIn(parts[5]), holding.value_or(Holding::Partial), idsIn(parts[6])},
+      0,
+      unescaped(parts[4])};
   if (!cluster || !holding || !readNumber(parts[1], stored.partitionCount) ||
       !readNumber(parts[2], stored.mark.epoch.value))
     return std::nullopt;
@@ -110,7 +113,8 @@ MarkList StoreMarks::list() const {
 
 bool StoreMarks::hasOwn() const {
   const NodeId self = map_.idOf(self_);
-  return std::ranges::any_of(marks_, [&self](const auto& stored) { return stored && stored->author == self; });
+  return std::ranges::any_of(marks_,
+                             [&self](const auto& stored) { return stored && stored->author == self; });
 }
 
 const PartitionMark* StoreMarks::find(PartitionId partition) const {
@@ -132,7 +136,8 @@ bool StoreMarks::isCurrent(PartitionId partition) const {
   const PartitionMark* known = find(partition);
   const PartitionMark now = present(partition, Holding::Complete).mark;
   return known != nullptr && known->cluster == now.cluster && known->holding == now.holding &&
-         std::ranges::is_permutation(known->whole, now.whole) && std::ranges::is_permutation(known->filling, now.filling);
+         std::ranges::is_permutation(known->whole, now.whole) &&
+         std::ranges::is_permutation(known->filling, now.filling);
 }
 
 void StoreMarks::mark(PartitionId partition, Holding holding) {

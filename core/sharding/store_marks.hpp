@@ -30,7 +30,8 @@ std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text
 class StoreMarks {
  public:
   // All outlive this object.
-  StoreMarks(WatchedData& data, const OwnershipMap& map, MemberId self) : data_(data), map_(map), self_(self) {}
+  StoreMarks(WatchedData& data, const OwnershipMap& map, MemberId self)
+      : data_(data), map_(map), self_(self) {}
 
   void readAll();
   // readAll() has failed, and the application may refuse the keys or have been out of order.

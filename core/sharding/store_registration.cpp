@@ -125,7 +125,7 @@ void StoreRegistration::announce() {
   sentIn_ = map_.cluster;
   if (map_.tracksStores) start = {self_, start->data, run_, map_.cluster, sentAfter_->value, marks_.list()};
   ports_.report(*std::move(start), [this, alive = lifetime_.watch()](bool accepted) {
-    if (!alive.expired()) accepted && sentAfter_ ? answered() : attemptLater();
+    if (!alive.expired()) accepted&& sentAfter_ ? answered() : attemptLater();
   });
 }
 
@@ -156,7 +156,8 @@ std::optional<std::string> StoreRegistration::untrackedRefusal() const {
 void StoreRegistration::answered() {
   sentAfter_.reset();
   if (isRefused()) return refuse(own()->problem);
-  if (map_.cluster != sentIn_ || (map_.tracksStores && !isKnown(own()))) return attemptLater();  // forgotten again
+  if (map_.cluster != sentIn_ || (map_.tracksStores && !isKnown(own())))
+    return attemptLater();  // forgotten again
   wanted_ = busy_ = false;
   claim_ = StoreClaim::Complete;
   data_.forgive();

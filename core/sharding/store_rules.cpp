@@ -61,7 +61,7 @@ void StoreRules::stopServing() {
 }
 
 void StoreRules::follow(OwnershipMap map) {
-  if (map.partitions.empty() || !map.isNewerThan(map_)) return;  // told twice, or too late
+  if (map.partitions.empty() || !map.isNewerThan(map_)) return;       // told twice, or too late
   if (registration_.isForgottenIn(map)) registration_.stopServing();  // rule Forgotten
   map_ = std::move(map);
   behindFor_.reset();
@@ -108,10 +108,11 @@ void StoreRules::followOne(PartitionId partition) {
 
 void StoreRules::send(MemberId to, StoreRequest request, StorePorts::Replied replied) {
   request.cluster = map_.cluster;
-  ports_.send(to, request,
-              [alive = lifetime_.watch(), replied = std::move(replied)](std::optional<StoreReply> reply) mutable {
-                if (!alive.expired()) replied(std::move(reply));
-              });
+  ports_.send(
+      to, request,
+      [alive = lifetime_.watch(), replied = std::move(replied)](std::optional<StoreReply> reply) mutable {
+        if (!alive.expired()) replied(std::move(reply));
+      });
 }
 
 MemberId StoreRules::primaryOf(const std::string& key) const {
@@ -126,7 +127,7 @@ std::optional<StoreResult> StoreRules::whyNotPrimary(PartitionId partition) cons
   const std::vector<NodeId>& awaited = at(partition).waitsFor;
   if (!primary)
     result.reason = toString(partition) + (awaited.empty() ? " has no whole owner: see 'clusterkit check'"
-                                                            : " waits for the store of " + joined(awaited));
+                                                           : " waits for the store of " + joined(awaited));
   return result;
 }
 
@@ -236,7 +237,8 @@ StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) 
       return {Code::Done, epoch, run_, data_.read(partition, request.key)};
     case StoreRequest::Kind::BeginCopy:
     case StoreRequest::Kind::EndCopy:
-      if (shard.whole || !at(partition).mergeFrom.empty()) tryToMark(partition);  // a full disk must not keep the last copy from getting away
+      if (shard.whole || !at(partition).mergeFrom.empty())
+        tryToMark(partition);  // a full disk must not keep the last copy from getting away
       return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.life};
     case StoreRequest::Kind::Finish: break;  // above
   }

@@ -75,8 +75,8 @@ class StoreRules {
     Epoch epoch;  // known last; 0: none yet
     bool whole = false, mayHaveData = true;
     std::uint64_t life = 0;  // another one when it ceases to be whole, and at a drop
-    Epoch office;    // since which this store is primary without a break; 0: it is not
-    LogIndex order;  // to copy; 0: none
+    Epoch office;            // since which this store is primary without a break; 0: it is not
+    LogIndex order;          // to copy; 0: none
     std::uint64_t lastNumber = 0;
     std::map<std::string, std::deque<WriteId>> lines;  // by key; the first of each is under way
   };

@@ -78,7 +78,8 @@ void StoreRules::begin(WriteId id) {
   } catch (const std::exception&) {
     return finish(id, thrownByData());
   }
-  if (present && present->version.epoch > shard.epoch.value) return finish(id, foreignValue(write.value, *present));
+  if (present && present->version.epoch > shard.epoch.value)
+    return finish(id, foreignValue(write.value, *present));
   const WriteVersion written = writtenAs(present);
   const bool isPresent = write.earlier && before(written) == *write.earlier;
   // It may have been replaced, and does not come back. Or it began after the other was done, and is in no store.
@@ -116,19 +117,18 @@ void StoreRules::handOver(WriteId id) {
   write.epoch = now.epoch;
   write.missing.clear();
   if (!now.primary) return;  // there will be one in another epoch
-  send(
-      now.primary,
-      {StoreRequest::Kind::Finish, write.partition, write.epoch, write.key, {*write.earlier, write.bytes}},
-      [this, alive = lifetime_.watch(), id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
-        if (!isAt(id, epoch)) return;
-        const VersionedValue& value = writes_.at(id).value;
-        if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
-        if (reply && reply->code == StoreReply::Code::Replaced)
-          return finish(id, {StoreResult::Code::Unknown, {}, value});
-        loop_.timerAfter(kStoreRetry, [this, alive, id, epoch] {
-          if (!alive.expired() && isAt(id, epoch)) handOver(id);
-        });
-      });
+  send(now.primary,
+       {StoreRequest::Kind::Finish, write.partition, write.epoch, write.key, {*write.earlier, write.bytes}},
+       [this, alive = lifetime_.watch(), id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
+         if (!isAt(id, epoch)) return;
+         const VersionedValue& value = writes_.at(id).value;
+         if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
+         if (reply && reply->code == StoreReply::Code::Replaced)
+           return finish(id, {StoreResult::Code::Unknown, {}, value});
+         loop_.timerAfter(kStoreRetry, [this, alive, id, epoch] {
+           if (!alive.expired() && isAt(id, epoch)) handOver(id);
+         });
+       });
 }
 
 void StoreRules::sendTo(WriteId id, MemberId owner) {
@@ -162,7 +162,8 @@ InSyncWatch::Ticks StoreRules::countWaits() {
   for (auto& entry : writes_) {
     Write& write = entry.second;
     std::erase_if(write.waited, [&write](const auto& owner) { return !write.missing.contains(owner.first); });
-    for (const MemberId owner : write.missing) longest[owner] = std::max(longest[owner], ++write.waited[owner]);
+    for (const MemberId owner : write.missing)
+      longest[owner] = std::max(longest[owner], ++write.waited[owner]);
   }
   return longest;
 }

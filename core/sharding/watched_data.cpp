@@ -41,7 +41,8 @@ void WatchedData::drop(PartitionId partition) {
   }
 }
 
-void WatchedData::failed(std::string_view function, Faults& faults, PartitionId partition, std::string_view what) {
+void WatchedData::failed(std::string_view function, Faults& faults, PartitionId partition,
+                         std::string_view what) {
   ++faults.count;
   problem_ = std::string(function) + " throws: " + std::string(what);
   logThrown(function, partition, what);

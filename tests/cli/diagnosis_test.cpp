@@ -173,7 +173,8 @@ TEST_F(Diagnosis, AnUpgradeIsToBeFinished) {
 TEST_F(Diagnosis, NamesTheStoreOfAnApplicationThatHasFailed) {
   cluster_.storeProblems = {"the store of node n2 is dead or stands still: start it again"};
   cluster_.withFewCopies = 64;
-  EXPECT_THAT(of("partitions").findings, ElementsAre(cluster_.storeProblems[0], HasSubstr("see clusterkit stores")));
+  EXPECT_THAT(of("partitions").findings,
+              ElementsAre(cluster_.storeProblems[0], HasSubstr("see clusterkit stores")));
 }
 
 }  // namespace

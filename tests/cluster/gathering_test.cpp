@@ -176,12 +176,14 @@ using FailedStore = GatheringStory;
 
 TEST_F(FailedStore, IsNoOwnerUntilItStartsAgain) {
   const std::uint64_t life = state().findStore(member(1))->run;
-  EXPECT_EQ(run(ReportStoreFailure{member(1), life + 1}).code, OutcomeCode::StaleNode) << "of an earlier process";
+  EXPECT_EQ(run(ReportStoreFailure{member(1), life + 1}).code, OutcomeCode::StaleNode)
+      << "of an earlier process";
   must(ReportStoreFailure{member(1), life, StoreState::Failing, "the disk is full"});
   EXPECT_THAT(whole(), ElementsAre("node-2"));
   EXPECT_EQ(state().partitions->primaryOf(kPartition), member(2));
   EXPECT_EQ(state().health.status, HealthStatus::Degraded);
-  EXPECT_EQ(problemOf(state(), *state().findStore(member(1))), "the store of node node-1 cannot write: the disk is full");
+  EXPECT_EQ(problemOf(state(), *state().findStore(member(1))),
+            "the store of node node-1 cannot write: the disk is full");
   start(1);
   finishCopies();
   EXPECT_EQ(state().health.status, HealthStatus::Healthy);

@@ -139,7 +139,8 @@ class RandomCommands {
 
   CommandBody recovery(const ClusterState& state) {
     const ClusterId from = below(4) == 0 ? ClusterId(below(9)) : state.facts->id;
-    return RecoverCluster{from, nextGeneration(from, random_()).value_or(from), member(state), 0, below(2) * 1min};
+    return RecoverCluster{from, nextGeneration(from, random_()).value_or(from), member(state), 0,
+                          below(2) * 1min};
   }
 
   CommandBody create() {
@@ -237,7 +238,9 @@ class RandomCommands {
     if (below(5) == 0) return ReportStoreFailure{member(state), 1, StoreState(1 + below(6)), "full"};
     if (below(4) == 0) return ReportOwnerSync{member(state), member(state), below(2) == 0};
     if (below(6) == 0) return AdoptStores{Epoch(below(2) * 50)};
-    const auto nodes = [this] { return std::vector<NodeId>(below(2), "node-" + std::to_string(1 + below(5))); };
+    const auto nodes = [this] {
+      return std::vector<NodeId>(below(2), "node-" + std::to_string(1 + below(5)));
+    };
     MarkList marks{.partitionCount = 8};
     const ClusterId cluster = below(8) == 0 ? ClusterId(std::uint64_t{9} << 40) : state.facts->id;
     for (std::uint32_t p = below(3); p < 8; p += 1 + below(3))

@@ -34,7 +34,9 @@ class StoreFixture : public StateFixture {
     must(AddNode{spec, {}});
     setStatus(number, NodeStatus::Active);
   }
-  void setStatus(int number, NodeStatus status) { must(SetNodeStatus{member(number), 0, status, {}, {}, {}}); }
+  void setStatus(int number, NodeStatus status) {
+    must(SetNodeStatus{member(number), 0, status, {}, {}, {}});
+  }
   void loseFolder(int number) {
     setStatus(number, NodeStatus::Down);
     join(number);
@@ -52,7 +54,9 @@ class StoreFixture : public StateFixture {
     if (const auto found = marks_.find(number); found != marks_.end()) marks.add(found->second);
     return {member(number), data, index_, {}, {}, marks};
   }
-  void start(int number) { must(startOf(number, marks_.contains(number) ? StoredData::Complete : StoredData::Incomplete)); }
+  void start(int number) {
+    must(startOf(number, marks_.contains(number) ? StoredData::Complete : StoredData::Incomplete));
+  }
   void startWiped(int number) {
     marks_.erase(number);
     start(number);

@@ -305,7 +305,12 @@ class EveryCommand {
     const MemberId a = memberOf(1), b = memberOf(2, 2);
     const ClusterId from = state().facts->id;
     MarkList marks{.partitionCount = 6};
-    marks.add({PartitionId(1), ClusterId(0x7700000000000001), Epoch(300), {nameOf(2)}, Holding::Partial, {nameOf(3)}});
+    marks.add({PartitionId(1),
+               ClusterId(0x7700000000000001),
+               Epoch(300),
+               {nameOf(2)},
+               Holding::Partial,
+               {nameOf(3)}});
     const StartStore start{b, StoredData::Complete, 0xfeed0000beef, from, 0, marks};
     runThrice(start);
     runThrice(AdoptStores{Epoch(400)});

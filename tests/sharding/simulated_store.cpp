@@ -29,7 +29,8 @@ void SimulatedStore::replaceDisk(Disk disk) {
   lost_ = true;
 }
 
-bool SimulatedStore::has(const std::string& key, const WriteVersion& version, std::uint32_t partitions) const {
+bool SimulatedStore::has(const std::string& key, const WriteVersion& version,
+                         std::uint32_t partitions) const {
   const auto values = data_.find(partitionOfKey(key, partitions));
   return values != data_.end() && values->second.contains(key) && values->second.at(key).version >= version;
 }

@@ -42,7 +42,8 @@ class SimulatedStore final : public StoreData, public StorePorts {
   const OwnershipMap& map() const { return map_; }
 
   const Disk& disk() const { return data_; }
-  bool has(const std::string& key, const WriteVersion& version, std::uint32_t partitions) const;  // or a higher one
+  bool has(const std::string& key, const WriteVersion& version,
+           std::uint32_t partitions) const;  // or a higher one
   bool isBroken() const { return broken_; }
   const std::string& refusal() const { return refusal_; }  // of its last start
 

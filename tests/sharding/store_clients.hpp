@@ -23,7 +23,8 @@ class StoreClients {
   void addMember(MemberId member) { members_.push_back(member); }
   void giveNothingUp() { patient_ = true; }
   // Hears of each write that a primary answers: at which store, and when it began.
-  using Answered = std::function<void(const SimulatedStore&, const std::string& key, const WriteVersion&, MonotonicTime)>;
+  using Answered =
+      std::function<void(const SimulatedStore&, const std::string& key, const WriteVersion&, MonotonicTime)>;
   void onAnswer(Answered answered) { onAnswer_ = std::move(answered); }
   void write(const std::string& key);
   void read(const std::string& key);

@@ -48,7 +48,8 @@ TEST_F(StoreFailureStory, WritesGoOnWithoutADeadReplica) {
   world_.store(replica_).die();
   write(world_.store(primary_), 1s);
   world_.pass(1100ms);
-  EXPECT_EQ(reason_, "the store of node-" + std::to_string(replica_.value) + " did not take the write in time");
+  EXPECT_EQ(reason_,
+            "the store of node-" + std::to_string(replica_.value) + " did not take the write in time");
   EXPECT_LT(timeToWrite(), 4s);
   EXPECT_FALSE(isWhole(replica_));
   world_.pass(1s);

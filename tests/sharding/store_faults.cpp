@@ -28,7 +28,8 @@ void StoreWorld::nemesis() {
   } else if (now(plan_.lostFolders)) {
     if (chance(0.5)) crashStore(node, true);
     stopNode(node, false);
-  } else if (now(plan_.removals) && node.runs && mayLoseData(node) && commit(RemoveNode{node.member}).applied()) {
+  } else if (now(plan_.removals) && node.runs && mayLoseData(node) &&
+             commit(RemoveNode{node.member}).applied()) {
     stopNode(node, false);
   } else if (now(plan_.restores) && !backups_.empty()) {
     restore(ClusterState(backups_[below(backups_.size())]), node);
@@ -97,7 +98,8 @@ void StoreWorld::restore(const ClusterState& copy, Node& survivor) {
   survivor.member = known->spec.member;
   const ClusterId next = *nextGeneration(copy.facts->id, below(0x10000));
   const auto read = readSnapshot(writeSnapshot(copy));
-  builder_ = StateBuilder(restoredState(std::get<ClusterState>(read), {next, survivor.member, {}, {}, wallTime()}));
+  builder_ =
+      StateBuilder(restoredState(std::get<ClusterState>(read), {next, survivor.member, {}, {}, wallTime()}));
   survivor.heard = state();
 }
 
@@ -105,9 +107,11 @@ void StoreWorld::restore(const ClusterState& copy, Node& survivor) {
 void StoreWorld::foundAnew(Node& founder) {
   const auto hasValues = [](const auto& partition) {
     const auto mark = partition.second.find(markKey(partition.first));
-    return mark != partition.second.end() && parseMark(partition.first, mark->second.version.writer)->mark.hasData();
+    return mark != partition.second.end() &&
+           parseMark(partition.first, mark->second.version.writer)->mark.hasData();
   };
-  if (awaitsAdoption_ || founder.store.isBroken() || std::ranges::none_of(founder.store.disk(), hasValues)) return;
+  if (awaitsAdoption_ || founder.store.isBroken() || std::ranges::none_of(founder.store.disk(), hasValues))
+    return;
   crashStore(founder, true);
   stopAll(nullptr);
   awaitsAdoption_ = true;

@@ -57,9 +57,7 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
   Duration delay() override { return delay_; }
   bool arrives(MemberId from, MemberId to) override { return cut_ != std::pair(from, to); }
   SimulatedStore* storeOf(MemberId member) override { return &at(member); }
-  void propose(MemberId, StoreReport, StorePorts::Told told) override {
-    soon(std::move(told));
-  }
+  void propose(MemberId, StoreReport, StorePorts::Told told) override { soon(std::move(told)); }
   void catchUp(MemberId, StorePorts::Told told) override { soon(std::move(told)); }
   void soon(StorePorts::Told told) {
     scheduler_.after(1ms, [told = std::move(told)]() mutable { told(true); });

@@ -9,10 +9,12 @@ void StoreLedger::answered(const std::string& key, const WriteVersion& version, 
   Write write{key, version, {}};
   for (const MemberId store : whole)
     if (lostAt_[store] < began) write.holders.insert(store);
-  write.hasLostHolder = std::ranges::any_of(lostAt_, [](const auto& lost) { return lost.second > MonotonicTime(); });
+  write.hasLostHolder =
+      std::ranges::any_of(lostAt_, [](const auto& lost) { return lost.second > MonotonicTime(); });
   std::vector<Write>& writes = writes_[partitionOfKey(key, partitions_)];
   std::erase_if(writes, [&write](const Write& old) {
-    return old.holders.empty() || (old.key == write.key && old.version < write.version && old.holders == write.holders);
+    return old.holders.empty() ||
+           (old.key == write.key && old.version < write.version && old.holders == write.holders);
   });
   writes.push_back(std::move(write));
 }

@@ -16,7 +16,8 @@ class StoreLedger {
   explicit StoreLedger(std::uint32_t partitions) : partitions_(partitions) {}
 
   // `whole`: the owners that the primary had, without those whose loss of data is still to be reported.
-  void answered(const std::string& key, const WriteVersion& version, MonotonicTime began, const Owners& whole);
+  void answered(const std::string& key, const WriteVersion& version, MonotonicTime began,
+                const Owners& whole);
   void isWhole(const SimulatedStore& store, PartitionId partition);
   void lostDisk(MemberId store, MonotonicTime now);
   void dropped(MemberId store, PartitionId partition);

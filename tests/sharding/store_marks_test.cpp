@@ -13,11 +13,15 @@ const PartitionId kFirst(0);
 
 // clients/python/tests/test_store_marks.py has the same text.
 TEST(MarkText, NamesClusterEpochAuthorAndOwners) {
-  const StoredMark stored{{PartitionId(7), ClusterId(0x1122334400010001), Epoch(12), {"a/b", "ü,1"}, Holding::Complete, {"c"}}, 64, "node-1"};
+  const StoredMark stored{
+      {PartitionId(7), ClusterId(0x1122334400010001), Epoch(12), {"a/b", "ü,1"}, Holding::Complete, {"c"}},
+      64,
+      "node-1"};
   EXPECT_EQ(markKey(PartitionId(7)), "clusterkit.mark.7");
   EXPECT_EQ(markText(stored), "1122334400010001/64/12/complete/node-1/a%2Fb,%C3%BC%2C1/c");
   EXPECT_EQ(parseMark(PartitionId(7), markText(stored)), stored);
-  for (const char* other : {"", "@12.5.", "0/64/12/complete/a//", "1/64/x/complete/a//", "1/64/1/all/a//", "1/1/1/partial/%//"})
+  for (const char* other :
+       {"", "@12.5.", "0/64/12/complete/a//", "1/64/x/complete/a//", "1/64/1/all/a//", "1/1/1/partial/%//"})
     EXPECT_EQ(parseMark(kFirst, other), std::nullopt) << other;
 }
 

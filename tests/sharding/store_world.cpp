@@ -21,14 +21,17 @@ MemberId nameOf(std::string_view node) { return MemberId(std::stoull(std::string
 // As a store sees it that asks its node by HTTP.
 OwnershipMap mapByNames(const ClusterState& state) {
   OwnershipMap map = ownershipOf(state);
-  const auto rename = [&state](MemberId& member) { member = member ? nameOf(state.nodeIdOf(member)) : member; };
+  const auto rename = [&state](MemberId& member) {
+    member = member ? nameOf(state.nodeIdOf(member)) : member;
+  };
   for (PartitionOwnership& partition : map.partitions) {
     rename(partition.primary);
     for (Owners* some : {&partition.owners, &partition.whole, &partition.outOfSync, &partition.mergeFrom})
       std::ranges::for_each(*some, rename);
     for (FillingOwner& copier : partition.filling) rename(copier.member);
   }
-  for (const auto& [member, store] : std::exchange(map.stores, {})) map.stores[nameOf(map.idOf(member))] = store;
+  for (const auto& [member, store] : std::exchange(map.stores, {}))
+    map.stores[nameOf(map.idOf(member))] = store;
   for (const auto& [member, id] : std::exchange(map.nodes, {})) map.nodes[nameOf(id)] = id;
   return map;
 }
@@ -47,7 +50,8 @@ void trace(MonotonicTime now, std::string_view command, const ClusterState& stat
     Owners filling;
     for (const FillingOwner& copier : partition.filling) filling.push_back(copier.member);
     std::cout << " | epoch " << partition.epoch.value << " owners " << names(partition.owners) << " whole "
-              << names(partition.whole) << " filling " << names(filling) << " merge " << names(partition.mergeFrom);
+              << names(partition.whole) << " filling " << names(filling) << " merge "
+              << names(partition.mergeFrom);
   }
   std::cout << " |";
   for (const auto& [name, store] : map.stores) std::cout << " " << name.value << ":" << toString(store.state);
@@ -70,8 +74,8 @@ StoreWorld::StoreWorld(std::uint64_t seed, const StorePlan& plan)
       return at(name).store.hasLostData() || !at(name).store.has(key, version, plan_.partitions);
     });
     if (kTraces)
-      std::cout << now().time_since_epoch() / 1ms << "ms store " << primary.member().value << " answers " << key << " "
-                << version.epoch << "." << version.number << version.writer << "\n";
+      std::cout << now().time_since_epoch() / 1ms << "ms store " << primary.member().value << " answers "
+                << key << " " << version.epoch << "." << version.number << version.writer << "\n";
     ledger_.answered(key, version, began, whole);
     judge();
   });
@@ -181,11 +185,13 @@ SimulatedStore* StoreWorld::storeOf(MemberId name) {
 // tried again counts again: harder than a cluster makes it.
 void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told told) {
   const auto command = [this, report, cluster = state().facts->id, boot = at(from).boot, from]() mutable {
-    if (cluster != state().facts->id || boot != at(from).boot || !at(from).runs) return Outcome{OutcomeCode::NoCluster, {}, 0, {}};
+    if (cluster != state().facts->id || boot != at(from).boot || !at(from).runs)
+      return Outcome{OutcomeCode::NoCluster, {}, 0, {}};
     return std::visit(
         [this](auto body) {
           if constexpr (requires { body.member; }) body.member = at(body.member).member;
-          if constexpr (requires { body.owner; }) body = {at(body.primary).member, at(body.owner).member, body.inSync};
+          if constexpr (requires { body.owner; })
+            body = {at(body.primary).member, at(body.owner).member, body.inSync};
           return commit(body);
         },
         report);
@@ -202,12 +208,14 @@ void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told tol
 
 void StoreWorld::catchUp(MemberId from, StorePorts::Told told) {
   auto answer = std::make_shared<StorePorts::Told>(std::move(told));
-  scheduler_.after(delay(), [this, from, answer] { waitFor(at(from), state().appliedIndex, std::move(*answer)); });
+  scheduler_.after(delay(),
+                   [this, from, answer] { waitFor(at(from), state().appliedIndex, std::move(*answer)); });
 }
 
 void StoreWorld::heartbeat(MemberId from, std::uint64_t run) {
   const StoreRecord* known = state().findStore(at(from).member);
-  if (known == nullptr || known->run == run || known->state != StoreState::Running) at(from).beatAt = scheduler_.now();
+  if (known == nullptr || known->run == run || known->state != StoreState::Running)
+    at(from).beatAt = scheduler_.now();
 }
 
 void StoreWorld::clientTurn() {
@@ -226,7 +234,9 @@ void StoreWorld::beginMove() {
     if (chance(0.2)) commit(FinishHandoffs{state().rebalance->plan, running});
     return;
   }
-  const auto isAsWanted = [this](PartitionId p) { return state().partitions->ownersOf(p).size() == plan_.replicas; };
+  const auto isAsWanted = [this](PartitionId p) {
+    return state().partitions->ownersOf(p).size() == plan_.replicas;
+  };
   PartitionId partition(static_cast<std::uint32_t>(below(plan_.partitions)));
   for (std::uint32_t p = 0; peace_ && p < plan_.partitions; ++p)  // then only what is not as it should be
     if (!isAsWanted(PartitionId(p))) partition = PartitionId(p);
@@ -237,8 +247,8 @@ void StoreWorld::beginMove() {
   std::shuffle(target.begin(), target.end(), scheduler_.randomness());
   if (target.size() < plan_.replicas) return;
   target.resize(std::min<std::size_t>(target.size(), plan_.replicas + (!peace_ && chance(0.3) ? 1 : 0)));
-  const Outcome plan = commit(
-      StartRebalance{state().mapEpoch(), RebalanceTrigger::Manual, {}, HandoffMode::Safe, {{partition, target}}});
+  const Outcome plan = commit(StartRebalance{
+      state().mapEpoch(), RebalanceTrigger::Manual, {}, HandoffMode::Safe, {{partition, target}}});
   if (plan.applied()) commit(BeginMoves{plan.index, {partition}});
 }
 
@@ -276,7 +286,9 @@ void StoreWorld::leader() {
 // As the manual says: adopts when all nodes are there, and gives up waiting only when all stores have been heard.
 void StoreWorld::operate() {
   if (!tracksStores(state())) return;
-  const auto all = [this](auto is) { return std::ranges::all_of(nodes_, [&](const auto& node) { return is(*node); }); };
+  const auto all = [this](auto is) {
+    return std::ranges::all_of(nodes_, [&](const auto& node) { return is(*node); });
+  };
   const auto isForeign = [this](const Node& node) {
     const StoreRecord* store = state().findStore(node.member);
     return store != nullptr && store->state == StoreState::Foreign;
@@ -303,7 +315,8 @@ std::string StoreWorld::whatIsWrong() const {
   for (std::uint32_t p = 0; p < plan_.partitions; ++p) {
     const PartitionId partition(p);
     const auto owners = state().partitions->ownersOf(partition);
-    if (state().copies.find(BigEndianKey(partition))) return toString(partition) + " has an owner that is not whole";
+    if (state().copies.find(BigEndianKey(partition)))
+      return toString(partition) + " has an owner that is not whole";
     if (owners.size() != plan_.replicas)
       return toString(partition) + " has " + std::to_string(owners.size()) + " owners";
   }
@@ -316,7 +329,8 @@ std::string StoreWorld::comeToRest() {
   plan_.messageLoss = plan_.slowCopies = 0;
   scheduler_.runFor(10s);
   std::string wrong = "it never comes to rest";
-  scheduler_.runUntil([&] { return scheduler_.eventsRun() % 64 == 0 && (wrong = whatIsWrong()).empty(); }, 90s);
+  scheduler_.runUntil([&] { return scheduler_.eventsRun() % 64 == 0 && (wrong = whatIsWrong()).empty(); },
+                      90s);
   return wrong;
 }
 

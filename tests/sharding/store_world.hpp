@@ -21,10 +21,11 @@ struct StorePlan {
   int keys = 2;
   // Per second, each:
   double crashes = 0, losses = 0, suspicions = 0, moves = 0, storesAlone = 0;
-  double brokenDisks = 0, cuts = 0, lostFolders = 0, removals = 0, restores = 0, recoveries = 0, newClusters = 0;
+  double brokenDisks = 0, cuts = 0, lostFolders = 0, removals = 0, restores = 0, recoveries = 0,
+         newClusters = 0;
   double messageLoss = 0;
-  double slowCopies = 0;    // of the keys that are copied
-  bool losesAll = false;    // also the last whole owners lose their data: only the ledger can judge
+  double slowCopies = 0;  // of the keys that are copied
+  bool losesAll = false;  // also the last whole owners lose their data: only the ledger can judge
   FeatureLevel level = kNewestLevel;
   StoreClients::Way clients = StoreClients::Way::ByPrimary;
 };

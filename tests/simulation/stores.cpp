@@ -84,9 +84,10 @@ void Stores::propose(MemberId from, StoreReport report, StorePorts::Told told) {
   auto kept = std::make_shared<StorePorts::Told>(std::move(told));
   SimNode* const node = cluster_.node(from);
   if (node == nullptr || !node->isRunning()) return answer(from, std::move(kept), false);
-  node->coordinator().propose(std::visit([](const auto& command) { return CommandBody(command); }, report), {},
-                              scheduler().now() + kLimit, [this, from, kept](const WriteResult& r) {
-                                answer(from, kept, r.fate == WriteResult::Fate::Applied && r.outcome.applied());
+  node->coordinator().propose(std::visit([](const auto& command) { return CommandBody(command); }, report),
+                              {}, scheduler().now() + kLimit, [this, from, kept](const WriteResult& r) {
+                                answer(from, kept,
+                                       r.fate == WriteResult::Fate::Applied && r.outcome.applied());
                               });
 }
 

@@ -231,7 +231,9 @@ TEST_F(ShardedStores, GoOnWithoutOneThatCannotWriteAndOneThatIsDead) {
       return false;  // it was the primary
     }
   }));
-  EXPECT_TRUE(eventually([&] { return ask("GET", "/health/detailed").find("b cannot write: the disk is full") != std::string::npos; }));
+  EXPECT_TRUE(eventually([&] {
+    return ask("GET", "/health/detailed").find("b cannot write: the disk is full") != std::string::npos;
+  }));
   {
     const std::lock_guard lock(full.mutex);
     EXPECT_THAT(full.log, testing::HasSubstr("store_function_failed function=keep"));
@@ -263,7 +265,8 @@ TEST_F(ShardedStores, RefuseANewClusterUntilItAdoptsTheirData) {
   writeAll("1");
   stop("a");
   std::filesystem::remove_all(folder_.path() / "a");
-  EXPECT_THAT([&] { start("a"); }, testing::ThrowsMessage<StoreError>(testing::HasSubstr("run 'clusterkit adopt'")));
+  EXPECT_THAT([&] { start("a"); },
+              testing::ThrowsMessage<StoreError>(testing::HasSubstr("run 'clusterkit adopt'")));
   ask("POST", "/v1/stores/adopt");
   expectAll("1");
   writeAll("2");
