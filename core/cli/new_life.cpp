@@ -46,12 +46,24 @@ std::string ofServices(const ClusterState& copy, const ClusterState& restored) {
          " of the other nodes come back when these join, and are critical until their checks pass";
 }
 
-std::string ofPartitions(const ClusterState& restored) {
+// They have no marks, and do not stop when the cluster forgets them.
+std::string ofOldStores(const ClusterState& copy) {
+  std::vector<std::string> nodes;
+  for (const auto& node : copy.nodes) {
+    const StoreRecord* store = copy.stores.find(node.key);
+    if (node.value->storeStart && (store == nullptr || store->run == 0)) nodes.push_back(node.key);
+  }
+  if (nodes.empty()) return {};
+  return ". Stores of version 0.2.0 would drop data, and those of " + someOf(nodes) +
+         " may be such: stop them before you start a node, and start them built with this version";
+}
+
+std::string ofPartitions(const ClusterState& copy, const ClusterState& restored) {
   if (tracksStores(restored))
     return "all " + std::to_string(restored.partitions->partitionCount()) +
            " wait until the stores that have their data offer it: start the nodes and stores of " +
            someOf(awaitedStores(restored)) + ", and of nodes that joined later. For stores that are lost: " +
-           "clusterkit promote --all --lose-writes";
+           "clusterkit promote --all --lose-writes" + ofOldStores(copy);
   return std::to_string(restored.health.partitionsOffline) +
          " had no copy on this node, and begin empty; the other nodes copy from this one" +
          (isSafe(restored) ? ", and their stores drop what they have" : "");
@@ -78,7 +90,7 @@ std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterSta
                               {"tokens", ofTokens(copy)},
                               {"locks", ofLocks(copy, restored)},
                               {"services", ofServices(copy, restored)},
-                              {"partitions", ofPartitions(restored)}};
+                              {"partitions", ofPartitions(copy, restored)}};
   if (restored.level > copy.level)
     all.push_back({"versions", "the feature level rises from " + std::to_string(copy.level) + " to " +
                                    std::to_string(restored.level) +

@@ -122,20 +122,28 @@ void endSessionsOf(ApplyStep& step, const NodeId& removed) {
   for (const std::string& id : ids) endSession(step, id, SessionEnd::NodeRemoved);
 }
 
-// A holder without a time limit would never notice its loss. It keeps the lock, with a number above all lost ones.
+// Any session may have taken or lost a lock since, and learns of that only by its end. A holder whose session cannot end by
+// itself does not watch for that: it keeps its locks, with numbers above all lost ones, although its node is taken out.
 void doubtLocks(ApplyStep& step, Duration wait) {
   ClusterState& state = step.state;
   state.lockWait = wait;  // rule LockWait
+  const auto sessions = state.sessions;
+  for (const auto& entry : sessions) {
+    Session session = entry.value;
+    if (session.spec.ttl > Duration{} || !session.spec.checks.empty() ||
+        countLocksOf(state, entry.key) == 0) {
+      endSession(step, entry.key, SessionEnd::Restored);
+      continue;
+    }
+    session.spec.node.clear();
+    put(state.sessions, step.seed(), entry.key, session);
+    state.sessionsChangedAt = step.index;
+  }
   const Locks held = state.locks;
   for (const auto& entry : held) {
     LockRecord lock = entry.value;
-    const Session* session = state.sessions.find(lock.session);
-    if (session == nullptr) continue;
     lock.index = step.index;
-    if (session->spec.ttl > Duration{})
-      endSession(step, lock.session, SessionEnd::Restored);
-    else
-      put(state.locks, step.seed(), lock);
+    put(state.locks, step.seed(), lock);
   }
 }
 

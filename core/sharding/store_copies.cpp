@@ -11,6 +11,13 @@ bool StoreRules::copies(const Copy& copy) const {
   return started_ && copy.cluster == map_.cluster && shards_[copy.partition.value].order == copy.order;
 }
 
+// It begins with a mark, which takes the time of the application's disk.
+void StoreRules::queueCopy(Copy copy) {
+  const PartitionId partition = copy.partition;
+  shards_[partition.value].due = std::move(copy);
+  addChore(partition);
+}
+
 // From one whole owner, or in a merge from everybody who has offered data.
 void StoreRules::beginCopy(Copy copy) {
   const PartitionOwnership& now = at(copy.partition);
@@ -25,7 +32,7 @@ void StoreRules::beginCopy(Copy copy) {
 void StoreRules::copyAgain(Copy copy) {
   ++copy.attempt;
   loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch(), copy = std::move(copy)] {
-    if (!alive.expired() && copies(copy)) beginCopy(copy);
+    if (!alive.expired() && copies(copy)) queueCopy(copy);
   });
 }
 
@@ -95,7 +102,9 @@ void StoreRules::doNextChore() {
     if (!doesChores_) return;
     const PartitionId partition = chores_.extract(chores_.begin()).value();
     const PartitionOwnership& now = at(partition);
-    if (!now.isOwner(self_))
+    if (const auto due = std::exchange(shards_[partition.value].due, std::nullopt); due && copies(*due))
+      beginCopy(*due);
+    else if (!now.isOwner(self_))
       dropIfOthersHaveIt(partition);
     else if (now.isWhole(self_) && !marks_.isCurrent(partition))
       tryToMark(partition);

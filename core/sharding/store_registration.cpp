@@ -33,9 +33,9 @@ StoreRegistration::StoreRegistration(const Parts& parts, MemberId self, std::uin
       serves_(std::move(serves)) {}
 
 void StoreRegistration::start(StoreClaim claim, Started started) {
-  claim_ = claim;
+  if (servesIn_) return started(std::nullopt);  // the caller has given up waiting, and tries again
+  if (!wasAccepted_) claim_ = claim;
   started_ = std::move(started);
-  sentAfter_.reset();
   refusedIn_.reset();
   attempt();
 }
@@ -102,7 +102,8 @@ void StoreRegistration::attempt() {
   wanted_ = true;
   if (std::exchange(busy_, true)) return;
   ports_.refresh([this, alive = lifetime_.watch()](bool known) {
-    if (!alive.expired()) known && !map_.partitions.empty() ? announce() : attemptLater();
+    // A node that joins has the state before it is in it, and marks are known by the node's id.
+    if (!alive.expired()) known && !map_.idOf(self_).empty() ? announce() : attemptLater();
   });
 }
 
@@ -159,6 +160,7 @@ void StoreRegistration::answered() {
   if (map_.cluster != sentIn_ || (map_.tracksStores && !isKnown(own())))
     return attemptLater();  // forgotten again
   wanted_ = busy_ = false;
+  wasAccepted_ = true;
   claim_ = StoreClaim::Complete;
   data_.forgive();
   if (const Started started = std::exchange(started_, nullptr)) started(std::nullopt);

@@ -69,7 +69,7 @@ class StoreRegistration {
   StoreClaim claim_ = StoreClaim::Incomplete;
   Started started_;
   bool wanted_ = false, busy_ = false;  // a start is to be reported; an attempt is under way
-  bool reporting_ = false, failed_ = false;
+  bool reporting_ = false, failed_ = false, wasAccepted_ = false;
   std::optional<LogIndex> sentAfter_;  // the start that the cluster knew when this one was sent
   ClusterId sentIn_;
   std::optional<ClusterId> servesIn_, refusedIn_;

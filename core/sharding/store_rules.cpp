@@ -94,7 +94,7 @@ void StoreRules::followOne(PartitionId partition) {
   const LogIndex order = at(partition).orderFor(self_);
   const bool isNew = order && order != shard.order;
   shard.order = order;
-  if (isNew) beginCopy({map_.cluster, partition, order});
+  if (isNew) queueCopy({map_.cluster, partition, order});
 
   // Writes under way begin again under the new epoch, or at the new primary.
   std::vector<WriteId> begun, queued;

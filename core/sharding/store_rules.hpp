@@ -71,12 +71,20 @@ class StoreRules {
   };
   using WriteId = std::uint64_t;
 
+  struct Copy {
+    ClusterId cluster;
+    PartitionId partition;
+    LogIndex order;
+    std::size_t attempt = 0;
+    Owners sources = {};  // still to copy from, the last one first
+  };
   struct Shard {
     Epoch epoch;  // known last; 0: none yet
     bool whole = false, mayHaveData = true;
-    std::uint64_t life = 0;  // another one when it ceases to be whole, and at a drop
-    Epoch office;            // since which this store is primary without a break; 0: it is not
-    LogIndex order;          // to copy; 0: none
+    std::uint64_t life = 0;   // another one when it ceases to be whole, and at a drop
+    Epoch office;             // since which this store is primary without a break; 0: it is not
+    LogIndex order;           // to copy; 0: none
+    std::optional<Copy> due;  // begins with the partition's next chore
     std::uint64_t lastNumber = 0;
     std::map<std::string, std::deque<WriteId>> lines;  // by key; the first of each is under way
   };
@@ -86,14 +94,6 @@ class StoreRules {
     MonotonicTime until;
   };
 
-  struct Copy {
-    ClusterId cluster;
-    PartitionId partition;
-    LogIndex order;
-    std::size_t attempt = 0;
-    Owners sources = {};  // still to copy from, the last one first
-  };
-
   void beginToServe();
   void stopServing();
   void followOne(PartitionId partition);
@@ -101,6 +101,7 @@ class StoreRules {
   void send(MemberId to, StoreRequest request, StorePorts::Replied replied);
 
   bool copies(const Copy& copy) const;
+  void queueCopy(Copy copy);
   void beginCopy(Copy copy);
   void copyAgain(Copy copy);
   void askSource(const Copy& copy, StoreRequest::Kind kind, std::function<void(std::uint64_t)> then);
@@ -147,7 +148,7 @@ class StoreRules {
   bool ticks_ = false, started_ = false, doesChores_ = false;
   std::optional<int> behindFor_;  // ticks since another store has shown a newer epoch than the node's
   std::uint64_t lastLife_ = 0;
-  std::set<PartitionId> chores_;  // to mark or to drop
+  std::set<PartitionId> chores_;  // to copy, to mark or to drop
   std::vector<Shard> shards_;
   std::map<WriteId, Write> writes_;
   WriteId lastWrite_ = 0;

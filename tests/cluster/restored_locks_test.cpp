@@ -34,13 +34,19 @@ TEST_F(RestoredLocks, WaitAsLongAsAnySessionHasEverHad) {
 }
 
 TEST_F(RestoredLocks, AreLostByAHolderThatCanNoticeIt) {
-  const std::string timed = hold("job", {.ttl = 15s}), endless = hold("other", {.ttl = 0s});
+  const std::string timed = hold("job", {.ttl = 15s}), endless = hold("other", {.node = "node-2", .ttl = 0s});
   const LogIndex before = lockOf("other")->index;
   restore(ClusterState(state()), 1);
   EXPECT_EQ(state().sessions.find(timed), nullptr) << "another one may have had the lock since";
   EXPECT_EQ(lockOf("job"), nullptr);
   EXPECT_EQ(lockOf("other")->session, endless);
   EXPECT_GT(lockOf("other")->index.value, before.value + 1'000'000) << "above the numbers of lost holders";
+}
+
+TEST_F(RestoredLocks, AreLostByAStandbyThatHasTakenOneSinceTheBackup) {
+  must(CreateSession{{.name = "standby", .ttl = 1h}});
+  restore(ClusterState(state()), 1);
+  EXPECT_TRUE(state().sessions.empty()) << "it would go on renewing, and take itself for the holder";
 }
 
 TEST_F(RestoredLocks, OfAnOlderVersionWaitUnlessTheLevelIsKept) {

@@ -161,11 +161,13 @@ class StoreRulesTest(unittest.TestCase):
 
     def test_nothing_with_an_answer_is_lost(self) -> None:
         faults = {"crash": 0.4, "store crash": 0.2, "loss": 0.2, "suspicion": 0.3, "move": 1.0}
+        answered = []
         for seed in range(1, 16):
             with self.subTest(seed=seed):
                 world = Troubled(seed, faults, loss=0.05)
                 run_simulated(world.run(8.0))
-                self.assertGreater(world.ends[End.DONE], 50)
+                answered.append(world.ends[End.DONE])
+        self.assertGreater(sum(answered), 15 * 100, answered)
 
     def test_a_write_that_came_not_to_its_turn_is_sent_to_nobody(self) -> None:
         async def story() -> None:

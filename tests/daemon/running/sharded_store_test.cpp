@@ -9,6 +9,7 @@
 #include <map>
 #include <mutex>
 #include <shared_mutex>
+#include <thread>
 
 #include "support/eventually.hpp"
 #include "support/http.hpp"
@@ -51,7 +52,7 @@ class ShardedStores : public testing::Test {
     options.pluginPath = {CLUSTERKIT_PLUGINS};
     options.settings = {{"node.data_dir", (folder_.path() / id).string()},
                         {"log.level", "error"},
-                        {"cluster.partition_count", "4"},
+                        {"cluster.partition_count", partitions_},
                         {"cluster.replication_factor", "2"},
                         {"rebalance.handoff", handoff_},
                         {"health.interval", "200ms"},
@@ -105,7 +106,9 @@ class ShardedStores : public testing::Test {
   StoreFunctions functionsOf(const std::shared_ptr<Memory>& memory) {
     return {
         .keep =
-            [memory](std::uint32_t partition, const std::string& key, const VersionedValue& value) {
+            [memory, time = diskTime_](std::uint32_t partition, const std::string& key,
+                                       const VersionedValue& value) {
+              std::this_thread::sleep_for(time);
               if (memory->isFull) throw std::runtime_error("the disk is full");
               const std::lock_guard lock(memory->mutex);
               VersionedValue& mine = memory->values[{partition, key}];
@@ -187,6 +190,8 @@ class ShardedStores : public testing::Test {
   }
 
   TempDir folder_;
+  std::string partitions_ = "4";
+  Duration diskTime_{};  // of each keep
   bool isOnDisk_ = false;
   std::string handoff_ = "safe";
   std::mutex replacing_;  // of Site::memory
@@ -243,6 +248,24 @@ TEST_F(ShardedStores, GoOnWithoutOneThatCannotWriteAndOneThatIsDead) {
   endStore(sites_["a"]);
   writeAll("2");
   expectAll("2");
+}
+
+// The marks for all its copies take longer than its node waits for a heartbeat.
+TEST_F(ShardedStores, StayAliveWhileTheyBeginManyCopiesOnASlowDisk) {
+  partitions_ = "64";
+  for (const char* id : {"a", "b"}) start(id);
+  awaitWhole();
+  endStore(sites_["b"]);
+  diskTime_ = 60ms;
+  startStore(sites_["b"], Home::Inside, ports_["b"]);
+  awaitWhole();
+}
+
+TEST_F(ShardedStores, LoseNothingByAStartThatIsRepeated) {
+  start("a");
+  writeAll("1");
+  sites_["a"].store->start(StoreHistory::Incomplete);
+  expectAll("1");
 }
 
 TEST_F(ShardedStores, KnowByTheirHistoryFileWhetherTheyHaveLostAnything) {

@@ -20,6 +20,7 @@ class Copies:
         self._ports = ports
         self._chores: dict[int, None] = {}  # partitions to mark or to drop
         self._calls: set[asyncio.Task[bool]] = set()  # of the application's `copy`
+        self._turn = asyncio.Lock()
 
     async def copy(self, partition: int, order: int) -> None:
         """From one whole owner, or in a merge from everybody who has offered data. Until it is accepted."""
@@ -28,13 +29,19 @@ class Copies:
             now = self._shards.ownership(partition)
             sources = [now.whole[attempt % len(now.whole)]] if now.whole else sources or [*now.merge_from]
             sources = [source for source in sources if source != self._shards.node]
-            if sources and self._marks.try_to_mark(partition):
+            if sources and await self._mark_in_turn(partition):
                 while sources and await self._has_copied(partition, sources[-1]):
                     sources.pop()
                 is_ready = not sources and self._marks.try_to_mark(partition)
                 if is_ready and await self._ports.report(Copied(partition, order)):
                     return
             await asyncio.sleep(RETRY)
+
+    async def _mark_in_turn(self, partition: int) -> bool:
+        """One in each turn of the loop, as chores are."""
+        async with self._turn:
+            await asyncio.sleep(0)
+            return self._marks.try_to_mark(partition)
 
     async def _has_copied(self, partition: int, source: str) -> bool:
         """The source knows of this copy: what it lacks by then comes here as a new write."""

@@ -56,13 +56,15 @@ class Registration:
         self._sent: tuple[int, int] | None = None  # in which cluster, after which start
         self._serves_in: int | None = None
         self._refused_in: int | None = None
-        self._has_failed = False
+        self._has_failed = self._was_accepted = False
         self._backoff = Backoff()
 
     def start(self, claim: Claim, started: Started) -> None:
         """Tries until it is accepted; after a refusal again when the cluster has adopted the data."""
+        if self._serves_in is not None:  # the caller has given up waiting, and tries again
+            return started(None)
         self.cancel()
-        self._claim, self._started, self._sent = claim, started, None
+        self._claim, self._started = Claim.COMPLETE if self._was_accepted else claim, started
         self._attempt()
 
     def cancel(self) -> None:
@@ -136,7 +138,7 @@ class Registration:
             if self._started:
                 self._started(refusal)
             return
-        self._claim = Claim.COMPLETE
+        self._claim, self._was_accepted = Claim.COMPLETE, True
         self._data.forgive()
         started, self._started = self._started, None
         if started:

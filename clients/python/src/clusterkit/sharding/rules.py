@@ -134,7 +134,8 @@ class StoreRules:
             if self._shards.started and self._marks.sees_again():
                 self._stop_serving()
             self._registration.tick()
-            self._writes.tick()
+            if self._shards.started:
+                self._writes.tick()
             behind_for = behind_for + 1 if self._writes.is_behind else 0
             if behind_for and behind_for % PATIENCE == 0:
                 self._registration.report_failure("its node does not get the newest changes of the cluster")

@@ -7,6 +7,7 @@ copies what from whom, and when a copy may be dropped. The cluster needs `rebala
 from __future__ import annotations
 
 import asyncio
+import logging
 import random
 import ssl
 import threading
@@ -173,6 +174,8 @@ class ShardedStore:
             except ClusterKitError as error:
                 if not outcome.done():
                     outcome.set_exception(error)
+                elif not refusal:
+                    logging.getLogger("clusterkit").error("the next start will copy: %s", error)
 
         self._rules.start(claim, started)
         try:
