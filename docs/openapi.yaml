@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: ClusterKit
-  version: 0.1.0
+  version: 0.3.0
   summary: Who owns which key, who is alive, and what the cluster agreed on.
   license: {name: MIT, identifier: MIT}
   description: |
@@ -1716,7 +1716,7 @@ components:
           properties:
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data folder}
             transport_address: {type: string}
-            version: {type: string, description: 'Version and feature level: `0.1.0+level.1`'}
+            version: {type: string, description: 'Version and feature level: `0.3.0+level.2`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
             partitions:
@@ -1765,7 +1765,7 @@ components:
             name: {type: string, description: Default is `id`}
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
-            version: {type: string, description: 'Version and feature level: `0.1.0+level.1`. A level below that of the cluster is refused.'}
+            version: {type: string, description: 'Version and feature level: `0.3.0+level.2`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data folder}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:

@@ -39,7 +39,7 @@ std::string rulesOf(const Object::Ptr& token) {
 }
 
 std::string answered(const http::ClientAnswer& answer) {
-  if (answer.status == 404 && answer.body.find("there is no such path") != std::string::npos)
+  if (answer.status == 404 && answer.body.find(R"("message":"there is no such path")") != std::string::npos)
     throw RequestRefused("this node runs a version without tokens: upgrade it, or ask another one");
   return checked(answer);
 }

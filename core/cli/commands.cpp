@@ -29,6 +29,8 @@
 #include "cli/wait_command.hpp"
 #include "cluster/cluster_options.hpp"
 #include "cluster/policy_options.hpp"
+#include "host/text.hpp"
+#include "http/json_body.hpp"
 #include "http/query.hpp"
 #include "http/refusal.hpp"
 
@@ -244,11 +246,23 @@ void transfer(const Session& session, const Arguments& arguments) {
                                   : "/v1/consensus/transfer?to=" + http::percentEncode(arguments[0]));
 }
 
+// A leader of 0.2.0 would raise the level above its own, and all nodes of that version would end.
+http::ClientAnswer finishUpgrade(const Session& session) {
+  const auto before = session.client.get("/v1/upgrade");
+  const http::JsonBody levels(before.status == 200 ? before.body : "{}");
+  std::vector<std::string> older;
+  for (const http::JsonBody& node : levels.objects("nodes"))
+    if (levels.number("level") == 1u && node.number("level") < levels.number("newest"))
+      older.push_back(node.requiredText("id") + " (" + node.requiredText("version") + ")");
+  if (!older.empty())
+    throw RequestRefused("the upgrade cannot be finished: upgrade or remove " + oneLine(joined(older)));
+  return session.client.post("/v1/upgrade/finish", "");
+}
+
 void upgrade(const Session& session, const Arguments& arguments) {
   if (!arguments.empty() && arguments[0] != "finish")
     throw UsageError("upgrade '" + arguments[0] + "': allowed is finish, or nothing");
-  const auto answer =
-      arguments.empty() ? session.client.get("/v1/upgrade") : session.client.post("/v1/upgrade/finish", "");
+  const auto answer = arguments.empty() ? session.client.get("/v1/upgrade") : finishUpgrade(session);
   if (answer.status == 404)
     throw RequestRefused("this node runs a version without feature levels: upgrade it, or ask another one");
   const auto body = shown(session, checked(answer));

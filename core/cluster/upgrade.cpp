@@ -47,8 +47,8 @@ FeatureLevel newestLevel(const ClusterState& state) {
 }
 
 std::optional<Outcome> notYet(const ClusterState& state, const CommandBody& command) {
-  if (!state.exists() || state.level >= kNewestLevel) return std::nullopt;
-  const auto* rise = std::get_if<RaiseLevel>(&command);
+  const auto* rise = std::get_if<RaiseLevel>(&command);  // may name a level of newer members
+  if (!state.exists() || (state.level >= kNewestLevel && !rise)) return std::nullopt;
   const FeatureLevel needed = rise ? std::max(rise->level, kFirstLevel) : levelNeededBy(command);
   if (needed <= state.level) return std::nullopt;
   const std::string older = membersBelow(state, needed);

@@ -102,6 +102,13 @@ TEST_F(Upgrade, AfterwardsOlderVersionsAreRefusedByName) {
   EXPECT_TRUE(run(AddNode{nodeOf(4, 2), {}}).applied()) << "a newer one is welcome";
 }
 
+TEST_F(Upgrade, IsNotFinishedAboveTheLevelOfThisVersion) {
+  for (const int number : {1, 2, 3}) restart(number, kNewestLevel);
+  ASSERT_TRUE(run(RaiseLevel{kNewestLevel}).applied());
+  restart(3, kNewestLevel + 1);
+  EXPECT_TRUE(notYet(state(), RaiseLevel{newestLevel(state())})) << "this node would stop at the command";
+}
+
 TEST_F(Upgrade, AStateOfALevelThatThisVersionDoesNotKnowIsRefusedByName) {
   ClusterState later = state();
   later.level = kNewestLevel + 1;
