@@ -93,6 +93,12 @@ Response storesOf(const ClusterState& state) {
 
 }  // namespace
 
+Error foreignData(std::string problem) {
+  Error error{ErrorCode::conflict, std::move(problem), Applied::no};
+  error.name = "foreign_data";
+  return error;
+}
+
 void StoresHandler::addTo(Router& router) {
   const Need reads = Need::read(AccessArea::Nodes), ofStore = Need::write(AccessArea::Services);
   router.add({Method::get, "/v1/stores", reads, 0, [this](Call& call) { list(call); }});
@@ -138,9 +144,7 @@ void StoresHandler::start(Call& call) const {
     const auto state = api_.state();
     const StoreRecord* store = state->stores.find(id);
     if (store == nullptr || store->state != StoreState::Foreign) return partitionsOf(*state, id);
-    Error foreign{ErrorCode::conflict, problemOf(*state, *store), Applied::no};
-    foreign.name = "foreign_data";
-    return errorResponse(foreign);
+    return errorResponse(foreignData(problemOf(*state, *store)));
   });
 }
 

@@ -2,9 +2,13 @@
 #pragma once
 
 #include "http/cluster_api.hpp"
+#include "http/errors.hpp"
 #include "http/router.hpp"
 
 namespace clusterkit::http {
+
+// The refusal of a store that has the data of another cluster.
+Error foreignData(std::string problem);
 
 class StoresHandler {
  public:

@@ -9,6 +9,7 @@
 #include "http/every_route.hpp"
 #include "http/fake_cluster.hpp"
 #include "http/json_body.hpp"
+#include "http/stores_handler.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -53,6 +54,8 @@ void listErrors(const ClusterState& state) {
     const Error refusal = errorOf(Outcome{outcome, {}, 0, {}});
     if (!refusal.name.empty()) listError(statusOf(refusal.code), refusal.name);
   }
+  const Error foreign = foreignData("");
+  listError(statusOf(foreign.code), foreign.name);
   const Response cut = historyCut(state, EventSeq(0));
   listError(cut.status, JsonBody(cut.body.view()).object("error")->requiredText("code"));
 }

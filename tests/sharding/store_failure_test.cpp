@@ -89,7 +89,11 @@ TEST_F(StoreFailureStory, AReplicaThatItsPrimaryCannotReachStaysOutUntilItCan) {
 
 TEST_F(StoreFailureStory, APrimaryWhoseNodeHearsNothingNewGivesWay) {
   world_.stopLog(primary_, true);
-  world_.store(replica_).rules().start(StoreClaim::Complete);  // a new epoch
+  SimulatedStore& replica = world_.store(replica_);
+  const OwnershipMap known = replica.map();
+  replica.die();
+  replica.hear(known);
+  replica.start();  // a new epoch
   world_.pass(1s);
   EXPECT_LT(timeToWrite(), 5s);
   EXPECT_TRUE(isWhole(replica_) && isWhole(third_)) << "they have done nothing wrong";

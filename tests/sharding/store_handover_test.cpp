@@ -32,7 +32,10 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
 
   void hears(std::initializer_list<MemberId> members, std::uint64_t epoch, MemberId primary) {
     for (const MemberId member : members)
-      at(member).hear({Epoch(epoch), {{Epoch(epoch), primary, {A, B, C}, {A, B, C}, {}}}, ClusterId(1)});
+      at(member).hear({.epoch = Epoch(epoch),
+                       .partitions = {{Epoch(epoch), primary, {A, B, C}, {A, B, C}, {}}},
+                       .cluster = ClusterId(1),
+                       .nodes = {{A, "a"}, {B, "b"}, {C, "c"}}});
   }
   // Until heal() nothing that `from` sends arrives at `to`.
   void cut(MemberId from, MemberId to) { cut_ = {from, to}; }
