@@ -668,17 +668,6 @@ paths:
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
-  /v1/locks/resume:
-    post:
-      tags: [locks]
-      operationId: resumeLocks
-      summary: After a restore, gives locks again, because no holder from before runs
-      parameters: *repeatable
-      responses:
-        '200': *done
-        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
-        '4XX': {$ref: '#/components/responses/Refused'}
-        '5XX': {$ref: '#/components/responses/Failed'}
     delete:
       tags: [locks]
       operationId: endSession
@@ -706,6 +695,17 @@ paths:
       responses:
         '200': *session
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/locks/resume:
+    post:
+      tags: [locks]
+      operationId: resumeLocks
+      summary: After a restore, gives locks again, because no holder from before runs
+      parameters: *repeatable
+      responses:
+        '200': *done
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 

@@ -100,13 +100,14 @@ std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterSta
 }
 
 void announce(const Session& session, const std::vector<Difference>& differences, Poco::JSON::Object& facts) {
-  Poco::JSON::Object afterwards(Poco::JSON_PRESERVE_KEY_ORDER);
-  std::cerr << "What will be different afterwards:\n";
-  for (const auto& [subject, text] : differences) {
-    std::cerr << "  " << subject << ": " << text << "\n";
-    afterwards.set(subject, text);
+  if (session.output == Output::Json) {
+    Poco::JSON::Object afterwards(Poco::JSON_PRESERVE_KEY_ORDER);
+    for (const auto& [subject, text] : differences) afterwards.set(subject, text);
+    facts.set("afterwards", afterwards);
+    return;
   }
-  if (session.output == Output::Json) facts.set("afterwards", afterwards);
+  std::cerr << "What will be different afterwards:\n";
+  for (const auto& [subject, text] : differences) std::cerr << "  " << subject << ": " << text << "\n";
 }
 
 }  // namespace clusterkit::cli

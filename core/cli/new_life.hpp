@@ -19,7 +19,7 @@ struct Difference {
 };
 // What will be different in a cluster that begins as `restored`, from the one that wrote `copy`. Pure.
 std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterState& restored);
-// To standard error; with --json also as the field `afterwards` of `facts`.
+// To standard error; with --json as the field `afterwards` of `facts`.
 void announce(const Session& session, const std::vector<Difference>& differences, Poco::JSON::Object& facts);
 
 }  // namespace clusterkit::cli

@@ -39,7 +39,7 @@ class StoreRules {
   StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreData& data, StorePorts& ports);
 
   // First of all.
-  void start(StoreClaim claim, StoreRegistration::Started started = {});
+  void start(StoreClaim claim, StoreRegistration::Started started);
   // The newest that this node knows, as often as it likes.
   void follow(OwnershipMap map);
   MemberId primaryOf(const std::string& key) const;  // 0: nobody is

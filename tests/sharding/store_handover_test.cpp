@@ -40,7 +40,9 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
   // Until heal() nothing that `from` sends arrives at `to`.
   void cut(MemberId from, MemberId to) { cut_ = {from, to}; }
   void heal() { cut_ = {}; }
-  void startAgain(MemberId member) { at(member).rules().start(StoreClaim::Complete); }
+  void startAgain(MemberId member) {
+    at(member).rules().start(StoreClaim::Complete, [](const auto&) {});
+  }
   void breakData(MemberId member, bool broken = true) { at(member).breakData(broken); }
   void pass(Duration time = 50ms) { scheduler_.runFor(time); }
 

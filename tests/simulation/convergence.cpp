@@ -16,7 +16,9 @@ std::string dutyLeft(Cluster& cluster, const ClusterState& state) {
     if (node.status != NodeStatus::Active && node.status != NodeStatus::Left)
       return node.spec.id + " is " + std::string(toString(node.status));
   }
-  if (const auto* entry = state.copies.first()) return toString(entry->value.partition) + " is still copied";
+  for (const auto& entry : state.copies)
+    if (!entry.value.unwritten || !entry.value.filling.empty())
+      return toString(entry.value.partition) + " is still copied";
   return {};
 }
 

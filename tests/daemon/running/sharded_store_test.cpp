@@ -237,7 +237,8 @@ TEST_F(ShardedStores, GoOnWithoutOneThatCannotWriteAndOneThatIsDead) {
     }
   }));
   EXPECT_TRUE(eventually([&] {
-    return ask("GET", "/health/detailed").find("b cannot write: the disk is full") != std::string::npos;
+    return ask("GET", "/health/detailed").find("b cannot write: keep throws: the disk is full") !=
+           std::string::npos;
   }));
   {
     const std::lock_guard lock(full.mutex);
@@ -299,6 +300,7 @@ TEST_F(ShardedStores, RefuseANewClusterUntilItAdoptsTheirData) {
 // The cluster remembers a refusal with the key of the request.
 TEST_F(ShardedStores, StartAsSoonAsTheClusterLetsThem) {
   handoff_ = "immediate";
+  isOnDisk_ = true;
   start("a");
   for (const Home home : {Home::Inside, Home::Beside}) {
     const auto change = [&](const std::string& handoff) {
