@@ -7,16 +7,13 @@
 #include <cerrno>
 #include <system_error>
 
-#include "cli/stopped_store.hpp"
-
 namespace fs = std::filesystem;
 
-namespace clusterkit::cli {
+namespace clusterkit {
 namespace {
 
 [[noreturn]] void refuse(const fs::path& path, const char* what, int error) {
-  throw StoreNotReadable(path.string() + " cannot be " + what + ": " +
-                         std::generic_category().message(error));
+  throw std::system_error(error, std::generic_category(), path.string() + " cannot be " + what);
 }
 
 }  // namespace
@@ -54,4 +51,4 @@ void undoExchange(const fs::path& first) {
   }
 }
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit

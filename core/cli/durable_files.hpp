@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-namespace clusterkit::cli {
+namespace clusterkit {
 
 // On disk when these return: a file, or the names in a folder; a folder with everything in it.
 void sync(const std::filesystem::path& path);
@@ -16,4 +16,4 @@ void exchange(const std::filesystem::path& first, const std::filesystem::path& s
 // Undoes a change in three steps that was cut short in the middle, when `first` is missing.
 void undoExchange(const std::filesystem::path& first);
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit

@@ -22,4 +22,11 @@ ClusterEvent decodeEvent(std::string_view record) {
   return event;
 }
 
+std::shared_ptr<const ClusterEvent> findEvent(const ClusterState& state, EventSeq seq) {
+  if (!state.events.contains(seq)) return nullptr;
+  auto event = std::make_shared<ClusterEvent>(decodeEvent(state.events.recordOf(seq)));
+  event->id = eventId(state.facts->idAt(seq), seq);
+  return event;
+}
+
 }  // namespace clusterkit

@@ -2,10 +2,12 @@
 // cluster and the number.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "cluster/event.hpp"
+#include "cluster/state.hpp"
 
 namespace clusterkit {
 
@@ -14,5 +16,7 @@ std::string encodeEvent(const ClusterEvent& event);
 bool readEvent(std::string_view record, ClusterEvent& out);
 // Of what encodeEvent has made; throws std::logic_error for anything else.
 ClusterEvent decodeEvent(std::string_view record);
+// Read anew from its record; null when it is not kept.
+std::shared_ptr<const ClusterEvent> findEvent(const ClusterState& state, EventSeq seq);
 
 }  // namespace clusterkit

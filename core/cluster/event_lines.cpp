@@ -4,6 +4,8 @@
 
 #include "cluster/event_json.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 
 EventLines::EventLines() : EventLines(eventJson) {}
@@ -23,7 +25,7 @@ EventLines::Line EventLines::line(const ClusterState& state, EventSeq seq) {
     const std::lock_guard lock(mutex_);
     if (Line known = remembered(seq)) return known;
   }
-  return line(*state.findEvent(seq));
+  return line(*findEvent(state, seq));
 }
 
 EventLines::Line EventLines::write(const ClusterEvent& event) {

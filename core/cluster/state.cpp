@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "cluster/event_codec.hpp"
-
 namespace clusterkit {
 namespace {
 
@@ -73,13 +71,6 @@ std::size_t ClusterState::liveNodeCount() const {
   std::size_t count = 0;
   for (const auto& entry : nodes) count += isLive(entry.value->status) ? 1 : 0;
   return count;
-}
-
-std::shared_ptr<const ClusterEvent> ClusterState::findEvent(EventSeq seq) const {
-  if (!events.contains(seq)) return nullptr;
-  auto event = std::make_shared<ClusterEvent>(decodeEvent(events.recordOf(seq)));
-  event->id = eventId(facts->idAt(seq), seq);
-  return event;
 }
 
 EventSeq ClusterState::oldestEvent() const noexcept { return events.empty() ? nextEvent : events.oldest(); }

@@ -176,8 +176,6 @@ struct ClusterState : StateHeader {
   const Handoff* findHandoff(PartitionId partition) const noexcept {
     return handoffs.find(BigEndianKey(partition));
   }
-  // Read anew from its record; null when it is not kept.
-  std::shared_ptr<const ClusterEvent> findEvent(EventSeq seq) const;
   // The number of the oldest event kept; equal to nextEvent when none is.
   EventSeq oldestEvent() const noexcept;
   Epoch mapEpoch() const noexcept { return partitions->epoch(); }

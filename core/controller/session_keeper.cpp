@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 
 void SessionKeeper::onState(const ClusterState& state, Events events, MonotonicTime now) {
@@ -45,7 +47,7 @@ void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
   static const std::size_t kSessionChange = EventBody(SessionChange()).index();
   for (EventSeq seq = std::max(state.oldestEvent(), nextEvent_); seq < state.nextEvent; ++seq.value) {
     if (state.events.typeOf(seq) != kSessionChange) continue;
-    const auto event = state.findEvent(seq);
+    const auto event = findEvent(state, seq);
     const auto& change = std::get<SessionChange>(event->body);
     if (event->stamp + change.lockDelay >= state.lastStamp) take(state, change, now);
   }

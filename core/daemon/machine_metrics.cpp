@@ -13,7 +13,7 @@
 namespace clusterkit {
 namespace {
 
-using Type = http::MetricFamily::Type;
+using Type = MetricFamily::Type;
 
 double residentBytes() {
   std::uint64_t total = 0, resident = 0;  // pages
@@ -35,8 +35,8 @@ double mostOpenFiles() {
 
 }  // namespace
 
-std::vector<http::MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
-  std::vector<http::MetricFamily> all;
+std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
+  std::vector<MetricFamily> all;
   const auto add = [&all](const char* name, const char* help, Type type, double value) {
     all.push_back({name, help, type, {{{}, value, 0, {}}}});
   };

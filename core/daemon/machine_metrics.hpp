@@ -9,6 +9,6 @@
 
 namespace clusterkit {
 
-std::vector<http::MetricFamily> machineMetrics(const std::filesystem::path& dataDir);
+std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir);
 
 }  // namespace clusterkit

@@ -20,15 +20,13 @@ void addTo(std::atomic<double>& total, double by) { total.fetch_add(by, std::mem
 class MetricsRegistry::Instrument {
  public:
   virtual ~Instrument() = default;
-  virtual void read(http::MetricFamily::Sample& out) const = 0;
+  virtual void read(MetricFamily::Sample& out) const = 0;
 };
 
 class MetricsRegistry::CounterCell final : public Instrument, public Counter {
  public:
   void add(double by) override { addTo(value_, by); }
-  void read(http::MetricFamily::Sample& out) const override {
-    out.value = value_.load(std::memory_order_relaxed);
-  }
+  void read(MetricFamily::Sample& out) const override { out.value = value_.load(std::memory_order_relaxed); }
 
  private:
   std::atomic<double> value_{0};
@@ -37,9 +35,7 @@ class MetricsRegistry::CounterCell final : public Instrument, public Counter {
 class MetricsRegistry::GaugeCell final : public Instrument, public Gauge {
  public:
   void set(double value) override { value_.store(value, std::memory_order_relaxed); }
-  void read(http::MetricFamily::Sample& out) const override {
-    out.value = value_.load(std::memory_order_relaxed);
-  }
+  void read(MetricFamily::Sample& out) const override { out.value = value_.load(std::memory_order_relaxed); }
 
  private:
   std::atomic<double> value_{0};
@@ -53,7 +49,7 @@ class MetricsRegistry::TimingCell final : public Instrument, public Timing {
     while (bucket < kBounds.size() && seconds > kBounds[bucket]) ++bucket;
     counts_[bucket].fetch_add(1, std::memory_order_relaxed);
   }
-  void read(http::MetricFamily::Sample& out) const override {
+  void read(MetricFamily::Sample& out) const override {
     for (std::size_t i = 0; i < counts_.size(); ++i) {
       out.count += counts_[i].load(std::memory_order_relaxed);
       const double bound = i < kBounds.size() ? kBounds[i] : std::numeric_limits<double>::infinity();
@@ -94,17 +90,17 @@ Timing& MetricsRegistry::timing(std::string_view name, std::string_view help, co
   return find<TimingCell>(name, help, labels, Type::Histogram);
 }
 
-std::vector<http::MetricFamily> MetricsRegistry::families() const {
-  std::vector<http::MetricFamily> read = source_ ? source_() : std::vector<http::MetricFamily>();
-  std::vector<http::MetricFamily> out;
+std::vector<MetricFamily> MetricsRegistry::families() const {
+  std::vector<MetricFamily> read = source_ ? source_() : std::vector<MetricFamily>();
+  std::vector<MetricFamily> out;
   const std::lock_guard lock(mutex_);
   for (const auto& [name, family] : families_) {
-    http::MetricFamily& shown = out.emplace_back();
+    MetricFamily& shown = out.emplace_back();
     shown.name = name;
     shown.help = family.help;
     shown.type = family.type;
     for (const auto& [labels, instrument] : family.instruments) {
-      http::MetricFamily::Sample& sample = shown.samples.emplace_back();
+      MetricFamily::Sample& sample = shown.samples.emplace_back();
       for (const auto& [label, value] : labels) sample.labels.push_back({label, value});
       instrument->read(sample);
     }

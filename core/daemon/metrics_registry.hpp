@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "host/metrics.hpp"
-#include "http/cluster_api.hpp"
 
 namespace clusterkit {
 
@@ -25,17 +24,17 @@ class MetricsRegistry final : public MetricsSink {
   Timing& timing(std::string_view name, std::string_view help, const MetricLabels& labels) override;
 
   // Numbers that are read when they are asked for. Before anybody asks.
-  using Source = std::function<std::vector<http::MetricFamily>()>;
+  using Source = std::function<std::vector<MetricFamily>()>;
   void setSource(Source source) { source_ = std::move(source); }
   // The instruments in the order of their names, then those of the source. [any]
-  std::vector<http::MetricFamily> families() const;
+  std::vector<MetricFamily> families() const;
 
  private:
   class Instrument;
   class CounterCell;
   class GaugeCell;
   class TimingCell;
-  using Type = http::MetricFamily::Type;
+  using Type = MetricFamily::Type;
   using Labels = std::vector<std::pair<std::string, std::string>>;
 
   struct Family {

@@ -12,7 +12,7 @@
 #include "daemon/public_view.hpp"
 #include "host/plugin_refused.hpp"
 #include "host/text.hpp"
-#include "http/health_handler.hpp"
+#include "http/cluster_health.hpp"
 
 namespace clusterkit {
 namespace {

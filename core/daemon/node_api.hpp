@@ -63,7 +63,7 @@ class NodeApi final : public http::ClusterApi, public ClusterObserver {
   http::NodeView node() const override;
   std::optional<http::DiskRoom> disk() const override;
   std::vector<http::PluginView> plugins() const override { return self_.plugins; }
-  std::vector<http::MetricFamily> metrics() const override { return metrics_.families(); }
+  std::vector<MetricFamily> metrics() const override { return metrics_.families(); }
   bool caughtUp() const { return caughtUp_; }  // see http::NodeView
   std::optional<std::uint64_t> stateHashAt(LogIndex index) const override {
     return coordinator_.stateHashAt(index);

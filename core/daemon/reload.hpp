@@ -13,7 +13,7 @@
 #include "host/event_loop.hpp"
 #include "host/lifetime.hpp"
 #include "host/log.hpp"
-#include "http/reload_handler.hpp"
+#include "http/reload_api.hpp"
 #include "tls/server_context.hpp"
 
 namespace clusterkit {

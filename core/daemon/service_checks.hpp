@@ -9,10 +9,14 @@
 #include "checks/check_runner.hpp"
 #include "cluster/coordinator.hpp"
 #include "cluster/services.hpp"
-#include "daemon/settings_view.hpp"
 #include "http/service_api.hpp"
 
 namespace clusterkit {
+
+struct ConfiguredServices {
+  std::vector<ServiceRecord> services;  // with their checks
+  CheckRules rules;
+};
 
 class ServiceChecks {
  public:

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "http/health_handler.hpp"
+#include "http/cluster_health.hpp"
 
 namespace clusterkit {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "daemon/chosen_plugins.hpp"
-#include "http/reload_handler.hpp"
+#include "http/reload_api.hpp"
 
 namespace clusterkit {
 

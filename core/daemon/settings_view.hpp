@@ -6,6 +6,7 @@
 #include "cluster/cluster_facts.hpp"
 #include "cluster/service_registry.hpp"
 #include "controller/controller.hpp"
+#include "daemon/service_checks.hpp"
 #include "daemon/settings.hpp"
 #include "discovery/service.hpp"
 #include "dns/server.hpp"
@@ -26,10 +27,6 @@ http::ClientAccess clientAccessOf(const HttpSettings& settings);
 // What a cluster that this node founds is like; id and seed are left open.
 ClusterFacts clusterFacts(const Settings& settings);
 ServiceSpec serviceSpec(const ServiceSettings& settings);
-struct ConfiguredServices {
-  std::vector<ServiceRecord> services;  // with their checks
-  CheckRules rules;
-};
 ConfiguredServices configuredServices(const Settings& settings);
 ControllerOptions controllerOptions(const Settings& settings);
 

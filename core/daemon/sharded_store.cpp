@@ -5,7 +5,7 @@
 #include <future>
 
 #include "daemon/history_file.hpp"
-#include "daemon/store_home.hpp"
+#include "daemon/store_home_inside.hpp"
 #include "daemon/store_requests.hpp"
 #include "host/line_log.hpp"
 #include "host/thread_loop.hpp"

@@ -1,9 +1,9 @@
-// What the HTTP API needs of the node's hook sinks (http/sinks_handler.hpp), made of the event journal.
+// What the HTTP API needs of the node's hook sinks (http/sink_api.hpp), made of the event journal.
 #pragma once
 
 #include "daemon/sink_reload.hpp"
 #include "events/event_journal.hpp"
-#include "http/sinks_handler.hpp"
+#include "http/sink_api.hpp"
 
 namespace clusterkit {
 

@@ -54,8 +54,6 @@ class StartKey {
   std::atomic<unsigned> outcomes_{0};
 };
 
-class RunningNode;
-std::unique_ptr<StoreHome> homeIn(RunningNode& node);
 // "127.0.0.1:8080". Throws StoreError when nothing answers there, or not to these options.
 std::unique_ptr<StoreHome> homeBeside(const std::string& address, const StoreOptions& options);
 

@@ -1,8 +1,9 @@
+#include "daemon/store_home_inside.hpp"
+
 #include <mutex>
 
 #include "daemon/public_view.hpp"
 #include "daemon/running_node.hpp"
-#include "daemon/store_home.hpp"
 
 namespace clusterkit {
 namespace {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -60,7 +62,7 @@ void DeliverySchedule::scan(const ClusterState& state) {
     scanned_ = seq;
     const bool doneBefore = doneAbove_.erase(seq) != 0;
     if (!wants(eventTypes()[state.events.typeOf(seq)])) continue;
-    admit(seq, state.findEvent(seq), seq);
+    admit(seq, findEvent(state, seq), seq);
     // It keeps its place until those before it are done: the next cursor must name it again.
     if (!doneBefore) continue;
     pending_.at(seq).step = Step::Done;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -113,7 +115,7 @@ std::optional<EventSeq> HookSink::ownStart() const {
   for (EventSeq seq = state_->oldestEvent(); seq < state_->nextEvent; seq = EventSeq(seq.value + 1)) {
     const std::string_view type = eventTypes()[state_->events.typeOf(seq)];
     if (type != "node_join" && type != "node_rejoin") continue;
-    const auto event = state_->findEvent(seq);
+    const auto event = findEvent(*state_, seq);
     const auto* join = std::get_if<NodeJoin>(&event->body);
     const auto* rejoin = std::get_if<NodeRejoin>(&event->body);
     const NodeRecord* node = join != nullptr     ? join->node.get()

@@ -3,7 +3,9 @@
 // long as their sink.
 #pragma once
 
+#include <cstdint>
 #include <initializer_list>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -41,6 +43,28 @@ class MetricsSink {
   virtual Counter& counter(std::string_view name, std::string_view help, const MetricLabels& labels) = 0;
   virtual Gauge& gauge(std::string_view name, std::string_view help, const MetricLabels& labels) = 0;
   virtual Timing& timing(std::string_view name, std::string_view help, const MetricLabels& labels) = 0;
+};
+
+// For Prometheus; histograms are cumulative as its text format wants them.
+struct MetricFamily {
+  enum class Type : std::uint8_t { Counter, Gauge, Histogram };
+  struct Label {
+    std::string name, value;
+  };
+  struct Bucket {
+    double upperBound = 0;
+    std::uint64_t count = 0;  // cumulative
+  };
+  struct Sample {
+    std::vector<Label> labels;
+    double value = 0;             // counter, gauge; the sum of a histogram
+    std::uint64_t count = 0;      // histogram
+    std::vector<Bucket> buckets;  // histogram, ascending; the last bound is infinity
+  };
+  std::string name;  // "clusterkit_raft_term"
+  std::string help;
+  Type type = Type::Gauge;
+  std::vector<Sample> samples;
 };
 
 // Measures nothing.

@@ -23,6 +23,7 @@
 #include "cluster/outcome.hpp"
 #include "cluster/published.hpp"
 #include "cluster/state.hpp"
+#include "host/metrics.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit::http {
@@ -110,28 +111,6 @@ struct PluginView {
   std::string file;     // where it was loaded from
   std::string state;    // "running", "paused", "failed"
   std::string message;  // the reason of a failure; empty when all is well
-};
-
-// For Prometheus; histograms are cumulative as its text format wants them.
-struct MetricFamily {
-  enum class Type : std::uint8_t { Counter, Gauge, Histogram };
-  struct Label {
-    std::string name, value;
-  };
-  struct Bucket {
-    double upperBound = 0;
-    std::uint64_t count = 0;  // cumulative
-  };
-  struct Sample {
-    std::vector<Label> labels;
-    double value = 0;             // counter, gauge; the sum of a histogram
-    std::uint64_t count = 0;      // histogram
-    std::vector<Bucket> buckets;  // histogram, ascending; the last bound is infinity
-  };
-  std::string name;  // "clusterkit_raft_term"
-  std::string help;
-  Type type = Type::Gauge;
-  std::vector<Sample> samples;
 };
 
 // --- Requests

@@ -46,6 +46,27 @@ std::vector<std::string> newsOf(const ClusterState& state, const NodeView& node)
 
 }  // namespace
 
+std::string_view raftStateName(ConsensusRole role) {
+  switch (role) {
+    case ConsensusRole::Leader: return "Leader";
+    case ConsensusRole::Follower: return "Follower";
+    case ConsensusRole::Candidate: return "Candidate";
+    case ConsensusRole::Learner: return "Learner";
+    case ConsensusRole::Removed: return "Shutdown";
+    case ConsensusRole::NotStarted: break;
+  }
+  return "not_initialized";
+}
+
+std::uint32_t livePrimariesOf(const ClusterState& state) {
+  std::uint32_t count = 0;
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    const NodeRecord* primary = state.findNode(state.partitions->primaryOf(PartitionId(p)));
+    if (primary != nullptr && isLive(primary->status)) ++count;
+  }
+  return count;
+}
+
 std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t livePrimaries,
                                        const Membership& membership, const NodeView& node) {
   if (!node.problem.empty()) return node.problem;

@@ -10,6 +10,12 @@
 
 namespace clusterkit::http {
 
+// As the original library's users know the states: "Leader", "Follower", "Candidate", "Shutdown",
+// "not_initialized"; and "Learner".
+std::string_view raftStateName(ConsensusRole role);
+// Partitions whose primary is alive.
+std::uint32_t livePrimariesOf(const ClusterState& state);
+
 // Why this node cannot serve yet; nothing: it is ready. `livePrimaries`: of `state`.
 std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t livePrimaries,
                                        const Membership& membership, const NodeView& node);

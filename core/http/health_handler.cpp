@@ -20,18 +20,6 @@ void writeWarnings(JsonText& json, const NodeView& node) {
   json.endArray();
 }
 
-std::string_view raftStateName(ConsensusRole role) {
-  switch (role) {
-    case ConsensusRole::Leader: return "Leader";
-    case ConsensusRole::Follower: return "Follower";
-    case ConsensusRole::Candidate: return "Candidate";
-    case ConsensusRole::Learner: return "Learner";
-    case ConsensusRole::Removed: return "Shutdown";
-    case ConsensusRole::NotStarted: break;
-  }
-  return "not_initialized";
-}
-
 std::string durationText(std::chrono::milliseconds duration) {
   using namespace std::chrono;
   const hh_mm_ss parts(duration);

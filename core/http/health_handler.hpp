@@ -25,9 +25,6 @@ class HealthHandler {
 // "warnings", when there are any.
 void writeWarnings(JsonText& json, const NodeView& node);
 
-// As the original library's users know the states: "Leader", "Follower", "Candidate", "Shutdown",
-// "not_initialized"; and "Learner".
-std::string_view raftStateName(ConsensusRole role);
 // "1h2m3.5s"
 std::string durationText(std::chrono::milliseconds duration);
 

@@ -8,6 +8,7 @@
 #include "cluster/event_json.hpp"
 #include "host/text.hpp"
 #include "http/api_answers.hpp"
+#include "http/cluster_health.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -144,15 +145,6 @@ std::string partitionJson(const ClusterState& state, PartitionId partition) {
   if (isSafe(state)) writeCopies(json, state, partition);
   json.endObject();
   return json.take();
-}
-
-std::uint32_t livePrimariesOf(const ClusterState& state) {
-  std::uint32_t count = 0;
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
-    const NodeRecord* primary = state.findNode(state.partitions->primaryOf(PartitionId(p)));
-    if (primary != nullptr && isLive(primary->status)) ++count;
-  }
-  return count;
 }
 
 TopologyView::TopologyView(const ClusterState& state, const Membership& membership, IpFormat ipFormat)

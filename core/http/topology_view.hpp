@@ -61,8 +61,6 @@ class TopologyCache {
 };
 
 // "leader", "voter", "learner", or "" for a member that consensus does not know.
-// Partitions whose primary is alive.
-std::uint32_t livePrimariesOf(const ClusterState& state);
 std::string_view roleOf(const Membership& membership, MemberId member);
 std::string nodeJson(const NodeRecord& node, const Membership& membership);
 // With handoff = safe: which owners have everything (`whole`), which copy (`filling`, with the order that a report

@@ -43,7 +43,7 @@ TEST_F(AdminActions, AnEventNamesWhoAskedForItsCommand) {
   runBy("token deploy", SetValue{"color", "red", {}});
   ASSERT_EQ(eventTypes(), std::vector<std::string>{"value_change"});
   EXPECT_THAT(eventJson(*events_[0]), HasSubstr(R"(Z","by":"token deploy","key":"color")"));
-  EXPECT_EQ(state().findEvent(events_[0]->seq)->by, "token deploy") << "it is kept with the event";
+  EXPECT_EQ(findEvent(state(), events_[0]->seq)->by, "token deploy") << "it is kept with the event";
   run(SetValue{"color", "blue", {}});
   EXPECT_THAT(eventJson(*events_[0]), Not(HasSubstr("\"by\"")));
 }

@@ -3,6 +3,8 @@
 #include "cluster/cluster_generation.hpp"
 #include "state_fixture.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -86,8 +88,8 @@ TEST_F(Recovery, EventsKeepTheirIdsAndLaterOnesHaveTheNewGenerationsAlsoAfterASn
   ASSERT_TRUE(run(recover(1)).applied());
   const EventSeq after{state().nextEvent.value - 1};
   const auto expectIds = [&](const ClusterState& s) {
-    EXPECT_EQ(s.findEvent(before)->id, eventId(kFirst, before));
-    EXPECT_EQ(s.findEvent(after)->id, eventId(kSecond, after));
+    EXPECT_EQ(findEvent(s, before)->id, eventId(kFirst, before));
+    EXPECT_EQ(findEvent(s, after)->id, eventId(kSecond, after));
   };
   expectIds(state());
   const auto read = readSnapshot(writeSnapshot(state()));

@@ -1,6 +1,8 @@
 // Values, and requests that must be applied once.
 #include "state_fixture.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -89,10 +91,10 @@ TEST_F(SmallLimits, OnlyTheNewestEventsAreKeptWithoutAHoleInTheirNumbers) {
   EXPECT_EQ(state().events.size(), 5u);
   EXPECT_EQ(state().oldestEvent().value + 5, state().nextEvent.value);
   for (auto seq = state().oldestEvent(); seq < state().nextEvent; seq = EventSeq(seq.value + 1)) {
-    ASSERT_NE(state().findEvent(seq), nullptr);
-    EXPECT_EQ(state().findEvent(seq)->seq, seq);
+    ASSERT_NE(findEvent(state(), seq), nullptr);
+    EXPECT_EQ(findEvent(state(), seq)->seq, seq);
   }
-  EXPECT_EQ(state().findEvent(EventSeq(1)), nullptr);
+  EXPECT_EQ(findEvent(state(), EventSeq(1)), nullptr);
 }
 
 TEST_F(SmallLimits, S103_ARepeatedRequestIsAppliedOnceAndGetsTheFirstResult) {

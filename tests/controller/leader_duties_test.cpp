@@ -8,6 +8,8 @@
 #include "cluster/command_codec.hpp"
 #include "cluster/scripted_cluster.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit::test {
 namespace {
 
@@ -138,7 +140,7 @@ TEST_F(Duties, WhatTheLeaderDoesOnRequestNamesWhoAsked) {
   cluster_.finishUpgrade();
   const auto lastBy = [&](std::string_view type) {
     for (EventSeq seq = state().events.newest(); state().events.contains(seq); seq = EventSeq(seq.value - 1))
-      if (const auto event = state().findEvent(seq); eventType(event->body) == type) return event->by;
+      if (const auto event = findEvent(state(), seq); eventType(event->body) == type) return event->by;
     return "no " + std::string(type);
   };
   ASSERT_NE(indexOf(handle(RebalanceDuty{"r-1", {}, "token deploy"})), 0U) << reason_;
@@ -175,7 +177,7 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
   EXPECT_NE(indexOf(announce(2, "0.3.0+level.2")), 0U);
   EXPECT_NE(indexOf(handle(FinishUpgradeDuty{"token deploy"})), 0U);
   EXPECT_EQ(state().level, 2U);
-  EXPECT_EQ(state().findEvent(state().events.newest())->by, "token deploy") << "no older node is left";
+  EXPECT_EQ(findEvent(state(), state().events.newest())->by, "token deploy") << "no older node is left";
 }
 
 class SessionDuties : public Duties {

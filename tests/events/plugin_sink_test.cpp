@@ -15,6 +15,8 @@
 #include "host/workers.hpp"
 #include "journal_fixture.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -140,7 +142,7 @@ class PluginSinkTest : public ::testing::Test {
   }
   std::future<SinkAnswer> deliver(std::uint32_t attempt = 1) {
     history_.value("key");
-    const auto event = history_.state.findEvent(EventSeq(history_.state.nextEvent.value - 1));
+    const auto event = findEvent(history_.state, EventSeq(history_.state.nextEvent.value - 1));
     auto promise = std::make_shared<std::promise<SinkAnswer>>();
     onLoop([&] {
       port_->deliver(

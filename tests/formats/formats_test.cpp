@@ -99,7 +99,7 @@ TEST_P(Formats, SnapshotsOpenWholeAndAreWrittenAgainByteForByte) {
     const ClusterState state = stateIn(snapshot);
     EXPECT_TRUE(areSame(writeSnapshot(state), snapshot));
     for (EventSeq seq = state.oldestEvent(); seq < state.nextEvent; seq = EventSeq(seq.value + 1))
-      EXPECT_NE(state.findEvent(seq), nullptr) << "event " << seq.value;
+      EXPECT_NE(findEvent(state, seq), nullptr) << "event " << seq.value;
   }
 }
 

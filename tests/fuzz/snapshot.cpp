@@ -11,6 +11,8 @@
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit {
 
 // A snapshot's last record.
@@ -51,7 +53,7 @@ void check(const ClusterState& state) {
   require(error == nullptr, "a state that was loaded can be saved and loaded", error ? error->message : "");
   require(stateHash(std::get<ClusterState>(again)) == stateHash(state), "and is the same then");
   for (EventSeq seq = state.oldestEvent(); seq < state.nextEvent; seq = EventSeq(seq.value + 1))
-    require(eventJson(*state.findEvent(seq)).find('\n') == std::string::npos, "an event is one line");
+    require(eventJson(*findEvent(state, seq)).find('\n') == std::string::npos, "an event is one line");
 }
 
 void append(std::string& out, std::string_view record) {

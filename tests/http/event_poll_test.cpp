@@ -4,6 +4,8 @@
 
 #include "http/events_fixture.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit::http::test {
 namespace {
 
@@ -102,7 +104,7 @@ TEST_F(EventPolls, OnlyTheTypesThatAreAskedForEndTheWait) {
   writeValues(3);
   cluster_.apply(AnnounceLeader{MemberId(2)});
   const std::uint64_t last = newest();
-  ASSERT_EQ(eventType(cluster_.state()->findEvent(EventSeq(last))->body), "leader_change");
+  ASSERT_EQ(eventType(findEvent(*cluster_.state(), EventSeq(last))->body), "leader_change");
   EXPECT_EQ(client.receive().value_or(RawResponse{}).body,
             "{\"events\":[" + lineOf(last) + "],\"last_seq\":" + std::to_string(last) + ",\"oldest_seq\":1}");
 }

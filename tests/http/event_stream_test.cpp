@@ -7,6 +7,8 @@
 
 #include "http/events_fixture.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit::http::test {
 namespace {
 
@@ -29,7 +31,7 @@ class EventStreams : public EventsTest {
     for (std::uint64_t seq = first; seq <= last; ++seq) {
       const ServerEvent& event = events[seq - first];
       EXPECT_EQ(event.id, std::to_string(seq));
-      EXPECT_EQ(event.type, eventType(cluster_.state()->findEvent(EventSeq(seq))->body));
+      EXPECT_EQ(event.type, eventType(findEvent(*cluster_.state(), EventSeq(seq))->body));
       EXPECT_EQ(event.data, lineOf(seq));
     }
   }

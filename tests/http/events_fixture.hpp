@@ -8,6 +8,8 @@
 #include "http/event_client.hpp"
 #include "support/eventually.hpp"
 
+#include "cluster/event_codec.hpp"
+
 namespace clusterkit::http::test {
 
 using clusterkit::test::eventually;
@@ -28,7 +30,7 @@ class EventsTest : public ApiTest {
     return "/v1/events?since=" + std::to_string(since) + more;
   }
   std::string lineOf(std::uint64_t seq) const {
-    return eventJson(*cluster_.state()->findEvent(EventSeq(seq)));
+    return eventJson(*findEvent(*cluster_.state(), EventSeq(seq)));
   }
   // The body of an answer with the events from `first` to `last`.
   std::string bodyOf(std::uint64_t first, std::uint64_t last) const {
