@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "cluster/apply.hpp"
-#include "cluster/command_codec.hpp"
+#include "cluster/apply/apply.hpp"
+#include "cluster/codec/command_codec.hpp"
 
 namespace {
 

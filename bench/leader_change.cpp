@@ -13,7 +13,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "e2e/test_cluster.hpp"
+#include "e2e/support/test_cluster.hpp"
 
 namespace clusterkit::test {
 namespace {

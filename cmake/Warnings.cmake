@@ -1,12 +1,13 @@
-# Warnings are errors for every target of ours; link `clusterkit_warnings` privately. In another project, with its flags and
-# perhaps with a compiler that we do not know, there are none.
+# The warnings of every target of ours; link `clusterkit_warnings` privately. They are errors in our own presets only: whoever builds
+# a package may have a compiler that we do not know. In another project, with its flags, there are none.
 add_library(clusterkit_warnings INTERFACE)
 if(NOT PROJECT_IS_TOP_LEVEL)
   target_compile_options(clusterkit_warnings INTERFACE -w)
   return()
 endif()
+option(CLUSTERKIT_WERROR "Warnings are errors" OFF)
 target_compile_options(clusterkit_warnings INTERFACE
-  -Wall -Wextra -Wpedantic -Wconversion -Wshadow $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> -Werror)
+  -Wall -Wextra -Wpedantic -Wconversion -Wshadow $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<BOOL:${CLUSTERKIT_WERROR}>:-Werror>)
 # GCC 12 takes the members of a moved std::variant for uninitialized once it optimizes (GCC bug 105593 and its kin); the
 # sanitizers and valgrind do not agree with it. Where it inlines most it sees std::string's parts overlap (GCC bug 105651).
 target_compile_options(clusterkit_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>

@@ -1,4 +1,4 @@
-# One static library per folder, linked in the direction ARCHITECTURE.md draws.
+# The folders of core, from the bottom up: each may include only folders above it in this file (cmake/Folders.cmake).
 add_library(clusterkit_headers INTERFACE)
 add_library(ClusterKit::headers ALIAS clusterkit_headers)
 target_include_directories(clusterkit_headers INTERFACE
@@ -7,17 +7,75 @@ set_target_properties(clusterkit_headers PROPERTIES EXPORT_NAME headers)
 install(TARGETS clusterkit_headers EXPORT ClusterKitTargets)
 install(DIRECTORY include/clusterkit DESTINATION include COMPONENT development FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")
 
-# clusterkit_library(NAME SOURCES... LINK public libraries...): a folder of core as a static library.
-# Includes are written from core/: #include "cluster/state.hpp".
-function(clusterkit_library name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINK;PRIVATE_LINK" ${ARGN})
-  add_library(${name} STATIC ${ARG_SOURCES})
-  target_include_directories(${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/core>)
-  target_link_libraries(${name} PUBLIC ClusterKit::headers ${ARG_LINK}
-    PRIVATE $<BUILD_INTERFACE:clusterkit_warnings> ${ARG_PRIVATE_LINK})
-  install(TARGETS ${name} EXPORT ClusterKitTargets ARCHIVE DESTINATION lib/clusterkit COMPONENT development)
-endfunction()
+find_package(Boost 1.74 REQUIRED)
+find_package(prometheus-cpp REQUIRED)
+find_path(LDNS_INCLUDE_DIR ldns/ldns.h REQUIRED)
+include(Folders)
 
-foreach(folder net tls placement discovery checks cluster controller events host http consul dns client sharding daemon cli)
-  add_subdirectory(${folder})
-endforeach()
+# Foundations
+clusterkit_folder(base LINK OpenSSL::Crypto Poco::Foundation)
+clusterkit_folder(os)
+clusterkit_folder(net EXPOSES Threads::Threads)
+clusterkit_folder(tls EXPOSES Threads::Threads LINK ${CMAKE_DL_LIBS})
+clusterkit_folder(placement PURE LINK OpenSSL::Crypto)
+clusterkit_folder(runtime USES base os EXPOSES Threads::Threads)
+clusterkit_folder(options USES base)
+
+# The plugin host
+clusterkit_folder(host/loader IN host USES os options LINK Boost::headers Poco::JSON Poco::Foundation ${CMAKE_DL_LIBS})
+clusterkit_folder(host/instance IN host USES runtime)
+clusterkit_folder(host/ports IN host USES host/instance)
+
+# HTTP without routes
+clusterkit_folder(http/common USES base LINK Poco::JSON Poco::Foundation)
+clusterkit_folder(http/client USES net tls http/common EXPOSES Poco::Net Poco::Foundation)
+clusterkit_folder(http/server USES net tls runtime http/common EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
+
+clusterkit_folder(services/spec PURE USES base net)
+clusterkit_folder(services/checks USES tls runtime services/spec)
+
+# The replicated state. One library: the model declares functions that codec and apply define.
+clusterkit_folder(cluster/fields PURE IN state USES placement)
+clusterkit_folder(cluster/model PURE IN state USES services/spec cluster/fields)
+clusterkit_folder(cluster/codec PURE IN state USES cluster/model)
+clusterkit_folder(cluster/settings PURE IN state USES options cluster/codec)
+clusterkit_folder(cluster/apply PURE IN state USES cluster/settings)
+clusterkit_folder(cluster/replication IN replication USES host/ports cluster/apply)
+
+# What is built on it
+clusterkit_folder(controller USES cluster/replication)
+clusterkit_folder(events USES cluster/replication)
+clusterkit_folder(dns USES runtime cluster/model LINK ${CMAKE_DL_LIBS})
+clusterkit_folder(client USES os placement http/client)
+clusterkit_folder(sharding USES runtime cluster/model client)
+
+# Front ends
+clusterkit_folder(facade USES cluster/replication)
+clusterkit_folder(services/agent USES services/checks facade)
+clusterkit_folder(join USES http/client http/server controller facade)
+clusterkit_folder(api/common IN api USES http/server facade)
+clusterkit_folder(api/data IN api USES api/common)
+clusterkit_folder(api/admin IN api USES join api/common LINK prometheus-cpp::core)
+clusterkit_folder(api USES api/data api/admin)
+clusterkit_folder(consul/wire IN consul USES api/common)
+clusterkit_folder(consul USES consul/wire)
+
+# A node, and the programs
+clusterkit_folder(datadir USES host/ports)
+clusterkit_folder(config USES tls host/loader http/common events datadir LINK Poco::XML Poco::Foundation)
+clusterkit_folder(node/reload IN node USES facade config)
+clusterkit_folder(node USES dns services/agent api consul node/reload)
+clusterkit_folder(library IN node USES sharding node)
+clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp process_id.cpp)
+clusterkit_folder(cli/common IN cli_parts USES os http/client LINK Poco::JSON)
+clusterkit_folder(cli/remote IN cli_parts USES client cluster/settings cli/common)
+clusterkit_folder(cli/local IN cli_parts USES config cli/common LINK OpenSSL::Crypto)
+clusterkit_folder(cli IN cli_parts USES cli/remote cli/local EXCEPT main.cpp)
+
+# Only their headers: these two libraries are loaded at run time.
+target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
+target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
+target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_VERSION="${PROJECT_VERSION}">)
+
+add_subdirectory(daemon)
+add_subdirectory(cli)

@@ -14,11 +14,34 @@ foreach(warning array-bounds stringop-overflow)
   add_compile_options($<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:RelWithDebInfo>>:-Wno-${warning}>)
 endforeach()
 
-# clusterkit_test(NAME LABEL unit|contract|e2e SOURCES... LINK libraries...): one GoogleTest binary, one ctest entry.
+# clusterkit_glob(VARIABLE folder...): the sources in these folders.
+function(clusterkit_glob variable)
+  set(found "")
+  foreach(folder ${ARGN})
+    file(GLOB here CONFIGURE_DEPENDS ${folder}/*.cpp)
+    list(APPEND found ${here})
+  endforeach()
+  set(${variable} ${found} PARENT_SCOPE)
+endfunction()
+
+# clusterkit_test_library(NAME SOURCES... FOLDERS... LINK libraries...): what several programs of the tests share.
+function(clusterkit_test_library name)
+  cmake_parse_arguments(ARG "" "" "SOURCES;FOLDERS;LINK" ${ARGN})
+  clusterkit_glob(found ${ARG_FOLDERS})
+  add_library(${name} STATIC ${ARG_SOURCES} ${found})
+  target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR}/tests)
+  target_link_libraries(${name} PUBLIC ${ARG_LINK} PRIVATE clusterkit_warnings)
+endfunction()
+
+# clusterkit_test(NAME LABEL unit|contract|e2e SOURCES... FOLDERS... LINK libraries...): one GoogleTest binary, one ctest entry.
+# FOLDERS: every *_test.cpp in them.
 # OWN_HEADERS: one that stands in for functions of the system's headers, and must not get others' definitions.
+# BY_FILE: one ctest entry for each file, LABEL_FILE, so that a failure names its story and ctest runs them side by side.
 function(clusterkit_test name)
-  cmake_parse_arguments(ARG "OWN_HEADERS" "LABEL;TIMEOUT" "SOURCES;LINK" ${ARGN})
-  add_executable(${name} ${ARG_SOURCES})
+  cmake_parse_arguments(ARG "OWN_HEADERS;BY_FILE" "LABEL;TIMEOUT" "SOURCES;FOLDERS;LINK" ${ARGN})
+  clusterkit_glob(found ${ARG_FOLDERS})
+  list(FILTER found INCLUDE REGEX "_test.cpp$")
+  add_executable(${name} ${ARG_SOURCES} ${found})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR}/core ${CMAKE_SOURCE_DIR}/tests)
   target_link_libraries(${name} PRIVATE ClusterKit::headers clusterkit_warnings ${ARG_LINK} GTest::gmock_main)
   if(NOT ARG_OWN_HEADERS)
@@ -30,12 +53,33 @@ function(clusterkit_test name)
     set(ARG_TIMEOUT 120)
   endif()
   math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * 4")  # ends what hangs, not what a busy machine or a sanitizer makes slow
-  add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT})
+  set(entries ${name})
+  if(ARG_BY_FILE)
+    clusterkit_tests_by_file(entries ${name} ${ARG_LABEL} ${found})
+  else()
+    add_test(NAME ${name} COMMAND ${name})
+  endif()
+  set_tests_properties(${entries} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT})
 endfunction()
 
-foreach(folder support net tls schema placement discovery checks cluster sharding controller events host http consul dns client daemon cli examples
-               consensus-raft contract plugins simulation formats fuzz e2e clients torture package debian docs openapi image monitoring planted real-clients tidy)
+# An entry runs the tests that say its file's name (support/only_file.cpp).
+function(clusterkit_tests_by_file variable program label)
+  target_sources(${program} PRIVATE ${CMAKE_SOURCE_DIR}/tests/support/only_file.cpp)
+  set(entries "")
+  foreach(file ${ARGN})
+    string(REGEX REPLACE ".*/(.*)_test.cpp$" "${label}_\\1" entry ${file})
+    cmake_path(GET file FILENAME only)
+    add_test(NAME ${entry} COMMAND ${program} --only_file=${only})
+    list(APPEND entries ${entry})
+  endforeach()
+  set(${variable} ${entries} PARENT_SCOPE)
+endfunction()
+
+add_subdirectory(support)
+add_subdirectory(schema)
+add_subdirectory(host/loader/bad_plugins)
+include(Core.cmake)
+foreach(folder examples consensus-raft contract plugins simulation formats fuzz e2e clients clients-python torture package debian
+               docs openapi image monitoring planted real-clients tidy)
   add_subdirectory(${folder})
 endforeach()
-add_subdirectory(clients-python)

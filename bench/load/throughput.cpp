@@ -6,7 +6,7 @@
 #include <iostream>
 #include <optional>
 
-#include "e2e/test_cluster.hpp"
+#include "e2e/support/test_cluster.hpp"
 #include "load/clientv3.hpp"
 #include "load/closed_loop.hpp"
 #include "load/etcd_cluster.hpp"

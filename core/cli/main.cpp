@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <iostream>
 
-#include "cli/command_line.hpp"
-#include "cli/descriptor_stream.hpp"
-#include "cli/node_access.hpp"
-#include "daemon/standard_descriptors.hpp"
-#include "daemon/version.hpp"
+#include "base/version.hpp"
+#include "cli/common/command_line.hpp"
+#include "cli/common/descriptor_stream.hpp"
+#include "cli/common/node_access.hpp"
+#include "os/standard_descriptors.hpp"
 
 namespace clusterkit::cli {
 namespace {

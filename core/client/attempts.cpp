@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "http/refusal.hpp"
+#include "http/client/refusal.hpp"
 
 namespace clusterkit {
 namespace {

@@ -5,7 +5,7 @@
 #include <clusterkit/client.hpp>
 #include <string>
 
-#include "http/http_client.hpp"
+#include "http/client/http_client.hpp"
 
 namespace clusterkit {
 

@@ -4,9 +4,9 @@
 #include "client/attempts.hpp"
 #include "client/map_follower.hpp"
 #include "client/requests.hpp"
-#include "host/random.hpp"
-#include "http/query.hpp"
-#include "http/refusal.hpp"
+#include "http/client/refusal.hpp"
+#include "http/common/query.hpp"
+#include "os/random.hpp"
 
 namespace clusterkit {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/rotation.hpp"
-#include "http/http_client.hpp"
+#include "http/client/http_client.hpp"
 
 namespace clusterkit {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/requests.hpp"
-#include "http/query.hpp"
+#include "http/common/query.hpp"
 
 namespace clusterkit {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <cstdio>
 
-#include "cluster/json_text.hpp"
-#include "http/json_body.hpp"
+#include "base/json_text.hpp"
+#include "http/common/json_body.hpp"
 
 namespace clusterkit {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "http/http_client.hpp"
+#include "http/client/http_client.hpp"
 
 namespace clusterkit {
 

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/json_text.hpp"
+#include "base/units.hpp"
 #include "client/event_feed.hpp"
 #include "client/requests.hpp"
-#include "cluster/json_text.hpp"
-#include "host/random.hpp"
-#include "host/units.hpp"
-#include "http/json_body.hpp"
+#include "http/common/json_body.hpp"
+#include "os/random.hpp"
 
 namespace clusterkit {
 namespace {

@@ -10,10 +10,10 @@
 #include "client/event_feed.hpp"
 #include "client/kept_session.hpp"
 #include "client/requests.hpp"
-#include "host/random.hpp"
-#include "http/json_body.hpp"
-#include "http/query.hpp"
-#include "http/refusal.hpp"
+#include "http/client/refusal.hpp"
+#include "http/common/json_body.hpp"
+#include "http/common/query.hpp"
+#include "os/random.hpp"
 
 namespace clusterkit {
 namespace {

@@ -1,7 +1,7 @@
 // The options of the library's classes have the same names for a token and for TLS.
 #pragma once
 
-#include "http/checked_access.hpp"
+#include "http/client/checked_access.hpp"
 
 namespace clusterkit {
 

@@ -1,11 +1,11 @@
 // The library's Services: registration and lookup of services as C++.
 #include <clusterkit/services.hpp>
 
+#include "base/json_text.hpp"
 #include "client/requests.hpp"
-#include "cluster/json_text.hpp"
-#include "host/random.hpp"
-#include "http/json_body.hpp"
-#include "http/query.hpp"
+#include "http/common/json_body.hpp"
+#include "http/common/query.hpp"
+#include "os/random.hpp"
 
 namespace clusterkit {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "cluster/cluster_generation.hpp"
+#include "base/cluster_generation.hpp"
 #include "placement/partition_hash.hpp"
 
 namespace clusterkit {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "http/http_client.hpp"
-#include "http/json_body.hpp"
+#include "http/client/http_client.hpp"
+#include "http/common/json_body.hpp"
 
 namespace clusterkit {
 

@@ -1,11 +1,11 @@
 #include "consul/agent_handler.hpp"
 
-#include "cluster/services.hpp"
-#include "consul/catalog.hpp"
-#include "consul/checks.hpp"
+#include "api/common/api_answers.hpp"
+#include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
 #include "consul/status_handler.hpp"
-#include "http/api_answers.hpp"
+#include "consul/wire/catalog.hpp"
+#include "consul/wire/checks.hpp"
 
 namespace clusterkit::consul {
 namespace {

@@ -3,11 +3,11 @@
 
 #include <string>
 
-#include "consul/catalog.hpp"
-#include "consul/options.hpp"
-#include "http/cluster_api.hpp"
-#include "http/router.hpp"
-#include "http/service_api.hpp"
+#include "api/common/router.hpp"
+#include "consul/wire/catalog.hpp"
+#include "consul/wire/options.hpp"
+#include "facade/cluster_api.hpp"
+#include "facade/service_api.hpp"
 
 namespace clusterkit::consul {
 

@@ -1,11 +1,11 @@
 #include "consul/api.hpp"
 
-#include "consul/credentials.hpp"
-#include "consul/errors.hpp"
+#include "api/common/api_answers.hpp"
 #include "consul/fixed_answers.hpp"
-#include "http/api_answers.hpp"
-#include "http/origin_check.hpp"
-#include "http/query.hpp"
+#include "consul/wire/credentials.hpp"
+#include "consul/wire/errors.hpp"
+#include "http/common/query.hpp"
+#include "http/server/origin_check.hpp"
 
 namespace clusterkit::consul {
 namespace {

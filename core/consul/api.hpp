@@ -5,19 +5,19 @@
 #include <string>
 #include <vector>
 
+#include "api/common/access_gate.hpp"
 #include "consul/agent_handler.hpp"
 #include "consul/catalog_handler.hpp"
 #include "consul/external_nodes.hpp"
 #include "consul/kv_handler.hpp"
-#include "consul/options.hpp"
 #include "consul/registration_handler.hpp"
 #include "consul/session_handler.hpp"
 #include "consul/status_handler.hpp"
 #include "consul/transaction_handler.hpp"
-#include "http/access_gate.hpp"
-#include "http/http_server.hpp"
-#include "http/request_handler.hpp"
-#include "http/service_api.hpp"
+#include "consul/wire/options.hpp"
+#include "facade/service_api.hpp"
+#include "http/server/http_server.hpp"
+#include "http/server/request_handler.hpp"
 
 namespace clusterkit::consul {
 

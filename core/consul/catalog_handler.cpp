@@ -1,7 +1,7 @@
 #include "consul/catalog_handler.hpp"
 
-#include "consul/checks.hpp"
-#include "http/errors.hpp"
+#include "consul/wire/checks.hpp"
+#include "http/common/errors.hpp"
 
 namespace clusterkit::consul {
 namespace {

@@ -3,11 +3,11 @@
 
 #include <string>
 
-#include "consul/catalog.hpp"
-#include "consul/parameters.hpp"
+#include "api/common/router.hpp"
 #include "consul/reads.hpp"
-#include "http/cluster_api.hpp"
-#include "http/router.hpp"
+#include "consul/wire/catalog.hpp"
+#include "consul/wire/parameters.hpp"
+#include "facade/cluster_api.hpp"
 
 namespace clusterkit::consul {
 

@@ -1,8 +1,8 @@
 #include "consul/external_nodes.hpp"
 
-#include "cluster/services.hpp"
-#include "consul/errors.hpp"
-#include "consul/registration.hpp"
+#include "cluster/model/services.hpp"
+#include "consul/wire/errors.hpp"
+#include "consul/wire/registration.hpp"
 #include "consul/writes.hpp"
 
 namespace clusterkit::consul {

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "http/cluster_api.hpp"
-#include "http/router.hpp"
+#include "api/common/router.hpp"
+#include "facade/cluster_api.hpp"
 
 namespace clusterkit::consul {
 

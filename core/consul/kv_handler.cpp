@@ -2,10 +2,10 @@
 
 #include <memory>
 
-#include "cluster/consul_values.hpp"
-#include "consul/entries.hpp"
-#include "consul/errors.hpp"
+#include "cluster/model/consul_values.hpp"
 #include "consul/reads.hpp"
+#include "consul/wire/entries.hpp"
+#include "consul/wire/errors.hpp"
 #include "consul/writes.hpp"
 
 namespace clusterkit::consul {

@@ -1,8 +1,8 @@
 // /v1/kv: keys and values, with locks.
 #pragma once
 
-#include "http/cluster_api.hpp"
-#include "http/router.hpp"
+#include "api/common/router.hpp"
+#include "facade/cluster_api.hpp"
 
 namespace clusterkit::consul {
 

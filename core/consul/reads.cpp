@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "api/common/api_answers.hpp"
+#include "api/common/permit.hpp"
 #include "consul/writes.hpp"
-#include "http/api_answers.hpp"
-#include "http/permit.hpp"
 
 namespace clusterkit::consul {
 namespace {

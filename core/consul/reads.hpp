@@ -4,9 +4,9 @@
 
 #include <functional>
 
-#include "consul/parameters.hpp"
-#include "http/cluster_api.hpp"
-#include "http/router.hpp"
+#include "api/common/router.hpp"
+#include "consul/wire/parameters.hpp"
+#include "facade/cluster_api.hpp"
 
 namespace clusterkit::consul {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "cluster/services.hpp"
-#include "consul/errors.hpp"
-#include "consul/parameters.hpp"
-#include "consul/registration.hpp"
+#include "cluster/model/services.hpp"
+#include "consul/wire/errors.hpp"
+#include "consul/wire/parameters.hpp"
+#include "consul/wire/registration.hpp"
 #include "consul/writes.hpp"
 
 namespace clusterkit::consul {

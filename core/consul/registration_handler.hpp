@@ -4,9 +4,9 @@
 #include <functional>
 #include <string>
 
-#include "http/cluster_api.hpp"
-#include "http/router.hpp"
-#include "http/service_api.hpp"
+#include "api/common/router.hpp"
+#include "facade/cluster_api.hpp"
+#include "facade/service_api.hpp"
 
 namespace clusterkit::consul {
 

@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "cluster/services.hpp"
-#include "consul/checks.hpp"
-#include "consul/errors.hpp"
-#include "consul/go_duration.hpp"
+#include "base/units.hpp"
+#include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
+#include "consul/wire/checks.hpp"
+#include "consul/wire/errors.hpp"
+#include "consul/wire/go_duration.hpp"
 #include "consul/writes.hpp"
-#include "host/units.hpp"
-#include "http/json_body.hpp"
+#include "http/common/json_body.hpp"
 
 namespace clusterkit::consul {
 namespace {

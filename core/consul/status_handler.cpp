@@ -1,6 +1,6 @@
 #include "consul/status_handler.hpp"
 
-#include "cluster/json_text.hpp"
+#include "base/json_text.hpp"
 #include "consul/reads.hpp"
 
 namespace clusterkit::consul {

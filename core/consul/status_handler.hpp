@@ -1,9 +1,9 @@
 // /v1/status: who leads, and who votes.
 #pragma once
 
-#include "consul/options.hpp"
-#include "http/cluster_api.hpp"
-#include "http/router.hpp"
+#include "api/common/router.hpp"
+#include "consul/wire/options.hpp"
+#include "facade/cluster_api.hpp"
 
 namespace clusterkit::consul {
 

@@ -1,9 +1,9 @@
 #include "consul/transaction_handler.hpp"
 
-#include "consul/errors.hpp"
-#include "consul/transaction.hpp"
+#include "api/common/api_answers.hpp"
+#include "consul/wire/errors.hpp"
+#include "consul/wire/transaction.hpp"
 #include "consul/writes.hpp"
-#include "http/api_answers.hpp"
 
 namespace clusterkit::consul {
 namespace {

@@ -1,6 +1,6 @@
 #include "consul/writes.hpp"
 
-#include "consul/errors.hpp"
+#include "consul/wire/errors.hpp"
 
 namespace clusterkit::consul {
 

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <functional>
 
-#include "http/api_answers.hpp"
+#include "api/common/api_answers.hpp"
 
 namespace clusterkit::consul {
 

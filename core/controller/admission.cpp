@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/command_codec.hpp"
-#include "cluster/upgrade.hpp"
+#include "cluster/codec/command_codec.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "controller/join_check.hpp"
 
 namespace clusterkit {

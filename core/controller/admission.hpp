@@ -5,9 +5,9 @@
 // (first as a learner) and that a removed one leaves it follows from the state, see leader_duties.hpp.
 #pragma once
 
-#include "cluster/coordinator.hpp"
+#include "cluster/replication/coordinator.hpp"
 #include "controller/leader_gate.hpp"
-#include "host/transport_port.hpp"
+#include "host/ports/transport_port.hpp"
 
 namespace clusterkit {
 

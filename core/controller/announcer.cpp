@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "cluster/command_codec.hpp"
+#include "cluster/codec/command_codec.hpp"
 
 namespace clusterkit {
 namespace {

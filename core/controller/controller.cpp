@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cluster/services.hpp"
+#include "cluster/model/services.hpp"
 #include "controller/first_policy.hpp"
 
 namespace clusterkit {

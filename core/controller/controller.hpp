@@ -18,10 +18,10 @@
 #include <string>
 #include <vector>
 
-#include "cluster/cluster_clock.hpp"
-#include "cluster/command.hpp"
-#include "cluster/leader_news.hpp"
-#include "cluster/state.hpp"
+#include "cluster/model/command.hpp"
+#include "cluster/model/state.hpp"
+#include "cluster/replication/cluster_clock.hpp"
+#include "cluster/replication/leader_news.hpp"
 #include "clusterkit/types.hpp"
 #include "controller/failure_detector.hpp"
 #include "controller/flap_damping.hpp"

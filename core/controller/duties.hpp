@@ -2,10 +2,10 @@
 // (cluster/peer_messages.hpp, proto/duty.proto).
 #pragma once
 
-#include "cluster/command.hpp"
-#include "cluster/join_claims.hpp"
-#include "cluster/one_of.hpp"
-#include "cluster/record_tables.hpp"
+#include "cluster/codec/record_tables.hpp"
+#include "cluster/fields/one_of.hpp"
+#include "cluster/model/command.hpp"
+#include "cluster/replication/join_claims.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {

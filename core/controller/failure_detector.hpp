@@ -18,7 +18,7 @@
 #include <variant>
 #include <vector>
 
-#include "cluster/node.hpp"
+#include "cluster/model/node.hpp"
 #include "clusterkit/types.hpp"
 
 namespace clusterkit {

@@ -3,8 +3,8 @@
 
 #include <optional>
 
-#include "cluster/rebalance_policy.hpp"
-#include "cluster/state.hpp"
+#include "cluster/model/rebalance_policy.hpp"
+#include "cluster/model/state.hpp"
 
 namespace clusterkit {
 

@@ -1,8 +1,8 @@
 #include "controller/join_check.hpp"
 
-#include "cluster/cluster_generation.hpp"
-#include "cluster/upgrade.hpp"
-#include "host/text.hpp"
+#include "base/cluster_generation.hpp"
+#include "base/text.hpp"
+#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit {
 namespace {

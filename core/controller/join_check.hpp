@@ -3,9 +3,9 @@
 
 #include <optional>
 
-#include "cluster/join_claims.hpp"
-#include "cluster/state.hpp"
-#include "host/call_outcome.hpp"
+#include "base/call_outcome.hpp"
+#include "cluster/model/state.hpp"
+#include "cluster/replication/join_claims.hpp"
 
 namespace clusterkit {
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 
-#include "cluster/coordinator.hpp"
+#include "cluster/replication/coordinator.hpp"
 #include "controller/admission.hpp"
 #include "controller/controller.hpp"
 #include "controller/leader_gate.hpp"

@@ -1,7 +1,7 @@
 // Duties on the way to the leader (cluster/leader_path.hpp), which knows them as bytes only. Everything [loop].
 #pragma once
 
-#include "cluster/coordinator.hpp"
+#include "cluster/replication/coordinator.hpp"
 #include "controller/duties.hpp"
 
 namespace clusterkit {

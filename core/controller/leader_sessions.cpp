@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/command_codec.hpp"
+#include "cluster/codec/command_codec.hpp"
 #include "controller/admission.hpp"
 
 namespace clusterkit {

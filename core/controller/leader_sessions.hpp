@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "cluster/coordinator.hpp"
+#include "cluster/replication/coordinator.hpp"
 #include "controller/leader_gate.hpp"
 #include "controller/session_keeper.hpp"
 

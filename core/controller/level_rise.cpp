@@ -1,6 +1,6 @@
 #include "controller/level_rise.hpp"
 
-#include "cluster/upgrade.hpp"
+#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit {
 

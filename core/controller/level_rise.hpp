@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "cluster/command.hpp"
-#include "cluster/state.hpp"
+#include "cluster/model/command.hpp"
+#include "cluster/model/state.hpp"
 
 namespace clusterkit {
 

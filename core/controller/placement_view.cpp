@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "cluster/services.hpp"
+#include "cluster/model/services.hpp"
 
 namespace clusterkit {
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "cluster/state.hpp"
+#include "cluster/model/state.hpp"
 #include "controller/flap_damping.hpp"
 #include "placement/plan_rebalance.hpp"
 

@@ -5,7 +5,7 @@
 #include <functional>
 #include <set>
 
-#include "cluster/coordinator.hpp"
+#include "cluster/replication/coordinator.hpp"
 
 namespace clusterkit {
 

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "controller/probe_news.hpp"
-#include "host/event_loop.hpp"
+#include "runtime/event_loop.hpp"
 
 namespace clusterkit {
 

@@ -10,9 +10,9 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/command.hpp"
-#include "cluster/rebalance_policy.hpp"
-#include "cluster/state.hpp"
+#include "cluster/model/command.hpp"
+#include "cluster/model/rebalance_policy.hpp"
+#include "cluster/model/state.hpp"
 #include "controller/flap_damping.hpp"
 #include "controller/placement_view.hpp"
 #include "placement/plan_rebalance.hpp"

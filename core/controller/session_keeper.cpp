@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cluster/event_codec.hpp"
+#include "cluster/codec/event_codec.hpp"
 
 namespace clusterkit {
 

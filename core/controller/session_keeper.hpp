@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/state.hpp"
+#include "cluster/model/state.hpp"
 #include "controller/deadlines.hpp"
 
 namespace clusterkit {

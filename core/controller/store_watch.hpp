@@ -3,7 +3,7 @@
 
 #include <atomic>
 
-#include "cluster/coordinator.hpp"
+#include "cluster/replication/coordinator.hpp"
 
 namespace clusterkit {
 

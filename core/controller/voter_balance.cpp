@@ -4,7 +4,7 @@
 #include <map>
 #include <tuple>
 
-#include "cluster/membership.hpp"
+#include "cluster/replication/membership.hpp"
 
 namespace clusterkit {
 

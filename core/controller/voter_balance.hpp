@@ -17,8 +17,8 @@
 #include <string>
 #include <vector>
 
-#include "cluster/command.hpp"
-#include "cluster/state.hpp"
+#include "cluster/model/command.hpp"
+#include "cluster/model/state.hpp"
 #include "clusterkit/types.hpp"
 
 namespace clusterkit {

@@ -5,7 +5,7 @@
 #include <Poco/Util/OptionProcessor.h>
 #include <Poco/Util/OptionSet.h>
 
-#include "host/section.hpp"
+#include "options/section.hpp"
 
 namespace clusterkit {
 namespace {

@@ -7,22 +7,22 @@
 #include <iostream>
 #include <memory>
 
+#include "base/exit_code.hpp"
+#include "base/version.hpp"
+#include "config/load_settings.hpp"
 #include "daemon/command_line.hpp"
-#include "daemon/exit_code.hpp"
-#include "daemon/launch.hpp"
-#include "daemon/load_settings.hpp"
-#include "daemon/open_files.hpp"
 #include "daemon/service_manager.hpp"
 #include "daemon/service_report.hpp"
 #include "daemon/signals.hpp"
-#include "daemon/standard_descriptors.hpp"
 #include "daemon/start_check.hpp"
-#include "daemon/version.hpp"
-#include "host/current_plugin.hpp"
-#include "host/journal_stream.hpp"
-#include "host/plugin_help.hpp"
-#include "host/plugin_list.hpp"
-#include "host/plugin_refused.hpp"
+#include "host/instance/current_plugin.hpp"
+#include "host/loader/plugin_help.hpp"
+#include "host/loader/plugin_list.hpp"
+#include "host/loader/plugin_refused.hpp"
+#include "node/launch.hpp"
+#include "os/open_files.hpp"
+#include "os/standard_descriptors.hpp"
+#include "runtime/journal_stream.hpp"
 
 namespace clusterkit {
 namespace {

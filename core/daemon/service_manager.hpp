@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "host/log.hpp"
+#include "runtime/log.hpp"
 
 namespace clusterkit {
 

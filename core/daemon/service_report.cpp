@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "http/cluster_health.hpp"
+#include "facade/cluster_health.hpp"
 
 namespace clusterkit {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "daemon/service_manager.hpp"
-#include "host/event_loop.hpp"
-#include "http/cluster_api.hpp"
+#include "facade/cluster_api.hpp"
+#include "runtime/event_loop.hpp"
 
 namespace clusterkit {
 

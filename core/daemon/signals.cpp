@@ -4,9 +4,9 @@
 
 #include <iostream>
 
-#include "daemon/exit_code.hpp"
-#include "host/current_plugin.hpp"
-#include "host/journal_stream.hpp"
+#include "base/exit_code.hpp"
+#include "host/instance/current_plugin.hpp"
+#include "runtime/journal_stream.hpp"
 
 namespace clusterkit {
 

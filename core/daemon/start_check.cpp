@@ -10,16 +10,16 @@
 #include <system_error>
 #include <utility>
 
-#include "daemon/data_copy.hpp"
-#include "daemon/exit_code.hpp"
-#include "daemon/launch.hpp"
-#include "daemon/prepared_folder.hpp"
-#include "daemon/running_node.hpp"
-#include "daemon/server_tls.hpp"
-#include "host/owned_descriptor.hpp"
-#include "host/text.hpp"
+#include "base/exit_code.hpp"
+#include "base/text.hpp"
+#include "datadir/data_copy.hpp"
+#include "datadir/prepared_folder.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
+#include "node/launch.hpp"
+#include "node/running_node.hpp"
+#include "node/server_tls.hpp"
+#include "os/owned_descriptor.hpp"
 
 namespace clusterkit {
 namespace {

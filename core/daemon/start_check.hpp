@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "daemon/settings.hpp"
-#include "host/plugin_catalog.hpp"
-#include "host/plugin_library.hpp"
+#include "config/settings.hpp"
+#include "host/loader/plugin_catalog.hpp"
+#include "host/loader/plugin_library.hpp"
 
 namespace clusterkit {
 

@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "cluster/services.hpp"
+#include "cluster/model/services.hpp"
 #include "dns/name.hpp"
 #include "net/address.hpp"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/state.hpp"
+#include "cluster/model/state.hpp"
 
 namespace clusterkit::dns {
 

@@ -11,8 +11,8 @@
 #include "dns/packet_cache.hpp"
 #include "dns/tcp_clients.hpp"
 #include "dns/zone.hpp"
-#include "host/thread_loop.hpp"
 #include "net/listening.hpp"
+#include "runtime/thread_loop.hpp"
 
 namespace clusterkit::dns {
 

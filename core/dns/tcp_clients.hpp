@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "host/event_loop.hpp"
-#include "host/lifetime.hpp"
+#include "base/lifetime.hpp"
 #include "net/listening.hpp"
+#include "runtime/event_loop.hpp"
 
 namespace clusterkit::dns {
 

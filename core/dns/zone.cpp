@@ -5,7 +5,7 @@
 #include <charconv>
 #include <set>
 
-#include "cluster/services.hpp"
+#include "cluster/model/services.hpp"
 
 namespace clusterkit::dns {
 namespace {

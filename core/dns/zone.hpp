@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/state.hpp"
+#include "cluster/model/state.hpp"
 #include "dns/known_names.hpp"
 #include "dns/record.hpp"
 

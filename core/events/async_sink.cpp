@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "host/current_plugin.hpp"
+#include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
 

@@ -7,10 +7,10 @@
 #include <map>
 #include <memory>
 
+#include "base/lifetime.hpp"
 #include "events/abi_event.hpp"
-#include "host/lifetime.hpp"
-#include "host/plugin_call.hpp"
-#include "host/plugin_instance.hpp"
+#include "host/instance/plugin_call.hpp"
+#include "host/instance/plugin_instance.hpp"
 
 namespace clusterkit {
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "cluster/sink_cursor.hpp"
-#include "host/call_outcome.hpp"
+#include "base/call_outcome.hpp"
+#include "cluster/model/sink_cursor.hpp"
 
 namespace clusterkit {
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "cluster/event.hpp"
+#include "cluster/model/event.hpp"
 #include "events/sink_port.hpp"
 
 namespace clusterkit {

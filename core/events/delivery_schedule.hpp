@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "cluster/sink_cursor.hpp"
-#include "cluster/state.hpp"
+#include "cluster/model/sink_cursor.hpp"
+#include "cluster/model/state.hpp"
 #include "events/sink_rules.hpp"
 
 namespace clusterkit {

@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "host/current_plugin.hpp"
+#include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
 namespace {

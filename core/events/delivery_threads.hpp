@@ -7,9 +7,9 @@
 #include <thread>
 #include <vector>
 
+#include "base/lifetime.hpp"
 #include "events/sink_port.hpp"
-#include "host/event_loop.hpp"
-#include "host/lifetime.hpp"
+#include "runtime/event_loop.hpp"
 
 namespace clusterkit {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/coordinator.hpp"
-#include "cluster/event_lines.hpp"
+#include "cluster/codec/event_lines.hpp"
+#include "cluster/replication/coordinator.hpp"
 #include "events/hook_sink.hpp"
 
 namespace clusterkit {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/event_codec.hpp"
+#include "cluster/codec/event_codec.hpp"
 
 namespace clusterkit {
 namespace {

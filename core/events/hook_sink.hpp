@@ -12,15 +12,15 @@
 #include <optional>
 #include <string>
 
+#include "base/lifetime.hpp"
 #include "events/cursor_store.hpp"
 #include "events/dead_letters.hpp"
 #include "events/delivery_schedule.hpp"
 #include "events/sink_meters.hpp"
 #include "events/sink_port.hpp"
 #include "events/sink_status.hpp"
-#include "host/event_loop.hpp"
-#include "host/lifetime.hpp"
-#include "host/log.hpp"
+#include "runtime/event_loop.hpp"
+#include "runtime/log.hpp"
 
 namespace clusterkit {
 

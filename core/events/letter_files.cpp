@@ -9,7 +9,7 @@
 #include <system_error>
 #include <utility>
 
-#include "cluster/event_json.hpp"
+#include "cluster/codec/event_json.hpp"
 
 namespace clusterkit {
 namespace {

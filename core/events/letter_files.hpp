@@ -10,7 +10,7 @@
 #include <string>
 
 #include "events/dead_letters.hpp"
-#include "host/event_loop.hpp"
+#include "runtime/event_loop.hpp"
 
 namespace clusterkit {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "events/cursor_store.hpp"
-#include "host/store_port.hpp"
+#include "host/ports/store_port.hpp"
 
 namespace clusterkit {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "cluster/coordinator.hpp"
+#include "cluster/replication/coordinator.hpp"
 #include "events/cursor_store.hpp"
 
 namespace clusterkit {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "events/abi_event.hpp"
-#include "host/current_plugin.hpp"
+#include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
 namespace {

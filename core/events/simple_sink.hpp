@@ -5,9 +5,9 @@
 
 #include <memory>
 
+#include "base/lifetime.hpp"
 #include "events/delivery_threads.hpp"
-#include "host/lifetime.hpp"
-#include "host/plugin_instance.hpp"
+#include "host/instance/plugin_instance.hpp"
 
 namespace clusterkit {
 

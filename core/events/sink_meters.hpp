@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "host/metrics.hpp"
+#include "runtime/metrics.hpp"
 
 namespace clusterkit {
 

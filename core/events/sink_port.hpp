@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "cluster/event.hpp"
-#include "host/call_outcome.hpp"
+#include "base/call_outcome.hpp"
+#include "cluster/model/event.hpp"
 
 namespace clusterkit {
 

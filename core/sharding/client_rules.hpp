@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "host/unique_function.hpp"
+#include "base/unique_function.hpp"
 #include "sharding/store_message.hpp"
 
 namespace clusterkit {

@@ -5,8 +5,8 @@
 
 #include <map>
 
-#include "host/event_loop.hpp"
-#include "host/lifetime.hpp"
+#include "base/lifetime.hpp"
+#include "runtime/event_loop.hpp"
 #include "sharding/backoff.hpp"
 #include "sharding/ownership.hpp"
 #include "sharding/store_ports.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cluster/state.hpp"
+#include "cluster/model/state.hpp"
 
 namespace clusterkit {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "cluster/partition_copies.hpp"
-#include "cluster/stores.hpp"
+#include "cluster/model/partition_copies.hpp"
+#include "cluster/model/stores.hpp"
 
 namespace clusterkit {
 

@@ -1,6 +1,6 @@
 #include "sharding/store_codec.hpp"
 
-#include "cluster/record_fields.hpp"
+#include "cluster/fields/record_fields.hpp"
 
 namespace clusterkit {
 

@@ -7,7 +7,7 @@
 #include <charconv>
 #include <stdexcept>
 
-#include "host/text.hpp"
+#include "base/text.hpp"
 
 namespace clusterkit {
 namespace {

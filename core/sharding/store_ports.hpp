@@ -5,9 +5,9 @@
 #include <string>
 #include <variant>
 
-#include "cluster/command.hpp"
-#include "host/log.hpp"
-#include "host/unique_function.hpp"
+#include "base/unique_function.hpp"
+#include "cluster/model/command.hpp"
+#include "runtime/log.hpp"
 #include "sharding/store_message.hpp"
 
 namespace clusterkit {

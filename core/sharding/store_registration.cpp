@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "cluster/cluster_generation.hpp"
-#include "host/text.hpp"
+#include "base/cluster_generation.hpp"
+#include "base/text.hpp"
 
 namespace clusterkit {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "host/lifetime.hpp"
+#include "base/lifetime.hpp"
 #include "sharding/backoff.hpp"
 #include "sharding/store_marks.hpp"
 

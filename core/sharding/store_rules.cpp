@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "host/text.hpp"
+#include "base/text.hpp"
 
 namespace clusterkit {
 namespace {

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <utility>
 
-#include "host/text.hpp"
+#include "base/text.hpp"
 #include "sharding/store_rules.hpp"
 
 namespace clusterkit {

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "host/event_loop.hpp"
+#include "runtime/event_loop.hpp"
 #include "sharding/store_ports.hpp"
 
 namespace clusterkit {

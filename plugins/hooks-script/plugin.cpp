@@ -1,7 +1,7 @@
 // The component "script": see README.md.
 #include <memory>
 
-#include "lua_runner.hpp"
+#include "lua/lua_runner.hpp"
 #include "per_event_runner.hpp"
 #include "settings.hpp"
 #include "stream_runner.hpp"

@@ -10,7 +10,7 @@
 namespace clusterkit::zmq {
 namespace {
 
-constexpr int kBacklog = 128;
+constexpr int kAcceptBacklog = 128;
 
 [[noreturn]] void throwListenError(const Address& wanted, const std::system_error& error) {
   const std::string address = toString(wanted);
@@ -23,7 +23,7 @@ constexpr int kBacklog = 128;
 }
 
 net::Listening listenAt(const Address& wanted) try {
-  return net::listenOn(wanted, kBacklog);
+  return net::listenOn(wanted, kAcceptBacklog);
 } catch (const net::LookupError& error) {
   throw Error(CK_INVALID, "cannot listen on " + toString(wanted) + ": " + error.what());
 } catch (const std::system_error& error) {

@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "greeting_proxy.hpp"
 #include "listener.hpp"
+#include "security/greeting_proxy.hpp"
 
 namespace clusterkit::zmq {
 

@@ -10,8 +10,8 @@
 
 #include "acceptor.hpp"
 #include "peer_connection.hpp"
+#include "security/zap.hpp"
 #include "sequence_window.hpp"
-#include "zap.hpp"
 
 namespace clusterkit::zmq {
 

@@ -6,7 +6,7 @@
 
 #include "dealer.hpp"
 #include "keepalive.hpp"
-#include "zap.hpp"
+#include "security/zap.hpp"
 
 namespace clusterkit::zmq {
 namespace {

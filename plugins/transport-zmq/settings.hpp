@@ -9,7 +9,7 @@
 #include <string>
 
 #include "endpoint.hpp"
-#include "keys.hpp"
+#include "security/keys.hpp"
 
 namespace clusterkit::zmq {
 

@@ -12,7 +12,7 @@
 #include <vector>
 #include <zmq.hpp>
 
-#include "key_rules.hpp"
+#include "security/key_rules.hpp"
 
 namespace clusterkit::zmq {
 

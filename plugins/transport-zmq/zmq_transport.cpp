@@ -2,8 +2,8 @@
 
 #include <clusterkit/types.hpp>
 
-#include "key_file.hpp"
 #include "net/lookup.hpp"
+#include "security/key_file.hpp"
 
 namespace clusterkit::zmq {
 

@@ -7,8 +7,8 @@
 #include <mutex>
 
 #include "io_loop.hpp"
-#include "key_rules.hpp"
 #include "resolver.hpp"
+#include "security/key_rules.hpp"
 
 namespace clusterkit::zmq {
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "cli/commands.hpp"
-#include "http/api_fixture.hpp"
+#include "api/support/api_fixture.hpp"
+#include "cli/common/commands.hpp"
 
 namespace clusterkit::test {
 

@@ -6,7 +6,7 @@
 
 #include <chrono>
 
-#include "http/answering_server.hpp"
+#include "http/support/answering_server.hpp"
 #include "support/temp_dir.hpp"
 
 namespace clusterkit {

@@ -3,10 +3,10 @@
 
 #include <gtest/gtest.h>
 
-#include "http/api.hpp"
-#include "http/fake_cluster.hpp"
-#include "http/http_server.hpp"
-#include "http/test_server.hpp"
+#include "api/api.hpp"
+#include "api/support/fake_cluster.hpp"
+#include "http/server/http_server.hpp"
+#include "http/support/test_server.hpp"
 
 namespace clusterkit {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "http/errors.hpp"
+#include "http/common/errors.hpp"
 
 namespace clusterkit {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/cluster_generation.hpp"
+#include "base/cluster_generation.hpp"
 
 namespace clusterkit {
 namespace {

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "clients/languages.hpp"
-#include "e2e/test_cluster.hpp"
+#include "e2e/support/test_cluster.hpp"
 
 namespace clusterkit::test {
 namespace {

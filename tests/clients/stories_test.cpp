@@ -10,7 +10,7 @@
 
 #include "clients/languages.hpp"
 #include "clients/lost_answers.hpp"
-#include "e2e/test_cluster.hpp"
+#include "e2e/support/test_cluster.hpp"
 
 namespace clusterkit::test {
 namespace {

@@ -8,14 +8,14 @@
 namespace clusterkit::raft::test {
 namespace {
 
-constexpr Duration patience = 1ms;
+constexpr Duration newsPatience = 1ms;
 
 TEST(CommitNews, WaitsOnceForAllCommitsUntilTheFirstOnesTime) {
   CommitNews news;
   const MonotonicTime begin{1s};
-  EXPECT_TRUE(news.holdsBack(begin, patience));
-  EXPECT_TRUE(news.holdsBack(begin + 500us, patience));
-  EXPECT_EQ(news.due(), begin + patience);
+  EXPECT_TRUE(news.holdsBack(begin, newsPatience));
+  EXPECT_TRUE(news.holdsBack(begin + 500us, newsPatience));
+  EXPECT_EQ(news.due(), begin + newsPatience);
 }
 
 TEST(CommitNews, WithoutPatienceNothingWaits) {
@@ -27,7 +27,7 @@ TEST(CommitNews, WithoutPatienceNothingWaits) {
 // How many commits are told at once between two that wait in vain.
 std::size_t toldAtOnce(CommitNews& news) {
   std::size_t count = 0;
-  while (!news.holdsBack(MonotonicTime{1s}, patience)) ++count;
+  while (!news.holdsBack(MonotonicTime{1s}, newsPatience)) ++count;
   return count;
 }
 
@@ -50,7 +50,7 @@ class PatientLeader : public testing::Test {
  protected:
   static Options options() {
     Options options = testOptions();
-    options.commitNewsPatience = patience;
+    options.commitNewsPatience = newsPatience;
     return options;
   }
   void SetUp() override {
@@ -69,13 +69,13 @@ TEST_F(PatientLeader, SendsNoMessageForACommitThatTheNextAppendTakesAlong) {
   EXPECT_EQ(leader.newest<AppendRequest>(B)->commit, at(4));
   EXPECT_EQ(leader.newest<AppendRequest>(C)->commit, at(4));
   leader.forget();
-  leader.wait(patience);
+  leader.wait(newsPatience);
   EXPECT_FALSE(leader.newest<AppendRequest>()) << "everybody knows";
 }
 
 TEST_F(PatientLeader, TellsItWhenNoAppendCameInTime) {
-  EXPECT_EQ(leader.raft().nextDeadline(), leader.now() + patience);
-  leader.wait(patience);
+  EXPECT_EQ(leader.raft().nextDeadline(), leader.now() + newsPatience);
+  leader.wait(newsPatience);
   for (const MemberId to : {B, C}) {
     const auto told = leader.newest<AppendRequest>(to);
     ASSERT_TRUE(told);

@@ -9,40 +9,40 @@ namespace clusterkit::raft::test {
 namespace {
 
 constexpr Duration groupPatience = 1ms;
-constexpr MonotonicTime first{1s};
+constexpr MonotonicTime firstAsked{1s};
 
 TEST(GroupCommit, FewWritersNeverWaitForEachOther) {
   GroupCommit group;
-  EXPECT_FALSE(group.holdsBack(first, 1, 0, groupPatience));
-  EXPECT_FALSE(group.holdsBack(first, 1, GroupCommit::kLeastCompany - 2, groupPatience));
+  EXPECT_FALSE(group.holdsBack(firstAsked, 1, 0, groupPatience));
+  EXPECT_FALSE(group.holdsBack(firstAsked, 1, GroupCommit::kLeastCompany - 2, groupPatience));
 }
 
 TEST(GroupCommit, WaitsForNearlyAllWhoWroteTogetherBefore) {
   GroupCommit group;
-  EXPECT_TRUE(group.holdsBack(first, 8, 8, groupPatience));
-  EXPECT_TRUE(group.holdsBack(first + 300us, 13, 0, groupPatience));
-  EXPECT_EQ(group.due(), first + groupPatience) << "the first one's time counts";
-  EXPECT_FALSE(group.holdsBack(first + 400us, 14, 0, groupPatience));
+  EXPECT_TRUE(group.holdsBack(firstAsked, 8, 8, groupPatience));
+  EXPECT_TRUE(group.holdsBack(firstAsked + 300us, 13, 0, groupPatience));
+  EXPECT_EQ(group.due(), firstAsked + groupPatience) << "the first one's time counts";
+  EXPECT_FALSE(group.holdsBack(firstAsked + 400us, 14, 0, groupPatience));
 }
 
 TEST(GroupCommit, ManyAreEnoughEvenWhenMoreWriteTogether) {
   GroupCommit group;
-  EXPECT_TRUE(group.holdsBack(first, GroupCommit::kEnough - 1, 200, groupPatience));
-  EXPECT_FALSE(group.holdsBack(first, GroupCommit::kEnough, 200, groupPatience));
+  EXPECT_TRUE(group.holdsBack(firstAsked, GroupCommit::kEnough - 1, 200, groupPatience));
+  EXPECT_FALSE(group.holdsBack(firstAsked, GroupCommit::kEnough, 200, groupPatience));
 }
 
 TEST(GroupCommit, WhoDidNotComeInTimeIsNotWaitedForAgain) {
   GroupCommit group;
-  EXPECT_TRUE(group.holdsBack(first, 2, 8, groupPatience));
-  EXPECT_FALSE(group.holdsBack(first + groupPatience, 2, 0, groupPatience));
+  EXPECT_TRUE(group.holdsBack(firstAsked, 2, 8, groupPatience));
+  EXPECT_FALSE(group.holdsBack(firstAsked + groupPatience, 2, 0, groupPatience));
   group.leaves(2, 0);
   EXPECT_FALSE(group.due());
-  EXPECT_FALSE(group.holdsBack(first + 5ms, 1, 0, groupPatience));
+  EXPECT_FALSE(group.holdsBack(firstAsked + 5ms, 1, 0, groupPatience));
 }
 
 TEST(GroupCommit, WithoutPatienceNothingWaits) {
   GroupCommit group;
-  EXPECT_FALSE(group.holdsBack(first, 1, 15, 0ms));
+  EXPECT_FALSE(group.holdsBack(firstAsked, 1, 15, 0ms));
 }
 
 // A leader with eight commands under way, and two that wait for them to come back.

@@ -1,4 +1,4 @@
-#include "cluster/services.hpp"
+#include "cluster/model/services.hpp"
 #include "consul_fixture.hpp"
 
 namespace clusterkit::consul {

@@ -6,12 +6,12 @@
 
 #include <string>
 
+#include "api/support/fake_cluster.hpp"
+#include "api/support/fake_services.hpp"
 #include "consul/api.hpp"
-#include "http/fake_cluster.hpp"
-#include "http/fake_services.hpp"
-#include "http/http_server.hpp"
-#include "http/raw_client.hpp"
-#include "http/test_server.hpp"
+#include "http/server/http_server.hpp"
+#include "http/support/raw_client.hpp"
+#include "http/support/test_server.hpp"
 
 namespace clusterkit::consul {
 

@@ -1,4 +1,4 @@
-#include "consul/go_duration.hpp"
+#include "consul/wire/go_duration.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Who may do what by this port, and what it answers to questions that it does not know.
-#include "cluster/token_text.hpp"
+#include "cluster/codec/token_text.hpp"
 #include "consul_fixture.hpp"
 
 namespace clusterkit::consul {

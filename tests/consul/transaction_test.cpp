@@ -1,4 +1,4 @@
-#include "consul/transaction.hpp"
+#include "consul/wire/transaction.hpp"
 
 #include <list>
 #include <set>

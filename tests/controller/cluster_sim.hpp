@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/apply.hpp"
+#include "cluster/apply/apply.hpp"
 #include "controller/controller.hpp"
 
 namespace clusterkit::test {

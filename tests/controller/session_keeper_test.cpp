@@ -1,8 +1,8 @@
 // How long sessions live and locks are kept back, by the clock of a node.
 #include "controller/session_keeper.hpp"
 
-#include "cluster/state_fixture.hpp"
-#include "cluster/store_fixture.hpp"
+#include "cluster/apply/state_fixture.hpp"
+#include "cluster/apply/store_fixture.hpp"
 
 namespace clusterkit {
 namespace {

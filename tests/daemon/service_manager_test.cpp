@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "host/line_log.hpp"
+#include "runtime/line_log.hpp"
 #include "support/notify_socket.hpp"
 
 namespace clusterkit {

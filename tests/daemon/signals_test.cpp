@@ -4,8 +4,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/exit_code.hpp"
-#include "host/current_plugin.hpp"
+#include "base/exit_code.hpp"
+#include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
 namespace {

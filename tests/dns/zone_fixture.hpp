@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "cluster/state_fixture.hpp"
+#include "cluster/apply/state_fixture.hpp"
 #include "dns/zone.hpp"
 
 namespace clusterkit::dns {

@@ -8,9 +8,9 @@
 #include <fstream>
 #include <sstream>
 
-#include "host/line_log.hpp"
-#include "host/workers.hpp"
 #include "journal_fixture.hpp"
+#include "runtime/line_log.hpp"
+#include "runtime/workers.hpp"
 
 namespace clusterkit::test {
 

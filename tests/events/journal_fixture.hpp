@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "cluster/event_codec.hpp"
-#include "cluster/event_json.hpp"
-#include "cluster/state.hpp"
+#include "cluster/codec/event_codec.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "cluster/model/state.hpp"
 #include "events/hook_sink.hpp"
-#include "host/simulated_loop.hpp"
+#include "support/simulated_loop.hpp"
 
 namespace clusterkit::test {
 

@@ -8,8 +8,8 @@
 
 #include <fstream>
 
-#include "host/simulated_loop.hpp"
-#include "host/workers.hpp"
+#include "runtime/workers.hpp"
+#include "support/simulated_loop.hpp"
 #include "support/temp_dir.hpp"
 
 namespace {

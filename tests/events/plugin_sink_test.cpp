@@ -10,12 +10,12 @@
 
 #include "events/async_sink.hpp"
 #include "events/simple_sink.hpp"
-#include "host/line_log.hpp"
-#include "host/thread_loop.hpp"
-#include "host/workers.hpp"
 #include "journal_fixture.hpp"
+#include "runtime/line_log.hpp"
+#include "runtime/thread_loop.hpp"
+#include "runtime/workers.hpp"
 
-#include "cluster/event_codec.hpp"
+#include "cluster/codec/event_codec.hpp"
 
 namespace clusterkit {
 namespace {

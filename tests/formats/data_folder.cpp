@@ -7,7 +7,7 @@
 
 #include <fstream>
 
-#include "e2e/hooked_cluster.hpp"
+#include "e2e/support/hooked_cluster.hpp"
 
 namespace clusterkit::formats {
 namespace {

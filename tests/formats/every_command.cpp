@@ -1,6 +1,6 @@
 #include <stdexcept>
 
-#include "cluster/cluster_generation.hpp"
+#include "base/cluster_generation.hpp"
 #include "formats/every_field.hpp"
 
 namespace clusterkit::formats {

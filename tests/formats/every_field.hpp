@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "cluster/event.hpp"
+#include "cluster/model/event.hpp"
 #include "formats/history.hpp"
 
 namespace clusterkit::formats {

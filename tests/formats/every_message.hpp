@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/peer_messages.hpp"
+#include "cluster/replication/peer_messages.hpp"
 #include "controller/duties.hpp"
 
 namespace clusterkit::formats {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cluster/command_codec.hpp"
-#include "cluster/event_codec.hpp"
-#include "cluster/snapshot.hpp"
+#include "cluster/codec/command_codec.hpp"
+#include "cluster/codec/event_codec.hpp"
+#include "cluster/codec/snapshot.hpp"
 #include "formats/every_field.hpp"
 #include "formats/record_list.hpp"
 #include "support/temp_dir.hpp"

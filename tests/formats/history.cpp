@@ -3,7 +3,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "cluster/command_codec.hpp"
+#include "cluster/codec/command_codec.hpp"
 #include "formats/record_list.hpp"
 
 namespace clusterkit::formats {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/apply.hpp"
+#include "cluster/apply/apply.hpp"
 
 namespace clusterkit::formats {
 

@@ -4,9 +4,9 @@
 #include <fstream>
 #include <iostream>
 
-#include "cluster/event_codec.hpp"
-#include "cluster/random_commands.hpp"
-#include "cluster/snapshot.hpp"
+#include "cluster/apply/random_commands.hpp"
+#include "cluster/codec/event_codec.hpp"
+#include "cluster/codec/snapshot.hpp"
 #include "formats/data_folder.hpp"
 #include "formats/every_field.hpp"
 #include "formats/every_message.hpp"

@@ -8,9 +8,10 @@ endif()
 if(fuzzing)
   add_custom_target(fuzzers)
 else()
+  clusterkit_glob(seeds seeds)
   clusterkit_test(fuzz_corpus LABEL unit
-    SOURCES replay_test.cpp seeds_test.cpp config_seeds.cpp hook_seeds.cpp http_seeds.cpp peer_seeds.cpp plugin_seeds.cpp raft_seeds.cpp state_seeds.cpp
-    LINK clusterkit_daemon raft_test_support)
+    SOURCES replay_test.cpp ${seeds}
+    LINK clusterkit_config raft_test_support)
   target_compile_definitions(fuzz_corpus PRIVATE CLUSTERKIT_FUZZ_DIR="${CMAKE_CURRENT_SOURCE_DIR}")
 endif()
 
@@ -31,22 +32,16 @@ function(clusterkit_fuzz name)
   endif()
 endfunction()
 
-# fuzz_part(NAME SOURCES... LINK libraries...): what targets are made of beside their own file.
-function(fuzz_part name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
-  add_library(${name} STATIC ${ARG_SOURCES})
-  target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR}/tests)
-  target_link_libraries(${name} PUBLIC ${ARG_LINK} PRIVATE clusterkit_warnings)
-endfunction()
-fuzz_part(fuzz_config SOURCES config.cpp LINK clusterkit_daemon)
+# What targets are made of beside their own file.
+clusterkit_test_library(fuzz_config SOURCES config.cpp LINK clusterkit_config)
 # Apart, because the two plugins' headers have the same names.
-fuzz_part(fuzz_webhook_settings SOURCES webhook_settings.cpp LINK hooks_webhook_reading)
-fuzz_part(fuzz_script_settings SOURCES script_settings.cpp LINK hooks_script_parts)
-fuzz_part(fuzz_http SOURCES http_answers.cpp http_exchange.cpp LINK clusterkit_http_test_support)
-fuzz_part(fuzz_peers SOURCES peers_at_work.cpp LINK scripted_cluster clusterkit_duties)
-fuzz_part(fuzz_raft SOURCES raft_at_mercy.cpp LINK raft_test_support)
+clusterkit_test_library(fuzz_webhook_settings SOURCES webhook_settings.cpp LINK hooks_webhook_reading)
+clusterkit_test_library(fuzz_script_settings SOURCES script_settings.cpp LINK hooks_script_parts)
+clusterkit_test_library(fuzz_http SOURCES http_answers.cpp http_exchange.cpp LINK clusterkit_http_test_support)
+clusterkit_test_library(fuzz_peers SOURCES peers_at_work.cpp LINK scripted_cluster clusterkit_controller)
+clusterkit_test_library(fuzz_raft SOURCES raft_at_mercy.cpp LINK raft_test_support)
 
-clusterkit_fuzz(check_answer LINK clusterkit_checks)
+clusterkit_fuzz(check_answer LINK clusterkit_services_checks)
 clusterkit_fuzz(command LINK clusterkit_state)
 clusterkit_fuzz(config_ini LINK fuzz_config)
 clusterkit_fuzz(config_xml LINK fuzz_config)

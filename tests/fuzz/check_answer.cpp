@@ -1,8 +1,8 @@
 // What a server answers to an HTTP check.
-#include "checks/http_probe.hpp"
+#include "base/utf8.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
-#include "host/utf8.hpp"
+#include "services/checks/http_probe.hpp"
 
 namespace clusterkit {
 namespace {

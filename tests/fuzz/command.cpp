@@ -2,11 +2,11 @@
 // for.
 #include <utility>
 
-#include "cluster/apply.hpp"
-#include "cluster/command_codec.hpp"
-#include "cluster/event_json.hpp"
-#include "cluster/snapshot.hpp"
-#include "cluster/whole_state.hpp"
+#include "cluster/apply/apply.hpp"
+#include "cluster/codec/command_codec.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "cluster/codec/snapshot.hpp"
+#include "cluster/codec/whole_state.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <fstream>
 
-#include "daemon/config_text.hpp"
-#include "daemon/load_settings.hpp"
+#include "config/config_text.hpp"
+#include "config/load_settings.hpp"
 #include "fuzz/require.hpp"
 #include "support/temp_dir.hpp"
 

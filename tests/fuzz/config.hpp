@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "host/section.hpp"
+#include "options/section.hpp"
 
 namespace clusterkit::fuzz {
 

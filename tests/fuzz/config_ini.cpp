@@ -1,5 +1,5 @@
 // Configuration files in INI.
-#include "daemon/config_file.hpp"
+#include "config/config_file.hpp"
 #include "fuzz/config.hpp"
 #include "fuzz/input.hpp"
 

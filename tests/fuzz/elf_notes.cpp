@@ -1,9 +1,9 @@
 // What a plugin file says about itself, read before any of its code is trusted.
-#include "host/elf_notes.hpp"
+#include "host/loader/elf_notes.hpp"
 
 #include <algorithm>
 
-#include "cluster/json_text.hpp"
+#include "base/json_text.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
 #include "fuzz/small_elf.hpp"

@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/call_outcome.hpp"
+#include "base/text.hpp"
 #include "fuzz/hook_settings.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
-#include "host/call_outcome.hpp"
-#include "host/options.hpp"
-#include "host/text.hpp"
+#include "options/options.hpp"
 
 namespace clusterkit {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "fuzz/require.hpp"
-#include "http/json_body.hpp"
-#include "http/query.hpp"
+#include "http/common/json_body.hpp"
+#include "http/common/query.hpp"
 
 namespace clusterkit::fuzz {
 namespace {

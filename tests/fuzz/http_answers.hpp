@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "http/message.hpp"
+#include "http/common/message.hpp"
 
 namespace clusterkit::fuzz {
 

@@ -10,12 +10,12 @@
 #include <string_view>
 #include <vector>
 
-#include "http/api.hpp"
-#include "http/connection.hpp"
-#include "http/fake_cluster.hpp"
-#include "http/fake_services.hpp"
-#include "http/services_handler.hpp"
-#include "http/sinks_handler.hpp"
+#include "api/admin/sinks_handler.hpp"
+#include "api/api.hpp"
+#include "api/data/services_handler.hpp"
+#include "api/support/fake_cluster.hpp"
+#include "api/support/fake_services.hpp"
+#include "http/server/connection.hpp"
 
 namespace clusterkit::fuzz {
 

@@ -1,9 +1,9 @@
 // What a node reads of another node's HTTP answers: who is in the cluster that it joins, and who is there.
-#include "daemon/sighting.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
-#include "http/errors.hpp"
-#include "http/join_message.hpp"
+#include "http/common/errors.hpp"
+#include "join/join_message.hpp"
+#include "join/sighting.hpp"
 
 namespace clusterkit {
 namespace {

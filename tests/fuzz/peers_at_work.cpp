@@ -1,6 +1,6 @@
 #include "fuzz/peers_at_work.hpp"
 
-#include "cluster/whole_state.hpp"
+#include "cluster/codec/whole_state.hpp"
 #include "fuzz/require.hpp"
 
 namespace clusterkit::fuzz {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/scripted_cluster.hpp"
+#include "cluster/replication/scripted_cluster.hpp"
 #include "controller/leader_duties.hpp"
 #include "controller/leader_gate.hpp"
 

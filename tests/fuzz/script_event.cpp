@@ -3,7 +3,7 @@
 
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
-#include "lua_event.hpp"
+#include "lua/lua_event.hpp"
 
 namespace clusterkit {
 namespace {

@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <charconv>
 
-#include "cluster/apply.hpp"
-#include "cluster/event_json.hpp"
-#include "cluster/snapshot.hpp"
-#include "cluster/snapshot_format.hpp"
-#include "cluster/whole_state.hpp"
+#include "cluster/apply/apply.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "cluster/codec/snapshot.hpp"
+#include "cluster/codec/snapshot_format.hpp"
+#include "cluster/codec/whole_state.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
 
-#include "cluster/event_codec.hpp"
+#include "cluster/codec/event_codec.hpp"
 
 namespace clusterkit {
 

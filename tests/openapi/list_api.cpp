@@ -3,13 +3,13 @@
 #include <iostream>
 #include <limits>
 
-#include "cluster/event.hpp"
-#include "http/api_answers.hpp"
-#include "http/event_poll.hpp"
-#include "http/every_route.hpp"
-#include "http/fake_cluster.hpp"
-#include "http/json_body.hpp"
-#include "http/stores_handler.hpp"
+#include "api/admin/stores_handler.hpp"
+#include "api/common/api_answers.hpp"
+#include "api/data/event_poll.hpp"
+#include "api/support/every_route.hpp"
+#include "api/support/fake_cluster.hpp"
+#include "cluster/model/event.hpp"
+#include "http/common/json_body.hpp"
 
 namespace clusterkit::http {
 namespace {

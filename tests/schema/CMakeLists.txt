@@ -27,6 +27,6 @@ add_custom_command(
   COMMAND protobuf::protoc --descriptor_set_out=${descriptors} -I${core}/cluster/proto -I${core}/controller/proto ${schemas}
   DEPENDS ${schemas})
 add_custom_target(schema_descriptors DEPENDS ${descriptors})
-clusterkit_test(schema_test LABEL unit SOURCES schema_test.cpp LINK clusterkit_duties protobuf::libprotobuf)
+clusterkit_test(schema_test LABEL unit SOURCES schema_test.cpp LINK clusterkit_controller protobuf::libprotobuf)
 target_compile_definitions(schema_test PRIVATE SCHEMA_DESCRIPTORS="${descriptors}")
 add_dependencies(schema_test schema_descriptors)

@@ -7,10 +7,10 @@
 #include <fstream>
 #include <set>
 
-#include "cluster/command_tables.hpp"
-#include "cluster/event_tables.hpp"
-#include "cluster/peer_messages.hpp"
-#include "cluster/snapshot_format.hpp"
+#include "cluster/codec/command_tables.hpp"
+#include "cluster/codec/event_tables.hpp"
+#include "cluster/codec/snapshot_format.hpp"
+#include "cluster/replication/peer_messages.hpp"
 #include "controller/duties.hpp"
 
 namespace clusterkit::fields {

@@ -1,5 +1,5 @@
 // Who may serve a partition and who has to copy it: the shortest histories in which a rule of the coordinator matters.
-#include "cluster/partition_copies.hpp"
+#include "cluster/model/partition_copies.hpp"
 
 #include <gtest/gtest.h>
 

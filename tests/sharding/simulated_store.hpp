@@ -5,9 +5,9 @@
 #include <memory>
 #include <vector>
 
-#include "host/line_log.hpp"
-#include "host/simulated_loop.hpp"
+#include "runtime/line_log.hpp"
 #include "sharding/store_rules.hpp"
+#include "support/simulated_loop.hpp"
 
 namespace clusterkit {
 

@@ -9,7 +9,7 @@
 
 #include "sharding/client_rules.hpp"
 #include "sharding/simulated_store.hpp"
-#include "simulation/history.hpp"
+#include "simulation/invariants/history.hpp"
 
 namespace clusterkit {
 

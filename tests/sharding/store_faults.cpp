@@ -1,9 +1,9 @@
 // What goes wrong in a StoreWorld.
 #include <algorithm>
 
-#include "cluster/cluster_generation.hpp"
-#include "cluster/restored_state.hpp"
-#include "cluster/snapshot.hpp"
+#include "base/cluster_generation.hpp"
+#include "cluster/apply/restored_state.hpp"
+#include "cluster/codec/snapshot.hpp"
 #include "sharding/store_world.hpp"
 
 namespace clusterkit {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "sharding/store_world.hpp"
-#include "simulation/linearizability.hpp"
+#include "simulation/invariants/linearizability.hpp"
 
 namespace clusterkit {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "host/line_log.hpp"
-#include "host/simulated_loop.hpp"
+#include "runtime/line_log.hpp"
+#include "support/simulated_loop.hpp"
 
 namespace clusterkit {
 namespace {

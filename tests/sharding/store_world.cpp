@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iostream>
 
-#include "cluster/cluster_generation.hpp"
+#include "base/cluster_generation.hpp"
 
 namespace clusterkit {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/apply.hpp"
+#include "cluster/apply/apply.hpp"
 #include "sharding/store_clients.hpp"
 #include "sharding/store_ledger.hpp"
 

@@ -1,24 +1,21 @@
 # Whole clusters in one thread from a seed: README.md.
-add_library(linearizability STATIC linearizability.cpp)
-target_include_directories(linearizability PUBLIC ${CMAKE_SOURCE_DIR}/tests)
-target_link_libraries(linearizability PRIVATE clusterkit_warnings)
+clusterkit_test_library(linearizability SOURCES invariants/linearizability.cpp)
 
-add_library(simulation_parts STATIC
-  clients.cpp cluster.cpp components.cpp convergence.cpp disk.cpp disk_damage.cpp disk_store.cpp disk_store_snapshots.cpp
-  letters.cpp lockers.cpp log_invariants.cpp nemesis.cpp network.cpp network_transport.cpp node.cpp operator.cpp oracle.cpp plan.cpp promises.cpp
-  requests.cpp simulation.cpp sink_deliveries.cpp sink_orders.cpp sinks.cpp state_invariants.cpp stores.cpp trace.cpp versions.cpp
-  ../sharding/simulated_store.cpp ../sharding/store_clients.cpp)
-target_include_directories(simulation_parts PUBLIC ${CMAKE_SOURCE_DIR}/tests)
-target_link_libraries(simulation_parts PUBLIC linearizability clusterkit_duties clusterkit_events clusterkit_sharding raft_core PRIVATE clusterkit_warnings)
+clusterkit_glob(parts world workloads invariants)
+list(FILTER parts EXCLUDE REGEX "/linearizability(_test)?.cpp$")
+clusterkit_test_library(simulation_parts
+  LINK linearizability simulated_loop simulated_stores clusterkit_controller clusterkit_events raft_core)
+clusterkit_sources(simulation_parts cluster.cpp plan.cpp simulation.cpp ${parts})
 target_compile_definitions(simulation_parts PRIVATE
   CLUSTERKIT_CONSENSUS_PLUGIN="${CLUSTERKIT_PLUGIN_DIR}/consensus-raft.so")
 add_dependencies(simulation_parts consensus-raft)
 
 # Twelve thousand seeds in unoptimized code would take CI an hour: what a seed runs is optimized.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT CLUSTERKIT_SANITIZE)
-  foreach(target clusterkit_placement clusterkit_discovery clusterkit_host clusterkit_state clusterkit_cluster clusterkit_sharding clusterkit_controller
-                 clusterkit_duties clusterkit_events raft_core
-                 consensus-raft linearizability simulation_parts)
+  set_target_properties(sharding_test PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+  foreach(target clusterkit_base clusterkit_placement clusterkit_runtime clusterkit_host clusterkit_services_spec clusterkit_state
+                 clusterkit_replication clusterkit_sharding clusterkit_controller clusterkit_events raft_core consensus-raft
+                 linearizability simulated_loop simulated_stores simulation_parts sharding_test)
     target_compile_options(${target} PRIVATE -O2 -g1)
   endforeach()
 endif()
@@ -58,5 +55,5 @@ foreach(shard RANGE ${last})
   set_tests_properties(simulation_seeds_${shard} PROPERTIES LABELS simulation TIMEOUT ${timeout} COST ${each})
 endforeach()
 
-clusterkit_test(simulation_parts_test LABEL simulation SOURCES linearizability_test.cpp cluster_test.cpp
+clusterkit_test(simulation_parts_test LABEL simulation SOURCES invariants/linearizability_test.cpp cluster_test.cpp
   LINK simulation_parts)

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "cluster/command_codec.hpp"
-#include "simulation/convergence.hpp"
+#include "cluster/codec/command_codec.hpp"
+#include "simulation/invariants/convergence.hpp"
 
 namespace clusterkit::sim {
 namespace {

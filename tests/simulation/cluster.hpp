@@ -6,8 +6,8 @@
 #include <memory>
 #include <vector>
 
-#include "simulation/node.hpp"
-#include "simulation/oracle.hpp"
+#include "simulation/invariants/oracle.hpp"
+#include "simulation/world/node.hpp"
 
 namespace clusterkit::sim {
 

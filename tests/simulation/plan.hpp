@@ -7,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/cluster_facts.hpp"
+#include "cluster/model/cluster_facts.hpp"
 #include "controller/leader_duties.hpp"
 #include "events/sink_rules.hpp"
-#include "simulation/components.hpp"
-#include "simulation/dice.hpp"
-#include "simulation/disk.hpp"
-#include "simulation/network.hpp"
+#include "simulation/world/components.hpp"
+#include "simulation/world/dice.hpp"
+#include "simulation/world/disk.hpp"
+#include "simulation/world/network.hpp"
 
 namespace clusterkit::sim {
 

@@ -4,14 +4,14 @@
 #include <functional>
 #include <ostream>
 
-#include "simulation/clients.hpp"
-#include "simulation/convergence.hpp"
-#include "simulation/lockers.hpp"
-#include "simulation/nemesis.hpp"
-#include "simulation/operator.hpp"
-#include "simulation/requests.hpp"
-#include "simulation/sink_orders.hpp"
-#include "simulation/stores.hpp"
+#include "simulation/invariants/convergence.hpp"
+#include "simulation/workloads/clients.hpp"
+#include "simulation/workloads/lockers.hpp"
+#include "simulation/workloads/operator.hpp"
+#include "simulation/workloads/requests.hpp"
+#include "simulation/workloads/sink_orders.hpp"
+#include "simulation/workloads/stores.hpp"
+#include "simulation/world/nemesis.hpp"
 
 namespace clusterkit::sim {
 namespace {

@@ -6,10 +6,10 @@
 #include <iosfwd>
 #include <optional>
 
-#include "simulation/nemesis.hpp"
-#include "simulation/state_invariants.hpp"
-#include "simulation/trace.hpp"
-#include "simulation/verdict.hpp"
+#include "simulation/invariants/state_invariants.hpp"
+#include "simulation/invariants/verdict.hpp"
+#include "simulation/world/nemesis.hpp"
+#include "simulation/world/trace.hpp"
 
 namespace clusterkit::sim {
 

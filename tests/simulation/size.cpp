@@ -7,8 +7,8 @@
 #include <ctime>
 #include <iostream>
 
-#include "cluster/command_codec.hpp"
-#include "simulation/node.hpp"
+#include "cluster/codec/command_codec.hpp"
+#include "simulation/world/node.hpp"
 
 namespace {
 

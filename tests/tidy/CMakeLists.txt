@@ -1,2 +1,7 @@
-clusterkit_test(tidy_test LABEL tidy SOURCES tidy_test.cpp scenarios_test.cpp source_tree.cpp)
-target_compile_definitions(tidy_test PRIVATE CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+get_property(folders GLOBAL PROPERTY clusterkit_folders)
+list(JOIN folders "\n" folders)
+file(CONFIGURE OUTPUT folders.txt CONTENT "${folders}\n")
+
+clusterkit_test(tidy_test LABEL tidy FOLDERS . SOURCES layers.cpp source_tree.cpp)
+target_compile_definitions(tidy_test PRIVATE CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
+  CLUSTERKIT_FOLDERS="${CMAKE_CURRENT_BINARY_DIR}/folders.txt")

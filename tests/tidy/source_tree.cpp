@@ -140,12 +140,6 @@ std::vector<Function> SourceFile::functions() const {
   return out;
 }
 
-std::string SourceFile::folder() const {
-  auto part = path.begin();
-  const std::string top = (part++)->string();
-  return part == path.end() ? top : top + "/" + part->string();
-}
-
 std::vector<SourceFile> sourcesBelow(const std::vector<std::string>& folders) {
   std::vector<SourceFile> out;
   for (const std::string& folder : folders) {

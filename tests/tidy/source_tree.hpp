@@ -26,8 +26,7 @@ struct SourceFile {
   // Braced bodies that open at a line which looks like the head of a function; lambdas count with what holds
   // them.
   std::vector<Function> functions() const;
-  // "core/cluster" or "plugins/store-sqlite": the unit of the include rules.
-  std::string folder() const;
+  std::string folder() const { return path.parent_path().generic_string(); }
 };
 
 // Sources (.h .hpp .c .cpp) below these folders, without build output.

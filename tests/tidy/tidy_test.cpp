@@ -3,49 +3,25 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <iostream>
+#include <algorithm>
 #include <map>
 #include <regex>
 #include <set>
 
+#include "tidy/layers.hpp"
 #include "tidy/source_tree.hpp"
 
 namespace clusterkit::tidy {
 namespace {
 
 namespace fs = std::filesystem;
-using Edges = std::map<std::string, std::set<std::string>>;
 
 constexpr int kFileLimit = 500;
 constexpr int kFunctionLimit = 70;
+constexpr int kFolderLimit = 40;
 
-// ARCHITECTURE.md, "Who may include whom". The public headers may be included by everybody.
-const Edges kAllowed = {
-    {"core/include", {}},
-    {"core/placement", {}},
-    {"core/discovery", {}},
-    {"core/host", {}},
-    {"core/net", {}},
-    {"core/tls", {}},
-    {"core/checks", {"core/discovery", "core/host", "core/net", "core/tls"}},
-    {"core/cluster", {"core/placement", "core/discovery", "core/host"}},
-    {"core/controller", {"core/cluster", "core/placement", "core/discovery", "core/host"}},
-    {"core/events", {"core/cluster", "core/placement", "core/discovery", "core/host"}},
-    {"core/http", {"core/net", "core/tls", "core/cluster", "core/placement", "core/discovery", "core/host"}},
-    {"core/consul",
-     {"core/http", "core/cluster", "core/placement", "core/discovery", "core/host", "core/net", "core/tls"}},
-    {"core/dns", {"core/cluster", "core/placement", "core/discovery", "core/host", "core/net"}},
-    {"core/client", {"core/http", "core/cluster", "core/placement", "core/host"}},
-    {"core/sharding", {"core/cluster", "core/placement", "core/host"}},
-    {"core/daemon",
-     {"core/client", "core/checks", "core/consul", "core/dns", "core/http", "core/net", "core/tls",
-      "core/events", "core/controller", "core/sharding", "core/cluster", "core/placement", "core/discovery",
-      "core/host"}},
-    {"core/cli",
-     {"core/http", "core/daemon", "core/cluster", "core/placement", "core/discovery", "core/host"}},
-    {"plugins/hooks-webhook", {"core/net"}},
-    {"plugins/transport-zmq", {"core/net"}},
-};
+// What plugins may include of core beside the public headers, which everybody may.
+const std::set<std::string> kForPlugins = {"core/net", "core/os"};
 
 // A third-party header appears in its one place. `home` is a prefix of the path.
 struct Home {
@@ -57,27 +33,24 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^zmq)"), {"plugins/transport-zmq"}},
       {std::regex(R"(^sqlite3)"), {"plugins/store-sqlite"}},
       {std::regex(R"(^(lua|lauxlib))"), {"plugins/hooks-script"}},
-      {std::regex(R"(^Poco/Net/)"), {"core/http", "plugins/hooks-webhook"}},
+      {std::regex(R"(^Poco/Net/)"), {"core/http/", "plugins/hooks-webhook"}},
       {std::regex(R"(^Poco/Crypto/)"), {"plugins/hooks-webhook"}},
       {std::regex(R"(^openssl/)"),
-       {"core/cli", "core/host", "core/placement", "core/tls", "plugins/hooks-webhook"}},
-      {std::regex(R"(^ldns/)"), {"core/dns"}},
-      {std::regex(R"(^boost/beast)"), {"core/http"}},
-      {std::regex(R"(^boost/dll)"), {"core/host"}},
-      {std::regex(R"(^Poco/Util/)"), {"core/daemon", "core/cli"}},
-      {std::regex(R"(^prometheus/)"), {"core/http"}},
+       {"core/base/", "core/cli/local/", "core/placement/", "core/tls/", "plugins/hooks-webhook"}},
+      {std::regex(R"(^ldns/)"), {"core/dns/"}},
+      {std::regex(R"(^boost/beast)"), {"core/http/"}},
+      {std::regex(R"(^boost/dll)"), {"core/host/loader/"}},
+      {std::regex(R"(^Poco/Util/)"), {"core/daemon/"}},
+      {std::regex(R"(^prometheus/)"), {"core/api/admin/"}},
   };
   return all;
 }
 
-bool isPure(const fs::path& path) {
-  const std::string p = path.generic_string();
-  if (p.starts_with("core/placement/") || p.starts_with("core/discovery/")) return true;
-  if (p.starts_with("plugins/consensus-raft/core/")) return true;
-  static const std::set<std::string> shell = {"coordinator", "event_lines", "leader_desk",   "leader_path",
-                                              "peer_link",   "published",   "recent_states", "snapshotter"};
-  if (p.starts_with("core/checks/check_") && path.stem() != "check_runner") return true;
-  return p.starts_with("core/cluster/") && !shell.contains(path.stem().string());
+bool isPure(const SourceFile& file) {
+  if (file.path == "core/cluster/codec/event_lines.hpp" || file.path == "core/cluster/codec/event_lines.cpp")
+    return false;  // a cache that all threads share
+  const auto layer = layers().find(file.folder());
+  return layer != layers().end() ? layer->second.pure : file.folder() == "plugins/consensus-raft/core";
 }
 
 const std::vector<SourceFile>& product() {
@@ -89,30 +62,32 @@ std::string at(const SourceFile& file, int line) {
   return file.path.generic_string() + ":" + std::to_string(line);
 }
 
-// "cluster/state.hpp" -> "core/cluster"; empty for system and own headers.
+// "cluster/model/state.hpp" -> "core/cluster/model"; empty for headers that are not core's, and for its public ones.
 std::string folderOf(const std::string& header) {
-  const auto slash = header.find('/');
-  if (slash == std::string::npos) return "";
-  const std::string folder = "core/" + header.substr(0, slash);
-  return kAllowed.contains(folder) ? folder : "";
+  const fs::path path = fs::path("core") / header;
+  return fs::is_regular_file(CLUSTERKIT_SOURCE_DIR / path) ? path.parent_path().generic_string() : "";
 }
 
-TEST(Tidy, FoldersIncludeOnlyWhatTheArchitectureAllows) {
-  Edges seen;
-  for (const SourceFile& file : product()) {
-    const std::string from = file.folder();
+bool mayInclude(const std::string& from, const std::string& to) {
+  if (from.starts_with("plugins/")) return kForPlugins.contains(to);
+  const auto layer = layers().find(from);
+  return layer != layers().end() && layer->second.mayInclude.contains(to);
+}
+
+TEST(Tidy, EveryFolderOfCoreIsDeclared) {
+  for (const SourceFile& file : sourcesBelow({"core"}))
+    EXPECT_TRUE(layers().contains(file.folder()) || file.folder() == "core/include/clusterkit")
+        << file.path << ": core/CMakeLists.txt does not know its folder";
+}
+
+TEST(Tidy, FoldersIncludeOnlyWhatTheyDeclare) {
+  for (const SourceFile& file : product())
     for (const Include& include : file.includes()) {
+      EXPECT_THAT(include.header, testing::Not(testing::HasSubstr(".."))) << at(file, include.line);
       const std::string to = folderOf(include.header);
-      if (to.empty() || to == from) continue;
-      seen[from].insert(to);
-      const auto rule = kAllowed.find(from);
-      const bool allowed = rule != kAllowed.end() && rule->second.contains(to);
-      EXPECT_TRUE(allowed) << at(file, include.line) << ": " << from << " must not include "
-                           << include.header;
+      EXPECT_TRUE(to.empty() || mayInclude(file.folder(), to))
+          << at(file, include.line) << ": " << file.folder() << " must not include " << include.header;
     }
-  }
-  for (const auto& [from, targets] : seen)
-    for (const std::string& to : targets) std::cout << from << " -> " << to << "\n";
 }
 
 TEST(Tidy, ThirdPartyHeadersStayInTheirFolder) {
@@ -120,7 +95,10 @@ TEST(Tidy, ThirdPartyHeadersStayInTheirFolder) {
     for (const Include& include : file.includes())
       for (const Home& home : homes()) {
         if (!std::regex_search(include.header, home.header)) continue;
-        EXPECT_THAT(home.homes, testing::Contains(file.folder()))
+        const auto holdsFile = [&](const std::string& prefix) {
+          return file.path.string().starts_with(prefix);
+        };
+        EXPECT_TRUE(std::ranges::any_of(home.homes, holdsFile))
             << at(file, include.line) << ": " << include.header;
       }
 }
@@ -133,7 +111,7 @@ TEST(Tidy, PureFoldersUseNoThreadClockFileSocketOrRandomSource) {
   static const std::regex calls(
       R"(steady_clock::now|system_clock::now|\bstd::rand\b|\bgetrandom\b|\bgetenv\b|\bsleep_for\b|\bprintf\()");
   for (const SourceFile& file : product()) {
-    if (!isPure(file.path)) continue;
+    if (!isPure(file)) continue;
     for (const Include& include : file.includes())
       EXPECT_FALSE(headers.contains(include.header)) << at(file, include.line) << ": " << include.header;
     for (std::size_t i = 0; i < file.lines.size(); ++i)
@@ -150,14 +128,22 @@ TEST(Tidy, FilesAndFunctionsStayShort) {
   }
 }
 
+TEST(Tidy, FoldersStaySmall) {
+  std::map<std::string, int> sources;
+  for (const SourceFile& file : sourcesBelow({"core", "plugins", "tests", "examples", "bench"}))
+    ++sources[file.folder()];
+  for (const auto& [folder, count] : sources)
+    EXPECT_LE(count, kFolderLimit) << folder << " has too many sources: split it";
+}
+
 TEST(Tidy, EveryFolderOpensWithAReadme) {
-  for (const std::string top : {"core", "plugins"})
-    for (const auto& entry : fs::directory_iterator(fs::path(CLUSTERKIT_SOURCE_DIR) / top)) {
-      if (!entry.is_directory() || fs::is_empty(entry.path())) continue;
-      EXPECT_TRUE(fs::exists(entry.path() / "README.md")) << entry.path();
-    }
-  for (const std::string folder : {"tests", "scripts", "config"})
-    EXPECT_TRUE(fs::exists(fs::path(CLUSTERKIT_SOURCE_DIR) / folder / "README.md")) << folder;
+  std::set<fs::path> folders = {"tests", "scripts", "config"};
+  for (const SourceFile& file : product())
+    for (fs::path folder = file.folder(); !folder.empty(); folder = folder.parent_path())
+      folders.insert(folder);
+  folders.erase("core/include/clusterkit");  // it is installed
+  for (const fs::path& folder : folders)
+    EXPECT_TRUE(fs::exists(CLUSTERKIT_SOURCE_DIR / folder / "README.md")) << folder;
 }
 
 }  // namespace

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <optional>
 
-#include "simulation/linearizability.hpp"
+#include "simulation/invariants/linearizability.hpp"
 #include "support/eventually.hpp"
 
 namespace clusterkit::test {

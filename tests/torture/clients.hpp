@@ -10,8 +10,8 @@
 #include <thread>
 #include <vector>
 
-#include "simulation/dice.hpp"
-#include "simulation/history.hpp"
+#include "simulation/invariants/history.hpp"
+#include "simulation/world/dice.hpp"
 #include "support/http.hpp"
 #include "torture/followers.hpp"
 

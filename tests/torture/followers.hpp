@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "simulation/dice.hpp"
+#include "simulation/world/dice.hpp"
 #include "support/http.hpp"
 
 namespace clusterkit::test {

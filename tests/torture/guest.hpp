@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "simulation/dice.hpp"
+#include "simulation/world/dice.hpp"
 #include "torture/own_network.hpp"
 
 namespace clusterkit::test {

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "e2e/hooked_cluster.hpp"
+#include "e2e/support/hooked_cluster.hpp"
 
 namespace clusterkit::test {
 

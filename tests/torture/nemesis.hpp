@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "simulation/dice.hpp"
+#include "simulation/world/dice.hpp"
 #include "torture/own_network.hpp"
 
 namespace clusterkit::test {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "e2e/test_cluster.hpp"
+#include "e2e/support/test_cluster.hpp"
 
 namespace clusterkit::test {
 

@@ -1,7 +1,7 @@
 // What must hold of a cluster that went through something while clients worked with it.
 #pragma once
 
-#include "e2e/test_cluster.hpp"
+#include "e2e/support/test_cluster.hpp"
 #include "torture/clients.hpp"
 #include "torture/followers.hpp"
 

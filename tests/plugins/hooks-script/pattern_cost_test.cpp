@@ -1,4 +1,4 @@
-#include "pattern_cost.hpp"
+#include "lua/pattern_cost.hpp"
 
 #include <gtest/gtest.h>
 

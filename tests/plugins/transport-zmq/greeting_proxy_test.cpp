@@ -1,5 +1,5 @@
 // The proxy between plain sockets: the test is the client and both ROUTERs, and its clock stands still.
-#include "greeting_proxy.hpp"
+#include "security/greeting_proxy.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/resource.h>

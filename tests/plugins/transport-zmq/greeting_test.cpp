@@ -1,4 +1,4 @@
-#include "greeting.hpp"
+#include "security/greeting.hpp"
 
 #include <gtest/gtest.h>
 

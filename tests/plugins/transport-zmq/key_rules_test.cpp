@@ -1,4 +1,4 @@
-#include "key_rules.hpp"
+#include "security/key_rules.hpp"
 
 #include <gtest/gtest.h>
 

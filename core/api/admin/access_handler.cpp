@@ -1,0 +1,186 @@
+#include "api/admin/access_handler.hpp"
+
+#include <stdexcept>
+
+#include "api/common/api_answers.hpp"
+#include "api/common/permit.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "cluster/codec/token_text.hpp"
+#include "http/common/json_body.hpp"
+#include "http/common/query.hpp"
+#include "os/random.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLargestToken = 128 * 1024;
+constexpr std::chrono::hours kSoon{14 * 24};
+
+WallTime wallNow() { return std::chrono::system_clock::now(); }
+
+void writeTime(JsonText& json, const char* name, WallTime time) {
+  json.key(name);
+  if (time == WallTime{} || time == WallTime::max())
+    json.null();
+  else
+    json.string(rfc3339(time));
+}
+
+void writeRules(JsonText& json, const std::vector<AccessRule>& rules) {
+  json.key("rules").beginArray();
+  for (const AccessRule& rule : rules) json.string(textOf(rule));
+  json.endArray();
+}
+
+// Leaves the object open.
+void beginToken(JsonText& json, std::string_view name, const AccessToken& token) {
+  json.beginObject().field("name", name);
+  writeRules(json, token.rules);
+  writeTime(json, "created_at", token.createdAt);
+  json.field("created_by", token.createdBy);
+  writeTime(json, "expires_at", token.expiresAt);
+  json.flag("expired", token.expired(wallNow()));
+}
+
+Response accessResponse(const ClusterState& state) {
+  const auto until = administeredUntil(state.tokens, wallNow());
+  JsonText json;
+  json.beginObject().flag("closed", state.accessClosed).field("tokens", state.tokens.size());
+  json.flag("administered", until.has_value());
+  writeTime(json, "administered_until", until.value_or(WallTime{}));
+  if (!until)
+    json.field(
+        "warning",
+        state.accessClosed
+            ? "no token has the rule admin=write any more; make one with a node's operator.token"
+            : "everybody may do everything; to change that, make a token with the rule admin=write, and "
+              "close access");
+  else if (*until - wallNow() < kSoon)
+    json.field("warning", "the last token with the rule admin=write ends at " + rfc3339Seconds(*until) +
+                              "; make another one");
+  else if (!state.accessClosed)
+    json.field("warning", "everybody may do everything until access is closed");
+  json.endObject();
+  Response response = jsonResponse(json.take());
+  response.position = positionOf(state);
+  return response;
+}
+
+const AccessToken& tokenNamed(const ClusterState& state, const std::string& name) {
+  const AccessToken* token = state.tokens.find(name);
+  if (token == nullptr) throw RequestError(ErrorCode::notFound, "there is no token " + inQuotes(name));
+  return *token;
+}
+
+CreateToken commandIn(const JsonBody& body, const std::string& name) {
+  body.allowOnly({"rules", "expires_in"});
+  CreateToken command{.token = name};
+  try {
+    for (const std::string& rule : body.texts("rules")) command.rules.push_back(parseRule(rule));
+  } catch (const std::invalid_argument& fault) {
+    refuseRequest(fault.what());
+  }
+  if (command.rules.empty())
+    refuseRequest("name the rules of the token, such as {\"rules\":[\"nodes=read\",\"values:app/=write\"]}");
+  const auto lifetime = body.text("expires_in");
+  if (!lifetime) return command;
+  command.lifetime = parseDuration(*lifetime).value_or(Duration::zero());
+  if (command.lifetime <= Duration::zero())
+    refuseRequest("expires_in " + inQuotes(*lifetime) + " is no time; allowed: such as 90d or 12h");
+  return command;
+}
+
+}  // namespace
+
+void AccessHandler::addTo(Router& router) {
+  const Need reads = Need::read(AccessArea::Admin), writes = Need::write(AccessArea::Admin);
+  router.add({Method::get, "/v1/access", reads, 0, [this](Call& call) { show(call); }});
+  router.add({Method::get, "/v1/access/self", Need::token(), 0, [this](Call& call) { showSelf(call); }});
+  router.add({Method::post, "/v1/access/close", writes, 0, [this](Call& call) { set(call, true); }});
+  router.add({Method::post, "/v1/access/open", writes, 0, [this](Call& call) { set(call, false); }});
+  router.add({Method::get, "/v1/tokens", reads, 0, [this](Call& call) { listTokens(call); }});
+  router.add({Method::get, "/v1/tokens/{name}", reads, 0, [this](Call& call) { showToken(call); }});
+  router.add(
+      {Method::put, "/v1/tokens/{name}", writes, kLargestToken, [this](Call& call) { createToken(call); }});
+  router.add({Method::del, "/v1/tokens/{name}", writes, 0, [this](Call& call) { revokeToken(call); }});
+}
+
+void AccessHandler::show(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  requireCluster(*state);
+  call.responder.respond(accessResponse(*state));
+}
+
+void AccessHandler::showSelf(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  const AccessToken* token = tokenOf(call.by, *state);
+  JsonText json;
+  json.beginObject().field("by", call.by);
+  writeRules(json, token != nullptr ? token->rules : everyRule());
+  writeTime(json, "expires_at", token != nullptr ? token->expiresAt : WallTime{});
+  json.endObject();
+  call.responder.respond(jsonResponse(json.take()));
+}
+
+void AccessHandler::set(Call& call, bool closed) const {
+  const Query none(call.request.query, {});
+  proposeFor(api_, call, SetAccess{closed}, [this](const Outcome&) { return accessResponse(*api_.state()); });
+}
+
+void AccessHandler::listTokens(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  requireCluster(*state);
+  JsonText json;
+  json.beginObject().key("tokens").beginArray();
+  for (const auto& entry : state->tokens) {
+    beginToken(json, entry.key, entry.value);
+    json.endObject();
+  }
+  json.endArray().endObject();
+  call.responder.respond(jsonResponse(json.take()));
+}
+
+void AccessHandler::showToken(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  requireCluster(*state);
+  JsonText json;
+  beginToken(json, call.path[0], tokenNamed(*state, call.path[0]));
+  call.responder.respond(jsonResponse(json.endObject().take()));
+}
+
+void AccessHandler::createToken(Call& call) const {
+  const Query query(call.request.query, {"replace"});
+  const std::string& name = call.path[0];
+  CreateToken command = commandIn(JsonBody(call.request), name);
+  command.replace = query.flag("replace");
+  std::string text;
+  if (!name.starts_with(kCertificateToken)) {
+    text = tokenText(name, randomBytes(kSecretBytes));
+    command.secretHash = secretHash(tokenIn(text)->secret);
+  }
+  proposeFor(api_, call, std::move(command), [this, name, text](const Outcome&) {
+    const auto state = api_.state();
+    JsonText json;
+    beginToken(json, name, tokenNamed(*state, name));
+    if (!text.empty()) json.field("token", text);
+    return jsonResponse(json.endObject().take());
+  });
+}
+
+void AccessHandler::revokeToken(Call& call) const {
+  const Query none(call.request.query, {});
+  const std::string& name = call.path[0];
+  proposeFor(api_, call, RevokeToken{name}, [name](const Outcome& outcome) {
+    JsonText json;
+    json.beginObject().field("name", name).field("index", outcome.index.value).endObject();
+    return jsonResponse(json.take());
+  });
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,135 @@
+#include "api/admin/cluster_metrics.hpp"
+
+#include <algorithm>
+
+#include "api/admin/health_handler.hpp"
+#include "facade/store_health.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+class Gauges {
+ public:
+  void add(const char* name, const char* help, double value) {
+    all_.push_back({name, help, MetricFamily::Type::Gauge, {{{}, value, 0, {}}}});
+  }
+  void add(const char* name, const char* help, LogIndex index) {
+    add(name, help, static_cast<double>(index.value));
+  }
+  void add(MetricFamily family) { all_.push_back(std::move(family)); }
+  std::vector<MetricFamily> take() { return std::move(all_); }
+
+ private:
+  std::vector<MetricFamily> all_;
+};
+
+void addNode(Gauges& gauges, const NodeView& node) {
+  gauges.add("clusterkit_is_leader", "1 on the node that leads.", node.role == ConsensusRole::Leader ? 1 : 0);
+  gauges.add("clusterkit_term", "Term of this node's consensus.", static_cast<double>(node.term.value));
+  gauges.add("clusterkit_commit_index", "Newest committed log index.", node.commitIndex);
+  gauges.add("clusterkit_applied_index", "Newest applied log index.", node.appliedIndex);
+  gauges.add("clusterkit_durable_index", "Newest log index on this node's disk.", node.durableIndex);
+  gauges.add("clusterkit_log_entries", "Log entries since this node's last snapshot.",
+             LogIndex(node.lastIndex.value - std::min(node.lastIndex, node.snapshotIndex).value));
+  const auto between = [](LogIndex newer, LogIndex older) {
+    return LogIndex(newer.value - std::min(newer, older).value);
+  };
+  gauges.add("clusterkit_unsynced_entries", "Log entries that this node's disk does not have yet.",
+             between(node.lastIndex, node.durableIndex));
+  gauges.add("clusterkit_uncommitted_entries", "Log entries of this node that no majority has yet.",
+             between(node.lastIndex, node.commitIndex));
+  gauges.add("clusterkit_unapplied_entries", "Committed log entries that this node has yet to apply.",
+             between(node.commitIndex, node.appliedIndex));
+  gauges.add("clusterkit_clock_difference_seconds",
+             "How far this node's clock is ahead of the middle of the members' clocks.",
+             std::chrono::duration<double>(node.clockAhead).count());
+  if (const auto age = node.age())
+    gauges.add("clusterkit_contact_age_seconds",
+               "Time since this node heard the leader, or as it a majority.",
+               std::chrono::duration<double>(*age).count());
+  gauges.add("clusterkit_commits_wait", "1 while this node leads and no majority stores what is new.",
+             node.commitsWait ? 1 : 0);
+  gauges.add("clusterkit_store_full", "1 while this node's disk has no room for writes.",
+             node.storeFull ? 1 : 0);
+  gauges.add("clusterkit_uptime_seconds", "Time since this node started.",
+             std::chrono::duration<double>(node.uptime).count());
+}
+
+// Partitions that wait for an owner to copy their data.
+std::size_t partitionsCopying(const ClusterState& state) {
+  if (!isSafe(state)) return state.handoffs.size();
+  std::size_t count = 0;
+  for (const auto& entry : state.copies) count += entry.value.filling.empty() ? 0 : 1;
+  return count;
+}
+
+MetricFamily partitionsOwned(const PartitionMap& partitions, MemberId member) {
+  double primary = 0, replica = 0;
+  for (std::uint32_t i = 0; i < partitions.partitionCount(); ++i) {
+    if (!partitions.owns(member, PartitionId(i))) continue;
+    ++(partitions.primaryOf(PartitionId(i)) == member ? primary : replica);
+  }
+  return {"clusterkit_partitions_owned",
+          "Partitions that this node owns.",
+          MetricFamily::Type::Gauge,
+          {{{{"role", "primary"}}, primary, 0, {}}, {{{"role", "replica"}}, replica, 0, {}}}};
+}
+
+void addPartitions(Gauges& gauges, const ClusterState& state, MemberId self) {
+  gauges.add("clusterkit_partitions", "Partitions of the cluster.", state.partitions->partitionCount());
+  gauges.add("clusterkit_partitions_offline", "Partitions without a live owner.",
+             state.health.partitionsOffline);
+  gauges.add("clusterkit_partitions_under_replicated", "Partitions with fewer live owners than asked for.",
+             state.health.partitionsUnderReplicated);
+  gauges.add("clusterkit_partitions_copying", "Partitions with an owner that has yet to report its copy.",
+             static_cast<double>(partitionsCopying(state)));
+  gauges.add("clusterkit_partitions_unproven", "Partitions with an owner that counts, but may lack data.",
+             static_cast<double>(state.unproven.size()));
+  gauges.add("clusterkit_stores_failed",
+             "Applications' stores that are dead, cannot write or have foreign data.",
+             static_cast<double>(failedStores(state).size()));
+  gauges.add(partitionsOwned(*state.partitions, self));
+}
+
+void addRebalance(Gauges& gauges, const ClusterState& state) {
+  const Rebalance none;
+  const Rebalance& rebalance = state.rebalance ? *state.rebalance : none;
+  gauges.add("clusterkit_rebalance_running", "1 while partitions are moved, also while that is paused.",
+             state.rebalance ? 1 : 0);
+  gauges.add("clusterkit_rebalance_partitions", "Partitions that the present rebalance moves.",
+             rebalance.partitionsToMove);
+  gauges.add("clusterkit_rebalance_partitions_done", "Of them, those that have moved, or need not any more.",
+             rebalance.partitionsMoved + rebalance.partitionsDropped);
+}
+
+}  // namespace
+
+std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeView& node,
+                                         const Membership& membership) {
+  Gauges gauges;
+  const bool ready = !whyNotReady(state, livePrimariesOf(state), membership, node);
+  gauges.add("clusterkit_ready", "1 while GET /ready answers 200.", ready ? 1 : 0);
+  gauges.add("clusterkit_has_leader", "1 while this node knows who leads.", membership.leader ? 1 : 0);
+  addNode(gauges, node);
+  gauges.add("clusterkit_voters", "Members that vote.",
+             static_cast<double>(membership.all(MemberKind::Voter).size()));
+  gauges.add("clusterkit_learners", "Members that do not vote.",
+             static_cast<double>(membership.all(MemberKind::Learner).size()));
+  gauges.add("clusterkit_map_epoch", "Epoch of the partition map.",
+             static_cast<double>(state.mapEpoch().value));
+  gauges.add("clusterkit_feature_level", "What the cluster may use; rises after an upgrade.", state.level);
+  gauges.add("clusterkit_nodes", "Nodes of the cluster.", static_cast<double>(state.nodes.size()));
+  gauges.add("clusterkit_healthy_nodes", "Nodes that answer.", state.health.healthyNodes);
+  gauges.add("clusterkit_disks_per_write", "How many disks have a write when it is answered.",
+             static_cast<double>(disksPerWriteNow(state, membership)));
+  addPartitions(gauges, state, node.member);
+  addRebalance(gauges, state);
+  gauges.add("clusterkit_values", "Replicated values.", static_cast<double>(state.values.size()));
+  gauges.add("clusterkit_value_bytes", "Bytes of all keys and values, and 128 for each.",
+             static_cast<double>(state.values.weight()));
+  gauges.add("clusterkit_value_quota_bytes", "What they may take at most: cluster.value_quota.",
+             static_cast<double>(state.facts->valueQuotaBytes));
+  return gauges.take();
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,46 @@
+#include "api/admin/join_handler.hpp"
+
+#include "api/common/api_answers.hpp"
+#include "http/common/query.hpp"
+#include "join/join_message.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLargestJoin = 256 * 1024;
+
+// Where a member's transport is, the consensus knows before the state does.
+std::vector<JoinMember> membersOf(const ClusterState& state, const Membership& membership) {
+  std::vector<JoinMember> all;
+  for (const auto& entry : state.nodes) {
+    const NodeSpec& node = entry.value->spec;
+    JoinMember& member = all.emplace_back(
+        JoinMember{node.id, node.member, node.httpAddress, node.transportAddress, node.transportKey});
+    for (const Member& known : membership.members) {
+      if (known.peer.member != node.member || known.peer.endpoint.empty()) continue;
+      member.transportAddress = known.peer.endpoint;
+      member.transportKey = known.peer.publicKey;
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+void JoinHandler::addTo(Router& router) {
+  router.add({Method::post, "/join", Need::anotherNode(), kLargestJoin, [this](Call& call) { join(call); }});
+}
+
+void JoinHandler::join(Call& call) const {
+  const Query none(call.request.query, {});
+  JoinRequest request = parseJoinRequest(JsonBody(call.request));
+  request.by = call.by;
+  api_.join(
+      std::move(request), clusterDeadline(),
+      answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {
+        const auto state = api_.state();
+        return jsonResponse(joinReplyBody({std::move(accepted), membersOf(*state, *api_.membership())}));
+      }));
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,130 @@
+#include "api/admin/nodes_handler.hpp"
+
+#include "api/common/api_answers.hpp"
+#include "api/common/topology_view.hpp"
+#include "base/text.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "facade/cluster_health.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+// Of a node that is no more, which change it was.
+std::string gone(const NodeId& id, LogIndex index) {
+  JsonText json;
+  json.beginObject().field("node_id", id).field("index", index.value).endObject();
+  return json.take();
+}
+
+// What is left of the cluster once the node has left.
+std::string costOfDrain(const ClusterState& state, const NodeId& id) {
+  const NodeRecord* leaves = &requireNode(state, id);
+  std::size_t staying = 0, partitions = 0;
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    staying += &node != leaves && isLive(node.status) && !node.drainRequested ? 1 : 0;
+  }
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p)
+    partitions += state.partitions->owns(leaves->spec.member, PartitionId(p)) ? 1 : 0;
+  const std::size_t voters = votersAmong(staying, state.facts->maxVoters);
+  JsonText json;
+  json.beginObject().flag("dry_run", true).field("node", id).field("partitions_to_move", partitions);
+  json.field("live_nodes", staying)
+      .field("copies", std::min<std::size_t>(staying, state.facts->replicationFactor));
+  json.field("disks_per_write", disksPerWrite(voters, staying))
+      .field("nodes_that_may_fail", (voters - 1) / 2);
+  return json.endObject().take();
+}
+
+void writeOwned(JsonText& json, const ClusterState& state, MemberId member) {
+  std::vector<PartitionId> primaries, replicas;
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    if (!state.partitions->owns(member, PartitionId(p))) continue;
+    (state.partitions->primaryOf(PartitionId(p)) == member ? primaries : replicas).push_back(PartitionId(p));
+  }
+  json.beginObject();
+  for (const auto& [name, list] : {std::pair("primary", &primaries), std::pair("replica", &replicas)}) {
+    json.key(name).beginArray();
+    for (const PartitionId partition : *list) json.string(toString(partition));
+    json.endArray();
+  }
+  json.endObject();
+}
+
+}  // namespace
+
+void NodesHandler::addTo(Router& router) {
+  router.add(
+      {Method::get, "/v1/nodes/{id}", Need::read(AccessArea::Nodes), 0, [this](Call& call) { show(call); }});
+  router.add({Method::del, "/v1/nodes/{id}", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { remove(call); }});
+  router.add({Method::post, "/v1/nodes/{id}/drain", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { drain(call); }});
+  router.add({Method::post, "/v1/nodes/{id}/undrain", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { undrain(call); }});
+}
+
+std::string NodesHandler::describe(const NodeId& id) const {
+  const auto state = api_.state();
+  const NodeRecord* node = &requireNode(*state, id);
+  JsonText more;
+  more.beginObject().field("member", hex64(node->spec.member.value));
+  more.field("transport_address", node->spec.transportAddress).field("version", node->spec.version);
+  more.field("joined_at", rfc3339(node->joinedAt)).flag("drain_requested", node->drainRequested);
+  writeOwned(more.key("partitions"), *state, node->spec.member);
+  if (const auto none = whyNoPartitions(*state, *node, api_.node().news)) writeNoPartitions(more, *none);
+  more.endObject();
+  std::string text = nodeJson(*node, *api_.membership());
+  text.back() = ',';
+  return text + more.take().substr(1);
+}
+
+void NodesHandler::show(Call& call) const {
+  const Query none(call.request.query, {});
+  call.responder.respond(jsonResponse(describe(call.path[0])));
+}
+
+// Of a request with a key the node may be gone by now because of it, or come back as another member: it is
+// known by its text, as it was sent.
+template <class Change>
+void NodesHandler::change(Call& call, const char* verb) const {
+  const NodeId& id = call.path[0];
+  WriteOptions options = writeOptions(call);
+  const NodeRecord* node = api_.state()->findNode(id);
+  const MemberId member = node == nullptr && options.idempotency ? MemberId() : memberOf(id);
+  if (options.idempotency) options.idempotency->request = std::string(verb) + " " + id;
+  api_.propose(Change{member}, std::move(options),
+               answerWrite(call.responder, [this, id](const Outcome& done) {
+                 const auto state = api_.state();
+                 return jsonResponse(state->findNode(id) != nullptr ? describe(id) : gone(id, done.index));
+               }));
+}
+
+MemberId NodesHandler::memberOf(const NodeId& id) const { return requireNode(*api_.state(), id).spec.member; }
+
+void NodesHandler::drain(Call& call) const {
+  const Query query(call.request.query, {"dry_run"});
+  if (!query.flag("dry_run")) return change<DrainNode>(call, "drain");
+  const auto state = api_.state();
+  requireCluster(*state);
+  call.responder.respond(jsonResponse(costOfDrain(*state, call.path[0])));
+}
+void NodesHandler::undrain(Call& call) const {
+  const Query none(call.request.query, {});
+  change<UndrainNode>(call, "undrain");
+}
+
+void NodesHandler::remove(Call& call) const {
+  const Query query(call.request.query, {"lose_last_copies"});
+  const auto consent = query.flag("lose_last_copies") ? RemoveNode::Consent::LoseLastCopies
+                                                      : RemoveNode::Consent::KeepLastCopies;
+  const NodeId& id = call.path[0];
+  WriteOptions options = writeOptions(call);
+  if (!options.idempotency) memberOf(id);  // 404 at once; with a key, the node may be gone because of it
+  api_.removeNode(id, consent, std::move(options), answerWrite(call.responder, [id](const Outcome& outcome) {
+                    return jsonResponse(gone(id, outcome.index));
+                  }));
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,87 @@
+#include "api/admin/settings_handler.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "api/common/api_answers.hpp"
+#include "base/text.hpp"
+#include "http/common/json_body.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLargestChange = 4096;
+
+// The number of the option with this name.
+std::size_t optionNamed(const SettingsGroup& group, const std::string& name, const std::string& value) {
+  std::vector<std::string> names;
+  for (const ck_option& option : group.options) names.emplace_back(option.name);
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
+  const std::string given = oneLine(name) + " = " + inQuotes(value);
+  const std::string allowed = "; allowed: " + joined(names);
+  if (std::find(group.fixed.begin(), group.fixed.end(), name) != group.fixed.end())
+    refuseRequest(given + " cannot be set: it was fixed when the cluster was created" + allowed);
+  const std::string nearest = nearestName(name, names);
+  refuseRequest(given + " is no setting" +
+                (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") + allowed);
+}
+
+SettingsGroup::Values valuesIn(const SettingsGroup& group, const JsonBody& body) {
+  SettingsGroup::Values values;
+  for (const auto& [name, value] : body.scalars())
+    values.emplace_back(optionNamed(group, name, value), value);
+  if (values.empty())
+    refuseRequest("name a setting and its new value, such as {\"" + std::string(group.options[1].name) +
+                  "\":\"" + group.options[1].fallback + "\"}");
+  return values;
+}
+
+}  // namespace
+
+void SettingsHandler::addTo(Router& router) {
+  router.add(
+      {Method::get, group_.target, Need::read(AccessArea::Admin), 0, [this](Call& call) { show(call); }});
+  router.add({Method::patch, group_.target, Need::write(AccessArea::Admin), kLargestChange,
+              [this](Call& call) { change(call); }});
+}
+
+Response SettingsHandler::answer(const ClusterState& state) const {
+  if (const auto refusal = group_.whyNone(state)) throw RequestError(errorOf(*refusal));
+  JsonText json;
+  json.beginObject();
+  for (std::size_t i = 0; i < group_.options.size(); ++i) {
+    const ck_option& option = group_.options[i];
+    const std::string text = group_.text(state, i);
+    if (option.type == CK_TYPE_INT)
+      json.field(option.name, parseDecimal(text).value_or(0));
+    else
+      json.field(option.name, text);
+  }
+  json.field("version", group_.version(state)).endObject();
+  Response response = jsonResponse(json.take());
+  response.position = positionOf(state);
+  return response;
+}
+
+void SettingsHandler::show(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  requireCluster(*state);
+  call.responder.respond(answer(*state));
+}
+
+void SettingsHandler::change(Call& call) const {
+  const Query query(call.request.query, {"cas"});
+  const SettingsGroup::Values values = valuesIn(group_, JsonBody(call.request));
+  CommandBody command;
+  try {
+    command = group_.change(values, query.number("cas"));
+  } catch (const std::invalid_argument& fault) {
+    refuseRequest(fault.what());
+  }
+  proposeFor(api_, call, std::move(command), [this](const Outcome&) { return answer(*api_.state()); });
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,143 @@
+#include "api/admin/status_handler.hpp"
+
+#include "api/admin/health_handler.hpp"
+#include "api/common/api_answers.hpp"
+#include "base/cluster_generation.hpp"
+#include "base/text.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+std::string_view nameOf(ConsensusRole role) {
+  switch (role) {
+    case ConsensusRole::Leader: return "leader";
+    case ConsensusRole::Follower: return "follower";
+    case ConsensusRole::Candidate: return "candidate";
+    case ConsensusRole::Learner: return "learner";
+    case ConsensusRole::Removed: return "removed";
+    case ConsensusRole::NotStarted: break;
+  }
+  return "not_started";
+}
+
+void writeMembers(JsonText& json, const ClusterState& state, const std::vector<MemberId>& members) {
+  json.beginArray();
+  for (const MemberId member : members) {
+    const std::string_view id = state.nodeIdOf(member);
+    json.string(id.empty() ? hex64(member.value) : std::string(id));
+  }
+  json.endArray();
+}
+
+void writeConsensus(JsonText& json, const ClusterState& state, const Membership& membership,
+                    const NodeView& node) {
+  json.field("role", nameOf(node.role)).field("term", node.term.value).key("leader");
+  if (membership.leader) {
+    json.beginObject()
+        .field("id", state.nodeIdOf(membership.leader))
+        .field("member", hex64(membership.leader.value))
+        .endObject();
+  } else {
+    json.null();
+  }
+  json.field("commit_index", node.commitIndex.value).field("applied_index", node.appliedIndex.value);
+  json.field("last_index", node.lastIndex.value).field("durable_index", node.durableIndex.value);
+  json.field("config_index", membership.configIndex.value).field("first_index", node.firstIndex.value);
+  json.field("snapshot_index", node.snapshotIndex.value);
+  writeMembers(json.key("voters"), state, membership.all(MemberKind::Voter));
+  writeMembers(json.key("learners"), state, membership.all(MemberKind::Learner));
+}
+
+void writeNode(JsonText& json, const NodeView& node) {
+  json.key("node").beginObject().field("id", node.id).field("name", node.name);
+  json.field("member", hex64(node.member.value)).field("ip", node.httpAddress).endObject();
+  json.key("peer").beginObject().field("transport_address", node.transportAddress);
+  json.field("transport_key", hexOfBytes(node.transportKey)).field("boot", hex64(node.boot));
+  json.field("previous_boot", hex64(node.previousBoot)).endObject();
+  if (!node.problem.empty()) json.field("problem", node.problem);
+  writeWarnings(json, node);
+  if (!node.exposure.empty()) json.field("exposure", node.exposure);
+  if (node.founder)
+    json.key("forming")
+        .beginObject()
+        .field("founder", *node.founder)
+        .field("waits_for", node.waitsFor)
+        .endObject();
+}
+
+void writeCluster(JsonText& json, const ClusterState& state, HealthStatus health) {
+  json.beginObject().field("id", hex64(state.facts->id.value)).field("name", state.facts->name);
+  json.field("generation", generationOf(state.facts->id));
+  json.field("map_epoch", state.mapEpoch().value).field("nodes", state.nodes.size());
+  json.field("health", toString(health)).field("feature_level", state.level).endObject();
+}
+
+}  // namespace
+
+void StatusHandler::addTo(Router& router) {
+  router.add({Method::get, "/v1/status", Need::read(AccessArea::Nodes).orAnotherNode(), 0,
+              [this](Call& call) { status(call); }});
+  router.add(
+      {Method::get, "/v1/plugins", Need::read(AccessArea::Admin), 0, [this](Call& call) { plugins(call); }});
+}
+
+void StatusHandler::status(Call& call) const {
+  const Query query(call.request.query, {"index"});
+  if (const std::string* asker = call.request.headers.find(kAskerHeader)) api_.seenBy(*asker);
+  const auto wanted = query.number("index");
+  const auto state = api_.state();
+  const auto membership = api_.membership();
+  const NodeView node = api_.node();
+  const LogIndex index = wanted ? LogIndex(*wanted) : state->appliedIndex;
+  const auto hash = index == state->appliedIndex ? stateHash(*state) : api_.stateHashAt(index);
+  if (!hash) {
+    throw RequestError(ErrorCode::notFound, "the state hash at index " + std::to_string(index.value) +
+                                                " is not kept here; the state is at " +
+                                                std::to_string(state->appliedIndex.value));
+  }
+  JsonText json;
+  json.beginObject();
+  writeNode(json, node);
+  writeConsensus(json, *state, *membership, node);
+  json.field("state_hash", hex64(*hash)).field("state_hash_index", index.value);
+  writeCluster(json.key("cluster"), *state, healthSeenBy(*state, *membership, node));
+  writeLastSync(json, node);
+  writeAge(json, node);
+  json.key("uptime_ms").integer(node.uptime.count()).field("time", rfc3339(node.wallTime));
+  if (const auto disk = api_.disk())
+    json.key("disk")
+        .beginObject()
+        .field("free", disk->free)
+        .field("size", disk->size)
+        .flag("full", node.storeFull)
+        .endObject();
+  writePlugins(json);
+  json.endObject();
+  Response response = jsonResponse(json.take());
+  response.position = positionOf(*state);
+  call.responder.respond(std::move(response));
+}
+
+void StatusHandler::plugins(Call& call) const {
+  const Query none(call.request.query, {});
+  JsonText json;
+  json.beginObject();
+  writePlugins(json);
+  json.endObject();
+  call.responder.respond(jsonResponse(json.take()));
+}
+
+void StatusHandler::writePlugins(JsonText& json) const {
+  json.key("plugins").beginArray();
+  for (const PluginView& plugin : api_.plugins()) {
+    json.beginObject().field("kind", plugin.kind).field("id", plugin.id).field("instance", plugin.instance);
+    json.field("version", plugin.version).field("file", plugin.file).field("state", plugin.state);
+    if (!plugin.message.empty()) json.field("message", plugin.message);
+    json.endObject();
+  }
+  json.endArray();
+}
+
+}  // namespace clusterkit::http

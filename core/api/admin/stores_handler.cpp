@@ -1,0 +1,191 @@
+#include "api/admin/stores_handler.hpp"
+
+#include <algorithm>
+
+#include "api/common/api_answers.hpp"
+#include "api/common/topology_view.hpp"
+#include "base/text.hpp"
+#include "facade/store_health.hpp"
+#include "http/common/json_body.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLargestStoreStart = std::size_t{1} << 20;  // a mark for each partition
+constexpr std::size_t kLargestStoreReport = 4096;
+
+std::uint64_t hexIn(const JsonBody& body, std::string_view name) {
+  const std::string text = body.requiredText(name);
+  const auto number = parseHex64(text);
+  if (!number || *number == 0)
+    refuseRequest(std::string(name) + " must be 1 to 16 hexadecimal digits other than 0, it is " +
+                  inQuotes(text));
+  return *number;
+}
+
+std::uint32_t partitionsIn(const JsonBody& body, std::string_view name) {
+  const auto number = body.number(name);
+  if (!number || *number > kMaxPartitionCount)
+    refuseRequest(std::string(name) + " must be a number up to " + std::to_string(kMaxPartitionCount));
+  return static_cast<std::uint32_t>(*number);
+}
+
+MarkList::Entry markIn(const JsonBody& body) {
+  body.allowOnly({"partition", "cluster", "epoch", "holding", "whole", "filling"});
+  MarkList::Entry mark{PartitionId(partitionsIn(body, "partition")),
+                       ClusterId(hexIn(body, "cluster")),
+                       Epoch(body.number("epoch").value_or(0)),
+                       {}};
+  for (const auto& [name, places] : {std::pair("whole", &mark.whole), std::pair("filling", &mark.filling)})
+    for (const std::uint64_t place : body.numbers(name))
+      places->push_back(static_cast<std::uint32_t>(std::min<std::uint64_t>(place, UINT32_MAX)));
+  const std::string word = body.requiredText("holding");
+  const auto holding = parseHolding(word);
+  if (!holding) refuseRequest("holding must be complete, partial or dropped, it is " + inQuotes(word));
+  mark.holding = *holding;
+  return mark;
+}
+
+void readStart(const JsonBody& body, StartStore& start) {
+  body.allowOnly({"run", "cluster", "after", "partition_count", "nodes", "marks"});
+  if (body.names().empty()) return;
+  start.run = hexIn(body, "run");
+  if (body.has("cluster")) start.cluster = ClusterId(hexIn(body, "cluster"));
+  start.after = body.number("after");
+  MarkList& marks = start.marks.emplace();
+  marks.nodes = body.texts("nodes");
+  for (const JsonBody& mark : body.objects("marks")) marks.entries.push_back(markIn(mark));
+  if (!marks.entries.empty()) marks.partitionCount = partitionsIn(body, "partition_count");
+  std::ranges::sort(marks.entries, {}, &MarkList::Entry::partition);
+}
+
+// What the node's store has to copy and may serve: for its start, and for whoever has missed events.
+Response partitionsOf(const ClusterState& state, const NodeId& id) {
+  const MemberId member = requireNode(state, id).spec.member;
+  JsonText json;
+  json.beginObject().field("node", id).field("map_epoch", state.mapEpoch().value);
+  json.key("partitions").beginArray();
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    const PartitionId partition(p);
+    if (!state.partitions->owns(member, partition)) continue;
+    const MemberId primary = state.partitions->primaryOf(partition);
+    json.beginObject().field("id", toString(partition));
+    json.field("epoch", state.partitions->epochOf(partition).value);
+    json.field("primary_node", state.holdsLiveCopy(primary, partition) ? state.nodeIdOf(primary) : "");
+    if (isSafe(state)) writeCopies(json, state, partition);
+    json.endObject();
+  }
+  Response response = jsonResponse(json.endArray().endObject().take());
+  response.position = positionOf(state);
+  return response;
+}
+
+Response storesOf(const ClusterState& state) {
+  JsonText json;
+  writeStores(json.beginObject(), state);
+  json.key("problems").beginArray();
+  for (const std::string& problem : storeProblems(state)) json.string(problem);
+  Response response = jsonResponse(json.endArray().endObject().take());
+  response.position = positionOf(state);
+  return response;
+}
+
+}  // namespace
+
+Error foreignData(std::string problem) {
+  Error error{ErrorCode::conflict, std::move(problem), Applied::no};
+  error.name = "foreign_data";
+  return error;
+}
+
+void StoresHandler::addTo(Router& router) {
+  const Need reads = Need::read(AccessArea::Nodes), ofStore = Need::write(AccessArea::Services);
+  router.add({Method::get, "/v1/stores", reads, 0, [this](Call& call) { list(call); }});
+  router.add({Method::post, "/v1/stores/adopt", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { adopt(call); }});
+  router.add({Method::get, "/v1/nodes/{id}/partitions", reads, 0, [this](Call& call) { partitions(call); }});
+  router.add({Method::post, "/v1/nodes/{id}/store", ofStore, kLargestStoreStart,
+              [this](Call& call) { start(call); }});
+  router.add({Method::post, "/v1/nodes/{id}/store/heartbeat", ofStore.withoutRateLimit(), kLargestStoreReport,
+              [this](Call& call) { heartbeat(call); }});
+  router.add({Method::post, "/v1/nodes/{id}/store/failure", ofStore, kLargestStoreReport,
+              [this](Call& call) { failure(call); }});
+  router.add({Method::post, "/v1/nodes/{id}/store/sync", ofStore, kLargestStoreReport,
+              [this](Call& call) { sync(call); }});
+}
+
+void StoresHandler::list(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  requireCluster(*state);
+  call.responder.respond(storesOf(*state));
+}
+
+void StoresHandler::adopt(Call& call) const {
+  const Query query(call.request.query, {"above"});
+  const AdoptStores command{Epoch(query.number("above", 0, 1, kMaxStoredEpoch))};
+  proposeFor(api_, call, command, [this](const Outcome&) { return storesOf(*api_.state()); });
+}
+
+void StoresHandler::partitions(Call& call) const {
+  const Query none(call.request.query, {});
+  call.responder.respond(partitionsOf(*api_.state(), call.path[0]));
+}
+
+// A start with foreign data is recorded, so that health names it and the operator can adopt it.
+void StoresHandler::start(Call& call) const {
+  const Query query(call.request.query, {"complete"});
+  const NodeId id = call.path[0];
+  StartStore start{requireNode(*api_.state(), id).spec.member,
+                   query.flag("complete") ? StoredData::Complete : StoredData::Incomplete};
+  if (!call.request.body.empty() && call.request.body != "{}") readStart(JsonBody(call.request), start);
+  proposeFor(api_, call, std::move(start), [this, id](const Outcome&) {
+    const auto state = api_.state();
+    const StoreRecord* store = state->stores.find(id);
+    if (store == nullptr || store->state != StoreState::Foreign) return partitionsOf(*state, id);
+    return errorResponse(foreignData(problemOf(*state, *store)));
+  });
+}
+
+// The store reads the owners anew when the response differs from the last one.
+void StoresHandler::heartbeat(Call& call) const {
+  const Query none(call.request.query, {});
+  const JsonBody body(call.request);
+  body.allowOnly({"run"});
+  if (const NodeId self = api_.node().id; self != call.path[0])
+    refuseRequest("a store sends heartbeats to its own node, and this is node " + self);
+  api_.storeHeartbeat(hexIn(body, "run"));
+  const auto state = api_.state();
+  requireCluster(*state);
+  JsonText json;
+  json.beginObject().field("cluster", hex64(state->facts->id.value));
+  json.field("changed_at", state->topologyIndex.value).endObject();
+  call.responder.respond(jsonResponse(json.take()));
+}
+
+void StoresHandler::failure(Call& call) const {
+  const Query none(call.request.query, {});
+  const JsonBody body(call.request);
+  body.allowOnly({"run", "problem"});
+  const MemberId member = requireNode(*api_.state(), call.path[0]).spec.member;
+  report(call,
+         ReportStoreFailure{member, hexIn(body, "run"), StoreState::Failing, body.requiredText("problem")});
+}
+
+void StoresHandler::sync(Call& call) const {
+  const Query none(call.request.query, {});
+  const JsonBody body(call.request);
+  body.allowOnly({"primary", "in_sync"});
+  const auto inSync = body.flag("in_sync");
+  if (!inSync) refuseRequest("in_sync must be true or false");
+  const MemberId primary = requireNode(*api_.state(), body.requiredText("primary")).spec.member;
+  const MemberId owner = requireNode(*api_.state(), call.path[0]).spec.member;
+  report(call, ReportOwnerSync{primary, owner, *inSync});
+}
+
+void StoresHandler::report(Call& call, CommandBody command) const {
+  proposeFor(api_, call, std::move(command), respondWithIndex);
+}
+
+}  // namespace clusterkit::http

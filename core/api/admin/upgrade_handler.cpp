@@ -1,0 +1,58 @@
+#include "api/admin/upgrade_handler.hpp"
+
+#include <algorithm>
+
+#include "api/common/api_answers.hpp"
+#include "cluster/codec/upgrade.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+std::string upgradeJson(const ClusterState& state) {
+  const FeatureLevel newest = newestLevel(state);
+  JsonText json;
+  json.beginObject().field("level", state.level).field("possible", commonLevel(state));
+  json.field("newest", newest).key("nodes").beginArray();
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    json.beginObject().field("id", node.spec.id).field("version", node.spec.version);
+    json.field("level", levelOf(node.spec.version)).field("status", toString(node.status)).endObject();
+  }
+  json.endArray().endObject();
+  return json.take();
+}
+
+}  // namespace
+
+void UpgradeHandler::addTo(Router& router) {
+  router.add(
+      {Method::get, "/v1/upgrade", Need::read(AccessArea::Nodes), 0, [this](Call& call) { show(call); }});
+  router.add({Method::post, "/v1/upgrade/finish", Need::write(AccessArea::Admin), 0,
+              [this](Call& call) { finish(call); }});
+}
+
+void UpgradeHandler::show(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  requireCluster(*state);
+  Response response = jsonResponse(upgradeJson(*state));
+  response.position = positionOf(*state);
+  call.responder.respond(std::move(response));
+}
+
+// Asked with a state that is as new as the leader's, or a node that was upgraded just now would be refused.
+void UpgradeHandler::finish(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto ask = [this, options = withoutKey(call)](Responder& responder, LogIndex) {
+    const auto state = api_.state();
+    if (const auto refusal = notYet(*state, RaiseLevel{newestLevel(*state)}))
+      throw RequestError(errorOf(*refusal));
+    api_.finishUpgrade(options, answerWrite(responder, [this](const Outcome&) {
+                         return jsonResponse(upgradeJson(*api_.state()));
+                       }));
+  };
+  api_.readBarrier(clusterDeadline(), withAnswer<LogIndex>(call.responder, ask));
+}
+
+}  // namespace clusterkit::http

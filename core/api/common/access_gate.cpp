@@ -1,0 +1,114 @@
+#include "api/common/access_gate.hpp"
+
+#include "base/text.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "cluster/codec/token_text.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::string_view kAuthorization = "Authorization", kBearer = "Bearer ";
+
+// Null: the request shows no token. Other schemes are for a proxy on the way.
+const std::string* credentialsIn(const Request& head) {
+  const std::string* value = head.headers.find(kAuthorization);
+  if (value == nullptr || !equalsIgnoreCase(std::string_view(*value).substr(0, kBearer.size()), kBearer))
+    return nullptr;
+  if (head.headers.count(kAuthorization) > 1) refuseRequest("Authorization must be given once");
+  return value;
+}
+
+std::string_view textIn(const std::string& credentials) {
+  return trimmed(std::string_view(credentials).substr(kBearer.size()));
+}
+
+[[noreturn]] void refuse(ErrorCode code, std::string message) {
+  throw RequestError(code, std::move(message), Applied::no);
+}
+
+}  // namespace
+
+struct AccessGate::Caller {
+  std::string name;                                // "token 'deploy'"; empty: nobody who is known
+  const std::vector<AccessRule>* rules = nullptr;  // of the state; null: those of everybody
+};
+
+void AccessGate::check(const Route& route, const Request& head) const {
+  if (route.need.isNothing()) return;
+  if (isBetweenNodes(route, head)) return;
+  checkRule(route, head);
+  if (route.need.changes()) control_->limits.countWrite(head.remoteAddress);
+}
+
+void AccessGate::checkRule(const Route& route, const Request& head) const {
+  const auto state = cluster_.state();
+  const Caller caller = identify(head, *state);
+  if (caller.rules == nullptr && state->accessClosed)
+    refuse(ErrorCode::unauthorized,
+           caller.name.empty() ? "this cluster wants a token; send it as 'Authorization: Bearer TOKEN'"
+                               : "this cluster wants a token, and has no rules for " + caller.name);
+  if (route.need.isOnlyForNodes()) refuse(ErrorCode::forbidden, "only another node may ask for this");
+  if (caller.rules == nullptr) return;
+  const auto rule = route.need.ruleFor(head, Router::parameters(route, head.path));
+  if (rule && !permits(*caller.rules, *rule))
+    refuse(ErrorCode::forbidden, caller.name + " lacks the rule " + textOf(*rule));
+}
+
+// Without a state the node knows no token.
+AccessGate::Caller AccessGate::everybody(const ClusterState& state) const {
+  if (!state.exists() && control_->wasClosed)
+    refuse(ErrorCode::notReady, "this node has just been started and does not know yet who may do what");
+  return {};
+}
+
+AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState& state) const {
+  if (const std::string* credentials = credentialsIn(head)) return ownerOf(textIn(*credentials), head, state);
+  if (head.certificate.empty() || !state.exists()) return everybody(state);
+  Caller caller{"certificate " + inQuotes(head.certificate)};
+  const AccessToken* rights = state.tokens.find(std::string(kCertificateToken) + head.certificate);
+  if (rights == nullptr) return caller;
+  if (rights->expired(std::chrono::system_clock::now()))
+    refuse(ErrorCode::unauthorized,
+           "the rules of " + caller.name + " ended at " + rfc3339Seconds(rights->expiresAt));
+  caller.rules = &rights->rules;
+  return caller;
+}
+
+AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Request& head,
+                                       const ClusterState& state) const {
+  const TokenText shown = tokenIn(credentials).value_or(TokenText{});
+  const bool operates = !control_->operatorHash.empty() && shown.name == control_->operatorName;
+  const AccessToken* token = operates ? nullptr : state.tokens.find(shown.name);
+  if (!operates && !state.exists()) return everybody(state);
+  const std::string_view known = operates || token != nullptr ? shown.name : std::string_view();
+  ClientLimits& limits = control_->limits;
+  limits.checkLogin(head.remoteAddress, known);
+  const auto fail = [&](std::string message) {
+    limits.loginFailed(head.remoteAddress, known);
+    refuse(ErrorCode::unauthorized, std::move(message));
+  };
+  const std::string_view wanted = operates ? std::string_view(control_->operatorHash)
+                                  : token  ? std::string_view(token->secretHash)
+                                           : std::string_view();
+  if (wanted.empty() || !isSameHash(secretHash(shown.secret), wanted))
+    fail(shown.name.starts_with(kOperatorToken)
+             ? "this operator's token is of another node, or of an earlier run: read operator.token again"
+             : "this token is not known here; it may have been revoked or replaced");
+  if (operates) return {"the operator", &everyRule()};
+  if (token->expired(std::chrono::system_clock::now()))
+    fail("token " + inQuotes(shown.name) + " ended at " + rfc3339Seconds(token->expiresAt));
+  return {"token " + inQuotes(shown.name), &token->rules};
+}
+
+std::string AccessGate::callerOf(const Route& route, const Request& request) {
+  const bool checked = !route.need.isNothing() && !route.need.letsNodesIn();
+  const std::string* credentials = checked ? credentialsIn(request) : nullptr;
+  if (credentials == nullptr)
+    return request.certificate.empty() ? "" : std::string(kByCertificate) + oneLine(request.certificate);
+  const std::string_view name = tokenIn(textIn(*credentials)).value_or(TokenText{}).name;
+  if (name.starts_with(kOperatorToken))
+    return std::string(kByOperator).append(name.substr(kOperatorToken.size()));
+  return std::string(kByToken).append(name);
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,129 @@
+#include "api/common/api_answers.hpp"
+
+#include <algorithm>
+
+#include "cluster/codec/event_json.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+ErrorCode codeOf(OutcomeCode code) {
+  switch (code) {
+    case OutcomeCode::InvalidArgument: return ErrorCode::invalid;
+    case OutcomeCode::ValueTooLarge: return ErrorCode::tooLarge;
+    case OutcomeCode::QuotaExceeded: return ErrorCode::quotaExceeded;
+    case OutcomeCode::LockDelayed: return ErrorCode::lockDelayed;
+    case OutcomeCode::NotFound: return ErrorCode::notFound;
+    case OutcomeCode::NoCluster: return ErrorCode::notReady;
+    default: return ErrorCode::conflict;  // all others: refused because of the present state
+  }
+}
+
+struct FailureRow {
+  FailureKind kind;
+  ErrorCode code;
+  Applied applied = Applied::no;
+};
+constexpr FailureRow kFailures[] = {
+    {FailureKind::NoLeader, ErrorCode::noLeader},
+    {FailureKind::NotLeader, ErrorCode::notLeader},
+    {FailureKind::NotReady, ErrorCode::notReady},
+    {FailureKind::Unavailable, ErrorCode::unavailable},
+    {FailureKind::NoSpace, ErrorCode::noSpace},
+    {FailureKind::Refused, ErrorCode::conflict},
+    {FailureKind::Removed, ErrorCode::gone},
+    {FailureKind::NotFound, ErrorCode::notFound},
+    {FailureKind::Invalid, ErrorCode::invalid},
+    {FailureKind::TooLarge, ErrorCode::tooLarge},
+    {FailureKind::Unsupported, ErrorCode::notImplemented},
+    {FailureKind::TimedOut, ErrorCode::timeout, Applied::unknown},
+    {FailureKind::Unknown, ErrorCode::unknownOutcome, Applied::unknown},
+};
+
+}  // namespace
+
+Error errorOf(const Outcome& refused) {
+  Error error{codeOf(refused.code), refused.message, Applied::no};
+  if (error.message.empty()) error.message = toString(refused.code);
+  if (refused.code != OutcomeCode::NoCluster) error.name = toString(refused.code);
+  if (refused.code == OutcomeCode::VersionConflict) error.version = refused.version;
+  if (refused.code == OutcomeCode::LockDelayed)
+    error.retryAfter = std::chrono::ceil<std::chrono::seconds>(std::chrono::milliseconds(refused.version));
+  // Nothing was changed now, but the first request with this key may have changed something long ago.
+  if (refused.code == OutcomeCode::IdempotencyExpired) error.applied = Applied::unknown;
+  return error;
+}
+
+Error errorOf(const Failure& failure) {
+  for (const FailureRow& row : kFailures) {
+    if (row.kind == failure.kind) return Error{row.code, failure.message, row.applied};
+  }
+  return Error{ErrorCode::internal, failure.message, Applied::unknown};
+}
+
+WriteOptions writeOptions(const Call& call) {
+  const Request& request = call.request;
+  WriteOptions options;
+  options.deadline = clusterDeadline();
+  options.by = call.by;
+  const std::string* key = request.headers.find("Idempotency-Key");
+  if (key == nullptr) return options;
+  if (request.headers.count("Idempotency-Key") > 1 || key->empty() || key->size() > kMaxIdempotencyKeyBytes) {
+    throw RequestError(ErrorCode::invalid, "Idempotency-Key must be given once, with 1 to 255 bytes",
+                       Applied::no);
+  }
+  options.idempotency = Idempotency{*key, LogIndex()};
+  if (const std::string* known = request.headers.find(kIndexHeader)) {
+    const auto index = parseDecimal(*known);
+    if (!index)
+      throw RequestError(ErrorCode::invalid, std::string(kIndexHeader) + " must be a number", Applied::no);
+    options.idempotency->knownIndex = LogIndex(*index);
+  }
+  return options;
+}
+
+void requireCluster(const ClusterState& state) {
+  if (!state.exists()) {
+    throw RequestError(ErrorCode::notReady, "this node is not yet part of a cluster", Applied::no);
+  }
+}
+
+const NodeRecord& requireNode(const ClusterState& state, const NodeId& id) {
+  requireCluster(state);
+  const NodeRecord* node = state.findNode(id);
+  if (node == nullptr) throw RequestError(ErrorCode::notFound, "there is no node " + id, Applied::no);
+  return *node;
+}
+
+Response respondWithIndex(const Outcome& outcome) {
+  JsonText json;
+  return jsonResponse(json.beginObject().field("index", outcome.index.value).endObject().take());
+}
+
+Position positionOf(const ClusterState& state) { return {state.appliedIndex, state.mapEpoch()}; }
+
+Response madeElsewhere(const Outcome& outcome) {
+  JsonText json;
+  json.beginObject().field("index", outcome.index.value);
+  json.field("message", "done; this node cannot show it, because its disk is full").endObject();
+  return jsonResponse(json.take());
+}
+
+void writeAge(JsonText& json, const NodeView& node) {
+  json.key("age_ms");
+  if (const auto age = node.age())
+    json.integer(age->count());
+  else
+    json.null();
+}
+
+void writeLastSync(JsonText& json, const NodeView& node) {
+  json.key("last_sync");
+  if (node.lastSync)
+    json.string(rfc3339(*node.lastSync));
+  else
+    json.null();
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,184 @@
+#include "api/common/service_message.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "base/units.hpp"
+#include "net/address.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::uint32_t small(const JsonBody& body, std::string_view name, std::uint32_t fallback) {
+  const std::uint64_t number = body.number(name).value_or(fallback);
+  return static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(number, std::numeric_limits<std::uint32_t>::max()));
+}
+
+Duration durationIn(const JsonBody& body, std::string_view name, Duration fallback) {
+  const auto text = body.text(name);
+  if (!text) return fallback;
+  const auto duration = parseDuration(*text);
+  if (!duration)
+    refuseRequest("field checks[]." + std::string(name) + ": '" + *text +
+                  "' is no duration; allowed is 500ms, 10s, 5m");
+  return *duration;
+}
+
+CheckStatus statusIn(const JsonBody& body) {
+  const std::string text = body.text("status").value_or("critical");
+  for (const CheckStatus status : {CheckStatus::Passing, CheckStatus::Warning, CheckStatus::Critical})
+    if (text == toString(status)) return status;
+  refuseRequest("field checks[].status: '" + text + "'; allowed is passing, warning or critical");
+}
+
+// A check is of the kind that it names a target for.
+CheckKind kindIn(const JsonBody& body) {
+  std::optional<CheckKind> found;
+  for (const CheckKind kind : {CheckKind::Ttl, CheckKind::Http, CheckKind::Tcp, CheckKind::Script}) {
+    if (!body.has(toString(kind))) continue;
+    if (found) refuseRequest("a check has one of ttl, http, tcp and script");
+    found = kind;
+  }
+  if (found) return *found;
+  std::string given;
+  for (const std::string& name : body.names()) given += (given.empty() ? "; this one has " : ", ") + name;
+  refuseRequest("a check has ttl, http, tcp or script" + given);
+}
+
+void takeTarget(CheckSpec& spec, const JsonBody& body) {
+  if (spec.kind == CheckKind::Script) {
+    std::vector<std::string> command = body.texts("script");
+    if (command.empty())
+      refuseRequest("field checks[].script is empty; allowed is [\"/path/of/program\", \"argument\"]");
+    spec.target = std::move(command.front());
+    spec.arguments.assign(std::next(command.begin()), command.end());
+  } else if (spec.kind != CheckKind::Ttl) {
+    spec.target = body.requiredText(toString(spec.kind));
+  }
+  if (spec.kind != CheckKind::Http) return;
+  spec.method = body.text("method").value_or("");
+  if (const auto headers = body.object("headers")) spec.headers = headers->textMap();
+  spec.body = body.text("body").value_or("");
+  spec.anyCertificate = body.flag("any_certificate").value_or(false);
+  spec.serverName = body.text("server_name").value_or("");
+}
+
+ServiceCheck parseCheck(const JsonBody& body, const std::string& fallbackId) {
+  ServiceCheck check;
+  CheckSpec& spec = check.spec;
+  spec.kind = kindIn(body);
+  if (spec.kind == CheckKind::Ttl)
+    body.allowOnly({"id", "name", "notes", "status", "deregister_after", "ttl"});
+  else if (spec.kind == CheckKind::Http)
+    body.allowOnly({"id", "name", "notes", "status", "deregister_after", "interval", "timeout", "http",
+                    "method", "headers", "body", "any_certificate", "server_name"});
+  else
+    body.allowOnly(
+        {"id", "name", "notes", "status", "deregister_after", "interval", "timeout", toString(spec.kind)});
+  spec.id = body.text("id").value_or(fallbackId);
+  spec.name = body.text("name").value_or("");
+  spec.notes = body.text("notes").value_or("");
+  takeTarget(spec, body);
+  const bool reports = spec.kind == CheckKind::Ttl;
+  spec.interval = reports ? durationIn(body, "ttl", {}) : durationIn(body, "interval", kCheckInterval);
+  if (!reports) spec.timeout = durationIn(body, "timeout", kCheckTimeout);
+  spec.deregisterAfter = durationIn(body, "deregister_after", {});
+  check.status = statusIn(body);
+  return check;
+}
+
+void writeTexts(JsonText& json, const std::vector<std::string>& texts) {
+  json.beginArray();
+  for (const std::string& text : texts) json.string(text);
+  json.endArray();
+}
+
+// Headers and bodies may have credentials in them: they are not shown.
+void writeCheck(JsonText& json, const ServiceCheck& check) {
+  const CheckSpec& spec = check.spec;
+  json.beginObject().field("id", spec.id).field("name", spec.name).field("kind", toString(spec.kind));
+  json.field("status", toString(check.status)).field("output", check.output).field("notes", spec.notes);
+  if (spec.kind != CheckKind::Ttl) json.field("target", spec.target);
+  json.field(spec.kind == CheckKind::Ttl ? "ttl" : "interval", formatDuration(spec.interval));
+  if (spec.kind != CheckKind::Ttl) json.field("timeout", formatDuration(spec.timeout));
+  if (spec.deregisterAfter > Duration{}) json.field("deregister_after", formatDuration(spec.deregisterAfter));
+  json.field("changed_at", check.changedAt.value).endObject();
+}
+
+std::string firstLine(const std::string& text) { return text.substr(0, text.find('\n')); }
+
+// The first line of what the worst check has said.
+std::string problemOfChecks(const ServiceRecord& service) {
+  const auto check = std::ranges::max_element(service.checks, {}, &ServiceCheck::status);
+  if (check == service.checks.end() || check->status == CheckStatus::Passing) return {};
+  if (isMaintenance(check->spec.id))
+    return check->spec.notes.empty() ? "maintenance" : "maintenance: " + firstLine(check->spec.notes);
+  const std::string said = firstLine(check->output);
+  return said.empty() ? "check " + check->spec.id + " has not passed" : said;
+}
+
+std::string problemOf(const ClusterState& state, const ServiceRecord& service) {
+  const NodeRecord* member = state.findNode(service.node);
+  if (member != nullptr && !isLive(member->status))
+    return member->status == NodeStatus::Left ? "its node has left" : "its node is down";
+  const ServiceRecord* ofNode = findService(state, service.node, "");
+  if (ofNode != nullptr && checkedStatus(*ofNode) > checkedStatus(service))
+    return "its node: " + problemOfChecks(*ofNode);
+  return problemOfChecks(service);
+}
+
+}  // namespace
+
+ServiceRecord parseService(const JsonBody& body, const NodeId& node, const std::string& name,
+                           const std::string& id) {
+  body.allowOnly({"address", "port", "tags", "meta", "weights", "enable_tag_override", "checks"});
+  ServiceRecord service;
+  service.node = node;
+  service.spec.service = name;
+  service.spec.id = id;
+  service.spec.address = body.text("address").value_or("");
+  service.spec.port = small(body, "port", 0);
+  service.spec.tags = body.texts("tags");
+  if (const auto meta = body.object("meta")) service.spec.meta = meta->textMap();
+  if (const auto weights = body.object("weights")) {
+    weights->allowOnly({"passing", "warning"});
+    service.passingWeight = small(*weights, "passing", 1);
+    service.warningWeight = small(*weights, "warning", 1);
+  }
+  service.enableTagOverride = body.flag("enable_tag_override").value_or(false);
+  const std::vector<JsonBody> checks = body.objects("checks");
+  for (std::size_t i = 0; i < checks.size(); ++i)
+    service.checks.push_back(parseCheck(checks[i], defaultCheckId(id, i, checks.size())));
+  return service;
+}
+
+void checkRegistration(const ServiceSpec& service) {
+  if (service.service == "consul") refuseRequest("service consul: the nodes themselves have this name");
+  const std::string& host = service.address;
+  const bool ipv6 = host.find(':') != std::string::npos;
+  if (!host.empty() && !parseAddress((ipv6 ? "[" + host + "]" : host) + ":0"))
+    refuseRequest("address '" + host + "' is no host; allowed is a name or an IP address, without a port");
+}
+
+void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance) {
+  const ServiceRecord& service = *instance.service;
+  const ServiceSpec& spec = service.spec;
+  json.beginObject().field("service", spec.service).field("id", spec.id).field("node", service.node);
+  json.field("address", hostOf(state, service)).field("port", spec.port);
+  json.field("status", toString(instance.status));
+  writeTexts(json.key("tags"), spec.tags);
+  json.key("meta").beginObject();
+  for (const auto& [name, value] : spec.meta) json.field(name, value);
+  json.endObject().key("weights").beginObject().field("passing", service.passingWeight);
+  json.field("warning", service.warningWeight).endObject();
+  json.flag("enable_tag_override", service.enableTagOverride).flag("configured", service.fixed);
+  json.key("checks").beginArray();
+  for (const ServiceCheck& check : service.checks) writeCheck(json, check);
+  json.endArray().field("created_at", service.createdAt.value).field("changed_at", service.changedAt.value);
+  json.field("problem", problemOf(state, service)).endObject();
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,146 @@
+#include "api/data/kv_handler.hpp"
+
+#include "api/common/api_answers.hpp"
+#include "api/common/state_reads.hpp"
+#include "base/json_text.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+const std::string& checkedKey(const std::string& key) {
+  if (key.empty() || key.size() > kMaxKeyBytes) {
+    throw RequestError(ErrorCode::invalid,
+                       "a key must have 1 to 512 bytes, this one has " + std::to_string(key.size()),
+                       Applied::no);
+  }
+  return key;
+}
+
+// A condition that is not looked at would be worse than one that is refused.
+void refuseConditions(const Request& request) {
+  for (const char* name : {"If-Match", "If-None-Match", "If-Unmodified-Since"})
+    if (request.headers.find(name) != nullptr)
+      refuseRequest(std::string(name) + " is not understood here; ask with ?cas=VERSION, 0: must not exist");
+}
+
+Response valueResponse(const ClusterState& state, const std::string& key) {
+  const StoredValue* value = state.findValue(key);
+  if (value == nullptr) {
+    Response absent = errorResponse({ErrorCode::notFound, "there is no value under this key"});
+    absent.position = positionOf(state);
+    return absent;
+  }
+  Response response;
+  response.contentType = kOctets;
+  response.body = Body(value->bytes.pointer());
+  response.with(kVersionHeader, std::to_string(value->version));
+  if (const LockRecord* lock = state.findLock(LockSpace::Values, key))
+    response.with(kLockSessionHeader, lock->session)
+        .with(kLockIndexHeader, std::to_string(lock->index.value));
+  response.position = positionOf(state);
+  return response;
+}
+
+struct Page {
+  std::string prefix;
+  std::optional<std::string> after;  // the last key of the page before
+  std::uint64_t limit = kDefaultEntries;
+};
+
+Response pageResponse(const ClusterState& state, const Page& page) {
+  const std::string after = page.after.value_or("");
+  auto value = after > page.prefix ? state.values.after(after) : state.values.from(page.prefix);
+  if (page.after && value && value->key == after) ++value;
+  JsonText json;
+  json.beginObject().key("keys").beginArray();
+  std::string last;
+  for (std::uint64_t listed = 0; listed < page.limit && value && value->key.starts_with(page.prefix);
+       ++listed, ++value) {
+    json.beginObject().field("key", value->key).field("version", value->value.version);
+    json.field("size", value->value.bytes->size()).endObject();
+    last = value->key;
+  }
+  json.endArray();
+  const bool more = static_cast<bool>(value) && value->key.starts_with(page.prefix);
+  json.flag("has_more", more);
+  if (more) json.field("next_after", last);
+  json.endObject();
+  Response response = jsonResponse(json.take());
+  response.position = positionOf(state);
+  return response;
+}
+
+Response written(const std::string& key, const Outcome& outcome) {
+  JsonText json;
+  json.beginObject()
+      .field("key", key)
+      .field("version", outcome.version)
+      .field("index", outcome.index.value)
+      .endObject();
+  return jsonResponse(json.take()).with(kVersionHeader, std::to_string(outcome.version));
+}
+
+// The body of an acquisition, and its headers, say what a fencing check needs.
+Response acquired(const std::string& key, const Outcome& outcome) {
+  JsonText json;
+  json.beginObject().field("key", key).field("version", outcome.index.value);
+  json.field("index", outcome.index.value).field("lock_index", outcome.version).endObject();
+  return jsonResponse(json.take())
+      .with(kVersionHeader, std::to_string(outcome.index.value))
+      .with(kLockIndexHeader, std::to_string(outcome.version));
+}
+
+}  // namespace
+
+void KvHandler::addTo(Router& router) {
+  router.add({Method::get, "/v1/kv", Need::readKeys(), 0, [this](Call& call) { list(call); }});
+  router.add({Method::get, "/v1/kv/{key...}", Need::readKey(), 0, [this](Call& call) { get(call); }});
+  router.add(
+      {Method::put, "/v1/kv/{key...}", Need::writeKey(), kMaxValueBytes, [this](Call& call) { put(call); }});
+  router.add({Method::del, "/v1/kv/{key...}", Need::writeKey(), 0, [this](Call& call) { remove(call); }});
+}
+
+void KvHandler::get(Call& call) const {
+  const Query query(call.request.query, {"consistency"});
+  answerFromState(api_, call, query, [key = checkedKey(call.path[0])](const ClusterState& state) {
+    return valueResponse(state, key);
+  });
+}
+
+void KvHandler::put(Call& call) const {
+  const Query query(call.request.query, {"cas", "acquire", "release"});
+  refuseConditions(call.request);
+  const std::string& key = checkedKey(call.path[0]);
+  const auto taker = query.text("acquire"), holder = query.text("release");
+  if (query.has("cas") + query.has("acquire") + query.has("release") > 1)
+    refuseRequest("of cas, acquire and release only one is possible");
+  const auto answer = [key](const Outcome& outcome) { return written(key, outcome); };
+  if (taker) return acquire(call, {key, call.request.body, *taker});
+  if (holder) return proposeFor(api_, call, ReleaseLock{key, call.request.body, *holder}, answer);
+  proposeFor(api_, call, SetValue{key, call.request.body, query.number("cas")}, answer);
+}
+
+void KvHandler::acquire(Call& call, AcquireLock wish) const {
+  WriteOptions options = writeOptions(call);
+  auto done = answerWrite(call.responder,
+                          [key = wish.key](const Outcome& outcome) { return acquired(key, outcome); });
+  api_.acquireLocks(std::move(wish), std::move(options), std::move(done));
+}
+
+void KvHandler::remove(Call& call) const {
+  const Query query(call.request.query, {"cas"});
+  refuseConditions(call.request);
+  const std::string& key = checkedKey(call.path[0]);
+  proposeFor(api_, call, DeleteValue{key, query.number("cas")},
+             [key](const Outcome& outcome) { return written(key, outcome); });
+}
+
+void KvHandler::list(Call& call) const {
+  const Query query(call.request.query, {"prefix", "limit", "after", "consistency"});
+  Page page{query.text("prefix").value_or(""), query.text("after"),
+            query.number("limit", kDefaultEntries, 1, kMostEntries)};
+  answerFromState(api_, call, query,
+                  [page = std::move(page)](const ClusterState& state) { return pageResponse(state, page); });
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,104 @@
+#include "api/data/partitions_handler.hpp"
+
+#include "api/common/api_answers.hpp"
+#include "api/common/topology_view.hpp"
+#include "cluster/codec/event_json.hpp"
+#include "http/common/json_body.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLargestReport = 4096;
+
+// "partition-7" or "7".
+PartitionId partitionOf(const ClusterState& state, const std::string& text) {
+  requireCluster(state);
+  const auto number = parseDecimal(text);
+  const auto partition = number && *number < kMaxPartitionCount
+                             ? PartitionId(static_cast<std::uint32_t>(*number))
+                             : parsePartitionId(text);
+  if (!number && !partition)
+    throw RequestError(ErrorCode::invalid, "a partition is named like partition-7", Applied::no);
+  if (!partition || !state.partitions->contains(*partition)) {
+    throw RequestError(ErrorCode::notFound, "there is no such partition", Applied::no);
+  }
+  return *partition;
+}
+
+}  // namespace
+
+void PartitionsHandler::addTo(Router& router) {
+  router.add({Method::get, "/v1/partitions/{id}", Need::read(AccessArea::Nodes), 0,
+              [this](Call& call) { show(call); }});
+  router.add({Method::post, "/v1/partitions/{id}/ready", Need::write(AccessArea::Services), kLargestReport,
+              [this](Call& call) { ready(call); }});
+  router.add({Method::post, "/v1/partitions/{id}/promote", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { promote(call); }});
+  router.add({Method::post, "/v1/partitions/promote", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { promote(call); }});
+}
+
+void PartitionsHandler::show(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = api_.state();
+  const PartitionId partition = partitionOf(*state, call.path[0]);
+  JsonText more;
+  more.beginObject().key("handoff");
+  if (const Handoff* handoff = state->findHandoff(partition)) {
+    more.beginObject().field("id", handoff->id.value).field("started_at", rfc3339(handoff->startedAt));
+    writeNodes(more.key("target"), *state, handoff->target);
+    writeNodes(more.key("waiting"), *state, handoff->waiting);
+    more.endObject();
+  } else {
+    more.null();
+  }
+  if (const OwnerChange* planned = state->pendingMoves.find(BigEndianKey(partition))) {
+    writeNodes(more.key("planned"), *state, planned->owners);
+  }
+  more.endObject();
+  std::string text = partitionJson(*state, partition);
+  text.back() = ',';
+  Response response = jsonResponse(text + more.take().substr(1));
+  response.position = positionOf(*state);
+  call.responder.respond(std::move(response));
+}
+
+void PartitionsHandler::ready(Call& call) const {
+  const Query none(call.request.query, {});
+  const JsonBody body(call.request);
+  body.allowOnly({"node", "handoff"});
+  ReportPartitionReady report;
+  {
+    const auto state = api_.state();
+    report.partition = partitionOf(*state, call.path[0]);
+    const std::string node = body.text("node").value_or(api_.node().id);
+    const NodeRecord* record = state->findNode(node);
+    if (record == nullptr) throw RequestError(ErrorCode::notFound, "there is no node " + node, Applied::no);
+    report.member = record->spec.member;
+    report.handoff = LogIndex(body.number("handoff").value_or(0));
+  }
+  change(call, report, report.partition);
+}
+
+void PartitionsHandler::promote(Call& call) const {
+  const Query query(call.request.query, {"lose_writes"});
+  if (!query.flag("lose_writes"))
+    refuseRequest(
+        "this loses the writes that only owners which are down have; to do it, add ?lose_writes=true");
+  if (call.path.empty()) return proposeFor(api_, call, GiveUpWaiting{{}, true}, respondWithIndex);
+  const PartitionId partition = partitionOf(*api_.state(), call.path[0]);
+  change(call, GiveUpWaiting{partition}, partition);
+}
+
+// Answers with the partition as it is then.
+void PartitionsHandler::change(Call& call, CommandBody command, PartitionId partition) const {
+  proposeFor(api_, call, std::move(command), [this, partition](const Outcome& outcome) {
+    const auto state = api_.state();
+    std::string text = partitionJson(*state, partition);
+    text.back() = ',';
+    return jsonResponse(text + "\"index\":" + std::to_string(outcome.index.value) + "}");
+  });
+}
+
+}  // namespace clusterkit::http

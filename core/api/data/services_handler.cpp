@@ -1,0 +1,199 @@
+#include "api/data/services_handler.hpp"
+
+#include <algorithm>
+
+#include "api/common/api_answers.hpp"
+#include "api/common/service_message.hpp"
+#include "api/data/prometheus_targets.hpp"
+#include "cluster/codec/upgrade.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+// Below the feature level of services there are none, and nobody can register one.
+void requireServices(const ClusterState& state) {
+  requireCluster(state);
+  if (const auto refusal = notYet(state, RegisterService{})) throw RequestError(errorOf(*refusal));
+}
+
+Response answer(JsonText json, const ClusterState& state) {
+  Response response = jsonResponse(json.take());
+  response.position = positionOf(state);
+  return response;
+}
+
+ServiceQuery queryOf(const Query& query, std::string_view service, std::string_view node) {
+  const auto want = query.flag("passing") ? ServiceQuery::Want::PassingOnly : ServiceQuery::Want::All;
+  return {service, query.all("tag"), node, want};
+}
+
+std::string instanceJson(const ClusterState& state, const NodeId& node, const std::string& id) {
+  const ServicePointer* service = state.services.find(keyOnNode(node, id));
+  if (service == nullptr)  // somebody else was faster
+    throw RequestError(ErrorCode::notFound, "service " + id + " was removed at once from node " + node);
+  const CheckStatus status = worst(conditionOf(state, node), checkedStatus(**service));
+  JsonText json;
+  writeService(json, state, {*service, status});
+  return json.take();
+}
+
+// The instance that a request is about. Elsewhere there may be another one with this id.
+const ServiceRecord& require(const ClusterState& state, const NodeId& node, const std::string& name,
+                             const std::string& id) {
+  const ServiceRecord* service = findService(state, node, id);
+  if (service != nullptr && service->spec.service == name) return *service;
+  std::string message = "node " + node + " has no service " + name + " with id " + id;
+  for (const ServiceView& other : findInstances(state, {name}))
+    if (other.service->spec.id == id) {
+      const NodeRecord* where = state.findNode(other.service->node);
+      message +=
+          ", node " + other.service->node + " has one: ask " + (where ? where->spec.httpAddress : "there");
+      break;
+    }
+  throw RequestError(ErrorCode::notFound, message, Applied::no);
+}
+
+// The check that a report without a name means.
+std::string onlyTtlOf(const ServiceRecord& service) {
+  std::string found;
+  for (const ServiceCheck& check : service.checks) {
+    if (check.spec.kind != CheckKind::Ttl || isMaintenance(check.spec.id)) continue;
+    if (!found.empty())
+      refuseRequest("service " + service.spec.id +
+                    " has several checks with a time to live: name one with ?check=");
+    found = check.spec.id;
+  }
+  if (found.empty()) refuseRequest("service " + service.spec.id + " has no check with a time to live");
+  return found;
+}
+
+}  // namespace
+
+void ServicesHandler::addTo(Router& router) {
+  const std::string instance = "/v1/services/{name}/{id}";
+  const Need read = Need::read(AccessArea::Services), write = Need::write(AccessArea::Services);
+  router.add({Method::get, "/v1/services", read, 0, [this](Call& call) { list(call); }});
+  router.add({Method::get, "/v1/services/{name}", read, 0, [this](Call& call) { show(call); }});
+  router.add({Method::put, instance, write, kMaxServiceBytes, [this](Call& call) { put(call); }});
+  router.add({Method::del, instance, write, 0, [this](Call& call) { remove(call); }});
+  const auto reports = [this](CheckStatus status) {
+    return [this, status](Call& call) { report(call, status); };
+  };
+  router.add({Method::post, instance + "/pass", write, 0, reports(CheckStatus::Passing)});
+  router.add({Method::post, instance + "/warn", write, 0, reports(CheckStatus::Warning)});
+  router.add({Method::post, instance + "/fail", write, 0, reports(CheckStatus::Critical)});
+  router.add(
+      {Method::get, "/v1/prometheus-targets", read, 0, [this](Call& call) { prometheusTargets(call); }});
+}
+
+// Unless a node is named, it is this one.
+NodeId ServicesHandler::nodeIn(const std::optional<std::string>& asked) const {
+  return asked ? *asked : cluster_.node().id;
+}
+
+void ServicesHandler::list(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto state = cluster_.state();
+  requireServices(*state);
+  JsonText json;
+  json.beginObject().key("services").beginArray();
+  for (const ServiceSummary& service : listServices(*state)) {
+    json.beginObject().field("service", service.service).field("instances", service.instances);
+    json.field("passing", service.passing).field("warning", service.warning);
+    json.field("critical", service.instances - service.passing - service.warning).key("tags").beginArray();
+    for (const std::string& tag : service.tags) json.string(tag);
+    json.endArray().endObject();
+  }
+  json.endArray().endObject();
+  call.responder.respond(answer(std::move(json), *state));
+}
+
+void ServicesHandler::show(Call& call) const {
+  const Query query(call.request.query, {"passing", "node"}, {"tag"});
+  const auto state = cluster_.state();
+  requireServices(*state);
+  const std::string& name = call.path[0];
+  const std::string node = query.text("node").value_or("");
+  JsonText json;
+  json.beginObject().field("service", name).field("changed_at", changedAt(*state, name).value);
+  json.key("instances").beginArray();
+  for (const ServiceView& instance : findInstances(*state, queryOf(query, name, node)))
+    writeService(json, *state, instance);
+  json.endArray().endObject();
+  call.responder.respond(answer(std::move(json), *state));
+}
+
+void ServicesHandler::put(Call& call) const {
+  const Query query(call.request.query, {"node"});
+  const std::string &name = call.path[0], &id = call.path[1];
+  const NodeId node = nodeIn(query.text("node"));
+  ServiceRecord service = parseService(JsonBody(call.request), node, name, id);
+  if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
+  checkRegistration(service.spec);
+  const auto state = cluster_.state();
+  const ServiceRecord* present = findService(*state, node, id);
+  if (present != nullptr && present->spec.service != name)
+    throw RequestError(ErrorCode::conflict,
+                       "id " + id + " on node " + node + " is taken by service " + present->spec.service,
+                       Applied::no);
+  if (std::string refusal = services_.refusalOf(service); !refusal.empty())
+    refuseRequest("service " + id + ": " + refusal);
+  proposeFor(cluster_, call, RegisterService{std::move(service)}, [this, node, id](const Outcome&) {
+    return jsonResponse(instanceJson(*cluster_.state(), node, id));
+  });
+}
+
+void ServicesHandler::remove(Call& call) const {
+  const Query query(call.request.query, {"node"});
+  const std::string &name = call.path[0], &id = call.path[1];
+  const NodeId node = nodeIn(query.text("node"));
+  const auto state = cluster_.state();
+  // With an Idempotency-Key it may be gone because of this request.
+  if (call.request.headers.find("Idempotency-Key") == nullptr || findService(*state, node, id) != nullptr) {
+    requireServices(*state);
+    require(*state, node, name, id);
+  }
+  proposeFor(cluster_, call, DeregisterService{node, id}, [node, name, id](const Outcome& outcome) {
+    JsonText json;
+    json.beginObject().field("service", name).field("id", id).field("node", node);
+    json.field("index", outcome.index.value).endObject();
+    return jsonResponse(json.take());
+  });
+}
+
+void ServicesHandler::report(Call& call, CheckStatus status) const {
+  const Query query(call.request.query, {"check", "note"});
+  const std::string &name = call.path[0], &id = call.path[1];
+  const auto state = cluster_.state();
+  requireServices(*state);
+  const ServiceRecord& service = require(*state, cluster_.node().id, name, id);
+  const auto asked = query.text("check");
+  if (asked && !hasCheck(service, *asked))
+    throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);
+  const std::string check = asked ? *asked : onlyTtlOf(service);
+  services_.reportCheck({check, status, query.text("note").value_or("")}, clusterDeadline(),
+                        answerTo<CheckStatus>(call.responder, [check](CheckStatus now) {
+                          JsonText json;
+                          json.beginObject().field("check", check).field("status", toString(now)).endObject();
+                          return jsonResponse(json.take());
+                        }));
+}
+
+void ServicesHandler::prometheusTargets(Call& call) const {
+  const Query query(call.request.query, {"passing"}, {"service", "tag"});
+  const auto state = cluster_.state();
+  requireServices(*state);
+  std::vector<std::string> services = query.all("service");
+  if (services.empty())
+    for (const ServiceSummary& service : listServices(*state)) services.push_back(service.service);
+  JsonText json;
+  json.beginArray();
+  for (const std::string& service : services)
+    for (const ServiceView& instance : findInstances(*state, queryOf(query, service, "")))
+      writePrometheusTarget(json, *state, instance);
+  json.endArray();
+  call.responder.respond(answer(std::move(json), *state));
+}
+
+}  // namespace clusterkit::http

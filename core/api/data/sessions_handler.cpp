@@ -1,0 +1,147 @@
+#include "api/data/sessions_handler.hpp"
+
+#include "api/common/api_answers.hpp"
+#include "api/common/state_reads.hpp"
+#include "base/json_text.hpp"
+#include "base/units.hpp"
+#include "http/common/json_body.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kBodyLimit = 4096;
+constexpr Duration kDefaultTtl = std::chrono::seconds(15);
+
+Duration timeIn(const JsonBody& body, std::string_view name, Duration otherwise) {
+  const auto text = body.text(name);
+  if (!text) return otherwise;
+  if (const auto time = parseDuration(*text)) return *time;
+  refuseRequest(std::string(name) + " must be a time such as 15s, it is '" + *text + "'");
+}
+
+SessionSpec specIn(const JsonBody& body) {
+  body.allowOnly({"name", "node", "checks", "ttl", "lock_delay", "behavior"});
+  SessionSpec spec;
+  spec.name = body.text("name").value_or("");
+  spec.node = body.text("node").value_or("");
+  spec.checks = body.texts("checks");
+  spec.ttl = timeIn(body, "ttl", kDefaultTtl);
+  spec.lockDelay = timeIn(body, "lock_delay", spec.lockDelay);
+  const std::string behavior = body.text("behavior").value_or("release");
+  for (const auto one : {SessionBehavior::Release, SessionBehavior::Delete}) {
+    spec.behavior = one;
+    if (behavior == toString(one)) return spec;
+  }
+  refuseRequest("behavior must be release or delete, it is '" + behavior + "'");
+}
+
+// All but the end of the object.
+void writeSession(JsonText& json, const std::string& id, const Session& session) {
+  const SessionSpec& spec = session.spec;
+  json.beginObject().field("id", id).field("name", spec.name).field("node", spec.node);
+  json.key("checks").beginArray();
+  for (const std::string& check : spec.checks) json.string(check);
+  json.endArray().field("ttl", formatDuration(spec.ttl)).field("lock_delay", formatDuration(spec.lockDelay));
+  json.field("behavior", toString(spec.behavior)).field("created_index", session.created.value);
+}
+
+Response sessionResponse(const ClusterState& state, const std::string& id) {
+  const Session* session = state.sessions.find(id);
+  if (session == nullptr) {
+    Response absent = errorResponse({ErrorCode::notFound, "there is no session " + id});
+    absent.position = positionOf(state);
+    return absent;
+  }
+  JsonText json;
+  writeSession(json, id, *session);
+  json.key("locks").beginArray();
+  for (auto held = state.heldLocks.from(id); held && held->key.starts_with(id); ++held) {
+    const LockRecord& lock = *state.locks.find(held->value);
+    json.beginObject().field("key", lock.key).field("index", lock.index.value).endObject();
+  }
+  json.endArray().endObject();
+  Response response = jsonResponse(json.take());
+  response.position = positionOf(state);
+  return response;
+}
+
+Response pageResponse(const ClusterState& state, const std::string& after, std::uint64_t limit) {
+  JsonText json;
+  json.beginObject().key("sessions").beginArray();
+  std::string last;
+  auto session = state.sessions.after(after);
+  for (; limit > 0 && session; --limit, ++session) {
+    writeSession(json, session->key, session->value);
+    json.endObject();
+    last = session->key;
+  }
+  json.endArray().flag("has_more", static_cast<bool>(session));
+  if (session) json.field("next_after", last);
+  json.endObject();
+  Response response = jsonResponse(json.take());
+  response.position = positionOf(state);
+  return response;
+}
+
+}  // namespace
+
+void SessionsHandler::addTo(Router& router) {
+  const Need reads = Need::read(AccessArea::Services), writes = Need::write(AccessArea::Services);
+  router.add({Method::get, "/v1/sessions", reads, 0, [this](Call& call) { list(call); }});
+  router.add({Method::post, "/v1/sessions", writes, kBodyLimit, [this](Call& call) { create(call); }});
+  router.add({Method::get, "/v1/sessions/{id}", reads, 0, [this](Call& call) { show(call); }});
+  router.add({Method::del, "/v1/sessions/{id}", writes, 0, [this](Call& call) { end(call); }});
+  router.add({Method::post, "/v1/sessions/{id}/renew", writes, 0, [this](Call& call) { renew(call); }});
+  router.add({Method::post, "/v1/locks/resume", Need::write(AccessArea::Nodes), 0,
+              [this](Call& call) { resumeLocks(call); }});
+}
+
+// A repeated request is answered like the first one, also when the session has ended meanwhile.
+void SessionsHandler::create(Call& call) const {
+  const Query query(call.request.query, {});
+  const SessionSpec spec = specIn(JsonBody(call.request));
+  proposeFor(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
+    JsonText json;
+    writeSession(json, sessionId(api_.state()->facts->seed, outcome.index), {spec, outcome.index});
+    return jsonResponse(json.key("locks").beginArray().endArray().endObject().take());
+  });
+}
+
+void SessionsHandler::list(Call& call) const {
+  const Query query(call.request.query, {"after", "limit", "consistency"});
+  answerFromState(api_, call, query,
+                  [after = query.text("after").value_or(""),
+                   limit = query.number("limit", kDefaultEntries, 1, kMostEntries)](
+                      const ClusterState& state) { return pageResponse(state, after, limit); });
+}
+
+void SessionsHandler::show(Call& call) const {
+  const Query query(call.request.query, {"consistency"});
+  answerFromState(api_, call, query,
+                  [id = call.path[0]](const ClusterState& state) { return sessionResponse(state, id); });
+}
+
+void SessionsHandler::renew(Call& call) const {
+  const Query query(call.request.query, {});
+  api_.renewSession(call.path[0], clusterDeadline(),
+                    answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
+                      return sessionResponse(*api_.state(), id);
+                    }));
+}
+
+void SessionsHandler::resumeLocks(Call& call) const {
+  const Query query(call.request.query, {});
+  proposeFor(api_, call, ResumeLocks{}, respondWithIndex);
+}
+
+void SessionsHandler::end(Call& call) const {
+  const Query query(call.request.query, {});
+  proposeFor(api_, call, EndSession{call.path[0], SessionEnd::Deleted},
+             [id = call.path[0]](const Outcome& outcome) {
+               JsonText json;
+               json.beginObject().field("id", id).field("index", outcome.index.value).endObject();
+               return jsonResponse(json.take());
+             });
+}
+
+}  // namespace clusterkit::http

@@ -1,9 +1,0 @@
-#include "checks/check_result.hpp"
-
-#include "host/utf8.hpp"
-
-namespace clusterkit {
-
-std::string checkOutput(std::string_view said) { return cutUtf8(said, kMaxCheckOutput); }
-
-}  // namespace clusterkit

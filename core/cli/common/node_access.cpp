@@ -1,0 +1,72 @@
+#include "cli/common/node_access.hpp"
+
+#include <atomic>
+#include <iostream>
+
+#include "http/client/checked_access.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::string_view kPlain = "http://", kTls = "https://";
+
+bool isOverTls(const std::string& address, const http::ClientAccess* access) {
+  if (address.starts_with(kPlain) || access == nullptr) return false;
+  return address.starts_with(kTls) || access->scheme == http::Scheme::Tls;
+}
+
+std::string withoutScheme(std::string address) {
+  for (const std::string_view scheme : {kPlain, kTls})
+    if (address.starts_with(scheme)) address.erase(0, scheme.size());
+  while (address.ends_with('/')) address.pop_back();
+  return address;
+}
+
+bool isOnThisMachine(const std::string& address) {
+  const std::string host = address.substr(0, address.rfind(':'));
+  const bool isLoopback =
+      host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string::npos;
+  return isLoopback || host.empty() || host == "localhost" || host == "[::1]" || host == "::1";
+}
+
+std::shared_ptr<const http::ClientAccess> checkedOrUsage(const http::ClientAccess& given,
+                                                         const std::string& address) {
+  try {
+    return http::checkedAccess(given, {address});
+  } catch (const std::runtime_error& error) {
+    throw UsageError(error.what());
+  }
+}
+
+}  // namespace
+
+std::string loginAddress(const std::string& address, const http::ClientAccess* access) {
+  return (isOverTls(address, access) ? std::string(kTls) : "") + withoutScheme(address);
+}
+
+std::shared_ptr<const http::ClientAccess> accessOf(const Request& request, const Logins& logins) {
+  auto access = checkedOrUsage(request.access, request.address);
+  if (!request.access.token.empty() || !request.access.tokenFile.empty()) return access;
+  http::ClientAccess known = request.access;
+  known.tokenFile = logins.fileFor(loginAddress(request.address, access.get())).string();
+  return known.tokenFile.empty() ? access : checkedOrUsage(known, request.address);
+}
+
+bool showsTokenInTheClear(const std::string& address, const http::ClientAccess* access) {
+  const bool hasToken = access != nullptr && !(access->token.empty() && access->tokenFile.empty());
+  return hasToken && !isOverTls(address, access) && !isOnThisMachine(withoutScheme(address));
+}
+
+std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
+                                            std::shared_ptr<const http::ClientAccess> access,
+                                            http::ClientTimeouts timeouts) {
+  static std::atomic<bool> isSaid = false;
+  const std::string node = withoutScheme(address);
+  if (showsTokenInTheClear(address, access.get()) && !isSaid.exchange(true))
+    std::cerr << "clusterkit: the token goes to " << node
+              << " in the clear, and others may read it on its way; use " << kTls << node
+              << " once the node has a certificate\n";
+  return std::make_unique<http::HttpClient>(address, timeouts, nullptr, std::move(access));
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,141 @@
+#include "cli/local/certificates_command.hpp"
+
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <ostream>
+#include <set>
+
+#include "base/text.hpp"
+#include "cli/common/whole_file.hpp"
+#include "cli/local/certificates.hpp"
+
+namespace fs = std::filesystem;
+
+namespace clusterkit::cli {
+namespace {
+
+using Arguments = std::vector<std::string>;
+
+constexpr const char* kAuthority = "authority";
+
+struct Files {
+  Files(const fs::path& folder, const std::string& name)
+      : certificate(folder / (name + ".pem")), key(folder / (name + ".key")) {}
+  fs::path certificate, key;
+};
+
+bool consistsOf(const std::string& text, std::string_view others) {
+  return std::all_of(text.begin(), text.end(), [&](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           others.find(c) != std::string_view::npos;
+  });
+}
+
+bool isHost(const std::string& text) {
+  in6_addr ignored{};
+  const bool isName = !text.empty() && text.size() <= 253 && consistsOf(text, ".-_*");  // or IPv4
+  return isName || ::inet_pton(AF_INET6, text.c_str(), &ignored) == 1;
+}
+
+// The name becomes that of two files.
+void checkHolderName(const std::string& name) {
+  if (name.empty() || name.size() > 64 || name[0] == '.' || name[0] == '-' || !consistsOf(name, ".-_:"))
+    throw UsageError("new certificates: " + inQuotes(name) +
+                     ": allowed is a name of 1 to 64 letters, digits and . - _ :, not . or - first");
+  if (name == kAuthority) throw UsageError("new certificates: the authority itself has the name 'authority'");
+}
+
+// "node-1" or "node-1=10.0.0.1,node1.example"; a server is also asked on its own machine.
+Holder serverOf(const std::string& word) {
+  const std::size_t equals = word.find('=');
+  Holder server{word.substr(0, equals), {"localhost", "127.0.0.1", "::1"}};
+  checkHolderName(server.name);
+  const Arguments hosts =
+      equals == std::string::npos ? Arguments{server.name} : splitTrimmed(word.substr(equals + 1), ',');
+  for (const std::string& host : hosts) {
+    if (!isHost(host))
+      throw UsageError("new certificates: " + inQuotes(host) + " of " + server.name +
+                       " is no host name and no IP address");
+    if (std::find(server.hosts.begin(), server.hosts.end(), host) == server.hosts.end())
+      server.hosts.push_back(host);
+  }
+  return server;
+}
+
+std::vector<Holder> holdersIn(const Arguments& words) {
+  std::vector<Holder> holders;
+  std::set<std::string> names;
+  for (auto word = words.begin(); word != words.end(); ++word) {
+    if (*word != "--client") {
+      holders.push_back(serverOf(*word));
+    } else {
+      if (++word == words.end()) throw UsageError("new certificates: --client needs a NAME");
+      checkHolderName(*word);
+      holders.push_back({*word, {}});
+    }
+    if (!names.insert(holders.back().name).second)
+      throw UsageError("new certificates: '" + holders.back().name + "' is there twice");
+  }
+  return holders;
+}
+
+void write(const fs::path& path, const std::string& text) {
+  WholeFile file(path);
+  file.stream() << text;
+  file.finish();
+}
+
+void write(const Files& files, const CertifiedKey& made) {
+  write(files.key, made.key);
+  write(files.certificate, made.certificate);
+  fs::permissions(files.certificate, fs::perms(0644));
+}
+
+std::string contentOf(const fs::path& path) {
+  std::ifstream in(path, std::ios::binary);
+  if (!in) throw RequestRefused(path.string() + " cannot be read; it belongs to the authority");
+  return {std::istreambuf_iterator<char>(in), {}};
+}
+
+CertifiedKey authorityIn(const fs::path& folder) {
+  const Files files(folder, kAuthority);
+  if (fs::exists(files.certificate) || fs::exists(files.key))
+    return {contentOf(files.certificate), contentOf(files.key)};
+  const CertifiedKey made = newAuthority();
+  fs::create_directories(folder);
+  write(files, made);
+  return made;
+}
+
+void print(std::ostream& out, const Holder& holder, const Files& files, const fs::path& authority) {
+  if (holder.hosts.empty())
+    out << "# " << holder.name << "\nexport CLUSTERKIT_AUTHORITIES=" << authority.string()
+        << "\nexport CLUSTERKIT_CERTIFICATE=" << files.certificate.string()
+        << "\nexport CLUSTERKIT_KEY=" << files.key.string() << "\n";
+  else
+    out << "; " << holder.name << "\n[http]\ntls_certificate = " << files.certificate.string()
+        << "\ntls_key = " << files.key.string() << "\ntls_authorities = " << authority.string() << "\n";
+}
+
+}  // namespace
+
+void newCertificates(const Session& session, const Arguments& arguments) {
+  const fs::path folder = fs::absolute(arguments.front()).lexically_normal();
+  const std::vector<Holder> holders = holdersIn({arguments.begin() + 1, arguments.end()});
+  for (const Holder& holder : holders)
+    for (const fs::path& file : {Files(folder, holder.name).certificate, Files(folder, holder.name).key})
+      if (fs::exists(fs::symlink_status(file)))
+        throw UsageError("new certificates: " + file.string() + " exists already");
+  const CertifiedKey authority = authorityIn(folder);
+  for (const Holder& holder : holders) {
+    const Files files(folder, holder.name);
+    write(files, newCertificate(authority, holder));
+    print(session.out, holder, files, Files(folder, kAuthority).certificate);
+  }
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,113 @@
+#include "cli/local/new_life.hpp"
+
+#include <algorithm>
+#include <iostream>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cluster/codec/event_json.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::size_t kMostNamed = 20;
+constexpr Duration kLongestLockWait = kMaxSessionTtl + kMaxLockDelay;
+
+std::string someOf(std::vector<std::string> names) {
+  const std::size_t more = names.size() - std::min(names.size(), kMostNamed);
+  names.resize(names.size() - more);
+  return oneLine(joined(names)) + (more > 0 ? " and " + std::to_string(more) + " more" : "");
+}
+
+std::string ofTokens(const ClusterState& copy) {
+  std::vector<std::string> names;
+  for (const auto& token : copy.tokens) names.push_back(token.key);
+  const std::string since = " since " + rfc3339Seconds(copy.lastStamp);
+  return std::string(copy.accessClosed ? "access is closed" : "access is open to everybody") +
+         "; tokens made" + since + " are unknown" +
+         (names.empty() ? "" : "; these are valid, also if they were revoked since then: " + someOf(names));
+}
+
+std::string ofLocks(const ClusterState& copy, const ClusterState& restored) {
+  const std::size_t kept = restored.locks.size();
+  const std::string held = "; of " + std::to_string(copy.locks.size()) + " held locks " +
+                           std::to_string(copy.locks.size() - kept) + " are released";
+  if (restored.lockWait == Duration{})
+    return "locks are given at once, although a holder from before may still run" + held;
+  const std::string wait = formatDuration(restored.lockWait);
+  return "nobody gets a lock for " + wait + " after the start, because a holder from before may still run" +
+         held + ". If a holder had a ttl above " + wait + ", give --lock-wait";
+}
+
+std::string ofServices(const ClusterState& copy, const ClusterState& restored) {
+  const std::string since = "services registered since " + rfc3339Seconds(copy.lastStamp) + " are unknown";
+  if (restored.level < 2) return since + "; those of the other nodes are dropped";
+  return since + "; " + std::to_string(restored.parkedServices.size()) +
+         " of the other nodes come back when these join, and are critical until their checks pass";
+}
+
+// They have no marks, and do not stop when the cluster forgets them.
+std::string ofOldStores(const ClusterState& copy) {
+  std::vector<std::string> nodes;
+  for (const auto& node : copy.nodes) {
+    const StoreRecord* store = copy.stores.find(node.key);
+    if (node.value->storeStart && (store == nullptr || store->run == 0)) nodes.push_back(node.key);
+  }
+  if (nodes.empty()) return {};
+  return ". Stores of version 0.2.0 would drop data, and those of " + someOf(nodes) +
+         " may be such: stop them before you start a node, and start them built with this version";
+}
+
+std::string ofPartitions(const ClusterState& copy, const ClusterState& restored) {
+  if (tracksStores(restored))
+    return "all " + std::to_string(restored.partitions->partitionCount()) +
+           " wait until the stores that have their data offer it: start the nodes and stores of " +
+           someOf(awaitedStores(restored)) + ", and of nodes that joined later. For stores that are lost: " +
+           "clusterkit promote --all --lose-writes" + ofOldStores(copy);
+  return std::to_string(restored.health.partitionsOffline) +
+         " had no copy on this node, and begin empty; the other nodes copy from this one" +
+         (isSafe(restored) ? ", and their stores drop what they have" : "");
+}
+
+}  // namespace
+
+LifeOptions takeLifeOptions(std::vector<std::string>& arguments) {
+  LifeOptions options;
+  options.keepsLevel = std::erase(arguments, "--keep-level") > 0;
+  const auto flag = std::ranges::find(arguments, "--lock-wait");
+  if (flag == arguments.end()) return options;
+  const std::string value = flag + 1 != arguments.end() ? flag[1] : "";
+  options.lockWait = parseDuration(value);
+  if (!options.lockWait || *options.lockWait > kLongestLockWait)
+    throw UsageError("--lock-wait " + inQuotes(value) + ": allowed is a time from 0s to " +
+                     formatDuration(kLongestLockWait));
+  arguments.erase(flag, flag + 2);
+  return options;
+}
+
+std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterState& restored) {
+  std::vector<Difference> all{{"values", "writes since " + rfc3339Seconds(copy.lastStamp) + " are gone"},
+                              {"tokens", ofTokens(copy)},
+                              {"locks", ofLocks(copy, restored)},
+                              {"services", ofServices(copy, restored)},
+                              {"partitions", ofPartitions(copy, restored)}};
+  if (restored.level > copy.level)
+    all.push_back({"versions", "the feature level rises from " + std::to_string(copy.level) + " to " +
+                                   std::to_string(restored.level) +
+                                   ", so older nodes are refused; --keep-level " +
+                                   "lets them run, without the protection of locks, services and stores"});
+  return all;
+}
+
+void announce(const Session& session, const std::vector<Difference>& differences, Poco::JSON::Object& facts) {
+  if (session.output == Output::Json) {
+    Poco::JSON::Object afterwards(Poco::JSON_PRESERVE_KEY_ORDER);
+    for (const auto& [subject, text] : differences) afterwards.set(subject, text);
+    facts.set("afterwards", afterwards);
+    return;
+  }
+  std::cerr << "What will be different afterwards:\n";
+  for (const auto& [subject, text] : differences) std::cerr << "  " << subject << ": " << text << "\n";
+}
+
+}  // namespace clusterkit::cli

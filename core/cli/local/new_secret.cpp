@@ -1,0 +1,75 @@
+#include "cli/local/new_secret.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <stdexcept>
+#include <system_error>
+
+#include "base/text.hpp"
+#include "cli/common/commands.hpp"
+#include "cli/common/descriptor_stream.hpp"
+#include "config/cluster_secrets.hpp"
+#include "options/secret_file.hpp"
+#include "os/durable_files.hpp"
+#include "os/owned_descriptor.hpp"
+#include "os/random.hpp"
+
+namespace fs = std::filesystem;
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::size_t kSecretBytes = 32;
+
+std::string newSecret() { return hexOfBytes(randomBytes(kSecretBytes)) + "\n"; }
+
+UsageError refusal(const fs::path& file, const std::string& what) {
+  return UsageError("new secret '" + file.string() + "': " + what);
+}
+
+void orThrow(int result, const fs::path& file) {
+  if (result < 0) throw fs::filesystem_error("new secret", file, {errno, std::generic_category()});
+}
+
+// On disk when this returns. EEXIST when there is something of this name.
+void writeNew(const fs::path& file, const std::string& text) {
+  const OwnedDescriptor descriptor(::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  orThrow(descriptor.get(), file);
+  DescriptorStream(descriptor.get(), file) << text << std::flush;
+  sync(file);
+}
+
+}  // namespace
+
+void writeSecret(const fs::path& file) {
+  if (fs::exists(fs::symlink_status(file)))
+    throw refusal(file, "it exists already; --add puts a new secret above those in it");
+  writeNew(file, newSecret());
+  sync(fs::absolute(file).parent_path());
+}
+
+void addSecret(const fs::path& file) {
+  std::string text;
+  try {
+    if (readClusterSecrets(file).size() == kMostSecrets)
+      throw std::invalid_argument(
+          "has 4 secrets already; remove those that no node uses any more, from its end");
+    text = readSecretFile(file);
+  } catch (const std::invalid_argument& error) {
+    throw refusal(file, error.what());
+  }
+  const fs::path whole = fs::canonical(file), next = whole.string() + ".new";
+  fs::remove(next);  // of an attempt that was killed
+  writeNew(next, newSecret() + text + "\n");
+  struct stat before {};
+  orThrow(::stat(whole.c_str(), &before), whole);
+  orThrow(::chown(next.c_str(), before.st_uid, before.st_gid), next);
+  orThrow(::chmod(next.c_str(), before.st_mode & 0777), next);
+  fs::rename(next, whole);
+  sync(whole.parent_path());
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,56 @@
+#include "cli/remote/check_command.hpp"
+
+#include <algorithm>
+#include <ostream>
+
+#include "base/json_text.hpp"
+#include "cli/remote/cluster_answers.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr int kSomethingToDo = 1, kNotAsked = 2;
+
+bool isWell(const std::vector<Subject>& subjects) {
+  return std::all_of(subjects.begin(), subjects.end(), [](const Subject& s) { return s.findings.empty(); });
+}
+
+std::string jsonOf(const std::vector<Subject>& subjects) {
+  JsonText json;
+  json.beginObject().flag("well", isWell(subjects)).key("subjects").beginArray();
+  for (const Subject& subject : subjects) {
+    json.beginObject().field("subject", subject.name).flag("well", subject.findings.empty());
+    json.field("summary", subject.summary).key("findings").beginArray();
+    for (const std::string& finding : subject.findings) json.string(finding);
+    json.endArray().endObject();
+  }
+  json.endArray().endObject();
+  return json.take() + "\n";
+}
+
+std::string screenOf(const std::vector<Subject>& subjects) {
+  std::size_t width = 0;
+  for (const Subject& subject : subjects) width = std::max(width, subject.name.size());
+  std::string screen;
+  for (const Subject& subject : subjects) {
+    screen += subject.findings.empty() ? "ok  " : "!!  ";
+    screen += subject.name + std::string(width + 2 - subject.name.size(), ' ') + subject.summary + "\n";
+    for (const std::string& finding : subject.findings) screen += "      " + finding + "\n";
+  }
+  return screen;
+}
+
+}  // namespace
+
+void check(const Session& session, const std::vector<std::string>&) {
+  std::vector<Subject> subjects;
+  try {
+    subjects = diagnose(askCluster(session.client));
+  } catch (const std::exception& error) {
+    throw CommandFailed(kNotAsked, error.what());
+  }
+  session.out << (session.output == Output::Json ? jsonOf(subjects) : screenOf(subjects));
+  if (!isWell(subjects)) throw CommandFailed(kSomethingToDo, "");
+}
+
+}  // namespace clusterkit::cli

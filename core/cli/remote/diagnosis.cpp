@@ -1,0 +1,249 @@
+#include "cli/remote/diagnosis.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "base/text.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::uint64_t kFarBehind = 1000;  // entries of the log, or events of a sink
+constexpr std::uint64_t kLittleRoom = std::uint64_t{1} << 30;
+constexpr milliseconds kClockDrift{1000};
+
+std::string count(std::size_t number, const std::string& what) {
+  return std::to_string(number) + " " + what + (number == 1 ? "" : "s");
+}
+
+// "41 GiB": rounded down.
+std::string roundSize(std::uint64_t bytes) {
+  constexpr std::array kUnits = {"bytes", "KiB", "MiB", "GiB", "TiB"};
+  std::size_t unit = 0;
+  for (; bytes >= 1024 && unit + 1 < kUnits.size(); ++unit) bytes /= 1024;
+  return std::to_string(bytes) + " " + kUnits[unit];
+}
+
+std::string allOf(const std::set<std::string>& names) {
+  return clusterkit::joined(std::vector<std::string>(names.begin(), names.end()));
+}
+
+bool isAway(const NodeAnswer& node) { return node.status == "down" || node.status == "left"; }
+bool answers(const NodeAnswer& node) { return node.silence.empty(); }
+
+const NodeAnswer* findNode(const ClusterAnswer& cluster, const std::string& id) {
+  const auto found = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
+                                  [&id](const NodeAnswer& node) { return node.id == id; });
+  return found == cluster.nodes.end() ? nullptr : &*found;
+}
+
+std::size_t withStatus(const ClusterAnswer& cluster, const std::string& status) {
+  return static_cast<std::size_t>(
+      std::count_if(cluster.nodes.begin(), cluster.nodes.end(),
+                    [&status](const NodeAnswer& node) { return node.status == status; }));
+}
+
+Subject nodesOf(const ClusterAnswer& cluster) {
+  Subject subject{"nodes", "", {}};
+  std::size_t answering = 0;
+  for (const NodeAnswer& node : cluster.nodes) {
+    answering += answers(node) ? 1 : 0;
+    if (node.status == "down")
+      subject.findings.push_back(node.id + " is down: start it again, or replace it (docs/operations.md)");
+    else if (!answers(node) && node.status != "left")
+      subject.findings.push_back(node.id + ": " + node.silence +
+                                 "; look at its process, its log and the network");
+    if (!node.problem.empty()) subject.findings.push_back(node.id + ": " + node.problem);
+    for (const std::string& warning : node.warnings) subject.findings.push_back(node.id + ": " + warning);
+  }
+  subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " answer";
+  if (const std::size_t left = withStatus(cluster, "left"); left > 0)
+    subject.summary += ", " + std::to_string(left) + " left the cluster";
+  return subject;
+}
+
+Subject leaderOf(const ClusterAnswer& cluster) {
+  if (!cluster.leader.empty())
+    return {"leader", cluster.leader + ", term " + std::to_string(cluster.term), {}};
+  return {"leader",
+          "none",
+          {"no leader is known, so nothing can be written: a majority of the voters must run and reach each "
+           "other; if it is lost for good, see docs/recover.md"}};
+}
+
+Subject votersOf(const ClusterAnswer& cluster) {
+  if (cluster.voters.empty()) return {"voters", "none known", {}};
+  const std::size_t all = cluster.voters.size(), majority = all / 2 + 1;
+  std::set<std::string> silent;
+  for (const std::string& id : cluster.voters) {
+    const NodeAnswer* node = findNode(cluster, id);
+    if (node == nullptr || !answers(*node) || isAway(*node)) silent.insert(id);
+  }
+  const std::size_t live = all - silent.size();
+  const std::size_t spare = live > majority ? live - majority : 0;
+  Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
+  subject.summary += spare == 0 ? "none may fail" : std::to_string(spare) + " may fail";
+  if (silent.empty()) return subject;
+  const std::string who = allOf(silent) + (silent.size() == 1 ? " does not answer: " : " do not answer: ");
+  if (live < majority)
+    subject.findings.push_back(who +
+                               "there is no majority, and nothing can be written until they are back; if "
+                               "they are lost, see docs/recover.md");
+  else
+    subject.findings.push_back(who +
+                               (spare == 0 ? "no other voter" : "only " + std::to_string(spare) + " more") +
+                               " may fail until they are back or replaced (docs/operations.md)");
+  return subject;
+}
+
+Subject lagOf(const ClusterAnswer& cluster) {
+  Subject subject{"lag", "no node is behind", {}};
+  std::uint64_t most = 0;
+  for (const NodeAnswer& node : cluster.nodes) {
+    if (!answers(node) || isAway(node) || node.appliedIndex >= cluster.commitIndex) continue;
+    const std::uint64_t behind = cluster.commitIndex - node.appliedIndex;
+    if (behind > most) subject.summary = node.id + " lacks " + std::to_string(behind) + " log entries";
+    most = std::max(most, behind);
+    if (behind > kFarBehind)
+      subject.findings.push_back(node.id + " is " + std::to_string(behind) +
+                                 " log entries behind the leader: if this does not shrink, look at its disk, "
+                                 "its processor and the network");
+  }
+  return subject;
+}
+
+Subject disksOf(const ClusterAnswer& cluster) {
+  Subject subject{"disks", "not known", {}};
+  std::optional<std::uint64_t> least;
+  for (const NodeAnswer& node : cluster.nodes) {
+    if (!node.disk) continue;
+    const DiskAnswer& disk = *node.disk;
+    const std::string room = roundSize(disk.free) + " of " + roundSize(disk.size) + " free";
+    if (!least || disk.free < *least) {
+      least = disk.free;
+      subject.summary = "least room at " + node.id + ", " + room;
+    }
+    if (disk.full)
+      subject.findings.push_back("the disk of " + node.id +
+                                 " is full, and writes wait: make room on the file system of node.data_dir");
+    else if (disk.free < std::min(kLittleRoom, disk.size / 10))
+      subject.findings.push_back(node.id + " has " + room +
+                                 ": make room on the file system of node.data_dir");
+  }
+  return subject;
+}
+
+Subject clocksOf(const ClusterAnswer& cluster) {
+  std::vector<milliseconds> clocks;
+  for (const NodeAnswer& node : cluster.nodes)
+    if (node.clock) clocks.push_back(*node.clock);
+  if (clocks.empty()) return {"clocks", "not known", {}};
+  std::sort(clocks.begin(), clocks.end());
+  const milliseconds middle = clocks[(clocks.size() - 1) / 2];
+  Subject subject{"clocks", "", {}};
+  milliseconds most{};
+  for (const NodeAnswer& node : cluster.nodes) {
+    if (!node.clock) continue;
+    const milliseconds apart = std::chrono::abs(*node.clock - middle);
+    const milliseconds certain = std::max(milliseconds(), apart - node.answerTime);
+    most = std::max(most, certain);
+    if (certain > kClockDrift)
+      subject.findings.push_back("the clock of " + node.id + " is " + std::to_string(apart.count()) + " ms " +
+                                 (*node.clock > middle ? "ahead of" : "behind") +
+                                 " the others, and times in events are wrong: set it by NTP, with chrony for "
+                                 "example");
+  }
+  subject.summary = most.count() == 0 ? "agree" : "up to " + std::to_string(most.count()) + " ms apart";
+  return subject;
+}
+
+Subject sinksOf(const ClusterAnswer& cluster) {
+  Subject subject{"sinks", "", {}};
+  std::size_t sinks = 0;
+  for (const NodeAnswer& node : cluster.nodes) {
+    sinks += node.sinks.size();
+    for (const SinkAnswer& sink : node.sinks) {
+      const std::string name = "sink " + sink.name + " of " + node.id;
+      const std::string control = "/v1/sinks/" + sink.name + "/";
+      if (sink.state == "paused")
+        subject.findings.push_back(name + " is paused: POST " + control + "resume lets it go on");
+      else if (sink.state == "failed" || sink.state == "stuck")
+        subject.findings.push_back(
+            name + " is " + sink.state + (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
+            ": see docs/hooks.md, and POST " + control + "reload after a mended setting");
+      else if (sink.lag > kFarBehind && sink.state == "running")
+        subject.findings.push_back(name + " is " + std::to_string(sink.lag) + " events behind" +
+                                   (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
+                                   ": see docs/hooks.md, before events are lost to it");
+    }
+  }
+  subject.summary =
+      sinks == 0 ? "none"
+                 : std::to_string(sinks) + ", " + std::to_string(subject.findings.size()) + " in trouble";
+  return subject;
+}
+
+std::string helpForCopies(const ClusterAnswer& cluster) {
+  const std::size_t nodes = cluster.nodes.size() - withStatus(cluster, "left");
+  if (cluster.replicationFactor > nodes)
+    return "add nodes (docs/operations.md), or want fewer copies: clusterkit settings replication_factor=" +
+           std::to_string(nodes);
+  if (withStatus(cluster, "down") > 0)
+    return "start the nodes that are down, or replace them (docs/operations.md)";
+  if (!cluster.storeProblems.empty()) return "make the stores well again, see clusterkit stores";
+  if (cluster.replicationFactor + cluster.failingAt.size() > nodes)
+    return "make service " + cluster.followed + " well again, or add nodes (docs/operations.md)";
+  if (cluster.rebalance == "paused") return "the rebalance is paused: clusterkit rebalance resume";
+  return "the cluster makes them by itself, see clusterkit rebalance show";
+}
+
+Subject partitionsOf(const ClusterAnswer& cluster) {
+  Subject subject{"partitions", std::to_string(cluster.partitions), {}};
+  if (cluster.replicationFactor > 0)
+    subject.summary += " with " + std::to_string(cluster.replicationFactor) +
+                       (cluster.replicationFactor == 1 ? " copy each" : " copies each");
+  if (cluster.rebalance != "idle" && !cluster.rebalance.empty())
+    subject.summary += ", a rebalance is " + cluster.rebalance;
+  subject.findings = cluster.storeProblems;
+  if (!cluster.awaited.empty())
+    subject.findings.push_back(
+        "some partitions wait for " + allOf(cluster.awaited) +
+        ", which alone has all their writes: start it again, or see clusterkit promote "
+        "in docs/replication.md");
+  else if (cluster.offline > cluster.withoutWhole)
+    subject.findings.push_back(count(cluster.offline - cluster.withoutWhole, "partition") +
+                               " without a live owner: start the nodes that are down");
+  if (cluster.withFewCopies > 0)
+    subject.findings.push_back(count(cluster.withFewCopies, "partition") +
+                               " with too few live copies: " + helpForCopies(cluster));
+  else if (cluster.rebalance == "paused")
+    subject.findings.push_back("a rebalance is paused: clusterkit rebalance resume lets it go on");
+  std::set<std::string> failing;
+  for (const NodeAnswer& node : cluster.nodes)
+    if (!isAway(node) && cluster.failingAt.contains(node.id)) failing.insert(node.id);
+  if (!failing.empty())
+    subject.findings.push_back("service " + cluster.followed + ", which partitions follow, fails at " +
+                               allOf(failing) + ": see clusterkit service list " + cluster.followed);
+  return subject;
+}
+
+Subject versionsOf(const ClusterAnswer& cluster) {
+  Subject subject{"versions", "feature level " + std::to_string(cluster.level), {}};
+  if (cluster.newestLevel <= cluster.level) return subject;
+  const std::set<std::string> older(cluster.notUpgraded.begin(), cluster.notUpgraded.end());
+  subject.findings.push_back(
+      older.empty() ? "all nodes are upgraded: clusterkit upgrade finish, or wait until the leader does it"
+                    : allOf(older) + " not upgraded yet: go on with docs/upgrade.md");
+  return subject;
+}
+
+}  // namespace
+
+std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
+  return {nodesOf(cluster),  leaderOf(cluster), votersOf(cluster),     lagOf(cluster),     disksOf(cluster),
+          clocksOf(cluster), sinksOf(cluster),  partitionsOf(cluster), versionsOf(cluster)};
+}
+
+}  // namespace clusterkit::cli

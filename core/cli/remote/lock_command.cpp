@@ -1,0 +1,160 @@
+#include "cli/remote/lock_command.hpp"
+
+#include <Poco/JSON/Array.h>
+#include <Poco/JSON/Object.h>
+#include <Poco/JSON/Parser.h>
+#include <signal.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <clusterkit/lock.hpp>
+#include <iostream>
+#include <set>
+#include <utility>
+
+#include "base/units.hpp"
+#include "cli/remote/child_process.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr const char* kLockUsage = "usage: clusterkit lock KEY [--ttl 15s] [--wait TIME] -- COMMAND...";
+constexpr int kNotAcquired = 124;  // as `timeout` has it
+
+struct LockWish {
+  std::string key = {};
+  Duration ttl = std::chrono::seconds(15);
+  Duration wait = Duration::max();
+  std::vector<std::string> command;
+};
+
+Duration timeIn(const std::string& option, const std::string& text) {
+  if (const auto time = parseDuration(text)) return *time;
+  throw UsageError(option + " '" + text + "': allowed is a time such as 30s or 2m");
+}
+
+[[noreturn]] void refuse(const std::string& what) { throw UsageError(what + "; " + kLockUsage); }
+
+LockWish lockWishOf(const std::vector<std::string>& arguments) {
+  const auto end = std::find(arguments.begin(), arguments.end(), "--");
+  if (end == arguments.end() || end + 1 == arguments.end()) refuse("'-- COMMAND' is missing");
+  LockWish wish{.command = {end + 1, arguments.end()}};
+  for (auto word = arguments.begin(); word != end; ++word) {
+    if (*word == "--ttl" || *word == "--wait") {
+      const std::string& option = *word;
+      if (++word == end) refuse(option + " has no value");
+      (option == "--ttl" ? wish.ttl : wish.wait) = timeIn(option, *word);
+    } else if (word->starts_with("--")) {
+      refuse("'" + *word + "' is no option");
+    } else if (!std::exchange(wish.key, *word).empty()) {
+      refuse("'" + *word + "' is one key too many");
+    }
+  }
+  if (wish.key.empty()) refuse("KEY is missing");
+  if (wish.ttl < std::chrono::seconds(1) || wish.ttl > std::chrono::hours(48))
+    throw UsageError("--ttl '" + formatDuration(wish.ttl) + "': allowed are 1s to 48h");
+  return wish;
+}
+
+ClientOptions optionsOf(const http::ClientAccess* access) {
+  if (access == nullptr) return {};
+  return {.token = access->token,
+          .tokenFile = access->tokenFile,
+          .authorities = access->authorities,
+          .certificate = access->certificate,
+          .key = access->key};
+}
+
+// The asked node first; the others when it fails. Whoever may not see them has only this one.
+std::vector<std::string> nodesOf(http::HttpClient& client) {
+  std::vector<std::string> addresses{client.address()};
+  const http::ClientAnswer answer = client.get("/nodes?limit=1000");
+  if (answer.status != 200) return addresses;
+  const std::string scheme = client.address().starts_with("https://") ? "https://" : "";
+  const auto nodes =
+      Poco::JSON::Parser().parse(answer.body).extract<Poco::JSON::Object::Ptr>()->getArray("nodes");
+  for (unsigned i = 0; i < nodes->size(); ++i) {
+    const std::string address = scheme + nodes->getObject(i)->getValue<std::string>("ip");
+    if (address != client.address() && http::isAddress(address)) addresses.push_back(address);
+  }
+  return addresses;
+}
+
+std::string holderName() {
+  char host[256] = "";
+  ::gethostname(host, sizeof host - 1);
+  return std::string(host) + ", process " + std::to_string(::getpid());
+}
+
+// A cluster that is away for a while is waited for, as a holder is.
+bool acquireInTime(Lock& held, const LockWish& wish) {
+  static const std::set<std::string> outages = {"unreachable", "no_leader", "not_leader",     "not_ready",
+                                                "unavailable", "timeout",   "outcome_unknown"};
+  const MonotonicTime begin = std::chrono::steady_clock::now();
+  const auto left = [&] {
+    return std::max<Duration>(wish.wait - (std::chrono::steady_clock::now() - begin), {});
+  };
+  for (bool told = false;;) {
+    try {
+      return held.acquire(left());
+    } catch (const ClientError& error) {
+      if (!outages.contains(error.code()) || left() == Duration{}) throw;
+      if (!std::exchange(told, true))
+        std::cerr << "clusterkit: still waiting for the lock '" << wish.key << "': " << error.what() << "\n";
+    }
+  }
+}
+
+// The command has the time until another program may have the lock, but for a little.
+MonotonicTime lastMoment(const Lock& held, const LockWish& wish) { return held.heldUntil() - wish.ttl / 15; }
+
+// The exit code of the command. Nothing: the lock is lost, which `lost` tells at once.
+std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockWish& wish, int lost) {
+  do {
+    if (const auto code = command.wait(std::chrono::steady_clock::now() + wish.ttl / 10, lost)) return code;
+    command.killAt(lastMoment(held, wish));
+  } while (held.held());
+  return std::nullopt;
+}
+
+// The signal comes before the words: their reader may stand still.
+int endWithoutLock(ChildProcess& command, const LockWish& wish) {
+  command.signal(SIGTERM);
+  std::cerr << "clusterkit: the lock '" << wish.key << "' is lost; the command has to end\n";
+  return *command.wait(MonotonicTime::max());
+}
+
+// False: the lock was lost before.
+bool releaseAfterCommand(Lock& held, const LockWish& wish) {
+  try {
+    return held.release();
+  } catch (const ClientError& error) {
+    std::cerr << "clusterkit: others can have the lock '" << wish.key << "' in "
+              << formatDuration(2 * wish.ttl) << ": " << error.what() << "\n";
+    return true;
+  }
+}
+
+}  // namespace
+
+void lock(const Session& session, const std::vector<std::string>& arguments) {
+  const LockWish wish = lockWishOf(arguments);
+  const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  LockOptions options{.ttl = wish.ttl, .name = holderName()};
+  options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };
+  Lock held(nodesOf(session.client), wish.key, std::move(options), optionsOf(session.client.access().get()));
+  if (!acquireInTime(held, wish))
+    throw CommandFailed(kNotAcquired,
+                        "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");
+  ChildProcess command(wish.command, "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),
+                       lastMoment(held, wish));
+  const auto code = waitWhileHeld(command, held, wish, lost.get());
+  if (!code) throw CommandFailed(std::max(1, endWithoutLock(command, wish)), "");
+  const bool kept = releaseAfterCommand(held, wish);
+  command.shareInterrupt(*code);
+  if (kept) throw CommandFailed(*code, "");
+  throw CommandFailed(std::max(1, *code), "the lock '" + wish.key + "' was lost while the command ran");
+}
+
+}  // namespace clusterkit::cli

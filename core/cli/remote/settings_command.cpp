@@ -1,0 +1,60 @@
+#include "cli/remote/settings_command.hpp"
+
+#include <Poco/JSON/Object.h>
+#include <Poco/JSON/Parser.h>
+
+#include <map>
+#include <ostream>
+
+#include "base/json_text.hpp"
+#include "cli/common/table.hpp"
+#include "cluster/settings/settings_group.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+// What is wrong with a name or a value, the node says.
+std::string changeOf(const SettingsGroup& group, const std::vector<std::string>& arguments) {
+  std::map<std::string, std::string> values;
+  for (const std::string& argument : arguments) {
+    const std::size_t equals = argument.find('=');
+    if (equals == 0 || equals == std::string::npos)
+      throw UsageError("'" + argument + "': allowed is NAME=VALUE, such as " + group.options[1].name + "=" +
+                       group.options[1].fallback);
+    if (!values.emplace(argument.substr(0, equals), argument.substr(equals + 1)).second)
+      throw UsageError("'" + argument.substr(0, equals) + "' is there twice");
+  }
+  JsonText json;
+  json.beginObject();
+  for (const auto& [name, value] : values) json.field(name, value);
+  json.endObject();
+  return json.take();
+}
+
+void settings(const Session& session, const SettingsGroup& group, const std::vector<std::string>& arguments) {
+  const auto answer = arguments.empty() ? session.client.get(group.target)
+                                        : session.client.patch(group.target, changeOf(group, arguments));
+  if (answer.status == 404)
+    throw RequestRefused("this node runs a version without these settings: upgrade it, or ask another one");
+  const std::string body = checked(answer);
+  if (session.output == Output::Json) {
+    session.out << body << "\n";
+    return;
+  }
+  const auto values = Poco::JSON::Parser().parse(body).extract<Poco::JSON::Object::Ptr>();
+  Table table({"SETTING", "VALUE"});
+  for (const ck_option& option : group.options) table.add({option.name, values->get(option.name).toString()});
+  session.out << table.text();
+}
+
+}  // namespace
+
+void changeClusterSettings(const Session& session, const std::vector<std::string>& arguments) {
+  settings(session, clusterSettings(), arguments);
+}
+
+void changeRebalanceSettings(const Session& session, const std::vector<std::string>& arguments) {
+  settings(session, rebalanceSettings(), arguments);
+}
+
+}  // namespace clusterkit::cli

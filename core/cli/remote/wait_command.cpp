@@ -1,0 +1,62 @@
+#include "cli/remote/wait_command.hpp"
+
+#include <Poco/JSON/Object.h>
+#include <Poco/JSON/Parser.h>
+
+#include <chrono>
+#include <iostream>
+#include <thread>
+
+#include "base/units.hpp"
+#include "http/client/refusal.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kPollPause = 100ms;
+constexpr const char* kLongest = "30s";
+
+struct Readiness {
+  bool ready;
+  std::string text;  // the node's answer, or why there is none
+};
+
+Readiness ask(http::HttpClient& client) {
+  try {
+    const http::ClientAnswer answer = client.get("/ready");
+    // Such a 503 has the body of a 200. One with an error comes from a node that has too many clients.
+    if (const auto refusal = http::refusalIn(answer); answer.status == 503 && refusal)
+      return {false, refusal->message};
+    if (answer.status != 503) return {true, checked(answer)};
+    const auto body = Poco::JSON::Parser().parse(answer.body).extract<Poco::JSON::Object::Ptr>();
+    return {false, body->optValue<std::string>("message", answer.body)};
+  } catch (const http::ClientError& error) {
+    return {false, error.what()};
+  }
+}
+
+}  // namespace
+
+void waitUntilReady(const Session& session, const std::vector<std::string>& arguments) {
+  const std::string longest = arguments.empty() ? kLongest : arguments[0];
+  const auto time = parseDuration(longest);
+  if (!time) throw UsageError("wait '" + longest + "': allowed is a time such as 30s or 2m");
+  const auto end = std::chrono::steady_clock::now() + *time;
+  session.client.setTimeouts({.connect = 2s, .answer = 2s, .whole = 2s});
+  for (;;) {
+    const Readiness now = ask(session.client);
+    if (now.ready) {
+      session.out << (session.output == Output::Json ? now.text : session.client.address() + " is ready")
+                  << "\n";
+      return;
+    }
+    if (std::chrono::steady_clock::now() + kPollPause > end)
+      throw RequestRefused(session.client.address() + " is not ready" +
+                           (*time == time->zero() ? "" : " after " + longest) + ": " + now.text);
+    std::this_thread::sleep_for(kPollPause);
+  }
+}
+
+}  // namespace clusterkit::cli

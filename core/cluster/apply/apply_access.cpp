@@ -1,0 +1,101 @@
+// Tokens are made and revoked, and access is closed and opened. While it is closed, no command takes the last token away
+// that could open it again.
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "cluster/apply/apply_step.hpp"
+#include "cluster/codec/collections.hpp"
+#include "cluster/model/access.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr std::size_t kMostTokens = 10'000;
+constexpr std::size_t kMostRules = 100;
+constexpr std::size_t kLongestName = 64;
+constexpr std::size_t kLongestCertificateName = 256;
+
+bool isNameCharacter(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
+}
+
+std::string faultOfName(std::string_view name) {
+  if (name.starts_with(kCertificateToken)) {
+    name.remove_prefix(kCertificateToken.size());
+    return !name.empty() && name.size() <= kLongestCertificateName && isUtf8(name)
+               ? ""
+               : "the name in a certificate must have 1 to 256 bytes of UTF-8";
+  }
+  const bool good =
+      !name.empty() && name.size() <= kLongestName && std::all_of(name.begin(), name.end(), isNameCharacter);
+  return good ? "" : "a token's name must have 1 to 64 of a-z, 0-9, '.', '_' and '-', not " + inQuotes(name);
+}
+
+Outcome change(ApplyStep& step, AccessTokens tokens) {
+  ClusterState& state = step.state;
+  if (state.accessClosed && administeredUntil(state.tokens, step.now) && !administeredUntil(tokens, step.now))
+    return refused(OutcomeCode::NoAdministrator,
+                   "access is closed, and no other token has the rule admin=write; make one first");
+  state.tokens = std::move(tokens);
+  return {OutcomeCode::Applied, {}, step.index.value, {}};
+}
+
+}  // namespace
+
+std::optional<WallTime> administeredUntil(const AccessTokens& tokens, WallTime now) {
+  std::optional<WallTime> last;
+  for (const auto& [name, token, hash, weight] : tokens) {
+    if (!token.administers() || token.expired(now)) continue;
+    const WallTime end = token.expiresAt == WallTime{} ? WallTime::max() : token.expiresAt;
+    last = std::max(last.value_or(end), end);
+  }
+  return last;
+}
+
+std::string faultOf(std::string_view name, const AccessToken& token) {
+  if (std::string fault = faultOfName(name); !fault.empty()) return fault;
+  const std::size_t hashBytes = name.starts_with(kCertificateToken) ? 0 : kSecretHashBytes;
+  if (token.secretHash.size() != hashBytes)
+    return "the hash of this token's secret must have " + std::to_string(hashBytes) + " bytes";
+  if (token.rules.empty() || token.rules.size() > kMostRules) return "a token must have 1 to 100 rules";
+  for (const AccessRule& rule : token.rules) {
+    if (rule.prefix.size() > kMaxKeyBytes || !isUtf8(rule.prefix))
+      return "the prefix of a rule must have 1 to 512 bytes of UTF-8";
+    if (!rule.prefix.empty() && rule.area != AccessArea::Values) return "only values have a prefix";
+  }
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const CreateToken& command) {
+  AccessToken token{command.secretHash, command.rules, step.now, {}, std::string(step.by)};
+  if (command.lifetime < Duration::zero() || command.lifetime > WallTime::max() - step.now)
+    return refused(OutcomeCode::InvalidArgument, "a token cannot end at that time");
+  if (command.lifetime > Duration::zero()) token.expiresAt = step.now + command.lifetime;
+  if (std::string fault = faultOf(command.token, token); !fault.empty())
+    return refused(OutcomeCode::InvalidArgument, std::move(fault));
+  AccessTokens tokens = step.state.tokens;
+  if (tokens.find(command.token) && !command.replace)
+    return refused(OutcomeCode::TokenExists, "there is a token " + inQuotes(command.token) + " already");
+  if (!put(tokens, step.seed(), command.token, std::move(token))) return change(step, std::move(tokens));
+  if (tokens.size() > kMostTokens)
+    return refused(OutcomeCode::QuotaExceeded,
+                   "there are 10000 tokens already; revoke those that nobody needs");
+  return change(step, std::move(tokens));
+}
+
+Outcome applyBody(ApplyStep& step, const RevokeToken& command) {
+  AccessTokens tokens = step.state.tokens;
+  if (!tokens.erase(command.token))
+    return refused(OutcomeCode::NotFound, "there is no token " + inQuotes(command.token));
+  return change(step, std::move(tokens));
+}
+
+Outcome applyBody(ApplyStep& step, const SetAccess& command) {
+  if (command.closed && !administeredUntil(step.state.tokens, step.now))
+    return refused(OutcomeCode::NoAdministrator,
+                   "no token has the rule admin=write, so nobody could open access again; make one first");
+  step.state.accessClosed = command.closed;
+  return {OutcomeCode::Applied, {}, step.index.value, {}};
+}
+
+}  // namespace clusterkit

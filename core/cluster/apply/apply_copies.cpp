@@ -1,0 +1,232 @@
+// Copies with `handoff = safe`: nodes go and come back, stores start and report, partitions move.
+#include "cluster/apply/apply_copies.hpp"
+
+#include <algorithm>
+
+#include "cluster/apply/apply_moves.hpp"
+#include "cluster/codec/collections.hpp"
+
+namespace clusterkit {
+
+CopyChanges::Change::Change(const ApplyStep& step, PartitionId partition)
+    : copies(step.state.copiesOf(partition)),
+      gathering(step.state, partition, copies, step.index),
+      oldPrimary(step.state.partitions->primaryOf(partition)) {}
+
+NodeId CopyChanges::idOf(MemberId member) const {
+  return member == gone_.first ? gone_.second : NodeId(step_.state.nodeIdOf(member));
+}
+
+void CopyChanges::commit() {
+  std::vector<OwnerChange> owners;
+  for (auto& [partition, change] : changes_) {
+    settle(partition, change);
+    owners.push_back({partition, change.copies.owners()});
+  }
+  setOwners(step_, std::move(owners), EpochRise::Always);  // rule NewEpoch
+  step_.nodesChanged = true;                               // health counts whole owners
+  for (const auto& [partition, change] : changes_) tell(partition, change);
+  completeIfDone(step_);
+}
+
+bool CopyChanges::giveUp(Change& change) {
+  const ClusterState& state = step_.state;
+  if (change.gathering.isServed()) return false;
+  if (tracksStores(state)) return change.gathering.giveUp();
+  const MemberId heir = change.copies.bestHeir([this](MemberId member) { return isUp(member); });
+  if (heir) change.copies.promote(heir, step_.index);
+  return static_cast<bool>(heir);
+}
+
+// A partition without owners has lost its last one with the operator's consent. A store that only fails is waited for,
+// and so is the first store after a restore, and a merge that can go on.
+bool CopyChanges::givesUpByItself(const Change& change) const {
+  const ClusterState& state = step_.state;
+  const auto lives = [&state](MemberId member) { return state.isLiveMember(member); };
+  const auto answers = [&state](MemberId member) { return storeAnswers(state, member); };
+  if (!change.oldPrimary && !change.gathering.isOpen()) return true;
+  if (state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote) return false;  // rule Last
+  if (change.gathering.isOpen()) return std::ranges::any_of(change.copies.owners(), answers);
+  if (const Owners sources = change.gathering.sources(); !sources.empty())
+    return !std::ranges::all_of(sources, answers);
+  return std::ranges::none_of(change.copies.whole(), lives);
+}
+
+void CopyChanges::settle(PartitionId partition, Change& change) {
+  const ClusterState& state = step_.state;
+  if (tracksStores(state)) change.gathering.settle();
+  if (givesUpByItself(change) && giveUp(change) && tracksStores(state)) change.gathering.settle();
+  change.released = change.gathering.dismissed();
+  change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
+  endHandoff(partition, change);
+  const auto hasStarted = [&state](MemberId member) { return storeAnswers(state, member); };
+  if (std::ranges::any_of(change.copies.whole(), hasStarted)) change.copies.setUnwritten(false);
+  save(partition, change);
+}
+
+void CopyChanges::save(PartitionId partition, const Change& change) {
+  ClusterState& state = step_.state;
+  const auto keep = [&](auto& collection, const auto& record) {
+    if (record)
+      put(collection, step_.seed(), *record);
+    else
+      collection.erase(BigEndianKey(partition));
+  };
+  keep(state.copies, change.copies.record(partition));
+  keep(state.gatherings, change.gathering.record());
+  const Owners& lacking = change.copies.whole().empty() ? change.copies.owners() : change.copies.whole();
+  if (change.copies.mayHaveLostWrites() && !lacking.empty())
+    put(state.unproven, step_.seed(), {partition, lacking});
+  else if (state.copies.find(BigEndianKey(partition)) == nullptr)
+    state.unproven.erase(BigEndianKey(partition));
+}
+
+// As soon as enough of those that stay are whole and up, the others are released.
+void CopyChanges::endHandoff(PartitionId partition, Change& change) {
+  ClusterState& state = step_.state;
+  const Handoff* found = state.findHandoff(partition);
+  if (found == nullptr) return;
+  Handoff handoff = *found;
+  handoff.waiting.clear();
+  for (const MemberId member : handoff.target)
+    if (!change.copies.isWhole(member) || !isUp(member)) handoff.waiting.push_back(member);
+  const std::size_t ready = handoff.target.size() - handoff.waiting.size();
+  const std::size_t wanted = std::min<std::size_t>(state.facts->replicationFactor, handoff.target.size());
+  if (ready < wanted) return putHandoff(step_, handoff);  // rule Release
+  const Owners released = difference(change.copies.owners(), handoff.target);
+  change.released.insert(change.released.end(), released.begin(), released.end());
+  change.copies.remove(released, step_.index);
+  change.copies.settle([this](MemberId member) { return isUp(member); }, handoff.target.front());
+  state.handoffs.erase(BigEndianKey(partition));
+  ++state.rebalance->partitionsMoved;
+}
+
+// A partition_change for each partition, so that whoever follows them knows its owners and its epoch.
+void CopyChanges::tell(PartitionId partition, const Change& change) {
+  const ClusterState& state = step_.state;
+  const Epoch epoch = state.partitions->epochOf(partition);
+  const NodeId before = idOf(change.oldPrimary), now = idOf(state.partitions->primaryOf(partition));
+  if (change.ready) step_.emit(PartitionReady{partition, idOf(change.ready), epoch});
+  const Owners sources = change.copies.whole().empty() ? change.gathering.sources() : change.copies.whole();
+  bool told = false;
+  for (const FillingOwner& copier : change.copies.filling()) {
+    if (copier.order != step_.index) continue;
+    step_.emit(PartitionChange{partition, copySources(state, sources, copier.member), idOf(copier.member),
+                               reason_, before, now, epoch});
+    told = true;
+  }
+  if (!told) emitOwners(step_, partition, before, reason_);
+  for (const MemberId member : change.released) step_.emit(PartitionReleased{partition, idOf(member), epoch});
+}
+
+void nodeWentAway(ApplyStep& step, MemberId member, const std::vector<OwnerChange>& promotions) {
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const PartitionId partition : ownedBy(step.state, member).all()) changes.of(partition).away(member);
+  for (const OwnerChange& promotion : promotions)
+    changes.prefer(promotion.partition, promotion.owners.front());
+  changes.commit();
+}
+
+void nodeCameBack(ApplyStep& step, MemberId member) {
+  CopyChanges changes(step, ChangeReason::Rejoin);
+  for (const PartitionId partition : ownedBy(step.state, member).all())
+    changes.of(partition).returned(member, StoredData::Complete, step.index);
+  changes.commit();
+}
+
+void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id) {
+  CopyChanges changes(step, ChangeReason::NodeRemoved);
+  changes.name(member, id);
+  for (const PartitionId partition : ownedBy(step.state, member).all()) {
+    PartitionCopies& copies = changes.of(partition);
+    const bool wasAwaited = copies.whole() == Owners{member} || copies.awaitedHeir() == member;
+    copies.remove({member}, step.index);
+    // The operator has given its last copy up.
+    if (wasAwaited && copies.whole().empty() && !copies.awaitedHeir()) changes.giveUp(partition);
+  }
+  changes.commit();
+}
+
+void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& changes) {
+  CopyChanges told(step, ChangeReason::Failover);
+  for (const OwnerChange& change : changes) {
+    const MemberId wanted = change.owners.front();
+    const bool can = step.state.holdsLiveCopy(wanted, change.partition);
+    if (can && wanted != step.state.partitions->primaryOf(change.partition))
+      told.prefer(change.partition, wanted);
+  }
+  told.commit();
+}
+
+void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
+  CopyChanges changes(step, ChangeReason::Rebalance);
+  for (const OwnerChange& move : moves) {
+    step.state.pendingMoves.erase(BigEndianKey(move.partition));
+    changes.of(move.partition).add(move.owners, step.index);
+    putHandoff(step, {move.partition, step.index, move.owners, move.owners, step.now});
+  }
+  changes.commit();
+}
+
+// Nobody knows who has what. The primary has served, so what it has counts, and the others copy it.
+void changeHandoffMode(ApplyStep& step, HandoffMode after) {
+  ClusterState& state = step.state;
+  state.copies = PersistentMap<CopiesRecord>(step.seed());
+  state.gatherings = PersistentMap<GatheringRecord>(step.seed());
+  state.stores = PersistentMap<StoreRecord>(step.seed());
+  if (after != HandoffMode::Safe) return;
+  CopyChanges changes(step, ChangeReason::HandoffMode);
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    const Owners owners = presentOwners(state, PartitionId(p));
+    if (owners.size() > 1) changes.of(PartitionId(p)).trustOnly({owners.front()}, step.index);
+  }
+  changes.commit();
+  if (tracksStores(state)) beginToTrackStores(step);
+}
+
+void promoteWhatWaits(ApplyStep& step) {
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const auto& entry : step.state.copies) {
+    const Owners& whole = entry.value.whole;
+    const bool waits =
+        std::none_of(whole.begin(), whole.end(), [&](MemberId m) { return step.state.isLiveMember(m); });
+    if (waits) changes.of(entry.value.partition);  // commit() does the rest
+  }
+  changes.commit();
+}
+
+Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
+  const ClusterState& state = step.state;
+  if (!state.partitions->contains(command.partition))
+    return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
+  std::vector<PartitionId> waiting;
+  for (std::uint32_t p = 0; isSafe(state) && p < state.partitions->partitionCount(); ++p) {
+    const PartitionId partition(p);
+    if (!command.all && partition != command.partition) continue;
+    if (CopyChanges(step, ChangeReason::Failover).giveUp(partition)) waiting.push_back(partition);
+  }
+  if (waiting.empty()) {
+    return refused(OutcomeCode::NotWaiting, (command.all ? "each partition" : toString(command.partition)) +
+                                                " has a primary, or no live owner that could become it");
+  }
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const PartitionId partition : waiting) changes.giveUp(partition);
+  changes.commit();
+  return {};
+}
+
+Outcome reportCopy(ApplyStep& step, const ReportPartitionReady& report) {
+  CopyChanges changes(step, ChangeReason::HandoffCompleted);
+  const bool known = step.state.partitions->contains(report.partition);
+  if (!known || !changes.of(report.partition).report(report.member, report.handoff)) {
+    return refused(OutcomeCode::NotWaiting,
+                   toString(report.partition) +
+                       " does not wait for this node, or `handoff` is not the order that "
+                       "told it to copy");
+  }
+  changes.reported(report.partition, report.member);
+  changes.commit();
+  return {};
+}
+
+}  // namespace clusterkit

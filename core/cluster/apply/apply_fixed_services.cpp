@@ -1,0 +1,66 @@
+// The services of the nodes' configurations: they come and go with the records of the nodes.
+#include <algorithm>
+
+#include "cluster/apply/apply_step.hpp"
+#include "cluster/model/services.hpp"
+
+namespace clusterkit {
+namespace {
+
+using Instances = std::map<std::string, ServiceInstance>;
+
+std::optional<ServiceChange::Kind> difference(const ServiceInstance& before, const ServiceInstance& after) {
+  if (before.spec != after.spec || before.node != after.node) return ServiceChange::Kind::Updated;
+  if (before.passing == after.passing) return std::nullopt;
+  return after.passing == Passing::Yes ? ServiceChange::Kind::Passing : ServiceChange::Kind::Failing;
+}
+
+// Below feature level 1 no services are stored, but events tell of them.
+void tellOfChanges(ApplyStep& step, const Instances& before, const Instances& after) {
+  for (const auto& [key, instance] : before)
+    if (!after.contains(key)) step.emit(ServiceChange{instance, ServiceChange::Kind::Deregistered});
+  for (const auto& [key, instance] : after) {
+    const auto old = before.find(key);
+    const auto kind =
+        old == before.end() ? ServiceChange::Kind::Registered : difference(old->second, instance);
+    if (kind) step.emit(ServiceChange{instance, *kind});
+  }
+}
+
+bool offers(const NodeRecord& node, std::string_view id) {
+  const auto& services = node.spec.services;
+  return std::any_of(services.begin(), services.end(),
+                     [id](const ServiceSpec& service) { return idOnNode(service) == id; });
+}
+
+void storeFixed(ApplyStep& step, const NodeId& node, const ServiceSpec& spec) {
+  ServiceRecord service = fixedService(node, spec);
+  const ServiceRecord* present = findService(step.state, node, service.spec.id);
+  if (present != nullptr && present->fixed) {
+    if (present->spec == service.spec) return;
+    service.checks = present->checks;
+  }
+  storeService(step, std::move(service));
+}
+
+}  // namespace
+
+void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeRecord& node) {
+  if (step.state.level == 0) return tellOfChanges(step, instancesOf(before), instancesOf(&node));
+  if (before != nullptr) {
+    // One that somebody has removed comes back with the next run of the node.
+    if (before->spec.boot == node.spec.boot && before->spec.services == node.spec.services) return;
+    for (const ServiceSpec& spec : before->spec.services) {
+      const ServicePointer* gone = step.state.services.find(keyOnNode(node.spec.id, idOnNode(spec)));
+      if (gone != nullptr && (*gone)->fixed && !offers(node, (*gone)->spec.id)) removeService(step, *gone);
+    }
+  }
+  for (const ServiceSpec& spec : node.spec.services) storeFixed(step, node.spec.id, spec);
+}
+
+void dropServices(ApplyStep& step, const NodeRecord& node) {
+  if (step.state.level == 0) return tellOfChanges(step, instancesOf(&node), {});
+  removeServicesOf(step, node.spec.id);
+}
+
+}  // namespace clusterkit

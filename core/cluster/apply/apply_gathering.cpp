@@ -1,0 +1,243 @@
+#include "cluster/apply/apply_gathering.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace clusterkit {
+namespace {
+
+bool canMerge(const ClusterState& state, MemberId member) {
+  const StoreRecord* store = state.findStore(member);
+  return state.isLiveMember(member) && store != nullptr && store->state == StoreState::Running &&
+         store->run != 0;
+}
+
+}  // namespace
+
+Gathering::Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies,
+                     LogIndex order)
+    : state_(state), copies_(copies), order_(order), record_{{partition, {}, {}}} {
+  if (const GatheringRecord* known = state.gatherings.find(BigEndianKey(partition))) record_ = *known;
+}
+
+std::optional<GatheringRecord> Gathering::record() const {
+  const bool isBlank = record_.phase == Phase::Settled && record_.offers.empty() && !record_.newest.cluster;
+  return isBlank ? std::nullopt : std::optional(record_);
+}
+
+bool Gathering::isWitness(std::string_view node) const {
+  return std::ranges::count(record_.newest.witnesses(), node) > 0;
+}
+
+bool Gathering::wasWhole(MemberId member) const {
+  return std::ranges::count(record_.newest.whole, state_.nodeIdOf(member)) > 0;
+}
+
+Offer* Gathering::find(MemberId member) {
+  const auto found = std::ranges::find(record_.offers, member, &Offer::member);
+  return found != record_.offers.end() ? &*found : nullptr;
+}
+
+bool Gathering::has(Worth worth) const {
+  return std::ranges::count(record_.offers, worth, &Offer::worth) > 0;
+}
+
+// An owner does not drop its data. A merge that is under way lacks this offer, and begins again.
+void Gathering::put(const Offer& offer) {
+  copies_.add({offer.member}, order_);  // rule Offer
+  if (Offer* known = find(offer.member))
+    *known = offer;
+  else
+    record_.offers.push_back(offer);
+  if (record_.phase == Phase::Merging && offer.worth != Worth::Spare) copies_.orderMerge({}, order_);
+}
+
+void Gathering::reopen(ClusterId before, Epoch epoch) {
+  PartitionMark newest{record_.newest.partition, before, epoch};
+  for (const MemberId member : copies_.whole()) newest.whole.emplace_back(state_.nodeIdOf(member));
+  for (const FillingOwner& copier : copies_.filling())
+    newest.filling.emplace_back(state_.nodeIdOf(copier.member));
+  copies_.trustNobody();  // rule Doubt
+  record_ = {isOpen() ? record_.newest : newest, Phase::Open};
+}
+
+void Gathering::awaitAdopted() {
+  const bool hasWrites = !copies_.isUnwritten();
+  for (const MemberId member : copies_.trustNobody())
+    if (hasWrites) put({member, Worth::Base});
+  if (!isOpen()) record_.newest = {record_.newest.partition, {}, {}};
+  record_.phase = Phase::Open;
+}
+
+bool Gathering::isCovered(const PartitionMark& mark) const {
+  const auto upTo = [&mark](ClusterId cluster, Epoch epoch) {
+    return mark.cluster == cluster && mark.epoch <= epoch;
+  };
+  return upTo(state_.facts->id, state_.partitions->epochOf(mark.partition)) ||
+         upTo(record_.newest.cluster, record_.newest.epoch);
+}
+
+bool Gathering::isServed() const {
+  return std::ranges::any_of(copies_.whole(), [this](MemberId member) { return state_.canServe(member); });
+}
+
+void Gathering::started(MemberId member, StoredData data, const PartitionMark* mark) {
+  const bool hasData = mark != nullptr && mark->hasData();
+  const bool complete = hasData && data == StoredData::Complete && mark->holding == Holding::Complete;
+  if (Offer* known = find(member); known != nullptr && known->worth == Worth::Base) {
+    const bool isSameStore = state_.findNode(member)->storeStart || complete;
+    if (data == StoredData::Complete && isSameStore) return;
+    known->worth = Worth::Extra;
+  }
+  if (isOpen()) {
+    std::erase_if(record_.offers, [member](const Offer& offer) { return offer.member == member; });
+    if (mark != nullptr && mark->epoch > record_.newest.epoch) record_.newest = *mark;
+    if (hasData) put({member, Worth::Unjudged, mark->cluster, mark->epoch, complete});
+  } else if (hasData && !isCovered(*mark)) {
+    offerExtra(member, *mark);  // rule Late
+  } else if (hasData && find(member) == nullptr && !copies_.isWhole(member) && !isServed()) {
+    put({member, Worth::Spare, mark->cluster, mark->epoch});
+  }
+}
+
+void Gathering::offerExtra(MemberId member, const PartitionMark& mark) {
+  put({member, Worth::Extra, mark.cluster, mark.epoch});
+}
+
+void Gathering::offerUnmarked(MemberId member) {
+  if (isOpen() && find(member) == nullptr) put({member});
+}
+
+void Gathering::replace(MemberId old, MemberId member) {
+  if (Offer* offer = find(old)) offer->member = member;
+}
+
+// --- The stores have reported ---
+
+bool Gathering::isIntact(const Offer& offer) const {
+  return offer.complete && offer.cluster == record_.newest.cluster &&
+         isWitness(state_.nodeIdOf(offer.member));
+}
+
+// Where an owner of the newest mark has lost its data, a newer mark may have gone with it: then every store is heard.
+void Gathering::judge() {
+  const std::vector<NodeId> witnesses = record_.newest.witnesses();  // rule Witness
+  const auto reported = [this](const NodeId& node) { return hasReported(state_, node); };
+  std::size_t intact = 0;
+  std::optional<Epoch> latest;  // of the intact whole owners' own marks
+  for (const Offer& offer : record_.offers) {
+    intact += isIntact(offer) ? 1 : 0;
+    if (isIntact(offer) && wasWhole(offer.member)) latest = std::max(latest.value_or(Epoch()), offer.epoch);
+  }
+  const bool hasWhole = latest && std::ranges::all_of(witnesses, reported);
+  const bool isProven = hasWhole && intact == witnesses.size(), hasOwnWrites = has(Worth::Base);
+  if (!isProven && !((hasWhole || hasOwnWrites) && awaitedStores(state_).empty())) return;
+  for (Offer& offer : record_.offers) {
+    if (offer.worth == Worth::Base) continue;
+    const bool isCovered = offer.cluster ? offer.cluster == record_.newest.cluster : isProven;
+    const bool isBase = isIntact(offer) && wasWhole(offer.member) && offer.epoch == latest;
+    offer.worth = hasOwnWrites || !isCovered ? Worth::Extra : isBase ? Worth::Base : Worth::Spare;
+  }
+  if (!hasWhole) record_.newest = {record_.newest.partition, {}, {}};
+  record_.phase = Phase::Merging;
+  if (state_.findHandoff(record_.newest.partition) != nullptr) return;  // that decides who stays
+  for (const MemberId owner : copies_.owners())
+    if (find(owner) == nullptr && hasReported(state_, state_.nodeIdOf(owner))) dismissed_.push_back(owner);
+  copies_.remove(dismissed_, order_);
+}
+
+// --- Merging ---
+
+// Of those that can, the one that has least to copy.
+MemberId Gathering::merger() const {
+  const auto rank = [this](const Offer& offer) {
+    return std::tuple(offer.worth != Worth::Spare && canMerge(state_, offer.member),
+                      offer.worth == Worth::Base, offer.epoch);
+  };
+  const auto best = std::ranges::max_element(record_.offers, {}, rank);
+  return best != record_.offers.end() && std::get<0>(rank(*best)) ? best->member : MemberId();
+}
+
+void Gathering::merge() {
+  const Owners all = sources();
+  if (all.empty() || (!record_.givenUp && !has(Worth::Base))) {
+    record_.phase = Phase::Settled;  // only the operator can go on
+    record_.newest = {record_.newest.partition, {}, {}};
+    record_.givenUp = false;
+    return copies_.orderMerge({}, order_);
+  }
+  const auto reported = [this](MemberId member) { return hasReported(state_, state_.nodeIdOf(member)); };
+  if ((all.size() == 1 || !has(Worth::Extra)) && std::ranges::all_of(all, reported)) return finish(all);
+  const auto answers = [this](MemberId member) { return storeAnswers(state_, member); };
+  if (!std::ranges::all_of(all, answers)) return copies_.orderMerge({}, order_);
+  if (copies_.filling().empty() || !canMerge(state_, copies_.filling().front().member))
+    copies_.orderMerge(merger(), order_);
+}
+
+void Gathering::finish(const Owners& whole) {
+  copies_.trustOnly(whole, order_);
+  if (record_.givenUp) copies_.admitLoss();
+  record_ = {record_.newest};
+}
+
+void Gathering::settle() {
+  std::erase_if(record_.offers, [this](const Offer& offer) { return !copies_.owns(offer.member); });
+  if (!copies_.whole().empty()) {
+    const auto isSpareAndWhole = [this](const Offer& o) {
+      return o.worth == Worth::Spare && copies_.isWhole(o.member);
+    };
+    std::erase_if(record_.offers, isSpareAndWhole);
+    if (record_.phase == Phase::Merging) return finish(Owners(copies_.whole()));  // the merge was reported
+    if (!has(Worth::Extra)) {
+      if (isServed()) record_.offers.clear();
+      return;
+    }
+    const Owners whole = copies_.trustNobody();
+    for (const MemberId member : whole)
+      if (find(member) == nullptr || whole.size() == 1) put({member, Worth::Base});
+    record_.phase = Phase::Merging;
+  }
+  if (isOpen()) judge();
+  if (record_.phase == Phase::Merging) merge();
+}
+
+// --- Giving up ---
+
+// Where nobody can merge: the owner that is known to miss least.
+MemberId Gathering::heir() const {
+  const auto works = [this](MemberId member) { return storeWorks(state_, member); };
+  if (const MemberId best = copies_.bestHeir(works)) return best;
+  const auto rank = [&](MemberId owner) {
+    const auto offer = std::ranges::find(record_.offers, owner, &Offer::member);
+    const Offer known = offer != record_.offers.end() ? *offer : Offer{};
+    return std::tuple(works(owner), storeAnswers(state_, owner), known.worth == Worth::Base, wasWhole(owner),
+                      known.epoch, known.member == owner);
+  };
+  const auto best = std::ranges::max_element(copies_.owners(), {}, rank);
+  return best != copies_.owners().end() && works(*best) ? *best : MemberId();
+}
+
+bool Gathering::giveUp() {
+  const MemberId best = heir();
+  Owners sources = copies_.owners();
+  std::erase_if(sources, [this](MemberId owner) { return !storeAnswers(state_, owner); });
+  const auto offered = [this](MemberId owner) { return find(owner) != nullptr; };
+  const auto merges = [this](MemberId owner) { return canMerge(state_, owner); };
+  const bool isScattered = std::ranges::any_of(sources, offered) ||
+                           !copies_.bestHeir([this](MemberId owner) { return storeWorks(state_, owner); });
+  const bool isMerged = isScattered && sources.size() > 1 && std::ranges::any_of(sources, merges);
+  if (!isMerged && !best) return false;
+  record_ = {{record_.newest.partition, {}, {}}};
+  if (!isMerged) {
+    copies_.promote(best, order_);
+    return true;
+  }
+  copies_.trustNobody();
+  for (const MemberId source : sources)
+    put({source, source == best ? Worth::Base : Worth::Extra});  // rule Merge
+  record_.phase = Phase::Merging;
+  record_.givenUp = true;
+  return true;
+}
+
+}  // namespace clusterkit

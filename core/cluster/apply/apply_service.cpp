@@ -1,0 +1,289 @@
+// Services are registered, changed and removed at run time, and their checks tell how they are.
+#include <algorithm>
+
+#include "base/utf8.hpp"
+#include "cluster/apply/apply_locks.hpp"
+#include "cluster/codec/collections.hpp"
+#include "cluster/model/services.hpp"
+
+namespace clusterkit {
+namespace {
+
+ServiceChange::Kind kindOf(CheckStatus status) {
+  switch (status) {
+    case CheckStatus::Passing: return ServiceChange::Kind::Passing;
+    case CheckStatus::Warning: return ServiceChange::Kind::Warning;
+    case CheckStatus::Critical: break;
+  }
+  return ServiceChange::Kind::Failing;
+}
+
+void tell(ApplyStep& step, const ServiceRecord& service, ServiceChange::Kind kind, CheckStatus status) {
+  ServiceChange change;
+  change.spec = service.spec;
+  // Hooks know a service of the configuration by the id of its node.
+  if (service.fixed && service.spec.id == service.spec.service) change.spec.id = service.node;
+  change.node = service.node;
+  change.passing = status == CheckStatus::Passing ? Passing::Yes : Passing::No;
+  change.warning = status == CheckStatus::Warning;
+  change.kind = kind;
+  step.emit(std::move(change));
+}
+
+CheckStatus statusOf(const ApplyStep& step, const ServiceRecord& service) {
+  return worst(conditionOf(step.state, service.node), checkedStatus(service));
+}
+
+void markChanged(ApplyStep& step, const std::string& service) {
+  step.state.serviceIndex.changedAt.set(service, step.index, 0);
+}
+
+void markListed(ApplyStep& step, const std::string& service) {
+  ServiceIndex& index = step.state.serviceIndex;
+  index.listedAt = step.index;
+  const std::string prefix = serviceKey(service, "");
+  const auto instance = index.byName.from(prefix);
+  if (instance && instance->key.starts_with(prefix)) return markChanged(step, service);
+  index.changedAt.erase(service);
+  index.vanishedAt = step.index;
+}
+
+// Tells nobody.
+ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceRecord service) {
+  ClusterState& state = step.state;
+  service.createdAt = before != nullptr ? before->createdAt : step.index;
+  service.changedAt = state.serviceIndex.checkedAt = step.index;
+  const auto record = std::make_shared<const ServiceRecord>(std::move(service));
+  if (before != nullptr) dropFromIndex(state.serviceIndex, *before);
+  put(state.services, step.seed(), record);
+  addToIndex(state.serviceIndex, record);
+  return record;
+}
+
+// Of the services of a node, when its own condition is not what it was.
+void tellOfCondition(ApplyStep& step, const NodeId& node, CheckStatus before, CheckStatus after) {
+  if (before == after) return;
+  const std::string prefix = keyOnNode(node, "");
+  for (auto at = step.state.services.from(prefix); at && at->key.starts_with(prefix); ++at) {
+    const ServiceRecord& service = *at->value;
+    if (service.ofNode()) continue;
+    markChanged(step, service.spec.service);
+    const CheckStatus own = checkedStatus(service);
+    if (worst(own, before) != worst(own, after))
+      tell(step, service, kindOf(worst(own, after)), worst(own, after));
+  }
+}
+
+// Sessions end with a check that fails, or is there no more.
+void endSessions(ApplyStep& step, const ServiceRecord& before, const ServiceRecord* after) {
+  for (const ServiceCheck& check : before.checks) {
+    const auto lasts = [&check](const ServiceCheck& now) {
+      return now.spec.id == check.spec.id && now.status != CheckStatus::Critical;
+    };
+    if (after == nullptr || std::none_of(after->checks.begin(), after->checks.end(), lasts))
+      failedCheck(step, before.node, check.spec.id);
+  }
+}
+
+void keepStatuses(ServiceRecord& service, const ServiceRecord& before) {
+  for (ServiceCheck& check : service.checks)
+    for (const ServiceCheck& old : before.checks)
+      if (old.spec == check.spec) check = old;
+}
+
+ServiceRecord withAttachedChecks(const ClusterState& state, ServiceRecord service) {
+  if (const ServiceRecord* present = findService(state, service.node, service.spec.id))
+    for (const ServiceCheck& check : present->checks)
+      if (check.spec.attached && !hasCheck(service, check.spec.id)) attachCheck(service, check);
+  return service;
+}
+
+// Why the service cannot be stored beside the others; none: it can.
+std::optional<Outcome> conflict(const ClusterState& state, const ServiceRecord& service,
+                                const ServiceRecord* present, const ServiceRecord* externalNode) {
+  if (service.external == (state.findNode(service.node) != nullptr))
+    return refused(service.external ? OutcomeCode::DuplicateNode : OutcomeCode::NotFound,
+                   service.external ? "node " + service.node + " is a member of the cluster"
+                                    : "there is no node " + service.node);
+  const bool hasNode = externalNode != nullptr && externalNode->node == service.node;
+  if (service.external && !service.ofNode() && !hasNode && findService(state, service.node, "") == nullptr)
+    return refused(OutcomeCode::NotFound, "there is no node " + service.node);
+  if (present != nullptr && present->fixed && !service.fixed)
+    return refused(OutcomeCode::NameTaken, "service " + service.spec.id +
+                                               " is in the configuration of node " + service.node +
+                                               ": change it there");
+  for (const ServiceCheck& check : service.checks) {
+    const bool ofEveryNode =
+        !service.external && (check.spec.id == kNodeCheck || check.spec.id == "serfHealth");
+    const bool besideIt = hasNode && externalNode != &service && hasCheck(*externalNode, check.spec.id);
+    if (ofEveryNode || besideIt)
+      return refused(OutcomeCode::NameTaken,
+                     "check " + check.spec.id + " on node " + service.node + " belongs to the node");
+    const std::string* owner = state.serviceIndex.byCheck.find(keyOnNode(service.node, check.spec.id));
+    if (owner != nullptr && *owner != service.spec.id)
+      return refused(OutcomeCode::NameTaken, "check " + check.spec.id + " on node " + service.node +
+                                                 " belongs to " +
+                                                 (owner->empty() ? "the node" : "service " + *owner));
+  }
+  if (present == nullptr && state.services.size() >= kMaxServices)
+    return refused(OutcomeCode::QuotaExceeded, "a cluster may have 100000 services");
+  return std::nullopt;
+}
+
+Outcome appliedAt(LogIndex version) { return {OutcomeCode::Applied, {}, version.value, {}}; }
+
+void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Change& change) {
+  const ServiceCheck* present = findCheck(step.state, node, change.check);
+  if (present == nullptr) return;
+  const bool explains = present->output.empty() && !change.output.empty();
+  if (present->status == change.status && !explains) return;
+  ServiceRecord service =
+      *findService(step.state, node, *step.state.serviceIndex.byCheck.find(keyOnNode(node, change.check)));
+  for (ServiceCheck& check : service.checks)
+    if (check.spec.id == change.check) check = {check.spec, change.status, change.output, step.index};
+  storeService(step, std::move(service));
+}
+
+// `node`: the record of its external node that comes with it; null: none does.
+std::optional<Outcome> whyNotStore(const ClusterState& state, const ServiceRecord& service,
+                                   const ServiceRecord* node) {
+  if (std::string fault = checkService(service); !fault.empty())
+    return refused(OutcomeCode::InvalidArgument, std::move(fault));
+  std::size_t said = 0;  // has a limit of its own, and must not stand in the way of a maintenance
+  for (const ServiceCheck& check : service.checks) said += check.output.size();
+  if (fields::TableOf<ServiceRecord>::size(service) - said > kMaxServiceBytes)
+    return refused(OutcomeCode::InvalidArgument, "service " + service.spec.id + " has more than 64 KiB");
+  return conflict(state, service, findService(state, service.node, service.spec.id), node);
+}
+
+// Nobody but who registers it knows how the checks of an external node are.
+bool tellsNothingNew(const ServiceRecord& present, const ServiceRecord& service) {
+  const auto sameStatus = [](const ServiceCheck& a, const ServiceCheck& b) {
+    return a.status == b.status && a.output == b.output;
+  };
+  return sameDefinition(present, service) &&
+         (!service.external || std::equal(present.checks.begin(), present.checks.end(),
+                                          service.checks.begin(), service.checks.end(), sameStatus));
+}
+
+// Returns the index of its last change.
+LogIndex take(ApplyStep& step, ServiceRecord service) {
+  const ServiceRecord* present = findService(step.state, service.node, service.spec.id);
+  if (present != nullptr && tellsNothingNew(*present, service)) return present->changedAt;
+  for (ServiceCheck& check : service.checks) check.changedAt = step.index;
+  if (present != nullptr && !service.external) keepStatuses(service, *present);
+  const NodeId node = service.node;
+  const CheckStatus condition = conditionOf(step.state, node);
+  storeService(step, std::move(service));
+  nodeConditionChanged(step, node, condition);
+  return step.index;
+}
+
+}  // namespace
+
+void nodeConditionChanged(ApplyStep& step, const NodeId& node, CheckStatus before) {
+  tellOfCondition(step, node, before, conditionOf(step.state, node));
+}
+
+void markServicesOf(ApplyStep& step, const NodeId& node) {
+  const std::string prefix = keyOnNode(node, "");
+  for (auto at = step.state.services.after(prefix); at && at->key.starts_with(prefix); ++at)
+    markChanged(step, at->value->spec.service);
+}
+
+void storeService(ApplyStep& step, ServiceRecord service) {
+  const auto* known = step.state.services.find(keyOnNode(service.node, service.spec.id));
+  const ServicePointer before = known != nullptr ? *known : nullptr;
+  const CheckStatus statusBefore = before ? statusOf(step, *before) : CheckStatus::Critical;
+  const ServicePointer record = putService(step, before.get(), std::move(service));
+  if (before) endSessions(step, *before, record.get());
+  if (record->external && record->ofNode()) step.state.serviceIndex.listedAt = step.index;
+  if (record->ofNode())
+    return markServicesOf(step, record->node);  // their readers see the node and its checks
+  const CheckStatus status = statusOf(step, *record);
+  if (!before || looksOther(*before, *record)) {
+    if (before && before->spec.service != record->spec.service) markListed(step, before->spec.service);
+    markListed(step, record->spec.service);
+    return tell(step, *record, before ? ServiceChange::Kind::Updated : ServiceChange::Kind::Registered,
+                status);
+  }
+  markChanged(step, record->spec.service);
+  if (status != statusBefore) tell(step, *record, kindOf(status), status);
+}
+
+void removeService(ApplyStep& step, ServicePointer service) {
+  ClusterState& state = step.state;
+  const CheckStatus status = statusOf(step, *service);
+  dropFromIndex(state.serviceIndex, *service);
+  state.services.erase(keyOf(service));
+  state.serviceIndex.checkedAt = step.index;
+  endSessions(step, *service, nullptr);
+  if (service->external) state.serviceIndex.listedAt = step.index;
+  if (service->ofNode()) return markServicesOf(step, service->node);
+  markListed(step, service->spec.service);
+  tell(step, *service, ServiceChange::Kind::Deregistered, status);
+}
+
+void removeServicesOf(ApplyStep& step, const NodeId& node) {
+  const std::string prefix = keyOnNode(node, "");
+  for (auto next = step.state.services.from(prefix); next && next->key.starts_with(prefix);
+       next = step.state.services.from(prefix))
+    removeService(step, next->value);
+}
+
+void storeServicesOfNodes(ApplyStep& step) {
+  for (const auto& node : step.state.nodes) {
+    for (const ServiceSpec& spec : node.value->spec.services) {
+      if (findService(step.state, node.key, idOnNode(spec)) != nullptr) continue;
+      const ServicePointer record = putService(step, nullptr, fixedService(node.key, spec));
+      markListed(step, record->spec.service);
+    }
+  }
+}
+
+Outcome applyBody(ApplyStep& step, const RegisterService& command) {
+  const ServiceRecord service =
+      command.expected ? command.service : withAttachedChecks(step.state, command.service);
+  std::optional<ServiceRecord> externalNode;
+  if (command.externalNode) externalNode = withAttachedChecks(step.state, *command.externalNode);
+  const ServiceRecord* node = externalNode ? &*externalNode : nullptr;
+  if (node != nullptr)
+    if (auto refusal = whyNotStore(step.state, *node, nullptr)) return *std::move(refusal);
+  if (auto refusal = whyNotStore(step.state, service, node)) return *std::move(refusal);
+  const ServiceRecord* present = findService(step.state, service.node, service.spec.id);
+  const std::uint64_t version = present ? present->changedAt.value : 0;
+  if (command.expected.value_or(version) != version)
+    return refused(OutcomeCode::VersionConflict, "service " + service.spec.id + " has changed meanwhile",
+                   version);
+  if (node != nullptr) take(step, *node);
+  return appliedAt(take(step, service));
+}
+
+Outcome applyBody(ApplyStep& step, const DeregisterService& command) {
+  const ServicePointer* known = step.state.services.find(keyOnNode(command.node, command.id));
+  if (known == nullptr)
+    return refused(OutcomeCode::NotFound, "node " + command.node + " has no service " + command.id);
+  if (const ServicePointer own = *known; own->external && own->ofNode()) {
+    removeServicesOf(step, command.node);
+    return appliedAt(step.index);
+  }
+  const CheckStatus condition = conditionOf(step.state, command.node);
+  removeService(step, *known);
+  nodeConditionChanged(step, command.node, condition);
+  return appliedAt(step.index);
+}
+
+Outcome applyBody(ApplyStep& step, const SetCheckStatuses& command) {
+  if (command.changes.size() > kMaxStatusChanges)
+    return refused(OutcomeCode::InvalidArgument, "more than 1000 changes of checks in one command");
+  for (const SetCheckStatuses::Change& one : command.changes)
+    if (one.output.size() > kMaxCheckOutput || !isUtf8(one.output))
+      return refused(OutcomeCode::InvalidArgument,
+                     "check " + one.check + " has said more than 4 KiB, or no UTF-8");
+  const CheckStatus condition = conditionOf(step.state, command.node);
+  for (const SetCheckStatuses::Change& one : command.changes) takeStatus(step, command.node, one);
+  nodeConditionChanged(step, command.node, condition);
+  return appliedAt(step.index);
+}
+
+}  // namespace clusterkit

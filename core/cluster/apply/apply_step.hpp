@@ -1,0 +1,179 @@
+// One command being applied: what all kinds of commands share. Internal to apply.
+//
+// Every command first checks all its conditions and then changes the state, so a refused command leaves no
+// trace.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/term.hpp"
+#include "cluster/apply/audit_view.hpp"
+#include "cluster/model/command.hpp"
+#include "cluster/model/event.hpp"
+#include "cluster/model/outcome.hpp"
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+
+struct ApplyStep {
+  ClusterState& state;
+  LogIndex index;
+  Term term;
+  WallTime now{};                  // the command's stamp, never below an earlier one
+  std::vector<EventBody>& events;  // in order; numbered at the end of the step
+  bool nodesChanged = false;       // health has to be computed anew
+  std::string_view by = {};        // who asked for the command
+
+  HashSeed seed() const { return state.facts->seed; }
+  void emit(EventBody event) { events.push_back(std::move(event)); }
+};
+
+inline Outcome refused(OutcomeCode code, std::string message, std::uint64_t version = 0) {
+  return {code, {}, version, std::move(message)};
+}
+
+// --- Nodes (apply_nodes.cpp) ---
+
+// Stores the record under both keys, keeps the services in step and tells of their changes.
+void putNode(ApplyStep& step, std::shared_ptr<const NodeRecord> node);
+// Forgets the record and its services; owners are not touched.
+void dropNode(ApplyStep& step, const NodeRecord& node);
+void putDeparted(ApplyStep& step, const DepartedNode& node);
+// Empty, or why such a node cannot be stored.
+std::string checkNodeSpec(const ClusterState& state, const NodeSpec& spec);
+// A sign of life is never in the future and never goes back.
+WallTime laterSeen(const ApplyStep& step, WallTime known, WallTime told);
+// The node's last sign of life, given what the leader told; told nothing, a node that nobody suspected was
+// seen just now.
+WallTime lastSign(const ApplyStep& step, const NodeRecord& node, WallTime told);
+
+// Takes a node out for good and tells of it: tombstone, owners, moves. (apply_status.cpp)
+void takeOut(ApplyStep& step, std::shared_ptr<const NodeRecord> node, LeaveReason reason);
+
+struct OwnedPartitions {
+  std::vector<PartitionId> asPrimary, asReplica;
+  std::vector<PartitionId> all() const;  // ascending
+};
+OwnedPartitions ownedBy(const ClusterState& state, MemberId member);
+
+// --- Services (apply_fixed_services.cpp, apply_service.cpp) ---
+
+// The services that a node's configuration names now are those of `node`, and before were those of `before` (null: none).
+void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeRecord& node);
+// A node goes, and all its services with it.
+void dropServices(ApplyStep& step, const NodeRecord& node);
+// The node's own condition was another one before this step: its services may pass or fail because of that.
+void nodeConditionChanged(ApplyStep& step, const NodeId& node, CheckStatus before);
+// Readers of the services of a node are to look again: it has another address, say.
+void markServicesOf(ApplyStep& step, const NodeId& node);
+// Stores the record and tells of what has changed; removes it, and tells of that.
+void storeService(ApplyStep& step, ServiceRecord service);
+void removeService(ApplyStep& step, ServicePointer service);
+void removeServicesOf(ApplyStep& step, const NodeId& node);
+// Those of all configurations: from feature level 1 on they are stored. They have been told of before.
+void storeServicesOfNodes(ApplyStep& step);
+// The services of a node that a recovery takes out come back with it. (apply_parked_services.cpp)
+void parkServices(ApplyStep& step, const NodeId& node);
+void unparkServices(ApplyStep& step, const NodeId& node);
+std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId& node);
+
+// --- Values (apply_values.cpp) ---
+
+// Deletes one that is there, with its lock, and tells of it.
+void eraseValue(ApplyStep& step, const std::string& key);
+// Why there can be no value under this key; none: there can.
+std::optional<Outcome> badKey(std::string_view key);
+// Why a value that had one weight cannot have the other; none: it can.
+std::optional<Outcome> overQuota(const ClusterState& state, std::uint64_t before, std::uint64_t weight);
+
+// --- Values of Consul's clients (apply_consul_values.cpp) ---
+
+void eraseConsulValue(ApplyStep& step, const std::string& key);
+// Another session holds it, or none: who waits for a change of it is to look.
+void touchConsulValue(ApplyStep& step, const std::string& key);
+
+// --- Partitions (apply_partitions.cpp) ---
+
+// Changes owners and epochs, and the health that follows from them. Tells nobody.
+void setOwners(ApplyStep& step, std::vector<OwnerChange> changes,
+               EpochRise rise = EpochRise::WhereOwnersDiffer);
+// Takes the member (whose node had this id) out of every owner list and tells of it.
+void stripOwner(ApplyStep& step, MemberId member, const NodeId& id);
+// A node is back and may lack something, with handoff = immediate: the other live owners of its partitions come before
+// it, and it is told to copy from them.
+void serveAfterOthers(ApplyStep& step, MemberId member);
+// Tells of owners that have changed without anything to copy.
+void emitOwners(ApplyStep& step, PartitionId partition, NodeId oldPrimary, ChangeReason reason);
+// Why these reorderings cannot be made; empty when they can. `gone` counts as not live.
+std::string checkPromotions(const ClusterState& state, const std::vector<OwnerChange>& changes,
+                            MemberId gone);
+void promote(ApplyStep& step, const std::vector<OwnerChange>& changes);
+// The partitions that this member owns and no other live node holds; ascending.
+std::vector<PartitionId> lastCopiesAt(const ClusterState& state, MemberId member);
+// Live holders, in the order of `owners`; without `copyTo` unless only that is left.
+std::vector<NodeId> copySources(const ClusterState& state, const Owners& owners, MemberId copyTo);
+std::string listPartitions(
+    const std::vector<PartitionId>& partitions);  // "partition-1, partition-2 and 5 more"
+
+// --- Rebalance (apply_moves.cpp) ---
+
+// Ends the moves that can no longer succeed because the member is not live any more or is gone.
+void dropMovesTo(ApplyStep& step, MemberId member);
+// Tells of the end once nothing is pending and no hand-over runs.
+void completeIfDone(ApplyStep& step);
+// These settings of rebalancing count from now on; they were checked. (apply_policy.cpp)
+void setPolicy(ApplyStep& step, RebalancePolicy policy);
+// The cluster has another mode from now on. No rebalance is under way, unless there was no policy yet and its mode
+// is the new one. (apply_copies.cpp)
+void changeHandoffMode(ApplyStep& step, HandoffMode after);
+// `no_whole_owner = promote` counts for partitions that wait already.
+void promoteWhatWaits(ApplyStep& step);
+
+// --- The commands ---
+
+Outcome applyBody(ApplyStep& step, const CreateCluster& command);
+Outcome applyBody(ApplyStep& step, const AddNode& command);
+Outcome applyBody(ApplyStep& step, const RejoinNode& command);
+Outcome applyBody(ApplyStep& step, const UpdateNode& command);
+Outcome applyBody(ApplyStep& step, const SetNodeStatus& command);
+Outcome applyBody(ApplyStep& step, const DrainNode& command);
+Outcome applyBody(ApplyStep& step, const UndrainNode& command);
+Outcome applyBody(ApplyStep& step, const RemoveNode& command);
+Outcome applyBody(ApplyStep& step, const AnnounceLeader& command);
+Outcome applyBody(ApplyStep& step, const StartRebalance& command);
+Outcome applyBody(ApplyStep& step, const BeginMoves& command);
+Outcome applyBody(ApplyStep& step, const FinishHandoffs& command);
+Outcome applyBody(ApplyStep& step, const ReportPartitionReady& command);
+Outcome applyBody(ApplyStep& step, const ControlRebalance& command);
+Outcome applyBody(ApplyStep& step, const PromoteReplicas& command);
+Outcome applyBody(ApplyStep& step, const SetValue& command);
+Outcome applyBody(ApplyStep& step, const DeleteValue& command);
+Outcome applyBody(ApplyStep& step, const SetSinkCursor& command);
+Outcome applyBody(ApplyStep& step, const RecoverCluster& command);
+Outcome applyBody(ApplyStep& step, const RaiseLevel& command);
+Outcome applyBody(ApplyStep& step, const StartStore& command);
+Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command);
+Outcome applyBody(ApplyStep& step, const TransferLeadership& command);
+
+// --- Audit (apply_audit.cpp) ---
+
+// What the command is about, as it is now; nothing for what no operator does.
+std::optional<AuditView> auditView(const ClusterState& state, const CommandBody& command);
+// Tells what the applied command has changed, before the events that follow from it.
+void tellAdminAction(ApplyStep& step, const CommandBody& command, const AuditView& before);
+
+// --- Idempotency (apply_idempotency.cpp) ---
+
+// The outcome of a request that is known or must not be applied; none: apply it.
+std::optional<Outcome> findRepeated(const ClusterState& state, const Idempotency& request,
+                                    std::uint64_t digest);
+void rememberOutcome(ApplyStep& step, const Idempotency& request, std::uint64_t digest,
+                     const Outcome& outcome);
+// Those that are beyond `idempotencyRetain`; many at once would hold the cluster up.
+void forgetOutcomes(ApplyStep& step);
+
+}  // namespace clusterkit

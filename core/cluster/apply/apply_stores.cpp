@@ -1,0 +1,125 @@
+// Stores fail and fall behind; their nodes are replaced, removed and forgotten.
+#include <algorithm>
+
+#include "cluster/apply/apply_copies.hpp"
+#include "cluster/codec/collections.hpp"
+
+namespace clusterkit {
+namespace {
+
+void await(ApplyStep& step, const NodeId& node) {
+  put(step.state.stores, step.seed(), StoreRecord{node, StoreState::Awaited});
+}
+
+bool mayHaveData(const ClusterState& state, const NodeRecord& node) {
+  return node.spec.weight > 0 || node.storeStart || state.partitions->ownsAny(node.spec.member);
+}
+
+}  // namespace
+
+void beginToTrackStores(ApplyStep& step) {
+  ClusterState& state = step.state;
+  for (const auto& node : state.nodes)
+    if (node.value->storeStart) put(state.stores, step.seed(), StoreRecord{node.key});
+  state.topologyIndex = step.index;
+  if (!state.stores.empty()) return;
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    PartitionCopies copies = state.copiesOf(PartitionId(p));
+    if (copies.whole().size() != 1 || state.unproven.find(BigEndianKey(PartitionId(p)))) continue;
+    copies.setUnwritten(true);
+    put(state.copies, step.seed(), *copies.record(PartitionId(p)));
+  }
+}
+
+void storeChangesMember(ApplyStep& step, MemberId old, const NodeSpec& node) {
+  if (step.state.stores.find(node.id) != nullptr) await(step, node.id);
+  CopyChanges changes(step, ChangeReason::Rejoin);
+  changes.name(old, node.id);
+  for (const PartitionId partition : ownedBy(step.state, old).all()) {
+    changes.of(partition).replace(old, node.member, step.index);
+    changes.gatheringOf(partition).replace(old, node.member);
+  }
+  changes.commit();
+}
+
+void storeIsRemoved(ApplyStep& step, const NodeRecord& node) {
+  StoreRecord store{node.spec.id, StoreState::Removed};
+  store.lastCopies = lastCopiesAt(step.state, node.spec.member);
+  if (store.lastCopies.empty())
+    step.state.stores.erase(node.spec.id);
+  else
+    put(step.state.stores, step.seed(), store);
+}
+
+// A store without marks that runs on drops what its node does not own.
+void storeMayReturn(ApplyStep& step, const NodeSpec& node, const std::vector<PartitionId>& owned) {
+  CopyChanges changes(step, ChangeReason::Gathering);
+  for (const PartitionId partition : owned) {
+    const GatheringRecord* gathering = step.state.gatherings.find(BigEndianKey(partition));
+    if (gathering != nullptr && gathering->phase == GatheringRecord::Phase::Open)
+      changes.of(partition).add({node.member}, step.index);
+  }
+  changes.commit();
+}
+
+// The survivor owns every partition, so that each has a node to name.
+void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor) {
+  ClusterState& state = step.state;
+  for (const auto& entry : state.nodes)
+    if (mayHaveData(state, *entry.value)) await(step, entry.key);
+  NodeRecord node = *state.findNode(survivor);
+  node.storeStart = {};
+  putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
+  CopyChanges changes(step, ChangeReason::Gathering);
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    changes.gatheringOf(PartitionId(p)).reopen(before, state.partitions->epochOf(PartitionId(p)));
+    changes.of(PartitionId(p)).add({survivor}, step.index);
+  }
+  changes.commit();
+}
+
+void awaitAdoptedStores(ApplyStep& step) {
+  for (const auto& entry : step.state.nodes) {
+    const bool isKnown = step.state.stores.find(entry.key) != nullptr;
+    if (!hasReported(step.state, entry.key) && (isKnown || mayHaveData(step.state, *entry.value)))
+      await(step, entry.key);
+  }
+}
+
+void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& store) {
+  put(step.state.stores, step.seed(), store);
+  step.state.topologyIndex = step.index;
+  CopyChanges changes(step, ChangeReason::StoreFailure);
+  for (const PartitionId partition : ownedBy(step.state, member).all()) changes.of(partition).away(member);
+  changes.commit();
+}
+
+Outcome applyBody(ApplyStep& step, const ReportStoreFailure& command) {
+  const bool isFailure = command.state == StoreState::Silent || command.state == StoreState::Failing;
+  if (!isFailure || command.problem.size() > kMaxStoreProblemBytes || !isUtf8(command.problem))
+    return refused(OutcomeCode::InvalidArgument, "the problem of a store may have 512 bytes of UTF-8");
+  const StoreRecord* store = step.state.findStore(command.member);
+  if (store == nullptr || store->run != command.run || !storeAnswers(step.state, command.member))
+    return refused(OutcomeCode::StaleNode, "no store runs at this node under this run");
+  if (store->state != command.state)
+    storeFailed(step, command.member, {store->node, command.state, command.run, command.problem});
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const ReportOwnerSync& command) {
+  const ClusterState& state = step.state;
+  if (!tracksStores(state) || command.primary == command.owner)
+    return refused(OutcomeCode::InvalidArgument, "with handoff = safe, a primary reports another owner");
+  CopyChanges changes(step, command.inSync ? ChangeReason::StoreReturn : ChangeReason::StoreFailure);
+  for (const PartitionId partition : ownedBy(state, command.primary).asPrimary) {
+    if (!state.holdsLiveCopy(command.primary, partition)) continue;
+    if (!command.inSync && state.copiesOf(partition).takesWrites(command.owner))
+      changes.of(partition).fallBehind(command.owner);  // rule InSync
+    if (command.inSync && std::ranges::count(outOfSync(state, partition), command.owner) > 0)
+      changes.of(partition).returned(command.owner, StoredData::Complete, step.index);
+  }
+  changes.commit();
+  return {};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,52 @@
+#include "cluster/apply/restored_state.hpp"
+
+#include <algorithm>
+
+#include "base/cluster_generation.hpp"
+#include "cluster/apply/apply.hpp"
+#include "cluster/apply/apply_step.hpp"
+
+namespace clusterkit {
+
+namespace {
+
+// For sessions that began after the copy was made, which it knows nothing of.
+constexpr Duration kLeastLockWait = std::chrono::minutes(1);
+
+// Its members ran older versions, and none of them goes on: nobody has to agree.
+void raiseLevel(ClusterState& state) {
+  std::vector<EventBody> untold;
+  ApplyStep step{state, state.appliedIndex, state.appliedTerm, state.lastStamp, untold};
+  applyBody(step, RaiseLevel{kNewestLevel});
+}
+
+Duration lockWaitFor(const ClusterState& state) {
+  Duration wait = std::max({kLeastLockWait, state.longestLease, state.lockWait});
+  for (const auto& session : state.sessions) wait = std::max(wait, session.value.spec.lease());
+  return wait;
+}
+
+}  // namespace
+
+ClusterState restoredState(ClusterState state, const NewLife& life) {
+  if (!state.exists()) throw NotRestorable("there is no cluster in it");
+  if (!life.options.keepsLevel) raiseLevel(state);
+  if (state.level < 2 && life.options.lockWait.value_or(Duration{}) > Duration{})
+    throw NotRestorable("locks cannot wait below feature level 2");
+  const Duration lockWait =
+      state.level >= 2 ? life.options.lockWait.value_or(lockWaitFor(state)) : Duration{};
+  const std::uint64_t missed = possiblyMissed(state.lastStamp, life.now);
+  Command recovery;
+  recovery.stamp = life.now;
+  recovery.body = RecoverCluster{state.facts->id, life.cluster, life.survivor, missed, lockWait};
+  const LogIndex index(std::max(state.appliedIndex, life.after).value + missed);
+  const Term term(std::max(state.appliedTerm, life.above).value + 1);
+  state.nextEvent.value += missed;
+  state.events = EventWindow(state.facts->seed);
+  StateBuilder builder(std::move(state));
+  if (const Outcome outcome = builder.apply(index, term, recovery); !outcome.applied())
+    throw NotRestorable(outcome.message);
+  return builder.state();
+}
+
+}  // namespace clusterkit

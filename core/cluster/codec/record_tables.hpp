@@ -1,0 +1,79 @@
+// The tables of the records that commands, events and the state are made of; proto/replicated.proto is their
+// schema. A record's bytes are its content for the state's hash, so what stands here never changes; new
+// fields come at the end.
+#pragma once
+
+#include "cluster/fields/record_fields.hpp"
+#include "cluster/model/cluster_facts.hpp"
+#include "cluster/model/node.hpp"
+#include "cluster/model/rebalance.hpp"
+#include "cluster/model/state.hpp"
+
+namespace clusterkit::fields {
+
+auto tableOf(Type<NodeSpec>)
+    -> Table<Data<1, &NodeSpec::id>, Fixed64<2, &NodeSpec::member>, Fixed64<3, &NodeSpec::boot>,
+             Data<4, &NodeSpec::name>, Data<5, &NodeSpec::httpAddress>, Data<6, &NodeSpec::transportAddress>,
+             Data<7, &NodeSpec::transportKey>, Data<8, &NodeSpec::zone>, Varint<9, &NodeSpec::weight>,
+             Data<10, &NodeSpec::version>, Message<11, &NodeSpec::services>>;
+
+auto tableOf(Type<EarlierGeneration>)
+    -> Table<Fixed64<1, &EarlierGeneration::id>, Varint<2, &EarlierGeneration::end>>;
+auto tableOf(Type<ClusterFacts>)
+    -> Table<Fixed64<1, &ClusterFacts::id>, Data<2, &ClusterFacts::name>, Fixed64<3, &ClusterFacts::seed>,
+             Varint<4, &ClusterFacts::partitionCount>, Varint<5, &ClusterFacts::replicationFactor>,
+             Varint<6, &ClusterFacts::maxVoters>, Data<7, &ClusterFacts::strategy>,
+             Varint<8, &ClusterFacts::valueQuotaBytes>, Varint<9, &ClusterFacts::eventsRetain>,
+             Varint<10, &ClusterFacts::idempotencyRetain>, Varint<11, &ClusterFacts::createdAt>,
+             Message<12, &ClusterFacts::earlier>, Since<1, Varint<13, &ClusterFacts::settingsVersion>>,
+             Since<2, Fixed64s<14, &ClusterFacts::adopted>>>;
+
+auto tableOf(Type<OwnerChange>)
+    -> Table<Varint<1, &OwnerChange::partition>, Fixed64s<2, &OwnerChange::owners>>;
+
+auto tableOf(Type<NodeRecord>)
+    -> Table<Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>,
+             Varint<3, &NodeRecord::drainRequested>, Varint<4, &NodeRecord::incarnation>,
+             Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
+             Varint<7, &NodeRecord::absentSince>, Varints<8, &NodeRecord::partitionsBeforeLeave>,
+             Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
+             Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>>;
+
+auto tableOf(Type<DepartedNode>)
+    -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,
+             Varint<3, &DepartedNode::incarnation>, Varint<4, &DepartedNode::joinedAt>,
+             Varint<5, &DepartedNode::lastSeenAt>, Varints<6, &DepartedNode::partitionsBeforeLeave>,
+             Varint<7, &DepartedNode::removedAt>>;
+
+auto tableOf(Type<Rebalance>)
+    -> Table<Varint<1, &Rebalance::plan>, Word<2, &Rebalance::trigger>, Data<3, &Rebalance::triggerNode>,
+             Word<4, &Rebalance::handoff>, Word<5, &Rebalance::phase>, Varint<6, &Rebalance::startedAt>,
+             Varint<7, &Rebalance::partitionsToMove>, Varint<8, &Rebalance::partitionsMoved>,
+             Varint<9, &Rebalance::partitionsDropped>, Message<10, &Rebalance::nodesAffected>>;
+auto tableOf(Type<FinishedRebalance>)
+    -> Table<Message<1, &FinishedRebalance::rebalance>, Word<2, &FinishedRebalance::outcome>,
+             Varint<3, &FinishedRebalance::finishedAt>>;
+
+auto tableOf(Type<Handoff>)
+    -> Table<Varint<1, &Handoff::partition>, Varint<2, &Handoff::id>, Fixed64s<3, &Handoff::target>,
+             Fixed64s<4, &Handoff::waiting>, Varint<5, &Handoff::startedAt>>;
+
+auto tableOf(Type<LeaderRecord>)
+    -> Table<Fixed64<1, &LeaderRecord::member>, Data<2, &LeaderRecord::node>, Varint<3, &LeaderRecord::term>,
+             Varint<4, &LeaderRecord::electedAt>>;
+
+auto tableOf(Type<SinkCursor>) -> Table<Varint<2, &SinkCursor::delivered>, Varints<3, &SinkCursor::above>,
+                                        Varint<4, &SinkCursor::paused>, Varint<5, &SinkCursor::generation>>;
+
+auto tableOf(Type<Outcome>) -> Table<Word<1, &Outcome::code>, Varint<2, &Outcome::index>,
+                                     Varint<3, &Outcome::version>, Data<4, &Outcome::message>>;
+auto tableOf(Type<IdempotencyRecord>)
+    -> Table<Fixed64<2, &IdempotencyRecord::digest>, Varint<3, &IdempotencyRecord::sequence>,
+             Message<4, &IdempotencyRecord::outcome>>;
+
+auto tableOf(Type<Tombstone>) -> Table<Fixed64<1, &Tombstone::member>, Varint<2, &Tombstone::removedAt>>;
+auto tableOf(Type<RetiredKey>)
+    -> Table<Fixed64<1, &RetiredKey::fingerprint>, Varint<2, &RetiredKey::sequence>>;
+auto tableOf(Type<StoredValue>) -> Table<Data<2, &StoredValue::bytes>, Varint<3, &StoredValue::version>>;
+
+}  // namespace clusterkit::fields

@@ -1,0 +1,53 @@
+// What snapshot writer and reader agree on: "CKSTATE1", then records, each behind its length and as the field of
+// its kind (proto/replicated.proto, SnapshotRecord): the header, the collections in their order, the trailer.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+
+#include "cluster/codec/collections.hpp"
+
+namespace clusterkit {
+
+inline constexpr std::string_view kSnapshotMagic = "CKSTATE1";
+inline constexpr std::size_t kSnapshotLengthBytes = 4;  // before each record, lowest byte first
+inline constexpr std::size_t kMaxSnapshotRecordBytes = 4 * 1024 * 1024;
+
+inline constexpr int kHeaderField = 1;
+inline constexpr int kTrailerField = 15;
+
+struct SnapshotHeader : StateHeader {
+  std::uint32_t format = 1;
+  std::optional<ClusterFacts> founded;  // the facts, once there is a cluster
+  Epoch mapEpoch;
+};
+struct SnapshotTrailer {
+  std::uint64_t records = 0;  // before this one
+  std::uint64_t stateHash = 0;
+};
+struct PartitionRecord {
+  PartitionId partition;
+  Owners owners;
+  Epoch epoch;
+};
+
+namespace fields {
+
+auto tableOf(Type<SnapshotHeader>)
+    -> Table<Varint<1, &SnapshotHeader::format>, Varint<2, &StateHeader::appliedIndex>,
+             Varint<3, &StateHeader::appliedTerm>, Varint<4, &StateHeader::lastStamp>,
+             Message<5, &SnapshotHeader::founded>, Message<6, &StateHeader::leader>,
+             Varint<7, &SnapshotHeader::mapEpoch>, Message<8, &StateHeader::rebalance>,
+             Message<9, &StateHeader::lastRebalance>, Varint<10, &StateHeader::topologyIndex>,
+             Varint<11, &StateHeader::nextIdempotencySequence>, Varint<12, &StateHeader::idempotencyHorizon>,
+             Varint<13, &StateHeader::nextEvent>, Varint<14, &StateHeader::level>,
+             Message<15, &StateHeader::rebalancePolicy>, Varint<16, &StateHeader::accessClosed>,
+             Varint<17, &StateHeader::longestLease>, Varint<18, &StateHeader::lockWait>>;
+auto tableOf(Type<SnapshotTrailer>)
+    -> Table<Varint<1, &SnapshotTrailer::records>, Fixed64<2, &SnapshotTrailer::stateHash>>;
+auto tableOf(Type<PartitionRecord>)
+    -> Table<Varint<1, &PartitionRecord::partition>, Fixed64s<2, &PartitionRecord::owners>,
+             Varint<3, &PartitionRecord::epoch>>;
+
+}  // namespace fields
+}  // namespace clusterkit

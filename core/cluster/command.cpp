@@ -1,7 +1,0 @@
-#include "cluster/command.hpp"
-
-namespace clusterkit {
-
-template struct CompiledOnce<CommandKinds>;
-
-}  // namespace clusterkit

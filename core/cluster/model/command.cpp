@@ -1,0 +1,7 @@
+#include "cluster/model/command.hpp"
+
+namespace clusterkit {
+
+template struct CompiledOnce<CommandKinds>;
+
+}  // namespace clusterkit

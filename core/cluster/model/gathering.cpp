@@ -1,0 +1,79 @@
+#include "cluster/model/gathering.hpp"
+
+#include <algorithm>
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+namespace {
+
+std::vector<NodeId> idsOf(const ClusterState& state, const Owners& members) {
+  std::vector<NodeId> ids;
+  for (const MemberId member : members) ids.emplace_back(state.nodeIdOf(member));
+  return ids;
+}
+
+// The owners of the newest mark; when those have reported and do not suffice, everybody else.
+std::vector<NodeId> stillToReport(const ClusterState& state, const GatheringRecord& gathering) {
+  std::vector<NodeId> nodes = gathering.newest.witnesses();
+  std::erase_if(nodes, [&state](const NodeId& node) { return hasReported(state, node); });
+  return nodes.empty() ? awaitedStores(state) : nodes;
+}
+
+}  // namespace
+
+std::string_view toString(Offer::Worth worth) {
+  switch (worth) {
+    case Offer::Worth::Unjudged: return "unjudged";
+    case Offer::Worth::Base: return "base";
+    case Offer::Worth::Extra: return "extra";
+    case Offer::Worth::Spare: return "spare";
+  }
+  return {};
+}
+
+std::string_view toString(GatheringRecord::Phase phase) {
+  switch (phase) {
+    case GatheringRecord::Phase::Settled: return "settled";
+    case GatheringRecord::Phase::Open: return "open";
+    case GatheringRecord::Phase::Merging: return "merging";
+  }
+  return {};
+}
+
+Owners mergeSources(const GatheringRecord& gathering) {
+  Owners sources;
+  if (gathering.phase != GatheringRecord::Phase::Merging) return sources;
+  for (const Offer& offer : gathering.offers)
+    if (offer.worth != Offer::Worth::Spare) sources.push_back(offer.member);
+  return sources;
+}
+
+Owners mergeSources(const ClusterState& state, PartitionId partition) {
+  const GatheringRecord* gathering = state.gatherings.find(BigEndianKey(partition));
+  return gathering != nullptr ? mergeSources(*gathering) : Owners();
+}
+
+std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition) {
+  const PartitionCopies copies = state.copiesOf(partition);
+  if (!copies.whole().empty()) return idsOf(state, copies.whole());
+  const GatheringRecord* gathering = state.gatherings.find(BigEndianKey(partition));
+  if (gathering != nullptr && gathering->phase == GatheringRecord::Phase::Open)
+    return stillToReport(state, *gathering);
+  Owners awaited = mergeSources(state, partition);
+  if (awaited.empty() && copies.awaitedHeir()) awaited = {copies.awaitedHeir()};
+  std::erase_if(awaited, [&state](MemberId member) { return storeAnswers(state, member); });
+  return idsOf(state, awaited);
+}
+
+Owners outOfSync(const ClusterState& state, PartitionId partition) {
+  if (!tracksStores(state) || state.copies.find(BigEndianKey(partition)) == nullptr) return {};
+  if (!state.holdsLiveCopy(state.partitions->primaryOf(partition), partition)) return {};
+  const PartitionCopies copies = state.copiesOf(partition);
+  Owners owners = copies.owners();
+  std::erase_if(owners,
+                [&](MemberId owner) { return copies.takesWrites(owner) || !storeWorks(state, owner); });
+  return owners;
+}
+
+}  // namespace clusterkit

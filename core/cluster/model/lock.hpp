@@ -1,0 +1,82 @@
+// Locks on keys. A session holds them (session.hpp). They are advisory: a write that does not ask for the lock goes
+// through.
+//
+// Each collection of values has locks of its own, its LockSpace. What they do alike is in apply_locks.hpp.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/persistent_map.hpp"
+#include "base/shared_text.hpp"
+#include "cluster/fields/record_fields.hpp"
+#include "clusterkit/types.hpp"
+
+namespace clusterkit {
+
+struct ApplyStep;
+struct ClusterState;
+struct Outcome;
+
+inline constexpr std::size_t kMaxLocksOfSession = 1000;
+
+enum class LockSpace : std::uint8_t { Values = 1, Consul = 2 };
+std::string_view toString(LockSpace space);
+
+struct LockRecord {
+  LockSpace space = LockSpace::Values;
+  std::string key;
+  std::string session;  // that holds it
+  LogIndex index;       // of the acquisition: the fencing number
+};
+using Locks = PersistentMap<LockRecord>;  // by lockName()
+
+inline std::string lockName(LockSpace space, std::string_view key) {
+  return std::string(1, static_cast<char>(space)).append(key);
+}
+inline std::string keyOf(const LockRecord& lock) { return lockName(lock.space, lock.key); }
+
+// Why the session cannot have the lock; none: it is free, or the session's own already.
+std::optional<Outcome> whyNotAcquire(const ClusterState& state, LockSpace space, std::string_view key,
+                                     std::string_view session);
+
+// Writes the value, too; `bytes` empty: a value that is there stays as it is. Outcome::version is the fencing number.
+// Only the leader proposes it, because it knows the lock delays.
+struct AcquireLock {
+  static constexpr std::string_view name = "acquire_lock";
+  static constexpr std::uint32_t since = 1;
+  std::string key;
+  SharedText bytes;
+  std::string session;
+};
+// Writes the value likewise.
+struct ReleaseLock {
+  static constexpr std::string_view name = "release_lock";
+  static constexpr std::uint32_t since = 1;
+  std::string key;
+  SharedText bytes;
+  std::string session;
+};
+// The wait after a restore is over: no holder from before can still run.
+struct ResumeLocks {
+  static constexpr std::string_view name = "resume_locks";
+  static constexpr std::uint32_t since = 2;
+};
+Outcome applyBody(ApplyStep& step, const ResumeLocks& command);
+Outcome applyBody(ApplyStep& step, const AcquireLock& command);
+Outcome applyBody(ApplyStep& step, const ReleaseLock& command);
+
+auto tableOf(fields::Type<LockRecord>)
+    -> fields::Table<fields::Word<1, &LockRecord::space>, fields::Data<2, &LockRecord::key>,
+                     fields::Data<3, &LockRecord::session>, fields::Varint<4, &LockRecord::index>>;
+auto tableOf(fields::Type<AcquireLock>)
+    -> fields::Table<fields::Data<1, &AcquireLock::key>, fields::Data<2, &AcquireLock::bytes>,
+                     fields::Data<3, &AcquireLock::session>>;
+auto tableOf(fields::Type<ReleaseLock>)
+    -> fields::Table<fields::Data<1, &ReleaseLock::key>, fields::Data<2, &ReleaseLock::bytes>,
+                     fields::Data<3, &ReleaseLock::session>>;
+auto tableOf(fields::Type<ResumeLocks>) -> fields::Table<>;
+
+}  // namespace clusterkit

@@ -1,0 +1,205 @@
+#include "cluster/model/partition_copies.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+bool has(const Owners& members, MemberId member) {
+  return std::find(members.begin(), members.end(), member) != members.end();
+}
+
+}  // namespace
+
+PartitionCopies::PartitionCopies(std::span<const MemberId> owners, const CopiesRecord* record,
+                                 Succession succession)
+    : succession_(succession),
+      owners_(owners.begin(), owners.end()),
+      whole_(record ? record->whole : owners_) {
+  if (record == nullptr) return;
+  earlier_ = record->earlier;
+  unconfirmed_ = record->unconfirmed;
+  filling_ = record->filling;
+  unwritten_ = record->unwritten;
+}
+
+bool PartitionCopies::owns(MemberId member) const { return has(owners_, member); }
+bool PartitionCopies::isWhole(MemberId member) const { return has(whole_, member); }
+
+bool PartitionCopies::takesWrites(MemberId member) const {
+  return isWhole(member) || std::ranges::count(filling_, member, &FillingOwner::member) > 0;
+}
+
+MemberId PartitionCopies::awaitedHeir() const {
+  return whole_.empty() && !earlier_.empty() ? earlier_.back() : MemberId();
+}
+
+// Who was whole latest misses least; next to that, who has begun to copy.
+MemberId PartitionCopies::bestHeir(const IsUp& isUp) const {
+  if (const auto heir = std::find_if(earlier_.rbegin(), earlier_.rend(), isUp); heir != earlier_.rend())
+    return *heir;
+  const auto copier = std::ranges::find_if(filling_, isUp, &FillingOwner::member);
+  return copier != filling_.end() ? copier->member : MemberId();
+}
+
+std::optional<CopiesRecord> PartitionCopies::record(PartitionId partition) const {
+  if (whole_.size() == owners_.size() && !unwritten_) return std::nullopt;
+  return CopiesRecord{partition, whole_, filling_, earlier_, unconfirmed_, unwritten_};
+}
+
+// Without a whole owner there is nothing to copy, and nobody may take writes.
+void PartitionCopies::fill(MemberId member, LogIndex order) {
+  away(member);
+  if (!whole_.empty() || succession_ == Succession::Anybody) filling_.push_back({member, order});
+}
+
+void PartitionCopies::fillOthers(LogIndex order) {
+  filling_.clear();
+  for (const MemberId owner : owners_)
+    if (!isWhole(owner)) fill(owner, order);
+}
+
+void PartitionCopies::forget(MemberId member) {
+  std::erase(earlier_, member);
+  std::erase(unconfirmed_, member);
+}
+
+void PartitionCopies::add(const Owners& members, LogIndex order) {
+  for (const MemberId member : members) {
+    if (owns(member)) continue;
+    owners_.push_back(member);
+    fill(member, order);
+  }
+  if (whole_.empty()) replaceLastWhole(order);
+}
+
+void PartitionCopies::away(MemberId member) {
+  std::erase_if(filling_, [member](const FillingOwner& f) { return f.member == member; });
+}
+
+void PartitionCopies::fallBehind(MemberId member) {
+  away(member);
+  if (whole_.size() > 1 && std::erase(whole_, member) > 0) earlier_.push_back(member);
+}
+
+void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order) {
+  if (!owns(member)) return;
+  if (data == StoredData::Incomplete && !unwritten_) {  // rule Empty
+    if (whole_ == Owners{member} || member == awaitedHeir()) admitLoss();
+    forget(member);
+    if (std::erase(whole_, member) > 0 && whole_.empty() && succession_ == Succession::Proven)
+      filling_.clear();
+    if (whole_.empty()) replaceLastWhole(order);
+  }
+  if (isWhole(member)) return;
+  fill(member, order);
+}
+
+void PartitionCopies::replace(MemberId old, MemberId member, LogIndex order) {
+  for (Owners* some : {&owners_, &whole_, &earlier_, &unconfirmed_}) std::ranges::replace(*some, old, member);
+  away(old);
+  if (!unwritten_ && std::erase(whole_, member) > 0) {
+    earlier_.push_back(member);
+    if (whole_.empty()) filling_.clear();
+  }
+  if (has(earlier_, member) && !has(unconfirmed_, member)) unconfirmed_.push_back(member);  // rule Confirm
+  if (!isWhole(member)) fill(member, order);
+}
+
+void PartitionCopies::confirm(MemberId member, LogIndex order) {
+  std::erase(unconfirmed_, member);
+  if (whole_.empty()) replaceLastWhole(order);
+}
+
+// The data of the last whole owner is gone, or not confirmed.
+void PartitionCopies::replaceLastWhole(LogIndex order) {
+  if (succession_ == Succession::Proven) {
+    if (earlier_.empty() || has(unconfirmed_, earlier_.back())) return;
+    whole_ = {earlier_.back()};
+    earlier_.pop_back();
+    return fillOthers(order);
+  }
+  if (owners_.empty()) return;
+  const MemberId best = bestHeir([](MemberId) { return true; });
+  promote(best ? best : owners_.front(), order);
+}
+
+bool PartitionCopies::report(MemberId member, LogIndex order) {
+  const auto meant = [&](const FillingOwner& f) {
+    return f.member == member && f.order == order;  // rule Order
+  };
+  if (std::none_of(filling_.begin(), filling_.end(), meant)) return false;
+  away(member);
+  forget(member);
+  whole_.push_back(member);
+  unwritten_ = false;
+  return true;
+}
+
+void PartitionCopies::remove(const Owners& members, LogIndex order) {
+  const bool wasServed = !whole_.empty();
+  bool wasSource = false;
+  for (const MemberId member : members) {
+    wasSource = wasSource || isWhole(member) || has(earlier_, member);
+    if (succession_ == Succession::Proven && (whole_ == Owners{member} || member == awaitedHeir()))
+      admitLoss();
+    std::erase(owners_, member);
+    std::erase(whole_, member);
+    forget(member);
+    away(member);
+  }
+  if (succession_ == Succession::Proven && wasServed && wasSource) {
+    // A copy from it may be under way, and would go on in data that is dropped.
+    for (const FillingOwner& copier : std::vector(filling_)) fill(copier.member, order);  // rule Unbroken
+  }
+  if (whole_.empty()) replaceLastWhole(order);
+}
+
+void PartitionCopies::trustOnly(const Owners& members, LogIndex order) {
+  trustNobody();
+  whole_ = members;
+  fillOthers(order);
+}
+
+Owners PartitionCopies::trustNobody() {
+  earlier_.clear();
+  unconfirmed_.clear();
+  filling_.clear();
+  unwritten_ = false;
+  return std::exchange(whole_, {});
+}
+
+void PartitionCopies::orderMerge(MemberId member, LogIndex order) {
+  filling_.clear();
+  if (member) filling_.push_back({member, order});
+}
+
+void PartitionCopies::promote(MemberId heir, LogIndex order) {
+  const bool nobodyCopies = whole_.empty() && succession_ == Succession::Proven;
+  earlier_.insert(earlier_.end(), whole_.begin(), whole_.end());
+  forget(heir);
+  away(heir);
+  whole_ = {heir};
+  if (nobodyCopies) fillOthers(order);
+  admitLoss();
+}
+
+void PartitionCopies::settle(const IsUp& isUp, MemberId preferred) {
+  Owners up;
+  std::copy_if(whole_.begin(), whole_.end(), std::back_inserter(up), isUp);
+  if (!up.empty()) {
+    std::copy_if(whole_.begin(), whole_.end(), std::back_inserter(earlier_),
+                 [&](MemberId m) { return !has(up, m); });
+    whole_ = std::move(up);
+  }
+  if (succession_ == Succession::Proven)
+    std::erase_if(filling_, [&isUp](const FillingOwner& f) { return !isUp(f.member); });
+  auto primary = std::find(owners_.begin(), owners_.end(), preferred);
+  if (primary == owners_.end() || !isWhole(preferred))
+    primary =
+        std::ranges::find_if(owners_, [&](MemberId m) { return whole_.empty() ? isUp(m) : isWhole(m); });
+  if (primary != owners_.end()) std::rotate(owners_.begin(), primary, primary + 1);
+}
+
+}  // namespace clusterkit

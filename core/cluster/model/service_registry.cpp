@@ -1,0 +1,68 @@
+#include "cluster/model/service_registry.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace clusterkit {
+namespace {
+
+std::string faultOfSpec(const ServiceRecord& service) {
+  if (!service.ofNode()) {
+    if (service.spec.id.empty()) return "service " + service.spec.service + " has no id";
+    return checkServiceSpec(service.spec);
+  }
+  if (!service.external)
+    return service.spec == ServiceSpec()
+               ? ""
+               : "a service name must have 1 to 128 bytes without control characters";
+  ServiceSpec node = service.spec;  // its address and meta are checked as those of a service
+  node.service = service.node;
+  return service.spec.id.empty() && isServiceName(service.node) ? checkServiceSpec(node)
+                                                                : "an external node needs a name";
+}
+
+}  // namespace
+
+std::string checkService(const ServiceRecord& service) {
+  if (std::string fault = faultOfSpec(service); !fault.empty()) return fault;
+  const std::string where = service.ofNode() ? "" : "service " + service.spec.id + ": ";
+  if (std::max(service.passingWeight, service.warningWeight) > kMaxServiceWeight)
+    return where + "a weight may be 65535 at most";
+  if (service.checks.size() > kMaxChecks) return where + "more than 32 checks";
+  std::set<std::string_view> ids;
+  for (const ServiceCheck& check : service.checks) {
+    if (std::string fault = checkCheckSpec(check.spec); !fault.empty()) return where + fault;
+    if (check.output.size() > kMaxCheckOutput) return where + "a check has said more than 4 KiB";
+    if (!ids.insert(check.spec.id).second) return where + "check " + check.spec.id + " is named twice";
+  }
+  return {};
+}
+
+ServiceRecord fixedService(const NodeId& node, const ServiceSpec& spec) {
+  ServiceRecord service;
+  service.node = node;
+  service.spec = spec;
+  service.spec.id = idOnNode(spec);
+  service.fixed = true;
+  return service;
+}
+
+bool hasCheck(const ServiceRecord& service, std::string_view id) {
+  return std::any_of(service.checks.begin(), service.checks.end(),
+                     [id](const ServiceCheck& check) { return check.spec.id == id; });
+}
+
+void dropCheck(ServiceRecord& service, std::string_view id) {
+  std::erase_if(service.checks, [id](const ServiceCheck& check) { return check.spec.id == id; });
+}
+
+void attachCheck(ServiceRecord& service, ServiceCheck check) {
+  dropCheck(service, check.spec.id);
+  check.spec.attached = true;
+  const auto behind = std::find_if(
+      service.checks.begin(), service.checks.end(),
+      [&check](const ServiceCheck& other) { return other.spec.attached && other.spec.id > check.spec.id; });
+  service.checks.insert(behind, std::move(check));
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,179 @@
+#include "cluster/model/services.hpp"
+
+#include <algorithm>
+
+namespace clusterkit {
+namespace {
+
+std::string hostOf(std::string_view address) { return std::string(address.substr(0, address.rfind(':'))); }
+
+std::string hostOf(const ServiceSpec& service, const NodeSpec& node) {
+  return service.address.empty() ? hostOf(node.httpAddress) : service.address;
+}
+
+std::string withPort(std::string host, std::uint32_t port) {
+  if (port == 0) return host;
+  const bool bareIpv6 = host.find(':') != std::string::npos && host.front() != '[';
+  if (bareIpv6) host = "[" + host + "]";
+  return host + ":" + std::to_string(port);
+}
+
+std::string nameKey(const ServiceRecord& service) {
+  return serviceKey(service.spec.service, keyOnNode(service.node, service.spec.id));
+}
+
+bool hasTags(const ServiceSpec& spec, const std::vector<std::string>& wanted) {
+  return std::all_of(wanted.begin(), wanted.end(), [&spec](const std::string& tag) {
+    return std::find(spec.tags.begin(), spec.tags.end(), tag) != spec.tags.end();
+  });
+}
+
+// Instances of one node stand side by side, so its condition is looked up once.
+class Conditions {
+ public:
+  explicit Conditions(const ClusterState& state) : state_(state) {}
+  CheckStatus of(const ServiceRecord& service) {
+    if (service.node != node_) {
+      node_ = service.node;
+      condition_ = conditionOf(state_, service.node);
+    }
+    return worst(condition_, checkedStatus(service));
+  }
+
+ private:
+  const ClusterState& state_;
+  std::string_view node_;
+  CheckStatus condition_ = CheckStatus::Critical;
+};
+
+}  // namespace
+
+NodeAddress addressOf(const NodeRecord& node) {
+  NodeAddress address{node.spec.id, node.spec.httpAddress, {}};
+  for (const ServiceSpec& service : node.spec.services)
+    address.services.emplace(service.service, withPort(hostOf(service, node.spec), service.port));
+  return address;
+}
+
+std::map<std::string, ServiceInstance> instancesOf(const NodeRecord* node) {
+  std::map<std::string, ServiceInstance> instances;
+  if (!node) return instances;
+  const Passing passing = isLive(node->status) ? Passing::Yes : Passing::No;
+  for (const auto& spec : node->spec.services) {
+    ServiceInstance instance = instanceOn(node->spec.id, spec, passing);
+    instances.emplace(serviceKey(spec.service, instance.spec.id), std::move(instance));
+  }
+  return instances;
+}
+
+CheckStatus conditionOf(const ClusterState& state, std::string_view node) {
+  const NodeRecord* member = state.findNode(node);
+  const ServiceRecord* own = findService(state, node, "");
+  const bool lives = member != nullptr ? isLive(member->status) : own != nullptr && own->external;
+  if (!lives) return CheckStatus::Critical;
+  return own != nullptr ? checkedStatus(*own) : CheckStatus::Passing;
+}
+
+const ServiceRecord* findService(const ClusterState& state, std::string_view node, std::string_view id) {
+  const ServicePointer* found = state.services.find(keyOnNode(node, id));
+  return found != nullptr ? found->get() : nullptr;
+}
+
+const ServiceCheck* findCheck(const ClusterState& state, std::string_view node, std::string_view check) {
+  const std::string* id = state.serviceIndex.byCheck.find(keyOnNode(node, check));
+  if (id == nullptr) return nullptr;
+  const std::vector<ServiceCheck>& checks = findService(state, node, *id)->checks;
+  return &*std::find_if(checks.begin(), checks.end(),
+                        [check](const ServiceCheck& one) { return one.spec.id == check; });
+}
+
+bool looksOther(const ServiceRecord& a, const ServiceRecord& b) {
+  return a.spec != b.spec || a.passingWeight != b.passingWeight || a.warningWeight != b.warningWeight;
+}
+
+bool sameDefinition(const ServiceRecord& a, const ServiceRecord& b) {
+  const auto sameCheck = [](const ServiceCheck& x, const ServiceCheck& y) { return x.spec == y.spec; };
+  return !looksOther(a, b) && a.fixed == b.fixed && a.enableTagOverride == b.enableTagOverride &&
+         a.external == b.external &&
+         std::equal(a.checks.begin(), a.checks.end(), b.checks.begin(), b.checks.end(), sameCheck);
+}
+
+CheckStatus worst(CheckStatus a, CheckStatus b) { return std::max(a, b); }
+
+CheckStatus checkedStatus(const ServiceRecord& service) {
+  CheckStatus status = CheckStatus::Passing;
+  for (const ServiceCheck& check : service.checks) status = worst(status, check.status);
+  return status;
+}
+
+std::string hostOf(const ClusterState& state, const ServiceRecord& service) {
+  if (const NodeRecord* node = state.findNode(service.node)) {
+    const std::string host = hostOf(service.spec, node->spec);
+    return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
+  }
+  const ServiceRecord* own = findService(state, service.node, "");
+  return service.spec.address.empty() && own != nullptr ? own->spec.address : service.spec.address;
+}
+
+std::string addressOf(const ClusterState& state, const ServiceRecord& service) {
+  return withPort(hostOf(state, service), service.spec.port);
+}
+
+std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQuery& query) {
+  std::vector<ServiceView> found;
+  Conditions conditions(state);
+  const std::string prefix = serviceKey(query.service, query.node.empty() ? "" : keyOnNode(query.node, ""));
+  for (auto at = state.serviceIndex.byName.from(prefix); at && at->key.starts_with(prefix); ++at) {
+    const ServiceRecord& service = *at->value;
+    if (!hasTags(service.spec, query.tags)) continue;
+    const CheckStatus status = conditions.of(service);
+    if (status == CheckStatus::Passing || query.want == ServiceQuery::Want::All)
+      found.push_back({at->value, status});
+  }
+  return found;
+}
+
+std::vector<ServiceSummary> listServices(const ClusterState& state) {
+  std::vector<ServiceSummary> services;
+  Conditions conditions(state);
+  for (const auto& entry : state.serviceIndex.byName) {
+    const ServiceRecord& service = *entry.value;
+    if (services.empty() || services.back().service != service.spec.service)
+      services.push_back({service.spec.service});
+    ServiceSummary& summary = services.back();
+    const CheckStatus status = conditions.of(service);
+    ++summary.instances;
+    summary.passing += status == CheckStatus::Passing ? 1 : 0;
+    summary.warning += status == CheckStatus::Warning ? 1 : 0;
+    summary.tags.insert(service.spec.tags.begin(), service.spec.tags.end());
+  }
+  return services;
+}
+
+LogIndex changedAt(const ClusterState& state, std::string_view service) {
+  const LogIndex* changed = state.serviceIndex.changedAt.find(service);
+  return changed != nullptr ? *changed : state.serviceIndex.vanishedAt;
+}
+
+bool addToIndex(ServiceIndex& index, const ServicePointer& service) {
+  if (!service->ofNode()) index.byName.set(nameKey(*service), service, 0);
+  bool allNew = true;
+  for (const ServiceCheck& check : service->checks)
+    allNew &= index.byCheck.set(keyOnNode(service->node, check.spec.id), service->spec.id, 0);
+  return allNew;
+}
+
+void dropFromIndex(ServiceIndex& index, const ServiceRecord& service) {
+  index.byName.erase(nameKey(service));
+  for (const ServiceCheck& check : service.checks)
+    index.byCheck.erase(keyOnNode(service.node, check.spec.id));
+}
+
+void countAsChanged(ClusterState& state) {
+  ServiceIndex& index = state.serviceIndex;
+  index.listedAt = index.vanishedAt = index.checkedAt = state.appliedIndex;
+  for (const auto& entry : index.byName)
+    index.changedAt.set(entry.value->spec.service, state.appliedIndex, 0);
+}
+
+}  // namespace clusterkit

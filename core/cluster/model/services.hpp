@@ -1,0 +1,75 @@
+// How lookups read the services, and the index that follows from them.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/model/state.hpp"
+#include "services/spec/service.hpp"
+
+namespace clusterkit {
+
+// --- Nodes
+
+// Where the node is reached, and each service of its configuration: of several instances the first.
+NodeAddress addressOf(const NodeRecord& node);
+// The services of its configuration by serviceKey(), as events tell of them; empty for null.
+std::map<std::string, ServiceInstance> instancesOf(const NodeRecord* node);
+// What the state of its node means for every service there: critical while it is down, else the worst of the node's
+// own checks.
+CheckStatus conditionOf(const ClusterState& state, std::string_view node);
+
+// --- Services
+
+// Null when there is none.
+const ServiceRecord* findService(const ClusterState& state, std::string_view node, std::string_view id);
+const ServiceCheck* findCheck(const ClusterState& state, std::string_view node, std::string_view check);
+
+// Whether registering one where the other is changes nothing.
+bool sameDefinition(const ServiceRecord& a, const ServiceRecord& b);
+// A change that clients notice.
+bool looksOther(const ServiceRecord& a, const ServiceRecord& b);
+
+CheckStatus worst(CheckStatus a, CheckStatus b);
+CheckStatus checkedStatus(const ServiceRecord& service);  // by its own checks; without any it is passing
+// Where clients connect to: its own address, or that of its node, without port and brackets.
+std::string hostOf(const ClusterState& state, const ServiceRecord& service);
+std::string addressOf(const ClusterState& state,
+                      const ServiceRecord& service);  // with the port, if there is one
+
+struct ServiceView {
+  ServicePointer service;  // never null
+  CheckStatus status = CheckStatus::Passing;
+};
+struct ServiceQuery {
+  std::string_view service;
+  std::vector<std::string> tags = {};  // it has all of them
+  std::string_view node = {};          // empty: any
+  enum class Want : std::uint8_t { All, PassingOnly } want = Want::All;
+};
+// By node, then by id.
+std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQuery& query);
+
+// Every service that has an instance, by name.
+struct ServiceSummary {
+  std::string service;
+  std::size_t instances = 0, passing = 0, warning = 0;
+  std::set<std::string> tags = {};  // of all instances
+};
+std::vector<ServiceSummary> listServices(const ClusterState& state);
+
+// The index that a reader of one service waits behind: nothing that findInstances() gives has changed since.
+LogIndex changedAt(const ClusterState& state, std::string_view service);
+
+// --- The index
+
+// False: another service has one of its checks.
+bool addToIndex(ServiceIndex& index, const ServicePointer& service);
+void dropFromIndex(ServiceIndex& index, const ServiceRecord& service);
+// The services were read from a snapshot, which does not say when they changed last: with it.
+void countAsChanged(ClusterState& state);
+
+}  // namespace clusterkit

@@ -1,0 +1,103 @@
+#include "cluster/replication/cluster_clock.hpp"
+
+#include <algorithm>
+
+namespace clusterkit {
+namespace {
+
+Duration distance(WallTime wall, MonotonicTime steady) {
+  return wall.time_since_epoch() - steady.time_since_epoch();
+}
+
+}  // namespace
+
+void ClusterClock::setOthers(std::span<const MemberId> others) {
+  std::map<MemberId, Clock> next;
+  for (const MemberId member : others) {
+    const auto known = others_.find(member);
+    next.emplace(member, known == others_.end() ? Clock() : known->second);
+  }
+  others_ = std::move(next);
+  arrange();
+}
+
+void ClusterClock::asked(MemberId member, std::uint64_t question, MonotonicTime now) {
+  const auto found = others_.find(member);
+  if (found == others_.end()) return;
+  found->second.question = question;
+  found->second.askedAt = now;
+}
+
+// The answer was written at some time since the question: in the middle, most likely.
+void ClusterClock::answered(MemberId member, std::uint64_t question, WallTime theirs, Now now) {
+  const auto found = others_.find(member);
+  if (question == 0 || found == others_.end() || found->second.question != question) return;
+  Clock& clock = found->second;
+  clock.question = 0;
+  if (theirs == WallTime()) return;
+  lastWord_ = now.steady;
+  clock.distance = distance(theirs, clock.askedAt + (now.steady - clock.askedAt) / 2);
+  arrange();
+}
+
+void ClusterClock::heard(WallTime time, Now now) {
+  lastWord_ = now.steady;
+  told_ = distance(time, now.steady);
+  for (auto& [member, clock] : others_) clock.distance.reset();
+  arrange();
+}
+
+void ClusterClock::trustOwn(Now now) {
+  told_ = distance(now.wall, now.steady);
+  arrange();
+}
+
+// A member that does not answer counts as having the time that the cluster had. So does one more clock where the
+// number is even: of two clocks that differ, the one that goes on as before is right.
+void ClusterClock::arrange() {
+  std::vector<Duration> clocks;
+  clocks.reserve(others_.size() + 1);
+  for (const auto& [member, clock] : others_)
+    if (clock.distance || told_) clocks.push_back(clock.distance ? *clock.distance : *told_);
+  if (told_ && clocks.size() % 2 == 1) clocks.push_back(*told_);
+  std::sort(clocks.begin(), clocks.end());
+  const std::size_t below = clocks.size() / 2, above = (clocks.size() + 1) / 2;
+  earliest_ = below > 0 ? std::optional(clocks[below - 1]) : std::nullopt;
+  latest_ = above < clocks.size() ? std::optional(clocks[above]) : std::nullopt;
+}
+
+bool ClusterClock::isKnown() const {
+  return told_ || std::all_of(others_.begin(), others_.end(),
+                              [](const auto& other) { return other.second.distance.has_value(); });
+}
+
+Duration ClusterClock::ahead(Now now) const {
+  if (now.steady - lastWord_ > kRemembered) return {};
+  const Duration own = distance(now.wall, now.steady);
+  if (latest_ && own > *latest_) return own - *latest_;
+  if (earliest_ && own < *earliest_) return own - *earliest_;
+  return {};
+}
+
+WallTime ClusterClock::time(Now now) const {
+  const Duration ahead = this->ahead(now);
+  return std::chrono::abs(ahead) > kTolerated ? now.wall - ahead : now.wall;
+}
+
+WallTime ClusterClock::tell(Now now) {
+  if (!isKnown()) return {};
+  const WallTime time = this->time(now);
+  told_ = distance(time, now.steady);
+  return time;
+}
+
+std::vector<std::pair<MemberId, Duration>> ClusterClock::wrongClocks(Now now) const {
+  const Duration middle = distance(now.wall, now.steady) - ahead(now);
+  std::vector<std::pair<MemberId, Duration>> wrong;
+  for (const auto& [member, clock] : others_)
+    if (clock.distance && std::chrono::abs(*clock.distance - middle) > kTolerated)
+      wrong.emplace_back(member, *clock.distance - middle);
+  return wrong;
+}
+
+}  // namespace clusterkit

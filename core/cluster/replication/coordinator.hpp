@@ -1,0 +1,115 @@
+// The facade of the replicated state: what goes to the log, what comes from it, and the published result.
+//
+//   propose -> LeaderPath -> consensus -> commit() -> StateBuilder::apply -> publish -> observers -> done
+//
+// Everything [loop] unless tagged. It knows no HTTP and takes no decision about nodes or partitions.
+#pragma once
+
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "base/published.hpp"
+#include "cluster/apply/apply.hpp"
+#include "cluster/model/state.hpp"
+#include "cluster/replication/cluster_clock.hpp"
+#include "cluster/replication/leader_path.hpp"
+#include "cluster/replication/membership.hpp"
+#include "cluster/replication/peer_link.hpp"
+#include "cluster/replication/read_path.hpp"
+#include "cluster/replication/recent_states.hpp"
+#include "cluster/replication/snapshotter.hpp"
+#include "host/ports/plugin_stack.hpp"
+
+namespace clusterkit {
+
+// Who follows the replicated state: the leader's duties, the event journal. Called on the loop, in the order
+// of the log.
+class ClusterObserver {
+ public:
+  using Events = std::span<const std::shared_ptr<const ClusterEvent>>;
+
+  virtual ~ClusterObserver() = default;
+  // After a batch was applied and published. After a restore the events are empty: the journal looks at the
+  // state.
+  virtual void onState(const ClusterState& state, Events events) = 0;
+  virtual void onRole(Role role, Term term, MemberId leader) = 0;
+  virtual void onMembers(std::span<const Member> members, LogIndex index) = 0;
+};
+
+class Coordinator final : public ConsensusListener {
+ public:
+  // The state cannot be continued: a command that this version does not know, a snapshot that cannot be read.
+  using Fatal = UniqueFunction<void(const std::string& reason)>;
+
+  Coordinator(EventLoop& loop, Log& log, Fatal fatal);
+  ~Coordinator() override;
+
+  // Once the stack exists, before anything of it is started; `stack` outlives the use of this object. `boot`
+  // rises with every start of the member's data folder.
+  void attach(PluginStack& stack, MemberId self, std::uint64_t boot);
+  void addObserver(ClusterObserver& observer) { observers_.push_back(&observer); }
+  // Every ticket is answered; nothing is proposed after this.
+  void stop();
+
+  Published<ClusterState>::Reading state() const { return published_.read(); }          // [any]
+  std::shared_ptr<const Membership> membership() const { return *membership_.read(); }  // [any] never null
+  std::optional<std::uint64_t> stateHashAt(LogIndex index) const { return recent_.hashAt(index); }  // [any]
+
+  const ClusterState& current() const { return builder_.state(); }
+  MemberId self() const { return self_; }
+  std::uint64_t boot() const { return boot_; }
+  bool leading() const { return membership()->role == Role::Leader; }
+  PeerLink& peers() { return *peers_; }
+  LeaderPath& leaderPath() { return *leaderPath_; }
+  ConsensusPort& consensus() { return stack_->consensus(); }
+  ClusterClock& clock() { return clock_; }
+  const ClusterClock& clock() const { return clock_; }
+  bool storeIsFull() const { return stack_->store().isFull(); }
+
+  // What needs a higher feature level than the cluster's is refused here, before it is sent to anybody.
+  void propose(CommandBody body, CommandRequest request, MonotonicTime deadline, WriteHandler handler,
+               Route route = Route::ToLeader);
+  // A linearizable read point: when it comes, state() contains every write acknowledged before the call.
+  void readBarrier(MonotonicTime deadline, ReadHandler done) { reads_->barrier(deadline, std::move(done)); }
+
+  // ConsensusListener
+  bool commit(std::span<const Committed> entries) override;
+  void role(Role role, Term term, MemberId leader) override;
+  void members(std::span<const Member> members, LogIndex index) override;
+  void snapshot(const SnapshotMeta& meta) override;
+  void restore(const SnapshotMeta& meta, Restored restored) override;
+
+ private:
+  struct Resolved {
+    CommandOrigin origin;
+    Outcome outcome;
+  };
+
+  bool applyOne(const Committed& entry);
+  void publish(std::span<const std::shared_ptr<const ClusterEvent>> events);
+
+  EventLoop& loop_;
+  Log& log_;
+  Fatal fatal_;
+  PluginStack* stack_ = nullptr;
+  MemberId self_;
+  std::uint64_t boot_ = 0;
+  ClusterClock clock_;
+  std::unique_ptr<PeerLink> peers_;
+  std::unique_ptr<LeaderPath> leaderPath_;
+  std::unique_ptr<ReadPath> reads_;
+  std::unique_ptr<Snapshotter> snapshots_;
+  std::vector<ClusterObserver*> observers_;
+
+  StateBuilder builder_{ClusterState()};  // of what is published next
+  Published<ClusterState> published_;
+  // Not std::atomic<std::shared_ptr>: libstdc++ 12 unlocks it with relaxed order (GCC bug 101761).
+  Published<std::shared_ptr<const Membership>> membership_;
+  RecentStates recent_;
+  std::vector<Resolved> resolved_;  // of the batch being applied; reused
+  bool broken_ = false;
+  Lifetime lifetime_;
+};
+
+}  // namespace clusterkit

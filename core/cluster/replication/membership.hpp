@@ -1,0 +1,40 @@
+// Who leads and who votes, as the consensus of this node sees it. A new object for every change, so that
+// comparing pointers tells whether anything has changed.
+#pragma once
+
+#include <algorithm>
+#include <vector>
+
+#include "base/cluster_types.hpp"
+
+namespace clusterkit {
+
+struct Membership {
+  Role role = Role::Follower;  // of this node
+  Term term;
+  MemberId leader;         // 0: none known
+  WallTime leaderSince{};  // when this node learned of it; meaningless without a leader
+  LogIndex configIndex;    // of the configuration in force
+  std::vector<Member> members;
+
+  std::vector<MemberId> all(MemberKind kind) const {
+    std::vector<MemberId> out;
+    for (const Member& member : members)
+      if (member.kind == kind) out.push_back(member.peer.member);
+    return out;
+  }
+};
+
+// How many of the nodes vote once all is at rest: the largest odd number that the nodes and the limit allow.
+constexpr std::size_t votersAmong(std::size_t nodes, std::size_t maxVoters) {
+  const std::size_t most = std::max<std::size_t>(1, std::min(nodes, maxVoters));
+  return most % 2 == 1 ? most : most - 1;
+}
+
+// How many disks have a write when it is answered: those of a majority. Beside a single voter, a learner that keeps up
+// counts, too.
+constexpr std::size_t disksPerWrite(std::size_t voters, std::size_t liveNodes) {
+  return voters == 1 ? std::min<std::size_t>(2, std::max<std::size_t>(1, liveNodes)) : voters / 2 + 1;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,41 @@
+#include "cluster/replication/outcome_exchange.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+
+OutcomeExchange::OutcomeExchange(PeerLink& peers, std::uint64_t boot, Known known)
+    : peers_(peers), boot_(boot), known_(std::move(known)) {
+  peers_.on<OutcomeQuestion>([this](MemberId from, const OutcomeQuestion& m) { answer(from, m); });
+  peers_.on<OutcomeAnswer>([this](MemberId, const OutcomeAnswer& m) {
+    const auto code = static_cast<OutcomeCode>(std::min(m.code, 255U));
+    if (m.boot != boot_ || toString(code).empty()) return;  // of an earlier run; of a newer version
+    known_(m.sequence, Outcome{code, m.index, m.version, m.message});
+  });
+}
+
+void OutcomeExchange::remember(const CommandOrigin& origin, const Outcome& outcome) {
+  applied_.push_back({origin, outcome});
+  if (applied_.size() > kRemembered) applied_.pop_front();
+}
+
+// Lost messages need no attention: the asker asks again.
+void OutcomeExchange::ask(MemberId leader, std::vector<std::uint64_t> sequences, MonotonicTime expires) {
+  if (sequences.size() > kAskedAtOnce) sequences.resize(kAskedAtOnce);
+  (void)peers_.send(leader, Lane::Control, OutcomeQuestion{boot_, std::move(sequences)}, expires);
+}
+
+void OutcomeExchange::answer(MemberId asker, const OutcomeQuestion& question) {
+  for (const Applied& one : applied_) {
+    if (one.origin.member != asker || one.origin.boot != question.boot) continue;
+    const auto& wanted = question.sequences;
+    if (std::find(wanted.begin(), wanted.end(), one.origin.sequence) == wanted.end()) continue;
+    const Outcome& o = one.outcome;
+    (void)peers_.send(asker, Lane::Control,
+                      OutcomeAnswer{question.boot, one.origin.sequence, o.index,
+                                    static_cast<std::uint32_t>(o.code), o.version, o.message});
+  }
+}
+
+}  // namespace clusterkit

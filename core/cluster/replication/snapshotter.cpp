@@ -1,0 +1,72 @@
+#include "cluster/replication/snapshotter.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "cluster/codec/snapshot.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr Duration kRetry = std::chrono::seconds(2);
+
+}  // namespace
+
+SnapshotSource sourceOf(ClusterState state) {
+  return
+      [writer = std::make_unique<SnapshotWriter>(std::move(state))]() mutable -> std::optional<std::string> {
+        return writer->next(snapshotPiece);
+      };
+}
+
+Snapshotter::Snapshotter(EventLoop& loop, StorePort& store, ConsensusPort& consensus, Log& log)
+    : loop_(loop), store_(store), consensus_(consensus), log_(log) {}
+
+Snapshotter::~Snapshotter() {
+  if (retry_) loop_.cancel(retry_);
+}
+
+void Snapshotter::write(const SnapshotMeta& meta, ClusterState state) {
+  if (retry_) loop_.cancel(std::exchange(retry_, {}));  // the older one is not wanted any more
+  tryWrite(meta, std::move(state));
+}
+
+void Snapshotter::tryWrite(SnapshotMeta meta, ClusterState state) {
+  const MonotonicTime begun = loop_.now();
+  auto source = sourceOf(state);
+  store_.createSnapshot(
+      meta, std::move(source),
+      [this, alive = lifetime_.watch(), meta, begun,
+       kept = std::make_unique<ClusterState>(std::move(state))](CallOutcome outcome) {
+        if (alive.expired()) return;
+        if (outcome.ok()) {
+          log_.info("snapshot_written", {{"index", meta.index}, {"took_ms", Duration(loop_.now() - begun)}});
+          consensus_.compact(meta);
+        } else if (outcome.status != Status::Stale && outcome.status != Status::Cancelled) {
+          log_.warn("snapshot_failed", {{"index", meta.index}, {"reason", outcome.text}});
+          retry_ = loop_.timerAfter(kRetry, [this, meta, state = std::move(*kept)]() mutable {
+            retry_ = {};
+            // The leader's is newer, and the consensus has stopped waiting for this one.
+            if (store_.receivesSnapshot()) return;
+            tryWrite(meta, std::move(state));
+          });
+        }
+      });
+}
+
+// Decoded as it is read: a large state keeps nobody waiting, and its bytes never exist as a whole.
+void Snapshotter::read(Restored done) {
+  auto reader = std::make_shared<SnapshotReader>();
+  store_.readSnapshot(
+      [reader](std::string_view piece) { reader->feed(piece); },
+      [reader, alive = lifetime_.watch(), done = std::move(done)](Result<SnapshotMeta> meta) mutable {
+        if (alive.expired()) return;
+        if (!meta) return done(meta.failure());
+        auto state = reader->finish();
+        if (auto* error = std::get_if<SnapshotError>(&state))
+          return done(Failure{Status::Corrupt, error->message});
+        done(std::get<ClusterState>(std::move(state)));
+      });
+}
+
+}  // namespace clusterkit

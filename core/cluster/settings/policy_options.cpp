@@ -1,0 +1,71 @@
+#include "cluster/settings/policy_options.hpp"
+
+#include <clusterkit/plugin.hpp>
+
+#include "cluster/codec/upgrade.hpp"
+#include "cluster/settings/option_members.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr std::int64_t kSecond = 1'000'000'000;
+constexpr std::int64_t kHour = 3600 * kSecond;
+
+constexpr ck_option kOptions[kPolicyOptions] = {
+    option("delay", CK_TYPE_DURATION, "200ms", "Joins and leaves within this time are one rebalance", 0,
+           kHour),
+    option("grace", CK_TYPE_DURATION, "10s", "How long a node may be down before its copies are placed anew",
+           0, 24 * kHour),
+    option("max_moves", CK_TYPE_INT, "8", "Moves per node that run at one time", 1, 10'000),
+    choiceOption("handoff", "immediate|acknowledged|safe", "immediate",
+                 "Whether a new owner counts at once, or when it has reported that it holds the data"),
+    option("handoff_timeout", CK_TYPE_DURATION, "5m", "Longest wait for the report of a new owner", kSecond,
+           168 * kHour),
+    choiceOption(
+        "no_whole_owner", "wait|promote", "wait",
+        "What happens to a partition with handoff = safe when none of its whole owners lives: wait for "
+        "one, or promote another owner and lose writes"),
+    option(
+        "follow", CK_TYPE_STRING, "",
+        "A service that runs beside the nodes: where it fails its check, the node is no primary, and after "
+        "'grace' no owner; none: only the nodes themselves count")};
+
+constexpr OptionMembers<&RebalancePolicy::delay, &RebalancePolicy::grace, &RebalancePolicy::maxMoves,
+                        &RebalancePolicy::handoff, &RebalancePolicy::handoffTimeout,
+                        &RebalancePolicy::noWholeOwner, &RebalancePolicy::follow>
+    kPolicyMembers{kOptions};
+
+}  // namespace
+
+std::span<const ck_option, kPolicyOptions> policyOptions() { return kOptions; }
+
+std::string policyText(const RebalancePolicy& policy, std::size_t option) {
+  return kPolicyMembers.text(policy, option);
+}
+
+void setPolicyText(RebalancePolicy& policy, std::size_t option, const std::string& text) {
+  kPolicyMembers.setText(policy, option, text);
+}
+
+RebalancePolicy changedPolicy(const RebalancePolicy& present, const SetRebalancePolicy& change) {
+  return change.only.empty() ? change.policy : kPolicyMembers.changed(present, change.policy, change.only);
+}
+
+std::optional<Outcome> whyNoPolicy(const ClusterState& state) {
+  if (state.rebalancePolicy) return std::nullopt;
+  if (auto refusal = notYet(state, SetRebalancePolicy())) return refusal;
+  return Outcome{
+      OutcomeCode::RebalanceRunning,
+      {},
+      0,
+      "the cluster has no settings of rebalancing yet: the leader sets them when no rebalance is under "
+      "way"};
+}
+
+std::string checkPolicy(const RebalancePolicy& policy) {
+  for (std::size_t i = 0; i < kPolicyOptions; ++i)
+    if (!kPolicyMembers.allows(policy, i)) return std::string(kOptions[i].name) + " is out of range";
+  return {};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,70 @@
+// Poco's reader of INI files takes lines that are no INI, ignores case and lets the last duplicate win, all
+// without line numbers; so the format is read here.
+#include "base/text.hpp"
+#include "config/config_file.hpp"
+#include "config/section_builder.hpp"
+
+namespace clusterkit {
+namespace {
+
+bool isBlank(char c) { return c == ' ' || c == '\t'; }
+
+// What looks like a comment at the end of a value, with the blanks before it: from a ; or # that follows a
+// blank and stands outside of quotes. A quote opens at the start of a value or of a list's item.
+std::string_view commentBehind(std::string_view value) {
+  bool mayOpen = true;
+  for (std::size_t i = 0; i < value.size(); ++i) {
+    const char c = value[i];
+    if ((c == ';' || c == '#') && (i == 0 || isBlank(value[i - 1])))
+      return value.substr(trimmed(value.substr(0, i)).size());
+    if (mayOpen && (c == '"' || c == '\'')) {
+      const std::size_t end = value.find(c, i + 1);
+      if (end != std::string_view::npos) i = end;
+    }
+    mayOpen = c == ',' || (mayOpen && isBlank(c));
+  }
+  return {};
+}
+
+void readSection(std::string_view line, std::size_t number, SectionBuilder& out) {
+  const std::size_t end = line.find(']');
+  if (end == std::string_view::npos) out.fail(number, inQuotes(line) + " has no closing ]");
+  const std::string_view behind = line.substr(end + 1);
+  if (behind.size() != commentBehind(behind).size())
+    out.fail(number, inQuotes(line) + " has text behind the ]");
+  const std::string_view name = line.substr(1, end - 1);
+  const std::size_t dot = name.find('.');
+  const std::string kind(name.substr(0, dot));
+  const std::string instance(dot == std::string_view::npos ? "" : name.substr(dot + 1));
+  if (dot != std::string_view::npos && instance.empty())
+    out.fail(number, inQuotes(line) + " has no name behind the dot");
+  out.open(kind, instance, number);
+}
+
+void readLine(std::string_view raw, std::size_t number, SectionBuilder& out) {
+  const std::string_view line = trimmed(raw);
+  if (line.empty() || line.front() == ';' || line.front() == '#') return;
+  if (line.front() == '[') return readSection(line, number, out);
+  const std::size_t equals = line.find('=');
+  if (equals == std::string_view::npos)
+    // Without the text: it may be half of a secret.
+    out.fail(number, "this line is no INI; allowed: [section], key = value, a comment after ; or #");
+  const std::string_view value = trimmed(line.substr(equals + 1));
+  out.add(std::string(trimmed(line.substr(0, equals))), std::string(value), number).comment =
+      commentBehind(value);
+}
+
+}  // namespace
+
+std::vector<ConfigSection> parseIni(std::string_view text, const std::string& file) {
+  SectionBuilder out(file);
+  std::size_t number = 0;
+  while (!text.empty()) {
+    const std::size_t end = text.find('\n');
+    readLine(text.substr(0, end), ++number, out);
+    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+  }
+  return out.finish();
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,89 @@
+#include "config/config_sample.hpp"
+
+#include "config/settings_schema.hpp"
+#include "host/loader/plugin_help.hpp"
+
+namespace clusterkit {
+namespace {
+
+// What a first node on this machine would set; everything else shows its default.
+std::string givenValue(const std::string& kind, const std::string& key) {
+  if (kind == "node" && key == "id") return "node-1";
+  if (kind == "http" && key == "listen") return "127.0.0.1:8080";
+  if (kind == "sink" && key == "plugin") return "script";
+  if (kind == "service" && key == "address") return "127.0.0.1:7000";
+  return "";
+}
+
+// No comment of XML may hold two dashes.
+constexpr std::string_view helpInIni = "clusterkitd --plugin-help";
+constexpr std::string_view helpInXml = "the option plugin-help of clusterkitd, with";
+
+std::string nameOf(TakenBy way) {
+  switch (way) {
+    case TakenBy::Reload: return "reload";
+    case TakenBy::Restart: return "restart";
+    case TakenBy::Cluster: return "cluster";
+  }
+  return "restart";
+}
+
+SectionSample sampleOf(const SectionSchema& schema, std::string_view pluginHelp) {
+  SectionSample sample;
+  sample.kind = schema.kind;
+  sample.instance = schema.named ? "example" : "";
+  sample.about = schema.about;
+  if (schema.owner != SectionOwner::Core)
+    sample.about += " Keys of the plugin itself: " + std::string(pluginHelp) + " " + schema.kind + "." +
+                    (schema.kind == "sink" ? "script" : "<id>");
+  sample.rows = schema.rows;
+  sample.required = [kind = schema.kind](const std::string& key) { return givenValue(kind, key); };
+  sample.takenBy = [&schema](const ck_option& row) { return nameOf(schema.takenBy(row)); };
+  // A sink or a service is only there if somebody wants one.
+  sample.style = schema.named ? SampleStyle::AllCommented : SampleStyle::RequiredActive;
+  return sample;
+}
+
+}  // namespace
+
+std::string sampleIni() {
+  std::string out =
+      "; Every key of clusterkitd with its default. A key behind a ; is not set; remove the ; to set it.\n"
+      "; Every key can also be set by the environment (CLUSTERKIT_NODE_ID for id in [node]) and by\n"
+      "; --set node.id=node-1; the order is command line, environment, this file, default.\n"
+      "; ${env:NAME} in a value is replaced. Paths are relative to the folder of this file.\n"
+      "; Behind a number, a path, an address or a word may stand a comment, after a blank. Free text, "
+      "secrets and\n"
+      "; arguments of commands are taken as they are written, with ; # and quotes.\n";
+  for (const auto& schema : settingsSchema()) out += "\n" + iniSample(sampleOf(schema, helpInIni));
+  return out;
+}
+
+std::string sampleXml() {
+  std::string out =
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
+      "<!-- Every key of clusterkitd with its default. Keys in comments are not set. The rules are those of\n"
+      "     clusterkit.ini, which says more. -->\n"
+      "<clusterkit>\n";
+  for (const auto& schema : settingsSchema()) out += xmlSample(sampleOf(schema, helpInXml)) + "\n";
+  out.pop_back();
+  return out + "</clusterkit>\n";
+}
+
+std::string referencePage() {
+  std::string out =
+      "# Configuration reference\n\n"
+      "Every key of `clusterkitd`. [configuration.md](configuration.md) says how to set them: in a file, by "
+      "variables, or by flags.\n"
+      "[config/clusterkit.ini](../config/clusterkit.ini) has the same keys as a file to begin with.\n\n"
+      "*change* says what takes a changed value:\n\n"
+      "| | |\n| --- | --- |\n"
+      "| `reload` | `clusterkit reload` or SIGHUP, while the node runs ([reload](configuration.md#reload)) "
+      "|\n"
+      "| `restart` | a restart of the node |\n"
+      "| `cluster` | nothing on one node: the cluster has a value of its own since its creation |\n";
+  for (const auto& schema : settingsSchema()) out += "\n" + markdownTable(sampleOf(schema, helpInIni));
+  return out;
+}
+
+}  // namespace clusterkit

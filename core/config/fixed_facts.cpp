@@ -1,0 +1,44 @@
+#include "config/fixed_facts.hpp"
+
+#include <utility>
+
+#include "cluster/settings/cluster_options.hpp"
+#include "cluster/settings/policy_options.hpp"
+
+namespace clusterkit {
+namespace {
+
+void compare(std::vector<FixedFact>& out, std::string key, std::string ours, std::string theirs,
+             const char* reason) {
+  if (ours != theirs) out.push_back({std::move(key), std::move(ours), std::move(theirs), reason});
+}
+
+}  // namespace
+
+std::vector<FixedFact> differingFacts(const ClusterFacts& configured, const ClusterFacts& cluster) {
+  constexpr const char* kFixed = "it was fixed when the cluster was created";
+  std::vector<FixedFact> out;
+  compare(out, "cluster.name", configured.name, cluster.name, kFixed);
+  compare(out, "cluster.partition_count", std::to_string(configured.partitionCount),
+          std::to_string(cluster.partitionCount), kFixed);
+  compare(out, "rebalance.strategy", configured.strategy, cluster.strategy, kFixed);
+  for (std::size_t i = 0; i < kClusterOptions; ++i) {
+    const std::string name = clusterOptions()[i].name;
+    const bool hasSection = name.find('.') != std::string::npos;  // "events.retain"
+    compare(out, hasSection ? name : "cluster." + name, clusterOptionText(configured, i),
+            clusterOptionText(cluster, i), "it belongs to the cluster: 'clusterkit settings'");
+  }
+  return out;
+}
+
+std::vector<FixedFact> differingSettings(const RebalanceSettings& configured,
+                                         const RebalancePolicy& cluster) {
+  std::vector<FixedFact> out;
+  for (std::size_t i = 0; i < kPolicyOptions; ++i)
+    if (configured.given[i])
+      compare(out, std::string("rebalance.") + policyOptions()[i].name, policyText(configured.policy, i),
+              policyText(cluster, i), "it belongs to the cluster: 'clusterkit rebalance settings'");
+  return out;
+}
+
+}  // namespace clusterkit

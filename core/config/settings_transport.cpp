@@ -1,0 +1,83 @@
+// What the core's own sections say about the transport.
+#include <algorithm>
+#include <clusterkit/plugin.hpp>
+
+#include "base/text.hpp"
+#include "config/settings.hpp"
+#include "options/written_value.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr unsigned kPortDistance = 1000;
+constexpr const char* kFromSecret = "default from cluster.secret_file";
+
+class TransportSection {
+ public:
+  TransportSection(ConfigSection& section, const ck_component& transport)
+      : section_(section), rows_(optionRows(transport)) {}
+
+  bool knows(std::string_view key) const {
+    return std::any_of(rows_.begin(), rows_.end(), [&](const ck_option& row) { return key == row.name; });
+  }
+  // What an earlier call has set may be of another data folder.
+  bool sets(const std::string& key) const {
+    const auto given = section_.values.find(key);
+    return given != section_.values.end() && given->second.origin != kFromSecret;
+  }
+  bool lacks(const std::string& key) const { return knows(key) && !sets(key); }
+
+ private:
+  const ConfigSection& section_;
+  const OptionRows rows_;
+};
+
+ConfigError secretFault(const Settings& settings, const std::string& what) {
+  for (const ConfigSection& section : settings.sections)
+    if (section.kind == "cluster") return coreOptions(settings, section).fault("secret_file", what);
+  return ConfigError("[cluster] secret_file " + what);
+}
+
+// With a secret each node has a key pair of its own, which it makes itself.
+void addKeys(Settings& settings, const TransportSection& given) {
+  if (settings.cluster.secrets.empty() || given.sets("secret_key") || given.sets("secret_key_file")) return;
+  if (!given.knows("key_file") || !given.knows("plain_peers"))
+    throw secretFault(settings, "needs a transport that makes its own keys, and " +
+                                    inQuotes(settings.plugins.transport) +
+                                    " does not; allowed: transport = zmq");
+  const std::string file = (settings.node.dataDir / "transport.key").string();
+  if (given.lacks("key_file")) settings.transport.values["key_file"] = {file, kFromSecret};
+  // Until the last node has the secret, too.
+  if (given.lacks("plain_peers")) settings.transport.values["plain_peers"] = {"true", kFromSecret};
+}
+
+void addListen(Settings& settings) {
+  const HttpSettings& http = settings.http;
+  if (http.listen.port == 0) return;
+  if (http.listen.port > 65535 - kPortDistance) {
+    throw ConfigError(settings.transport.origin + ": [transport] listen: not set, and http.listen = " +
+                      inQuotes(toString(http.listen)) + " leaves no port 1000 above it; allowed: host:port");
+  }
+  const Address listen{http.listen.host, static_cast<std::uint16_t>(http.listen.port + kPortDistance)};
+  settings.transport.values["listen"] = {toString(listen), "default from http.listen"};
+}
+
+}  // namespace
+
+void addTransportDefaults(Settings& settings, const ck_component& transport) {
+  const TransportSection given(settings.transport, transport);
+  // Both are addresses, whatever the transport's rows can say of them.
+  constexpr ck_option address = withoutBlanks(option("address", CK_TYPE_STRING, nullptr, ""));
+  for (const char* key : {"listen", "advertise"}) {
+    const auto written = settings.transport.values.find(key);
+    if (written == settings.transport.values.end()) continue;
+    written->second = {meantText(address, written->second, settings.folders.base), written->second.origin};
+  }
+  if (settings.http.advertise && given.lacks("advertise"))
+    settings.transport.values["advertise"] = {hostOf(*settings.http.advertise),
+                                              "default from http.advertise"};
+  addKeys(settings, given);
+  if (given.lacks("listen")) addListen(settings);
+}
+
+}  // namespace clusterkit

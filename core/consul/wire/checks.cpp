@@ -1,0 +1,53 @@
+#include "consul/wire/checks.hpp"
+
+#include "cluster/model/services.hpp"
+
+namespace clusterkit::consul {
+namespace {
+
+constexpr std::string_view kNodeHealth = "serfHealth";
+
+}  // namespace
+
+std::string ownCheckId(std::string_view id) { return std::string(id == kNodeHealth ? kNodeCheck : id); }
+std::string_view consulCheckId(std::string_view id) { return id == kNodeCheck ? kNodeHealth : id; }
+
+void writeCheck(JsonText& json, const CheckView& check) {
+  json.beginObject().field("Node", check.node).field("CheckID", check.id).field("Name", check.name);
+  json.field("Status", toString(check.status)).field("Notes", check.notes).field("Output", check.output);
+  json.field("ServiceID", check.service ? std::string_view(check.service->spec.id) : "");
+  json.field("ServiceName", check.service ? std::string_view(check.service->spec.service) : "");
+  json.key("ServiceTags").beginArray();
+  if (check.service)
+    for (const std::string& tag : check.service->spec.tags) json.string(tag);
+  json.endArray().field("Type", check.type);
+  json.field("CreateIndex", check.createdAt.value).field("ModifyIndex", check.changedAt.value).endObject();
+}
+
+void forChecksOf(const ServiceRecord& service, const UseCheck& use) {
+  for (const ServiceCheck& check : service.checks) {
+    const CheckSpec& spec = check.spec;
+    use({service.node, spec.id, spec.name.empty() ? spec.id : spec.name, spec.notes, check.output,
+         toString(spec.kind), check.status, service.ofNode() ? nullptr : &service, service.createdAt,
+         check.changedAt});
+  }
+}
+
+void forChecksOfNode(const ClusterState& state, std::string_view node, const UseCheck& use) {
+  if (const NodeRecord* member = state.findNode(node)) {
+    const bool lives = isLive(member->status);
+    use({node, kNodeHealth, "Health of the node", "", lives ? "the node answers" : "the node is down", "",
+         lives ? CheckStatus::Passing : CheckStatus::Critical, nullptr, LogIndex(1), LogIndex(1)});
+  }
+  if (const ServiceRecord* own = findService(state, node, "")) forChecksOf(*own, use);
+}
+
+void forAllChecks(const ClusterState& state, const UseCheck& use) {
+  for (const auto& node : state.nodes) forChecksOfNode(state, node.key, use);
+  for (const auto& service : state.services) {
+    const ServiceRecord& record = *service.value;
+    if (!record.ofNode() || record.external) forChecksOf(record, use);
+  }
+}
+
+}  // namespace clusterkit::consul

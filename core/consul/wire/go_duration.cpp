@@ -1,0 +1,66 @@
+#include "consul/wire/go_duration.hpp"
+
+#include <array>
+#include <cmath>
+
+namespace clusterkit::consul {
+namespace {
+
+struct Unit {
+  std::string_view name;
+  double nanoseconds;
+};
+// Longer names first: "ms" is no "m".
+constexpr std::array<Unit, 8> kUnits = {
+    {{"ns", 1}, {"us", 1e3}, {"µs", 1e3}, {"μs", 1e3}, {"ms", 1e6}, {"s", 1e9}, {"m", 60e9}, {"h", 3600e9}}};
+
+bool isDigit(char c) { return c >= '0' && c <= '9'; }
+
+// The number at the beginning of `text`, which leaves it.
+std::optional<double> takeNumber(std::string_view& text) {
+  double number = 0, place = 1;
+  bool digits = false, fraction = false;
+  for (; !text.empty() && (isDigit(text.front()) || (text.front() == '.' && !fraction));
+       text.remove_prefix(1)) {
+    if (text.front() == '.') {
+      fraction = true;
+      continue;
+    }
+    digits = true;
+    const int digit = text.front() - '0';
+    if (fraction)
+      number += digit * (place /= 10);
+    else
+      number = number * 10 + digit;
+  }
+  return digits ? std::optional(number) : std::nullopt;
+}
+
+std::optional<double> takeUnit(std::string_view& text) {
+  for (const Unit& unit : kUnits) {
+    if (!text.starts_with(unit.name)) continue;
+    text.remove_prefix(unit.name.size());
+    return unit.nanoseconds;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Duration> parseGoDuration(std::string_view text) {
+  if (text == "0") return Duration::zero();
+  if (text.empty()) return std::nullopt;
+  double sum = 0;
+  while (!text.empty()) {
+    const auto number = takeNumber(text);
+    const auto unit = number ? takeUnit(text) : std::nullopt;
+    if (!unit) return std::nullopt;
+    sum += *number * *unit;
+  }
+  // The sum of a few parts is exact enough: a double has 53 bits, which are 104 days in nanoseconds.
+  constexpr double kLongest = 9.2e18;
+  if (sum > kLongest) return std::nullopt;
+  return Duration(static_cast<Duration::rep>(std::floor(sum + 1e-3)));
+}
+
+}  // namespace clusterkit::consul

@@ -1,1 +1,0 @@
-clusterkit_library(clusterkit_discovery SOURCES service.cpp service_check.cpp)

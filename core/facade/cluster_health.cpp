@@ -1,0 +1,166 @@
+#include "facade/cluster_health.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "cluster/codec/event_json.hpp"
+#include "cluster/model/services.hpp"
+#include "cluster/replication/cluster_clock.hpp"
+#include "facade/store_health.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+std::string notYetInCluster(const NodeView& node) {
+  const std::string known = "this node is not yet part of a cluster";
+  return node.waitsFor.empty() ? known : known + ": " + node.waitsFor;
+}
+
+std::string ageText(const NodeView& node) {
+  const auto age = node.age();
+  if (!age || *age < std::chrono::seconds(1)) return "";
+  return "; what this node shows of the others is " + std::to_string(age->count() / 1000) + " s old";
+}
+
+std::string clockText(const std::string& whose, Duration ahead) {
+  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(std::chrono::abs(ahead)).count();
+  return "the clock of " + whose + " is " + std::to_string(seconds) + " s " +
+         (ahead > Duration() ? "ahead of" : "behind") + " the others; set it by NTP";
+}
+
+// What the leader says of the other nodes, and what this node has found out about its own clock.
+std::vector<std::string> newsOf(const ClusterState& state, const NodeView& node) {
+  std::vector<std::string> reasons;
+  const auto nameOf = [&state](MemberId member) { return "node " + std::string(state.nodeIdOf(member)); };
+  for (const MemberId member : node.news.fullDisks)
+    if (member != node.member) reasons.push_back("the disk of " + nameOf(member) + " is full");
+  for (const HeldNode& held : node.news.heldBack)
+    reasons.push_back(nameOf(held.node) + " gets no further partitions until " + rfc3339Seconds(held.until) +
+                      ": it went down too often");
+  for (const WrongClock& clock : node.news.wrongClocks)
+    if (clock.node != node.member) reasons.push_back(clockText(nameOf(clock.node), clock.ahead));
+  if (std::chrono::abs(node.clockAhead) > ClusterClock::kTolerated)
+    reasons.push_back(clockText("this node", node.clockAhead));
+  return reasons;
+}
+
+}  // namespace
+
+std::string_view raftStateName(ConsensusRole role) {
+  switch (role) {
+    case ConsensusRole::Leader: return "Leader";
+    case ConsensusRole::Follower: return "Follower";
+    case ConsensusRole::Candidate: return "Candidate";
+    case ConsensusRole::Learner: return "Learner";
+    case ConsensusRole::Removed: return "Shutdown";
+    case ConsensusRole::NotStarted: break;
+  }
+  return "not_initialized";
+}
+
+std::uint32_t livePrimariesOf(const ClusterState& state) {
+  std::uint32_t count = 0;
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    const NodeRecord* primary = state.findNode(state.partitions->primaryOf(PartitionId(p)));
+    if (primary != nullptr && isLive(primary->status)) ++count;
+  }
+  return count;
+}
+
+std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t livePrimaries,
+                                       const Membership& membership, const NodeView& node) {
+  if (!node.problem.empty()) return node.problem;
+  if (!state.exists()) return notYetInCluster(node);
+  if (!membership.leader) return "no leader is known";
+  if (node.storeFull && node.appliedIndex < node.commitIndex)
+    return "the disk of this node is full; what is new does not get here";
+  if (!node.caughtUp) return "this node is catching up with the cluster";
+  // Until then the state shows it as it was before it stopped, also as the primary of what others serve by now.
+  const NodeRecord* record = state.findNode(node.member);
+  if (record != nullptr && record->spec.boot < node.boot)
+    return "the cluster does not know yet that this node has started again";
+  if (livePrimaries < state.partitions->partitionCount())
+    return "cluster not ready: some partitions have no live primary";
+  return std::nullopt;
+}
+
+// Whose return partitions wait for: nobody else is whole.
+std::set<std::string> awaitedOwners(const ClusterState& state) {
+  std::set<std::string> ids;
+  for (const auto& entry : state.copies) {
+    const Owners& whole = entry.value.whole;
+    const auto lives = [&state](MemberId member) { return state.canServe(member); };
+    if (std::any_of(whole.begin(), whole.end(), lives)) continue;
+    for (const MemberId member : whole) ids.emplace(state.nodeIdOf(member));
+  }
+  return ids;
+}
+
+std::vector<std::string> healthReasons(const ClusterState& state, const Membership& membership,
+                                       const NodeView& node) {
+  std::vector<std::string> reasons;
+  const ClusterHealth& health = state.health;
+  if (!node.problem.empty()) reasons.push_back(node.problem);
+  reasons.insert(reasons.end(), node.warnings.begin(), node.warnings.end());
+  if (node.storeFull) reasons.push_back("the disk of this node is full; writes wait for room");
+  if (node.commitsWait)
+    reasons.push_back("writes wait: no majority of the voters has them on disk; look at the others' disks");
+  if (!state.exists()) reasons.push_back(notYetInCluster(node));
+  if (!membership.leader) reasons.push_back("no leader is known" + ageText(node));
+  const std::vector<std::string> news = newsOf(state, node);
+  reasons.insert(reasons.end(), news.begin(), news.end());
+  if (membership.members.size() > 1 && disksPerWriteNow(state, membership) == 1)
+    reasons.push_back("each write is on one disk only, until another node answers");
+  for (const std::string& id : health.unhealthyNodeIds) reasons.push_back("node " + id + " does not answer");
+  if (health.partitionsOffline > 0) {
+    reasons.push_back(std::to_string(health.partitionsOffline) + " partitions have no live owner");
+  }
+  if (health.partitionsUnderReplicated > 0) {
+    reasons.push_back(std::to_string(health.partitionsUnderReplicated) +
+                      " partitions have fewer live owners than the replication factor");
+  }
+  const std::vector<std::string> ofStores = storeProblems(state);
+  reasons.insert(reasons.end(), ofStores.begin(), ofStores.end());
+  for (const std::string& id : awaitedOwners(state))
+    reasons.push_back("only node " + id +
+                      " has all writes of some partitions; they wait for it (handoff = safe)");
+  if (isSafe(state) && !state.unproven.empty())
+    reasons.push_back(std::to_string(state.unproven.size()) +
+                      " partitions may lack writes: nobody better was left");
+  return reasons;
+}
+
+HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node) {
+  if (!membership.leader) return HealthStatus::Critical;
+  const bool writesLack =
+      node.storeFull || node.commitsWait || !node.news.fullDisks.empty() || !failedStores(state).empty();
+  return writesLack ? std::max(state.health.status, HealthStatus::Degraded) : state.health.status;
+}
+
+std::size_t disksPerWriteNow(const ClusterState& state, const Membership& membership) {
+  std::size_t live = 0;
+  for (const Member& member : membership.members) live += state.isLiveMember(member.peer.member) ? 1 : 0;
+  return disksPerWrite(membership.all(MemberKind::Voter).size(), live);
+}
+
+std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const NodeRecord& node,
+                                            const LeaderNews& news) {
+  if (node.status != NodeStatus::Active || node.drainRequested) return std::nullopt;
+  for (const HeldNode& held : news.heldBack)
+    if (held.node == node.spec.member) return NoPartitions{"it went down too often", held.until};
+  if (!storeWorks(state, node.spec.member)) return NoPartitions{"its store has failed", std::nullopt};
+  const std::string followed = state.rebalancePolicy ? state.rebalancePolicy->follow : "";
+  if (followed.empty()) return std::nullopt;
+  for (const ServiceView& instance : findInstances(state, {.service = followed, .node = node.spec.id}))
+    if (instance.status == CheckStatus::Critical)
+      return NoPartitions{"its service " + followed + " fails a check", std::nullopt};
+  return std::nullopt;
+}
+
+void writeNoPartitions(JsonText& json, const NoPartitions& none) {
+  json.key("no_partitions").beginObject().field("reason", none.reason);
+  if (none.until) json.field("until", rfc3339(*none.until));
+  json.endObject();
+}
+
+}  // namespace clusterkit::http

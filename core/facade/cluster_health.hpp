@@ -1,0 +1,42 @@
+// The health of the cluster and of this node, as this node sees it. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/json_text.hpp"
+#include "facade/cluster_api.hpp"
+
+namespace clusterkit::http {
+
+// As the original library's users know the states: "Leader", "Follower", "Candidate", "Shutdown",
+// "not_initialized"; and "Learner".
+std::string_view raftStateName(ConsensusRole role);
+// Partitions whose primary is alive.
+std::uint32_t livePrimariesOf(const ClusterState& state);
+
+// Why this node cannot serve yet; nothing: it is ready. `livePrimaries`: of `state`.
+std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t livePrimaries,
+                                       const Membership& membership, const NodeView& node);
+// What is not as it should be, a line each; empty: all is well.
+std::vector<std::string> healthReasons(const ClusterState& state, const Membership& membership,
+                                       const NodeView& node);
+
+// What the replicated state says, or worse: without a leader nobody probes the nodes, and the state is what the last one
+// knew.
+HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node);
+
+// On how many disks a write is when it is answered.
+std::size_t disksPerWriteNow(const ClusterState& state, const Membership& membership);
+
+// Why a node that lives gets no partitions; none: it gets its share, or its status says why.
+struct NoPartitions {
+  std::string reason;
+  std::optional<WallTime> until;
+};
+std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const NodeRecord& node,
+                                            const LeaderNews& news);
+void writeNoPartitions(JsonText& json, const NoPartitions& none);  // "no_partitions"
+
+}  // namespace clusterkit::http

@@ -1,0 +1,44 @@
+// What front ends ask about the hook sinks of a node.
+#pragma once
+
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "facade/cluster_api.hpp"
+
+namespace clusterkit::http {
+
+struct SinkView {
+  std::string name, plugin;
+  std::string scope;   // "every", "leader"
+  std::string state;   // "running", "paused", "stuck", "standby", "starting", "failed", "stopped"
+  EventSeq delivered;  // every event up to here is done with
+  EventSeq newest;     // the last event there is
+  std::uint64_t underWay = 0, attempts = 0;
+  std::uint64_t deliveredTotal = 0, retriesTotal = 0, deadLettersTotal = 0;
+  std::string lastError;
+};
+
+struct PauseSink {};
+struct ResumeSink {};
+struct ReplaySink {
+  EventSeq after;
+};
+struct ReloadSink {};  // anew from the configuration as it is now
+using SinkControl = std::variant<PauseSink, ResumeSink, ReplaySink, ReloadSink>;
+
+// What the handler needs of the node. Called on the threads of the HTTP server,
+// answers on any thread, exactly once.
+class SinkApi {
+ public:
+  virtual ~SinkApi() = default;
+  virtual void listSinks(Callback<std::vector<SinkView>> done) = 0;
+  // In force when it answers. NotFound for an unknown name, Refused for a sink that cannot do it now, Invalid
+  // for a configuration that is wrong, Unsupported for a node without a configuration to read again.
+  // `by`: who asks (Call::by).
+  virtual void controlSink(std::string name, SinkControl control, std::string by,
+                           Callback<SinkView> done) = 0;
+};
+
+}  // namespace clusterkit::http

@@ -1,0 +1,110 @@
+#include "host/loader/private_copy.hpp"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <fstream>
+#include <system_error>
+
+#include "base/text.hpp"
+
+namespace clusterkit {
+namespace {
+
+namespace fs = std::filesystem;
+
+using Bytes = std::span<const std::uint8_t>;
+
+bool isMountedNoexec(const fs::path& path) {
+  struct statvfs st {};
+  return ::statvfs(path.c_str(), &st) == 0 && (st.f_flag & ST_NOEXEC) != 0;
+}
+
+bool isTrusted(const fs::path& folder, const PluginTrust& trust) {
+  try {
+    checkFolderTrust(folder, trust);
+    return true;
+  } catch (const PluginRefused&) {
+    return false;
+  }
+}
+
+[[noreturn]] void refuseMemory() {
+  refuse("cannot be copied into memory: " + std::generic_category().message(errno));
+}
+
+int openMemory(const std::string& name) {
+  // Newer than the headers: no system call may run the file as a program. Mapping its code is allowed.
+  constexpr unsigned noexecSeal = 8;
+  const int fd = ::memfd_create(name.c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING | noexecSeal);
+  return fd < 0 && errno == EINVAL ? ::memfd_create(name.c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING) : fd;
+}
+
+// The descriptor stays open: the loader knows the library by this path, and would take another file behind the same
+// number for this one.
+fs::path inMemory(const PluginFile& file, Bytes bytes) {
+  const int fd = openMemory(file.path.filename().string());
+  if (fd < 0) refuseMemory();
+  for (Bytes rest = bytes.first(file.notes->loadableSize); !rest.empty();) {
+    const ssize_t written = ::write(fd, rest.data(), rest.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) {
+      ::close(fd);
+      refuseMemory();
+    }
+    rest = rest.subspan(static_cast<std::size_t>(written));
+  }
+  ::fcntl(fd, F_ADD_SEALS, F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE);
+  return "/proc/self/fd/" + std::to_string(fd);
+}
+
+void writeFile(const fs::path& path, Bytes bytes) {
+  // Written beside and renamed, so that a copy with its final name is always whole.
+  const fs::path temporary = path.string() + "." + std::to_string(::getpid());
+  std::ofstream out(temporary, std::ios::binary | std::ios::trunc);
+  out.write(reinterpret_cast<const char*>(bytes.data()), static_cast<std::streamsize>(bytes.size()));
+  out.close();
+  std::error_code error;
+  if (!out) error.assign(errno, std::generic_category());
+  if (!error) fs::permissions(temporary, fs::perms::owner_read | fs::perms::owner_exec, error);
+  if (!error) fs::rename(temporary, path, error);
+  if (error) {
+    std::error_code ignored;
+    fs::remove(temporary, ignored);
+    refuse("cannot be copied to " + oneLine(path.string()) + ": " + error.message());
+  }
+}
+
+bool holds(const fs::path& path, const std::string& sha256, const PluginTrust& trust) {
+  try {
+    return sha256Of(readPluginFile(path, trust)) == sha256;
+  } catch (const PluginRefused&) {
+    return false;  // missing, or not as this process writes it: written anew
+  }
+}
+
+}  // namespace
+
+fs::path privateCopy(const fs::path& folder, const PluginFile& file, Bytes bytes, const PluginTrust& trust) {
+  const fs::path above = folder.parent_path();
+  if (isMountedNoexec(above) || !isTrusted(above, trust)) return inMemory(file, bytes);
+  const fs::path own = folder / file.sha256;
+  std::error_code error;
+  fs::create_directories(own, error);
+  if (!error) fs::permissions(folder, fs::perms::owner_all, error);
+  if (!error) fs::permissions(own, fs::perms::owner_all, error);
+  if (error) refuse("cannot be copied: folder " + oneLine(own.string()) + ": " + error.message());
+  checkFolderTrust(own, trust);
+  const fs::path copy = own / file.path.filename();
+  if (!holds(copy, file.sha256, trust)) writeFile(copy, bytes);
+  return copy;
+}
+
+fs::path installedFile(const PluginFile& file, Bytes bytes) {
+  return isMountedNoexec(file.path) ? inMemory(file, bytes) : file.path;
+}
+
+}  // namespace clusterkit

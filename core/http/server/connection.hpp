@@ -1,0 +1,143 @@
+// One client connection: read -> parse -> handle -> write, again and again. Requests are handled one at a
+// time, so that pipelined ones are answered in order; while one waits for its answer, only a little is read
+// ahead. HTTP loop only.
+#pragma once
+
+#include <Poco/Net/StreamSocket.h>
+
+#include <atomic>
+#include <ctime>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "http/server/connection_socket.hpp"
+#include "http/server/deadlines.hpp"
+#include "http/server/http_date.hpp"
+#include "http/server/http_stats.hpp"
+#include "http/server/pending.hpp"
+#include "http/server/request_handler.hpp"
+#include "http/server/request_parser.hpp"
+#include "http/server/server_load.hpp"
+#include "http/server/server_options.hpp"
+#include "http/server/waiters.hpp"
+
+namespace clusterkit::http {
+
+// What a connection needs of the loop that runs it.
+struct ConnectionEnvironment {
+  const ServerOptions& options;
+  RequestHandler& handler;
+  HttpStats& stats;
+  ServerLoad& load;
+  std::shared_ptr<Mailbox> mailbox;
+  std::time_t (*clock)(std::time_t*) = std::time;
+  HttpDate date = {};
+};
+
+class Connection {
+ public:
+  Connection(std::uint64_t id, const Poco::Net::StreamSocket& socket, ConnectionEnvironment& environment,
+             MonotonicTime now);
+  ~Connection();
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  // Each may end the connection: ask finished() afterwards. `scratch` is the loop's read buffer.
+  void onReadable(std::string& scratch, MonotonicTime now);
+  void onWritable(MonotonicTime now);
+  void onDelivery(Delivery delivery, MonotonicTime now);
+  void onSignal(MonotonicTime now);    // when waits()
+  void onDeadline(MonotonicTime now);  // call when deadline() has passed
+  void resume(MonotonicTime now);      // continues with what was left for fairness
+  // Beyond a cap: this is the answer to its only request, which it has a moment to send.
+  void turnAway(Error reason, MonotonicTime now);
+  void stopSoon(MonotonicTime now);  // the server is stopping: the answer under way is the last one
+
+  bool finished() const { return phase_ == Phase::closed; }
+  bool wantsRead() const;
+  bool wantsWrite() const { return !output_.empty() || socket_.unsent(); }
+  // The next onReadable() may compute for milliseconds.
+  bool shakesHands() const { return socket_.shakesHands() && !finished(); }
+  bool wantsResume() const;  // complete requests may be waiting in our own buffer, or a stream has more
+  bool waits() const { return poll_ != nullptr || stream_ != nullptr; }  // for a signal
+  bool idle() const { return listens() && !inRequest() && output_.empty(); }
+  bool readingRequest() const { return listens() && inRequest(); }
+  MonotonicTime deadline() const;
+  MonotonicTime activeSince() const { return activeSince_; }  // when it became idle, or its request began
+
+  std::uint64_t id() const { return id_; }
+  int descriptor() const { return socket_.descriptor(); }
+  const Poco::Net::StreamSocket& socket() const { return socket_.raw(); }
+  const std::string& source() const { return source_; }
+
+  // The loop's own notes.
+  int polledMode = 0;  // what it last told its poll set
+  Deadlines::Entry deadlineEntry;
+  WaiterSlot waiterSlot;
+  bool awaitsHandshake = false;  // its turn for the next part of it
+
+ private:
+  enum class Phase : std::uint8_t { reading, handling, streaming, draining, closed };
+
+  bool heard(std::string_view firstBytes, MonotonicTime now);
+  void onBroken(MonotonicTime now);
+  void process(MonotonicTime now);
+  std::size_t consume(std::string_view input, MonotonicTime now);
+  void onHead(MonotonicTime now);
+  void onComplete(MonotonicTime now);
+  void dispatch(const std::function<void(Responder&)>& work, MonotonicTime now);
+  void refuse(const Error& error, MonotonicTime now);
+  void answer(Response response, MonotonicTime now);
+  void writeHead(const Response& response, Framing framing);
+  void endRequest(MonotonicTime now);
+  void beginPoll(PollBegin begin, MonotonicTime now);
+  void lookAgain(MonotonicTime now);
+  void giveUpPoll(MonotonicTime now);
+  void beginStream(StreamBegin begin, MonotonicTime now);
+  void feedStream(MonotonicTime now);
+  void continueStream(MonotonicTime now);
+  StreamSource::Next takePiece(MonotonicTime now);
+  void onEndOfInput(MonotonicTime now);
+  void flush(MonotonicTime now);
+  void beginDrain(MonotonicTime now);
+  void accountBody(std::size_t bytes);
+  void countAnswer(int status);
+  bool backlogged() const;
+  bool listens() const { return phase_ == Phase::reading && !turnedAway_; }
+  // A handshake is the beginning of the first request.
+  bool inRequest() const { return parser_.started() || socket_.shakesHands(); }
+  // An answer would not be understood: the client may expect TLS, and there is none yet.
+  bool deaf() const { return socket_.shakesHands() || (silent_ && environment_.options.tls); }
+  // Nothing that comes now will ever be answered; it is read so that the end of it is seen.
+  bool discardsInput() const { return phase_ == Phase::streaming || phase_ == Phase::draining; }
+
+  const std::uint64_t id_;
+  ConnectionSocket socket_;
+  const std::string source_;
+  ConnectionEnvironment& environment_;
+  Phase phase_ = Phase::reading;
+  RequestParser parser_;
+  std::string input_;  // received, not yet parsed
+  OutputQueue output_;
+  Request request_;     // the one being handled
+  bool silent_ = true;  // nothing has come yet
+  bool keepAlive_ = true;
+  bool inputEnded_ = false;
+  bool sendEnded_ = false;
+  bool stopping_ = false;
+  bool starved_ = false;  // the parser cannot go on with what is in input_
+  bool more_ = false;     // left unparsed, or untaken of a stream, for fairness
+  std::uint64_t serial_ = 0;
+  std::unique_ptr<Error> turnedAway_;     // why, if it is
+  std::unique_ptr<LongPoll> poll_;        // of the request being handled
+  std::unique_ptr<StreamSource> stream_;  // while streaming
+  std::size_t accounted_ = 0;
+  std::size_t drained_ = 0;  // read and thrown away
+  std::uint64_t sentBefore_ = 0;
+  MonotonicTime activeSince_;
+  MonotonicTime phaseDeadline_;
+  MonotonicTime writeDeadline_;
+};
+
+}  // namespace clusterkit::http

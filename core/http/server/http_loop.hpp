@@ -1,0 +1,105 @@
+// A thread that serves connections: waits until a socket is ready, an answer has come or a deadline passes.
+// The first one of a server also accepts its clients.
+#pragma once
+
+#include <Poco/Net/PollSet.h>
+#include <Poco/Net/StreamSocket.h>
+
+#include <atomic>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "http/server/connection.hpp"
+#include "http/server/spare_descriptor.hpp"
+#include "net/socket.hpp"
+
+namespace clusterkit::http {
+
+class HttpLoop {
+ public:
+  HttpLoop(const ServerOptions& options, RequestHandler& handler, HttpStats& stats, ServerLoad& load);
+  ~HttpLoop();
+  HttpLoop(const HttpLoop&) = delete;
+  HttpLoop& operator=(const HttpLoop&) = delete;
+
+  // Before run(): accepts the clients of `listeners`, which listen, and gives each to the one of `sharers`
+  // that has the fewest; this one is among them, and all outlive its run().
+  void listen(std::vector<net::Socket> listeners, std::vector<HttpLoop*> sharers);
+
+  void run();   // until stop() and the answers under way are out, or a second has passed
+  void stop();  // [any]
+  // [any] From the next turn on, for its present clients too; `listen` is not looked at.
+  void limit(const ServerOptions& options);
+  // [any] Asks what waits again; also after this object is gone.
+  std::function<void()> signaller() const;
+
+ private:
+  using Ready = Poco::Net::PollSet::SocketModeMap;
+
+  void turn();
+  Ready awaitWork();
+  Poco::Timespan timeToWait(MonotonicTime now) const;
+  void serve(const Ready& ready, MonotonicTime now);
+  void shakeHands(MonotonicTime now);
+  void beginAccepting();
+  void endAccepting();
+  void acceptAll(int listener, MonotonicTime now);
+  bool acceptOne(int listener, MonotonicTime now);
+  HttpLoop& nextSharer();
+  void take(int fd);  // [any] a client that another one has accepted; closed when this one is stopping
+  void admitNewcomers(MonotonicTime now);
+  void takeLimits();
+  void endNewcomers();
+  void admit(int fd, MonotonicTime now);
+  bool makeRoomFor(const std::string& source, ServerLoad::Connections there, MonotonicTime now);
+  Connection* slowest(const std::string* source, MonotonicTime now) const;
+  Connection* oldest(const std::string* source, bool (Connection::*eligible)() const);
+  bool makeDescriptor(int listener, MonotonicTime now);
+  void deliver(std::vector<Delivery> deliveries, MonotonicTime now);
+  void settle(Connection& connection);
+  void waitersChanged();
+  void closeConnection(Connection& connection);
+  void keepDeadlines(MonotonicTime now);
+  void askWaiters(MonotonicTime now);
+  void resumeWaiting(MonotonicTime now);
+  void beginStopping();
+
+  ServerOptions options_;
+  std::vector<Poco::Net::StreamSocket> listeners_;  // polled while accepting_
+  Poco::Net::PollSet polled_;
+  Poco::Net::StreamSocket waker_;  // an eventfd, polled like a socket
+  ConnectionEnvironment environment_;
+  std::unordered_map<std::uint64_t, std::unique_ptr<Connection>> connections_;
+  std::vector<Connection*> byDescriptor_;  // null where no connection has this number
+  std::vector<HttpLoop*> sharers_;         // of the one that listens
+  std::size_t turns_ = 0;                  // of the sharers, once there is no room
+  std::atomic<std::size_t> clients_{0};    // those on their way here included
+  std::mutex limitsMutex_;
+  ServerOptions newLimits_;  // guarded by limitsMutex_
+  std::atomic<bool> limitsChanged_{false};
+  std::mutex newcomersMutex_;
+  std::vector<int> newcomers_;   // guarded by newcomersMutex_
+  bool newcomersEnded_ = false;  // guarded by newcomersMutex_
+  Waiters<Connection, &Connection::waiterSlot> waiters_;
+  std::size_t counted_ = 0;  // of them, as the mailbox and the counters were told
+  Deadlines deadlines_;
+  std::vector<std::uint64_t> waitingForTurn_;
+  std::deque<std::uint64_t>
+      handshakes_;  // connections that can go on with theirs; the first has waited longest
+  std::string scratch_;
+  std::uint64_t nextId_ = 1;
+  bool accepting_ = false;
+  bool stopping_ = false;
+  bool sleptShortly_ = false;
+  MonotonicTime acceptAgain_ = MonotonicTime::max();
+  SpareDescriptor spare_;
+  MonotonicTime stopBy_;
+  std::atomic<bool> stopRequested_{false};
+};
+
+}  // namespace clusterkit::http

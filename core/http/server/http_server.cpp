@@ -1,0 +1,103 @@
+#include "http/server/http_server.hpp"
+
+#include <Poco/Exception.h>
+#include <pthread.h>
+#include <signal.h>
+
+#include <cerrno>
+#include <optional>
+#include <system_error>
+
+#include "http/server/http_loop.hpp"
+#include "net/listening.hpp"
+#include "net/lookup.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr int kBacklog = 1024;
+
+// Of an error number without a class of its own, "no descriptors" for one, Poco says the number only.
+std::string reasonOf(const Poco::Exception& failure) {
+  const bool numbered = failure.code() != 0 && dynamic_cast<const Poco::IOException*>(&failure) != nullptr;
+  return numbered ? std::generic_category().message(failure.code()) : failure.displayText();
+}
+
+net::Listening listenOn(const std::string& listen) {
+  using Reason = ListenError::Reason;
+  const std::string what = "cannot listen on " + listen + ": ";
+  const std::optional<Address> address = parseAddress(listen);
+  if (!address)
+    throw ListenError(Reason::BadAddress,
+                      what + "it is no address; allowed: host:port, [IPv6]:port or :port");
+  try {
+    return net::listenOn(*address, kBacklog);
+  } catch (const net::LookupError& failure) {
+    throw ListenError(Reason::BadAddress, what + failure.what());
+  } catch (const std::system_error& failure) {
+    const bool inUse = failure.code().value() == EADDRINUSE;
+    throw ListenError(inUse ? Reason::AddressInUse : Reason::Other, what + failure.code().message());
+  }
+}
+
+std::vector<std::unique_ptr<HttpLoop>> loopsOf(const ServerOptions& options,
+                                               const std::vector<RequestHandler*>& handlers, HttpStats& stats,
+                                               ServerLoad& load, net::Listening listening) {
+  const std::string what = "cannot wait for clients of " + options.listen + ": ";
+  try {
+    std::vector<std::unique_ptr<HttpLoop>> loops;
+    std::vector<HttpLoop*> all;
+    for (RequestHandler* handler : handlers) {
+      loops.push_back(std::make_unique<HttpLoop>(options, *handler, stats, load));
+      all.push_back(loops.back().get());
+    }
+    loops.at(0)->listen(std::move(listening.sockets), all);
+    return loops;
+  } catch (const Poco::Exception& failure) {
+    throw ListenError(ListenError::Reason::Other, what + reasonOf(failure));
+  } catch (const std::system_error& failure) {
+    throw ListenError(ListenError::Reason::Other, what + failure.what());
+  }
+}
+
+}  // namespace
+
+HttpServer::HttpServer(ServerOptions options, const std::vector<RequestHandler*>& handlers) {
+  net::Listening listening = listenOn(options.listen);
+  port_ = listening.port;
+  loops_ = loopsOf(options, handlers, stats_, load_, std::move(listening));
+}
+
+HttpServer::~HttpServer() { stop(); }
+
+void HttpServer::start() {
+  // Signals are for the main thread.
+  sigset_t all, before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);
+  for (const auto& loop : loops_)
+    threads_.emplace_back([&loop = *loop] {
+      pthread_setname_np(pthread_self(), "ck-http");
+      loop.run();
+    });
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+}
+
+void HttpServer::limit(const ServerOptions& options) {
+  for (const auto& loop : loops_) loop->limit(options);
+}
+
+std::function<void()> HttpServer::signaller() const {
+  std::vector<std::function<void()>> signallers;
+  for (const auto& loop : loops_) signallers.push_back(loop->signaller());
+  return [signallers = std::move(signallers)] {
+    for (const auto& signal : signallers) signal();
+  };
+}
+
+void HttpServer::stop() {
+  for (const auto& loop : loops_) loop->stop();
+  for (std::thread& thread : std::exchange(threads_, {})) thread.join();
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,107 @@
+#include "join/joiner.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+// A seed that starts at the same moment is there within milliseconds; one that is down for hours is not
+// hammered.
+constexpr std::chrono::milliseconds kFirstPause = 10ms;
+constexpr std::chrono::milliseconds kLongestPause = 2s;
+
+}  // namespace
+
+Joiner::Joiner(Request request, const NodeQuestions& questions, Log& log, Answers answers)
+    : request_(std::move(request)),
+      questions_(questions),
+      log_(log),
+      answers_(std::move(answers)),
+      thread_([this] { run(); }) {}
+
+Joiner::~Joiner() { stop(); }
+
+void Joiner::giveUp() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  abort_->abort();
+  wake_.notify_all();
+}
+
+void Joiner::stop() {
+  giveUp();
+  if (thread_.joinable()) thread_.join();
+}
+
+void Joiner::setSeeds(std::vector<std::string> seeds) {
+  const std::lock_guard lock(mutex_);
+  request_.seeds = std::move(seeds);
+}
+
+std::vector<std::string> Joiner::seeds() {
+  const std::lock_guard lock(mutex_);
+  return request_.seeds;
+}
+
+bool Joiner::pause(std::chrono::milliseconds length) {
+  std::unique_lock lock(mutex_);
+  return !wake_.wait_for(lock, length, [this] { return stopping_; });
+}
+
+void Joiner::run() {
+  for (auto length = kFirstPause; pause(length); length = std::min(length * 3 / 2, kLongestPause))
+    if (tryAll()) return;
+}
+
+bool Joiner::tryAll() {
+  std::vector<SeedAnswer> answers;
+  for (const std::string& seed : seeds()) {
+    if (seed == request_.self.address) {
+      answers.push_back({seed, std::nullopt});
+      continue;
+    }
+    auto look = questions_.lookAt(seed, request_.self, abort_);
+    if (abort_->aborted()) return true;
+    if (const auto* nobody = std::get_if<NobodyThere>(&look)) report(seed, nobody->reason);
+    const auto* seen = std::get_if<Sighting>(&look);
+    answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});
+    if (seen != nullptr && !seen->founder && trySeed(seed)) return true;
+  }
+  if (abort_->aborted()) return true;
+  const auto why = request_.mayFound ? whyNotFound(answers, request_.self)
+                                     : std::optional<std::string>("this node lacks data that it had");
+  if (!why) {
+    answers_.founds();
+    return true;
+  }
+  if (std::exchange(waitsFor_, *why) != *why) {
+    log_.info("waits_for_cluster", {{"reason", *why}});
+    answers_.waits(*why);
+  }
+  return false;
+}
+
+bool Joiner::trySeed(const std::string& seed) {
+  auto answer = questions_.askToJoin(seed, request_.body, abort_);
+  if (abort_->aborted()) return false;
+  if (const auto* refusal = std::get_if<JoinRefusal>(&answer)) {
+    report(seed, refusal->reason);
+    return false;
+  }
+  auto& accepted = std::get<JoinAcceptance>(answer);
+  log_.info("joined", {{"seed", seed}, {"nodes", accepted.nodes}});
+  answers_.joined(std::move(accepted));
+  return true;
+}
+
+void Joiner::report(const std::string& seed, const std::string& reason) {
+  if (std::exchange(reported_[seed], reason) == reason) return;
+  log_.warn("join_failed", {{"seed", seed}, {"reason", reason}, {"then", "trying on"}});
+}
+
+}  // namespace clusterkit

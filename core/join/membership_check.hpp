@@ -1,0 +1,65 @@
+// Finds out that this node was removed from its cluster while it was away: the others no longer talk to it
+// over the transport, so nobody there could tell it. When no leader has been reached for a while, it asks
+// the nodes it knows by HTTP whether it may join; "removed for good" is the leader's word, and the node ends.
+//
+// Or finds the leader that has joined while it was away: its transport drops what a member says that it has
+// not heard of, so nobody there could tell it of that one either. The answer names all members; it listens to
+// those that are new to it until its own configuration has its leader.
+// Everything [loop].
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cluster/replication/coordinator.hpp"
+#include "host/ports/transport_port.hpp"
+#include "join/node_questions.hpp"
+#include "runtime/event_loop.hpp"
+
+namespace clusterkit {
+
+class MembershipCheck final : public ClusterObserver {
+ public:
+  // `question` is the body of POST /join; `seeds` are asked beside the nodes that are known, which may all have
+  // moved. Registers itself with the coordinator; all outlive it, and `questions` the work of `workers`.
+  MembershipCheck(EventLoop& loop, Workers& workers, Coordinator& coordinator, TransportPort& transport,
+                  const NodeQuestions& questions, Log& log, std::string question,
+                  std::vector<std::string> seeds, std::function<void()> removed);
+  ~MembershipCheck() override;
+  MembershipCheck(const MembershipCheck&) = delete;
+  MembershipCheck& operator=(const MembershipCheck&) = delete;
+
+  void stop();  // asks nobody and tells nothing any more
+  void configure(std::string question, std::vector<std::string> seeds);  // as at its creation
+
+  void onState(const ClusterState&, Events) override {}
+  void onRole(Role role, Term term, MemberId leader) override;
+  void onMembers(std::span<const Member>, LogIndex) override { forgetTheTold(); }
+
+ private:
+  bool reachesLeader() const;
+  void askLater();
+  void ask();
+  void answered(const std::string& removedBecause, std::vector<Peer> members);
+  void listenTo(std::vector<Peer> members);
+  void forgetTheTold();
+
+  EventLoop& loop_;
+  Workers& workers_;
+  Coordinator& coordinator_;
+  TransportPort& transport_;
+  const NodeQuestions& questions_;
+  Log& log_;
+  std::string question_;
+  std::vector<std::string> seeds_;
+  std::function<void()> removed_;
+  std::vector<MemberId> told_;  // whom it listens to because others named them
+  TimerId asking_;
+  bool stopped_ = false;
+  const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
+  Lifetime lifetime_;
+};
+
+}  // namespace clusterkit

@@ -1,0 +1,76 @@
+#include "node/departure.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+constexpr Duration kPoll = std::chrono::milliseconds(10);
+constexpr Duration kUndrainLimit = std::chrono::milliseconds(300);
+// An election takes less; without a leader nothing moves.
+constexpr Duration kLeaderless = std::chrono::seconds(2);
+
+}  // namespace
+
+Departure::Departure(EventLoop& loop, Log& log, Coordinator& coordinator)
+    : loop_(loop), log_(log), coordinator_(coordinator) {}
+
+void Departure::leave(MonotonicTime deadline, Task done) {
+  deadline_ = deadline;
+  ledAt_ = loop_.now();
+  done_ = std::move(done);
+  log_.info("leaving", {{"effect", "its partitions and its vote go to others first"}});
+  coordinator_.propose(DrainNode{coordinator_.self(), true}, {}, deadline,
+                       [this, alive = lifetime_.watch()](WriteResult result) {
+                         if (alive.expired()) return;
+                         if (result.fate == WriteResult::Fate::NotDone) return end(result.text);
+                         if (result.fate == WriteResult::Fate::Unknown) return stay();
+                         if (result.fate == WriteResult::Fate::Applied && !result.outcome.applied())
+                           return end(result.outcome.message);
+                         await();
+                       });
+}
+
+bool Departure::hasLeft() const {
+  const NodeRecord* self = coordinator_.current().findNode(coordinator_.self());
+  return self == nullptr || self->status == NodeStatus::Left;
+}
+
+// All others leave too, or are gone: nobody takes over any more.
+bool Departure::anybodyStays() const {
+  for (const auto& entry : coordinator_.current().nodes)
+    if (entry.value->spec.member != coordinator_.self() && isPlaceable(entry.value->status)) return true;
+  return false;
+}
+
+void Departure::await() {
+  if (hasLeft()) return end({});
+  if (coordinator_.membership()->leader) ledAt_ = loop_.now();
+  if (loop_.now() >= std::min(deadline_, ledAt_ + kLeaderless) || !anybodyStays()) return stay();
+  loop_.timerAfter(kPoll, [this, alive = lifetime_.watch()] {
+    if (!alive.expired()) await();
+  });
+}
+
+// The node stops like any other now, and the others need not take over what it has. A drain that an operator asked
+// for outlives that.
+void Departure::stay() {
+  const NodeRecord* self = coordinator_.current().findNode(coordinator_.self());
+  if (self != nullptr && self->drainRequested && !self->leaving)
+    return end("it took too long; it is drained on when it comes back");
+  coordinator_.propose(UndrainNode{coordinator_.self()}, {}, loop_.now() + kUndrainLimit,
+                       [this, alive = lifetime_.watch()](WriteResult) {
+                         if (!alive.expired()) end("it took too long; the others will see the node as down");
+                       });
+}
+
+void Departure::end(std::string_view why) {
+  if (why.empty())
+    log_.info("left");
+  else
+    log_.warn("not_left", {{"reason", why}});
+  loop_.post(std::move(done_));
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,31 @@
+#include "node/exposure.hpp"
+
+namespace clusterkit {
+namespace {
+
+std::string whoReaches(const Address& address) { return "whoever reaches " + toString(address) + " can "; }
+
+// `key`: that makes this port speak TLS.
+std::string adviceFor(const Exposure& node, const Address& port, bool tls, const std::string& key) {
+  if (port.isLoopback() || (tls && node.closed)) return {};
+  if (node.closed) return "the API at " + toString(port) + " sends tokens and values in clear: set " + key;
+  std::string advice = whoReaches(port) + "read and change everything: ";
+  if (!tls) advice += "set " + key + ", then ";
+  return advice + "make tokens and run 'clusterkit access close'";
+}
+
+}  // namespace
+
+std::string Exposure::advice() const {
+  std::string all;
+  const auto add = [&all](const std::string& advice) {
+    all += (all.empty() || advice.empty() ? "" : "; ") + advice;
+  };
+  add(adviceFor(*this, api, tls, "http.tls_certificate"));
+  add(adviceFor(*this, consul, consulTls, "consul.tls"));
+  if (!transport.isLoopback() && !secret)
+    add(whoReaches(transport) + "speak for a node: set cluster.secret_file");
+  return all;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,67 @@
+#include "node/machine_metrics.hpp"
+
+#include <sys/resource.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <ctime>
+#include <fstream>
+
+#include "base/version.hpp"
+
+namespace clusterkit {
+namespace {
+
+using Type = MetricFamily::Type;
+
+double residentBytes() {
+  std::uint64_t total = 0, resident = 0;  // pages
+  std::ifstream("/proc/self/statm") >> total >> resident;
+  return static_cast<double>(resident) * static_cast<double>(::sysconf(_SC_PAGESIZE));
+}
+
+// The folder itself is open while it is read.
+double openFiles() {
+  std::error_code fault;
+  const std::filesystem::directory_iterator all("/proc/self/fd", fault);
+  return fault ? 0 : static_cast<double>(std::distance(begin(all), end(all)) - 1);
+}
+
+double mostOpenFiles() {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? static_cast<double>(limit.rlim_cur) : 0;
+}
+
+}  // namespace
+
+std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
+  std::vector<MetricFamily> all;
+  const auto add = [&all](const char* name, const char* help, Type type, double value) {
+    all.push_back({name, help, type, {{{}, value, 0, {}}}});
+  };
+  all.push_back({"clusterkit_build_info",
+                 "1, with the version of this node.",
+                 Type::Gauge,
+                 {{{{"version", kVersion}}, 1, 0, {}}}});
+  add("clusterkit_clock_seconds", "Time by this node's clock, since 1970.", Type::Gauge,
+      std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()).count());
+  struct statvfs disk {};
+  // The store may have a disk of its own. A store in memory has no folder.
+  if (::statvfs((dataDir / "store").c_str(), &disk) == 0 || ::statvfs(dataDir.c_str(), &disk) == 0) {
+    const auto block = static_cast<double>(disk.f_frsize);
+    add("clusterkit_disk_size_bytes", "Size of the disk that has the data folder.", Type::Gauge,
+        block * static_cast<double>(disk.f_blocks));
+    add("clusterkit_disk_free_bytes", "What is free of it for this node.", Type::Gauge,
+        block * static_cast<double>(disk.f_bavail));
+  }
+  // Prometheus' own names, as every client library has them.
+  add("process_cpu_seconds_total", "Processor time that the process has used.", Type::Counter,
+      static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  add("process_resident_memory_bytes", "Memory of the process.", Type::Gauge, residentBytes());
+  add("process_open_fds", "Open files and sockets.", Type::Gauge, openFiles());
+  add("process_max_fds", "How many may be open.", Type::Gauge, mostOpenFiles());
+  return all;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,14 @@
+// What this process takes of its machine, and what the machine has left for it. Read when it is asked for: nothing here
+// waits for a disk.
+#pragma once
+
+#include <filesystem>
+#include <vector>
+
+#include "facade/cluster_api.hpp"
+
+namespace clusterkit {
+
+std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir);
+
+}  // namespace clusterkit

@@ -1,0 +1,28 @@
+// Tells the log, by name, which nodes come, go and come back, when partitions move, and how the cluster's health changes: what an
+// operator searches it for. Not what a node reads of the past when it starts: that is in the events. [loop]
+#pragma once
+
+#include "node/node_api.hpp"
+
+namespace clusterkit {
+
+class MembershipLog final : public ClusterObserver {
+ public:
+  // Registers itself; all outlive this object.
+  MembershipLog(Coordinator& coordinator, const NodeApi& api, Log& log);
+
+  void onState(const ClusterState& state, Events events) override;
+  void onRole(Role, Term, MemberId) override {}
+  void onMembers(std::span<const Member>, LogIndex) override {}
+
+ private:
+  void tellOfStores(const PersistentMap<StoreRecord>& before, const ClusterState& state);
+
+  const NodeApi& api_;
+  Log& log_;
+  bool present_ = false;  // the past has been read
+  FeatureLevel level_ = 0;
+  PersistentMap<StoreRecord> stores_;
+};
+
+}  // namespace clusterkit

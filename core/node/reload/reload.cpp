@@ -1,0 +1,95 @@
+#include "node/reload/reload.hpp"
+
+#include <utility>
+
+#include "base/text.hpp"
+
+namespace clusterkit {
+
+Reload::Reload(EventLoop& loop, Workers& workers, Log& log, ReloadTurns& turns, Steps steps)
+    : loop_(loop), workers_(workers), log_(log), turns_(turns), steps_(std::move(steps)) {}
+
+void Reload::reload(std::string by, http::Callback<http::ReloadView> done) {
+  loop_.post([this, alive = lifetime_.watch(), by = std::move(by), done = std::move(done)] {
+    if (alive.expired()) return;
+    if (!steps_.prepare)
+      return done(
+          http::Failure{http::FailureKind::Unsupported, "the configuration of this node is in no file"});
+    waiting_.push_back(done);
+    if (!by.empty()) waitingBy_.push_back(by);
+    if (waiting_.size() == 1) turns_.take([this] { begin(); });
+  });
+}
+
+void Reload::begin() {
+  asked_ = std::exchange(waiting_, {});
+  askedBy_ = std::exchange(waitingBy_, {});
+  const bool reading = workers_.tryRun([this, alive = lifetime_.watch(), &loop = loop_, &steps = steps_] {
+    Fresh fresh;
+    try {
+      fresh = std::make_shared<Prepared>(steps.prepare());
+    } catch (const std::exception& error) {
+      fresh = http::Failure{http::FailureKind::Invalid, error.what()};
+    }
+    loop.post([this, alive, fresh = std::move(fresh)]() mutable {
+      if (!alive.expired()) take(std::move(fresh));
+    });
+  });
+  if (!reading) end(http::Failure{http::FailureKind::Unavailable, "too much work is waiting; try again"});
+}
+
+void Reload::take(Fresh fresh) {
+  if (const auto* failure = std::get_if<http::Failure>(&fresh)) return end(*failure);
+  const auto prepared = std::get<std::shared_ptr<Prepared>>(std::move(fresh));
+  prepared->by = askedBy();
+  steps_.take(*prepared, [this, alive = lifetime_.watch(),
+                          rest = prepared](const http::Answer<http::ReloadView>& answer) mutable {
+    if (alive.expired()) return;
+    dispose(std::move(rest));
+    end(answer);
+  });
+}
+
+std::string Reload::askedBy() const { return askedBy_.empty() ? std::string() : joined(askedBy_); }
+
+// Instances that were made and not taken. They may wait for threads and children when they are destroyed.
+void Reload::dispose(std::shared_ptr<Prepared> rest) {
+  for (const EventJournal::NewSink& sink : rest->sinks)
+    if (sink.port) sink.port->leaveLoop();
+  (void)workers_.tryRun([rest = std::move(rest)] {});
+}
+
+void Reload::end(const http::Answer<http::ReloadView>& answer) {
+  if (const auto* failure = std::get_if<http::Failure>(&answer))
+    log_.error("reload_refused", {{"reason", failure->message},
+                                  {"effect", failure->kind == http::FailureKind::Unknown
+                                                 ? "the cluster may have the node's new record; reload again"
+                                                 : "nothing was changed"}});
+  else
+    report(std::get<http::ReloadView>(answer));
+  for (const auto& done : std::exchange(asked_, {})) done(answer);
+  turns_.end();
+}
+
+void Reload::report(const http::ReloadView& view) {
+  const auto shown = [](const http::ReloadView::Key& key, const std::optional<std::string>& value) {
+    return key.secret ? std::string("(secret)") : value.value_or("(not set)");
+  };
+  for (const auto& key : view.taken)
+    log_.info("setting_changed",
+              {{"key", key.key}, {"before", shown(key, key.before)}, {"after", shown(key, key.after)}});
+  for (const auto& key : view.restart)
+    log_.warn("setting_waits", {{"key", key.key},
+                                {"before", shown(key, key.before)},
+                                {"after", shown(key, key.after)},
+                                {"reason", "it needs a restart of this node"}});
+  for (const auto& key : view.cluster)
+    log_.warn(
+        "setting_not_used",
+        {{"key", key.key}, {"configured", key.configured}, {"cluster", key.cluster}, {"reason", key.reason}});
+  for (const std::string& problem : view.problems) log_.error("reload_incomplete", {{"reason", problem}});
+  log_.infoBy(askedBy(), "reloaded",
+              {{"changed", view.taken.size()}, {"wait_for_restart", view.restart.size()}});
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,173 @@
+#include "node/reload/settings_change.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "config/settings_schema.hpp"
+#include "options/option_value.hpp"
+
+namespace clusterkit {
+namespace {
+
+const ConfigSection* sectionIn(const Settings& settings, const std::string& kind, const std::string& name) {
+  for (const ConfigSection& section : settings.sections)
+    if (section.kind == kind && section.instance == name) return &section;
+  return nullptr;
+}
+
+// Of a section without a name: whether it is written down or not, it is there.
+ConfigSection unnamedIn(const Settings& settings, const std::string& kind) {
+  const ConfigSection* given = sectionIn(settings, kind, "");
+  return given != nullptr ? *given : ConfigSection{kind, "", settings.folders.origin, {}};
+}
+
+const ChosenPlugin* pluginOf(const Settings& settings, const ChosenPlugins& plugins, const std::string& kind,
+                             const std::string& name) {
+  if (kind == "store") return &plugins.store;
+  if (kind == "transport") return &plugins.transport;
+  if (kind == "consensus") return &plugins.consensus;
+  for (std::size_t i = 0; kind == "sink" && i < settings.sinks.size(); ++i)
+    if (settings.sinks[i].rules.name == name) return &plugins.sinks[i];
+  return nullptr;
+}
+
+bool isNumber(const ck_option& row) {
+  return row.type == CK_TYPE_INT || row.type == CK_TYPE_BOOL || row.type == CK_TYPE_DURATION ||
+         row.type == CK_TYPE_SIZE;
+}
+
+// "1s" and "1000ms" mean the same.
+bool sameMeaning(const ck_option& row, const std::optional<OptionValue>& a,
+                 const std::optional<OptionValue>& b) {
+  if (!a || !b) return !a && !b;
+  if (isNumber(row)) return a->number == b->number;
+  return row.type == CK_TYPE_LIST ? a->items == b->items : a->text == b->text;
+}
+
+// What a section that is not there would have: defaults, which nobody has written down.
+std::optional<OptionValue> optionIn(const CheckedOptions* options, const ck_option& row) {
+  if (options == nullptr)
+    return row.fallback != nullptr ? std::optional(parseOption(row, row.fallback, {})) : std::nullopt;
+  const auto isRow = [&row](const ck_option& other) { return std::string_view(other.name) == row.name; };
+  const bool known = std::any_of(options->rows().begin(), options->rows().end(), isRow);
+  return known && options->has(row.name) ? std::optional(options->value(row.name)) : std::nullopt;
+}
+
+std::optional<std::string> shown(const CheckedOptions* options, const std::optional<OptionValue>& value) {
+  return options != nullptr && value ? std::optional(value->text) : std::nullopt;
+}
+
+// Free text of a plugin may be a credential: a header of a webhook, an argument of a script.
+bool maySay(const ck_option& row, SectionOwner owner) {
+  if (row.type == CK_TYPE_SECRET) return false;
+  return owner == SectionOwner::Core || (row.type != CK_TYPE_STRING && row.type != CK_TYPE_LIST);
+}
+
+class Comparison {
+ public:
+  http::ReloadView changed;
+
+  // Null: the section is not there. `owner`: whose rows these are.
+  template <class Way>
+  void compare(const std::string& section, const OptionRows& rows, const CheckedOptions* before,
+               const CheckedOptions* after, SectionOwner owner, const Way& takenBy) {
+    for (const ck_option& row : rows) {
+      const auto old = optionIn(before, row), now = optionIn(after, row);
+      const TakenBy way = takenBy(row);
+      if (way == TakenBy::Cluster || sameMeaning(row, old, now)) continue;
+      auto& key = (way == TakenBy::Reload ? changed.taken : changed.restart).emplace_back();
+      key.key = section + "." + row.name;
+      key.secret = !maySay(row, owner);
+      if (key.secret) continue;
+      key.before = shown(before, old);
+      key.after = shown(after, now);
+    }
+  }
+
+  // The file may hold others than before.
+  void noteSecrets(const Settings& running, const Settings& fresh) {
+    constexpr const char* name = "cluster.secret_file";
+    const auto isNamed = [](const http::ReloadView::Key& key) { return key.key == name; };
+    if (running.cluster.secrets == fresh.cluster.secrets ||
+        std::any_of(changed.taken.begin(), changed.taken.end(), isNamed))
+      return;
+    auto& key = changed.taken.emplace_back();
+    key.key = name;
+    key.secret = true;
+  }
+};
+
+std::vector<std::string> namesOf(const std::string& kind, const Settings& running, const Settings& fresh) {
+  std::vector<std::string> names;
+  for (const Settings* settings : {&running, &fresh})
+    for (const ConfigSection& section : settings->sections)
+      if (section.kind == kind && std::find(names.begin(), names.end(), section.instance) == names.end())
+        names.push_back(section.instance);
+  return names;
+}
+
+// Takes the values of `running` for what only a restart changes.
+ConfigSection merged(const SectionSchema& schema, const ConfigSection& running, const ConfigSection& fresh) {
+  if (schema.owner == SectionOwner::Plugin) return running;
+  ConfigSection out = fresh;
+  for (const ck_option& row : schema.rows) {
+    if (schema.takenBy(row) == TakenBy::Reload) continue;
+    out.values.erase(row.name);
+    const auto kept = running.values.find(row.name);
+    if (kept != running.values.end()) out.values.insert(*kept);
+  }
+  return out;
+}
+
+}  // namespace
+
+http::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plugins,
+                             const Configuration& fresh) {
+  Comparison comparison;
+  const auto optionsOf = [](const Settings& settings, const SectionSchema& schema, const std::string& name) {
+    const ConfigSection* section = sectionIn(settings, schema.kind, name);
+    if (schema.named && section == nullptr) return std::optional<CheckedOptions>();
+    return std::optional(coreOptions(settings, schema.named ? *section : unnamedIn(settings, schema.kind)));
+  };
+  for (const SectionSchema& schema : settingsSchema()) {
+    const auto names =
+        schema.named ? namesOf(schema.kind, running, fresh.settings) : std::vector{std::string()};
+    for (const std::string& name : names) {
+      const std::string title = schema.kind + (name.empty() ? "" : "." + name);
+      const auto before = optionsOf(running, schema, name), after = optionsOf(fresh.settings, schema, name);
+      comparison.compare(title, schema.rows, before ? &*before : nullptr, after ? &*after : nullptr,
+                         SectionOwner::Core, [&](const ck_option& row) { return schema.takenBy(row); });
+      const ChosenPlugin* old = pluginOf(running, plugins, schema.kind, name);
+      const ChosenPlugin* now = pluginOf(fresh.settings, fresh.plugins, schema.kind, name);
+      const ChosenPlugin* known = now != nullptr ? now : old;
+      if (known == nullptr) continue;  // a section of the core alone
+      // Keys of another plugin say nothing of those of this one.
+      if (old != nullptr && std::string_view(old->component.id) != known->component.id) old = nullptr;
+      // A sink is made anew with all it has. The other plugins read their options when they are created.
+      const TakenBy way = schema.kind == "sink" ? TakenBy::Reload : TakenBy::Restart;
+      comparison.compare(title, known->options.rows(), old != nullptr ? &old->options : nullptr,
+                         now != nullptr ? &now->options : nullptr, SectionOwner::Plugin,
+                         [way](const ck_option&) { return way; });
+    }
+  }
+  comparison.noteSecrets(running, fresh.settings);
+  return std::move(comparison.changed);
+}
+
+Settings settingsAfterReload(const Settings& running, const Settings& fresh) {
+  std::vector<ConfigSection> sections;
+  for (const SectionSchema& schema : settingsSchema()) {
+    if (!schema.named) {
+      sections.push_back(merged(schema, unnamedIn(running, schema.kind), unnamedIn(fresh, schema.kind)));
+      continue;
+    }
+    for (const ConfigSection& section : fresh.sections) {
+      if (section.kind != schema.kind) continue;
+      const ConfigSection* before = sectionIn(running, section.kind, section.instance);
+      sections.push_back(before != nullptr ? merged(schema, *before, section) : section);
+    }
+  }
+  return readSettings(sections, running.folders);
+}
+
+}  // namespace clusterkit

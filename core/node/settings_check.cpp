@@ -1,0 +1,55 @@
+#include "node/settings_check.hpp"
+
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+constexpr Duration kLimit = std::chrono::seconds(10);
+
+}  // namespace
+
+SettingsCheck::SettingsCheck(EventLoop& loop, Coordinator& coordinator, Log& log, Configured configured)
+    : loop_(loop), coordinator_(coordinator), log_(log), configured_(std::move(configured)) {
+  coordinator.addObserver(*this);
+}
+
+void SettingsCheck::onState(const ClusterState& state, Events) {
+  const bool news =
+      (state.exists() && !factsCompared_) || (state.rebalancePolicy.has_value() && !policyCompared_);
+  if (asking_ || !news) return;
+  asking_ = true;
+  coordinator_.readBarrier(loop_.now() + kLimit,
+                           [this, alive = lifetime_.watch()](const Result<LogIndex>& result) {
+                             if (alive.expired()) return;
+                             asking_ = false;  // without an answer, the next state asks again
+                             if (result.ok()) compare(coordinator_.current());
+                           });
+}
+
+void SettingsCheck::compare(const ClusterState& state) {
+  if (state.exists() && !std::exchange(factsCompared_, true)) {
+    for (const FixedFact& fact : differingFacts(configured_.facts, *state.facts))
+      if (configured_.given.contains(fact.key)) tell(fact);
+    warnOfStrangers(state);
+  }
+  if (state.rebalancePolicy && !std::exchange(policyCompared_, true))
+    for (const FixedFact& setting : differingSettings(configured_.rebalance, *state.rebalancePolicy))
+      tell(setting);
+}
+
+void SettingsCheck::tell(const FixedFact& fact) {
+  log_.warn("setting_not_used", {{"key", fact.key},
+                                 {"configured", fact.configured},
+                                 {"cluster", fact.cluster},
+                                 {"reason", fact.reason}});
+}
+
+void SettingsCheck::warnOfStrangers(const ClusterState& state) {
+  Exposure exposure = configured_.exposure;
+  exposure.closed = state.accessClosed;
+  if (const std::string advice = exposure.advice(); !advice.empty())
+    log_.warn("open_to_strangers", {{"advice", advice}});
+}
+
+}  // namespace clusterkit

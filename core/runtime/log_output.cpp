@@ -1,0 +1,68 @@
+#include "runtime/log_output.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <system_error>
+#include <utility>
+
+#include "runtime/journal_stream.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr int kClosed = -1;
+
+int openLog(const std::string& file) {
+  if (file.empty()) return STDERR_FILENO;
+  const int descriptor = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
+  if (descriptor < 0) throw std::system_error(errno, std::generic_category(), "cannot open log file " + file);
+  return descriptor;
+}
+
+bool writeAll(int descriptor, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t n = ::write(descriptor, bytes.data(), bytes.size());
+    if (n < 0 && errno == EINTR) continue;
+    if (n <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(n));
+  }
+  return true;
+}
+
+}  // namespace
+
+LogOutput::LogOutput(LogFormat format, std::string file)
+    : format_(format),
+      file_(std::move(file)),
+      descriptor_(openLog(file_)),
+      toJournal_(file_.empty() && leadsToJournal(descriptor_)) {}
+
+LogOutput::~LogOutput() {
+  if (descriptor_ != STDERR_FILENO && descriptor_ != kClosed) ::close(descriptor_);
+}
+
+LogOutput::LogOutput(LogOutput&& other) noexcept
+    : format_(other.format_),
+      file_(std::move(other.file_)),
+      descriptor_(std::exchange(other.descriptor_, kClosed)),
+      toJournal_(other.toJournal_) {}
+
+LogOutput& LogOutput::operator=(LogOutput&& other) noexcept {
+  std::swap(format_, other.format_);
+  std::swap(file_, other.file_);
+  std::swap(descriptor_, other.descriptor_);
+  std::swap(toJournal_, other.toJournal_);
+  return *this;
+}
+
+bool LogOutput::write(LogLevel level, std::string_view line) const {
+  std::string bytes(toJournal_ ? journalPriority(level) : std::string_view());
+  bytes.reserve(bytes.size() + line.size() + 1);
+  bytes += line;
+  bytes += '\n';
+  return writeAll(descriptor_, bytes);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,98 @@
+#include "services/spec/service_check.hpp"
+
+#include <algorithm>
+
+#include "services/spec/service.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::size_t kMaxCheckIdBytes = 256;  // room for the id of its service, and a prefix
+constexpr std::size_t kMaxParts = 64;          // arguments, headers
+constexpr std::size_t kMaxBodyBytes = 16 * 1024;
+constexpr Duration kShortest = 10ms, kLongest = 24h * 365;
+constexpr const char* kNodeMaintenance = "_node_maintenance";
+constexpr const char* kServiceMaintenance = "_service_maintenance:";
+
+bool isDuration(Duration duration) { return duration >= kShortest && duration <= kLongest; }
+
+bool isWord(std::string_view text) {
+  const auto allowed = [](char c) {
+    return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || c == '-' || c == '_';
+  };
+  return !text.empty() && text.size() <= kMaxServiceNameBytes &&
+         std::all_of(text.begin(), text.end(), allowed);
+}
+
+std::string faultOfTimes(const CheckSpec& spec) {
+  const bool forEver = spec.kind == CheckKind::Ttl && spec.interval == Duration{};
+  if (!forEver && !isDuration(spec.interval))
+    return spec.kind == CheckKind::Ttl ? "a time to live is 0 or from 10ms to a year"
+                                       : "an interval is from 10ms to a year";
+  if (spec.kind != CheckKind::Ttl && !isDuration(spec.timeout)) return "a timeout is from 10ms to a year";
+  if (spec.deregisterAfter != Duration{} && !isDuration(spec.deregisterAfter))
+    return "deregister_after is 0 or from 10ms to a year";
+  return {};
+}
+
+std::string faultOf(const CheckSpec& spec) {
+  if (!isServiceText(spec.name) || !isServiceText(spec.notes))
+    return "name and notes are one line of up to 1024 bytes";
+  if (spec.kind != CheckKind::Ttl && (spec.target.empty() || !isServiceText(spec.target)))
+    return "the target is one line of 1 to 1024 bytes";
+  if (spec.arguments.size() > kMaxParts || spec.headers.size() > kMaxParts)
+    return "more than 64 arguments or headers";
+  if (!std::all_of(spec.arguments.begin(), spec.arguments.end(), isServiceText))
+    return "an argument is one line of up to 1024 bytes";
+  for (const auto& [name, value] : spec.headers)
+    if (!isWord(name) || !isServiceText(value))
+      return "a header has letters, digits and '-' as its name, and one line";
+  if (!spec.method.empty() && !isWord(spec.method)) return "the method is one word";
+  if (!isServiceText(spec.serverName)) return "the server name is one line of up to 1024 bytes";
+  if (spec.body.size() > kMaxBodyBytes) return "the body has more than 16 KiB";
+  return faultOfTimes(spec);
+}
+
+}  // namespace
+
+std::string_view toString(CheckKind kind) {
+  switch (kind) {
+    case CheckKind::Ttl: return "ttl";
+    case CheckKind::Http: return "http";
+    case CheckKind::Tcp: return "tcp";
+    case CheckKind::Script: return "script";
+  }
+  return {};
+}
+
+std::string_view toString(CheckStatus status) {
+  switch (status) {
+    case CheckStatus::Passing: return "passing";
+    case CheckStatus::Warning: return "warning";
+    case CheckStatus::Critical: return "critical";
+  }
+  return {};
+}
+
+std::string defaultCheckId(const std::string& service, std::size_t number, std::size_t count) {
+  return "service:" + service + (count > 1 ? ":" + std::to_string(number + 1) : "");
+}
+
+std::string maintenanceCheckId(const std::string& service) {
+  return service.empty() ? kNodeMaintenance : kServiceMaintenance + service;
+}
+
+bool isMaintenance(std::string_view check) {
+  return check == kNodeMaintenance || check.starts_with(kServiceMaintenance);
+}
+
+std::string checkCheckSpec(const CheckSpec& spec) {
+  if (spec.id.empty() || spec.id.size() > kMaxCheckIdBytes || !isServiceText(spec.id))
+    return "a check's id must have 1 to 256 bytes without control characters";
+  const std::string fault = faultOf(spec);
+  return fault.empty() ? fault : "check " + spec.id + ": " + fault;
+}
+
+}  // namespace clusterkit

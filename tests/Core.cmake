@@ -1,0 +1,59 @@
+# The tests of core, in the order of core/CMakeLists.txt. Neighbors share a program: each one more costs seconds to build.
+clusterkit_test_library(simulated_loop SOURCES support/event_order.cpp support/simulated_loop.cpp LINK clusterkit_runtime)
+clusterkit_test_library(scripted_cluster SOURCES cluster/replication/scripted_cluster.cpp host/ports/runtime_fakes.cpp
+  LINK clusterkit_replication simulated_loop GTest::gtest)
+clusterkit_test_library(clusterkit_http_test_support FOLDERS http/support api/support LINK clusterkit_api test_authority)
+
+clusterkit_test(base_test LABEL unit FOLDERS base os options runtime
+  LINK scripted_cluster clusterkit_test_support Poco::Foundation Poco::JSON)
+clusterkit_test(net_test LABEL unit FOLDERS net LINK clusterkit_net name_service)
+clusterkit_test(tls_test LABEL unit FOLDERS tls LINK clusterkit_tls test_authority)
+clusterkit_test(placement_test LABEL unit FOLDERS placement LINK clusterkit_placement)
+
+set_source_files_properties(host/instance/runtime_tokens_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # its "self" is another's, too
+clusterkit_test(host_test LABEL unit FOLDERS host/loader host/instance host/ports
+  LINK scripted_cluster clusterkit_test_support Poco::Foundation Poco::JSON)
+get_property(plugins GLOBAL PROPERTY clusterkit_test_plugins)
+add_dependencies(host_test ${plugins})
+target_compile_definitions(host_test PRIVATE CLUSTERKIT_TEST_PLUGINS="${CMAKE_CURRENT_BINARY_DIR}/host/loader/bad_plugins")
+
+clusterkit_test(http_server_test LABEL unit FOLDERS http/common http/server LINK clusterkit_http_test_support clusterkit_test_support)
+clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
+  LINK clusterkit_services_checks simulated_loop clusterkit_test_support test_authority)
+
+clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply LINK clusterkit_state replicated_proto)
+clusterkit_test(replication_test LABEL unit FOLDERS cluster/replication LINK scripted_cluster)
+clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)
+clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)
+set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
+clusterkit_test(events_test LABEL unit FOLDERS events LINK clusterkit_events simulated_loop)
+clusterkit_test(dns_test LABEL unit FOLDERS dns LINK clusterkit_dns)
+clusterkit_test(client_test LABEL unit FOLDERS client LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
+
+clusterkit_test_library(simulated_stores SOURCES sharding/simulated_store.cpp sharding/store_clients.cpp
+  LINK clusterkit_sharding linearizability simulated_loop)
+clusterkit_test(sharding_test LABEL unit FOLDERS sharding
+  SOURCES sharding/store_faults.cpp sharding/store_ledger.cpp sharding/store_world.cpp LINK simulated_stores)
+
+clusterkit_test(api_test LABEL unit FOLDERS api api/common api/data api/admin
+  LINK clusterkit_http_test_support clusterkit_test_support name_service)
+clusterkit_test(consul_test LABEL unit FOLDERS consul LINK clusterkit_consul clusterkit_http_test_support clusterkit_test_support)
+
+clusterkit_test(config_test LABEL unit FOLDERS config datadir LINK clusterkit_node)
+target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config")
+clusterkit_test(node_test LABEL unit FOLDERS join node library daemon
+  LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
+target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
+add_dependencies(node_test consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
+clusterkit_test(cli_test LABEL unit FOLDERS cli/common cli/remote cli/local
+  LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support OpenSSL::Crypto)
+
+# The same servers again, with threads that share the clients, and with limits that come while they run.
+foreach(suite http_server_test api_test)
+  add_test(NAME ${suite}_threads COMMAND ${suite})
+  set_tests_properties(${suite}_threads PROPERTIES LABELS unit TIMEOUT 480 ENVIRONMENT CLUSTERKIT_TEST_HTTP_THREADS=3)
+endforeach()
+# Once more by TLS. Left out: clients that nobody accepts cannot shake hands, and hundreds of handshakes take long.
+add_test(NAME http_server_test_tls COMMAND http_server_test --gtest_filter=-HttpDescriptors.*:ManyWatchers.*)
+add_test(NAME api_test_tls COMMAND api_test --gtest_filter=BeatingEvents.*:CappedEvents.*:EventPolls.*:EventStreams.*:LonelyEvents.*:NarrowEvents.*)
+set_tests_properties(http_server_test_tls api_test_tls PROPERTIES LABELS unit TIMEOUT 480 ENVIRONMENT CLUSTERKIT_TEST_HTTP_TLS=1)

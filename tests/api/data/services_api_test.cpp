@@ -1,0 +1,128 @@
+// Services over HTTP: registered, reported, found and removed.
+#include <gmock/gmock.h>
+
+#include "api/support/api_fixture.hpp"
+
+namespace clusterkit::http::test {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::Not;
+
+class ServicesOverHttp : public ApiTest {
+ protected:
+  ServicesOverHttp() { cluster_.upgrade(); }
+  void refuses(const std::string& body, const std::string& message) {
+    const RawResponse response = put("/v1/services/web/a", body);
+    expectError(response, 400, "invalid", "not_applied");
+    EXPECT_THAT(response.body, HasSubstr(message)) << body;
+  }
+};
+
+TEST_F(ServicesOverHttp, AreRegisteredReportedFoundAndRemoved) {
+  const RawResponse added =
+      put("/v1/services/web/web-1", R"({"port":8080,"tags":["eu","v2"],"meta":{"rack":"7"},)"
+                                    R"("checks":[{"ttl":"30s","notes":"by itself"}]})");
+  ASSERT_EQ(added.status, 200) << added.body;
+  EXPECT_THAT(added.body,
+              HasSubstr(R"({"service":"web","id":"web-1","node":"node-1","address":"127.0.0.1","port":8080,)"
+                        R"("status":"critical","tags":["eu","v2"],"meta":{"rack":"7"})"));
+  EXPECT_THAT(get("/v1/services/web?passing=true").body, HasSubstr(R"("instances":[])"));
+  const RawResponse passed = post("/v1/services/web/web-1/pass?note=fine");
+  EXPECT_EQ(passed.body, R"({"check":"service:web-1","status":"passing"})");
+  EXPECT_THAT(get("/v1/services/web?passing=true&tag=eu&tag=v2").body,
+              HasSubstr(R"("status":"passing","output":"fine","notes":"by itself","ttl":"30s")"));
+  EXPECT_THAT(get("/v1/services/web?tag=us").body, HasSubstr(R"("instances":[])"));
+  EXPECT_EQ(get("/v1/services").body,
+            R"({"services":[{"service":"web","instances":1,"passing":1,"warning":0,)"
+            R"("critical":0,"tags":["eu","v2"]}]})");
+  EXPECT_EQ(request("DELETE", "/v1/services/web/web-1").status, 200);
+  expectError(request("DELETE", "/v1/services/web/web-1"), 404, "not_found", "not_applied");
+  EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
+}
+
+TEST_F(ServicesOverHttp, SayWhyTheyAreNotPassing) {
+  const auto has = [](const std::string& problem) { return HasSubstr(R"("problem":")" + problem + R"(")"); };
+  put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})");
+  post("/v1/services/web/a/warn?note=slow%0Adetails");
+  EXPECT_THAT(get("/v1/services/web").body, has("slow"));
+  post("/v1/services/web/a/pass");
+  EXPECT_THAT(get("/v1/services/web").body, has(""));
+  ServiceRecord node;
+  node.node = "node-1";
+  CheckSpec& maintenance = node.checks.emplace_back().spec;
+  maintenance.id = maintenanceCheckId("");
+  maintenance.notes = "new disk";
+  ASSERT_TRUE(cluster_.apply(RegisterService{node}).applied());
+  EXPECT_THAT(get("/v1/services/web").body, has("its node: maintenance: new disk"));
+}
+
+TEST_F(ServicesOverHttp, AnyNodeRegistersThemForAnother) {
+  EXPECT_THAT(put("/v1/services/web/a%2Fb?node=node-2", R"({"port":80})").body,
+              HasSubstr(R"("id":"a/b","node":"node-2","address":"127.0.0.1","port":80,"status":"passing")"));
+  const RawResponse elsewhere = post("/v1/services/web/a%2Fb/pass");
+  expectError(elsewhere, 404, "not_found", "not_applied");
+  EXPECT_THAT(elsewhere.body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002"));
+  expectError(put("/v1/services/web/a?node=node-9", "{}"), 404, "not_found", "not_applied");
+  EXPECT_EQ(request("DELETE", "/v1/services/web/a%2Fb?node=node-2").status, 200);
+}
+
+TEST_F(ServicesOverHttp, WhatIsWrongIsNamed) {
+  refuses(R"({"prot":80})", "field prot is not known here");
+  refuses(R"({"port":65536})", "port 65536 is above 65535");
+  refuses(R"({"checks":[{"interval":"5s"}]})", "a check has ttl, http, tcp or script; this one has interval");
+  refuses(R"({"checks":[{"ttl":"5s","tcp":"a:1"}]})", "a check has one of ttl, http, tcp and script");
+  refuses(R"({"checks":[{"tcp":"a:1","interval":"5"}]})", "'5' is no duration; allowed is 500ms, 10s, 5m");
+  refuses(R"({"checks":[{"tcp":"a:1","interval":"1ms"}]})", "an interval is from 10ms to a year");
+  refuses(R"({"checks":[{"ttl":"5s","timeout":"1s"}]})", "timeout is not known here");
+  refuses(R"({"checks":[{"ttl":"5s","status":"fine"}]})", "allowed is passing, warning or critical");
+  services_.refusal = "check service:a: scripts are not allowed on this node";
+  refuses(R"({"checks":[{"script":["/bin/true"]}]})", "scripts are not allowed on this node");
+  EXPECT_TRUE(cluster_.state()->services.empty()) << "nothing is half registered";
+}
+
+TEST_F(ServicesOverHttp, AReportNamesItsCheckWhereThereAreSeveral) {
+  ASSERT_EQ(
+      put("/v1/services/web/a", R"({"checks":[{"ttl":"5s"},{"id":"mine","ttl":"5s"},{"tcp":"a:1"}]})").status,
+      200);
+  expectError(post("/v1/services/web/a/warn"), 400, "invalid", "not_applied");
+  EXPECT_EQ(post("/v1/services/web/a/warn?check=mine").body, R"({"check":"mine","status":"warning"})");
+  EXPECT_EQ(post("/v1/services/web/a/fail?check=service%3Aa%3A1").status, 200);
+  expectError(post("/v1/services/web/a/pass?check=no"), 404, "not_found", "not_applied");
+}
+
+TEST_F(ServicesOverHttp, CredentialsOfAChecksRequestAreNotShown) {
+  const RawResponse added =
+      put("/v1/services/web/a",
+          R"({"checks":[{"http":"http://a/","headers":{"Authorization":"Bearer abc"},"body":"abc"}]})");
+  ASSERT_EQ(added.status, 200) << added.body;
+  EXPECT_THAT(added.body + get("/v1/services/web").body,
+              AllOf(HasSubstr("http://a/"), Not(HasSubstr("abc"))));
+}
+
+TEST_F(ServicesOverHttp, AreTargetsOfPrometheus) {
+  put("/v1/services/web/a", R"({"port":9100,"tags":["eu"],"meta":{"metrics-path":"/m"}})");
+  put("/v1/services/mail/m", R"({"address":"::1","port":25})");
+  EXPECT_EQ(
+      get("/v1/prometheus-targets?service=web").body,
+      R"([{"targets":["127.0.0.1:9100"],"labels":{"__meta_clusterkit_service":"web","__meta_clusterkit_id":"a",)"
+      R"("__meta_clusterkit_node":"node-1","__meta_clusterkit_status":"passing","__meta_clusterkit_tags":",eu,",)"
+      R"("__meta_clusterkit_meta_metrics_path":"/m"}}])");
+  EXPECT_THAT(get("/v1/prometheus-targets").body, AllOf(HasSubstr(R"(["[::1]:25"])"), HasSubstr("9100")));
+}
+
+TEST_F(ApiTest, ServicesWaitForTheUpgradeOfAllNodes) {
+  expectError(get("/v1/services"), 409, "upgrade_needed", "n/a");
+  expectError(put("/v1/services/web/a", "{}"), 409, "upgrade_needed", "not_applied");
+}
+
+TEST_F(ServicesOverHttp, AreNotRemovedUnderAnotherName) {
+  put("/v1/services/db/one", "{}");
+  expectError(request("DELETE", "/v1/services/web/one", "", "Idempotency-Key: k\r\n"), 404, "not_found",
+              "not_applied");
+  EXPECT_THAT(get("/v1/services/db").body, HasSubstr(R"("id":"one")"));
+}
+
+}  // namespace
+}  // namespace clusterkit::http::test

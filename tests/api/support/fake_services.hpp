@@ -1,0 +1,31 @@
+// A ServiceApi without checks that run: what is reported, the FakeCluster has at once.
+#pragma once
+
+#include "api/support/fake_cluster.hpp"
+#include "facade/service_api.hpp"
+
+namespace clusterkit::http::test {
+
+class FakeServices : public ServiceApi {
+ public:
+  explicit FakeServices(FakeCluster& cluster) : cluster_(cluster) {}
+
+  std::string refusal;  // of every service
+
+  std::string refusalOf(const ServiceRecord&) const override { return refusal; }
+  void reportCheck(SetCheckStatuses::Change report, MonotonicTime, Callback<CheckStatus> done) override {
+    cluster_.apply(SetCheckStatuses{cluster_.node().id, {report}});
+    reports_[report.check] = report;
+    done(report.status);
+  }
+  std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override {
+    const auto found = reports_.find(check);
+    return found == reports_.end() ? std::nullopt : std::optional(found->second);
+  }
+
+ private:
+  FakeCluster& cluster_;
+  std::map<std::string, SetCheckStatuses::Change> reports_;
+};
+
+}  // namespace clusterkit::http::test

@@ -1,0 +1,181 @@
+// `clusterkit check`: from what the nodes tell to what an operator should do.
+#include "cli/remote/diagnosis.hpp"
+
+#include <gmock/gmock.h>
+
+#include <algorithm>
+
+namespace clusterkit::cli {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+constexpr std::uint64_t kGiB = std::uint64_t{1} << 30;
+
+class Diagnosis : public testing::Test {
+ protected:
+  Diagnosis() {
+    cluster_.leader = "n1";
+    cluster_.term = 2;
+    cluster_.commitIndex = 5000;
+    cluster_.voters = {"n1", "n2", "n3"};
+    for (const char* id : {"n1", "n2", "n3"}) {
+      NodeAnswer node;
+      node.id = id;
+      node.address = std::string(id) + ":8080";
+      node.status = "active";
+      node.appliedIndex = 5000;
+      node.disk = DiskAnswer{40 * kGiB, 50 * kGiB, false};
+      node.clock = 3ms;
+      node.answerTime = 2ms;
+      cluster_.nodes.push_back(std::move(node));
+    }
+    cluster_.partitions = 64;
+    cluster_.replicationFactor = 3;
+    cluster_.rebalance = "idle";
+    cluster_.level = cluster_.newestLevel = 1;
+  }
+
+  NodeAnswer& node(int number) { return cluster_.nodes[static_cast<std::size_t>(number - 1)]; }
+  Subject of(const std::string& name) const {
+    const std::vector<Subject> all = diagnose(cluster_);
+    return *std::find_if(all.begin(), all.end(), [&name](const Subject& s) { return s.name == name; });
+  }
+  void stop(int number) {
+    node(number).status = "down";
+    node(number).silence = node(number).address + " does not answer: connection refused";
+    node(number).disk = {};
+    node(number).clock = {};
+  }
+
+  ClusterAnswer cluster_;
+};
+
+TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
+  std::string screen;
+  for (const Subject& subject : diagnose(cluster_)) {
+    screen += subject.name + ": " + subject.summary + "\n";
+    EXPECT_THAT(subject.findings, IsEmpty()) << subject.name;
+  }
+  EXPECT_EQ(screen,
+            "nodes: 3 of 3 answer\n"
+            "leader: n1, term 2\n"
+            "voters: 3 of 3 answer, 1 may fail\n"
+            "lag: no node is behind\n"
+            "disks: least room at n1, 40 GiB of 50 GiB free\n"
+            "clocks: agree\n"
+            "sinks: none\n"
+            "partitions: 64 with 3 copies each\n"
+            "versions: feature level 1\n");
+}
+
+TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {
+  cluster_.followed = "kv";
+  cluster_.failingAt = {"n1"};
+  cluster_.withFewCopies = 64;
+  EXPECT_THAT(
+      of("partitions").findings,
+      ElementsAre(HasSubstr("too few live copies: make service kv well again"), HasSubstr("fails at n1")));
+}
+
+TEST_F(Diagnosis, ADeadNodeIsToBeStartedOrReplaced) {
+  stop(2);
+  cluster_.withFewCopies = 40;
+  EXPECT_THAT(of("nodes").findings,
+              ElementsAre("n2 is down: start it again, or replace it (docs/operations.md)"));
+  EXPECT_THAT(of("voters").findings,
+              ElementsAre(HasSubstr("n2 does not answer: no other voter may fail until")));
+  EXPECT_THAT(
+      of("partitions").findings,
+      ElementsAre(HasSubstr("40 partitions with too few live copies: start the nodes that are down")));
+  EXPECT_THAT(of("lag").findings, IsEmpty()) << "said once";
+  stop(3);
+  EXPECT_THAT(of("voters").findings, ElementsAre(HasSubstr("n2, n3 do not answer: there is no majority")));
+}
+
+TEST_F(Diagnosis, ANodeThatNobodyReachesByHttpIsNamedWithItsAddress) {
+  node(3).silence = "n3:8080 does not answer: timed out";
+  EXPECT_THAT(of("nodes").findings,
+              ElementsAre(HasSubstr("n3: n3:8080 does not answer: timed out; look at")));
+  node(3).status = "left";
+  EXPECT_THAT(of("nodes").findings, IsEmpty()) << "it was drained";
+}
+
+TEST_F(Diagnosis, WhatANodeSaysOfItselfIsPassedOn) {
+  node(1).problem = "this is a copy";
+  node(2).warnings = {"a second cluster at n9:8080"};
+  EXPECT_THAT(of("nodes").findings, ElementsAre("n1: this is a copy", "n2: a second cluster at n9:8080"));
+}
+
+TEST_F(Diagnosis, WithoutALeaderThePageForALostMajorityIsNamed) {
+  cluster_.leader.clear();
+  EXPECT_THAT(of("leader").findings, ElementsAre(HasSubstr("docs/recover.md")));
+}
+
+TEST_F(Diagnosis, ANodeFarBehindIsAFindingAndAFewEntriesAreNot) {
+  node(2).appliedIndex = 4990;
+  EXPECT_EQ(of("lag").summary, "n2 lacks 10 log entries");
+  EXPECT_THAT(of("lag").findings, IsEmpty());
+  node(3).appliedIndex = 100;
+  EXPECT_THAT(of("lag").findings, ElementsAre(HasSubstr("n3 is 4900 log entries behind the leader")));
+}
+
+TEST_F(Diagnosis, DisksWithLittleRoomAreNamed) {
+  node(2).disk->free = kGiB / 2;
+  node(3).disk->full = true;
+  EXPECT_THAT(of("disks").findings, ElementsAre(HasSubstr("n2 has 512 MiB of 50 GiB free: make room"),
+                                                HasSubstr("the disk of n3 is full, and writes wait")));
+  node(3).disk = node(2).disk = DiskAnswer{kGiB / 2, kGiB, false};
+  EXPECT_THAT(of("disks").findings, IsEmpty()) << "a small disk, half empty";
+}
+
+TEST_F(Diagnosis, AClockThatIsWrongIsNamedAndASlowAnswerIsNone) {
+  node(2).clock = 5000ms;
+  EXPECT_THAT(of("clocks").findings,
+              ElementsAre(HasSubstr("the clock of n2 is 4997 ms ahead of the others")));
+  node(2).answerTime = 4900ms;
+  EXPECT_THAT(of("clocks").findings, IsEmpty());
+}
+
+TEST_F(Diagnosis, SinksThatDoNotGetOnAreNamedWithTheirError) {
+  node(1).sinks = {{"audit", "running", "", 3}, {"mail", "stuck", "status 500", 9}};
+  node(2).sinks = {{"audit", "paused", "", 0}, {"mail", "running", "", 4000}};
+  EXPECT_EQ(of("sinks").summary, "4, 3 in trouble");
+  EXPECT_THAT(of("sinks").findings,
+              ElementsAre(HasSubstr("sink mail of n1 is stuck (status 500)"),
+                          HasSubstr("sink audit of n2 is paused: POST /v1/sinks/audit/resume"),
+                          HasSubstr("sink mail of n2 is 4000 events behind")));
+}
+
+TEST_F(Diagnosis, PartitionsSayWhatHelps) {
+  cluster_.withFewCopies = 1;
+  EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("the cluster makes them by itself")));
+  cluster_.rebalance = "paused";
+  EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("clusterkit rebalance resume")));
+  cluster_.replicationFactor = 5;
+  EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("clusterkit settings replication_factor=3")));
+  cluster_.awaited = {"n2"};
+  EXPECT_THAT(of("partitions").findings.front(), HasSubstr("some partitions wait for n2"));
+}
+
+TEST_F(Diagnosis, AnUpgradeIsToBeFinished) {
+  cluster_.newestLevel = 2;
+  cluster_.notUpgraded = {"n3"};
+  EXPECT_THAT(of("versions").findings,
+              ElementsAre(HasSubstr("n3 not upgraded yet: go on with docs/upgrade.md")));
+  cluster_.notUpgraded.clear();
+  EXPECT_THAT(of("versions").findings, ElementsAre(HasSubstr("clusterkit upgrade finish")));
+}
+
+TEST_F(Diagnosis, NamesTheStoreOfAnApplicationThatHasFailed) {
+  cluster_.storeProblems = {"the store of node n2 is dead or stands still: start it again"};
+  cluster_.withFewCopies = 64;
+  EXPECT_THAT(of("partitions").findings,
+              ElementsAre(cluster_.storeProblems[0], HasSubstr("see clusterkit stores")));
+}
+
+}  // namespace
+}  // namespace clusterkit::cli

@@ -1,0 +1,44 @@
+// `clusterkit kv` changes a value, with --cas only while the value has that version.
+#include <gmock/gmock.h>
+
+#include "cli/command_fixture.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using testing::HasSubstr;
+
+class KvCommand : public test::CommandTest {
+ protected:
+  std::string value() const { return run("kv get", {"lock"}); }
+};
+
+TEST_F(KvCommand, ALockGoesToTheFirstWhoAsks) {
+  run("kv put", {"lock", "me", "--cas", "0"});
+  EXPECT_THAT(refusalOf<RequestRefused>("kv put", {"lock", "you", "--cas", "0"}),
+              HasSubstr("version_conflict"));
+  EXPECT_EQ(value(), "me");
+  EXPECT_THAT(refusalOf<RequestRefused>("kv delete", {"lock", "--cas", "1"}), HasSubstr("version_conflict"));
+  run("kv delete", {"lock", "--cas", get("/v1/kv/lock").header("X-ClusterKit-Version")});
+  EXPECT_THAT(refusalOf<RequestRefused>("kv get", {"lock"}), HasSubstr("not_found"));
+}
+
+TEST_F(KvCommand, AValueMayLookLikeTheOption) {
+  run("kv put", {"lock", "--cas"});
+  EXPECT_EQ(value(), "--cas");
+}
+
+TEST_F(KvCommand, WithoutAValueStandardInputIsTheValue) {
+  run("kv put", {"lock", "--cas", "0"});
+  EXPECT_EQ(value(), "from standard input");
+}
+
+TEST_F(KvCommand, SaysWhatItTakes) {
+  EXPECT_EQ(refusalOf<UsageError>("kv put", {"lock", "me", "now"}),
+            "usage: clusterkit kv put KEY [VALUE] [--cas VERSION]");
+  EXPECT_EQ(refusalOf<UsageError>("kv delete", {"lock", "now"}),
+            "usage: clusterkit kv delete KEY [--cas VERSION]");
+}
+
+}  // namespace
+}  // namespace clusterkit::cli

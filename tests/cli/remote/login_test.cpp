@@ -1,0 +1,104 @@
+// `clusterkit login` keeps a token that the node knows, for this node and this user alone.
+#include <gmock/gmock.h>
+#include <stdlib.h>
+
+#include <sstream>
+
+#include "cli/common/node_access.hpp"
+#include "cli/remote/login_command.hpp"
+#include "http/support/answering_server.hpp"
+#include "support/temp_dir.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using testing::HasSubstr;
+
+http::Response self(const http::Request& request) {
+  if (request.path != "/v1/access/self") return http::test::refusal(404, "not_found");
+  if (http::test::shownBy(request) != "Bearer ck.ann.secret") return http::test::refusal(401, "unauthorized");
+  return http::jsonResponse(R"({"by":"token ann","rules":["nodes=read"]})");
+}
+
+class Login : public testing::Test {
+ protected:
+  Login() { ::setenv("XDG_CONFIG_HOME", home_.path().c_str(), 1); }
+  ~Login() override { ::unsetenv("XDG_CONFIG_HOME"); }
+
+  using Run = void (*)(const Session&, const std::vector<std::string>&);
+  std::string run(Run command, const std::string& typed = "") const {
+    std::istringstream in(typed);
+    std::ostringstream out;
+    http::HttpClient client(node_.address());
+    try {
+      command({client, Output::Table, in, out}, {});
+    } catch (const std::runtime_error& error) {
+      return error.what();
+    }
+    return out.str();
+  }
+  // What a later command would show to the node.
+  std::string tokenFile(const std::string& address) const {
+    const auto access = accessOf({.address = address}, Logins::ofUser(variableOfProcess));
+    return access ? access->tokenFile : "";
+  }
+
+  const test::TempDir home_;
+  const http::test::AnsweringServer node_{self};
+};
+
+TEST_F(Login, IsForTheCommandsThatFollow) {
+  EXPECT_EQ(run(login, "ck.ann.secret\n"), "logged in at " + node_.address() + " as token ann\n");
+  const std::string file = tokenFile(node_.address());
+  EXPECT_EQ(test::readFile(file), "ck.ann.secret\n");
+  EXPECT_EQ(tokenFile("http://" + node_.address() + "/"), file);
+  EXPECT_EQ(tokenFile("https://" + node_.address()), "");
+  EXPECT_EQ(tokenFile("127.0.0.1:1"), "");
+  EXPECT_EQ(std::filesystem::status(file).permissions(), std::filesystem::perms(0600));
+  EXPECT_EQ(run(logout), "logged out at " + node_.address() + "\n");
+  EXPECT_EQ(tokenFile(node_.address()), "");
+  EXPECT_THAT(run(logout), HasSubstr("there was no login"));
+}
+
+TEST_F(Login, KeepsNoTokenThatTheNodeRefuses) {
+  run(login, "ck.ann.secret\n");
+  EXPECT_THAT(run(login, "ck.bob.secret\n"), HasSubstr("unauthorized (unauthorized, not_applied)"));
+  EXPECT_EQ(run(login, "\n"), "login: there is no token on standard input");
+  EXPECT_EQ(test::readFile(tokenFile(node_.address())), "ck.ann.secret\n");
+}
+
+TEST_F(Login, RefusesATokenThatOthersMayRead) {
+  run(login, "ck.ann.secret\n");
+  const std::string file = tokenFile(node_.address());
+  std::filesystem::permissions(file, std::filesystem::perms(0640));
+  try {
+    tokenFile(node_.address());
+    FAIL() << "the token was used";
+  } catch (const UsageError& error) {
+    EXPECT_THAT(error.what(), HasSubstr("run: chmod 600 '" + file + "'"));
+  }
+}
+
+TEST(NodeAccess, KnowsWhereATokenCouldBeRead) {
+  const http::ClientAccess plain{.token = "t"}, tls{.tokenFile = "f", .scheme = http::Scheme::Tls}, nobody;
+  for (const char* address : {"node1:8080", "http://node1:8080/", "10.0.0.1:8080", "127.example:80"})
+    EXPECT_TRUE(showsTokenInTheClear(address, &plain)) << address;
+  for (const char* address :
+       {"https://node1:8080", "127.0.0.1:8080", "http://localhost:8080", "[::1]:80", ":80"})
+    EXPECT_FALSE(showsTokenInTheClear(address, &plain)) << address;
+  EXPECT_FALSE(showsTokenInTheClear("node1:8080", &tls));
+  EXPECT_TRUE(showsTokenInTheClear("http://node1:8080", &tls));
+  EXPECT_FALSE(showsTokenInTheClear("node1:8080", &nobody));
+}
+
+TEST_F(Login, SaysThatANodeIsTooOld) {
+  const http::test::AnsweringServer old(
+      [](const http::Request&) { return http::test::refusal(404, "not_found"); });
+  std::istringstream in("ck.ann.secret");
+  std::ostringstream out;
+  http::HttpClient client(old.address());
+  EXPECT_THROW(login({client, Output::Table, in, out}, {}), RequestRefused);
+}
+
+}  // namespace
+}  // namespace clusterkit::cli

@@ -1,0 +1,70 @@
+// `clusterkit settings` and `clusterkit rebalance settings` ask a node for the cluster's settings, or change some of them.
+#include <gmock/gmock.h>
+
+#include <algorithm>
+
+#include "cli/command_fixture.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using testing::HasSubstr;
+
+class SettingsCommand : public test::CommandTest {
+ protected:
+  std::string run(const Arguments& arguments, Output output = Output::Table) const {
+    return CommandTest::run("rebalance settings", arguments, output);
+  }
+  template <class Error>
+  std::string refusalOf(const Arguments& arguments) const {
+    return CommandTest::refusalOf<Error>("rebalance settings", arguments);
+  }
+};
+
+TEST_F(SettingsCommand, ShowsAndChangesThem) {
+  cluster_.upgrade();
+  cluster_.apply(SetRebalancePolicy{});
+  const std::string changed =
+      "SETTING          VALUE\n"
+      "delay            200ms\n"
+      "grace            30s\n"
+      "max_moves        2\n"
+      "handoff          safe\n"
+      "handoff_timeout  5m\n"
+      "no_whole_owner   wait\n"
+      "follow\n";
+  EXPECT_EQ(run({"grace=30s", "handoff=safe", "max_moves=2"}), changed);
+  EXPECT_EQ(run({}), changed);
+  EXPECT_THAT(run({}, Output::Json), HasSubstr(R"("grace":"30s","max_moves":2,)"));
+}
+
+TEST_F(SettingsCommand, ChangesTheQuotasOfARunningCluster) {
+  cluster_.upgrade();
+  EXPECT_EQ(CommandTest::run("settings", {"value_quota=1GiB", "events.retain=5000", "max_voters=3"}),
+            "SETTING             VALUE\n"
+            "replication_factor  2\n"
+            "max_voters          3\n"
+            "value_quota         1GiB\n"
+            "idempotency_retain  10000\n"
+            "events.retain       5000\n");
+}
+
+TEST_F(SettingsCommand, SaysWhatIsWrong) {
+  EXPECT_THAT(refusalOf<RequestRefused>({}), HasSubstr("needs feature level 1"));
+  EXPECT_THAT(refusalOf<RequestRefused>({"grace=x"}), HasSubstr("grace = 'x' is no duration; allowed:"));
+  for (const char* word : {"grace", "=30s"})
+    EXPECT_THAT(refusalOf<UsageError>({word}), HasSubstr("allowed is NAME=VALUE")) << word;
+  EXPECT_EQ(refusalOf<UsageError>({"grace=1s", "grace=2s"}), "'grace' is there twice");
+}
+
+// The first command that fits counts.
+TEST(Commands, RebalanceSettingsStandsBeforeRebalance) {
+  const auto place = [](std::string_view name) {
+    return std::find_if(commands().begin(), commands().end(),
+                        [&](const Command& c) { return c.name == name; });
+  };
+  EXPECT_LT(place("rebalance settings"), place("rebalance"));
+}
+
+}  // namespace
+}  // namespace clusterkit::cli

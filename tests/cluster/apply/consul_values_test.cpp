@@ -1,0 +1,116 @@
+// The values of Consul's clients: transactions, locks, and the indexes that watchers wait behind.
+#include <gtest/gtest.h>
+
+#include "cluster/apply/state_fixture.hpp"
+#include "cluster/model/consul_values.hpp"
+
+namespace clusterkit {
+namespace {
+
+using Verb = ConsulChange::Kind;
+
+class ConsulValues : public StateFixture {
+ protected:
+  void SetUp() override {
+    ASSERT_TRUE(run(CreateCluster{clusterFacts(), upgraded(1), kNewestLevel}).applied());
+    ann_ = session();
+    bob_ = session(SessionBehavior::Delete);
+  }
+
+  std::string session(SessionBehavior behavior = SessionBehavior::Release) {
+    SessionSpec spec;
+    spec.behavior = behavior;
+    return sessionId(state().facts->seed, run(CreateSession{spec}).index);
+  }
+  Outcome change(std::vector<ConsulChange> changes) { return run(ChangeConsulValues{std::move(changes)}); }
+  Outcome set(const std::string& key, const std::string& bytes) { return change({{Verb::Set, key, bytes}}); }
+  Outcome lock(const std::string& key, const std::string& who) {
+    return change({{Verb::Lock, key, who, 0, {}, who}});
+  }
+  const ConsulValue* at(const std::string& key) { return state().consulValues.find(key); }
+  std::string holderOf(const std::string& key) {
+    const LockRecord* lock = state().findLock(LockSpace::Consul, key);
+    return lock != nullptr ? lock->session : "";
+  }
+
+  std::string ann_, bob_;
+};
+
+TEST_F(ConsulValues, AreSetAndDeletedAtTheIndexTheyHave) {
+  const LogIndex created = set("a", "1").index;
+  EXPECT_EQ(change({{Verb::Set, "a", "2", 0, 0}}).code, OutcomeCode::VersionConflict) << "0: only a new one";
+  EXPECT_TRUE(change({{Verb::Set, "a", "2", 7, created.value}}).applied());
+  EXPECT_EQ(at("a")->createdAt, created);
+  EXPECT_EQ(at("a")->flags, 7U);
+  EXPECT_EQ(change({{Verb::Delete, "a", "", 0, created.value}}).code, OutcomeCode::VersionConflict);
+  EXPECT_TRUE(change({{Verb::Delete, "a"}}).applied());
+  EXPECT_TRUE(change({{Verb::Delete, "a"}}).applied()) << "it is gone already";
+  EXPECT_EQ(at("a"), nullptr);
+  EXPECT_EQ(state().findValue("a"), nullptr);
+}
+
+TEST_F(ConsulValues, ATransactionIsMadeAsAWholeOrNotAtAll) {
+  set("a", "1");
+  const Outcome refusal =
+      change({{Verb::Set, "b", "1"}, {Verb::Lock, "a", "", 0, {}, ann_}, {Verb::Check, "c", "", 0, 9}});
+  EXPECT_EQ(refusal.code, OutcomeCode::VersionConflict);
+  EXPECT_EQ(refusal.version, 2U) << "the operation that was refused";
+  EXPECT_EQ(at("b"), nullptr);
+  EXPECT_EQ(holderOf("a"), "");
+  EXPECT_TRUE(
+      change({{Verb::Set, "b", "1"}, {Verb::Lock, "b", "2", 0, {}, ann_}, {Verb::Delete, "a"}}).applied());
+  EXPECT_EQ(holderOf("b"), ann_);
+}
+
+TEST_F(ConsulValues, OneSessionHoldsAKeyAndItsEndWakesWhoWaits) {
+  EXPECT_TRUE(lock("leader", ann_).applied());
+  EXPECT_TRUE(lock("leader", ann_).applied());
+  EXPECT_EQ(at("leader")->timesLocked, 1U) << "it had the lock already";
+  EXPECT_EQ(lock("leader", bob_).code, OutcomeCode::Locked);
+  EXPECT_TRUE(set("leader", "by hand").applied()) << "locks are advisory";
+  EXPECT_EQ(holderOf("leader"), ann_);
+  const LogIndex end = run(EndSession{ann_, SessionEnd::Expired}).index;
+  EXPECT_EQ(holderOf("leader"), "");
+  EXPECT_EQ(at("leader")->changedAt, end);
+  EXPECT_TRUE(lock("leader", bob_).applied());
+  EXPECT_EQ(at("leader")->timesLocked, 2U);
+  run(EndSession{bob_, SessionEnd::Expired});
+  EXPECT_EQ(at("leader"), nullptr) << "the behavior of this session";
+}
+
+TEST_F(ConsulValues, ATreeHasTheIndexOfItsLastChangeAlsoOfADeletion) {
+  set("app/a", "1");
+  const LogIndex b = set("app/b", "1").index;
+  TreeIndex watcher("app/");
+  EXPECT_EQ(watcher.at(state()), b);
+  set("other", "1");
+  EXPECT_EQ(watcher.at(state()), b);
+  EXPECT_EQ(TreeIndex("app/").at(state()), b);
+  const LogIndex gone = change({{Verb::Delete, "app/a"}}).index;
+  EXPECT_EQ(watcher.at(state()), gone);
+  EXPECT_EQ(TreeIndex("app/").at(state()), gone);
+  const LogIndex all = change({{Verb::DeleteTree, "app/"}}).index;
+  EXPECT_EQ(watcher.at(state()), all);
+  EXPECT_EQ(TreeIndex("app/").at(state()), all);
+}
+
+TEST_F(ConsulValues, AWatcherMissesNothingWhenThousandsOfOthersChange) {
+  TreeIndex watcher("app/");
+  const LogIndex before = set("app/a", "1").index;
+  EXPECT_EQ(watcher.at(state()), before);
+  const LogIndex change = set("app/a", "2").index;
+  for (int i = 0; i < 1500; ++i) set("other/" + std::to_string(i % 10), "x");
+  EXPECT_EQ(watcher.at(state()), change);
+}
+
+TEST_F(ConsulValues, ShareTheQuotaWithAllOtherValues) {
+  const std::uint64_t quota = state().facts->valueQuotaBytes;
+  std::uint64_t used = 0;
+  for (int i = 0; used < quota; ++i, used += kMaxConsulValueBytes)
+    if (!set("k" + std::to_string(i), std::string(kMaxConsulValueBytes, 'x')).applied()) break;
+  EXPECT_EQ(run(SetValue{"one more", std::string(kMaxConsulValueBytes, 'x'), {}}).code,
+            OutcomeCode::QuotaExceeded);
+}
+
+}  // namespace
+}  // namespace clusterkit

@@ -1,0 +1,102 @@
+// Services of real nodes: processes that die and come back, reports that stop, and nodes that take their services with them.
+#include "e2e/support/hooked_cluster.hpp"
+#include "support/answering_server.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+using testing::HasSubstr;
+
+class Services : public HookedCluster {
+ protected:
+  TestNode& oneNode(const Settings& settings = {}) {
+    TestNode& node = addHooked(settings);
+    EXPECT_TRUE(eventually([&] { return node.ready(); }));
+    return node;
+  }
+  static void add(const TestNode& node, const std::string& service, const std::string& body) {
+    const HttpAnswer answer = node.send({"PUT", "/v1/services/" + service, body});
+    EXPECT_EQ(answer.status, 200) << answer.body;
+  }
+  // The ids of a service's instances.
+  static std::vector<std::string> found(const TestNode& node, const std::string& service,
+                                        bool passing = true) {
+    std::vector<std::string> ids;
+    const auto answer = node.json("/v1/services/" + service + (passing ? "?passing=true" : ""));
+    if (!answer->isArray("instances")) return {"no answer"};
+    for (const auto& instance : *answer->getArray("instances"))
+      ids.push_back(text(instance.extract<Poco::JSON::Object::Ptr>(), "id"));
+    return ids;
+  }
+  static bool finds(const TestNode& node, const std::string& service, const std::vector<std::string>& ids) {
+    return eventually([&] { return found(node, service) == ids; });
+  }
+  static std::string everyMoment(const std::string& target) {
+    return R"({"port":80,"checks":[{)" + target + R"(,"interval":"50ms","timeout":"10s"}]})";
+  }
+};
+
+TEST_F(Services, AProcessThatDiesIsFoundNoMoreUntilItIsBack) {
+  TestNode& node = oneNode();
+  AnsweringServer web([](const std::string&) { return httpOk("fine"); });
+  add(node, "web/http", everyMoment(R"("http":"http://)" + web.address() + R"(/health")"));
+  add(node, "web/tcp", everyMoment(R"("tcp":")" + web.address() + '"'));
+  ASSERT_TRUE(finds(node, "web", {"http", "tcp"}));
+  web.stop();
+  ASSERT_TRUE(finds(node, "web", {}));
+  EXPECT_THAT(node.get("/v1/services/web").body, HasSubstr("Connection refused"));
+  web.start();
+  ASSERT_TRUE(finds(node, "web", {"http", "tcp"}));
+  ASSERT_TRUE(eventually([&] { return hook(1).told("service_change").size() >= 8; }));
+  std::vector<std::string> changes;
+  for (const Told& event : hook(1).told("service_change"))
+    if (text(event.json, "service_id") == "tcp") changes.push_back(text(event.json, "change"));
+  EXPECT_THAT(changes, testing::ElementsAre("registered", "passing", "failing", "passing"));
+}
+
+TEST_F(Services, AServiceThatStopsToReportFailsAndIsRemoved) {
+  TestNode& node = oneNode();
+  add(node, "job/a", R"({"checks":[{"ttl":"300ms","deregister_after":"300ms"}]})");
+  add(node, "job/b", R"({"checks":[{"ttl":"1h"}]})");
+  for (const char* id : {"a", "b"})
+    EXPECT_EQ(node.send({"POST", std::string("/v1/services/job/") + id + "/pass"}).status, 200);
+  ASSERT_TRUE(finds(node, "job", {"b"}));
+  EXPECT_TRUE(eventually([&] { return found(node, "job", false) == std::vector<std::string>{"b"}; }));
+}
+
+TEST_F(Services, OfTheConfigurationAreCheckedToo) {
+  AnsweringServer web([](const std::string&) { return httpOk("fine"); });
+  TestNode& node = oneNode({{"service.web.address", web.address()},
+                            {"service.web.check", "tcp"},
+                            {"service.web.interval", "100ms"},
+                            {"service.mail.address", web.address()}});
+  ASSERT_TRUE(finds(node, "mail", {"mail"}));
+  ASSERT_TRUE(finds(node, "web", {"web"}));
+  web.stop();
+  ASSERT_TRUE(finds(node, "web", {}));
+  EXPECT_EQ(found(node, "mail"), std::vector<std::string>{"mail"}) << "nobody looks at it";
+  node.set("service.web.check", "none");
+  node.writeConfig();
+  EXPECT_EQ(node.send({"POST", "/v1/node/reload"}).status, 200);
+  EXPECT_TRUE(finds(node, "web", {"web"}));
+}
+
+TEST_F(Services, GoWithTheirNodeAndComeBackWithIt) {
+  startThreeHooked();
+  TestNode& first = cluster_.node(1);
+  TestNode& second = cluster_.node(2);
+  add(second, "web/a", "{}");
+  add(first, "web/b?node=node-2", R"({"checks":[{"ttl":"1h","status":"passing"}]})");
+  EXPECT_EQ(first.send({"PUT", "/v1/services/web/x?node=node-2", everyMoment(R"("http":"no URL")")}).status,
+            400);
+  add(first, "web/c", "{}");
+  ASSERT_TRUE(finds(first, "web", {"c", "a", "b"}));
+  second.kill9();
+  ASSERT_TRUE(finds(first, "web", {"c"}));
+  second.start();
+  ASSERT_TRUE(finds(first, "web", {"c", "a", "b"}));
+  ASSERT_TRUE(finds(second, "web", {"c", "a", "b"}));
+}
+
+}  // namespace
+}  // namespace clusterkit::test

@@ -1,0 +1,140 @@
+// A second cluster, a copied data folder, nodes at other addresses than before: what is there twice, or elsewhere.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "e2e/support/test_cluster.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+using testing::HasSubstr;
+
+TEST(Strangers, AFounderThatLostItsFolderIsNoSecondClusterInSilence) {
+  TestCluster cluster;
+  cluster.startThree();
+  TestNode& founder = cluster.node(1);
+  founder.kill9();
+  founder.loseData();
+  founder.start();  // it has no seeds, so it founds again
+  ASSERT_TRUE(eventually([&] {
+    return founder.get("/ready").body.find("cluster of its own") != std::string::npos;
+  })) << founder.log();
+  EXPECT_EQ(founder.get("/ready").status, 503);
+  EXPECT_THAT(founder.get("/v1/status").body, HasSubstr("name that address in cluster.seeds"));
+  EXPECT_THAT(founder.log(), HasSubstr("error stranger"));
+  for (const std::size_t other : {2u, 3u}) {
+    TestNode& node = cluster.node(other);
+    ASSERT_TRUE(eventually(
+        [&] { return node.get("/ready").body.find("belongs to another cluster") != std::string::npos; }));
+    EXPECT_TRUE(node.ready()) << "it serves, and says so";
+    EXPECT_THAT(node.get("/v1/status").body, HasSubstr(R"("warnings":[")"));
+    EXPECT_THAT(node.log(), HasSubstr("warn stranger"));
+  }
+  // As it was told.
+  founder.stop();
+  founder.set("cluster.seeds", cluster.node(2).address());
+  founder.loseData();
+  founder.start();
+  EXPECT_TRUE(eventually([&] { return founder.ready() && cluster.allActive(3); }));
+  EXPECT_TRUE(
+      eventually([&] { return cluster.node(2).get("/ready").body.find("warnings") == std::string::npos; }));
+}
+
+TEST(Strangers, ACopyOfADataFolderTakesNobodysPlace) {
+  TestCluster cluster;
+  cluster.startThree();
+  TestNode& original = cluster.node(3);
+  TestNode& copy = cluster.addCopyOf(original);
+  ASSERT_EQ(cluster.node(1).put("after", "copying").status, 200);
+  copy.start();
+  ASSERT_TRUE(eventually([&] { return copy.get("/ready").body.find("is a copy") != std::string::npos; }))
+      << copy.log();
+  EXPECT_TRUE(eventually(
+      [&] { return original.get("/ready").body.find("a copy of this node's") != std::string::npos; }));
+  EXPECT_TRUE(original.ready());
+  // Also when the original is away, and after a restart.
+  original.kill9();
+  copy.stop();
+  copy.start();
+  ASSERT_TRUE(eventually([&] { return copy.get("/ready").body.find("is a copy") != std::string::npos; }));
+  original.start();
+  EXPECT_TRUE(eventually([&] { return original.ready() && cluster.allVote(3); }));
+  EXPECT_EQ(original.value("after"), "copying");
+}
+
+// Both would lead a cluster of one, under the same id.
+TEST(Strangers, ACopyOfAClusterOfOneDoesNotBecomeASecondOne) {
+  TestCluster cluster;
+  TestNode& original = cluster.addStarted();
+  ASSERT_TRUE(eventually([&] { return original.ready(); }));
+  TestNode& copy = cluster.addCopyOf(original);
+  copy.unset("cluster.seeds");
+  copy.start();
+  ASSERT_TRUE(eventually([&] { return copy.get("/ready").body.find("is a copy") != std::string::npos; }))
+      << copy.log();
+  EXPECT_NE(copy.put("k", "v").status, 200);
+  EXPECT_EQ(original.put("k", "v").status, 200);
+}
+
+TEST(Strangers, AnOlderCopyIsNotTakenForTheNodeThatHasRunSince) {
+  TestCluster cluster;
+  cluster.startThree();
+  TestNode& original = cluster.node(3);
+  original.stop();
+  TestNode& copy = cluster.addCopyOf(original);
+  original.start();
+  ASSERT_TRUE(eventually([&] { return original.ready() && cluster.allActive(3); }));
+  original.kill9();
+  copy.start();
+  ASSERT_TRUE(
+      eventually([&] { return cluster.node(1).log().find("is an older copy") != std::string::npos; }));
+  EXPECT_FALSE(copy.ready());
+  original.start();
+  EXPECT_TRUE(eventually([&] { return original.ready() && cluster.allVote(3); }));
+}
+
+TEST(Strangers, SeedsOfAnotherClusterAreTold) {
+  TestCluster cluster, other;
+  TestNode& node = cluster.addStarted({{"cluster.name", "mine"}});
+  TestNode& seed = other.addStarted({{"cluster.name", "theirs"}});
+  ASSERT_TRUE(eventually([&] { return node.ready() && seed.ready(); }));
+  node.stop();
+  node.set("cluster.seeds", seed.address());
+  node.start();
+  EXPECT_TRUE(eventually([&] {
+    return node.get("/ready").body.find("the seed " + seed.address() +
+                                        " belongs to another cluster, 'theirs'") != std::string::npos;
+  })) << node.log();
+  EXPECT_TRUE(eventually(
+      [&] { return seed.get("/ready").body.find("another cluster, 'mine'") != std::string::npos; }));
+  EXPECT_TRUE(eventually([&] { return node.ready() && seed.ready(); })) << "each serves its own";
+}
+
+// As after DHCP, or in new containers.
+TEST(Strangers, AllNodesComeBackAtNewAddresses) {
+  TestCluster cluster;
+  cluster.startThree();
+  ASSERT_EQ(cluster.node(1).put("k", "v").status, 200);
+  for (int round = 0; round < 3; ++round) {
+    std::string seeds;
+    for (std::size_t i = 1; i <= 3; ++i) {
+      cluster.node(i).kill9();
+      cluster.node(i).moveAway();
+      seeds += (i > 1 ? "," : "") + cluster.node(i).address();
+    }
+    for (std::size_t i = 1; i <= 3; ++i) {
+      cluster.node(i).set("cluster.seeds", seeds);
+      cluster.node(i).start();
+    }
+    ASSERT_TRUE(eventually(
+        [&] {
+          return cluster.node(1).ready() && cluster.node(2).ready() && cluster.node(3).ready() &&
+                 cluster.allActive(3);
+        },
+        30s));
+  }
+  EXPECT_EQ(cluster.node(2).value("k"), "v");
+}
+
+}  // namespace
+}  // namespace clusterkit::test

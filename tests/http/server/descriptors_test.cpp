@@ -1,0 +1,134 @@
+// A server in a process that has no descriptors left. Clients and server share one limit, so the clients take
+// theirs before it is lowered: what then finds none is the server.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "http/support/processor_time.hpp"
+#include "http/support/raw_client.hpp"
+#include "http/support/test_server.hpp"
+#include "support/eventually.hpp"
+
+#ifdef __SANITIZE_ADDRESS__
+#define SKIP_WHERE_CHECKS_NEED_DESCRIPTORS \
+  GTEST_SKIP() << "the check of virtual calls opens a pipe, and takes an object for garbage when it cannot"
+#else
+#define SKIP_WHERE_CHECKS_NEED_DESCRIPTORS
+#endif
+
+namespace clusterkit::http::test {
+namespace {
+
+using namespace std::chrono_literals;
+using clusterkit::test::eventually;
+
+const std::string kHead = "GET /hello HTTP/1.1\r\nHost: test\r\n", kEnd = "\r\n";
+
+// The number that the next descriptor of this process gets.
+rlim_t lowestFree() {
+  const int fd = ::dup(STDERR_FILENO);
+  EXPECT_GE(fd, 0);
+  ::close(fd);
+  return static_cast<rlim_t>(fd);
+}
+
+// While it lives this process opens no descriptor from this number on; those that are open stay open.
+class DescriptorLimit {
+ public:
+  explicit DescriptorLimit(rlim_t end) {
+    EXPECT_EQ(getrlimit(RLIMIT_NOFILE, &before_), 0);
+    const rlimit low{end, before_.rlim_max};
+    EXPECT_EQ(setrlimit(RLIMIT_NOFILE, &low), 0);
+  }
+  ~DescriptorLimit() { EXPECT_EQ(setrlimit(RLIMIT_NOFILE, &before_), 0); }
+  DescriptorLimit(const DescriptorLimit&) = delete;
+  DescriptorLimit& operator=(const DescriptorLimit&) = delete;
+
+ private:
+  rlimit before_{};
+};
+
+std::deque<RawClient> unconnected(std::size_t count) {
+  std::deque<RawClient> clients;
+  for (std::size_t i = 0; i < count; ++i) clients.push_back(RawClient::unconnected());
+  return clients;
+}
+
+TEST(HttpDescriptors, S118_WithoutThemClientsAreTurnedAwayUntilOthersClose) {
+  SKIP_WHERE_CHECKS_NEED_DESCRIPTORS;
+  TestServer server;
+  std::deque<RawClient> served = unconnected(3), refused = unconnected(20);
+  const DescriptorLimit limit(lowestFree() + served.size());
+  // Their requests are half sent, so that they are not idle and must not make room.
+  for (RawClient& client : served) {
+    client.connect(server.port());
+    client.send(kHead);
+  }
+  ASSERT_TRUE(eventually([&] { return server.server().stats().accepted == served.size(); }));
+  for (RawClient& client : refused) {
+    client.connect(server.port());
+    client.send(kHead + kEnd);
+  }
+  for (RawClient& client : refused) EXPECT_TRUE(client.endsWithin(5s)) << "left waiting";
+  // Counted once it is done, which the client may see first.
+  EXPECT_TRUE(eventually([&] { return server.server().stats().refused == refused.size(); }));
+  EXPECT_EQ(server.server().stats().accepted, served.size());
+  const ProcessorTime used;
+  EXPECT_FALSE(served.front().endsWithin(1s));
+  EXPECT_LT(used.soFar(), 50ms);
+
+  for (RawClient& client : served) {
+    client.send(kEnd);
+    EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "hello") << "whoever is in is served";
+  }
+  served.clear();
+  refused.clear();
+  EXPECT_TRUE(eventually([&] { return server.answers(); })) << "and others, when there are descriptors again";
+}
+
+// The limit is below all that the server has, so that it does not get its spare one back either. Its listener
+// stays readable meanwhile.
+TEST(HttpDescriptors, S118_WithoutEvenTheSpareOneClientsWaitAndCostNoProcessorTime) {
+  SKIP_WHERE_CHECKS_NEED_DESCRIPTORS;
+  const rlim_t belowTheServer = lowestFree();
+  TestServer server;
+  std::deque<RawClient> clients = unconnected(20);
+  {
+    const DescriptorLimit limit(belowTheServer);
+    for (RawClient& client : clients) {
+      client.connect(server.port());
+      client.send(kHead + kEnd);
+    }
+    const ProcessorTime used;
+    EXPECT_FALSE(clients.front().endsWithin(1s));
+    EXPECT_LT(used.soFar(), 50ms);
+    for (RawClient& client : clients) EXPECT_FALSE(client.hasInput()) << "it was answered";
+    EXPECT_EQ(server.server().stats().accepted, 0U);
+  }
+  for (RawClient& client : clients) EXPECT_EQ(client.receive().value_or(RawResponse{}).body, "hello");
+}
+
+TEST(HttpDescriptors, ThatAreTooFewToStartAreNamed) {
+  SKIP_WHERE_CHECKS_NEED_DESCRIPTORS;
+  const rlim_t free = lowestFree();
+  std::vector<std::string> said;
+  for (rlim_t spare = 0; spare < 6; ++spare) {
+    const DescriptorLimit limit(free + spare);
+    try {
+      const TestServer server;
+    } catch (const ListenError& error) {
+      said.emplace_back(error.what());
+    }
+  }
+  // A socket that listens, an eventfd that wakes, an epoll instance that waits: each may be the one too many.
+  EXPECT_GE(said.size(), 3U);
+  EXPECT_THAT(said, testing::Each(testing::HasSubstr("Too many open files")));
+}
+
+}  // namespace
+}  // namespace clusterkit::http::test

@@ -1,0 +1,39 @@
+#include "node/exposure.hpp"
+
+#include <gtest/gtest.h>
+
+namespace clusterkit {
+namespace {
+
+Exposure listeningAt(const std::string& host) { return {{host, 8080}, {host, 9080}}; }
+
+TEST(Exposure, IsNoMatterOnLoopback) {
+  for (const char* host : {"127.0.0.1", "127.1.2.3", "::1", "localhost"})
+    EXPECT_EQ(listeningAt(host).advice(), "") << host;
+}
+
+TEST(Exposure, NamesAllThatIsToBeSet) {
+  EXPECT_EQ(
+      listeningAt("10.0.0.1").advice(),
+      "whoever reaches 10.0.0.1:8080 can read and change everything: set http.tls_certificate, then make "
+      "tokens and run 'clusterkit access close'; whoever reaches 10.0.0.1:9080 can speak for a node: set "
+      "cluster.secret_file");
+}
+
+TEST(Exposure, NamesOnlyWhatIsLeft) {
+  Exposure node = listeningAt("0.0.0.0");
+  node.secret = true;
+  node.tls = true;
+  EXPECT_EQ(
+      node.advice(),
+      "whoever reaches 0.0.0.0:8080 can read and change everything: make tokens and run 'clusterkit access "
+      "close'");
+  node.closed = true;
+  EXPECT_EQ(node.advice(), "");
+  node.tls = false;
+  EXPECT_EQ(node.advice(),
+            "the API at 0.0.0.0:8080 sends tokens and values in clear: set http.tls_certificate");
+}
+
+}  // namespace
+}  // namespace clusterkit

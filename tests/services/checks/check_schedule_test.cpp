@@ -1,0 +1,185 @@
+// When checks run, with a clock that the stories move.
+#include "services/checks/check_schedule.hpp"
+
+#include <gmock/gmock.h>
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class Schedule : public testing::Test {
+ protected:
+  static CheckSchedule::Known http(std::string id, CheckStatus status = CheckStatus::Passing) {
+    CheckSchedule::Known check{"web", {}, status};
+    check.spec.id = std::move(id);
+    check.spec.kind = CheckKind::Http;
+    check.spec.interval = 10s;
+    check.spec.timeout = 2s;
+    return check;
+  }
+  static CheckSchedule::Known ttl(std::string id, Duration live, CheckStatus status = CheckStatus::Passing) {
+    CheckSchedule::Known check = http(std::move(id), status);
+    check.spec.kind = CheckKind::Ttl;
+    check.spec.interval = live;
+    return check;
+  }
+  void put(const CheckSchedule::Known& check, std::uint64_t random = 0) {
+    schedule_.put(check, now_, random);
+  }
+  std::vector<CheckSchedule::Run> start() { return schedule_.start(now_); }
+  // Moves the clock to whatever comes next, and starts that.
+  std::vector<CheckSchedule::Run> next() {
+    now_ = std::max(now_, schedule_.nextWake().value());
+    return start();
+  }
+  void finish(const CheckSchedule::Run& run, CheckStatus status, std::string output = "") {
+    schedule_.finish(run, {status, std::move(output)}, now_);
+  }
+  std::vector<std::string> changed() const {
+    std::vector<std::string> names;
+    for (const auto& change : schedule_.changes(100)) names.push_back(change.check);
+    return names;
+  }
+
+  CheckSchedule schedule_{3};
+  MonotonicTime now_{1000s};
+};
+
+TEST_F(Schedule, ANewCheckRunsSoonAndThenOnceInEachInterval) {
+  put(http("a"), 700'000'000);
+  const MonotonicTime begin = now_;
+  finish(next().at(0), CheckStatus::Passing);
+  EXPECT_EQ(now_ - begin, 700ms);
+  finish(next().at(0), CheckStatus::Passing);
+  EXPECT_LE(now_ - begin, 10'700ms) << "the second run comes at a random moment";
+  for (int i = 0; i < 3; ++i) {
+    const MonotonicTime before = now_;
+    const auto run = next().at(0);
+    EXPECT_EQ(now_ - before, 10s);
+    now_ += 1s;
+    finish(run, CheckStatus::Passing);
+    now_ -= 1s;
+  }
+}
+
+TEST_F(Schedule, ChecksThatAreDefinedTogetherDoNotStayTogether) {
+  CheckSchedule many;
+  std::uint64_t random = 88172645463325252;
+  for (int i = 0; i < 1000; ++i) {
+    random ^= random << 13, random ^= random >> 7, random ^= random << 17;
+    many.put(http("check " + std::to_string(i)), now_, random);
+  }
+  std::map<int, int> inSecond;
+  while (*many.nextWake() < now_ + 40s) {
+    const MonotonicTime at = *many.nextWake();
+    for (const auto& run : many.start(at)) {
+      ++inSecond[static_cast<int>((at - now_) / 1s)];
+      many.finish(run, {CheckStatus::Passing}, at);
+    }
+  }
+  for (int second = 15; second < 35; ++second) EXPECT_NEAR(inSecond[second], 100, 60) << second;
+}
+
+TEST_F(Schedule, ACheckHasOneRunAtATimeAndALateOneDelaysTheNext) {
+  put(http("a"));
+  const auto run = start().at(0);
+  now_ += 25s;
+  EXPECT_THAT(start(), IsEmpty());
+  EXPECT_EQ(schedule_.nextWake(), std::nullopt);
+  finish(run, CheckStatus::Passing);
+  EXPECT_EQ(start().size(), 1u);
+}
+
+TEST_F(Schedule, OnlyAChangeOfStatusIsNews) {
+  put(http("a"));
+  auto run = start().at(0);
+  finish(run, CheckStatus::Passing, "fine");
+  EXPECT_THAT(changed(), IsEmpty());
+  run = next().at(0);
+  finish(run, CheckStatus::Critical, "connection refused");
+  ASSERT_THAT(changed(), ElementsAre("a"));
+  EXPECT_EQ(schedule_.changes(1)[0].result.output, "connection refused");
+  put(http("a", CheckStatus::Critical));  // the cluster has it
+  EXPECT_THAT(changed(), IsEmpty());
+  run = next().at(0);
+  finish(run, CheckStatus::Passing);
+  finish(next().at(0), CheckStatus::Critical);
+  EXPECT_THAT(changed(), IsEmpty()) << "it is as the cluster knows it again, before anybody was told";
+}
+
+TEST_F(Schedule, ARunOfAnEarlierDefinitionCountsForNothing) {
+  put(http("a"));
+  const auto run = start().at(0);
+  CheckSchedule::Known other = http("a");
+  other.spec.target = "http://127.0.0.1:2/";
+  put(other);
+  finish(run, CheckStatus::Critical);
+  EXPECT_THAT(changed(), IsEmpty());
+  EXPECT_EQ(start().at(0).spec.target, other.spec.target);
+}
+
+TEST_F(Schedule, ManyThatAreDueWaitForEachOther) {
+  for (const char* id : {"a", "b", "c", "d", "e"}) put(http(id));
+  auto runs = start();
+  ASSERT_EQ(runs.size(), 3u);
+  put(ttl("t", 1s));
+  now_ += 1s;
+  EXPECT_THAT(start(), IsEmpty());
+  EXPECT_THAT(changed(), ElementsAre("t")) << "a time to live needs no turn";
+  finish(runs[0], CheckStatus::Passing);
+  EXPECT_EQ(start().size(), 1u);
+  schedule_.remove(runs[1].check);
+  EXPECT_EQ(start().size(), 1u) << "a removed one makes room, too";
+}
+
+TEST_F(Schedule, AServiceThatFallsSilentIsCritical) {
+  put(ttl("a", 30s, CheckStatus::Critical));
+  ASSERT_TRUE(schedule_.report("a", {CheckStatus::Passing, "here"}, now_));
+  EXPECT_THAT(changed(), ElementsAre("a"));
+  put(ttl("a", 30s));
+  now_ += 20s;
+  schedule_.report("a", {CheckStatus::Passing}, now_);
+  now_ += 29s;
+  start();
+  EXPECT_THAT(changed(), IsEmpty());
+  now_ += 1s;
+  start();
+  ASSERT_THAT(changed(), ElementsAre("a"));
+  EXPECT_EQ(schedule_.changes(1)[0].result.output, "TTL expired");
+  EXPECT_EQ(schedule_.nextWake(), std::nullopt);
+  EXPECT_FALSE(schedule_.report("b", {CheckStatus::Passing}, now_));
+  put(http("h"));
+  EXPECT_FALSE(schedule_.report("h", {CheckStatus::Passing}, now_)) << "it says nothing itself";
+}
+
+TEST_F(Schedule, AStatusWithoutATimeToLiveStays) {
+  put(ttl("maintenance", 0s, CheckStatus::Critical));
+  EXPECT_EQ(schedule_.nextWake(), std::nullopt);
+  EXPECT_TRUE(schedule_.report("maintenance", {CheckStatus::Passing}, now_));
+  EXPECT_EQ(schedule_.nextWake(), std::nullopt);
+}
+
+TEST_F(Schedule, AServiceThatIsCriticalForTooLongIsToBeRemoved) {
+  CheckSchedule::Known check = ttl("a", 0s, CheckStatus::Critical);
+  check.spec.deregisterAfter = 60s;
+  put(check);
+  now_ += 59s;
+  EXPECT_THAT(schedule_.expired(now_), IsEmpty());
+  schedule_.report("a", {CheckStatus::Warning}, now_);
+  now_ += 60s;
+  EXPECT_THAT(schedule_.expired(now_), IsEmpty()) << "a warning is not critical";
+  schedule_.report("a", {CheckStatus::Critical}, now_);
+  now_ += 60s;
+  EXPECT_THAT(schedule_.expired(now_), ElementsAre("web"));
+  EXPECT_THAT(schedule_.expired(now_), IsEmpty());
+  now_ += 5s;
+  EXPECT_THAT(schedule_.expired(now_), ElementsAre("web")) << "it is still there";
+  schedule_.remove("a");
+  EXPECT_EQ(schedule_.nextWake(), std::nullopt);
+}
+
+}  // namespace
+}  // namespace clusterkit

@@ -1,0 +1,55 @@
+#include "services/spec/service_check.hpp"
+
+#include <gtest/gtest.h>
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+CheckSpec httpCheck() {
+  CheckSpec spec;
+  spec.id = "c";
+  spec.kind = CheckKind::Http;
+  spec.target = "http://127.0.0.1:80/";
+  spec.interval = 10s;
+  spec.timeout = 1s;
+  return spec;
+}
+
+TEST(ServiceCheck, IsNamedAfterItsServiceAndNumberedWhenThereAreMore) {
+  EXPECT_EQ(defaultCheckId("web-1", 0, 1), "service:web-1");
+  EXPECT_EQ(defaultCheckId("web-1", 0, 2), "service:web-1:1");
+  EXPECT_EQ(defaultCheckId("web-1", 1, 2), "service:web-1:2");
+}
+
+TEST(ServiceCheck, ATimeToLiveMayLastForEverAnIntervalNot) {
+  CheckSpec ttl;
+  ttl.id = "c";
+  EXPECT_EQ(checkCheckSpec(ttl), "");
+  CheckSpec http = httpCheck();
+  EXPECT_EQ(checkCheckSpec(http), "");
+  http.interval = {};
+  EXPECT_EQ(checkCheckSpec(http), "check c: an interval is from 10ms to a year");
+}
+
+TEST(ServiceCheck, SaysWhatIsWrong) {
+  const auto faultAfter = [](auto change) {
+    CheckSpec spec = httpCheck();
+    change(spec);
+    return checkCheckSpec(spec);
+  };
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.target.clear(); }),
+            "check c: the target is one line of 1 to 1024 bytes");
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.timeout = 1ms; }),
+            "check c: a timeout is from 10ms to a year");
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.headers["X-Two Words"] = "x"; }),
+            "check c: a header has letters, digits and '-' as its name, and one line");
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.headers["X"] = "a\r\nHost: b"; }),
+            "check c: a header has letters, digits and '-' as its name, and one line");
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.method = "GET /"; }), "check c: the method is one word");
+  EXPECT_NE(faultAfter([](CheckSpec& spec) { spec.id.clear(); }), "");
+}
+
+}  // namespace
+}  // namespace clusterkit

@@ -1,0 +1,122 @@
+#include "simulation/workloads/lockers.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/codec/command_codec.hpp"
+
+namespace clusterkit::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kTtl = 1s, kLockLimit = 2s;
+constexpr const char* kKey = "lock";
+
+}  // namespace
+
+Lockers::Lockers(Cluster& cluster) : cluster_(cluster), dice_(cluster.plan().seed ^ 0x6c6f636bu) {
+  if (cluster.plan().duties && dice_.oneIn(2)) programs_.resize(dice_.between(2, 4));
+}
+
+void Lockers::begin() {
+  for (Program& program : programs_) turn(program);
+}
+
+void Lockers::turn(Program& program) {
+  if (stopped_) return;
+  cluster_.scheduler().after(dice_.between(Duration(1ms), Duration(200ms)),
+                             [this, &program] { turn(program); });
+  const std::vector<SimNode*> nodes = cluster_.running();
+  if (nodes.empty() || cluster_.scheduler().now() < program.patienceEnds) return;
+  SimNode& node = *dice_.pick(nodes);
+  if (!node.coordinator().current().exists()) return;
+  if (program.session.empty() || cluster_.scheduler().now() >= program.renewedAt + kTtl)
+    return create(program, node);
+  if (dice_.oneIn(12)) {  // it falls silent
+    newRequest(program, dice_.between(Duration(), 2 * kTtl));
+    return;
+  }
+  if (!program.lock && dice_.oneIn(2)) return acquire(program, node);
+  if (program.lock && dice_.oneIn(4)) return release(program, node);
+  renew(program, node);
+}
+
+std::uint64_t Lockers::newRequest(Program& program, Duration patience) {
+  program.patienceEnds = cluster_.scheduler().now() + patience;
+  return ++program.request;
+}
+
+bool Lockers::waitsFor(Program& program, std::uint64_t request, SimNode& node) {
+  if (program.request != request || !node.power().isOn()) return false;
+  program.patienceEnds = {};
+  return true;
+}
+
+void Lockers::create(Program& program, SimNode& node) {
+  program.session.clear();
+  program.lock = LogIndex();
+  const MonotonicTime begun = cluster_.scheduler().now();
+  const SessionSpec spec{.ttl = kTtl, .lockDelay = dice_.between(Duration(), Duration(500ms))};
+  node.coordinator().propose(
+      CreateSession{spec}, {}, begun + kLockLimit,
+      [this, &program, &node, begun, request = newRequest(program, kLockLimit)](const WriteResult& result) {
+        if (!waitsFor(program, request, node)) return;
+        if (result.fate != WriteResult::Fate::Applied || !result.outcome.applied()) return;
+        program.session = sessionId(node.coordinator().current().facts->seed, result.outcome.index);
+        program.renewedAt = begun;
+      });
+}
+
+void Lockers::renew(Program& program, SimNode& node) {
+  const MonotonicTime begun = cluster_.scheduler().now();
+  node.gate().ask(RenewSessionDuty{program.session}, begun + kLockLimit,
+                  [this, &program, &node, begun,
+                   request = newRequest(program, kLockLimit)](const Result<DutyResult>& result) {
+                    if (waitsFor(program, request, node) && result) program.renewedAt = begun;
+                  });
+}
+
+void Lockers::acquire(Program& program, SimNode& node) {
+  Command command;
+  command.body = AcquireLock{kKey, text(program.request), program.session};
+  node.gate().ask(
+      AcquireLockDuty{encodeCommand(command)}, cluster_.scheduler().now() + kLockLimit,
+      [this, &program, &node, request = newRequest(program, kLockLimit)](const Result<DutyResult>& result) {
+        if (!waitsFor(program, request, node) || !result) return;
+        if (result.value().outcomeCode == static_cast<std::uint32_t>(OutcomeCode::Applied))
+          took(program, LogIndex(result.value().outcomeVersion));
+      });
+}
+
+// Without an answer it may happen later, and take a lock that was acquired meanwhile: then the session is given up.
+void Lockers::release(Program& program, SimNode& node) {
+  const std::string session = std::exchange(program.session, {});
+  program.lock = LogIndex();
+  node.coordinator().propose(
+      ReleaseLock{kKey, "", session}, {}, cluster_.scheduler().now() + kLockLimit,
+      [this, &program, &node, session, request = newRequest(program, kLockLimit)](const WriteResult& result) {
+        if (waitsFor(program, request, node) && result.fate != WriteResult::Fate::Unknown)
+          program.session = session;
+      });
+}
+
+bool Lockers::holds(const Program& program) const {
+  return program.lock && cluster_.scheduler().now() < program.renewedAt + kTtl;
+}
+
+void Lockers::took(Program& program, LogIndex lock) {
+  program.lock = lock;
+  if (!holds(program)) return;
+  ++acquired_;
+  for (const Program& other : programs_)
+    if (&other != &program && holds(other))
+      cluster_.verdict().broken("LocksExclude", "two programs hold the lock, with the numbers " +
+                                                    text(other.lock.value) + " and " + text(lock.value));
+  if (lock < highest_)
+    cluster_.verdict().broken(
+        "LocksExclude", "the fencing number " + text(lock.value) + " comes after " + text(highest_.value));
+  highest_ = std::max(highest_, lock);
+}
+
+}  // namespace clusterkit::sim

@@ -1,0 +1,129 @@
+#include "simulation/workloads/stores.hpp"
+
+#include "simulation/invariants/linearizability.hpp"
+
+namespace clusterkit::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kLook = 5ms;
+constexpr Duration kStoreLimit = 3s;
+constexpr std::uint64_t kKeys = 3;
+
+std::string keyOf(std::uint64_t number) { return "key-" + text(number); }
+
+}  // namespace
+
+Stores::Stores(Cluster& cluster)
+    : cluster_(cluster),
+      dice_(cluster.plan().seed ^ 0x73746f72u),
+      clients_(*this, {MemberId(1)}, StoreClients::Way::ByPrimary) {
+  if (cluster_.plan().stores) look();
+}
+
+// A store lives and dies with its node, and hears what that has applied.
+void Stores::look() {
+  StoreSurroundings& around = *this;
+  for (const MemberId member : cluster_.members()) {
+    const bool isNew = !stores_.contains(member);
+    Beside& beside = stores_[member];
+    if (isNew) {
+      beside.store = std::make_unique<SimulatedStore>(around, member);
+      if (member != MemberId(1)) clients_.addMember(member);
+    }
+    SimNode* const node = cluster_.node(member);
+    const bool runs = node != nullptr && node->isRunning();
+    if (beside.store->runs() && (!runs || node->boot() != beside.boot)) beside.store->die();
+    if (!runs || !isSafe(node->coordinator().current())) continue;
+    if (!beside.store->runs()) {
+      beside.boot = node->boot();
+      beside.store->start();
+    }
+    hear(*node);
+  }
+  scheduler().after(kLook, [this] { look(); });
+}
+
+void Stores::hear(SimNode& node) {
+  SimulatedStore& store = *stores_.at(node.member()).store;
+  const ClusterState& state = node.coordinator().current();
+  if (state.topologyIndex <= store.map().index) return;
+  OwnershipMap map = ownershipOf(state);
+  for (std::uint32_t p = 0; p < map.partitions.size(); ++p) {
+    const PartitionOwnership& known = map.partitions[p];
+    if (!known.primary) continue;
+    const auto [first, isNew] = primaries_.try_emplace({PartitionId(p), known.epoch}, known.primary);
+    if (!isNew && first->second != known.primary)
+      cluster_.verdict().broken("OnePrimaryPerEpoch",
+                                "partition " + text(p) + " in epoch " + text(known.epoch.value));
+  }
+  store.hear(std::move(map));
+}
+
+bool Stores::arrives(MemberId from, MemberId to) {
+  return from == to ||
+         !(cluster_.network().isCut(from, to) || dice_.chance(cluster_.network().faults.lossPercent));
+}
+
+SimulatedStore* Stores::storeOf(MemberId member) {
+  const auto found = stores_.find(member);
+  return found != stores_.end() && found->second.store->runs() ? found->second.store.get() : nullptr;
+}
+
+// On no node's time: the store has its own.
+void Stores::answer(MemberId member, std::shared_ptr<StorePorts::Told> told, bool done) {
+  scheduler().after({}, [this, member, told = std::move(told), done] {
+    SimNode* const node = cluster_.node(member);
+    if (done && node != nullptr && node->isRunning()) hear(*node);
+    (*told)(done);
+  });
+}
+
+void Stores::propose(MemberId from, StoreReport report, StorePorts::Told told) {
+  auto kept = std::make_shared<StorePorts::Told>(std::move(told));
+  SimNode* const node = cluster_.node(from);
+  if (node == nullptr || !node->isRunning()) return answer(from, std::move(kept), false);
+  node->coordinator().propose(std::visit([](const auto& command) { return CommandBody(command); }, report),
+                              {}, scheduler().now() + kStoreLimit, [this, from, kept](const WriteResult& r) {
+                                answer(from, kept,
+                                       r.fate == WriteResult::Fate::Applied && r.outcome.applied());
+                              });
+}
+
+void Stores::catchUp(MemberId from, StorePorts::Told told) {
+  auto kept = std::make_shared<StorePorts::Told>(std::move(told));
+  SimNode* const node = cluster_.node(from);
+  if (node == nullptr || !node->isRunning()) return answer(from, std::move(kept), false);
+  node->coordinator().readBarrier(
+      scheduler().now() + kStoreLimit,
+      [this, from, kept](const Result<LogIndex>& index) { answer(from, kept, index.ok()); });
+}
+
+void Stores::clientTurn() {
+  if (!cluster_.plan().stores || stopped_) return;
+  const std::string key = keyOf(dice_.below(kKeys));
+  dice_.oneIn(2) ? clients_.write(key) : clients_.read(key);
+  scheduler().after(dice_.between(Duration(1ms), Duration(60ms)), [this] { clientTurn(); });
+}
+
+void Stores::lastRound() {
+  if (!cluster_.plan().stores) return;
+  wanted_ = clients_.readsAnswered() + kKeys;
+  askAll();
+}
+
+// Until enough are answered: a store may send its client to nobody while partitions move.
+void Stores::askAll() {
+  if (isIdle()) return;
+  for (std::uint64_t key = 0; key < kKeys; ++key) clients_.read(keyOf(key));
+  scheduler().after(1s, [this] { askAll(); });
+}
+
+void Stores::judge(Verdict& verdict) const {
+  for (const auto& [key, history] : clients_.histories())
+    if (check(history) == Linearizability::Broken)
+      verdict.broken("StoresLoseNothing", "the history of " + key + " is not linearizable");
+}
+
+}  // namespace clusterkit::sim
