@@ -92,6 +92,7 @@ void StoreMarks::readAll() {
     if (marks[p]->author != map_.idOf(self_)) marks[p]->mark.holding = Holding::Partial;  // rule Author
   }
   marks_ = std::move(marks);
+  if (partialIsDue_) markAllPartial();
 }
 
 bool StoreMarks::seesAgain() try {
@@ -158,6 +159,7 @@ void StoreMarks::markAllPartial() {
     stored->mark.holding = Holding::Partial;
     write(*stored);
   }
+  partialIsDue_ = blind_;
 }
 
 void StoreMarks::renewOne() {

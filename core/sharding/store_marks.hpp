@@ -48,7 +48,7 @@ class StoreMarks {
   void mark(PartitionId partition, Holding holding = Holding::Complete);
   // A copy may have replaced the mark.
   void doubt(PartitionId partition);
-  // The store lacks writes that it has taken.
+  // The store lacks writes that it has taken. Marks that cannot be read now follow when readAll() can.
   void markAllPartial();
   // Writes one mark again, to see whether the store can write.
   void renewOne();
@@ -63,6 +63,7 @@ class StoreMarks {
   std::vector<std::optional<StoredMark>> marks_;  // by partition
   bool accepted_ = false;                         // the application has been seen to keep a mark
   bool blind_ = false;
+  bool partialIsDue_ = false;
 };
 
 }  // namespace clusterkit

@@ -11,10 +11,11 @@ void SimulatedStore::start() {
   run_ += std::uint64_t{1} << 32;
   rules_ = std::make_unique<StoreRules>(*loop_, member_, run_, *this, *this);
   rules_->follow(map_);
-  rules_->start(lost_ ? StoreClaim::Incomplete : StoreClaim::Complete, [this](const auto& refusal) {
-    refusal_ = refusal.value_or("");
-    lost_ = lost_ && refusal;
-  });
+  rules_->start(lost_ || hasOldMarks_ ? StoreClaim::Incomplete : StoreClaim::Complete,
+                [this](const auto& refusal) {
+                  refusal_ = refusal.value_or("");
+                  lost_ = lost_ && refusal;
+                });
 }
 
 void SimulatedStore::die() {
@@ -27,6 +28,7 @@ void SimulatedStore::die() {
 void SimulatedStore::replaceDisk(Disk disk) {
   data_ = std::move(disk);
   lost_ = true;
+  hasOldMarks_ = !data_.empty();
 }
 
 bool SimulatedStore::has(const std::string& key, const WriteVersion& version,
@@ -48,6 +50,7 @@ StorePorts::Told SimulatedStore::ofThisLife(Told told) {
 
 void SimulatedStore::keep(PartitionId partition, const std::string& key, const VersionedValue& value) {
   if (broken_) throw std::runtime_error("the disk is full");
+  hasOldMarks_ = false;
   VersionedValue& mine = data_[partition][key];
   if (value.version > mine.version) mine = value;
 }

@@ -85,6 +85,8 @@ class SimulatedStore final : public StoreData, public StorePorts {
   OwnershipMap map_;
   std::uint64_t run_ = 0;
   bool lost_ = false, broken_ = false;
+  bool hasOldMarks_ =
+      false;  // of an image that it could not write to yet: it starts as incomplete, as the manual says
 };
 
 }  // namespace clusterkit

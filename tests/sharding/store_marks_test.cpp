@@ -68,6 +68,17 @@ TEST_F(MarksOfAStore, ProveNothingWhenACopyHasBroughtThem) {
   EXPECT_EQ(holdingAfterARestart(), Holding::Complete) << "its own mark replaces one with any version";
 }
 
+TEST_F(MarksOfAStore, BecomePartialLaterWhenAnIncompleteStoreCannotReadThemAtItsStart) {
+  values_[markKey(kFirst)] = {{3, 1, "0000000000000001/1/3/complete/a/a/"}, std::nullopt};  // of an old image
+  refuses_ = true;
+  marks_.readAll();
+  marks_.markAllPartial();
+  refuses_ = false;
+  EXPECT_EQ(holdingAfterARestart(), Holding::Partial);
+  marks_.mark(kFirst);
+  EXPECT_EQ(holdingAfterARestart(), Holding::Complete);
+}
+
 TEST_F(MarksOfAStore, AreLeftOutByAnApplicationThatNeverTookOne) {
   refuses_ = true;
   EXPECT_NO_THROW(marks_.readAll());

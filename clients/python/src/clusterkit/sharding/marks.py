@@ -53,6 +53,7 @@ class Marks:
         self._data = data
         self._shards = shards
         self._accepted = False  # the application has been seen to keep a mark
+        self._partial_is_due = False
         self.is_blind = False  # read_all() has failed: the keys are refused, or the data was out of order
 
     def read_all(self) -> None:
@@ -72,6 +73,8 @@ class Marks:
                 is_own = mark.author == self._shards.node
                 known[partition] = mark if is_own else replace(mark, holding=Holding.PARTIAL)
         self.known = known
+        if self._partial_is_due:
+            self.mark_all_partial()
 
     def sees_again(self) -> bool:
         """The data was out of order: what the store has reported is wrong."""
@@ -112,10 +115,11 @@ class Marks:
             self.known[partition] = replace(mark, holding=Holding.PARTIAL)
 
     def mark_all_partial(self) -> None:
-        """The store lacks writes that it has taken."""
+        """The store lacks writes that it has taken. Marks that cannot be read now follow later."""
         for mark in list(self.known.values()):
             if mark.holding == Holding.COMPLETE:
                 self._write(replace(mark, holding=Holding.PARTIAL))
+        self._partial_is_due = self.is_blind
 
     def can_write(self) -> bool:
         """Writes one mark again."""
