@@ -10,10 +10,10 @@ function(program_of_page page)
   set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${program})
   add_subdirectory(${program} ${program}/build)
 endfunction()
-program_of_page(ownership)
+program_of_page(sharded-stores)
 program_of_page(library)
 
-add_test(NAME docs_ownership COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_ownership ${CMAKE_CURRENT_BINARY_DIR}/ownership)
+add_test(NAME docs_ownership COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_ownership ${CMAKE_CURRENT_BINARY_DIR}/sharded-stores)
 set_tests_properties(docs_ownership PROPERTIES LABELS e2e TIMEOUT 120)
 
 # The table of events in docs/logs.md against the sources, and the program that makes it.
