@@ -26,7 +26,7 @@
     <listen>127.0.0.1:8080</listen>
     <!-- host:port that others reach this node by; listen if not set, required if listen is a wildcard. -->
     <!-- <advertise></advertise> -->
-    <!-- How GET /cluster writes the ip of a node: host:port, or only :port for clients of the Go library; docs/http-api.md says what else these need (address, port). -->
+    <!-- How GET /cluster writes the ip of a node: host:port, or only :port for clients of the Go library; docs/go-library.md says what else these need (address, port). -->
     <!-- <ip_format>address</ip_format> -->
     <!-- Host names that a request may carry, against DNS rebinding; addresses, localhost and the name in advertise always pass; none: all (comma-separated). Can be reloaded. -->
     <!-- <allowed_hosts></allowed_hosts> -->

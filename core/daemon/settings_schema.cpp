@@ -49,7 +49,7 @@ constexpr ck_option kHttp[] = {
         "host:port that others reach this node by; listen if not set, required if listen is a wildcard")),
     choiceOption("ip_format", "address|port", "address",
                  "How GET /cluster writes the ip of a node: host:port, or only :port for clients of the Go "
-                 "library; docs/http-api.md says what else these need"),
+                 "library; docs/go-library.md says what else these need"),
     reloadable(withoutBlanks(option(
         "allowed_hosts", CK_TYPE_LIST, "",
         "Host names that a request may carry, against DNS rebinding; addresses, localhost and the name in "
