@@ -56,7 +56,8 @@ class Table(unittest.TestCase):
         self.assertRegex(problems[0], "^a has no meaning")
 
     def test_keeps_an_event_or_field_that_the_sources_have_lost(self) -> None:
-        for calls, lost in (([], "b"), ([Call("b", "info", ("y",))], "b.x")):
+        cases: dict[str, list[Call]] = {"b": [], "b.x": [Call("b", "info", ("y",))]}
+        for lost, calls in cases.items():
             page, problems = renewed(self.PAGE, calls)
             self.assertEqual(page, self.PAGE)
             self.assertRegex(problems[0], f"^no source logs {lost} any more")
