@@ -26,7 +26,7 @@
 #include "api/data/sessions_handler.hpp"
 #include "http/server/http_server.hpp"
 #include "http/server/request_handler.hpp"
-#include "join/member_gate.hpp"
+#include "join/peer_auth_filter.hpp"
 #include "runtime/metrics.hpp"
 
 namespace clusterkit::http {
@@ -47,7 +47,7 @@ class Api : public RequestHandler {
   // events of the cluster wake those who wait there.
   void attach(const HttpServer& server);
   // Before the server starts: what nodes ask each other passes `gate`, which outlives this.
-  void guardBy(const MemberGate& gate) { memberGate_ = &gate; }
+  void guardBy(const PeerAuthFilter& gate) { memberGate_ = &gate; }
   // Before the server starts: the time of each answer goes to `metrics`, which outlives this.
   void measure(MetricsSink& metrics) { metricsSink_ = &metrics; }
   Router& router() { return router_; }  // for further resources
@@ -61,7 +61,7 @@ class Api : public RequestHandler {
 
   ClusterApi& cluster_;
   Published<std::vector<std::string>> allowedHosts_;
-  const MemberGate* memberGate_ = nullptr;
+  const PeerAuthFilter* memberGate_ = nullptr;
   MetricsSink* metricsSink_ = nullptr;
   std::map<const Route*, Timing*> timings_;  // of routes that were asked for
   Router router_;

@@ -30,7 +30,7 @@
 #include "cli/remote/wait_command.hpp"
 #include "cluster/settings/cluster_options.hpp"
 #include "cluster/settings/policy_options.hpp"
-#include "http/client/refusal.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 

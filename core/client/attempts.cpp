@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "http/client/refusal.hpp"
+#include "http/client/error_response.hpp"
 
 namespace clusterkit {
 namespace {
 
-http::Refusal told(const http::ClientAnswer& answer) {
+http::ErrorResponse told(const http::ClientAnswer& answer) {
   if (auto refusal = http::refusalIn(answer)) return *std::move(refusal);
   return {.code = "bad_answer",
           .message = "no answer of a node: status " + std::to_string(answer.status) + ": " +
@@ -49,7 +49,7 @@ void Attempts::cutShort(const http::ClientError& error) {
 
 bool Attempts::decided(const http::ClientAnswer& answer) {
   if (isFinal(answer)) return true;
-  http::Refusal refusal = told(answer);
+  http::ErrorResponse refusal = told(answer);
   maybeApplied_ |= changes_ && refusal.outcome == "unknown";
   code_ = std::move(refusal.code);
   message_ = std::move(refusal.message);
@@ -58,7 +58,7 @@ bool Attempts::decided(const http::ClientAnswer& answer) {
 }
 
 ClientError Attempts::refused(const http::ClientAnswer& answer) const {
-  const http::Refusal refusal = told(answer);
+  const http::ErrorResponse refusal = told(answer);
   // Of these the log has decided, under the request's key and so for all attempts. Others may come from one node alone.
   const bool forAll = answer.status == 404 || answer.status == 409;
   const bool unknown = changes_ && (refusal.outcome == "unknown" || (maybeApplied_ && !forAll));

@@ -4,7 +4,7 @@
 #include "client/attempts.hpp"
 #include "client/map_follower.hpp"
 #include "client/requests.hpp"
-#include "http/client/refusal.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 #include "os/random.hpp"
 

@@ -10,7 +10,7 @@
 #include "client/event_feed.hpp"
 #include "client/kept_session.hpp"
 #include "client/requests.hpp"
-#include "http/client/refusal.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 #include "os/random.hpp"

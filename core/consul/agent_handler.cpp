@@ -33,7 +33,7 @@ void writeAgentHealth(JsonText& json, const ClusterState& state, const ServiceVi
 
 void AgentHandler::addTo(http::Router& router) {
   const auto addRead = [&](const char* pattern, void (AgentHandler::*read)(http::Call&) const) {
-    router.add({http::Method::get, pattern, http::Need::read(AccessArea::Services), 0,
+    router.add({http::Method::get, pattern, http::RequiredAccess::read(AccessArea::Services), 0,
                 [this, read](http::Call& call) { (this->*read)(call); }});
   };
   addRead("/v1/agent/self", &AgentHandler::self);

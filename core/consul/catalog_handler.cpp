@@ -66,7 +66,7 @@ LogIndex servicesListedAt(const ClusterState& state) { return state.serviceIndex
 
 void CatalogHandler::addRead(http::Router& router, const char* pattern,
                              LogIndex (*index)(const ClusterState&), Write write) {
-  router.add({http::Method::get, pattern, http::Need::read(AccessArea::Services), 0,
+  router.add({http::Method::get, pattern, http::RequiredAccess::read(AccessArea::Services), 0,
               [this, index, write = std::move(write)](http::Call& call) {
                 const Parameters parameters(call.request.query);
                 const Wanted wanted{call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters),
@@ -80,7 +80,7 @@ void CatalogHandler::addRead(http::Router& router, const char* pattern,
 }
 
 void CatalogHandler::addTo(http::Router& router) {
-  const http::Need reads = http::Need::read(AccessArea::Services);
+  const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Services);
   router.add({http::Method::get, "/v1/catalog/service/{name...}", reads, 0,
               [this](http::Call& call) { instances(call, &CatalogHandler::writeInstance); }});
   router.add({http::Method::get, "/v1/health/service/{name...}", reads, 0,

@@ -71,7 +71,7 @@ RegisterService commandIn(const JsonBody& body, const ClusterState& state) {
 }  // namespace
 
 void ExternalNodes::addTo(http::Router& router) {
-  const http::Need writes = http::Need::write(AccessArea::Services);
+  const http::RequiredAccess writes = http::RequiredAccess::write(AccessArea::Services);
   router.add({http::Method::put, "/v1/catalog/register", writes, kCatalogBytes,
               [this](http::Call& call) { add(call); }});
   router.add({http::Method::put, "/v1/catalog/deregister", writes, kCatalogBytes,

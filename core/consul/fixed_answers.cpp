@@ -40,16 +40,16 @@ std::string coordinates(const std::string& datacenter) {
 
 void addFixedAnswers(http::Router& router, http::ClusterApi& api, const std::string& datacenter) {
   using http::Method;
-  const http::Need reads = http::Need::read(AccessArea::Nodes);
+  const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Nodes);
   // Some look at it to see whether somebody is there.
-  router.add({Method::get, "/", http::Need::nothing(), 0, [](http::Call& call) {
+  router.add({Method::get, "/", http::RequiredAccess::nothing(), 0, [](http::Call& call) {
                 http::Response response;
                 response.contentType = http::kPlainText;
                 response.body = http::Body("ClusterKit speaks Consul's HTTP API here");
                 call.responder.respond(std::move(response));
               }});
   for (const Method method : {Method::get, Method::put, Method::post, Method::del})
-    router.add({method, "/v1/acl/{what...}", http::Need::nothing(), 64 * 1024,
+    router.add({method, "/v1/acl/{what...}", http::RequiredAccess::nothing(), 64 * 1024,
                 [](http::Call& call) { call.responder.respond(noAcl()); }});
   const auto addFixed = [&](const char* path, const std::string& body) {
     router.add({Method::get, path, reads, 0, [&api, body](http::Call& call) {

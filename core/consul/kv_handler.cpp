@@ -74,18 +74,18 @@ Respond answerFor(std::string session) {
 
 void KvHandler::addTo(http::Router& router) {
   using http::Method;
-  using http::Need;
+  using http::RequiredAccess;
   // A value comes as it is, in a transaction in base64.
   const auto get = [this](http::Call& call) { this->get(call); };
   const auto put = [this](http::Call& call) { this->put(call); };
   const auto remove = [this](http::Call& call) { this->remove(call); };
-  router.add({Method::get, "/v1/kv/{key...}", Need::readKey(), 0, get});
-  router.add({Method::put, "/v1/kv/{key...}", Need::writeKey(), kMaxConsulValueBytes, put});
-  router.add({Method::del, "/v1/kv/{key...}", Need::writeKey(), 0, remove});
+  router.add({Method::get, "/v1/kv/{key...}", RequiredAccess::readKey(), 0, get});
+  router.add({Method::put, "/v1/kv/{key...}", RequiredAccess::writeKey(), kMaxConsulValueBytes, put});
+  router.add({Method::del, "/v1/kv/{key...}", RequiredAccess::writeKey(), 0, remove});
   for (const char* all : {"/v1/kv", "/v1/kv/"}) {
-    router.add({Method::get, all, Need::read(AccessArea::Values), 0, get});
-    router.add({Method::put, all, Need::write(AccessArea::Values), kMaxConsulValueBytes, put});
-    router.add({Method::del, all, Need::write(AccessArea::Values), 0, remove});
+    router.add({Method::get, all, RequiredAccess::read(AccessArea::Values), 0, get});
+    router.add({Method::put, all, RequiredAccess::write(AccessArea::Values), kMaxConsulValueBytes, put});
+    router.add({Method::del, all, RequiredAccess::write(AccessArea::Values), 0, remove});
   }
 }
 

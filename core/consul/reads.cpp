@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "api/common/api_answers.hpp"
-#include "api/common/permit.hpp"
+#include "api/common/stream_authorization.hpp"
 #include "consul/writes.hpp"
 
 namespace clusterkit::consul {
@@ -17,7 +17,8 @@ std::string contactAge(const http::NodeView& node) {
 
 class BlockingQuery final : public http::LongPoll {
  public:
-  BlockingQuery(http::ClusterApi& api, LogIndex behind, Subject subject, std::optional<http::Permit> permit)
+  BlockingQuery(http::ClusterApi& api, LogIndex behind, Subject subject,
+                std::optional<http::StreamAuthorization> permit)
       : api_(api), behind_(behind), subject_(std::move(subject)), permit_(std::move(permit)) {}
 
   std::optional<http::Response> look() override {
@@ -50,7 +51,7 @@ class BlockingQuery final : public http::LongPoll {
   http::ClusterApi& api_;
   const LogIndex behind_;
   const Subject subject_;
-  const std::optional<http::Permit> permit_;  // none: everybody may read it
+  const std::optional<http::StreamAuthorization> permit_;  // none: everybody may read it
 };
 
 }  // namespace
@@ -61,7 +62,7 @@ void answerRead(http::ClusterApi& api, http::Call& call, const Parameters& param
   const Duration wait = parameters.wait();
   const MonotonicTime end = behind == LogIndex() ? now : now + wait;
   const auto state = api.state();
-  std::optional<http::Permit> permit;
+  std::optional<http::StreamAuthorization> permit;
   if (call.rule) permit.emplace(call.by, *state, *call.rule);
   auto query = std::make_unique<BlockingQuery>(api, behind, std::move(subject), std::move(permit));
   if (parameters.consistency() == Parameters::Consistency::Local) {

@@ -29,7 +29,7 @@ void addChange(http::Router& router, const std::string& path, const http::Endpoi
     requireProgram(call.request);
     change(call);
   };
-  const http::Need writes = http::Need::write(AccessArea::Services);
+  const http::RequiredAccess writes = http::RequiredAccess::write(AccessArea::Services);
   router.add({http::Method::put, "/v1/agent/" + path, writes, kAgentBytes, run});
   router.add({http::Method::get, "/v1/agent/" + path, writes, 0, run});
 }

@@ -49,12 +49,12 @@ Duration lockDelayIn(const JsonBody& body) {
 }
 
 std::vector<std::string> checksIn(const JsonBody& body) {
-  if (!body.has("Checks") && !body.has("NodeChecks") && !body.has("ServiceChecks"))
+  if (!body.has("Checks") && !body.has("NodeChecks") && !body.has("CheckReporter"))
     return {std::string(kNodeCheck)};
   std::vector<std::string> checks;
   for (const char* field : {"Checks", "NodeChecks"})
     for (const std::string& check : body.texts(field)) checks.push_back(ownCheckId(check));
-  for (const JsonBody& check : body.objects("ServiceChecks")) checks.push_back(check.requiredText("ID"));
+  for (const JsonBody& check : body.objects("CheckReporter")) checks.push_back(check.requiredText("ID"));
   return checks;
 }
 
@@ -89,7 +89,7 @@ void writeSession(JsonText& json, const ClusterState& state, const std::string& 
     else
       json.string(consulCheckId(check));
   }
-  json.endArray().key("ServiceChecks");
+  json.endArray().key("CheckReporter");
   if (ofServices.empty()) {
     json.null();
   } else {
@@ -130,8 +130,8 @@ http::Endpoint reading(http::ClusterApi& api,
 
 void SessionHandler::addTo(http::Router& router) {
   using http::Method;
-  const http::Need reads = http::Need::read(AccessArea::Services),
-                   writes = http::Need::write(AccessArea::Services);
+  const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Services),
+                             writes = http::RequiredAccess::write(AccessArea::Services);
   router.add(
       {Method::put, "/v1/session/create", writes, kSessionBytes, [this](http::Call& call) { create(call); }});
   router.add({Method::put, "/v1/session/renew/{id}", writes, kSessionBytes,

@@ -28,7 +28,7 @@ std::string leaderAddress(const http::ClusterApi& api, const ClusterState& state
 // Asked of a node that has lost the others, too: so its own view answers.
 void StatusHandler::addTo(http::Router& router) {
   const auto add = [&router](const char* path, auto answer) {
-    router.add({http::Method::get, path, http::Need::token(), 0,
+    router.add({http::Method::get, path, http::RequiredAccess::token(), 0,
                 [answer](http::Call& call) { call.responder.respond(answer()); }});
   };
   add("/v1/status/leader",

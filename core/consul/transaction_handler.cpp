@@ -31,8 +31,8 @@ struct TransactionHandler::Transaction {
 };
 
 void TransactionHandler::addTo(http::Router& router) {
-  router.add({http::Method::put, "/v1/txn", http::Need::write(AccessArea::Values), kTransactionBytes,
-              [this](http::Call& call) {
+  router.add({http::Method::put, "/v1/txn", http::RequiredAccess::write(AccessArea::Values),
+              kTransactionBytes, [this](http::Call& call) {
                 Transaction transaction{operationsIn(call.request.body), optionsFor(call)};
                 begin(call.responder, std::make_shared<const Transaction>(std::move(transaction)));
               }});

@@ -21,7 +21,7 @@
 #include "cluster/model/command.hpp"
 #include "cluster/model/state.hpp"
 #include "cluster/replication/cluster_clock.hpp"
-#include "cluster/replication/leader_news.hpp"
+#include "cluster/replication/node_conditions.hpp"
 #include "clusterkit/types.hpp"
 #include "controller/failure_detector.hpp"
 #include "controller/flap_damping.hpp"

@@ -38,7 +38,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void configure(const ControllerOptions& options);  // see Controller::configure()
   void setFoundingId(ClusterId cluster) { founding_.facts.id = cluster; }
   // Hears what the leader knows of the nodes, whoever leads.
-  void onNews(ProbeNews::Listener listener) { news_.onNews(std::move(listener)); }
+  void onNews(ProbePayload::Listener listener) { news_.onNews(std::move(listener)); }
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role role, Term term, MemberId leader) override;
@@ -89,7 +89,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   Controller controller_;
   Admission admission_;
   LeaderSessions sessions_;
-  ProbeNews news_;
+  ProbePayload news_;
   ProbeResponder probes_;
   Term term_;                             // in which this node leads; 0: it does not
   std::optional<MonotonicTime> heardAt_;  // when it last heard a leader before that

@@ -17,7 +17,7 @@ Result<Duty> dutyIn(std::string_view bytes) {
 }
 
 // Who hands leadership over may not be able to say so any more: then the new leader is the answer.
-LeaderPath::SettledBy byNewLeader(NodeId wanted, const Coordinator& coordinator) {
+LeaderForwarder::SettledBy byNewLeader(NodeId wanted, const Coordinator& coordinator) {
   return [&coordinator, wanted = std::move(wanted)](Role, MemberId leader) -> std::optional<std::string> {
     if (!leader || (!wanted.empty() && wanted != coordinator.current().nodeIdOf(leader))) return std::nullopt;
     DutyResult done;
@@ -27,7 +27,7 @@ LeaderPath::SettledBy byNewLeader(NodeId wanted, const Coordinator& coordinator)
 }
 
 // The consensus can tell a node of its removal before the leader's answer arrives, and the node ends at once.
-LeaderPath::SettledBy byOwnRemoval(const Coordinator& coordinator) {
+LeaderForwarder::SettledBy byOwnRemoval(const Coordinator& coordinator) {
   return [&coordinator](Role role, MemberId) -> std::optional<std::string> {
     if (role != Role::Removed) return std::nullopt;
     DutyResult done;
@@ -37,7 +37,7 @@ LeaderPath::SettledBy byOwnRemoval(const Coordinator& coordinator) {
   };
 }
 
-LeaderPath::SettledBy settledBy(const Duty& duty, const Coordinator& coordinator) {
+LeaderForwarder::SettledBy settledBy(const Duty& duty, const Coordinator& coordinator) {
   if (const auto* transfer = std::get_if<TransferDuty>(&duty))
     return byNewLeader(transfer->node, coordinator);
   const auto* removal = std::get_if<RemoveDuty>(&duty);

@@ -1,8 +1,8 @@
-// Duties on the way to the leader (cluster/leader_path.hpp), which knows them as bytes only. Everything [loop].
+// Duties on the way to the leader (cluster/leader_forwarder.hpp), which knows them as bytes only. Everything [loop].
 #pragma once
 
 #include "cluster/replication/coordinator.hpp"
-#include "controller/duties.hpp"
+#include "controller/leader_requests.hpp"
 
 namespace clusterkit {
 

@@ -10,7 +10,7 @@ constexpr std::uint64_t kForOthers = std::uint64_t{1} << 63;
 
 }  // namespace
 
-ProbeResponder::ProbeResponder(EventLoop& loop, PeerLink& peers, ProbeNews& news, Duration timeout,
+ProbeResponder::ProbeResponder(EventLoop& loop, PeerLink& peers, ProbePayload& news, Duration timeout,
                                Answered answered)
     : loop_(loop),
       peers_(peers),

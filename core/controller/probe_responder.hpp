@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "controller/probe_news.hpp"
+#include "controller/probe_payload.hpp"
 #include "runtime/event_loop.hpp"
 
 namespace clusterkit {
@@ -15,7 +15,7 @@ class ProbeResponder {
 
   // `timeout`: how long a probe for somebody else is waited for. Answers to this node's own probes go to
   // `answered`.
-  ProbeResponder(EventLoop& loop, PeerLink& peers, ProbeNews& news, Duration timeout, Answered answered);
+  ProbeResponder(EventLoop& loop, PeerLink& peers, ProbePayload& news, Duration timeout, Answered answered);
   ~ProbeResponder();
   ProbeResponder(const ProbeResponder&) = delete;
   ProbeResponder& operator=(const ProbeResponder&) = delete;
@@ -39,7 +39,7 @@ class ProbeResponder {
 
   EventLoop& loop_;
   PeerLink& peers_;
-  ProbeNews& news_;
+  ProbePayload& news_;
   Duration timeout_;
   Answered answered_;
   std::uint64_t nextOwn_;

@@ -11,10 +11,10 @@
 #include "base/version.hpp"
 #include "config/load_settings.hpp"
 #include "daemon/command_line.hpp"
-#include "daemon/service_manager.hpp"
-#include "daemon/service_report.hpp"
 #include "daemon/signals.hpp"
 #include "daemon/start_check.hpp"
+#include "daemon/systemd_notify.hpp"
+#include "daemon/systemd_status.hpp"
 #include "host/instance/current_plugin.hpp"
 #include "host/loader/plugin_help.hpp"
 #include "host/loader/plugin_list.hpp"
@@ -148,7 +148,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   PluginLibraries libraries(settings.node.dataDir / "plugins",
                             PluginTrust::ofThisProcess(settings.plugins.allow));
   std::atomic<int> exitCode{0};
-  ServiceManager manager(log);
+  SystemdNotifier manager(log);
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare);
   RunningNode node(settings, std::move(plugins), log,
                    [&](int code, const std::string&) {

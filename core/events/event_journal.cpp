@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "cluster/replication/leader_path.hpp"
+#include "cluster/replication/leader_forwarder.hpp"
 
 namespace clusterkit {
 

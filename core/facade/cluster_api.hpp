@@ -21,8 +21,8 @@
 #include "cluster/model/outcome.hpp"
 #include "cluster/model/state.hpp"
 #include "cluster/replication/join_claims.hpp"
-#include "cluster/replication/leader_news.hpp"
 #include "cluster/replication/membership.hpp"
+#include "cluster/replication/node_conditions.hpp"
 #include "placement/plan_rebalance.hpp"
 #include "runtime/metrics.hpp"
 
@@ -89,7 +89,7 @@ struct NodeView {
   std::optional<WallTime> lastSync;
   WallTime wallTime{};    // by this node's clock
   Duration clockAhead{};  // of the middle of the members' clocks; negative: behind
-  LeaderNews news;
+  NodeConditions news;
 
   // Of what this node shows of the others.
   std::optional<std::chrono::milliseconds> age() const {

@@ -144,7 +144,7 @@ std::size_t disksPerWriteNow(const ClusterState& state, const Membership& member
 }
 
 std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const NodeRecord& node,
-                                            const LeaderNews& news) {
+                                            const NodeConditions& news) {
   if (node.status != NodeStatus::Active || node.drainRequested) return std::nullopt;
   for (const HeldNode& held : news.heldBack)
     if (held.node == node.spec.member) return NoPartitions{"it went down too often", held.until};

@@ -36,7 +36,7 @@ struct NoPartitions {
   std::optional<WallTime> until;
 };
 std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const NodeRecord& node,
-                                            const LeaderNews& news);
+                                            const NodeConditions& news);
 void writeNoPartitions(JsonText& json, const NoPartitions& none);  // "no_partitions"
 
 }  // namespace clusterkit::http

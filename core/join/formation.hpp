@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "join/sighting.hpp"
+#include "join/peer_status.hpp"
 
 namespace clusterkit {
 
@@ -17,7 +17,7 @@ std::string founderAmong(const std::vector<std::string>& seeds);
 
 struct SeedAnswer {
   std::string seed;
-  std::optional<Sighting> seen;  // nothing: nobody is there
+  std::optional<ScannedPeer> seen;  // nothing: nobody is there
 };
 
 // What a node without data waits for before it founds a cluster, in one line; nothing: it founds one now.

@@ -15,7 +15,7 @@ constexpr std::chrono::milliseconds kLongestPause = 2s;
 
 }  // namespace
 
-Joiner::Joiner(Request request, const NodeQuestions& questions, Log& log, Answers answers)
+Joiner::Joiner(Request request, const PeerClient& questions, Log& log, Answers answers)
     : request_(std::move(request)),
       questions_(questions),
       log_(log),
@@ -68,7 +68,7 @@ bool Joiner::tryAll() {
     auto look = questions_.lookAt(seed, request_.self, abort_);
     if (abort_->aborted()) return true;
     if (const auto* nobody = std::get_if<NobodyThere>(&look)) report(seed, nobody->reason);
-    const auto* seen = std::get_if<Sighting>(&look);
+    const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});
     if (seen != nullptr && !seen->founder && trySeed(seed)) return true;
   }

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "join/formation.hpp"
-#include "join/node_questions.hpp"
+#include "join/peer_client.hpp"
 #include "runtime/log.hpp"
 
 namespace clusterkit {
@@ -34,7 +34,7 @@ class Joiner {
   };
 
   // `questions` and `log` outlive it.
-  Joiner(Request request, const NodeQuestions& questions, Log& log, Answers answers);
+  Joiner(Request request, const PeerClient& questions, Log& log, Answers answers);
   ~Joiner();  // stops
   Joiner(const Joiner&) = delete;
   Joiner& operator=(const Joiner&) = delete;
@@ -53,7 +53,7 @@ class Joiner {
   std::vector<std::string> seeds();
 
   Request request_;  // its seeds: guarded by mutex_
-  const NodeQuestions& questions_;
+  const PeerClient& questions_;
   Log& log_;
   Answers answers_;
   std::map<std::string, std::string> reported_;  // by seed: the same reason is not logged again and again

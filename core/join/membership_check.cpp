@@ -24,7 +24,7 @@ bool knows(const Membership& membership, const Peer& peer) {
 }  // namespace
 
 MembershipCheck::MembershipCheck(EventLoop& loop, Workers& workers, Coordinator& coordinator,
-                                 TransportPort& transport, const NodeQuestions& questions, Log& log,
+                                 TransportPort& transport, const PeerClient& questions, Log& log,
                                  std::string question, std::vector<std::string> seeds,
                                  std::function<void()> removed)
     : loop_(loop),

@@ -15,7 +15,7 @@
 
 #include "cluster/replication/coordinator.hpp"
 #include "host/ports/transport_port.hpp"
-#include "join/node_questions.hpp"
+#include "join/peer_client.hpp"
 #include "runtime/event_loop.hpp"
 
 namespace clusterkit {
@@ -25,8 +25,8 @@ class MembershipCheck final : public ClusterObserver {
   // `question` is the body of POST /join; `seeds` are asked beside the nodes that are known, which may all have
   // moved. Registers itself with the coordinator; all outlive it, and `questions` the work of `workers`.
   MembershipCheck(EventLoop& loop, Workers& workers, Coordinator& coordinator, TransportPort& transport,
-                  const NodeQuestions& questions, Log& log, std::string question,
-                  std::vector<std::string> seeds, std::function<void()> removed);
+                  const PeerClient& questions, Log& log, std::string question, std::vector<std::string> seeds,
+                  std::function<void()> removed);
   ~MembershipCheck() override;
   MembershipCheck(const MembershipCheck&) = delete;
   MembershipCheck& operator=(const MembershipCheck&) = delete;
@@ -50,7 +50,7 @@ class MembershipCheck final : public ClusterObserver {
   Workers& workers_;
   Coordinator& coordinator_;
   TransportPort& transport_;
-  const NodeQuestions& questions_;
+  const PeerClient& questions_;
   Log& log_;
   std::string question_;
   std::vector<std::string> seeds_;

@@ -1,6 +1,6 @@
 #include "join/refused_nodes.hpp"
 
-#include "join/sighting.hpp"
+#include "join/peer_status.hpp"
 
 namespace clusterkit {
 

@@ -4,7 +4,7 @@
 
 #include <future>
 
-#include "library/store_home_inside.hpp"
+#include "library/node_link_inside.hpp"
 #include "placement/partition_hash.hpp"
 #include "runtime/line_log.hpp"
 #include "runtime/thread_loop.hpp"
@@ -42,7 +42,7 @@ class CallbackLog final : public Log {
 }  // namespace
 
 struct ShardedStore::Parts final : StoreData, StorePorts {
-  Parts(std::unique_ptr<StoreHome> given, StoreFunctions functionsGiven, StoreOptions chosen)
+  Parts(std::unique_ptr<NodeLink> given, StoreFunctions functionsGiven, StoreOptions chosen)
       : home(std::move(given)),
         functions(std::move(functionsGiven)),
         options(std::move(chosen)),
@@ -102,7 +102,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   Log& log() override { return callbackLog ? *callbackLog : home->log(); }
   void catchUp(Told told) override { home->catchUp(options.timeout, onLoop(std::move(told))); }
 
-  StoreHome::Told onLoop(Told told) {
+  NodeLink::Told onLoop(Told told) {
     return [this, answer = std::make_shared<Told>(std::move(told))](bool done, const std::string& reason) {
       loop.loop().post([this, answer, done, reason] {
         if (!done) lastRefusal = reason;
@@ -156,7 +156,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   }
 
   RunningLoop loop;  // outlives all that posts to it
-  const std::unique_ptr<StoreHome> home;
+  const std::unique_ptr<NodeLink> home;
   const StoreFunctions functions;
   const StoreOptions options;
   const std::unique_ptr<Log> callbackLog = options.log ? std::make_unique<CallbackLog>(options.log) : nullptr;
@@ -167,10 +167,10 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
 };
 
 ShardedStore::ShardedStore(Node& node, StoreFunctions functions, StoreOptions options)
-    : parts_(std::make_unique<Parts>(homeIn(node.running()), std::move(functions), std::move(options))) {}
+    : parts_(std::make_unique<Parts>(linkInside(node.running()), std::move(functions), std::move(options))) {}
 
 ShardedStore::ShardedStore(const std::string& nodeAddress, StoreFunctions functions, StoreOptions options)
-    : parts_(std::make_unique<Parts>(homeBeside(nodeAddress, options), std::move(functions), options)) {}
+    : parts_(std::make_unique<Parts>(linkBeside(nodeAddress, options), std::move(functions), options)) {}
 
 ShardedStore::~ShardedStore() = default;
 

@@ -37,7 +37,7 @@ Connecting::Connecting(const std::vector<SocketAddress>& addresses, std::chrono:
   for (const SocketAddress& address : byTurns(addresses)) left_.push_back(address);
 }
 
-Socket Connecting::next(const Patience& patience) {
+Socket Connecting::next(const Cancellation& patience) {
   for (;;) {
     patience();
     const Clock::time_point now = Clock::now();

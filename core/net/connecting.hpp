@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "net/patience.hpp"
+#include "net/cancellation.hpp"
 #include "net/socket.hpp"
 
 namespace clusterkit::net {
@@ -33,7 +33,7 @@ class Connecting {
 
   // The first connection that comes about, as a blocking socket; called again, the next one: for those who
   // find that the first is of no use. Throws ConnectError when no address is left, or what `patience` throws.
-  Socket next(const Patience& patience);
+  Socket next(const Cancellation& patience);
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -34,7 +34,7 @@ Resolver& Resolver::system() {
   return one;
 }
 
-std::vector<SocketAddress> Resolver::resolve(const Address& address, const Patience& patience) {
+std::vector<SocketAddress> Resolver::resolve(const Address& address, const Cancellation& patience) {
   if (isIpAddress(address.host)) return lookUp(address);
   const std::shared_ptr<Question> question = ask(address);
   std::unique_lock lock(question->mutex);

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "net/cancellation.hpp"
 #include "net/lookup.hpp"
-#include "net/patience.hpp"
 
 namespace clusterkit::net {
 
@@ -25,7 +25,7 @@ class Resolver {
 
   // At least one, looked up anew. An IP address is its own answer. Throws LookupError, or what `patience`
   // throws. [any]
-  std::vector<SocketAddress> resolve(const Address& address, const Patience& patience);
+  std::vector<SocketAddress> resolve(const Address& address, const Cancellation& patience);
 
  private:
   struct Question;

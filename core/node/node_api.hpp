@@ -50,7 +50,7 @@ class NodeApi final : public http::ClusterApi, public ClusterObserver {
     std::vector<std::string> warnings;
     std::optional<std::string> founder;
     std::string waitsFor;
-    LeaderNews news;
+    NodeConditions news;
   };
   void notice(const std::function<void(Notices&)>& change);
   // [loop] Whether access is closed, the state says.

@@ -257,14 +257,14 @@ void RunningNode::assemble() {
                       "running", ""}},
                     settings_.node.dataDir});
   api_->expose(exposure());
-  duties_->onNews([this](const LeaderNews& news) {
+  duties_->onNews([this](const NodeConditions& news) {
     api_->notice([&](NodeApi::Notices& notices) { notices.news = news; });
   });
   announcer_ = std::make_unique<Announcer>(loop_, coordinator_, *gate_, log_, self_);
   membershipLog_ = std::make_unique<MembershipLog>(coordinator_, *api_, log_);
-  services_ = std::make_unique<ServiceKeeper>(loop_, coordinator_, *api_, log_,
-                                              ServiceKeeper::Self{self_.id, self_.member, identity_.boot},
-                                              configuredServices(settings_));
+  services_ = std::make_unique<ServiceAgent>(loop_, coordinator_, *api_, log_,
+                                             ServiceAgent::Self{self_.id, self_.member, identity_.boot},
+                                             configuredServices(settings_));
   settingsCheck_ = std::make_unique<SettingsCheck>(
       loop_, coordinator_, log_,
       SettingsCheck::Configured{clusterFacts(settings_), settings_.given, settings_.rebalance, exposure()});
@@ -398,7 +398,7 @@ void RunningNode::startConsensus(BootKind kind) {
 }
 
 void RunningNode::lookOut() {
-  Lookout::Findings findings;
+  PeerScanner::Findings findings;
   findings.superseded = [this](ClusterId by) { leaveBehind(by); };
   findings.isCopyOf = [this](const std::string& original) { standAside(original); };
   findings.met = [this](const std::string& problem, const std::vector<std::string>& warnings) {
@@ -407,8 +407,8 @@ void RunningNode::lookOut() {
       notices.warnings = warnings;
     });
   };
-  lookout_ = std::make_unique<Lookout>(loop_, workers_, coordinator_, stack_.transport(), questions_, log_,
-                                       asker(), seeds(), std::move(findings));
+  lookout_ = std::make_unique<PeerScanner>(loop_, workers_, coordinator_, stack_.transport(), questions_,
+                                           log_, asker(), seeds(), std::move(findings));
   api_->onSeen([this](const std::string& text) {
     if (const auto by = askerIn(text)) lookout_->seenBy(*by);
   });

@@ -31,10 +31,10 @@
 #include "host/ports/plugin_stack.hpp"
 #include "http/server/http_server.hpp"
 #include "join/joiner.hpp"
-#include "join/lookout.hpp"
-#include "join/member_gate.hpp"
 #include "join/membership_check.hpp"
-#include "join/node_questions.hpp"
+#include "join/peer_auth_filter.hpp"
+#include "join/peer_client.hpp"
+#include "join/peer_scanner.hpp"
 #include "join/refused_nodes.hpp"
 #include "node/access_memory.hpp"
 #include "node/consul_port.hpp"
@@ -48,7 +48,7 @@
 #include "runtime/metrics_registry.hpp"
 #include "runtime/thread_loop.hpp"
 #include "runtime/workers.hpp"
-#include "services/agent/service_keeper.hpp"
+#include "services/agent/service_agent.hpp"
 
 namespace clusterkit {
 
@@ -155,9 +155,9 @@ class RunningNode {
   Log& log_;
   Ended ended_;
   MetricsRegistry metrics_;
-  NodeQuestions questions_;
+  PeerClient questions_;
   RefusedNodes refusedNodes_;
-  http::MemberGate memberGate_;
+  http::PeerAuthFilter memberGate_;
   ThreadLoop loop_;
   ThreadWorkers workers_;
   const ck_config storeConfig_, transportConfig_, consensusConfig_;
@@ -188,11 +188,11 @@ class RunningNode {
   std::unique_ptr<SettingsCheck> settingsCheck_;
   std::unique_ptr<AccessMemory> accessMemory_;
   std::unique_ptr<MembershipLog> membershipLog_;
-  std::unique_ptr<ServiceKeeper> services_;
+  std::unique_ptr<ServiceAgent> services_;
   std::unique_ptr<Joiner> joiner_;
   std::unique_ptr<Departure> departure_;
   std::unique_ptr<MembershipCheck> membershipCheck_;
-  std::unique_ptr<Lookout> lookout_;
+  std::unique_ptr<PeerScanner> lookout_;
   std::vector<std::shared_ptr<ClusterObserver>> guests_;  // observers of the embedding program
   std::shared_ptr<http::AccessControl> access_;
   std::deque<http::Api> apis_;  // one for each thread of the server

@@ -10,7 +10,7 @@
 #include "dns/server.hpp"
 #include "http/client/client_access.hpp"
 #include "http/server/server_options.hpp"
-#include "services/agent/service_checks.hpp"
+#include "services/agent/check_reporter.hpp"
 #include "services/spec/service.hpp"
 
 namespace clusterkit {

@@ -4,7 +4,7 @@
 
 #include "base/text.hpp"
 #include "client/topology.hpp"
-#include "http/client/refusal.hpp"
+#include "http/client/error_response.hpp"
 
 namespace clusterkit {
 namespace {

@@ -21,7 +21,7 @@ void StoreRules::queueCopy(Copy copy) {
 // From one whole owner, or in a merge from everybody who has offered data.
 void StoreRules::beginCopy(Copy copy) {
   const PartitionOwnership& now = at(copy.partition);
-  const Owners& whole = now.whole;  // rule Source
+  const Owners& whole = now.whole;  // rule CopyFromWholeOwner
   if (!whole.empty()) copy.sources = {whole[copy.attempt % whole.size()]};
   if (copy.sources.empty()) copy.sources = now.mergeFrom;
   std::erase(copy.sources, self_);
@@ -116,7 +116,7 @@ void StoreRules::dropIfOthersHaveIt(PartitionId partition) {
   Shard& shard = shards_[partition.value];
   const PartitionMark* mark = marks_.find(partition);
   const bool isForgotten = !map_.tracksStores && mark != nullptr && mark->cluster != map_.cluster;
-  if (!shard.mayHaveData || !at(partition).primary || isForgotten) return;  // rule Keep
+  if (!shard.mayHaveData || !at(partition).primary || isForgotten) return;  // rule DropOnlyWhenOthersServe
   shard.mayHaveData = false;
   shard.life = ++lastLife_;
   try {

@@ -89,7 +89,8 @@ void StoreMarks::readAll() {
     }
     if (!marks[p]) continue;
     accepted_ = true;
-    if (marks[p]->author != map_.idOf(self_)) marks[p]->mark.holding = Holding::Partial;  // rule Author
+    if (marks[p]->author != map_.idOf(self_))
+      marks[p]->mark.holding = Holding::Partial;  // rule CopiedMarkIsPartial
   }
   marks_ = std::move(marks);
   if (partialIsDue_) markAllPartial();

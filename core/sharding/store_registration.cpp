@@ -136,7 +136,7 @@ std::optional<StartStore> StoreRegistration::describe() try {
   if (claim_ == StoreClaim::CompleteUnlessWiped)
     claim_ = marks_.hasOwn() ? StoreClaim::Complete : StoreClaim::Incomplete;
   if (claim_ == StoreClaim::Complete) return StartStore{self_, StoredData::Complete};
-  marks_.markAllPartial();  // rule Partial
+  marks_.markAllPartial();  // rule MarkPartialWhenIncomplete
   return StartStore{self_, StoredData::Incomplete};
 } catch (const std::exception&) {
   return std::nullopt;

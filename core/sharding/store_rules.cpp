@@ -62,7 +62,7 @@ void StoreRules::stopServing() {
 
 void StoreRules::follow(OwnershipMap map) {
   if (map.partitions.empty() || !map.isNewerThan(map_)) return;       // told twice, or too late
-  if (registration_.isForgottenIn(map)) registration_.stopServing();  // rule Forgotten
+  if (registration_.isForgottenIn(map)) registration_.stopServing();  // rule ReportAgainWhenForgotten
   map_ = std::move(map);
   behindFor_.reset();
   registration_.onMap();
@@ -79,7 +79,7 @@ void StoreRules::followOne(PartitionId partition) {
   shard.epoch = at(partition).epoch;
   shard.mayHaveData = shard.mayHaveData || at(partition).isOwner(self_);
   if (std::exchange(shard.whole, at(partition).isWhole(self_)) && !shard.whole)
-    shard.life = ++lastLife_;  // rule Unbroken
+    shard.life = ++lastLife_;  // rule SourceWholeThroughoutCopy
   if (shard.mayHaveData) addChore(partition);
   const PartitionMark* mark = marks_.find(partition);
   if (at(partition).whole.empty() && !at(partition).isOwner(self_) && mark != nullptr && mark->hasData())
@@ -103,7 +103,7 @@ void StoreRules::followOne(PartitionId partition) {
     queued.insert(queued.end(), line.begin() + 1, line.end());
   }
   for (const WriteId id : why ? queued : std::vector<WriteId>()) finish(id, *why);
-  for (const WriteId id : begun) why ? handOver(id) : begin(id);  // rule Same
+  for (const WriteId id : begun) why ? handOver(id) : begin(id);  // rule RestartWriteOnNewEpoch
 }
 
 void StoreRules::send(MemberId to, StoreRequest request, StorePorts::Replied replied) {
@@ -134,7 +134,7 @@ std::optional<StoreResult> StoreRules::whyNotPrimary(PartitionId partition) cons
 // --- Reads ---
 
 void StoreRules::read(std::string key, MonotonicTime deadline, Done done) {
-  // rule Office
+  // rule ConfirmPrimaryBeforeRead
   ports_.catchUp([this, alive = lifetime_.watch(), key = std::move(key), deadline,
                   done = std::move(done)](bool caughtUp) mutable {
     if (alive.expired()) return;
@@ -147,7 +147,7 @@ void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done
   if (!started_) return done({StoreResult::Code::NotPrimary});
   const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
   const auto why = whyNotPrimary(partition);
-  if (why) return done(*why);  // rule One
+  if (why) return done(*why);  // rule OnlyPrimaryReads
   if (key == markKey(partition)) return done({});
   std::optional<VersionedValue> value;
   try {
@@ -156,7 +156,7 @@ void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done
     return done(thrownByData());
   }
   const bool settled = !value || value->version.epoch >= shards_[partition.value].office.value;
-  if (settled) return done({.value = value});  // rule Again
+  if (settled) return done({.value = value});  // rule RewriteInheritedValue
   enqueue({partition, key, {}, deadline, std::move(done), true});
 }
 
@@ -204,7 +204,8 @@ void StoreRules::respond(StoreRequest request, StoreReply answer, Reply reply) {
 bool StoreRules::isEarly(const StoreRequest& request) const {
   return !started_ || (request.cluster && request.cluster != map_.cluster) ||
          request.partition.value >= shards_.size() ||
-         request.epoch > shards_[request.partition.value].epoch;  // rules Newer, Carry
+         request.epoch >
+             shards_[request.partition.value].epoch;  // rules LearnNewerEpochFirst, CopyRequestsCheckEpoch
 }
 
 StoreReply StoreRules::answerTo(const StoreRequest& request) {
@@ -213,7 +214,7 @@ StoreReply StoreRules::answerTo(const StoreRequest& request) {
   const Epoch epoch = shards_[request.partition.value].epoch;
   if (request.kind == StoreRequest::Kind::Finish)
     return {whyNotPrimary(request.partition) ? Code::OldEpoch : Code::Done, epoch, run_};
-  if (request.epoch < epoch) return {Code::OldEpoch, epoch};  // rule Older
+  if (request.epoch < epoch) return {Code::OldEpoch, epoch};  // rule RefuseOlderEpoch
   try {
     return answerFromData(request, epoch);
   } catch (const std::exception&) {
@@ -229,7 +230,7 @@ StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) 
   switch (request.kind) {
     case StoreRequest::Kind::Keep:
       if (!isServed || request.key == markKey(partition)) break;
-      marks_.mark(partition);  // rule Mark
+      marks_.mark(partition);  // rule MarkBeforeNewEpoch
       data_.keep(partition, request.key, request.value);
       return {Code::Done, epoch, run_};
     case StoreRequest::Kind::Read:

@@ -73,7 +73,7 @@ void StoreRules::begin(WriteId id) {
   write.epoch = shard.epoch;
   std::optional<VersionedValue> present;
   try {
-    marks_.mark(write.partition);  // rule Mark
+    marks_.mark(write.partition);  // rule MarkBeforeNewEpoch
     present = data_.read(write.partition, write.key);
   } catch (const std::exception&) {
     return finish(id, thrownByData());
@@ -91,13 +91,14 @@ void StoreRules::begin(WriteId id) {
     write.value = {{shard.epoch.value, 0, nameOf(written)}, present->bytes};
   } else {
     // Clients that write to all owners themselves have numbers of their own.
-    shard.lastNumber = std::max(shard.lastNumber, numberOf(present));  // rule Number
+    shard.lastNumber = std::max(shard.lastNumber, numberOf(present));  // rule UniqueVersionPerWrite
     write.value = {{shard.epoch.value, ++shard.lastNumber, write.earlier ? nameOf(*write.earlier) : ""},
                    write.bytes};
   }
   const PartitionOwnership& owners = at(write.partition);
   write.missing = {owners.whole.begin(), owners.whole.end()};
-  for (const FillingOwner& copier : owners.filling) write.missing.insert(copier.member);  // rule Filling
+  for (const FillingOwner& copier : owners.filling)
+    write.missing.insert(copier.member);  // rule WriteToFillingOwners
   write.missing.erase(self_);
   if (write.missing.empty()) return complete(id);
   for (const MemberId owner : std::set<MemberId>(write.missing)) sendTo(id, owner);
@@ -154,7 +155,7 @@ void StoreRules::onReply(WriteId id, Epoch epoch, MemberId owner, const std::opt
   }
   Write& write = writes_.at(id);
   write.missing.erase(owner);
-  if (write.missing.empty()) complete(id);  // rule All
+  if (write.missing.empty()) complete(id);  // rule WaitForAllOwners
 }
 
 InSyncWatch::Ticks StoreRules::countWaits() {
@@ -171,7 +172,7 @@ InSyncWatch::Ticks StoreRules::countWaits() {
 void StoreRules::complete(WriteId id) {
   const Write& write = writes_.at(id);
   try {
-    data_.keep(write.partition, write.key, write.value);  // rule Home
+    data_.keep(write.partition, write.key, write.value);  // rule PrimaryWritesLast
   } catch (const std::exception&) {
     return finish(id, thrownByData());
   }

@@ -43,7 +43,7 @@ Context::Ptr makeContext(const TlsSettings& tls) {
   }
 }
 
-StreamSocket connectTo(net::Connecting& addresses, const net::Patience& patience) {
+StreamSocket connectTo(net::Connecting& addresses, const net::Cancellation& patience) {
   StreamSocket socket(new Poco::Net::StreamSocketImpl(addresses.next(patience).release()));
   socket.setNoDelay(true);
   return socket;

@@ -43,7 +43,7 @@ std::vector<std::string> everyPeerMessage() {
 std::vector<std::string> everyNewPeerMessage() {
   const auto full = [](const PeerMessage& message) { return PeerRecord::encode({cluster}, message); };
   const WallTime time(std::chrono::nanoseconds(1700000000000000001));
-  const LeaderNews news{{leader}, {{leader, time}}, {{MemberId(target), -std::chrono::hours(1)}}};
+  const NodeConditions news{{leader}, {{leader, time}}, {{MemberId(target), -std::chrono::hours(1)}}};
   return {full(Probe{305, time, news}), full(ProbeAnswer{306, 1700000000006, time, true}),
           full(OutcomeQuestion{1700000000007, {1, 300, 70000}}),
           full(OutcomeAnswer{1700000000007, 300, LogIndex(70000), 11, 12, text})};

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cluster/replication/peer_messages.hpp"
-#include "controller/duties.hpp"
+#include "controller/leader_requests.hpp"
 
 namespace clusterkit::formats {
 

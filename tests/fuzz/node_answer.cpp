@@ -3,7 +3,7 @@
 #include "fuzz/require.hpp"
 #include "http/common/errors.hpp"
 #include "join/join_message.hpp"
-#include "join/sighting.hpp"
+#include "join/peer_status.hpp"
 
 namespace clusterkit {
 namespace {

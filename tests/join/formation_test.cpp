@@ -13,7 +13,7 @@ const std::vector<std::string> kSeeds = {"b:1", "a:1", "c:1"};
 Asker nodeAt(const std::string& address) { return {address, MemberId(address.front()), 1, {}}; }
 
 SeedAnswer emptyAt(const std::string& address, const std::string& founder = "a:1") {
-  Sighting seen;
+  ScannedPeer seen;
   seen.peer.member = nodeAt(address).member;
   seen.boot = 1;
   seen.founder = founder;

@@ -22,7 +22,7 @@ TEST(Joiner, ASeedThatDripsItsAnswerDoesNotHoldAStop) {
   DrippingServer seed;
   SilentLog log;
   const std::string address = "127.0.0.1:" + std::to_string(seed.port());
-  const NodeQuestions questions({}, {});
+  const PeerClient questions({}, {});
   Joiner joiner({{address}, "{}", {}, true}, questions, log,
                 {.joined = [](const JoinAcceptance&) { ADD_FAILURE() << "nobody was joined"; },
                  .founds = [] { ADD_FAILURE() << "it is no seed itself"; },
@@ -35,7 +35,7 @@ TEST(Joiner, ASeedThatDripsItsAnswerDoesNotHoldAStop) {
 TEST(Joiner, ARequestThatIsGivenUpEndsWithAReason) {
   DrippingServer seed;
   const auto abort = std::make_shared<http::AbortSwitch>();
-  const NodeQuestions questions({}, {});
+  const PeerClient questions({}, {});
   auto asked = std::async(std::launch::async, [&] {
     return questions.askToJoin("127.0.0.1:" + std::to_string(seed.port()), "{}", abort);
   });

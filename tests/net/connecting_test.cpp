@@ -4,9 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cancellation.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
-#include "patience.hpp"
 #include "support/full_listener.hpp"
 
 namespace clusterkit::net {
@@ -75,7 +75,7 @@ TEST(Connecting, SaysWhyNoAddressTookAConnection) {
 TEST(Connecting, EndsWhenPatienceDoes) {
   const FullListener silent;
   int asked = 0;
-  const Patience short_ = [&asked] {
+  const Cancellation short_ = [&asked] {
     if (++asked == 3) throw std::runtime_error("enough");
   };
   Connecting connecting({at("127.0.0.1", silent.port())}, 30s);

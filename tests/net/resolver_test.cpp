@@ -8,7 +8,7 @@
 #include <atomic>
 #include <future>
 
-#include "patience.hpp"
+#include "cancellation.hpp"
 #include "support/eventually.hpp"
 
 namespace clusterkit::net {
@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 struct GivenUp : std::runtime_error {
   GivenUp() : runtime_error("given up") {}
 };
-const Patience kNone = [] { throw GivenUp(); };
+const Cancellation kNone = [] { throw GivenUp(); };
 
 // A name service that answers when it is told to.
 class SlowNames : public testing::Test {

@@ -11,7 +11,7 @@
 #include "cluster/codec/event_tables.hpp"
 #include "cluster/codec/snapshot_format.hpp"
 #include "cluster/replication/peer_messages.hpp"
-#include "controller/duties.hpp"
+#include "controller/leader_requests.hpp"
 
 namespace clusterkit::fields {
 namespace {

@@ -11,11 +11,11 @@ void SimulatedStore::start() {
   run_ += std::uint64_t{1} << 32;
   rules_ = std::make_unique<StoreRules>(*loop_, member_, run_, *this, *this);
   rules_->follow(map_);
-  rules_->start(lost_ || hasOldMarks_ ? StoreClaim::Incomplete : StoreClaim::Complete,
-                [this](const auto& refusal) {
-                  refusal_ = refusal.value_or("");
-                  lost_ = lost_ && refusal;
-                });
+  const StoreClaim claim = lost_ || hasOldMarks_ ? StoreClaim::Incomplete : StoreClaim::Complete;
+  rules_->start(claim, [this](const auto& refusal) {
+    refusal_ = refusal.value_or("");
+    lost_ = lost_ && refusal;
+  });
 }
 
 void SimulatedStore::die() {

@@ -3,7 +3,7 @@
 #include <stdexcept>
 
 #include "api/common/api_answers.hpp"
-#include "api/common/permit.hpp"
+#include "api/common/stream_authorization.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/codec/event_json.hpp"
@@ -95,9 +95,11 @@ CreateToken commandIn(const JsonBody& body, const std::string& name) {
 }  // namespace
 
 void AccessHandler::addTo(Router& router) {
-  const Need reads = Need::read(AccessArea::Admin), writes = Need::write(AccessArea::Admin);
+  const RequiredAccess reads = RequiredAccess::read(AccessArea::Admin),
+                       writes = RequiredAccess::write(AccessArea::Admin);
   router.add({Method::get, "/v1/access", reads, 0, [this](Call& call) { show(call); }});
-  router.add({Method::get, "/v1/access/self", Need::token(), 0, [this](Call& call) { showSelf(call); }});
+  router.add(
+      {Method::get, "/v1/access/self", RequiredAccess::token(), 0, [this](Call& call) { showSelf(call); }});
   router.add({Method::post, "/v1/access/close", writes, 0, [this](Call& call) { set(call, true); }});
   router.add({Method::post, "/v1/access/open", writes, 0, [this](Call& call) { set(call, false); }});
   router.add({Method::get, "/v1/tokens", reads, 0, [this](Call& call) { listTokens(call); }});

@@ -23,12 +23,13 @@ void requireOwnRecord(const ClusterState& state, const NodeId& self) {
 }  // namespace
 
 void ClusterHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, "/cluster", Need::read(AccessArea::Nodes), 0, [this](Call& call) { cluster(call); }});
-  router.add({Method::get, "/nodes", Need::read(AccessArea::Nodes), 0, [this](Call& call) { nodes(call); }});
-  router.add({Method::get, "/partitions", Need::read(AccessArea::Nodes), 0,
+  router.add({Method::get, "/cluster", RequiredAccess::read(AccessArea::Nodes), 0,
+              [this](Call& call) { cluster(call); }});
+  router.add({Method::get, "/nodes", RequiredAccess::read(AccessArea::Nodes), 0,
+              [this](Call& call) { nodes(call); }});
+  router.add({Method::get, "/partitions", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { partitions(call); }});
-  router.add({Method::get, "/partitions/stats", Need::read(AccessArea::Nodes), 0,
+  router.add({Method::get, "/partitions/stats", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { partitionStats(call); }});
 }
 

@@ -10,11 +10,11 @@
 namespace clusterkit::http {
 
 void ConsensusHandler::addTo(Router& router) {
-  router.add({Method::get, "/consensus/leader", Need::read(AccessArea::Nodes), 0,
+  router.add({Method::get, "/consensus/leader", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { leader(call); }});
-  router.add({Method::get, "/consensus/stats", Need::read(AccessArea::Nodes), 0,
+  router.add({Method::get, "/consensus/stats", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { stats(call); }});
-  router.add({Method::post, "/v1/consensus/transfer", Need::write(AccessArea::Admin), 0,
+  router.add({Method::post, "/v1/consensus/transfer", RequiredAccess::write(AccessArea::Admin), 0,
               [this](Call& call) { transfer(call); }});
 }
 

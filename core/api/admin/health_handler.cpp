@@ -35,9 +35,9 @@ std::string durationText(std::chrono::milliseconds duration) {
 }
 
 void HealthHandler::addTo(Router& router) {
-  router.add({Method::get, "/health", Need::nothing(), 0, health});
-  router.add({Method::get, "/ready", Need::nothing(), 0, [this](Call& call) { ready(call); }});
-  router.add({Method::get, "/health/detailed", Need::read(AccessArea::Nodes), 0,
+  router.add({Method::get, "/health", RequiredAccess::nothing(), 0, health});
+  router.add({Method::get, "/ready", RequiredAccess::nothing(), 0, [this](Call& call) { ready(call); }});
+  router.add({Method::get, "/health/detailed", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { detailed(call); }});
 }
 

@@ -28,7 +28,8 @@ std::vector<JoinMember> membersOf(const ClusterState& state, const Membership& m
 }  // namespace
 
 void JoinHandler::addTo(Router& router) {
-  router.add({Method::post, "/join", Need::anotherNode(), kLargestJoin, [this](Call& call) { join(call); }});
+  router.add({Method::post, "/join", RequiredAccess::anotherNode(), kLargestJoin,
+              [this](Call& call) { join(call); }});
 }
 
 void JoinHandler::join(Call& call) const {

@@ -98,8 +98,8 @@ std::string prometheusText(const std::vector<MetricFamily>& families) {
 }
 
 void MetricsHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, "/metrics", Need::read(AccessArea::Nodes), 0, [this](Call& call) { metrics(call); }});
+  router.add({Method::get, "/metrics", RequiredAccess::read(AccessArea::Nodes), 0,
+              [this](Call& call) { metrics(call); }});
 }
 
 void MetricsHandler::metrics(Call& call) const {

@@ -55,13 +55,13 @@ void writeOwned(JsonText& json, const ClusterState& state, MemberId member) {
 }  // namespace
 
 void NodesHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, "/v1/nodes/{id}", Need::read(AccessArea::Nodes), 0, [this](Call& call) { show(call); }});
-  router.add({Method::del, "/v1/nodes/{id}", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::get, "/v1/nodes/{id}", RequiredAccess::read(AccessArea::Nodes), 0,
+              [this](Call& call) { show(call); }});
+  router.add({Method::del, "/v1/nodes/{id}", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { remove(call); }});
-  router.add({Method::post, "/v1/nodes/{id}/drain", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::post, "/v1/nodes/{id}/drain", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { drain(call); }});
-  router.add({Method::post, "/v1/nodes/{id}/undrain", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::post, "/v1/nodes/{id}/undrain", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { undrain(call); }});
 }
 

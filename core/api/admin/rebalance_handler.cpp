@@ -73,12 +73,12 @@ std::string planJson(const ClusterState& state, const RebalancePlan& plan) {
 
 void RebalanceHandler::addTo(Router& router) {
   using Action = ControlRebalance::Action;
-  router.add(
-      {Method::get, "/v1/rebalance", Need::read(AccessArea::Nodes), 0, [this](Call& call) { show(call); }});
-  router.add({Method::post, "/v1/rebalance", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::get, "/v1/rebalance", RequiredAccess::read(AccessArea::Nodes), 0,
+              [this](Call& call) { show(call); }});
+  router.add({Method::post, "/v1/rebalance", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { start(call); }});
   const auto addControl = [&](const char* pattern, Action action) {
-    router.add({Method::post, pattern, Need::write(AccessArea::Nodes), 0,
+    router.add({Method::post, pattern, RequiredAccess::write(AccessArea::Nodes), 0,
                 [this, action](Call& call) { control(call, action); }});
   };
   addControl("/v1/rebalance/pause", Action::Pause);

@@ -45,10 +45,11 @@ Response reloadResponse(const ReloadView& view) {
 }  // namespace
 
 void ReloadHandler::addTo(Router& router) {
-  router.add({Method::post, "/v1/node/reload", Need::write(AccessArea::Admin), 0, [this](Call& call) {
-                const Query none(call.request.query, {});
-                node_.reload(std::string(call.by), answerTo<ReloadView>(call.responder, reloadResponse));
-              }});
+  router.add(
+      {Method::post, "/v1/node/reload", RequiredAccess::write(AccessArea::Admin), 0, [this](Call& call) {
+         const Query none(call.request.query, {});
+         node_.reload(std::string(call.by), answerTo<ReloadView>(call.responder, reloadResponse));
+       }});
 }
 
 }  // namespace clusterkit::http

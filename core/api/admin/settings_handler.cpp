@@ -41,9 +41,9 @@ SettingsGroup::Values valuesIn(const SettingsGroup& group, const JsonBody& body)
 }  // namespace
 
 void SettingsHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, group_.target, Need::read(AccessArea::Admin), 0, [this](Call& call) { show(call); }});
-  router.add({Method::patch, group_.target, Need::write(AccessArea::Admin), kLargestChange,
+  router.add({Method::get, group_.target, RequiredAccess::read(AccessArea::Admin), 0,
+              [this](Call& call) { show(call); }});
+  router.add({Method::patch, group_.target, RequiredAccess::write(AccessArea::Admin), kLargestChange,
               [this](Call& call) { change(call); }});
 }
 

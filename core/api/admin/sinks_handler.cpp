@@ -34,9 +34,9 @@ Response sinksResponse(const std::vector<SinkView>& sinks) {
 }  // namespace
 
 void SinksHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, "/v1/sinks", Need::read(AccessArea::Admin), 0, [this](Call& call) { list(call); }});
-  router.add({Method::get, "/v1/sinks/{name}", Need::read(AccessArea::Admin), 0,
+  router.add({Method::get, "/v1/sinks", RequiredAccess::read(AccessArea::Admin), 0,
+              [this](Call& call) { list(call); }});
+  router.add({Method::get, "/v1/sinks/{name}", RequiredAccess::read(AccessArea::Admin), 0,
               [this](Call& call) { show(call); }});
   const auto plain = [this](SinkControl what) {
     return [this, what](Call& call) {
@@ -44,12 +44,13 @@ void SinksHandler::addTo(Router& router) {
       control(call, what);
     };
   };
-  router.add({Method::post, "/v1/sinks/{name}/pause", Need::write(AccessArea::Admin), 0, plain(PauseSink{})});
-  router.add(
-      {Method::post, "/v1/sinks/{name}/resume", Need::write(AccessArea::Admin), 0, plain(ResumeSink{})});
-  router.add(
-      {Method::post, "/v1/sinks/{name}/reload", Need::write(AccessArea::Admin), 0, plain(ReloadSink{})});
-  router.add({Method::post, "/v1/sinks/{name}/replay", Need::write(AccessArea::Admin), 0,
+  router.add({Method::post, "/v1/sinks/{name}/pause", RequiredAccess::write(AccessArea::Admin), 0,
+              plain(PauseSink{})});
+  router.add({Method::post, "/v1/sinks/{name}/resume", RequiredAccess::write(AccessArea::Admin), 0,
+              plain(ResumeSink{})});
+  router.add({Method::post, "/v1/sinks/{name}/reload", RequiredAccess::write(AccessArea::Admin), 0,
+              plain(ReloadSink{})});
+  router.add({Method::post, "/v1/sinks/{name}/replay", RequiredAccess::write(AccessArea::Admin), 0,
               [this](Call& call) { replay(call); }});
 }
 

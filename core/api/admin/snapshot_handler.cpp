@@ -65,7 +65,7 @@ class SnapshotStream : public StreamSource {
 }  // namespace
 
 void SnapshotHandler::addTo(Router& router) {
-  router.add({Method::get, "/v1/snapshot", Need::read(AccessArea::Snapshots), 0,
+  router.add({Method::get, "/v1/snapshot", RequiredAccess::read(AccessArea::Snapshots), 0,
               [this](Call& call) { save(call); }});
 }
 

@@ -77,10 +77,10 @@ void writeCluster(JsonText& json, const ClusterState& state, HealthStatus health
 }  // namespace
 
 void StatusHandler::addTo(Router& router) {
-  router.add({Method::get, "/v1/status", Need::read(AccessArea::Nodes).orAnotherNode(), 0,
+  router.add({Method::get, "/v1/status", RequiredAccess::read(AccessArea::Nodes).orAnotherNode(), 0,
               [this](Call& call) { status(call); }});
-  router.add(
-      {Method::get, "/v1/plugins", Need::read(AccessArea::Admin), 0, [this](Call& call) { plugins(call); }});
+  router.add({Method::get, "/v1/plugins", RequiredAccess::read(AccessArea::Admin), 0,
+              [this](Call& call) { plugins(call); }});
 }
 
 void StatusHandler::status(Call& call) const {

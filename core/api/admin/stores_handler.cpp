@@ -100,9 +100,10 @@ Error foreignData(std::string problem) {
 }
 
 void StoresHandler::addTo(Router& router) {
-  const Need reads = Need::read(AccessArea::Nodes), ofStore = Need::write(AccessArea::Services);
+  const RequiredAccess reads = RequiredAccess::read(AccessArea::Nodes),
+                       ofStore = RequiredAccess::write(AccessArea::Services);
   router.add({Method::get, "/v1/stores", reads, 0, [this](Call& call) { list(call); }});
-  router.add({Method::post, "/v1/stores/adopt", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::post, "/v1/stores/adopt", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { adopt(call); }});
   router.add({Method::get, "/v1/nodes/{id}/partitions", reads, 0, [this](Call& call) { partitions(call); }});
   router.add({Method::post, "/v1/nodes/{id}/store", ofStore, kLargestStoreStart,

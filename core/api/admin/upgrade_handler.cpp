@@ -26,9 +26,9 @@ std::string upgradeJson(const ClusterState& state) {
 }  // namespace
 
 void UpgradeHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, "/v1/upgrade", Need::read(AccessArea::Nodes), 0, [this](Call& call) { show(call); }});
-  router.add({Method::post, "/v1/upgrade/finish", Need::write(AccessArea::Admin), 0,
+  router.add({Method::get, "/v1/upgrade", RequiredAccess::read(AccessArea::Nodes), 0,
+              [this](Call& call) { show(call); }});
+  router.add({Method::post, "/v1/upgrade/finish", RequiredAccess::write(AccessArea::Admin), 0,
               [this](Call& call) { finish(call); }});
 }
 

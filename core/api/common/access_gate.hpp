@@ -23,7 +23,7 @@ inline constexpr std::string_view kByToken = "token ", kByCertificate = "certifi
 struct AccessControl {
   explicit AccessControl(ClientLimits::Notice limited = {}) : limits(std::move(limited)) {}
 
-  // Whether another node asks, of a request that nodes may send (Need::letsNodesIn).
+  // Whether another node asks, of a request that nodes may send (RequiredAccess::letsNodesIn).
   std::function<bool(const Request& head)> isNode = [](const Request& head) {
     return head.method == Method::post || head.headers.find(kAskerHeader) != nullptr;
   };
@@ -42,7 +42,7 @@ class AccessGate {
 
   // Throws RequestError: 401, 403, or 429.
   void check(const Route& route, const Request& head) const;
-  // Another node asks: the cluster's secret decides, not a token (member_gate.hpp).
+  // Another node asks: the cluster's secret decides, not a token (peer_auth_filter.hpp).
   bool isBetweenNodes(const Route& route, const Request& head) const {
     return route.need.letsNodesIn() && control_->isNode(head);
   }

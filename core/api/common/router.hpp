@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "api/common/need.hpp"
+#include "api/common/required_access.hpp"
 #include "http/common/message.hpp"
 #include "http/server/responder.hpp"
 
@@ -29,7 +29,7 @@ using Endpoint = std::function<void(Call&)>;
 struct Route {
   Method method = Method::get;
   std::string pattern;
-  Need need;
+  RequiredAccess need;
   std::size_t bodyLimit = 0;
   Endpoint endpoint;
 };

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "api/common/permit.hpp"
+#include "api/common/stream_authorization.hpp"
 #include "api/data/event_cursor.hpp"
 #include "facade/cluster_api.hpp"
 #include "http/server/pending.hpp"
@@ -12,7 +12,7 @@ namespace clusterkit::http {
 
 class EventPoll final : public LongPoll {
  public:
-  EventPoll(ClusterApi& api, EventCursor cursor, std::size_t limit, Permit permit)
+  EventPoll(ClusterApi& api, EventCursor cursor, std::size_t limit, StreamAuthorization permit)
       : api_(api), cursor_(cursor), limit_(limit), permit_(std::move(permit)) {}
 
   std::optional<Response> look() override;
@@ -24,7 +24,7 @@ class EventPoll final : public LongPoll {
   ClusterApi& api_;
   EventCursor cursor_;
   const std::size_t limit_;
-  const Permit permit_;
+  const StreamAuthorization permit_;
 };
 
 // 410: what comes behind `last` is not in the history any more.

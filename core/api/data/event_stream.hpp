@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "api/common/permit.hpp"
+#include "api/common/stream_authorization.hpp"
 #include "api/data/event_cursor.hpp"
 #include "cluster/codec/event_lines.hpp"
 #include "facade/cluster_api.hpp"
@@ -18,7 +18,7 @@ std::string eventFrame(const ClusterEvent& event, const std::string& line);
 class EventStream final : public StreamSource {
  public:
   // `frames` gives each event's frame and outlives the stream, like `api`.
-  EventStream(ClusterApi& api, EventLines& frames, EventCursor cursor, Permit permit)
+  EventStream(ClusterApi& api, EventLines& frames, EventCursor cursor, StreamAuthorization permit)
       : api_(api), frames_(frames), cursor_(cursor), permit_(std::move(permit)), told_(cursor.last()) {}
 
   // What a stream begins with: how long to wait before coming back, and where it begins.
@@ -34,7 +34,7 @@ class EventStream final : public StreamSource {
   ClusterApi& api_;
   EventLines& frames_;
   EventCursor cursor_;
-  const Permit permit_;
+  const StreamAuthorization permit_;
   EventSeq told_;  // the last id that the client was given
 };
 

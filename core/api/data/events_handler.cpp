@@ -40,7 +40,9 @@ std::optional<std::uint64_t> lastEventId(const Request& request) {
   return seq;
 }
 
-Permit permitOf(const Call& call, const ClusterState& state) { return {call.by, state, *call.rule}; }
+StreamAuthorization permitOf(const Call& call, const ClusterState& state) {
+  return {call.by, state, *call.rule};
+}
 
 }  // namespace
 
@@ -50,8 +52,8 @@ EventsHandler::EventsHandler(ClusterApi& api)
       }) {}
 
 void EventsHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, "/v1/events", Need::read(AccessArea::Events), 0, [this](Call& call) { events(call); }});
+  router.add({Method::get, "/v1/events", RequiredAccess::read(AccessArea::Events), 0,
+              [this](Call& call) { events(call); }});
 }
 
 void EventsHandler::events(Call& call) {

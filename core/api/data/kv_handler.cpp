@@ -93,11 +93,13 @@ Response acquired(const std::string& key, const Outcome& outcome) {
 }  // namespace
 
 void KvHandler::addTo(Router& router) {
-  router.add({Method::get, "/v1/kv", Need::readKeys(), 0, [this](Call& call) { list(call); }});
-  router.add({Method::get, "/v1/kv/{key...}", Need::readKey(), 0, [this](Call& call) { get(call); }});
+  router.add({Method::get, "/v1/kv", RequiredAccess::readKeys(), 0, [this](Call& call) { list(call); }});
   router.add(
-      {Method::put, "/v1/kv/{key...}", Need::writeKey(), kMaxValueBytes, [this](Call& call) { put(call); }});
-  router.add({Method::del, "/v1/kv/{key...}", Need::writeKey(), 0, [this](Call& call) { remove(call); }});
+      {Method::get, "/v1/kv/{key...}", RequiredAccess::readKey(), 0, [this](Call& call) { get(call); }});
+  router.add({Method::put, "/v1/kv/{key...}", RequiredAccess::writeKey(), kMaxValueBytes,
+              [this](Call& call) { put(call); }});
+  router.add(
+      {Method::del, "/v1/kv/{key...}", RequiredAccess::writeKey(), 0, [this](Call& call) { remove(call); }});
 }
 
 void KvHandler::get(Call& call) const {

@@ -7,8 +7,8 @@
 namespace clusterkit::http {
 
 void LookupHandler::addTo(Router& router) {
-  router.add(
-      {Method::get, "/v1/lookup", Need::read(AccessArea::Nodes), 0, [this](Call& call) { lookup(call); }});
+  router.add({Method::get, "/v1/lookup", RequiredAccess::read(AccessArea::Nodes), 0,
+              [this](Call& call) { lookup(call); }});
 }
 
 void LookupHandler::lookup(Call& call) const {

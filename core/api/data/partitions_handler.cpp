@@ -29,13 +29,13 @@ PartitionId partitionOf(const ClusterState& state, const std::string& text) {
 }  // namespace
 
 void PartitionsHandler::addTo(Router& router) {
-  router.add({Method::get, "/v1/partitions/{id}", Need::read(AccessArea::Nodes), 0,
+  router.add({Method::get, "/v1/partitions/{id}", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { show(call); }});
-  router.add({Method::post, "/v1/partitions/{id}/ready", Need::write(AccessArea::Services), kLargestReport,
-              [this](Call& call) { ready(call); }});
-  router.add({Method::post, "/v1/partitions/{id}/promote", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::post, "/v1/partitions/{id}/ready", RequiredAccess::write(AccessArea::Services),
+              kLargestReport, [this](Call& call) { ready(call); }});
+  router.add({Method::post, "/v1/partitions/{id}/promote", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { promote(call); }});
-  router.add({Method::post, "/v1/partitions/promote", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::post, "/v1/partitions/promote", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { promote(call); }});
 }
 

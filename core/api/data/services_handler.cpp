@@ -72,7 +72,8 @@ std::string onlyTtlOf(const ServiceRecord& service) {
 
 void ServicesHandler::addTo(Router& router) {
   const std::string instance = "/v1/services/{name}/{id}";
-  const Need read = Need::read(AccessArea::Services), write = Need::write(AccessArea::Services);
+  const RequiredAccess read = RequiredAccess::read(AccessArea::Services),
+                       write = RequiredAccess::write(AccessArea::Services);
   router.add({Method::get, "/v1/services", read, 0, [this](Call& call) { list(call); }});
   router.add({Method::get, "/v1/services/{name}", read, 0, [this](Call& call) { show(call); }});
   router.add({Method::put, instance, write, kMaxServiceBytes, [this](Call& call) { put(call); }});

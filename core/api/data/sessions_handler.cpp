@@ -86,13 +86,14 @@ Response pageResponse(const ClusterState& state, const std::string& after, std::
 }  // namespace
 
 void SessionsHandler::addTo(Router& router) {
-  const Need reads = Need::read(AccessArea::Services), writes = Need::write(AccessArea::Services);
+  const RequiredAccess reads = RequiredAccess::read(AccessArea::Services),
+                       writes = RequiredAccess::write(AccessArea::Services);
   router.add({Method::get, "/v1/sessions", reads, 0, [this](Call& call) { list(call); }});
   router.add({Method::post, "/v1/sessions", writes, kBodyLimit, [this](Call& call) { create(call); }});
   router.add({Method::get, "/v1/sessions/{id}", reads, 0, [this](Call& call) { show(call); }});
   router.add({Method::del, "/v1/sessions/{id}", writes, 0, [this](Call& call) { end(call); }});
   router.add({Method::post, "/v1/sessions/{id}/renew", writes, 0, [this](Call& call) { renew(call); }});
-  router.add({Method::post, "/v1/locks/resume", Need::write(AccessArea::Nodes), 0,
+  router.add({Method::post, "/v1/locks/resume", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { resumeLocks(call); }});
 }
 

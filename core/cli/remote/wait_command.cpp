@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "base/units.hpp"
-#include "http/client/refusal.hpp"
+#include "http/client/error_response.hpp"
 
 namespace clusterkit::cli {
 namespace {

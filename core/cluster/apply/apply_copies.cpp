@@ -23,7 +23,7 @@ void CopyChanges::commit() {
     settle(partition, change);
     owners.push_back({partition, change.copies.owners()});
   }
-  setOwners(step_, std::move(owners), EpochRise::Always);  // rule NewEpoch
+  setOwners(step_, std::move(owners), EpochRise::Always);  // rule EveryChangeRaisesEpoch
   step_.nodesChanged = true;                               // health counts whole owners
   for (const auto& [partition, change] : changes_) tell(partition, change);
   completeIfDone(step_);
@@ -45,7 +45,8 @@ bool CopyChanges::givesUpByItself(const Change& change) const {
   const auto lives = [&state](MemberId member) { return state.isLiveMember(member); };
   const auto answers = [&state](MemberId member) { return storeAnswers(state, member); };
   if (!change.oldPrimary && !change.gathering.isOpen()) return true;
-  if (state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote) return false;  // rule Last
+  if (state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote)
+    return false;  // rule LastWholeOwnerStaysWhole
   if (change.gathering.isOpen()) return std::ranges::any_of(change.copies.owners(), answers);
   if (const Owners sources = change.gathering.sources(); !sources.empty())
     return !std::ranges::all_of(sources, answers);
@@ -92,7 +93,7 @@ void CopyChanges::endHandoff(PartitionId partition, Change& change) {
     if (!change.copies.isWhole(member) || !isUp(member)) handoff.waiting.push_back(member);
   const std::size_t ready = handoff.target.size() - handoff.waiting.size();
   const std::size_t wanted = std::min<std::size_t>(state.facts->replicationFactor, handoff.target.size());
-  if (ready < wanted) return putHandoff(step_, handoff);  // rule Release
+  if (ready < wanted) return putHandoff(step_, handoff);  // rule ReleaseAfterEnoughCopies
   const Owners released = difference(change.copies.owners(), handoff.target);
   change.released.insert(change.released.end(), released.begin(), released.end());
   change.copies.remove(released, step_.index);

@@ -44,7 +44,7 @@ bool Gathering::has(Worth worth) const {
 
 // An owner does not drop its data. A merge that is under way lacks this offer, and begins again.
 void Gathering::put(const Offer& offer) {
-  copies_.add({offer.member}, order_);  // rule Offer
+  copies_.add({offer.member}, order_);  // rule OfferingStoreIsOwner
   if (Offer* known = find(offer.member))
     *known = offer;
   else
@@ -57,7 +57,7 @@ void Gathering::reopen(ClusterId before, Epoch epoch) {
   for (const MemberId member : copies_.whole()) newest.whole.emplace_back(state_.nodeIdOf(member));
   for (const FillingOwner& copier : copies_.filling())
     newest.filling.emplace_back(state_.nodeIdOf(copier.member));
-  copies_.trustNobody();  // rule Doubt
+  copies_.trustNobody();  // rule NobodyWholeAfterRestore
   record_ = {isOpen() ? record_.newest : newest, Phase::Open};
 }
 
@@ -94,7 +94,7 @@ void Gathering::started(MemberId member, StoredData data, const PartitionMark* m
     if (mark != nullptr && mark->epoch > record_.newest.epoch) record_.newest = *mark;
     if (hasData) put({member, Worth::Unjudged, mark->cluster, mark->epoch, complete});
   } else if (hasData && !isCovered(*mark)) {
-    offerExtra(member, *mark);  // rule Late
+    offerExtra(member, *mark);  // rule MergeUnknownMarks
   } else if (hasData && find(member) == nullptr && !copies_.isWhole(member) && !isServed()) {
     put({member, Worth::Spare, mark->cluster, mark->epoch});
   }
@@ -121,7 +121,7 @@ bool Gathering::isIntact(const Offer& offer) const {
 
 // Where an owner of the newest mark has lost its data, a newer mark may have gone with it: then every store is heard.
 void Gathering::judge() {
-  const std::vector<NodeId> witnesses = record_.newest.witnesses();  // rule Witness
+  const std::vector<NodeId> witnesses = record_.newest.witnesses();  // rule WaitForOwnersOfNewestMark
   const auto reported = [this](const NodeId& node) { return hasReported(state_, node); };
   std::size_t intact = 0;
   std::optional<Epoch> latest;  // of the intact whole owners' own marks
@@ -234,7 +234,7 @@ bool Gathering::giveUp() {
   }
   copies_.trustNobody();
   for (const MemberId source : sources)
-    put({source, source == best ? Worth::Base : Worth::Extra});  // rule Merge
+    put({source, source == best ? Worth::Base : Worth::Extra});  // rule MergeBeforePromote
   record_.phase = Phase::Merging;
   record_.givenUp = true;
   return true;

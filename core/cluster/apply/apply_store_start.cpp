@@ -50,8 +50,9 @@ std::optional<Outcome> whyNotStart(const ClusterState& state, const StartStore& 
     return refused(OutcomeCode::IllegalTransition,
                    "stores start only with handoff = safe: clusterkit rebalance settings handoff=safe");
   }
-  const bool isStale = (start.cluster && start.cluster != state.facts->id) ||
-                       (start.after && *start.after != node->storeStart.value);  // rule Fresh
+  const bool isStale =
+      (start.cluster && start.cluster != state.facts->id) ||
+      (start.after && *start.after != node->storeStart.value);  // rule RefuseStaleStartReport
   if (isStale)
     return refused(OutcomeCode::StaleNode,
                    "the cluster or the store has had another start than the request names");
@@ -131,7 +132,7 @@ class StoreStart {
     }
     for (std::uint32_t p = 0; p < marks.size(); ++p)
       if (ahead > 0 || concerns(PartitionId(p), marks[p])) tell(PartitionId(p), marks[p]);
-    if (ahead > 0)  // rule Above
+    if (ahead > 0)  // rule EpochsRiseAboveMarks
       step_.state.partitions =
           std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));
     noteStart(step_, start_.member);
@@ -183,7 +184,7 @@ Outcome applyBody(ApplyStep& step, const StartStore& command) {
   if (auto refusal = whyNotStart(step.state, command)) return *std::move(refusal);
   if (!tracksStores(step.state)) {
     startUntracked(step, command);
-  } else if (const auto foreign = foreignDataOf(step.state, command)) {  // rule Origin
+  } else if (const auto foreign = foreignDataOf(step.state, command)) {  // rule RefuseForeignData
     const NodeId node(step.state.nodeIdOf(command.member));
     storeFailed(step, command.member, {node, StoreState::Foreign, command.run, {}, *foreign});
   } else if (auto refusal = whyNotServeYet(step.state, command.member)) {

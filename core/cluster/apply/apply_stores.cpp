@@ -114,7 +114,7 @@ Outcome applyBody(ApplyStep& step, const ReportOwnerSync& command) {
   for (const PartitionId partition : ownedBy(state, command.primary).asPrimary) {
     if (!state.holdsLiveCopy(command.primary, partition)) continue;
     if (!command.inSync && state.copiesOf(partition).takesWrites(command.owner))
-      changes.of(partition).fallBehind(command.owner);  // rule InSync
+      changes.of(partition).fallBehind(command.owner);  // rule OutOfSyncOwnerDoesNotCount
     if (command.inSync && std::ranges::count(outOfSync(state, partition), command.owner) > 0)
       changes.of(partition).returned(command.owner, StoredData::Complete, step.index);
   }

@@ -85,7 +85,7 @@ void PartitionCopies::fallBehind(MemberId member) {
 
 void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order) {
   if (!owns(member)) return;
-  if (data == StoredData::Incomplete && !unwritten_) {  // rule Empty
+  if (data == StoredData::Incomplete && !unwritten_) {  // rule IncompleteStoreIsNotWhole
     if (whole_ == Owners{member} || member == awaitedHeir()) admitLoss();
     forget(member);
     if (std::erase(whole_, member) > 0 && whole_.empty() && succession_ == Succession::Proven)
@@ -103,7 +103,8 @@ void PartitionCopies::replace(MemberId old, MemberId member, LogIndex order) {
     earlier_.push_back(member);
     if (whole_.empty()) filling_.clear();
   }
-  if (has(earlier_, member) && !has(unconfirmed_, member)) unconfirmed_.push_back(member);  // rule Confirm
+  if (has(earlier_, member) && !has(unconfirmed_, member))
+    unconfirmed_.push_back(member);  // rule NewFolderNeedsMarks
   if (!isWhole(member)) fill(member, order);
 }
 
@@ -127,7 +128,7 @@ void PartitionCopies::replaceLastWhole(LogIndex order) {
 
 bool PartitionCopies::report(MemberId member, LogIndex order) {
   const auto meant = [&](const FillingOwner& f) {
-    return f.member == member && f.order == order;  // rule Order
+    return f.member == member && f.order == order;  // rule ReportMatchesCopyOrder
   };
   if (std::none_of(filling_.begin(), filling_.end(), meant)) return false;
   away(member);
@@ -151,7 +152,8 @@ void PartitionCopies::remove(const Owners& members, LogIndex order) {
   }
   if (succession_ == Succession::Proven && wasServed && wasSource) {
     // A copy from it may be under way, and would go on in data that is dropped.
-    for (const FillingOwner& copier : std::vector(filling_)) fill(copier.member, order);  // rule Unbroken
+    for (const FillingOwner& copier : std::vector(filling_))
+      fill(copier.member, order);  // rule SourceWholeThroughoutCopy
   }
   if (whole_.empty()) replaceLastWhole(order);
 }

@@ -44,7 +44,8 @@ void Coordinator::attach(PluginStack& stack, MemberId self, std::uint64_t boot) 
   self_ = self;
   boot_ = boot;
   peers_ = std::make_unique<PeerLink>(stack.transport(), log_);
-  leaderPath_ = std::make_unique<LeaderPath>(loop_, stack, *peers_, clock_, LeaderPath::Self{self, boot});
+  leaderPath_ =
+      std::make_unique<LeaderForwarder>(loop_, stack, *peers_, clock_, LeaderForwarder::Self{self, boot});
   reads_ = std::make_unique<ReadPath>(loop_, stack.consensus());
   snapshots_ = std::make_unique<Snapshotter>(loop_, stack.store(), stack.consensus(), log_);
 }

@@ -1,6 +1,6 @@
 // The facade of the replicated state: what goes to the log, what comes from it, and the published result.
 //
-//   propose -> LeaderPath -> consensus -> commit() -> StateBuilder::apply -> publish -> observers -> done
+//   propose -> LeaderForwarder -> consensus -> commit() -> StateBuilder::apply -> publish -> observers -> done
 //
 // Everything [loop] unless tagged. It knows no HTTP and takes no decision about nodes or partitions.
 #pragma once
@@ -13,7 +13,7 @@
 #include "cluster/apply/apply.hpp"
 #include "cluster/model/state.hpp"
 #include "cluster/replication/cluster_clock.hpp"
-#include "cluster/replication/leader_path.hpp"
+#include "cluster/replication/leader_forwarder.hpp"
 #include "cluster/replication/membership.hpp"
 #include "cluster/replication/peer_link.hpp"
 #include "cluster/replication/read_path.hpp"
@@ -61,7 +61,7 @@ class Coordinator final : public ConsensusListener {
   std::uint64_t boot() const { return boot_; }
   bool leading() const { return membership()->role == Role::Leader; }
   PeerLink& peers() { return *peers_; }
-  LeaderPath& leaderPath() { return *leaderPath_; }
+  LeaderForwarder& leaderPath() { return *leaderPath_; }
   ConsensusPort& consensus() { return stack_->consensus(); }
   ClusterClock& clock() { return clock_; }
   const ClusterClock& clock() const { return clock_; }
@@ -97,7 +97,7 @@ class Coordinator final : public ConsensusListener {
   std::uint64_t boot_ = 0;
   ClusterClock clock_;
   std::unique_ptr<PeerLink> peers_;
-  std::unique_ptr<LeaderPath> leaderPath_;
+  std::unique_ptr<LeaderForwarder> leaderPath_;
   std::unique_ptr<ReadPath> reads_;
   std::unique_ptr<Snapshotter> snapshots_;
   std::vector<ClusterObserver*> observers_;

@@ -4,7 +4,7 @@
 
 #include "cluster/fields/one_of.hpp"
 #include "cluster/replication/forward_intake.hpp"
-#include "cluster/replication/leader_news.hpp"
+#include "cluster/replication/node_conditions.hpp"
 
 namespace clusterkit {
 
@@ -33,7 +33,7 @@ struct CommandRefused {
   std::uint64_t boot = 0;     // of the run whose attempt it is: numbers begin anew with each
 };
 
-// What only the leader can carry out (controller/duties.hpp), and its answer.
+// What only the leader can carry out (controller/leader_requests.hpp), and its answer.
 struct LeaderRequest {
   Attempt attempt;
   std::string request;
@@ -50,8 +50,8 @@ struct LeaderAnswer {
 // Failure detection: the leader asks every node, and other nodes on the leader's behalf.
 struct Probe {
   std::uint64_t sequence = 0;
-  WallTime time{};                      // the cluster's; 0: not from the leader, or not known yet
-  std::optional<LeaderNews> news = {};  // none: nothing is to be said
+  WallTime time{};                          // the cluster's; 0: not from the leader, or not known yet
+  std::optional<NodeConditions> news = {};  // none: nothing is to be said
 };
 struct ProbeAnswer {
   std::uint64_t sequence = 0;
@@ -107,9 +107,9 @@ auto tableOf(Type<LeaderAnswer>) -> Table<Varint<1, &LeaderAnswer::attempt>, Var
                                           Data<5, &LeaderAnswer::answer>, Varint<6, &LeaderAnswer::boot>>;
 auto tableOf(Type<HeldNode>) -> Table<Fixed64<1, &HeldNode::node>, Varint<2, &HeldNode::until>>;
 auto tableOf(Type<WrongClock>) -> Table<Fixed64<1, &WrongClock::node>, Varint<2, &WrongClock::ahead>>;
-auto tableOf(Type<LeaderNews>)
-    -> Table<Fixed64s<1, &LeaderNews::fullDisks>, Message<2, &LeaderNews::heldBack>,
-             Message<3, &LeaderNews::wrongClocks>>;
+auto tableOf(Type<NodeConditions>)
+    -> Table<Fixed64s<1, &NodeConditions::fullDisks>, Message<2, &NodeConditions::heldBack>,
+             Message<3, &NodeConditions::wrongClocks>>;
 auto tableOf(Type<Probe>)
     -> Table<Varint<1, &Probe::sequence>, Varint<2, &Probe::time>, Message<3, &Probe::news>>;
 auto tableOf(Type<ProbeAnswer>) -> Table<Varint<1, &ProbeAnswer::sequence>, Fixed64<2, &ProbeAnswer::boot>,

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kThreads = 4;
 
-HostLookup::Found lookUp(const Address& server, const net::Patience& patience) {
+HostLookup::Found lookUp(const Address& server, const net::Cancellation& patience) {
   try {
     return {net::Resolver::system().resolve(server, patience)};
   } catch (const std::exception& error) {

@@ -12,9 +12,9 @@ Router sample() {
   Router router;
   for (const char* pattern :
        {"/nodes", "/v1/kv", "/v1/kv/{key...}", "/v1/nodes/{id}", "/v1/nodes/{id}/drain"}) {
-    router.add({Method::get, pattern, Need::nothing(), 0, [](Call&) {}});
+    router.add({Method::get, pattern, RequiredAccess::nothing(), 0, [](Call&) {}});
   }
-  router.add({Method::put, "/v1/kv/{key...}", Need::nothing(), 100, [](Call&) {}});
+  router.add({Method::put, "/v1/kv/{key...}", RequiredAccess::nothing(), 100, [](Call&) {}});
   return router;
 }
 
@@ -60,7 +60,8 @@ TEST(Router, DecodesTheParts) {
 
 TEST(Router, RefusesASecondRouteForTheSame) {
   Router router = sample();
-  EXPECT_THROW(router.add({Method::get, "/nodes", Need::nothing(), 0, [](Call&) {}}), std::logic_error);
+  EXPECT_THROW(router.add({Method::get, "/nodes", RequiredAccess::nothing(), 0, [](Call&) {}}),
+               std::logic_error);
 }
 
 }  // namespace

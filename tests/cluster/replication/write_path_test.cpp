@@ -1,6 +1,6 @@
 // Writes on their way to the leader and back: what is lost, doubled, late or out of order on the way, and who
 // restarts meanwhile.
-#include "cluster/replication/leader_path.hpp"
+#include "cluster/replication/leader_forwarder.hpp"
 
 #include <gmock/gmock.h>
 

@@ -25,7 +25,7 @@ std::vector<PeerMessage> everyPeerMessage() {
           refusal,
           LeaderRequest{attempt, DutyRecord::encode({}, duty)},
           answer,
-          Probe{1, WallTime(std::chrono::seconds(1)), LeaderNews{{MemberId(2)}, {}, {}}},
+          Probe{1, WallTime(std::chrono::seconds(1)), NodeConditions{{MemberId(2)}, {}, {}}},
           ProbeAnswer{1, 0, WallTime(std::chrono::seconds(1)), true},
           IndirectProbe{0, MemberId(2)},
           IndirectAnswer{0, {}, true},

@@ -18,33 +18,33 @@ Response plain(std::string text) {
 }  // namespace
 
 TestHandler::TestHandler() {
-  router_.add({Method::get, "/hello", Need::nothing(), 0,
+  router_.add({Method::get, "/hello", RequiredAccess::nothing(), 0,
                [](Call& call) { call.responder.respond(plain("hello")); }});
-  router_.add({Method::get, "/whoami", Need::nothing(), 0,
+  router_.add({Method::get, "/whoami", RequiredAccess::nothing(), 0,
                [](Call& call) { call.responder.respond(plain(call.request.certificate)); }});
-  router_.add(
-      {Method::put, "/store/{key...}", Need::nothing(), kStoreLimit, [this](Call& call) { put(call); }});
-  router_.add(
-      {Method::post, "/store/{key...}", Need::nothing(), kStoreLimit, [this](Call& call) { put(call); }});
-  router_.add({Method::get, "/keep", Need::nothing(), 0, [this](Call& call) {
+  router_.add({Method::put, "/store/{key...}", RequiredAccess::nothing(), kStoreLimit,
+               [this](Call& call) { put(call); }});
+  router_.add({Method::post, "/store/{key...}", RequiredAccess::nothing(), kStoreLimit,
+               [this](Call& call) { put(call); }});
+  router_.add({Method::get, "/keep", RequiredAccess::nothing(), 0, [this](Call& call) {
                  const std::lock_guard lock(mutex_);
                  responders_.push_back(std::move(call.responder));
                  kept_.notify_all();
                }});
-  router_.add({Method::get, "/drop", Need::nothing(), 0,
+  router_.add({Method::get, "/drop", RequiredAccess::nothing(), 0,
                [](Call& call) { const Responder dropped = std::move(call.responder); }});
-  router_.add({Method::get, "/throw", Need::nothing(), 0,
+  router_.add({Method::get, "/throw", RequiredAccess::nothing(), 0,
                [](Call&) { throw std::runtime_error("broken on purpose"); }});
-  router_.add({Method::get, "/throw-number", Need::nothing(), 0, [](Call&) { throw 7; }});
-  router_.add({Method::get, "/refuse", Need::nothing(), 0,
+  router_.add({Method::get, "/throw-number", RequiredAccess::nothing(), 0, [](Call&) { throw 7; }});
+  router_.add({Method::get, "/refuse", RequiredAccess::nothing(), 0,
                [](Call&) { throw RequestError(ErrorCode::conflict, "refused on purpose", Applied::no); }});
-  router_.add({Method::get, "/split-header", Need::nothing(), 0, [](Call& call) {
+  router_.add({Method::get, "/split-header", RequiredAccess::nothing(), 0, [](Call& call) {
                  Response response = plain("never");
                  response.with("X-Key", "a\r\nSet-Cookie: stolen=1");
                  call.responder.respond(std::move(response));
                }});
   const auto big = std::make_shared<const std::string>(kBigBytes, 'x');
-  router_.add({Method::get, "/big", Need::nothing(), 0, [big](Call& call) {
+  router_.add({Method::get, "/big", RequiredAccess::nothing(), 0, [big](Call& call) {
                  Response response = plain("");
                  response.body = Body(big);
                  call.responder.respond(std::move(response));

@@ -1,0 +1,41 @@
+#include "api/common/required_access.hpp"
+
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+
+RequiredAccess RequiredAccess::orAnotherNode() const {
+  RequiredAccess need = *this;
+  need.nodes_ = true;
+  return need;
+}
+
+RequiredAccess RequiredAccess::withoutRateLimit() const {
+  RequiredAccess need = *this;
+  need.limited_ = false;
+  return need;
+}
+
+std::optional<AccessRule> RequiredAccess::ruleFor(const Request& head,
+                                                  const std::vector<std::string>& path) const {
+  if (!hasRule()) return std::nullopt;
+  AccessRule rule = rule_;
+  if (kind_ == Kind::Key) rule.prefix = path.back();
+  if (kind_ == Kind::Prefix) rule.prefix = parameterIn(head.query, "prefix").value_or("");
+  return rule;
+}
+
+std::string RequiredAccess::text() const {
+  AccessRule rule = rule_;
+  switch (kind_) {
+    case Kind::Nothing: return "nothing";
+    case Kind::Token: return "a token";
+    case Kind::Node: return "another node";
+    case Kind::Key: rule.prefix = "{key}"; break;
+    case Kind::Prefix: rule.prefix = "{prefix}"; break;
+    case Kind::Area: break;
+  }
+  return textOf(rule) + (nodes_ ? " or another node" : "");
+}
+
+}  // namespace clusterkit::http

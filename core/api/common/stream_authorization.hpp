@@ -1,0 +1,29 @@
+// Whether somebody who was let in may go on: tokens end, and are revoked, while a stream goes on.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit::http {
+
+// Of Call::by. Null: who asks has the rules of everybody, or is the operator of the node.
+const AccessToken* tokenOf(std::string_view by, const ClusterState& state);
+
+class StreamAuthorization {
+ public:
+  // `by`: as in Call, of a request that was let in because of this rule.
+  StreamAuthorization(std::string_view by, const ClusterState& state, AccessRule rule);
+  bool holds(const ClusterState& state) const;
+
+ private:
+  enum class Kind : std::uint8_t { Everybody, Token, Operator };
+
+  std::string by_;
+  AccessRule rule_;
+  Kind kind_;
+  std::string secretHash_;  // of a token: one that took its name is another one
+};
+
+}  // namespace clusterkit::http

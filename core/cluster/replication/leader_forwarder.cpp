@@ -1,0 +1,361 @@
+#include "cluster/replication/leader_forwarder.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+using Fate = WriteResult::Fate;
+
+// For a leader to be known: a little over two elections with the default timeouts.
+constexpr Duration kLeaderWait = 1500ms;
+// How long a command that may be in the log of a deposed leader is given to come back through the new one, or
+// to be settled by what that one commits.
+constexpr Duration kDoubt = kLeaderWait;
+constexpr Duration kSweep = 25ms;          // between two looks at what waits
+constexpr Duration kOutcomePause = 100ms;  // between two questions for outcomes
+
+const Failure kLeadsNoMore{Status::NotLeader, "this node does not lead any more"};
+
+// Definite refusals after which another try makes sense: leadership moved, or nobody led.
+bool worthAnotherTry(Status status) {
+  return status == Status::NotLeader || status == Status::Cancelled || status == Status::Unavailable ||
+         status == Status::Again;
+}
+
+}  // namespace
+
+LeaderForwarder::LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& peers, ClusterClock& clock,
+                                 Self self)
+    : loop_(loop),
+      store_(stack.store()),
+      peers_(peers),
+      self_(self),
+      desk_(loop, stack, peers, clock),
+      outcomes_(peers, self.boot,
+                [this](std::uint64_t sequence, Outcome outcome) {
+                  const auto ticket = tickets_.find(sequence);
+                  if (ticket != tickets_.end()) resolve(ticket, std::move(outcome));
+                }),
+      waitingWrites_(stack.parts().metrics.gauge("clusterkit_writes_waiting",
+                                                 "Writes at this node that have no answer yet.", {})) {
+  peers_.on<CommandRefused>([this](MemberId, const CommandRefused& m) { onRefused(m); });
+  peers_.on<LeaderAnswer>([this](MemberId from, const LeaderAnswer& m) { onAnswer(from, m); });
+}
+
+LeaderForwarder::~LeaderForwarder() {
+  if (sweeping_) loop_.cancel(sweeping_);
+}
+
+void LeaderForwarder::propose(CommandBody body, CommandRequest request, MonotonicTime deadline,
+                              WriteHandler handler, Route route) {
+  Write write;
+  write.command.origin = {self_.member, self_.boot, lastId_ + 1};
+  write.command.idempotency = std::move(request.idempotency);
+  write.command.by = std::move(request.by);
+  write.command.body = std::move(body);
+  write.route = route;
+  write.handler = std::move(handler);
+  take(std::move(write), deadline);
+}
+
+void LeaderForwarder::ask(std::string request, MonotonicTime deadline, RequestAnswer answer,
+                          SettledBy settledBy) {
+  take(Request{std::move(request), std::move(answer), std::move(settledBy)}, deadline);
+}
+
+void LeaderForwarder::take(std::variant<Write, Request> what, MonotonicTime deadline) {
+  if (stopped_) return failLater(std::move(what), Fate::NotDone, {Status::Unavailable, kNodeStops});
+  if (tickets_.size() >= kMaxTickets)
+    return failLater(std::move(what), Fate::NotDone, {Status::Unavailable, "too many writes are under way"});
+  const std::uint64_t id = ++lastId_;
+  Ticket ticket{std::move(what), deadline, std::min(deadline, loop_.now() + kLeaderWait), {}};
+  if (std::holds_alternative<Write>(ticket.what)) waitingWrites_.set(static_cast<double>(++writes_));
+  tickets_.emplace(id, std::move(ticket));
+  submit(id);
+  scheduleSweep();
+}
+
+void LeaderForwarder::submit(std::uint64_t id) {
+  const auto found = tickets_.find(id);
+  if (found == tickets_.end() || found->second.stage != Stage::Waiting) return;
+  Ticket& ticket = found->second;
+  const auto* write = std::get_if<Write>(&ticket.what);
+  if (leading_)
+    carryOutHere(id, ticket);
+  else if (write != nullptr && write->route == Route::HereOnly)
+    fail(found, Fate::NotDone, kLeadsNoMore);
+  else if (leader_ && peers_.isUp(leader_))
+    send(id, ticket);
+}
+
+void LeaderForwarder::submitWaiting() {
+  std::vector<std::uint64_t> waiting;
+  for (const auto& [id, ticket] : tickets_)
+    if (ticket.stage == Stage::Waiting) waiting.push_back(id);
+  for (const std::uint64_t id : waiting) submit(id);
+}
+
+void LeaderForwarder::carryOutHere(std::uint64_t id, Ticket& ticket) {
+  ticket.stage = Stage::Here;
+  ticket.attempt = 0;
+  ticket.term = term_;
+  if (auto* write = std::get_if<Write>(&ticket.what))
+    return desk_.propose(write->command, [this, id](CallOutcome outcome) {
+      refused(id, outcome.status, std::move(outcome.text));
+    });
+  // The ticket may end before this returns.
+  const std::string request = std::get<Request>(ticket.what).bytes;
+  desk_.carryOut(request, ticket.deadline, [this, alive = lifetime_.watch(), id](Result<std::string> result) {
+    if (alive.expired()) return;
+    if (!result) return refused(id, result.failure().status, result.failure().text);
+    const auto found = tickets_.find(id);
+    if (found != tickets_.end()) answer(found, std::move(result.value()));
+  });
+}
+
+void LeaderForwarder::send(std::uint64_t id, Ticket& ticket) {
+  ticket.term = term_;
+  ticket.asked = leader_;
+  Status sent = Status::Ok;
+  if (const auto* write = std::get_if<Write>(&ticket.what)) {
+    ticket.attempt = ++lastCommandSent_;
+    const ForwardCommand message{encodeCommand(write->command), {self_.boot, ticket.attempt, term_}};
+    sent = peers_.send(leader_, Lane::Log, message, ticket.deadline);
+  } else {
+    ticket.attempt = ++lastRequestSent_;
+    const LeaderRequest message{{self_.boot, ticket.attempt, term_}, std::get<Request>(ticket.what).bytes};
+    sent = peers_.send(leader_, Lane::Log, message, ticket.deadline);
+    if (sent == Status::Ok) requests_[ticket.attempt] = id;
+  }
+  if (sent == Status::Ok)
+    ticket.stage = Stage::Sent;
+  else if (sent == Status::Invalid)
+    refused(id, sent, "the command is larger than a message may be");
+  else  // full, or the leader is no peer any more
+    refused(id, Status::Unavailable, "the leader's lane does not take the command");
+}
+
+void LeaderForwarder::refused(std::uint64_t id, Status status, std::string text) {
+  const auto found = tickets_.find(id);
+  if (found == tickets_.end()) return;
+  Ticket& ticket = found->second;
+  scheduleSweep();
+  const auto* write = std::get_if<Write>(&ticket.what);
+  if (possiblyDone(status) && write != nullptr) {
+    doubt(found);
+  } else if (worthAnotherTry(status) && (write == nullptr || write->route == Route::ToLeader)) {
+    ticket.stage = Stage::Waiting;
+    ticket.refusal = {status, std::move(text)};
+    if (ticket.term != term_) submit(id);  // otherwise once something has changed, or after a pause
+  } else {
+    fail(found, possiblyDone(status) ? Fate::Unknown : Fate::NotDone,
+         {status, text.empty() ? std::string(name(status)) : std::move(text)});
+  }
+}
+
+void LeaderForwarder::doubt(Tickets::iterator ticket) {
+  ticket->second.stage = Stage::Doubtful;
+  ticket->second.doubtsUntil = std::min(ticket->second.deadline, loop_.now() + kDoubt);
+  if (ticket->second.term < committedTerm_) lost(ticket);
+}
+
+// It is in no log and will be in none.
+void LeaderForwarder::lost(Tickets::iterator ticket) {
+  Ticket& t = ticket->second;
+  if (std::get<Write>(t.what).route == Route::HereOnly) return fail(ticket, Fate::NotDone, kLeadsNoMore);
+  t.stage = Stage::Waiting;
+  t.refusal = {Status::Ok, {}};
+  t.waitsUntil = std::min(t.deadline, loop_.now() + kLeaderWait);
+}
+
+// No log tells what became of a request.
+void LeaderForwarder::settle(Tickets::iterator ticket, Role role) {
+  const Ticket& t = ticket->second;
+  if (t.stage != Stage::Sent || t.asked == leader_) return;
+  SettledBy& settledBy = std::get<Request>(ticket->second.what).settledBy;
+  if (settledBy && !leader_ && role != Role::Removed) return;  // not yet
+  if (auto result = settledBy ? settledBy(role, leader_) : std::nullopt)
+    return answer(ticket, *std::move(result));
+  fail(ticket, Fate::Unknown,
+       {Status::Unknown, "the leader was lost before it answered; it may have done it"});
+}
+
+void LeaderForwarder::committed(Term term) {
+  if (term <= committedTerm_ || stopped_) return;
+  committedTerm_ = term;
+  for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
+    const auto present = ticket++;
+    const Stage stage = present->second.stage;
+    const bool mayBeLost = (stage == Stage::Sent || stage == Stage::Doubtful) &&
+                           std::holds_alternative<Write>(present->second.what);
+    if (mayBeLost && present->second.term < term) lost(present);
+  }
+  submitWaiting();
+}
+
+void LeaderForwarder::applied(const CommandOrigin& origin, const Outcome& outcome) {
+  if (origin.member != self_.member) return outcomes_.remember(origin, outcome);
+  if (origin.boot != self_.boot) return;
+  const auto ticket = tickets_.find(origin.sequence);
+  if (ticket != tickets_.end()) resolve(ticket, outcome);
+}
+
+void LeaderForwarder::roleChanged(Role role, Term term, MemberId leader) {
+  if (stopped_) return;
+  desk_.roleChanged(role, term, leader);
+  const bool another = leader != leader_ || term != term_;
+  const bool known = static_cast<bool>(leader_);
+  term_ = term;
+  leading_ = role == Role::Leader;
+  leader_ = leader;
+  for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
+    const auto present = ticket++;
+    if (std::holds_alternative<Request>(present->second.what))
+      settle(present, role);
+    else if (present->second.stage == Stage::Sent && known && another)
+      doubt(present);  // it may be in the old leader's log; the new one may bring it or not
+  }
+  submitWaiting();
+}
+
+void LeaderForwarder::stateReplaced() {
+  for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
+    const auto present = ticket++;
+    if (present->second.stage != Stage::Waiting && std::holds_alternative<Write>(present->second.what))
+      fail(present, Fate::Unknown,
+           {Status::Unknown, "the state was replaced by a snapshot while the write was under way"});
+  }
+}
+
+void LeaderForwarder::stop() {
+  stopped_ = true;
+  leading_ = false;
+  desk_.stop();
+  while (!tickets_.empty()) {
+    const auto first = tickets_.begin();
+    if (first->second.stage == Stage::Waiting)
+      fail(first, Fate::NotDone, {Status::Unavailable, kNodeStops});
+    else
+      fail(first, Fate::Unknown, {Status::Unknown, "the node stopped while this was under way"});
+  }
+}
+
+void LeaderForwarder::scheduleSweep() {
+  if (sweeping_ || tickets_.empty()) return;
+  sweeping_ = loop_.timerAfter(kSweep, [this] { sweep(); });
+}
+
+void LeaderForwarder::sweep() {
+  sweeping_ = {};
+  const MonotonicTime now = loop_.now();
+  for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
+    const auto present = ticket++;
+    const Ticket& t = present->second;
+    if (t.stage == Stage::Waiting && now >= t.waitsUntil)
+      fail(present, Fate::NotDone, givenUp(t));
+    else if (t.stage == Stage::Doubtful && now >= t.doubtsUntil)
+      fail(present, Fate::Unknown, {Status::Unknown, "leadership changed while the write was under way"});
+    else if (t.stage != Stage::Waiting && now >= t.deadline)
+      fail(present, Fate::Unknown, overdue(t));
+  }
+  if (store_.isFull()) askForOutcomes();
+  submitWaiting();
+  scheduleSweep();
+}
+
+// What the others have committed does not get here.
+void LeaderForwarder::askForOutcomes() {
+  if (leading_ || !leader_ || loop_.now() < nextQuestion_) return;
+  std::vector<std::uint64_t> sequences;
+  for (const auto& [id, ticket] : tickets_)
+    if (ticket.stage != Stage::Waiting && std::holds_alternative<Write>(ticket.what)) sequences.push_back(id);
+  if (sequences.empty()) return;
+  nextQuestion_ = loop_.now() + kOutcomePause;
+  outcomes_.ask(leader_, std::move(sequences), nextQuestion_);
+}
+
+// A leader that is well and takes no more for now is not one that cannot be reached. Unavailable without a
+// text is a consensus that knows of no leader.
+Failure LeaderForwarder::givenUp(const Ticket& ticket) const {
+  const auto& [status, text] = ticket.refusal;
+  if (leader_ && status == Status::Again)
+    return {status, text.empty() ? "too many writes are under way" : text};
+  if (leader_ && status == Status::Unavailable && !text.empty()) return {status, text};
+  return {Status::NotLeader, leader_ ? "the leader cannot be reached" : "no leader is known"};
+}
+
+Failure LeaderForwarder::overdue(const Ticket& ticket) {
+  if (std::holds_alternative<Write>(ticket.what))
+    return {Status::Timeout, "not applied in time; it may be applied later"};
+  return {Status::Unknown, ticket.stage == Stage::Here
+                               ? "not carried out in time; it may be done later"
+                               : "the leader has not answered in time; it may have done it"};
+}
+
+// Also of an attempt that has become doubtful meanwhile: its one receiver says that it was not taken. Not one
+// that was made for an earlier run of this node, whose numbers were the same.
+void LeaderForwarder::onRefused(const CommandRefused& refusal) {
+  if (refusal.boot != self_.boot) return;
+  const auto ticket = tickets_.find(refusal.sequence);
+  if (ticket == tickets_.end() || ticket->second.attempt != refusal.attempt) return;
+  const Stage stage = ticket->second.stage;
+  if (stage == Stage::Sent || stage == Stage::Doubtful)
+    refused(refusal.sequence, toStatus(static_cast<ck_status>(refusal.status)), refusal.text);
+}
+
+// Only to the last attempt of this run: an answer to an earlier one says nothing about this.
+void LeaderForwarder::onAnswer(MemberId from, const LeaderAnswer& answered) {
+  const auto sent = requests_.find(answered.attempt);
+  if (answered.boot != self_.boot || sent == requests_.end()) return;
+  const auto ticket = tickets_.find(sent->second);
+  if (ticket->second.stage != Stage::Sent || ticket->second.asked != from) return;
+  const Status status = toStatus(static_cast<ck_status>(answered.status));
+  if (status == Status::Ok) return answer(ticket, answered.answer);
+  requests_.erase(sent);
+  refused(ticket->first, status, answered.text);
+}
+
+void LeaderForwarder::resolve(Tickets::iterator ticket, Outcome outcome) {
+  auto* write = std::get_if<Write>(&ticket->second.what);
+  if (write == nullptr) return;
+  loop_.post([h = std::move(write->handler), o = std::move(outcome)]() mutable {
+    h({Fate::Applied, std::move(o), Status::Ok, {}});
+  });
+  forget(ticket);
+}
+
+void LeaderForwarder::answer(Tickets::iterator ticket, std::string result) {
+  Request& request = std::get<Request>(ticket->second.what);
+  loop_.post([a = std::move(request.answer), r = std::move(result)]() mutable { a(std::move(r)); });
+  forget(ticket);
+}
+
+void LeaderForwarder::fail(Tickets::iterator ticket, Fate fate, Failure why) {
+  std::variant<Write, Request> what = std::move(ticket->second.what);
+  forget(ticket);
+  failLater(std::move(what), fate, std::move(why));
+}
+
+// Handlers run from the loop, so that they may ask again without growing the stack under a commit.
+void LeaderForwarder::failLater(std::variant<Write, Request> what, Fate fate, Failure why) {
+  if (auto* write = std::get_if<Write>(&what))
+    return loop_.post([h = std::move(write->handler), fate, why = std::move(why)]() mutable {
+      h({fate, {}, why.status, std::move(why.text)});
+    });
+  loop_.post(
+      [a = std::move(std::get<Request>(what).answer), why = std::move(why)]() mutable { a(std::move(why)); });
+}
+
+void LeaderForwarder::forget(Tickets::iterator ticket) {
+  if (std::holds_alternative<Write>(ticket->second.what))
+    waitingWrites_.set(static_cast<double>(--writes_));
+  else
+    requests_.erase(ticket->second.attempt);
+  tickets_.erase(ticket);
+}
+
+}  // namespace clusterkit

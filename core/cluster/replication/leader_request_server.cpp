@@ -1,0 +1,99 @@
+#include "cluster/replication/leader_request_server.hpp"
+
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kRemoteLimit = 10s;  // how long the leader works on a request of another node
+// When an answer is lost, the asker's deadline says "unknown", which is true from where it stands.
+constexpr Duration kAnswerLives = 5s;
+
+}  // namespace
+
+LeaderRequestServer::LeaderRequestServer(EventLoop& loop, PluginStack& stack, PeerLink& peers,
+                                         ClusterClock& clock)
+    : loop_(loop),
+      consensus_(stack.consensus()),
+      peers_(peers),
+      clock_(clock),
+      commitSeconds_(stack.parts().metrics.timing(
+          "clusterkit_commit_seconds", "From a proposal at this leader to its commit by a majority.", {})) {
+  peers_.on<ForwardCommand>([this](MemberId from, const ForwardCommand& m) { onCommand(from, m); });
+  peers_.on<LeaderRequest>([this](MemberId from, const LeaderRequest& m) { onRequest(from, m); });
+}
+
+void LeaderRequestServer::roleChanged(Role role, Term term, MemberId leader) {
+  commands_.onRole(role, term);
+  requests_.onRole(role, term);
+  leader_ = leader;
+}
+
+void LeaderRequestServer::onCommand(MemberId from, const ForwardCommand& message) {
+  auto decoded = decodeCommand(message.command);
+  auto* command = std::get_if<Command>(&decoded);
+  if (command == nullptr || command->origin.member != from)
+    return;  // a sender's fault: it has no ticket to answer
+  CommandRefused refusal;
+  refusal.sequence = command->origin.sequence;
+  refusal.attempt = message.attempt.number;
+  refusal.boot = message.attempt.boot;
+  switch (commands_.judge(message.attempt.from(from))) {
+    case ForwardIntake::Verdict::Take:
+      return propose(*command, [this, from, refusal = std::move(refusal)](const CallOutcome& outcome) {
+        refuse(from, refusal, outcome);
+      });
+    case ForwardIntake::Verdict::Repeated: return;
+    case ForwardIntake::Verdict::Unsure:
+      return refuse(from, refusal, failed(Status::Unknown, "it may have been taken before"));
+    case ForwardIntake::Verdict::NotTaken: break;
+  }
+  CallOutcome notLeading = failed(Status::NotLeader, "this node does not lead");
+  notLeading.value0 = leader_.value;
+  refuse(from, refusal, notLeading);
+}
+
+void LeaderRequestServer::refuse(MemberId to, CommandRefused refusal, const CallOutcome& outcome) {
+  refusal.status = static_cast<std::uint32_t>(toAbi(outcome.status));
+  refusal.leader = outcome.leader();
+  refusal.text = outcome.text;
+  (void)peers_.send(to, Lane::Log, std::move(refusal), loop_.now() + kAnswerLives);
+}
+
+void LeaderRequestServer::carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer answer) {
+  if (handler_ == nullptr) return answer(Failure{Status::Unavailable, "this node carries out no requests"});
+  handler_->handle(request, deadline, std::move(answer));
+}
+
+void LeaderRequestServer::onRequest(MemberId from, const LeaderRequest& request) {
+  const Attempt& attempt = request.attempt;
+  switch (requests_.judge(attempt.from(from))) {
+    case ForwardIntake::Verdict::Take: break;
+    case ForwardIntake::Verdict::Repeated: return;
+    case ForwardIntake::Verdict::Unsure:
+      return reply(from, attempt, Failure{Status::Unknown, "it may have been done before"});
+    case ForwardIntake::Verdict::NotTaken:
+      return reply(from, attempt, Failure{Status::NotLeader, "this node does not lead"});
+  }
+  carryOut(request.request, loop_.now() + kRemoteLimit,
+           [this, alive = lifetime_.watch(), from, attempt = attempt](const Result<std::string>& result) {
+             if (!alive.expired()) reply(from, attempt, result);
+           });
+}
+
+void LeaderRequestServer::reply(MemberId to, const Attempt& attempt, const Result<std::string>& result) {
+  LeaderAnswer answer;
+  answer.attempt = attempt.number;
+  answer.boot = attempt.boot;
+  if (result) {
+    answer.answer = result.value();
+  } else {
+    answer.status = static_cast<std::uint32_t>(toAbi(result.failure().status));
+    answer.text = result.failure().text;
+  }
+  (void)peers_.send(to, Lane::Log, std::move(answer), loop_.now() + kAnswerLives);
+}
+
+}  // namespace clusterkit

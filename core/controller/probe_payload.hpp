@@ -1,0 +1,64 @@
+// What probes carry besides the question who lives. The leader tells its time and what it knows of the nodes; an answer
+// has the node's clock, and whether its disk is full. Everything [loop].
+#pragma once
+
+#include <functional>
+#include <set>
+
+#include "cluster/replication/coordinator.hpp"
+
+namespace clusterkit {
+
+class ProbePayload {
+ public:
+  using Listener = std::function<void(const NodeConditions& news)>;
+  using HeldBack = std::function<std::vector<HeldNode>()>;
+
+  // `heldBack` is asked while this node leads.
+  ProbePayload(EventLoop& loop, Coordinator& coordinator, HeldBack heldBack);
+  ~ProbePayload();
+  ProbePayload(const ProbePayload&) = delete;
+  ProbePayload& operator=(const ProbePayload&) = delete;
+
+  // Hears of every change, whoever leads.
+  void onNews(Listener listener) { listener_ = std::move(listener); }
+  // The members without this node.
+  void setOthers(std::vector<MemberId> others);
+
+  // The leader's side.
+  Probe question(MemberId to, std::uint64_t sequence);
+  void answered(MemberId from, const ProbeAnswer& answer);
+  // `then` runs once this node knows the time: at once, or after the others have told theirs. Those that do not are
+  // waited for no longer than kClockWait.
+  void agreeOnTime(Task then);
+  void leaveOffice();
+  // Puts together what there is to tell, now and then; called often.
+  void lookAround();
+
+  // Every node's side.
+  ProbeAnswer answerTo(const Probe& probe) const;
+  void heard(const Probe& probe);
+
+  Now now() const { return {loop_.now(), loop_.wall()}; }
+
+ private:
+  static constexpr Duration kClockWait = std::chrono::milliseconds(300);
+
+  void goOn();
+  void refresh();
+  void take(NodeConditions news);
+
+  EventLoop& loop_;
+  Coordinator& coordinator_;
+  const HeldBack heldBack_;
+  Listener listener_;
+  std::vector<MemberId> others_;
+  std::set<MemberId> fullDisks_;
+  NodeConditions news_;
+  MonotonicTime refreshedAt_{};
+  std::uint64_t lastQuestion_;
+  Task waiting_;  // for the time
+  TimerId waitEnds_;
+};
+
+}  // namespace clusterkit

@@ -1,0 +1,66 @@
+#include "daemon/systemd_status.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "facade/cluster_health.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kLook = 1s;
+
+class ServiceReport {
+ public:
+  ServiceReport(EventLoop& loop, SystemdNotifier& manager, std::function<std::string()> status)
+      : loop_(loop), manager_(manager), status_(std::move(status)) {}
+
+  // A status that has not changed is repeated four times in the watchdog's time.
+  void tell() {
+    std::string status = status_();
+    const MonotonicTime now = loop_.now();
+    const auto watchdog = manager_.watchdog();
+    if (status == told_ && !(watchdog && now - toldAt_ >= *watchdog / 4)) return;
+    manager_.alive(status);
+    told_ = std::move(status);
+    toldAt_ = now;
+  }
+
+  static void goOn(std::unique_ptr<ServiceReport> report) {
+    report->tell();
+    EventLoop& loop = report->loop_;
+    const Duration pause = std::min(kLook, report->manager_.watchdog().value_or(kLook * 8) / 8);
+    loop.patientTimerAt(loop.now() + pause, pause / 4,
+                        [report = std::move(report)]() mutable { goOn(std::move(report)); });
+  }
+
+ private:
+  EventLoop& loop_;
+  SystemdNotifier& manager_;
+  const std::function<std::string()> status_;
+  std::string told_;
+  MonotonicTime toldAt_;
+};
+
+}  // namespace
+
+std::string readinessOf(const http::ClusterApi& api) {
+  const auto state = api.state();
+  const http::NodeView node = api.node();
+  const auto problem = http::whyNotReady(*state, http::livePrimariesOf(*state), *api.membership(), node);
+  std::string text = problem ? "not ready: " + *problem : "ready";
+  for (const std::string& warning : node.warnings) text += "; " + warning;
+  return text;
+}
+
+void reportFrom(EventLoop& loop, SystemdNotifier& manager, std::function<std::string()> status) {
+  if (!manager.listens()) return;
+  loop.post([report = std::make_unique<ServiceReport>(loop, manager, std::move(status))]() mutable {
+    ServiceReport::goOn(std::move(report));
+  });
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,18 @@
+#include "http/client/error_response.hpp"
+
+#include "http/common/json_body.hpp"
+
+namespace clusterkit::http {
+
+std::optional<ErrorResponse> refusalIn(const ClientAnswer& answer) {
+  try {
+    if (const auto error = JsonBody(answer.body).object("error"))
+      return ErrorResponse{error->requiredText("code"), error->requiredText("message"),
+                           error->requiredText("outcome"), error->number("version")};
+  } catch (const RequestError&) {
+    // no JSON, or another program's
+  }
+  return std::nullopt;
+}
+
+}  // namespace clusterkit::http

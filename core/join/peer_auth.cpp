@@ -1,0 +1,106 @@
+#include "join/peer_auth.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "base/sha256.hpp"
+#include "base/text.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+// RFC 2104.
+std::string hmac(std::string key, std::string_view text) {
+  constexpr std::size_t block = 64;
+  if (key.size() > block) key = sha256(key);
+  key.resize(block, '\0');
+  std::string inner = key, outer = key;
+  for (char& c : inner) c = static_cast<char>(c ^ 0x36);
+  for (char& c : outer) c = static_cast<char>(c ^ 0x5c);
+  return sha256(outer + sha256(inner.append(text)));
+}
+
+// What is proved never fits another purpose: each has keys of its own.
+constexpr std::string_view kQuestion = "clusterkit question", kAnswer = "clusterkit answer";
+
+// Each part with its length, so that no two lists of parts are the same text.
+std::string joinedParts(std::initializer_list<std::string_view> parts) {
+  std::string all;
+  for (const std::string_view part : parts) all.append(std::to_string(part.size())).append(":").append(part);
+  return all;
+}
+
+// HTTP does not keep the blanks around a header's value.
+std::string textOf(const MemberQuestion& question) {
+  return joinedParts({nameOf(question.method), question.target, trimmed(question.asker), question.nonce,
+                      question.challenge, sha256(question.body)});
+}
+
+std::string textOf(const MemberAnswer& answer) {
+  return joinedParts({answer.to, std::to_string(answer.status), sha256(answer.body)});
+}
+
+std::string proofOf(const std::string& secret, std::string_view purpose, const std::string& text) {
+  return hexOfBytes(hmac(hmac(secret, purpose), text));
+}
+
+std::string proofsOf(const ClusterSecrets& secrets, std::string_view purpose, const std::string& text) {
+  std::string proofs;
+  for (const std::string& secret : secrets)
+    proofs.append(proofs.empty() ? "" : ",").append(proofOf(secret, purpose, text));
+  return proofs;
+}
+
+// Takes the same time wherever they differ.
+bool isSame(std::string_view a, std::string_view b) {
+  unsigned difference = a.size() == b.size() ? 0 : 1;
+  for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i)
+    difference |= static_cast<unsigned>(a[i] ^ b[i]);
+  return difference == 0;
+}
+
+bool isProved(const ClusterSecrets& secrets, std::string_view proofs, std::string_view purpose,
+              const std::string& text) {
+  const std::vector<std::string> given = splitTrimmed(proofs, ',');
+  bool proved = false;
+  for (const std::string& secret : secrets) {
+    const std::string wanted = proofOf(secret, purpose, text);
+    for (const std::string& proof : given) proved = isSame(proof, wanted) || proved;
+  }
+  return proved;
+}
+
+}  // namespace
+
+std::string proofsOf(const ClusterSecrets& secrets, const MemberQuestion& question) {
+  return proofsOf(secrets, kQuestion, textOf(question));
+}
+
+std::string proofsOf(const ClusterSecrets& secrets, const MemberAnswer& answer) {
+  return proofsOf(secrets, kAnswer, textOf(answer));
+}
+
+bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberQuestion& question) {
+  return isProved(secrets, proofs, kQuestion, textOf(question));
+}
+
+bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberAnswer& answer) {
+  return isProved(secrets, proofs, kAnswer, textOf(answer));
+}
+
+// "0000000000012ab4.…": when it was made in milliseconds, and that this process made it.
+std::string Challenges::at(MonotonicTime now) const {
+  const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch());
+  const std::string time = hex64(static_cast<std::uint64_t>(age.count()));
+  return time + "." + hexOfBytes(hmac(key_, time));
+}
+
+bool Challenges::isGood(std::string_view challenge, MonotonicTime now) const {
+  const std::string_view time = challenge.substr(0, challenge.find('.'));
+  const auto made = parseHex64(time);
+  if (!made || !isSame(challenge, std::string(time) + "." + hexOfBytes(hmac(key_, time)))) return false;
+  const auto age = now.time_since_epoch() - std::chrono::milliseconds(static_cast<std::int64_t>(*made));
+  return age <= kGoodFor;
+}
+
+}  // namespace clusterkit::http

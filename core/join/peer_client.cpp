@@ -1,0 +1,138 @@
+#include "join/peer_client.hpp"
+
+#include <stdexcept>
+#include <utility>
+
+#include "base/text.hpp"
+#include "http/client/error_response.hpp"
+#include "join/join_message.hpp"
+#include "os/random.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+// The leader waits up to 2 s until it reaches the candidate.
+constexpr http::ClientTimeouts kJoinTimeouts{.connect = 1s, .answer = 4s, .whole = 5s};
+constexpr http::ClientTimeouts kLookTimeouts{.connect = 500ms, .answer = 1s, .whole = 2s};
+
+constexpr const char* kStatus = "/v1/status";
+constexpr std::size_t kNonceBytes = 16;
+
+// The message of the API's error shape, or the body as it is.
+std::string reasonIn(const http::ClientAnswer& answer) {
+  if (const auto refusal = http::refusalIn(answer)) return refusal->message;
+  return "status " + std::to_string(answer.status) + ": " + answer.body.substr(0, 200);
+}
+
+// A node answers that does not belong to this one's cluster, or not yet.
+struct Stranger : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+struct Question {
+  http::Method method = http::Method::get;
+  std::string target = {}, asker = {}, body = {};
+};
+
+http::ClientAnswer send(http::HttpClient& client, const Question& question,
+                        std::vector<http::Header> headers = {}) {
+  if (!question.asker.empty()) headers.push_back({http::kAskerHeader, question.asker});
+  return question.method == http::Method::post ? client.post(question.target, question.body, headers)
+                                               : client.get(question.target, headers);
+}
+
+// Asked as nobody: a node without a secret must not take in who will not believe its answer.
+std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
+  const http::ClientAnswer answer =
+      send(client, {.target = kStatus, .asker = "unnamed"}, {{http::kNonceHeader, nonce}});
+  if (const std::string* challenge = answer.headers.find(http::kChallengeHeader)) return *challenge;
+  if (answer.status == 200 && sightingIn(client.address(), answer.body))
+    throw Stranger("it does not know the secret of this node: set cluster.secret_file there");
+  throw Stranger(answer.status == 200 ? "another program answers there" : reasonIn(answer));
+}
+
+// Throws Stranger for an answer that is not proved.
+http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& secrets,
+                       const Question& question) {
+  if (secrets.empty()) return send(client, question);
+  const std::string nonce = hexOfBytes(randomBytes(kNonceBytes));
+  const std::string challenge = challengeOf(client, nonce);
+  const std::string proofs = http::proofsOf(secrets, {.method = question.method,
+                                                      .target = question.target,
+                                                      .asker = question.asker,
+                                                      .body = question.body,
+                                                      .nonce = nonce,
+                                                      .challenge = challenge});
+  http::ClientAnswer answer =
+      send(client, question,
+           {{http::kNonceHeader, nonce}, {http::kChallengeHeader, challenge}, {http::kProofHeader, proofs}});
+  const std::string* proof = answer.headers.find(http::kProofHeader);
+  if (proof != nullptr &&
+      http::isProved(secrets, *proof, http::MemberAnswer{proofs, answer.status, answer.body}))
+    return answer;
+  throw Stranger("it has another secret: compare the files in cluster.secret_file of both nodes");
+}
+
+}  // namespace
+
+PeerClient::PeerClient(http::ClientAccess access, http::ClusterSecrets secrets)
+    : means_(meansOf(std::move(access), std::move(secrets))) {}
+
+void PeerClient::change(http::ClientAccess access, http::ClusterSecrets secrets) {
+  means_.publish(meansOf(std::move(access), std::move(secrets)));
+}
+
+std::unique_ptr<const PeerClient::Means> PeerClient::meansOf(http::ClientAccess access,
+                                                             http::ClusterSecrets secrets) {
+  return std::make_unique<const Means>(
+      Means{std::make_shared<const http::ClientAccess>(std::move(access)), std::move(secrets)});
+}
+
+std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
+    const std::string& address, const std::string& body,
+    std::shared_ptr<const http::AbortSwitch> abort) const {
+  using Kind = JoinRefusal::Kind;
+  try {
+    const Means means = this->means();
+    http::HttpClient client(address, kJoinTimeouts, std::move(abort), means.access);
+    const http::ClientAnswer answer =
+        ask(client, means.secrets, {.method = http::Method::post, .target = "/join", .body = body});
+    if (answer.status == 410) return JoinRefusal{Kind::Removed, reasonIn(answer)};
+    if (answer.status != 200) return JoinRefusal{Kind::Refused, reasonIn(answer)};
+    const http::JoinReply reply = http::parseJoinReply(answer.body);
+    JoinAcceptance accepted{reply.accepted.cluster, reply.accepted.nodeCount, {}};
+    for (const http::JoinMember& member : reply.members)
+      accepted.members.push_back({member.member, member.transportAddress, member.transportKey});
+    return accepted;
+  } catch (const http::ClientError& error) {
+    return JoinRefusal{Kind::NoAnswer, error.what()};
+  } catch (const Stranger& error) {
+    return JoinRefusal{Kind::NoAnswer, error.what()};
+  } catch (const std::invalid_argument& error) {  // what a node advertises, or a seed, is no address
+    return JoinRefusal{Kind::NoAnswer, error.what()};
+  } catch (const http::RequestError& error) {
+    return JoinRefusal{Kind::NoAnswer, std::string("the answer cannot be read: ") + error.what()};
+  }
+}
+
+std::variant<ScannedPeer, NobodyThere> PeerClient::lookAt(
+    const std::string& address, const Asker& asker, std::shared_ptr<const http::AbortSwitch> abort) const {
+  try {
+    const Means means = this->means();
+    http::HttpClient client(address, kLookTimeouts, std::move(abort), means.access);
+    const http::ClientAnswer answer = ask(client, means.secrets, {.target = kStatus, .asker = toText(asker)});
+    if (answer.status != 200) return NobodyThere{reasonIn(answer), answer.status == 401};
+    if (auto seen = sightingIn(address, answer.body)) return *std::move(seen);
+    return NobodyThere{"another program answers there"};
+  } catch (const http::ClientError& error) {
+    return NobodyThere{error.what()};
+  } catch (const Stranger& error) {
+    return NobodyThere{error.what(), true};
+  } catch (const std::invalid_argument& error) {  // what a node advertises is no address
+    return NobodyThere{error.what()};
+  }
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,266 @@
+#include "join/peer_scanner.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/cluster_generation.hpp"
+#include "controller/join_check.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+using Target = PeerScanRound::Target;
+using Whom = PeerScanRound::Whom;
+
+constexpr Duration kFirstScanPause = 200ms, kPause = 3s, kPauseSlack = 500ms;
+constexpr Duration kRemembered = 90s;  // of a caller who does not call again
+constexpr std::size_t kMostCallers = 8;
+constexpr unsigned kRoundsBetweenSeeds = 20;
+
+std::string clusterOf(const ScannedPeer& seen) {
+  return "'" + seen.clusterName + "' (" + hex64(seen.cluster.value) + ")";
+}
+
+}  // namespace
+
+PeerScanner::PeerScanner(EventLoop& loop, Workers& workers, Coordinator& coordinator,
+                         TransportPort& transport, const PeerClient& questions, Log& log, Asker self,
+                         std::vector<std::string> seeds, Findings findings)
+    : loop_(loop),
+      workers_(workers),
+      coordinator_(coordinator),
+      transport_(transport),
+      questions_(questions),
+      log_(log),
+      self_(std::move(self)),
+      round_(self_.member, self_.address, std::move(seeds)),
+      findings_(std::move(findings)),
+      pause_(kFirstScanPause) {
+  coordinator_.addObserver(*this);
+  lookLater();
+}
+
+PeerScanner::~PeerScanner() { stop(); }
+
+void PeerScanner::stop() {
+  stopped_ = true;
+  abort_->abort();
+  if (later_) loop_.cancel(std::exchange(later_, {}));
+}
+
+// What was met at a seed that is none any more is nobody's concern; the rest is met again.
+void PeerScanner::setSeeds(std::vector<std::string> seeds) {
+  round_.setSeeds(std::move(seeds));
+  strangers_.clear();
+  unproved_.clear();
+}
+
+// At the first sight of the others, before an election among those left behind has ended.
+void PeerScanner::onState(const ClusterState& state, Events) {
+  if (state.exists() && !lookedAround_) lookedAround_ = look(round_.next(state, Whom::Everybody));
+}
+
+bool PeerScanner::reachesLeader() const {
+  const MemberId leader = coordinator_.membership()->leader;
+  return leader && (leader == self_.member || transport_.isUp(leader));
+}
+
+void PeerScanner::lookLater() {
+  later_ = loop_.patientTimerAt(loop_.now() + pause_, std::min(pause_, kPauseSlack), [this] {
+    later_ = {};
+    const bool everybody = !reachesLeader() || ++rounds_ % kRoundsBetweenSeeds == 0;
+    std::vector<Target> targets =
+        round_.next(coordinator_.current(), everybody ? Whom::Everybody : Whom::TheSilent);
+    addCallers(targets);
+    addUnproved(targets);
+    look(std::move(targets));
+    tellMet();
+    pause_ = reachesLeader() ? kPause : std::min(pause_ * 3 / 2, kPause);
+    lookLater();
+  });
+}
+
+void PeerScanner::addCallers(std::vector<Target>& targets) {
+  std::erase_if(callers_, [this](const auto& entry) {
+    const bool over = entry.second.until <= loop_.now();
+    if (over) strangers_.erase(entry.first);
+    return over;
+  });
+  for (const auto& entry : callers_) {
+    const auto isThere = [&entry](const Target& target) { return target.address == entry.first; };
+    if (std::none_of(targets.begin(), targets.end(), isThere)) targets.push_back({entry.first});
+  }
+}
+
+void PeerScanner::addUnproved(std::vector<Target>& targets) const {
+  for (const auto& [address, expected] : unproved_) {
+    if (targets.size() >= PeerScanRound::kMostAsked) return;
+    const auto isThere = [&address = address](const Target& target) { return target.address == address; };
+    if (std::none_of(targets.begin(), targets.end(), isThere)) targets.push_back({address, expected});
+  }
+}
+
+void PeerScanner::seenBy(const Asker& asker) {
+  const bool isSelf = asker.member == self_.member && asker.boot == self_.boot;
+  if (stopped_ || isSelf || !asker.cluster) return;
+  const NodeRecord* known = coordinator_.current().findNode(asker.member);
+  const bool isWhereItWas = known != nullptr && known->spec.httpAddress == asker.address;
+  if (sameCluster(asker.cluster, self_.cluster) && isWhereItWas) return;
+  if (callers_.size() >= kMostCallers && !callers_.contains(asker.address)) return;
+  callers_[asker.address] = {asker.expected, loop_.now() + kRemembered};
+  if (pause_ == kFirstScanPause) return;
+  pause_ = kFirstScanPause;
+  loop_.cancel(later_);
+  lookLater();
+}
+
+// False when nobody is asked: there is nobody, or no worker is free.
+bool PeerScanner::look(std::vector<Target> targets) {
+  if (looking_ || stopped_ || targets.empty()) return false;
+  looking_ = workers_.tryRun([this, alive = lifetime_.watch(), &loop = loop_, &questions = questions_,
+                              abort = abort_, targets = std::move(targets), self = self_]() mutable {
+    Seen seen;
+    for (const Target& target : targets) {
+      if (abort->aborted()) return;
+      self.expected = target.expected;
+      auto answer = questions.lookAt(target.address, self, abort);
+      if (auto* sighting = std::get_if<ScannedPeer>(&answer)) seen.nodes.push_back(std::move(*sighting));
+      const auto* nobody = std::get_if<NobodyThere>(&answer);
+      if (nobody != nullptr && nobody->isStranger) seen.unproved[target.address] = nobody->reason;
+    }
+    loop.post([this, alive, targets = std::move(targets), seen = std::move(seen)] {
+      if (alive.expired()) return;
+      looking_ = false;
+      if (!stopped_) judge(targets, seen);
+    });
+  });
+  return looking_;
+}
+
+void PeerScanner::judge(const std::vector<Target>& targets, const Seen& seen) {
+  if (const ClusterId later = successorOf(self_.cluster, seen.nodes)) {
+    stop();
+    return findings_.superseded(later);
+  }
+  for (const Target& target : targets) {
+    const auto found = std::find_if(seen.nodes.begin(), seen.nodes.end(),
+                                    [&](const ScannedPeer& each) { return each.address == target.address; });
+    const auto unproved = seen.unproved.find(target.address);
+    unproved_.erase(target.address);
+    if (found != seen.nodes.end())
+      judgeOne(target, *found);
+    else if (unproved != seen.unproved.end())
+      judgeUnproved(target, unproved->second);
+    else
+      forget(target.address);
+    if (stopped_) return;
+  }
+  tellMet();
+}
+
+void PeerScanner::judgeOne(const Target& target, const ScannedPeer& seen) {
+  if (seen.peer.member == self_.member) return judgeTwin(target, seen);
+  if (!seen.cluster || sameCluster(seen.cluster, self_.cluster)) {
+    forget(target.address);
+    return follow(seen);
+  }
+  const std::string other = "another cluster, " + clusterOf(seen);
+  const auto caller = callers_.find(target.address);
+  if (!target.expected.empty())
+    meet(target.address, target.address + ", the address of " + target.expected + ", belongs to " + other +
+                             ": remove " + target.expected + " here, or let it join again there");
+  else if (caller == callers_.end())
+    meet(target.address, "the seed " + target.address + " belongs to " + other);
+  else
+    judgeCaller(caller->second.expected, seen);
+}
+
+// It may lack the secret, or have another one, until somebody has changed its configuration, too.
+void PeerScanner::judgeUnproved(const Target& target, const std::string& reason) {
+  unproved_[target.address] = target.expected;
+  const std::string who = target.expected.empty() ? "the node" : target.expected;
+  meet(target.address, who + " at " + target.address + " is not trusted: " + reason);
+}
+
+// The same data folder, twice.
+void PeerScanner::judgeTwin(const Target& target, const ScannedPeer& seen) {
+  if (seen.boot == self_.boot) return;  // itself by another name
+  if (target.expected != coordinator_.current().nodeIdOf(self_.member)) {
+    const auto caller = callers_.find(target.address);
+    if (caller != callers_.end())
+      caller->second.until = MonotonicTime::max();  // it has called once, and will not again
+    return meet(target.address, "a copy of this node's data folder runs at " + target.address + ": stop it");
+  }
+  if (!seen.takesPart) return;  // its last moments, before this one takes over
+  stop();
+  findings_.isCopyOf(target.address);
+}
+
+// A node of another cluster looks for one of its own, or for a seed, here.
+void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller) {
+  const ClusterState& state = coordinator_.current();
+  const std::string there = clusterOf(caller) + " at " + caller.address;
+  if (expected != state.nodeIdOf(self_.member))
+    return meet(caller.address, "a node of another cluster, " + there + ", looks for members here");
+  if (state.nodes.size() > 1 || !caller.hasLeader)
+    return meet(caller.address, "another cluster, " + there + ", has a node " + expected +
+                                    " at this address: remove it there");
+  // It lost its data, found no seeds in its configuration and began a cluster of its own.
+  meet(caller.address,
+       "this node founded a cluster of its own, while the one that has it as " + expected + ", " + there +
+           ", lives: stop it, name that address in cluster.seeds, empty the data folder and start it again",
+       true);
+}
+
+// Of a member that comes back elsewhere the configuration learns when there is a leader; there may be none without it.
+void PeerScanner::follow(const ScannedPeer& moved) {
+  const MemberId member = moved.peer.member;
+  if (moved.peer.endpoint.empty() || !moved.takesPart || transport_.isUp(member)) return;
+  const auto membership = coordinator_.membership();
+  const auto known = std::find_if(membership->members.begin(), membership->members.end(),
+                                  [member](const Member& each) { return each.peer.member == member; });
+  if (known == membership->members.end()) return;
+  if (known->peer == moved.peer) return transport_.removeCandidate(member);
+  const NodeRecord* record = coordinator_.current().findNode(member);
+  NodeSpec spec;
+  spec.member = member;
+  spec.boot = moved.boot;
+  spec.transportAddress = moved.peer.endpoint;
+  if (record != nullptr && isOlderCopy(record->spec, spec, moved.previousBoot))
+    return meet(moved.address, "the data folder of " + moved.node + " at " + moved.address +
+                                   " is an older copy: it has run elsewhere since; empty it");
+  log_.info("member_moved", {{"member", member}, {"endpoint", moved.peer.endpoint}});
+  transport_.addCandidate(moved.peer);
+}
+
+void PeerScanner::meet(const std::string& address, std::string text, bool isProblem) {
+  Stranger& stranger = strangers_[address];
+  stranger.isProblem = isProblem;
+  if (stranger.text == text) return;
+  stranger.text = std::move(text);
+  log_.write(isProblem ? LogLevel::Error : LogLevel::Warn, "stranger",
+             std::vector<LogField>{{"address", address}, {"what", stranger.text}});
+}
+
+void PeerScanner::forget(const std::string& address) {
+  strangers_.erase(address);
+  callers_.erase(address);
+}
+
+void PeerScanner::tellMet() {
+  std::string problem;
+  std::vector<std::string> warnings;
+  for (const auto& [address, stranger] : strangers_) {
+    if (stranger.isProblem)
+      problem = stranger.text;
+    else
+      warnings.push_back(stranger.text);
+  }
+  if (problem == toldProblem_ && warnings == toldWarnings_) return;
+  toldProblem_ = problem;
+  toldWarnings_ = warnings;
+  findings_.met(std::move(problem), std::move(warnings));
+}
+
+}  // namespace clusterkit

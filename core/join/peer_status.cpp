@@ -1,0 +1,72 @@
+#include "join/peer_status.hpp"
+
+#include <sstream>
+
+#include "base/cluster_generation.hpp"
+#include "base/text.hpp"
+#include "http/client/http_client.hpp"
+#include "http/common/json_body.hpp"
+
+namespace clusterkit {
+namespace {
+
+std::uint64_t hexIn(const http::JsonBody& body, std::string_view name) {
+  return parseHex64(body.text(name).value_or("")).value_or(0);
+}
+
+}  // namespace
+
+std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_view status) {
+  try {
+    const http::JsonBody body(status);
+    const auto node = body.object("node");
+    const auto cluster = body.object("cluster");
+    if (!node || !cluster) return std::nullopt;
+    ScannedPeer seen;
+    seen.address = address;
+    seen.node = node->text("id").value_or("");
+    seen.peer.member = MemberId(hexIn(*node, "member"));
+    seen.cluster = ClusterId(hexIn(*cluster, "id"));
+    seen.clusterName = cluster->text("name").value_or("");
+    const std::string role = body.text("role").value_or("");
+    seen.takesPart = role != "not_started" && role != "removed";
+    seen.hasLeader = body.isObject("leader");
+    if (const auto peer = body.object("peer")) {
+      seen.peer.endpoint = peer->text("transport_address").value_or("");
+      seen.peer.publicKey = bytesOfHex(peer->text("transport_key").value_or("")).value_or("");
+      seen.boot = hexIn(*peer, "boot");
+      seen.previousBoot = hexIn(*peer, "previous_boot");
+    }
+    if (const auto forming = body.object("forming")) seen.founder = forming->text("founder").value_or("");
+    return seen;
+  } catch (const http::RequestError&) {
+    return std::nullopt;
+  }
+}
+
+std::string toText(const Asker& asker) {
+  return asker.address + ' ' + hex64(asker.member.value) + ' ' + hex64(asker.boot) + ' ' +
+         hex64(asker.cluster.value) + ' ' + asker.expected;
+}
+
+std::optional<Asker> askerIn(const std::string& text) {
+  std::istringstream words(text);
+  std::string member, boot, cluster;
+  Asker asker;
+  words >> asker.address >> member >> boot >> cluster >> asker.expected;
+  const auto memberId = parseHex64(member), bootNumber = parseHex64(boot), clusterId = parseHex64(cluster);
+  if (!http::isAddress(asker.address) || !memberId || !bootNumber || !clusterId) return std::nullopt;
+  asker.member = MemberId(*memberId);
+  asker.boot = *bootNumber;
+  asker.cluster = ClusterId(*clusterId);
+  return asker;
+}
+
+ClusterId successorOf(ClusterId own, std::span<const ScannedPeer> seen) {
+  ClusterId latest;
+  for (const ScannedPeer& each : seen)
+    if (supersedes(each.cluster, latest ? latest : own)) latest = each.cluster;
+  return latest;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,176 @@
+#include "services/agent/check_reporter.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kGather = 10ms;  // several services that change together are looked at together
+constexpr Duration kRetry = 500ms;
+constexpr Duration kChangeLimit = 10s;  // of a change of the cluster
+constexpr std::size_t kLoggedOutput = 200;
+constexpr std::size_t kMostAtOnce = 200;  // with 4 KiB each
+
+std::string problemIn(const http::Answer<Outcome>& answer) {
+  if (const auto* failure = std::get_if<http::Failure>(&answer)) return failure->message;
+  return std::get<Outcome>(answer).message;
+}
+
+}  // namespace
+
+CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, http::ClusterApi& api, Log& log,
+                             Self self, ConfiguredServices configured)
+    : loop_(loop),
+      coordinator_(coordinator),
+      api_(api),
+      log_(log),
+      self_(std::move(self)),
+      configured_(std::move(configured)),
+      runner_(loop, configured_.rules, [this] { act(); }) {}
+
+void CheckReporter::configure(ConfiguredServices configured) {
+  configured_ = std::move(configured);
+  runner_.limit(configured_.rules);
+  registered_ = false;
+  changed();
+}
+
+void CheckReporter::changed() {
+  if (std::exchange(behind_, true)) return;
+  loop_.timerAfter(kGather, [this, alive = lifetime_.watch()] {
+    if (!alive.expired() && behind_) follow();
+  });
+}
+
+void CheckReporter::follow() {
+  behind_ = false;
+  const auto state = coordinator_.state();
+  Services now;
+  const std::string prefix = keyOnNode(self_.node, "");
+  for (auto at = state->services.from(prefix); at && at->key.starts_with(prefix); ++at)
+    now.emplace_hint(now.end(), at->value->spec.id, at->value);
+  // A check may have moved to another service: first those that are gone.
+  for (const auto& [id, before] : services_) {
+    const auto after = now.find(id);
+    if (after != now.end() && after->second == before) continue;
+    for (const ServiceCheck& check : before->checks)
+      if (after == now.end() || !hasCheck(*after->second, check.spec.id)) runner_.remove(check.spec.id);
+  }
+  for (const auto& [id, service] : now) {
+    const auto before = services_.find(id);
+    if (before != services_.end() && before->second == service) continue;
+    for (const ServiceCheck& check : service->checks)
+      runner_.put({id, check.spec, check.status, service->configures(check), !check.output.empty()});
+  }
+  services_ = std::move(now);
+  registerConfigured(*state);
+}
+
+// Once this run of the node is known: then the services of its configuration are, and only their checks are missing.
+void CheckReporter::registerConfigured(const ClusterState& state) {
+  const NodeRecord* node = state.findNode(self_.node);
+  if (registered_ || state.level == 0 || node == nullptr || node->spec.boot != self_.boot) return;
+  registered_ = true;
+  for (const ServiceRecord& service : configured_.services) {
+    const auto present = services_.find(service.spec.id);
+    if (present != services_.end() && sameDefinition(*present->second, service)) continue;
+    propose(RegisterService{service}, loop_.now() + kChangeLimit,
+            [this, id = service.spec.id](const auto& answer) {
+              const auto* outcome = std::get_if<Outcome>(&answer);
+              if (outcome != nullptr && outcome->applied()) return;
+              log_.warn("service_not_registered", {{"service", id}, {"reason", problemIn(answer)}});
+              if (outcome != nullptr) return;  // it would be refused again
+              registered_ = false;
+              tryAgain();
+            });
+  }
+}
+
+void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime deadline,
+                           http::Callback<CheckStatus> done) {
+  if (behind_) follow();
+  if (!runner_.report(report.check, {report.status, checkOutput(report.output)}))
+    return done(http::Failure{http::FailureKind::NotFound, "node " + self_.node + " has no check " +
+                                                               report.check + " with a time to live"});
+  if (!runner_.schedule().isChanged(report.check)) return done(report.status);
+  waiting_.push_back({report.check, report.status, std::move(done)});
+  tell(deadline);
+}
+
+void CheckReporter::act() {
+  removeExpired();
+  if (!retry_) tell(loop_.now() + kChangeLimit);
+}
+
+void CheckReporter::tell(MonotonicTime deadline) {
+  if (!telling_.empty()) return;
+  for (CheckSchedule::Change& change : runner_.schedule().changes(kMostAtOnce))
+    telling_.push_back({change.check, change.result.status, std::move(change.result.output)});
+  if (telling_.empty()) return;
+  propose(SetCheckStatuses{self_.node, telling_}, deadline, [this](const auto& answer) { told(answer); });
+}
+
+void CheckReporter::told(const http::Answer<Outcome>& answer) {
+  const auto changes = std::exchange(telling_, {});
+  const auto* outcome = std::get_if<Outcome>(&answer);
+  const bool known = outcome != nullptr && outcome->applied();
+  if (known) follow();
+  for (Waiting& one : std::exchange(waiting_, {})) {
+    if (!known)
+      one.done(outcome != nullptr ? http::Failure{http::FailureKind::Refused, outcome->message}
+                                  : std::get<http::Failure>(answer));
+    else if (runner_.schedule().isChanged(one.check))
+      waiting_.push_back(std::move(one));
+    else
+      one.done(one.status);
+  }
+  if (!known) {
+    log_.debug("checks_not_told", {{"reason", problemIn(answer)}});
+    return tryAgain();
+  }
+  for (const SetCheckStatuses::Change& change : changes)
+    log_.info("check_changed", {{"check", change.check},
+                                {"status", toString(change.status)},
+                                {"output", std::string_view(change.output).substr(0, kLoggedOutput)}});
+  tell(loop_.now() + kChangeLimit);
+}
+
+void CheckReporter::removeExpired() {
+  for (const std::string& service : runner_.schedule().expired(loop_.now())) {
+    if (service.empty()) continue;  // a check of the node itself, which stays
+    propose(DeregisterService{self_.node, service}, loop_.now() + kChangeLimit,
+            [this, service](const auto& answer) {
+              const auto* outcome = std::get_if<Outcome>(&answer);
+              if (outcome != nullptr && outcome->applied())
+                log_.warn("service_removed",
+                          {{"service", service}, {"reason", "critical for longer than deregister_after"}});
+              else  // the schedule names the service again
+                log_.debug("checks_not_told", {{"reason", problemIn(answer)}});
+            });
+  }
+}
+
+void CheckReporter::propose(CommandBody command, MonotonicTime deadline, http::Callback<Outcome> done) {
+  api_.propose(
+      std::move(command), {deadline, std::nullopt},
+      [&loop = loop_, alive = lifetime_.watch(), done = std::move(done)](http::Answer<Outcome> answer) {
+        loop.post([alive, done, answer = std::move(answer)]() mutable {
+          if (!alive.expired()) done(std::move(answer));
+        });
+      });
+}
+
+void CheckReporter::tryAgain() {
+  if (retry_) return;
+  retry_ = loop_.timerAfter(kRetry, [this, alive = lifetime_.watch()] {
+    if (alive.expired()) return;
+    retry_ = {};
+    follow();
+    tell(loop_.now() + kChangeLimit);
+  });
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,114 @@
+#include "services/agent/service_agent.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+
+ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, http::ClusterApi& api, Log& log,
+                           Self self, ConfiguredServices configured)
+    : loop_(loop),
+      coordinator_(coordinator),
+      api_(api),
+      log_(log),
+      self_(std::move(self)),
+      configured_(std::make_unique<const ConfiguredServices>(std::move(configured))) {
+  coordinator_.addObserver(*this);
+}
+
+ServiceAgent::~ServiceAgent() { stop(); }
+
+void ServiceAgent::stop() {
+  if (!thread_) return;
+  thread_->call([this] { checks_.reset(); });
+  thread_.reset();
+}
+
+void ServiceAgent::configure(ConfiguredServices configured) {
+  configured_.publish(std::make_unique<const ConfiguredServices>(configured));
+  if (!thread_) return follow(coordinator_.current());
+  thread_->loop().post([this, configured = std::move(configured)]() mutable {
+    if (checks_) checks_->configure(std::move(configured));
+  });
+}
+
+std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
+  const auto configured = configured_.read();
+  CheckRules rules = configured->rules;
+  // Another node says in the status of a check what it does not allow.
+  if (service.node != self_.node) rules.scripts = rules.registeredScripts = true;
+  for (const ServiceCheck& check : service.checks)
+    if (std::string refusal = clusterkit::refusalOf(check.spec, service.configures(check), rules);
+        !refusal.empty())
+      return "check " + check.spec.id + ": " + refusal;
+  return {};
+}
+
+void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
+                               http::Callback<CheckStatus> done) {
+  done = [this, last = SetCheckStatuses::Change{report.check, report.status, checkOutput(report.output)},
+          done = std::move(done)](http::Answer<CheckStatus> answer) {
+    if (std::holds_alternative<CheckStatus>(answer)) {
+      const std::lock_guard guard(reportsMutex_);
+      reports_[last.check] = last;
+    }
+    done(std::move(answer));
+  };
+  loop_.post([this, alive = lifetime_.watch(), report = std::move(report), deadline,
+              done = std::move(done)]() mutable {
+    if (alive.expired()) return;
+    if (!thread_)
+      return done(
+          http::Failure{http::FailureKind::NotFound, "node " + self_.node + " has no check " + report.check});
+    thread_->loop().post([this, report = std::move(report), deadline, done = std::move(done)] {
+      if (checks_) checks_->report(report, deadline, done);
+    });
+  });
+}
+
+std::optional<SetCheckStatuses::Change> ServiceAgent::lastReport(const std::string& check) const {
+  const std::lock_guard guard(reportsMutex_);
+  const auto found = reports_.find(check);
+  return found == reports_.end() ? std::nullopt : std::optional(found->second);
+}
+
+void ServiceAgent::onState(const ClusterState& state, Events) {
+  const NodeRecord* node = state.findNode(self_.member);
+  const bool present = node != nullptr && node->spec.boot == self_.boot;
+  const bool began = present && !std::exchange(present_, present);
+  const LogIndex now = state.serviceIndex.checkedAt;
+  if (std::exchange(seen_, now) != now || began) follow(state);
+}
+
+void ServiceAgent::follow(const ClusterState& state) {
+  {
+    const std::lock_guard guard(reportsMutex_);
+    std::erase_if(reports_, [&](const auto& report) { return !findCheck(state, self_.node, report.first); });
+  }
+  if (!thread_ && !hasChecks(state)) return;
+  if (!thread_) begin();
+  thread_->loop().post([this] {
+    if (checks_) checks_->changed();
+  });
+}
+
+bool ServiceAgent::hasChecks(const ClusterState& state) const {
+  const auto checked = [](const ServiceRecord& service) { return !service.checks.empty(); };
+  const auto configured = configured_.read();
+  if (std::any_of(configured->services.begin(), configured->services.end(), checked)) return true;
+  const std::string prefix = keyOnNode(self_.node, "");
+  for (auto at = state.services.from(prefix); at && at->key.starts_with(prefix); ++at)
+    if (checked(*at->value)) return true;
+  return false;
+}
+
+void ServiceAgent::begin() {
+  thread_ = std::make_unique<RunningLoop>(ThreadLoopOptions{.name = "ck-checks"});
+  // Within a turn of the node's loop nobody may wait for another one.
+  thread_->loop().post([this, &loop = thread_->loop(), configured = *configured_.read()] {
+    checks_ = std::make_unique<CheckReporter>(loop, coordinator_, api_, log_,
+                                              CheckReporter::Self{self_.node, self_.boot}, configured);
+  });
+}
+
+}  // namespace clusterkit
