@@ -1,4 +1,4 @@
-# The warnings of every target of ours; link `clusterkit_warnings` privately. They are errors in our own presets only: whoever builds
+# The warnings of every target of ours; link `clusterkit_warnings` privately. They are errors in the presets for developers only: whoever builds
 # a package may have a compiler that we do not know. In another project, with its flags, there are none.
 add_library(clusterkit_warnings INTERFACE)
 if(NOT PROJECT_IS_TOP_LEVEL)
