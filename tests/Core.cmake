@@ -41,7 +41,7 @@ clusterkit_test(consul_test LABEL unit FOLDERS consul LINK clusterkit_consul clu
 
 clusterkit_test(config_test LABEL unit FOLDERS config datadir LINK clusterkit_node)
 target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config")
-clusterkit_test(node_test LABEL unit FOLDERS join node library daemon
+clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends library daemon
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test consensus-raft store-memory store-sqlite transport-inproc transport-zmq)

@@ -1,6 +1,7 @@
 #include "api/api.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "api/data/routes.hpp"
 #include "http/server/origin_check.hpp"
 
 namespace clusterkit::http {
@@ -13,50 +14,34 @@ bool takesContent(const Route& route) { return route.bodyLimit > 0 || route.meth
 
 }  // namespace
 
-Api::Api(ClusterApi& cluster, std::vector<std::string> allowedHosts, IpFormat ipFormat,
+Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpFormat ipFormat,
          std::shared_ptr<AccessControl> access)
-    : cluster_(cluster),
+    : cluster_(backends.cluster),
       allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
-      gate_(cluster, access),
-      topology_(cluster, ipFormat),
-      health_(cluster, topology_),
-      clusterHandler_(cluster, topology_),
-      consensus_(cluster),
-      metrics_(cluster, access->limits),
-      join_(cluster),
-      kv_(cluster),
-      lookup_(cluster, topology_),
-      status_(cluster),
-      partitions_(cluster),
-      rebalance_(cluster),
-      rebalanceSettings_(cluster, rebalanceSettings()),
-      clusterSettings_(cluster, clusterSettings()),
-      nodes_(cluster),
-      stores_(cluster),
-      events_(cluster),
-      sessions_(cluster),
-      snapshot_(cluster),
-      upgrade_(cluster),
-      accessHandler_(cluster) {
-  health_.addTo(router_);
-  clusterHandler_.addTo(router_);
-  consensus_.addTo(router_);
-  metrics_.addTo(router_);
-  join_.addTo(router_);
-  kv_.addTo(router_);
-  lookup_.addTo(router_);
-  status_.addTo(router_);
-  partitions_.addTo(router_);
-  rebalance_.addTo(router_);
-  rebalanceSettings_.addTo(router_);
-  clusterSettings_.addTo(router_);
-  nodes_.addTo(router_);
-  stores_.addTo(router_);
-  events_.addTo(router_);
-  sessions_.addTo(router_);
-  snapshot_.addTo(router_);
-  upgrade_.addTo(router_);
-  accessHandler_.addTo(router_);
+      gate_(cluster_.reader, access),
+      topology_(cluster_.reader, ipFormat),
+      meters_{access->limits} {
+  addHealthRoutes(router_, backends, topology_);
+  addClusterRoutes(router_, backends, topology_);
+  addConsensusRoutes(router_, backends);
+  addMetricsRoutes(router_, backends, meters_);
+  addJoinRoutes(router_, backends);
+  addKvRoutes(router_, backends);
+  addLookupRoutes(router_, backends, topology_);
+  addStatusRoutes(router_, backends);
+  addPartitionsRoutes(router_, backends);
+  addRebalanceRoutes(router_, backends);
+  addSettingsRoutes(router_, backends);
+  addNodesRoutes(router_, backends);
+  addStoresRoutes(router_, backends);
+  addEventsRoutes(router_, backends);
+  addSessionsRoutes(router_, backends);
+  addSnapshotRoutes(router_, backends);
+  addUpgradeRoutes(router_, backends);
+  addAccessRoutes(router_, backends);
+  addSinksRoutes(router_, backends);
+  addReloadRoutes(router_, backends);
+  addServicesRoutes(router_, backends);
 }
 
 void Api::allowHosts(std::vector<std::string> names) {
@@ -64,8 +49,8 @@ void Api::allowHosts(std::vector<std::string> names) {
 }
 
 void Api::attach(const HttpServer& server) {
-  metrics_.watch(server.stats());
-  cluster_.onEvents(server.signaller());
+  meters_.stats = &server.stats();
+  cluster_.reader.onEvents(server.signaller());
 }
 
 std::variant<BodyLimit, Response> Api::admit(const Request& head) {
@@ -103,6 +88,6 @@ void Api::measure(const Route& route, Responder& responder) {
   });
 }
 
-Position Api::position() const { return positionOf(*cluster_.state()); }
+Position Api::position() const { return positionOf(*cluster_.reader.state()); }
 
 }  // namespace clusterkit::http

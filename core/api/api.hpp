@@ -5,25 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "api/admin/access_handler.hpp"
-#include "api/admin/cluster_handler.hpp"
-#include "api/admin/consensus_handler.hpp"
-#include "api/admin/health_handler.hpp"
-#include "api/admin/join_handler.hpp"
-#include "api/admin/metrics_handler.hpp"
-#include "api/admin/nodes_handler.hpp"
-#include "api/admin/rebalance_handler.hpp"
-#include "api/admin/settings_handler.hpp"
-#include "api/admin/snapshot_handler.hpp"
-#include "api/admin/status_handler.hpp"
-#include "api/admin/stores_handler.hpp"
-#include "api/admin/upgrade_handler.hpp"
+#include "api/admin/routes.hpp"
 #include "api/common/access_gate.hpp"
-#include "api/data/events_handler.hpp"
-#include "api/data/kv_handler.hpp"
-#include "api/data/lookup_handler.hpp"
-#include "api/data/partitions_handler.hpp"
-#include "api/data/sessions_handler.hpp"
 #include "http/server/http_server.hpp"
 #include "http/server/request_handler.hpp"
 #include "join/peer_auth_filter.hpp"
@@ -33,10 +16,10 @@ namespace clusterkit::http {
 
 class Api : public RequestHandler {
  public:
-  // `cluster` outlives it, and it outlives every callback given to `cluster`: stop the server, then the node,
+  // The backends outlive it, and it outlives every callback given to them: stop the server, then the node,
   // then let go of this. `allowedHosts` against DNS rebinding: names that browsers may send as Host besides
   // IP addresses and localhost; empty: every name passes.
-  explicit Api(ClusterApi& cluster, std::vector<std::string> allowedHosts = {},
+  explicit Api(const Backends& backends, std::vector<std::string> allowedHosts = {},
                IpFormat ipFormat = IpFormat::Address,
                std::shared_ptr<AccessControl> access = std::make_shared<AccessControl>());
 
@@ -50,7 +33,7 @@ class Api : public RequestHandler {
   void guardBy(const PeerAuthFilter& gate) { memberGate_ = &gate; }
   // Before the server starts: the time of each answer goes to `metrics`, which outlives this.
   void measure(MetricsSink& metrics) { metricsSink_ = &metrics; }
-  Router& router() { return router_; }  // for further resources
+  const Router& router() const { return router_; }
 
   std::variant<BodyLimit, Response> admit(const Request& head) override;
   void handle(const Request& request, Responder& responder) override;
@@ -59,7 +42,7 @@ class Api : public RequestHandler {
  private:
   void measure(const Route& route, Responder& responder);
 
-  ClusterApi& cluster_;
+  const Cluster& cluster_;
   Published<std::vector<std::string>> allowedHosts_;
   const PeerAuthFilter* memberGate_ = nullptr;
   MetricsSink* metricsSink_ = nullptr;
@@ -67,24 +50,7 @@ class Api : public RequestHandler {
   Router router_;
   AccessGate gate_;
   TopologyCache topology_;
-  HealthHandler health_;
-  ClusterHandler clusterHandler_;
-  ConsensusHandler consensus_;
-  MetricsHandler metrics_;
-  JoinHandler join_;
-  KvHandler kv_;
-  LookupHandler lookup_;
-  StatusHandler status_;
-  PartitionsHandler partitions_;
-  RebalanceHandler rebalance_;
-  SettingsHandler rebalanceSettings_, clusterSettings_;
-  NodesHandler nodes_;
-  StoresHandler stores_;
-  EventsHandler events_;
-  SessionsHandler sessions_;
-  SnapshotHandler snapshot_;
-  UpgradeHandler upgrade_;
-  AccessHandler accessHandler_;
+  ServerMeters meters_;
 };
 
 }  // namespace clusterkit::http

@@ -45,7 +45,7 @@ bool possiblyDone(Status status);
 std::string textOf(const ck_error& error);  // as one line
 
 // What an asynchronous call ended with. value0, value1 and payload mean what the call's contract says.
-// Not called Outcome: that is what apply decided about a command (cluster/outcome.hpp).
+// Not called Outcome: that is what apply decided about a command (cluster/model/outcome.hpp).
 struct CallOutcome {
   Status status = Status::Ok;
   std::uint64_t value0 = 0;

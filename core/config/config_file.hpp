@@ -3,7 +3,7 @@
 //
 // INI: lines `[section]`, `[sink.audit]`, `key = value`, blank lines, and comments that start with ; or #. A
 //   value reaches to the end of its line, blanks around it removed; there are no continued lines. Whether quotes
-//   and a comment at its end belong to it depends on the key: `host/written_value.hpp`.
+//   and a comment at its end belong to it depends on the key: `options/written_value.hpp`.
 // XML: <clusterkit><node><id>n1</id></node><sink name="audit">...</sink></clusterkit>; no other attributes, no
 //   deeper elements, no DTD, no entities but the five of XML itself and character references.
 //

@@ -47,9 +47,9 @@ void AgentHandler::addTo(http::Router& router) {
 
 // Every value at the top is an object: clients decode a map of maps.
 void AgentHandler::self(http::Call& call) const {
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   http::requireCluster(*state);
-  const http::NodeView view = api_.node();
+  const facade::NodeView view = api_.local.node();
   const CatalogNode node = findCatalogNode(*state, view.id).value_or(CatalogNode{"", view.id, "", {}});
   constexpr std::uint64_t kShortestTtl = 10'000'000'000;
   JsonText json;
@@ -84,7 +84,7 @@ void AgentHandler::writeMember(JsonText& json, const CatalogNode& node, const st
 
 void AgentHandler::members(http::Call& call) const {
   const bool wide = Parameters(call.request.query).has("wan");
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   JsonText json;
   json.beginArray();
   for (const auto& node : state->nodes) {
@@ -95,8 +95,8 @@ void AgentHandler::members(http::Call& call) const {
 }
 
 void AgentHandler::listServices(http::Call& call) const {
-  const auto state = api_.state();
-  const std::string prefix = keyOnNode(api_.node().id, "");
+  const auto state = api_.reader.state();
+  const std::string prefix = keyOnNode(api_.local.node().id, "");
   JsonText json;
   json.beginObject();
   for (auto at = state->services.after(prefix); at && at->key.starts_with(prefix); ++at) {
@@ -107,8 +107,8 @@ void AgentHandler::listServices(http::Call& call) const {
 }
 
 void AgentHandler::showService(http::Call& call) const {
-  const auto state = api_.state();
-  const ServiceRecord* service = findService(*state, api_.node().id, call.path[0]);
+  const auto state = api_.reader.state();
+  const ServiceRecord* service = findService(*state, api_.local.node().id, call.path[0]);
   if (service == nullptr)
     throw http::RequestError(http::ErrorCode::notFound, "unknown service ID: " + call.path[0]);
   JsonText json;
@@ -117,8 +117,8 @@ void AgentHandler::showService(http::Call& call) const {
 }
 
 void AgentHandler::listChecks(http::Call& call) const {
-  const auto state = api_.state();
-  const std::string prefix = keyOnNode(api_.node().id, "");
+  const auto state = api_.reader.state();
+  const std::string prefix = keyOnNode(api_.local.node().id, "");
   JsonText json;
   json.beginObject();
   for (auto at = state->services.from(prefix); at && at->key.starts_with(prefix); ++at)
@@ -132,8 +132,8 @@ void AgentHandler::listChecks(http::Call& call) const {
 }
 
 void AgentHandler::healthByName(http::Call& call) const {
-  const auto state = api_.state();
-  const std::string node = api_.node().id;
+  const auto state = api_.reader.state();
+  const std::string node = api_.local.node().id;
   const auto instances = findInstances(*state, {call.path[0], {}, node});
   if (instances.empty())
     throw http::RequestError(http::ErrorCode::notFound, "ServiceName " + call.path[0] + " not found");
@@ -149,8 +149,8 @@ void AgentHandler::healthByName(http::Call& call) const {
 }
 
 void AgentHandler::healthById(http::Call& call) const {
-  const auto state = api_.state();
-  const std::string node = api_.node().id;
+  const auto state = api_.reader.state();
+  const std::string node = api_.local.node().id;
   const ServicePointer* service = state->services.find(keyOnNode(node, call.path[0]));
   if (service == nullptr || (*service)->ofNode())
     throw http::RequestError(http::ErrorCode::notFound, "ServiceId " + call.path[0] + " not found");

@@ -6,14 +6,14 @@
 #include "api/common/router.hpp"
 #include "consul/wire/catalog.hpp"
 #include "consul/wire/options.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 #include "facade/service_api.hpp"
 
 namespace clusterkit::consul {
 
 class AgentHandler {
  public:
-  AgentHandler(http::ClusterApi& api, http::ServiceApi& services, Options options)
+  AgentHandler(const facade::Cluster& api, facade::ServiceApi& services, Options options)
       : api_(api), services_(services), options_(std::move(options)) {}
   void addTo(http::Router& router);
 
@@ -27,8 +27,8 @@ class AgentHandler {
   void healthByName(http::Call& call) const;
   void healthById(http::Call& call) const;
 
-  http::ClusterApi& api_;
-  http::ServiceApi& services_;
+  const facade::Cluster& api_;
+  facade::ServiceApi& services_;
   const Options options_;
 };
 

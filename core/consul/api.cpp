@@ -1,7 +1,15 @@
 #include "consul/api.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "consul/agent_handler.hpp"
+#include "consul/catalog_handler.hpp"
+#include "consul/external_nodes.hpp"
 #include "consul/fixed_answers.hpp"
+#include "consul/kv_handler.hpp"
+#include "consul/registration_handler.hpp"
+#include "consul/session_handler.hpp"
+#include "consul/status_handler.hpp"
+#include "consul/transaction_handler.hpp"
 #include "consul/wire/credentials.hpp"
 #include "consul/wire/errors.hpp"
 #include "http/common/query.hpp"
@@ -17,28 +25,21 @@ http::Response noSuchMethod(http::Method method, const std::string& allow) {
 
 }  // namespace
 
-Api::Api(http::ClusterApi& cluster, http::ServiceApi& services, Options options,
+Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options options,
          std::shared_ptr<http::AccessControl> access, std::vector<std::string> allowedHosts)
     : datacenter_(options.datacenter),
       cluster_(cluster),
       allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
-      gate_(cluster, std::move(access)),
-      agent_(cluster, services, options),
-      catalog_(cluster, options.datacenter),
-      externalNodes_(cluster, options.datacenter),
-      kv_(cluster),
-      registrations_(cluster, services),
-      sessions_(cluster),
-      status_(cluster),
-      transactions_(cluster) {
-  registrations_.addTo(router_);  // first: the agent's service/{id...} matches its paths, too
-  agent_.addTo(router_);
-  catalog_.addTo(router_);
-  externalNodes_.addTo(router_);
-  kv_.addTo(router_);
-  sessions_.addTo(router_);
-  status_.addTo(router_);
-  transactions_.addTo(router_);
+      gate_(cluster.reader, std::move(access)) {
+  router_.mount<RegistrationHandler>(cluster,
+                                     services);  // first: the agent's service/{id...} matches its paths, too
+  router_.mount<AgentHandler>(cluster, services, options);
+  router_.mount<CatalogHandler>(cluster, datacenter_);
+  router_.mount<ExternalNodes>(cluster, datacenter_);
+  router_.mount<KvHandler>(cluster);
+  router_.mount<SessionHandler>(cluster);
+  router_.mount<StatusHandler>(cluster);
+  router_.mount<TransactionHandler>(cluster);
   addFixedAnswers(router_, cluster, datacenter_);
 }
 
@@ -59,7 +60,7 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
   // Not 404, which clients take for "nothing there".
   if (route == nullptr)
     throw http::RequestError(http::ErrorCode::notImplemented, "ClusterKit does not serve " + head.path);
-  gate_.check(**route, withToken(head, cluster_.state()->accessClosed));
+  gate_.check(**route, withToken(head, cluster_.reader.state()->accessClosed));
   return http::BodyLimit{(*route)->bodyLimit};
 }
 
@@ -71,12 +72,12 @@ void Api::handle(const http::Request& request, http::Responder& responder) {
   if (const auto other = http::parameterIn(request.query, "dc")) requireDatacenter(*other, datacenter_);
   const std::vector<std::string> path = http::Router::parameters(route, request.path);
   const std::string by =
-      http::AccessGate::callerOf(route, withToken(request, cluster_.state()->accessClosed));
+      http::AccessGate::callerOf(route, withToken(request, cluster_.reader.state()->accessClosed));
   http::Call call{request, path, responder, by, route.need.ruleFor(request, path)};
   route.endpoint(call);
 }
 
-http::Position Api::position() const { return http::positionOf(*cluster_.state()); }
+http::Position Api::position() const { return http::positionOf(*cluster_.reader.state()); }
 
 http::ErrorWriter Api::errors() const { return errorResponse; }
 

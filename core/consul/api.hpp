@@ -6,14 +6,6 @@
 #include <vector>
 
 #include "api/common/access_gate.hpp"
-#include "consul/agent_handler.hpp"
-#include "consul/catalog_handler.hpp"
-#include "consul/external_nodes.hpp"
-#include "consul/kv_handler.hpp"
-#include "consul/registration_handler.hpp"
-#include "consul/session_handler.hpp"
-#include "consul/status_handler.hpp"
-#include "consul/transaction_handler.hpp"
 #include "consul/wire/options.hpp"
 #include "facade/service_api.hpp"
 #include "http/server/http_server.hpp"
@@ -24,14 +16,14 @@ namespace clusterkit::consul {
 class Api final : public http::RequestHandler {
  public:
   // What is given outlives it, and it outlives every callback given to `cluster`. `allowedHosts`: as of http::Api.
-  Api(http::ClusterApi& cluster, http::ServiceApi& services, Options options,
+  Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options options,
       std::shared_ptr<http::AccessControl> access, std::vector<std::string> allowedHosts = {});
 
   // [any, one thread at a time] Counts from the next request on.
   void allowHosts(std::vector<std::string> names);
   const http::Router& router() const { return router_; }
   // Before the server starts: changes of the cluster wake those who wait there.
-  void attach(const http::HttpServer& server) { cluster_.onChanges(server.signaller()); }
+  void attach(const http::HttpServer& server) { cluster_.reader.onChanges(server.signaller()); }
 
   std::variant<http::BodyLimit, http::Response> admit(const http::Request& head) override;
   void handle(const http::Request& request, http::Responder& responder) override;
@@ -40,18 +32,10 @@ class Api final : public http::RequestHandler {
 
  private:
   const std::string datacenter_;
-  http::ClusterApi& cluster_;
+  const facade::Cluster& cluster_;
   Published<std::vector<std::string>> allowedHosts_;
   http::Router router_;
   http::AccessGate gate_;
-  AgentHandler agent_;
-  CatalogHandler catalog_;
-  ExternalNodes externalNodes_;
-  KvHandler kv_;
-  RegistrationHandler registrations_;
-  SessionHandler sessions_;
-  StatusHandler status_;
-  TransactionHandler transactions_;
 };
 
 }  // namespace clusterkit::consul

@@ -15,9 +15,9 @@ NodeMeta nodeMetaIn(const Parameters& parameters) {
   return meta;
 }
 
-std::string nearIn(const Parameters& parameters, const http::ClusterApi& api) {
+std::string nearIn(const Parameters& parameters, const facade::Cluster& api) {
   const std::string node = parameters.text("near");
-  return node == "_agent" ? api.node().id : node;
+  return node == "_agent" ? api.local.node().id : node;
 }
 
 void writeServiceNames(JsonText& json, const ClusterState& state, const Wanted& wanted) {

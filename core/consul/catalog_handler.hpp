@@ -7,7 +7,7 @@
 #include "consul/reads.hpp"
 #include "consul/wire/catalog.hpp"
 #include "consul/wire/parameters.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
@@ -20,7 +20,7 @@ struct Wanted {
 
 class CatalogHandler {
  public:
-  CatalogHandler(http::ClusterApi& api, std::string datacenter)
+  CatalogHandler(const facade::Cluster& api, std::string datacenter)
       : api_(api), datacenter_(std::move(datacenter)) {}
   void addTo(http::Router& router);
 
@@ -34,7 +34,7 @@ class CatalogHandler {
   void writeHealth(JsonText& json, const ClusterState& state, const ServiceView& instance) const;
   void writeNodeWithServices(JsonText& json, const ClusterState& state, const std::string& name) const;
 
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
   const std::string datacenter_;
 };
 

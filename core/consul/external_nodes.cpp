@@ -81,7 +81,7 @@ void ExternalNodes::addTo(http::Router& router) {
 void ExternalNodes::add(http::Call& call) const {
   const JsonBody body(call.request.body, JsonBody::Names::AnyCase);
   requireDatacenter(body.text("Datacenter").value_or(""), datacenter_);
-  propose(api_, call, commandIn(body, *api_.state()), [](const Outcome& outcome) {
+  propose(api_, call, commandIn(body, *api_.reader.state()), [](const Outcome& outcome) {
     requireApplied(outcome);
     return sayTrue();
   });
@@ -93,7 +93,7 @@ void ExternalNodes::remove(http::Call& call) const {
   const std::string node = body.text("Node").value_or(""), service = body.text("ServiceID").value_or("");
   const std::string check = body.text("CheckID").value_or("");
   if (node.empty()) http::refuseRequest("Must provide node");
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   const auto answer = [](const Outcome& outcome) {
     if (!outcome.applied() && outcome.code != OutcomeCode::NotFound) fail(outcome.message);
     return sayTrue();

@@ -4,13 +4,13 @@
 #include <string>
 
 #include "api/common/router.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
 class ExternalNodes {
  public:
-  ExternalNodes(http::ClusterApi& api, std::string datacenter)
+  ExternalNodes(const facade::Cluster& api, std::string datacenter)
       : api_(api), datacenter_(std::move(datacenter)) {}
   void addTo(http::Router& router);
 
@@ -18,7 +18,7 @@ class ExternalNodes {
   void add(http::Call& call) const;
   void remove(http::Call& call) const;
 
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
   const std::string datacenter_;
 };
 

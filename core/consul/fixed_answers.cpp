@@ -14,9 +14,9 @@ http::Response noAcl() {
   return response;
 }
 
-http::Response raftServers(const http::ClusterApi& api) {
-  const auto state = api.state();
-  const auto membership = api.membership();
+http::Response raftServers(const facade::Cluster& api) {
+  const auto state = api.reader.state();
+  const auto membership = api.reader.membership();
   JsonText json;
   json.beginObject().key("Servers").beginArray();
   for (const Member& member : membership->members) {
@@ -38,7 +38,7 @@ std::string coordinates(const std::string& datacenter) {
 
 }  // namespace
 
-void addFixedAnswers(http::Router& router, http::ClusterApi& api, const std::string& datacenter) {
+void addFixedAnswers(http::Router& router, const facade::Cluster& api, const std::string& datacenter) {
   using http::Method;
   const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Nodes);
   // Some look at it to see whether somebody is there.

@@ -4,10 +4,10 @@
 #include <string>
 
 #include "api/common/router.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
-void addFixedAnswers(http::Router& router, http::ClusterApi& api, const std::string& datacenter);
+void addFixedAnswers(http::Router& router, const facade::Cluster& api, const std::string& datacenter);
 
 }  // namespace clusterkit::consul

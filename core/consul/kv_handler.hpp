@@ -2,13 +2,13 @@
 #pragma once
 
 #include "api/common/router.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
 class KvHandler {
  public:
-  explicit KvHandler(http::ClusterApi& api) : api_(api) {}
+  explicit KvHandler(const facade::Cluster& api) : api_(api) {}
   void addTo(http::Router& router);
 
  private:
@@ -16,7 +16,7 @@ class KvHandler {
   void put(http::Call& call) const;
   void remove(http::Call& call) const;
 
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
 };
 
 }  // namespace clusterkit::consul

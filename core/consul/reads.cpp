@@ -10,19 +10,19 @@
 namespace clusterkit::consul {
 namespace {
 
-std::string contactAge(const http::NodeView& node) {
+std::string contactAge(const facade::NodeView& node) {
   const auto age = node.age();
-  return node.role == http::ConsensusRole::Leader || !age ? "0" : std::to_string(age->count());
+  return node.role == facade::ConsensusRole::Leader || !age ? "0" : std::to_string(age->count());
 }
 
 class BlockingQuery final : public http::LongPoll {
  public:
-  BlockingQuery(http::ClusterApi& api, LogIndex behind, Subject subject,
+  BlockingQuery(const facade::Cluster& api, LogIndex behind, Subject subject,
                 std::optional<http::StreamAuthorization> permit)
       : api_(api), behind_(behind), subject_(std::move(subject)), permit_(std::move(permit)) {}
 
   std::optional<http::Response> look() override {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     if (permit_ && !permit_->holds(*state))
       throw http::RequestError(http::ErrorCode::forbidden,
                                "Permission denied: the token has ended, or access was closed");
@@ -34,7 +34,7 @@ class BlockingQuery final : public http::LongPoll {
   }
 
   http::Response giveUp() override {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     return answerFrom(*state, subject_.index(*state));
   }
 
@@ -42,13 +42,13 @@ class BlockingQuery final : public http::LongPoll {
   http::Response answerFrom(const ClusterState& state, LogIndex index) const {
     http::Response response = subject_.answer(state);
     response.with("X-Consul-Index", std::to_string(std::max<std::uint64_t>(1, index.value)))
-        .with("X-Consul-KnownLeader", api_.membership()->leader ? "true" : "false")
-        .with("X-Consul-LastContact", contactAge(api_.node()));
+        .with("X-Consul-KnownLeader", api_.reader.membership()->leader ? "true" : "false")
+        .with("X-Consul-LastContact", contactAge(api_.local.node()));
     response.position = http::positionOf(state);
     return response;
   }
 
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
   const LogIndex behind_;
   const Subject subject_;
   const std::optional<http::StreamAuthorization> permit_;  // none: everybody may read it
@@ -56,12 +56,12 @@ class BlockingQuery final : public http::LongPoll {
 
 }  // namespace
 
-void answerRead(http::ClusterApi& api, http::Call& call, const Parameters& parameters, Subject subject) {
+void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters, Subject subject) {
   const LogIndex behind = parameters.waitBehind();
   const MonotonicTime now = std::chrono::steady_clock::now();
   const Duration wait = parameters.wait();
   const MonotonicTime end = behind == LogIndex() ? now : now + wait;
-  const auto state = api.state();
+  const auto state = api.reader.state();
   std::optional<http::StreamAuthorization> permit;
   if (call.rule) permit.emplace(call.by, *state, *call.rule);
   auto query = std::make_unique<BlockingQuery>(api, behind, std::move(subject), std::move(permit));
@@ -70,10 +70,11 @@ void answerRead(http::ClusterApi& api, http::Call& call, const Parameters& param
     return call.responder.poll(end, std::move(query));
   }
   auto kept = std::make_shared<std::unique_ptr<BlockingQuery>>(std::move(query));
-  api.readBarrier(answerDeadline(), http::withAnswer<LogIndex>(
-                                        call.responder, [kept, end](http::Responder& responder, LogIndex) {
-                                          responder.poll(end, std::move(*kept));
-                                        }));
+  api.proposer.readBarrier(
+      answerDeadline(),
+      http::withAnswer<LogIndex>(call.responder, [kept, end](http::Responder& responder, LogIndex) {
+        responder.poll(end, std::move(*kept));
+      }));
 }
 
 }  // namespace clusterkit::consul

@@ -6,7 +6,7 @@
 
 #include "api/common/router.hpp"
 #include "consul/wire/parameters.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
@@ -17,7 +17,7 @@ struct Subject {
   std::function<http::Response(const ClusterState&)> answer;
 };
 
-void answerRead(http::ClusterApi& api, http::Call& call, const Parameters& parameters, Subject subject);
+void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters, Subject subject);
 
 // For what is no part of the replicated state.
 inline LogIndex lastChange(const ClusterState& state) { return state.appliedIndex; }

@@ -81,10 +81,10 @@ void RegistrationHandler::requireRunnable(const ServiceRecord& service) const {
 }
 
 void RegistrationHandler::registerService(http::Call& call) const {
-  const ServiceRecord service = serviceIn(bodyOf(call), api_.node().id);
+  const ServiceRecord service = serviceIn(bodyOf(call), api_.local.node().id);
   requireRunnable(service);
   if (Parameters(call.request.query).flag("replace-existing-checks") &&
-      findService(*api_.state(), service.node, service.spec.id) != nullptr)
+      findService(*api_.reader.state(), service.node, service.spec.id) != nullptr)
     return edit(call.responder, optionsFor(call), service.spec.id,
                 [service](ServiceRecord& record) { record = service; });
   propose(api_, call, RegisterService{service}, doneOrError);
@@ -92,11 +92,11 @@ void RegistrationHandler::registerService(http::Call& call) const {
 
 void RegistrationHandler::deregisterService(http::Call& call) const {
   const std::string id = call.path[0];
-  const auto state = api_.state();
-  const ServiceRecord* present = findService(*state, api_.node().id, id);
+  const auto state = api_.reader.state();
+  const ServiceRecord* present = findService(*state, api_.local.node().id, id);
   if (present != nullptr && present->fixed)
     fail("service " + id + " is in the configuration of this node: change it there");
-  propose(api_, call, DeregisterService{api_.node().id, id}, [id](const Outcome& outcome) {
+  propose(api_, call, DeregisterService{api_.local.node().id, id}, [id](const Outcome& outcome) {
     if (outcome.code == OutcomeCode::NotFound) unknown("service", id);
     return doneOrError(outcome);
   });
@@ -108,7 +108,7 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
   if (name.empty()) http::refuseRequest("Missing check name");
   const ServiceCheck check = checkIn(body, name);
   const std::string service = body.text("ServiceID").value_or("");
-  if (!service.empty() && findService(*api_.state(), api_.node().id, service) == nullptr)
+  if (!service.empty() && findService(*api_.reader.state(), api_.local.node().id, service) == nullptr)
     fail("ServiceID \"" + service + "\" does not exist");
   edit(call.responder, optionsFor(call), service, [this, check](ServiceRecord& record) {
     requireChangeable(record, check.spec.id);
@@ -119,8 +119,8 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
 
 void RegistrationHandler::deregisterCheck(http::Call& call) const {
   const std::string id = call.path[0];
-  const auto state = api_.state();
-  const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(api_.node().id, id));
+  const auto state = api_.reader.state();
+  const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(api_.local.node().id, id));
   if (owner == nullptr) unknown("check", id);
   edit(call.responder, optionsFor(call), *owner, [id](ServiceRecord& record) {
     requireChangeable(record, id);
@@ -155,10 +155,10 @@ void RegistrationHandler::setMaintenance(http::Call& call, const std::string& se
        });
 }
 
-void RegistrationHandler::edit(http::Responder& responder, const http::WriteOptions& options,
+void RegistrationHandler::edit(http::Responder& responder, const facade::WriteOptions& options,
                                const std::string& service, const Edit& change) const {
-  const NodeId node = api_.node().id;
-  const auto state = api_.state();
+  const NodeId node = api_.local.node().id;
+  const auto state = api_.reader.state();
   const ServiceRecord* present = findService(*state, node, service);
   if (present == nullptr && !service.empty()) unknown("service", service);
   ServiceRecord record = present != nullptr ? *present : ServiceRecord{};
@@ -169,8 +169,8 @@ void RegistrationHandler::edit(http::Responder& responder, const http::WriteOpti
       return edit(kept, options, service, change);
     kept.respond(doneOrError(outcome));
   };
-  api_.propose(RegisterService{std::move(record), present != nullptr ? present->changedAt.value : 0}, options,
-               http::withAnswer<Outcome>(responder, finish));
+  api_.proposer.propose(RegisterService{std::move(record), present != nullptr ? present->changedAt.value : 0},
+                        options, http::withAnswer<Outcome>(responder, finish));
 }
 
 }  // namespace clusterkit::consul

@@ -5,14 +5,15 @@
 #include <string>
 
 #include "api/common/router.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 #include "facade/service_api.hpp"
 
 namespace clusterkit::consul {
 
 class RegistrationHandler {
  public:
-  RegistrationHandler(http::ClusterApi& api, http::ServiceApi& services) : api_(api), services_(services) {}
+  RegistrationHandler(const facade::Cluster& api, facade::ServiceApi& services)
+      : api_(api), services_(services) {}
   void addTo(http::Router& router);
 
  private:
@@ -27,11 +28,11 @@ class RegistrationHandler {
 
   // Changes the record as it is now, and again if another change came between. `service` empty: the node's own record.
   using Edit = std::function<void(ServiceRecord&)>;
-  void edit(http::Responder& responder, const http::WriteOptions& options, const std::string& service,
+  void edit(http::Responder& responder, const facade::WriteOptions& options, const std::string& service,
             const Edit& change) const;
 
-  http::ClusterApi& api_;
-  http::ServiceApi& services_;
+  const facade::Cluster& api_;
+  facade::ServiceApi& services_;
 };
 
 }  // namespace clusterkit::consul

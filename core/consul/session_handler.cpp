@@ -116,7 +116,7 @@ http::Response listSessions(const ClusterState& state, const std::string& node) 
   return http::jsonResponse(json.endArray().take());
 }
 
-http::Endpoint reading(http::ClusterApi& api,
+http::Endpoint reading(const facade::Cluster& api,
                        http::Response (*answer)(const ClusterState&, const std::string&)) {
   return [&api, answer](http::Call& call) {
     const std::string name = call.path.empty() ? "" : call.path.front();
@@ -145,19 +145,19 @@ void SessionHandler::addTo(http::Router& router) {
 
 void SessionHandler::create(http::Call& call) const {
   const JsonBody body(call.request.body, JsonBody::Names::AnyCase);
-  propose(api_, call, CreateSession{specIn(body, api_.node().id)}, [this](const Outcome& outcome) {
+  propose(api_, call, CreateSession{specIn(body, api_.local.node().id)}, [this](const Outcome& outcome) {
     requireApplied(outcome);
     JsonText json;
-    json.beginObject().field("ID", sessionId(api_.state()->facts->seed, outcome.index)).endObject();
+    json.beginObject().field("ID", sessionId(api_.reader.state()->facts->seed, outcome.index)).endObject();
     return http::jsonResponse(json.take());
   });
 }
 
 void SessionHandler::renew(http::Call& call) const {
-  api_.renewSession(call.path[0], answerDeadline(),
-                    http::answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
-                      return oneSession(*api_.state(), id);
-                    }));
+  facade::renewSession(api_, call.path[0], answerDeadline(),
+                       http::answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
+                         return oneSession(*api_.reader.state(), id);
+                       }));
 }
 
 void SessionHandler::destroy(http::Call& call) const {

@@ -4,13 +4,13 @@
 #include <string>
 
 #include "api/common/router.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
 class SessionHandler {
  public:
-  explicit SessionHandler(http::ClusterApi& api) : api_(api) {}
+  explicit SessionHandler(const facade::Cluster& api) : api_(api) {}
   void addTo(http::Router& router);
 
  private:
@@ -18,7 +18,7 @@ class SessionHandler {
   void renew(http::Call& call) const;
   void destroy(http::Call& call) const;
 
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
 };
 
 }  // namespace clusterkit::consul

@@ -12,17 +12,18 @@ const std::string& addressOf(const ClusterState& state, MemberId member) {
   return node == nullptr ? unknown : node->spec.httpAddress;
 }
 
-http::Response votersIn(const http::ClusterApi& api, const ClusterState& state) {
+http::Response votersIn(const facade::Cluster& api, const ClusterState& state) {
   JsonText json;
   json.beginArray();
-  for (const MemberId voter : api.membership()->all(MemberKind::Voter)) json.string(addressOf(state, voter));
+  for (const MemberId voter : api.reader.membership()->all(MemberKind::Voter))
+    json.string(addressOf(state, voter));
   return http::jsonResponse(json.endArray().take());
 }
 
 }  // namespace
 
-std::string leaderAddress(const http::ClusterApi& api, const ClusterState& state) {
-  return addressOf(state, api.membership()->leader);
+std::string leaderAddress(const facade::Cluster& api, const ClusterState& state) {
+  return addressOf(state, api.reader.membership()->leader);
 }
 
 // Asked of a node that has lost the others, too: so its own view answers.
@@ -31,9 +32,10 @@ void StatusHandler::addTo(http::Router& router) {
     router.add({http::Method::get, path, http::RequiredAccess::token(), 0,
                 [answer](http::Call& call) { call.responder.respond(answer()); }});
   };
-  add("/v1/status/leader",
-      [this] { return http::jsonResponse(JsonText().string(leaderAddress(api_, *api_.state())).take()); });
-  add("/v1/status/peers", [this] { return votersIn(api_, *api_.state()); });
+  add("/v1/status/leader", [this] {
+    return http::jsonResponse(JsonText().string(leaderAddress(api_, *api_.reader.state())).take());
+  });
+  add("/v1/status/peers", [this] { return votersIn(api_, *api_.reader.state()); });
 }
 
 }  // namespace clusterkit::consul

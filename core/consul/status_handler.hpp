@@ -3,20 +3,20 @@
 
 #include "api/common/router.hpp"
 #include "consul/wire/options.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
 class StatusHandler {
  public:
-  explicit StatusHandler(http::ClusterApi& api) : api_(api) {}
+  explicit StatusHandler(const facade::Cluster& api) : api_(api) {}
   void addTo(http::Router& router);
 
  private:
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
 };
 
 // "10.0.0.1:8080"; empty without a leader.
-std::string leaderAddress(const http::ClusterApi& api, const ClusterState& state);
+std::string leaderAddress(const facade::Cluster& api, const ClusterState& state);
 
 }  // namespace clusterkit::consul

@@ -27,7 +27,7 @@ void answerResults(http::Responder& responder, const std::shared_ptr<const Rehea
 
 struct TransactionHandler::Transaction {
   std::vector<Operation> operations;
-  http::WriteOptions options;  // one deadline for all attempts
+  facade::WriteOptions options;  // one deadline for all attempts
 };
 
 void TransactionHandler::addTo(http::Router& router) {
@@ -46,12 +46,12 @@ void TransactionHandler::begin(http::Responder& responder,
   const auto next = [this, transaction](http::Responder& kept, LogIndex) {
     kept.resume([this, transaction](http::Responder& resumed) { attempt(resumed, transaction); });
   };
-  api_.readBarrier(deadline, http::withAnswer<LogIndex>(responder, next));
+  api_.proposer.readBarrier(deadline, http::withAnswer<LogIndex>(responder, next));
 }
 
 void TransactionHandler::attempt(http::Responder& responder,
                                  const std::shared_ptr<const Transaction>& transaction) const {
-  auto tried = rehearse(transaction->operations, *api_.state());
+  auto tried = rehearse(transaction->operations, *api_.reader.state());
   if (const auto* failure = std::get_if<RolledBack>(&tried)) return answerRolledBack(responder, *failure);
   const auto rehearsal = std::make_shared<const Rehearsal>(std::get<Rehearsal>(std::move(tried)));
   if (!rehearsal->writes) return answerResults(responder, rehearsal, {});
@@ -64,9 +64,11 @@ void TransactionHandler::attempt(http::Responder& responder,
     answerRolledBack(kept, {rehearsal->operationOf.at(outcome.version), outcome.message});
   };
   if (rehearsal->locks)
-    api_.acquireLocks(rehearsal->command, transaction->options, http::withAnswer<Outcome>(responder, finish));
+    facade::acquireLocks(api_, rehearsal->command, transaction->options,
+                         http::withAnswer<Outcome>(responder, finish));
   else
-    api_.propose(rehearsal->command, transaction->options, http::withAnswer<Outcome>(responder, finish));
+    api_.proposer.propose(rehearsal->command, transaction->options,
+                          http::withAnswer<Outcome>(responder, finish));
 }
 
 }  // namespace clusterkit::consul

@@ -4,13 +4,13 @@
 #include <memory>
 
 #include "api/common/router.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
 class TransactionHandler {
  public:
-  explicit TransactionHandler(http::ClusterApi& api) : api_(api) {}
+  explicit TransactionHandler(const facade::Cluster& api) : api_(api) {}
   void addTo(http::Router& router);
 
  private:
@@ -18,7 +18,7 @@ class TransactionHandler {
   void begin(http::Responder& responder, const std::shared_ptr<const Transaction>& transaction) const;
   void attempt(http::Responder& responder, const std::shared_ptr<const Transaction>& transaction) const;
 
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
 };
 
 }  // namespace clusterkit::consul

@@ -4,20 +4,20 @@
 
 namespace clusterkit::consul {
 
-http::WriteOptions optionsFor(const http::Call& call) {
+facade::WriteOptions optionsFor(const http::Call& call) {
   return {answerDeadline(), std::nullopt, std::string(call.by)};
 }
 
-void propose(http::ClusterApi& api, http::Call& call, CommandBody command, Respond respond) {
-  http::WriteOptions options = optionsFor(call);
-  api.propose(std::move(command), std::move(options),
-              http::answerTo<Outcome>(call.responder, std::move(respond)));
+void propose(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond) {
+  facade::WriteOptions options = optionsFor(call);
+  api.proposer.propose(std::move(command), std::move(options),
+                       http::answerTo<Outcome>(call.responder, std::move(respond)));
 }
 
-void proposeLocks(http::ClusterApi& api, http::Call& call, CommandBody command, Respond respond) {
-  http::WriteOptions options = optionsFor(call);
-  api.acquireLocks(std::move(command), std::move(options),
-                   http::answerTo<Outcome>(call.responder, std::move(respond)));
+void proposeLocks(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond) {
+  facade::WriteOptions options = optionsFor(call);
+  facade::acquireLocks(api, std::move(command), std::move(options),
+                       http::answerTo<Outcome>(call.responder, std::move(respond)));
 }
 
 http::Response sayTrue() { return http::jsonResponse("true"); }

@@ -12,14 +12,14 @@ namespace clusterkit::consul {
 inline constexpr std::chrono::seconds kAnswerTime{3};
 
 inline MonotonicTime answerDeadline() { return std::chrono::steady_clock::now() + kAnswerTime; }
-http::WriteOptions optionsFor(const http::Call& call);
+facade::WriteOptions optionsFor(const http::Call& call);
 
 using Respond = std::function<http::Response(const Outcome&)>;
 
 // `respond` gets every outcome, refused ones too, and may throw RequestError.
-void propose(http::ClusterApi& api, http::Call& call, CommandBody command, Respond respond);
+void propose(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond);
 // For commands that take locks.
-void proposeLocks(http::ClusterApi& api, http::Call& call, CommandBody command, Respond respond);
+void proposeLocks(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond);
 
 // "true" for what was done, "false" when another change or another holder was faster. Everything else is an error.
 http::Response trueOrFalse(const Outcome& outcome);

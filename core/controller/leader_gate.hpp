@@ -1,4 +1,4 @@
-// Duties on the way to the leader (cluster/leader_forwarder.hpp), which knows them as bytes only. Everything [loop].
+// Duties on the way to the leader (cluster/replication/leader_forwarder.hpp), which knows them as bytes only. Everything [loop].
 #pragma once
 
 #include "cluster/replication/coordinator.hpp"

@@ -1,5 +1,5 @@
 // What only the leader can do, asked for by another node: travels inside LeaderRequest and LeaderAnswer
-// (cluster/peer_messages.hpp, proto/duty.proto).
+// (cluster/replication/peer_messages.hpp, proto/duty.proto).
 #pragma once
 
 #include "cluster/codec/record_tables.hpp"

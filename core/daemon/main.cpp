@@ -159,7 +159,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   node.start();
   signals.started(leaveTime(settings.node));
   manager.ready();
-  reportFrom(node.loop(), manager, [&node] { return readinessOf(node.api()); });
+  reportFrom(node.loop(), manager, [&node] { return readinessOf(node.cluster()); });
   for (int number = SIGHUP; number == SIGHUP;) {
     number = signals.next();
     if (number == SIGHUP) {

@@ -16,9 +16,9 @@
 #include "datadir/prepared_folder.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
+#include "node/frontends/server_tls.hpp"
 #include "node/launch.hpp"
 #include "node/running_node.hpp"
-#include "node/server_tls.hpp"
 #include "os/owned_descriptor.hpp"
 
 namespace clusterkit {

@@ -47,10 +47,11 @@ class ServiceReport {
 
 }  // namespace
 
-std::string readinessOf(const http::ClusterApi& api) {
-  const auto state = api.state();
-  const http::NodeView node = api.node();
-  const auto problem = http::whyNotReady(*state, http::livePrimariesOf(*state), *api.membership(), node);
+std::string readinessOf(const facade::Cluster& api) {
+  const auto state = api.reader.state();
+  const facade::NodeView node = api.local.node();
+  const auto problem =
+      facade::whyNotReady(*state, facade::livePrimariesOf(*state), *api.reader.membership(), node);
   std::string text = problem ? "not ready: " + *problem : "ready";
   for (const std::string& warning : node.warnings) text += "; " + warning;
   return text;

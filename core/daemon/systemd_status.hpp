@@ -5,13 +5,13 @@
 #include <string>
 
 #include "daemon/systemd_notify.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/cluster.hpp"
 #include "runtime/event_loop.hpp"
 
 namespace clusterkit {
 
 // "ready", or what the node waits for as /ready says it, and what it warns of.
-std::string readinessOf(const http::ClusterApi& api);
+std::string readinessOf(const facade::Cluster& api);
 
 // Until the loop ends, which `manager` and what `status` uses outlive. Told from the loop itself, so that one
 // which hangs falls silent and the manager's watchdog acts.

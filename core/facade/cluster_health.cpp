@@ -8,7 +8,7 @@
 #include "cluster/replication/cluster_clock.hpp"
 #include "facade/store_health.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit::facade {
 namespace {
 
 std::string notYetInCluster(const NodeView& node) {
@@ -163,4 +163,4 @@ void writeNoPartitions(JsonText& json, const NoPartitions& none) {
   json.endObject();
 }
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit::facade

@@ -6,9 +6,10 @@
 #include <vector>
 
 #include "base/json_text.hpp"
-#include "facade/cluster_api.hpp"
+#include "facade/local_node.hpp"
+#include "facade/state_reader.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit::facade {
 
 // As the original library's users know the states: "Leader", "Follower", "Candidate", "Shutdown",
 // "not_initialized"; and "Learner".
@@ -39,4 +40,4 @@ std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const Nod
                                             const NodeConditions& news);
 void writeNoPartitions(JsonText& json, const NoPartitions& none);  // "no_partitions"
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit::facade

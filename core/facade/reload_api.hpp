@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "facade/cluster_api.hpp"
+#include "facade/answer.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit::facade {
 
 struct ReloadView {
   struct Key {
@@ -33,4 +33,4 @@ class ReloadApi {
   virtual void reload(std::string by, Callback<ReloadView> done) = 0;
 };
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit::facade

@@ -5,9 +5,10 @@
 #include <optional>
 #include <string>
 
-#include "facade/cluster_api.hpp"
+#include "cluster/model/service_registry.hpp"
+#include "facade/answer.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit::facade {
 
 class ServiceApi {
  public:
@@ -23,4 +24,4 @@ class ServiceApi {
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;
 };
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit::facade

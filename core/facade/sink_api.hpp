@@ -5,9 +5,9 @@
 #include <variant>
 #include <vector>
 
-#include "facade/cluster_api.hpp"
+#include "facade/answer.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit::facade {
 
 struct SinkView {
   std::string name, plugin;
@@ -41,4 +41,4 @@ class SinkApi {
                            Callback<SinkView> done) = 0;
 };
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit::facade

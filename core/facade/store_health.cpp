@@ -5,7 +5,7 @@
 
 #include "base/text.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit::facade {
 namespace {
 
 using Nodes = std::set<std::string>;
@@ -74,4 +74,4 @@ std::vector<std::string> storeProblems(const ClusterState& state) {
   return problems;
 }
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit::facade

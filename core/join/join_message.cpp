@@ -87,7 +87,7 @@ void writeService(JsonText& json, const ServiceSpec& service) {
 
 }  // namespace
 
-std::string joinRequestBody(const JoinRequest& request) {
+std::string joinRequestBody(const facade::JoinRequest& request) {
   const NodeSpec& node = request.node;
   const JoinClaims& claims = request.claims;
   JsonText json;
@@ -110,10 +110,10 @@ std::string joinRequestBody(const JoinRequest& request) {
   return json.take();
 }
 
-JoinRequest parseJoinRequest(const JsonBody& body) {
+facade::JoinRequest parseJoinRequest(const JsonBody& body) {
   const auto node = body.object("node");
   if (!node) refuseRequest("field node is missing");
-  JoinRequest request;
+  facade::JoinRequest request;
   NodeSpec& spec = request.node;
   spec.id = node->requiredText("id");
   spec.httpAddress = node->requiredText("ip");

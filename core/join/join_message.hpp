@@ -6,14 +6,14 @@
 #include <string_view>
 #include <vector>
 
-#include "facade/cluster_api.hpp"
+#include "facade/leader_calls.hpp"
 #include "http/common/json_body.hpp"
 
 namespace clusterkit::http {
 
-std::string joinRequestBody(const JoinRequest& request);
+std::string joinRequestBody(const facade::JoinRequest& request);
 // Throws RequestError for what is missing or malformed; says nothing about what the cluster thinks of it.
-JoinRequest parseJoinRequest(const JsonBody& body);
+facade::JoinRequest parseJoinRequest(const JsonBody& body);
 
 // What the new node needs to take part: whom to expect messages from.
 struct JoinMember {
@@ -24,7 +24,7 @@ struct JoinMember {
   std::string transportKey;
 };
 struct JoinReply {
-  JoinAccepted accepted;
+  facade::JoinAccepted accepted;
   std::vector<JoinMember> members;
 };
 

@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "config/load_settings.hpp"
 #include "facade/cluster_health.hpp"
+#include "facade/leader_calls.hpp"
 #include "host/loader/plugin_refused.hpp"
 #include "library/answered.hpp"
 #include "library/node_parts.hpp"
@@ -183,7 +184,7 @@ ClusterSummary Node::cluster() const {
 
 NodeMetrics Node::metrics() const {
   parts_->requireRunning();
-  const http::NodeView view = parts_->node.api().node();
+  const facade::NodeView view = parts_->node.cluster().local.node();
   const auto state = parts_->node.coordinator().state();
   NodeMetrics out;
   out.nodeCount = state->nodes.size();
@@ -191,8 +192,8 @@ NodeMetrics Node::metrics() const {
   const http::HttpStats& stats = parts_->node.httpStats();
   out.requestCount = stats.requests;
   out.errorCount = stats.byClass[4] + stats.byClass[5];
-  out.isLeader = view.role == http::ConsensusRole::Leader;
-  out.raftState = http::raftStateName(view.role);
+  out.isLeader = view.role == facade::ConsensusRole::Leader;
+  out.raftState = facade::raftStateName(view.role);
   out.uptime = view.uptime;
   return out;
 }
@@ -204,20 +205,20 @@ NodeHealth Node::health() const {
     out.reasons.push_back(why);
     return out;
   }
-  const http::ClusterApi& api = parts_->node.api();
-  const auto state = api.state();
-  const auto membership = api.membership();
-  const http::NodeView view = api.node();
-  out.clusterHealth = toString(http::healthSeenBy(*state, *membership, view));
-  out.reasons = http::healthReasons(*state, *membership, view);
-  out.ready = !http::whyNotReady(*state, http::livePrimariesOf(*state), *membership, view);
+  const facade::Cluster& api = parts_->node.cluster();
+  const auto state = api.reader.state();
+  const auto membership = api.reader.membership();
+  const facade::NodeView view = api.local.node();
+  out.clusterHealth = toString(facade::healthSeenBy(*state, *membership, view));
+  out.reasons = facade::healthReasons(*state, *membership, view);
+  out.ready = !facade::whyNotReady(*state, facade::livePrimariesOf(*state), *membership, view);
   return out;
 }
 
 std::uint32_t Node::rebalance() {
   parts_->requireRunning();
   Answered<Outcome> answered;
-  parts_->node.api().startRebalance({parts_->deadline(), std::nullopt}, answered.callback());
+  facade::startRebalance(parts_->node.cluster(), {parts_->deadline(), std::nullopt}, answered.callback());
   const Outcome outcome = answered.wait();
   if (!outcome.applied()) throw NodeError(outcome.message, 0);
   const auto state = parts_->node.coordinator().state();

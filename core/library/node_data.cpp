@@ -23,7 +23,7 @@ DataChange changeOf(const Outcome& outcome) {
 Outcome Node::Parts::propose(CommandBody change) {
   requireRunning();
   Answered<Outcome> answered;
-  node.api().propose(std::move(change), {deadline(), std::nullopt}, answered.callback());
+  node.cluster().proposer.propose(std::move(change), {deadline(), std::nullopt}, answered.callback());
   return answered.wait();
 }
 
@@ -40,7 +40,7 @@ DataChange Node::setDataIf(const std::string& key, const std::string& bytes, std
 std::optional<DataValue> Node::getData(const std::string& key) const {
   parts_->requireRunning();
   Answered<LogIndex> answered;
-  parts_->node.api().readBarrier(parts_->deadline(), answered.callback());
+  parts_->node.cluster().proposer.readBarrier(parts_->deadline(), answered.callback());
   answered.wait();
   return valueIn(*parts_->node.coordinator().state(), key);
 }

@@ -32,7 +32,7 @@ class Relay final : public ClusterObserver {
   void answer(const NodeLink::Told& told, RunningNode& node, bool done, const std::string& reason) {
     const std::lock_guard lock(mutex_);
     if (!news_) return;
-    if (done) tell(*node.api().state());
+    if (done) tell(*node.cluster().reader.state());
     told(done, reason);
   }
 
@@ -61,7 +61,7 @@ class LinkInside final : public NodeLink {
     node_.addObserver(relay_);
   }
   std::optional<ClusterNode> nodeOf(MemberId member) const override {
-    const auto state = node_.api().state();
+    const auto state = node_.cluster().reader.state();
     const NodeRecord* record = state->findNode(member);
     return record != nullptr ? std::optional(publicNode(*record)) : std::nullopt;
   }
@@ -70,28 +70,29 @@ class LinkInside final : public NodeLink {
     std::optional<Idempotency> idempotency;
     if (std::string key = startKey_->of(report); !key.empty()) idempotency = {std::move(key), {}};
     const auto key = idempotency ? startKey_ : nullptr;
-    node_.api().propose(
+    node_.cluster().proposer.propose(
         std::visit([](auto& command) { return CommandBody(std::move(command)); }, report),
         {node_.loop().now() + kProposalLimit, std::move(idempotency)},
-        [relay = relay_, &node = node_, told = std::move(told), key](const http::Answer<Outcome>& answer) {
+        [relay = relay_, &node = node_, told = std::move(told), key](const facade::Answer<Outcome>& answer) {
           const auto* outcome = std::get_if<Outcome>(&answer);
           if (outcome != nullptr && key) key->decided();
           relay->answer(told, node, outcome != nullptr && outcome->applied(),
-                        outcome != nullptr ? outcome->message : std::get<http::Failure>(answer).message);
+                        outcome != nullptr ? outcome->message : std::get<facade::Failure>(answer).message);
         });
   }
   void refresh(Told told) override {
-    relay_->answer(told, node_, node_.api().state()->exists(), "this node is not yet part of a cluster");
+    relay_->answer(told, node_, node_.cluster().reader.state()->exists(),
+                   "this node is not yet part of a cluster");
   }
   void catchUp(Duration limit, Told told) override {
-    node_.api().readBarrier(
+    node_.cluster().proposer.readBarrier(
         node_.loop().now() + limit,
-        [relay = relay_, &node = node_, told = std::move(told)](const http::Answer<LogIndex>& answer) {
-          const auto* failure = std::get_if<http::Failure>(&answer);
+        [relay = relay_, &node = node_, told = std::move(told)](const facade::Answer<LogIndex>& answer) {
+          const auto* failure = std::get_if<facade::Failure>(&answer);
           relay->answer(told, node, failure == nullptr, failure != nullptr ? failure->message : "");
         });
   }
-  void heartbeat(std::uint64_t run) override { node_.api().storeHeartbeat(run); }
+  void heartbeat(std::uint64_t run) override { node_.cluster().local.storeHeartbeat(run); }
   Log& log() override { return node_.log(); }
 
  private:

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "facade/cluster_api.hpp"
+#include "facade/cluster.hpp"
 
 namespace clusterkit {
 

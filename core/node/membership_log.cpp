@@ -4,7 +4,8 @@
 
 namespace clusterkit {
 
-MembershipLog::MembershipLog(Coordinator& coordinator, const NodeApi& api, Log& log) : api_(api), log_(log) {
+MembershipLog::MembershipLog(Coordinator& coordinator, const StatusTracker& status, Log& log)
+    : status_(status), log_(log) {
   coordinator.addObserver(*this);
 }
 
@@ -21,7 +22,7 @@ void MembershipLog::tellOfStores(const PersistentMap<StoreRecord>& before, const
 
 void MembershipLog::onState(const ClusterState& state, Events events) {
   const bool rises = std::exchange(level_, state.level) < state.level;
-  present_ = present_ || api_.caughtUp();
+  present_ = present_ || status_.caughtUp();
   const PersistentMap<StoreRecord> storesBefore = std::exchange(stores_, state.stores);
   if (!present_) return;
   if (storesBefore.hash() != state.stores.hash()) tellOfStores(storesBefore, state);

@@ -2,14 +2,14 @@
 // operator searches it for. Not what a node reads of the past when it starts: that is in the events. [loop]
 #pragma once
 
-#include "node/node_api.hpp"
+#include "node/status_tracker.hpp"
 
 namespace clusterkit {
 
 class MembershipLog final : public ClusterObserver {
  public:
   // Registers itself; all outlive this object.
-  MembershipLog(Coordinator& coordinator, const NodeApi& api, Log& log);
+  MembershipLog(Coordinator& coordinator, const StatusTracker& status, Log& log);
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
@@ -18,7 +18,7 @@ class MembershipLog final : public ClusterObserver {
  private:
   void tellOfStores(const PersistentMap<StoreRecord>& before, const ClusterState& state);
 
-  const NodeApi& api_;
+  const StatusTracker& status_;
   Log& log_;
   bool present_ = false;  // the past has been read
   FeatureLevel level_ = 0;

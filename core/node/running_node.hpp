@@ -2,9 +2,7 @@
 // is used. The daemon's main and the library's Node are thin around it.
 #pragma once
 
-#include <atomic>
 #include <condition_variable>
-#include <deque>
 #include <functional>
 #include <future>
 #include <memory>
@@ -12,43 +10,15 @@
 #include <string>
 #include <thread>
 
-#include "api/admin/reload_handler.hpp"
-#include "api/admin/sinks_handler.hpp"
-#include "api/api.hpp"
-#include "api/data/services_handler.hpp"
 #include "base/node_failure.hpp"
-#include "cluster/codec/event_lines.hpp"
-#include "cluster/replication/coordinator.hpp"
 #include "clusterkit/hooks.hpp"
-#include "controller/announcer.hpp"
-#include "controller/leader_duties.hpp"
-#include "controller/leader_gate.hpp"
-#include "datadir/identity.hpp"
-#include "dns/server.hpp"
-#include "events/event_journal.hpp"
-#include "events/letter_files.hpp"
 #include "host/loader/plugin_library.hpp"
-#include "host/ports/plugin_stack.hpp"
-#include "http/server/http_server.hpp"
-#include "join/joiner.hpp"
-#include "join/membership_check.hpp"
-#include "join/peer_auth_filter.hpp"
-#include "join/peer_client.hpp"
-#include "join/peer_scanner.hpp"
-#include "join/refused_nodes.hpp"
-#include "node/access_memory.hpp"
-#include "node/consul_port.hpp"
+#include "join/peer_access.hpp"
+#include "node/cluster_entry.hpp"
 #include "node/departure.hpp"
-#include "node/membership_log.hpp"
-#include "node/node_api.hpp"
-#include "node/reload/reload.hpp"
-#include "node/reload/sink_control.hpp"
-#include "node/reload/sink_reload.hpp"
-#include "node/settings_check.hpp"
-#include "runtime/metrics_registry.hpp"
-#include "runtime/thread_loop.hpp"
-#include "runtime/workers.hpp"
-#include "services/agent/service_agent.hpp"
+#include "node/frontends/frontends.hpp"
+#include "node/local_member.hpp"
+#include "node/sinks.hpp"
 
 namespace clusterkit {
 
@@ -70,8 +40,7 @@ struct NodeExtras {
 
 class RunningNode {
  public:
-  // Something that the node cannot go on after; on the node loop, at most once, after start().
-  using Ended = std::function<void(int exitCode, const std::string& reason)>;
+  using Ended = NodeBase::Ended;
 
   // Creates the plugin instances; nothing runs yet. Throws ConfigError for what they find wrong with their
   // options, else PluginError. `log` outlives it.
@@ -92,59 +61,22 @@ class RunningNode {
   // Takes the configuration as it is now, and tells the log. `done` runs on the loop, also when it was refused. [any]
   void reload(std::function<void()> done);
 
-  EventLoop& loop() { return loop_; }
-  Log& log() { return log_; }
-  Coordinator& coordinator() { return coordinator_; }
-  NodeApi& api() { return *api_; }
-  EventJournal& journal() { return *journal_; }
-  const http::HttpStats& httpStats() const { return server_->stats(); }
-  const std::string& httpAddress() const { return httpAddress_; }
+  EventLoop& loop() { return base_.loop; }
+  Log& log() { return base_.log; }
+  Coordinator& coordinator() { return base_.coordinator; }
+  // After start():
+  const facade::Cluster& cluster() const { return member_->cluster(); }
+  const http::HttpStats& httpStats() const { return frontends_.httpStats(); }
   // From now on this one is told on the loop, too, first of the present state. [any]
   void addObserver(std::shared_ptr<ClusterObserver> observer);
 
  private:
-  PluginStack makeStack();
-  [[noreturn]] static void refuseOptions(const std::string& section, const std::string& origin,
-                                         const PluginError& error);
-  void openStore();
-  void storeOpened(const StoreImage& image);
-  void identityLoaded(const StoreImage& image, std::optional<Identity> found);
-  void startTransport();
-  void rehearseConsensus();
-  void makeSinks();
-  std::unique_ptr<SinkPort> makeSink(const SinkSettings& sink, const ChosenPlugin& plugin);
-  EventJournal::NewSink placed(const SinkSettings& sink, std::unique_ptr<SinkPort> port);
-  EventJournal::NewSink probedSink(const SinkSettings& sink, const ChosenPlugin& plugin);
-  void sinkTaken(ChosenSink sink);
-  void listLocalSinks();
-  Reload::Prepared prepareReload();
-  void takeReload(Reload::Prepared& prepared, http::Callback<http::ReloadView> done);
-  void exchangeSinks(Reload::Prepared& prepared, http::Callback<http::ReloadView> done);
-  void takeSettings(Reload::Prepared& prepared);
-  void takeSecrets();
+  void open(std::function<void()> then);
   void assemble();
-  void startSinks();
-  bool refusesToFound();
-  void enterCluster();
-  void foundCluster();
-  void joinCluster();
-  void joined(ClusterId cluster, std::vector<Peer> members);
-  void startConsensus(BootKind kind);
-  void lookOut();
-  void standAside(const std::string& original);
-  void leaveBehind(ClusterId by);  // found out while it runs
-  void standBehind();              // and from then on
-  void save(std::function<void()> then);
-  void fail(int exitCode, const std::string& reason);
   void announceStart(const char* manner);
-  NodeSpec describeNode(const Settings& settings) const;
-  Exposure exposure() const;
-  std::string joinQuestion() const;
-  std::vector<std::string> seeds() const;
-  std::vector<std::string> otherSeeds() const;
-  std::vector<std::string> allowedHosts() const;
-  Asker asker() const;
-  ClusterFacts describeCluster();
+  Reload::Prepared prepareReload();
+  void takeReload(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done);
+  void takeSettings(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done);
   void stopOnLoop(std::promise<void>& stopped);
   void handOver(std::promise<void>& stopped);
   void stopSinks(std::promise<void>& stopped);
@@ -152,64 +84,22 @@ class RunningNode {
 
   Settings settings_;
   ChosenPlugins plugins_;
-  Log& log_;
-  Ended ended_;
-  MetricsRegistry metrics_;
-  PeerClient questions_;
-  RefusedNodes refusedNodes_;
-  http::PeerAuthFilter memberGate_;
-  ThreadLoop loop_;
-  ThreadWorkers workers_;
-  const ck_config storeConfig_, transportConfig_, consensusConfig_;
-  Coordinator coordinator_;
-  PluginStack stack_;
-  EventLines eventLines_;
-  LetterFiles deadLetters_;
-  NodeExtras extras_;                                 // the hooks until startSinks()
-  std::vector<std::unique_ptr<SinkPort>> sinkPorts_;  // until startSinks()
-  const MonotonicTime createdAt_;
-
-  Identity identity_;
-  std::uint64_t previousBoot_ = 0;  // of the data folder
-  bool restarted_ = false;
-  bool rehearses_ = false;
-  bool lostItsLog_ = false;  // and knows its cluster all the same
-  TransportAddress transport_;
-  NodeSpec self_;
-  std::unique_ptr<LeaderDuties> duties_;
-  std::unique_ptr<LeaderGate> gate_;
-  std::unique_ptr<NodeApi> api_;
-  std::unique_ptr<EventJournal> journal_;
+  NodeExtras extras_;  // the hooks until the sinks start
+  PeerAccess peers_;   // tasks that are left in the loop refer to it
+  NodeBase base_;
+  Startup startup_;
   ReloadTurns reloadTurns_;
-  std::unique_ptr<SinkReload> sinkReload_;
+  Sinks sinks_;
+  const MonotonicTime createdAt_;
+  // Made on the loop, once the node knows who it is:
+  std::unique_ptr<LocalMember> member_;
   std::unique_ptr<Reload> reload_;
-  std::unique_ptr<JournalControl> journalControl_;
-  std::unique_ptr<Announcer> announcer_;
-  std::unique_ptr<SettingsCheck> settingsCheck_;
-  std::unique_ptr<AccessMemory> accessMemory_;
-  std::unique_ptr<MembershipLog> membershipLog_;
-  std::unique_ptr<ServiceAgent> services_;
-  std::unique_ptr<Joiner> joiner_;
+  std::unique_ptr<ClusterEntry> entry_;
   std::unique_ptr<Departure> departure_;
-  std::unique_ptr<MembershipCheck> membershipCheck_;
-  std::unique_ptr<PeerScanner> lookout_;
   std::vector<std::shared_ptr<ClusterObserver>> guests_;  // observers of the embedding program
-  std::shared_ptr<http::AccessControl> access_;
-  std::deque<http::Api> apis_;  // one for each thread of the server
-  std::unique_ptr<http::SinksHandler> sinksHandler_;
-  std::unique_ptr<http::ReloadHandler> reloadHandler_;
-  std::unique_ptr<http::ServicesHandler> servicesHandler_;
-  std::shared_ptr<tls::ServerContext> tls_;  // of the server when it starts; null: without TLS
-  std::unique_ptr<http::HttpServer> server_;
-  std::unique_ptr<ConsulPort> consul_;  // null: it is off
-  std::unique_ptr<dns::Server> dns_;    // likewise
-  std::string httpAddress_;
+  Frontends frontends_;
 
   std::thread thread_;
-  std::promise<void> started_;
-  bool startAnswered_ = false;
-  bool failed_ = false;
-  std::atomic<bool> stopped_{false};  // set by the stopping thread, read on the loop
   std::mutex stopMutex_;
   std::condition_variable stopChanged_;
   bool stopEnded_ = false;  // guarded by stopMutex_: who else stops waits for this

@@ -19,65 +19,60 @@ constexpr Duration kStackStop = 1s;
 
 void RunningNode::stop() {
   std::unique_lock lock(stopMutex_);
-  if (stopped_.exchange(true)) return stopChanged_.wait(lock, [this] { return stopEnded_; });
+  if (base_.stopping.exchange(true)) return stopChanged_.wait(lock, [this] { return stopEnded_; });
   lock.unlock();
   if (thread_.joinable()) {
     std::promise<void> stopped;
     std::unique_ptr<Joiner> joiner;  // made on the loop, so taken from there
-    loop_.post([this, &stopped, &joiner] {
-      joiner = std::move(joiner_);
-      if (joiner) joiner->giveUp();
+    base_.loop.post([this, &stopped, &joiner] {
+      if (entry_) joiner = entry_->stop();
       stopOnLoop(stopped);
     });
     stopped.get_future().wait();
     joiner.reset();
-    if (server_) server_->stop();
-    if (consul_) consul_->stop();
-    dns_.reset();
-    loop_.stop();
+    frontends_.stop();
+    base_.loop.stop();
     thread_.join();
-    if (services_) services_->stop();
+    if (member_) member_->services().stop();
   }
-  workers_.finish();  // they use what is about to be destroyed
-  log_.info("stopped");
+  base_.workers.finish();  // they use what is about to be destroyed
+  base_.log.info("stopped");
   lock.lock();
   stopEnded_ = true;
   stopChanged_.notify_all();
 }
 
 void RunningNode::stopOnLoop(std::promise<void>& stopped) {
-  // Else the workers would wait for whom these two are asking.
-  if (membershipCheck_) membershipCheck_->stop();
-  if (lookout_) lookout_->stop();
-  const bool member = api_ && !failed_ && coordinator_.current().findNode(identity_.member) != nullptr;
+  const bool member = member_ && !base_.hasFailed() &&
+                      base_.coordinator.current().findNode(member_->self().member) != nullptr;
   if (!settings_.node.leaveOnStop || !member) return handOver(stopped);
-  departure_ = std::make_unique<Departure>(loop_, log_, coordinator_);
-  departure_->leave(loop_.now() + settings_.node.leaveTimeout, [this, &stopped] { handOver(stopped); });
+  departure_ = std::make_unique<Departure>(base_.loop, base_.log, base_.coordinator);
+  departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, [this, &stopped] { handOver(stopped); });
 }
 
 // A planned stop costs writes no election: the leader hands over first.
 void RunningNode::handOver(std::promise<void>& stopped) {
-  const bool leads = api_ && coordinator_.leading() && !failed_;
-  const auto voters = leads ? coordinator_.membership()->members.size() : 0;
+  const bool leads = member_ && base_.coordinator.leading() && !base_.hasFailed();
+  const auto voters = leads ? base_.coordinator.membership()->members.size() : 0;
   if (voters < 2) return stopSinks(stopped);
   auto once = std::make_shared<bool>(false);
   const auto next = [this, once, &stopped] {
     if (!std::exchange(*once, true)) stopSinks(stopped);
   };
-  loop_.timerAfter(kHandOver, next);
-  stack_.consensus().stepDown(MemberId(), [next](CallOutcome) { next(); });
+  base_.loop.timerAfter(kHandOver, next);
+  startup_.stack().consensus().stepDown(MemberId(), [next](CallOutcome) { next(); });
 }
 
 void RunningNode::stopSinks(std::promise<void>& stopped) {
-  if (!journal_) return stopStack(stopped);
-  journal_->stop(loop_.now() + kSinkStop, [this, &stopped] { stopStack(stopped); });
+  sinks_.stop(base_.loop.now() + kSinkStop, [this, &stopped] { stopStack(stopped); });
 }
 
 void RunningNode::stopStack(std::promise<void>& stopped) {
-  coordinator_.stop();
-  if (api_) api_->stop();
-  stack_.stop(kStackStop, [this, &stopped](StopReport report) {
-    for (const std::string& plugin : report.overdue) log_.warn("plugin_did_not_stop", {{"plugin", plugin}});
+  base_.coordinator.stop();
+  if (member_) member_->stop();
+  startup_.stack().stop(kStackStop, [this, &stopped](StopReport report) {
+    for (const std::string& plugin : report.overdue)
+      base_.log.warn("plugin_did_not_stop", {{"plugin", plugin}});
     stopped.set_value();
   });
 }

@@ -1,50 +1,6 @@
 #include "node/settings_view.hpp"
 
-#include <chrono>
-#include <utility>
-
 namespace clusterkit {
-namespace {
-
-std::chrono::milliseconds ms(Duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d); }
-
-}  // namespace
-
-http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<tls::ServerContext> tls) {
-  http::ServerOptions out;
-  out.listen = toString(settings.listen);
-  out.tls = std::move(tls);
-  out.alsoPlain = settings.alsoPlain;
-  out.parser.targetBytes = settings.maxTargetSize;
-  out.parser.headerBytes = settings.maxHeaderSize;
-  out.parser.headerCount = settings.maxHeaders;
-  out.parser.bodyBytes = settings.maxBodySize;
-  out.maxConnections = settings.maxConnections;
-  out.maxConnectionsPerSource = settings.maxConnectionsPerSource;
-  out.bodyBytesInFlight = settings.maxBodyMemory;
-  out.streamBacklogBytes = settings.maxStreamBacklog;
-  out.requestTimeout = ms(settings.requestTimeout);
-  out.answerTimeout = ms(settings.answerTimeout);
-  out.writeTimeout = ms(settings.writeTimeout);
-  out.idleTimeout = ms(settings.idleTimeout);
-  return out;
-}
-
-http::ServerOptions consulServerOptions(const Settings& settings, std::shared_ptr<tls::ServerContext> tls) {
-  http::ServerOptions out = serverOptions(settings.http, settings.consul.tls ? std::move(tls) : nullptr);
-  out.listen = toString(settings.consul.listen.value_or(Address{"localhost"}));
-  out.alsoPlain = false;
-  out.maxConnectionsPerSource = out.maxConnections;
-  out.parser.wantsLength = false;
-  return out;
-}
-
-dns::ServerOptions dnsServerOptions(const Settings& settings) {
-  const auto ttl = std::chrono::duration_cast<std::chrono::seconds>(settings.dns.ttl).count();
-  return {settings.dns.listen.value_or(Address{"localhost"}),
-          static_cast<std::uint32_t>(ttl),
-          {dns::labelsOf(settings.dns.domain), settings.consul.datacenter, settings.node.id}};
-}
 
 std::string advertisedHttp(const HttpSettings& settings) {
   return toString(settings.advertise.value_or(settings.listen));

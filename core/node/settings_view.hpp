@@ -7,19 +7,12 @@
 #include "cluster/model/service_registry.hpp"
 #include "config/settings.hpp"
 #include "controller/controller.hpp"
-#include "dns/server.hpp"
 #include "http/client/client_access.hpp"
-#include "http/server/server_options.hpp"
 #include "services/agent/check_reporter.hpp"
 #include "services/spec/service.hpp"
 
 namespace clusterkit {
 
-// `tls`: null without TLS.
-http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<tls::ServerContext> tls);
-// Of the port for clients of Consul, which keep a connection for each service that they watch.
-http::ServerOptions consulServerOptions(const Settings& settings, std::shared_ptr<tls::ServerContext> tls);
-dns::ServerOptions dnsServerOptions(const Settings& settings);
 // Where others reach the API: http.advertise, else http.listen.
 std::string advertisedHttp(const HttpSettings& settings);
 // What this node shows to other nodes when it asks them, and what it wants to see of them.

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "api/api.hpp"
-#include "api/support/fake_cluster.hpp"
+#include "api/support/fake_backends.hpp"
 #include "http/server/http_server.hpp"
 #include "http/support/test_server.hpp"
 
@@ -12,20 +12,21 @@ namespace clusterkit {
 namespace {
 
 struct Node {
-  explicit Node(http::IpFormat ipFormat = http::IpFormat::Address) : api(cluster, {}, ipFormat) {
+  explicit Node(http::IpFormat ipFormat = http::IpFormat::Address) : api(backends, {}, ipFormat) {
     api.attach(server);
     server.start();
   }
   std::string address() const { return "127.0.0.1:" + std::to_string(server.port()); }
 
   http::test::FakeCluster cluster;
+  http::test::FakeBackends backends{cluster};
   http::Api api;
   http::HttpServer server{http::test::onFreePort(), {&api}};
 };
 
 TEST(Client, AsksTheNextNodeWhenOneWasRemoved) {
   Node removed, member;
-  removed.cluster.fail(http::Failure{http::FailureKind::Removed, "this node was removed"});
+  removed.cluster.fail(facade::Failure{facade::FailureKind::Removed, "this node was removed"});
   Client client({removed.address(), member.address()});
   const std::uint64_t version = client.setData("k", "v");
   EXPECT_EQ(client.getData("k").value().version, version);

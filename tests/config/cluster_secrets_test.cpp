@@ -1,5 +1,5 @@
 // The file of cluster.secret_file: what is read from it, and what is refused.
-#include "config/cluster_secrets.hpp"
+#include "config/sections/cluster_secrets.hpp"
 
 #include <gmock/gmock.h>
 

@@ -41,7 +41,7 @@ TEST_F(ConsulRules, EveryRouteHasARule) {
 }
 
 TEST_F(ConsulRules, TemporaryFailuresAre500InPlainText) {
-  cluster_.fail(http::Failure{http::FailureKind::NoLeader, "no leader was found in time"});
+  cluster_.fail(facade::Failure{facade::FailureKind::NoLeader, "no leader was found in time"});
   const RawResponse answer = get("kv/a");
   EXPECT_EQ(answer.status, 500);
   EXPECT_EQ(answer.body, "no leader was found in time");

@@ -12,21 +12,21 @@ constexpr std::size_t kScratchBytes = 64 * 1024;
 
 }  // namespace
 
-void TwoSinks::listSinks(http::Callback<std::vector<http::SinkView>> done) {
-  done(std::vector<http::SinkView>{sinkOf("audit"), sinkOf("hook")});
+void TwoSinks::listSinks(facade::Callback<std::vector<facade::SinkView>> done) {
+  done(std::vector<facade::SinkView>{sinkOf("audit"), sinkOf("hook")});
 }
 
-void TwoSinks::controlSink(std::string name, http::SinkControl control, std::string,
-                           http::Callback<http::SinkView> done) {
+void TwoSinks::controlSink(std::string name, facade::SinkControl control, std::string,
+                           facade::Callback<facade::SinkView> done) {
   if (name != "audit" && name != "hook")
-    return done(http::Failure{http::FailureKind::NotFound, "this node has no sink '" + name + "'"});
-  if (std::holds_alternative<http::ReloadSink>(control))
-    return done(http::Failure{http::FailureKind::Unsupported, "there is no configuration to read again"});
+    return done(facade::Failure{facade::FailureKind::NotFound, "this node has no sink '" + name + "'"});
+  if (std::holds_alternative<facade::ReloadSink>(control))
+    return done(facade::Failure{facade::FailureKind::Unsupported, "there is no configuration to read again"});
   done(sinkOf(name));
 }
 
-http::SinkView TwoSinks::sinkOf(const std::string& name) {
-  http::SinkView sink;
+facade::SinkView TwoSinks::sinkOf(const std::string& name) {
+  facade::SinkView sink;
   sink.name = name;
   sink.plugin = "script";
   sink.scope = "every";

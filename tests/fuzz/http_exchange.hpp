@@ -10,37 +10,28 @@
 #include <string_view>
 #include <vector>
 
-#include "api/admin/sinks_handler.hpp"
 #include "api/api.hpp"
-#include "api/data/services_handler.hpp"
+#include "api/support/fake_backends.hpp"
 #include "api/support/fake_cluster.hpp"
-#include "api/support/fake_services.hpp"
 #include "http/server/connection.hpp"
 
 namespace clusterkit::fuzz {
 
 // A node with the sinks "audit" and "hook".
-class TwoSinks : public http::SinkApi {
+class TwoSinks : public facade::SinkApi {
  public:
-  void listSinks(http::Callback<std::vector<http::SinkView>> done) override;
-  void controlSink(std::string name, http::SinkControl control, std::string by,
-                   http::Callback<http::SinkView> done) override;
+  void listSinks(facade::Callback<std::vector<facade::SinkView>> done) override;
+  void controlSink(std::string name, facade::SinkControl control, std::string by,
+                   facade::Callback<facade::SinkView> done) override;
 
  private:
-  static http::SinkView sinkOf(const std::string& name);
+  static facade::SinkView sinkOf(const std::string& name);
 };
 
 // The API, with a note of every head that it was asked to admit.
 class NotedApi : public http::RequestHandler {
  public:
-  explicit NotedApi(http::test::FakeCluster& cluster)
-      : api_(cluster),
-        sinksHandler_(cluster, sinks_),
-        services_(cluster),
-        servicesHandler_(cluster, services_) {
-    sinksHandler_.addTo(api_.router());
-    servicesHandler_.addTo(api_.router());
-  }
+  explicit NotedApi(http::test::FakeCluster& cluster) : fakes_(cluster), api_(withTwoSinks(fakes_)) {}
 
   std::variant<http::BodyLimit, http::Response> admit(const http::Request& head) override {
     methods_.push_back(head.method);
@@ -53,11 +44,13 @@ class NotedApi : public http::RequestHandler {
   const std::vector<http::Method>& methods() const { return methods_; }
 
  private:
-  http::Api api_;
+  facade::Backends withTwoSinks(const facade::Backends& all) {
+    return {all.cluster, all.services, sinks_, all.reload};
+  }
+
+  http::test::FakeBackends fakes_;
   TwoSinks sinks_;
-  http::SinksHandler sinksHandler_;
-  http::test::FakeServices services_;
-  http::ServicesHandler servicesHandler_;
+  http::Api api_;
   std::vector<http::Method> methods_;
 };
 

@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "api/api.hpp"
-#include "api/support/fake_cluster.hpp"
+#include "api/support/fake_backends.hpp"
 #include "http/support/test_server.hpp"
 #include "support/http.hpp"
 
@@ -37,7 +37,7 @@ class AskedNode {
     const std::lock_guard lock(mutex_);
     return refused_;
   }
-  void fail(http::Failure failure) { cluster_.fail(std::move(failure)); }
+  void fail(facade::Failure failure) { cluster_.fail(std::move(failure)); }
 
  private:
   std::mutex mutex_;
@@ -47,7 +47,8 @@ class AskedNode {
                                const std::lock_guard lock(mutex_);
                                refused_.push_back(reason);
                              }};
-  http::Api api_{cluster_};
+  http::test::FakeBackends backends_{cluster_};
+  http::Api api_{backends_};
   http::HttpServer server_{http::test::onFreePort(), api_};
 };
 
@@ -110,7 +111,7 @@ TEST_F(Asking, WithTheSecretIsNotTakenInByANodeWithoutIt) {
 // A node ends when it is told so.
 TEST_F(Asking, BelievesThatItWasRemovedOnlyWithAProof) {
   AskedNode open({}), closed({kSecret});
-  for (AskedNode* node : {&open, &closed}) node->fail({http::FailureKind::Removed, "removed for good"});
+  for (AskedNode* node : {&open, &closed}) node->fail({facade::FailureKind::Removed, "removed for good"});
   const auto kindOf = [](const std::variant<JoinAcceptance, JoinRefusal>& answer) {
     return std::get<JoinRefusal>(answer).kind;
   };

@@ -3,7 +3,6 @@
 #include <iostream>
 #include <limits>
 
-#include "api/admin/stores_handler.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/data/event_poll.hpp"
 #include "api/support/every_route.hpp"
@@ -32,7 +31,7 @@ std::string refusalOf(const Route& route) {
   return "accepted";
 }
 
-void listRoutes(ClusterApi& cluster) {
+void listRoutes(test::FakeCluster& cluster) {
   test::EveryRoute routes(cluster);
   for (const Route* route : routes.all()) {
     const std::string name = test::nameOf(*route);

@@ -39,7 +39,7 @@ Cluster::Cluster(const Plan& plan, Trace::Echo echo)
 
 void Cluster::watchLeaders() {
   for (SimNode* node : running())
-    // As a node finds out by HTTP (daemon/membership_check.hpp).
+    // As a node finds out by HTTP (join/membership_check.hpp).
     if (!node->coordinator().membership()->leader)
       for (const MemberId other : members()) node->introduce(other);
     else if (node->leads())

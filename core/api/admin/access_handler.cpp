@@ -1,7 +1,7 @@
-#include "api/admin/access_handler.hpp"
-
+// /v1/access and /v1/tokens: who may do what. A token's secret is in one answer only: that which makes the token.
 #include <stdexcept>
 
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "base/text.hpp"
@@ -92,7 +92,22 @@ CreateToken commandIn(const JsonBody& body, const std::string& name) {
   return command;
 }
 
-}  // namespace
+class AccessHandler {
+ public:
+  explicit AccessHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void show(Call& call) const;
+  void showSelf(Call& call) const;
+  void set(Call& call, bool closed) const;
+  void listTokens(Call& call) const;
+  void showToken(Call& call) const;
+  void createToken(Call& call) const;
+  void revokeToken(Call& call) const;
+
+  const Cluster& api_;
+};
 
 void AccessHandler::addTo(Router& router) {
   const RequiredAccess reads = RequiredAccess::read(AccessArea::Admin),
@@ -111,14 +126,14 @@ void AccessHandler::addTo(Router& router) {
 
 void AccessHandler::show(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   call.responder.respond(accessResponse(*state));
 }
 
 void AccessHandler::showSelf(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   const AccessToken* token = tokenOf(call.by, *state);
   JsonText json;
   json.beginObject().field("by", call.by);
@@ -130,12 +145,13 @@ void AccessHandler::showSelf(Call& call) const {
 
 void AccessHandler::set(Call& call, bool closed) const {
   const Query none(call.request.query, {});
-  proposeFor(api_, call, SetAccess{closed}, [this](const Outcome&) { return accessResponse(*api_.state()); });
+  proposeFor(api_, call, SetAccess{closed},
+             [this](const Outcome&) { return accessResponse(*api_.reader.state()); });
 }
 
 void AccessHandler::listTokens(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   JsonText json;
   json.beginObject().key("tokens").beginArray();
@@ -149,7 +165,7 @@ void AccessHandler::listTokens(Call& call) const {
 
 void AccessHandler::showToken(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   JsonText json;
   beginToken(json, call.path[0], tokenNamed(*state, call.path[0]));
@@ -167,7 +183,7 @@ void AccessHandler::createToken(Call& call) const {
     command.secretHash = secretHash(tokenIn(text)->secret);
   }
   proposeFor(api_, call, std::move(command), [this, name, text](const Outcome&) {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     JsonText json;
     beginToken(json, name, tokenNamed(*state, name));
     if (!text.empty()) json.field("token", text);
@@ -183,6 +199,12 @@ void AccessHandler::revokeToken(Call& call) const {
     json.beginObject().field("name", name).field("index", outcome.index.value).endObject();
     return jsonResponse(json.take());
   });
+}
+
+}  // namespace
+
+void addAccessRoutes(Router& router, const Backends& backends) {
+  router.mount<AccessHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

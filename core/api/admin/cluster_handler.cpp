@@ -1,8 +1,9 @@
-#include "api/admin/cluster_handler.hpp"
-
+// GET /cluster, /nodes, /partitions, /partitions/stats.
 #include <algorithm>
 
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/topology_view.hpp"
 #include "base/json_text.hpp"
 #include "facade/cluster_health.hpp"
 #include "http/common/query.hpp"
@@ -20,7 +21,20 @@ void requireOwnRecord(const ClusterState& state, const NodeId& self) {
     throw RequestError(ErrorCode::notReady, "this node is catching up with the cluster", Applied::no);
 }
 
-}  // namespace
+class ClusterHandler {
+ public:
+  ClusterHandler(const Cluster& api, TopologyCache& topology) : api_(api), topology_(topology) {}
+  void addTo(Router& router);
+
+ private:
+  void cluster(Call& call) const;
+  void nodes(Call& call) const;
+  void partitions(Call& call) const;
+  void partitionStats(Call& call) const;
+
+  const Cluster& api_;
+  TopologyCache& topology_;
+};
 
 void ClusterHandler::addTo(Router& router) {
   router.add({Method::get, "/cluster", RequiredAccess::read(AccessArea::Nodes), 0,
@@ -35,9 +49,9 @@ void ClusterHandler::addTo(Router& router) {
 
 void ClusterHandler::cluster(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
-  if (tracksStores(*state)) requireOwnRecord(*state, api_.node().id);
+  if (tracksStores(*state)) requireOwnRecord(*state, api_.local.node().id);
   Response response = cachedResponse(topology_.of(*state).cluster(), call.request);
   response.position = positionOf(*state);
   call.responder.respond(std::move(response));
@@ -45,7 +59,7 @@ void ClusterHandler::cluster(Call& call) const {
 
 void ClusterHandler::partitions(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   Response response = cachedResponse(topology_.of(*state).partitions(), call.request);
   response.position = positionOf(*state);
@@ -54,7 +68,7 @@ void ClusterHandler::partitions(Call& call) const {
 
 void ClusterHandler::partitionStats(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   Response response;
   response.body = Body(topology_.of(*state).partitionStats());
@@ -66,10 +80,10 @@ void ClusterHandler::nodes(Call& call) const {
   const Query query(call.request.query, {"limit", "offset"});
   const std::uint64_t limit = query.number("limit", kDefaultPage, 1, kLargestPage);
   const std::uint64_t offset = query.number("offset", 0, 0, kLargestOffset);
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
-  const auto membership = api_.membership();
-  const NodeView self = api_.node();
+  const auto membership = api_.reader.membership();
+  const NodeView self = api_.local.node();
   std::string list;
   std::uint64_t at = 0;
   for (auto node = state->nodes.begin(); node && at < offset + limit; ++node, ++at) {
@@ -97,6 +111,12 @@ void ClusterHandler::nodes(Call& call) const {
   Response response = jsonResponse("{\"nodes\":[" + list + "]," + json.take().substr(1));
   response.position = positionOf(*state);
   call.responder.respond(std::move(response));
+}
+
+}  // namespace
+
+void addClusterRoutes(Router& router, const Backends& backends, TopologyCache& topology) {
+  router.mount<ClusterHandler>(backends.cluster, topology);
 }
 
 }  // namespace clusterkit::http

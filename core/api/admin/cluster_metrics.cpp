@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "api/admin/health_handler.hpp"
+#include "api/common/backends.hpp"
 #include "facade/store_health.hpp"
 
 namespace clusterkit::http {

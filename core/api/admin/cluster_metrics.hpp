@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "facade/cluster_api.hpp"
+#include "api/common/backends.hpp"
 
 namespace clusterkit::http {
 

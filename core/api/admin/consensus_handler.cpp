@@ -1,13 +1,26 @@
-#include "api/admin/consensus_handler.hpp"
-
+// GET /consensus/leader, /consensus/stats; POST /v1/consensus/transfer.
 #include <algorithm>
 
-#include "api/admin/health_handler.hpp"
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
+namespace {
+
+class ConsensusHandler {
+ public:
+  explicit ConsensusHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void leader(Call& call) const;
+  void stats(Call& call) const;
+  void transfer(Call& call) const;
+
+  const Cluster& api_;
+};
 
 void ConsensusHandler::addTo(Router& router) {
   router.add({Method::get, "/consensus/leader", RequiredAccess::read(AccessArea::Nodes), 0,
@@ -20,11 +33,11 @@ void ConsensusHandler::addTo(Router& router) {
 
 void ConsensusHandler::leader(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
-  const auto membership = api_.membership();
+  const auto state = api_.reader.state();
+  const auto membership = api_.reader.membership();
   const NodeRecord* leader = state->findNode(membership->leader);
   if (leader == nullptr) throw RequestError(ErrorCode::notFound, "no leader elected");
-  const NodeView node = api_.node();
+  const NodeView node = api_.local.node();
   // The log's own record of the election is the same on every node; until it is applied, what this node saw.
   const bool recorded =
       state->leader && state->leader->member == membership->leader && state->leader->term == node.term;
@@ -38,9 +51,9 @@ void ConsensusHandler::leader(Call& call) const {
 
 void ConsensusHandler::stats(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
-  const auto membership = api_.membership();
-  const NodeView node = api_.node();
+  const auto state = api_.reader.state();
+  const auto membership = api_.reader.membership();
+  const NodeView node = api_.local.node();
   const std::vector<MemberId> voters = membership->all(MemberKind::Voter);
   const auto others =
       voters.size() - static_cast<std::size_t>(std::count(voters.begin(), voters.end(), node.member));
@@ -56,16 +69,22 @@ void ConsensusHandler::stats(Call& call) const {
 void ConsensusHandler::transfer(Call& call) const {
   const Query query(call.request.query, {"to"});
   auto to = query.text("to");
-  if (to && api_.state()->findNode(*to) == nullptr) {
+  if (to && api_.reader.state()->findNode(*to) == nullptr) {
     throw RequestError(ErrorCode::notFound, "there is no node " + *to, Applied::no);
   }
-  api_.transferLeadership(std::move(to), withoutKey(call),
-                          answerTo<MemberId>(call.responder, [this](MemberId leader) {
-                            const auto state = api_.state();
-                            JsonText json;
-                            json.beginObject().field("leader_id", state->nodeIdOf(leader)).endObject();
-                            return jsonResponse(json.take());
-                          }));
+  facade::transferLeadership(api_, std::move(to), withoutKey(call),
+                             answerTo<MemberId>(call.responder, [this](MemberId leader) {
+                               const auto state = api_.reader.state();
+                               JsonText json;
+                               json.beginObject().field("leader_id", state->nodeIdOf(leader)).endObject();
+                               return jsonResponse(json.take());
+                             }));
+}
+
+}  // namespace
+
+void addConsensusRoutes(Router& router, const Backends& backends) {
+  router.mount<ConsensusHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

@@ -1,6 +1,9 @@
-#include "api/admin/health_handler.hpp"
-
+// GET /health, /ready, /health/detailed.
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/topology_view.hpp"
+#include "base/json_text.hpp"
+#include "facade/cluster_health.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -11,15 +14,7 @@ void health(Call& call) {
   call.responder.respond(jsonResponse(R"({"success":true,"message":"healthy"})"));
 }
 
-}  // namespace
-
-void writeWarnings(JsonText& json, const NodeView& node) {
-  if (node.warnings.empty()) return;
-  json.key("warnings").beginArray();
-  for (const std::string& warning : node.warnings) json.string(warning);
-  json.endArray();
-}
-
+// "1h2m3.5s"
 std::string durationText(std::chrono::milliseconds duration) {
   using namespace std::chrono;
   const hh_mm_ss parts(duration);
@@ -34,6 +29,19 @@ std::string durationText(std::chrono::milliseconds duration) {
   return text + "s";
 }
 
+class HealthHandler {
+ public:
+  HealthHandler(const Cluster& api, TopologyCache& topology) : api_(api), topology_(topology) {}
+  void addTo(Router& router);
+
+ private:
+  void ready(Call& call) const;
+  void detailed(Call& call) const;
+
+  const Cluster& api_;
+  TopologyCache& topology_;
+};
+
 void HealthHandler::addTo(Router& router) {
   router.add({Method::get, "/health", RequiredAccess::nothing(), 0, health});
   router.add({Method::get, "/ready", RequiredAccess::nothing(), 0, [this](Call& call) { ready(call); }});
@@ -43,11 +51,11 @@ void HealthHandler::addTo(Router& router) {
 
 void HealthHandler::ready(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   const std::uint32_t count = state->partitions->partitionCount();
   const std::uint32_t valid = topology_.of(*state).livePrimaries();
-  const NodeView node = api_.node();
-  const std::optional<std::string> problem = whyNotReady(*state, valid, *api_.membership(), node);
+  const NodeView node = api_.local.node();
+  const std::optional<std::string> problem = whyNotReady(*state, valid, *api_.reader.membership(), node);
   JsonText json;
   json.beginObject().flag("ready", !problem).field("nodes", state->nodes.size());
   json.field("partitions", count).field("valid_partitions", valid);
@@ -65,10 +73,10 @@ void HealthHandler::ready(Call& call) const {
 
 void HealthHandler::detailed(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
-  const NodeView node = api_.node();
+  const auto state = api_.reader.state();
+  const NodeView node = api_.local.node();
   const ClusterHealth& health = state->health;
-  const auto membership = api_.membership();
+  const auto membership = api_.reader.membership();
   const std::vector<std::string> reasons = healthReasons(*state, *membership, node);
   const HealthStatus status = healthSeenBy(*state, *membership, node);
   JsonText json;
@@ -91,6 +99,12 @@ void HealthHandler::detailed(Call& call) const {
   for (const std::string& reason : reasons) json.string(reason);
   json.endArray().endObject().endObject();
   call.responder.respond(jsonResponse(json.take()));
+}
+
+}  // namespace
+
+void addHealthRoutes(Router& router, const Backends& backends, TopologyCache& topology) {
+  router.mount<HealthHandler>(backends.cluster, topology);
 }
 
 }  // namespace clusterkit::http

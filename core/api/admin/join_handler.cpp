@@ -1,5 +1,5 @@
-#include "api/admin/join_handler.hpp"
-
+// POST /join: a node asks to become a member.
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "http/common/query.hpp"
 #include "join/join_message.hpp"
@@ -25,7 +25,16 @@ std::vector<JoinMember> membersOf(const ClusterState& state, const Membership& m
   return all;
 }
 
-}  // namespace
+class JoinHandler {
+ public:
+  explicit JoinHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void join(Call& call) const;
+
+  const Cluster& api_;
+};
 
 void JoinHandler::addTo(Router& router) {
   router.add({Method::post, "/join", RequiredAccess::anotherNode(), kLargestJoin,
@@ -36,12 +45,16 @@ void JoinHandler::join(Call& call) const {
   const Query none(call.request.query, {});
   JoinRequest request = parseJoinRequest(JsonBody(call.request));
   request.by = call.by;
-  api_.join(
-      std::move(request), clusterDeadline(),
-      answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {
-        const auto state = api_.state();
-        return jsonResponse(joinReplyBody({std::move(accepted), membersOf(*state, *api_.membership())}));
-      }));
+  facade::join(api_, std::move(request), clusterDeadline(),
+               answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {
+                 const auto state = api_.reader.state();
+                 return jsonResponse(
+                     joinReplyBody({std::move(accepted), membersOf(*state, *api_.reader.membership())}));
+               }));
 }
+
+}  // namespace
+
+void addJoinRoutes(Router& router, const Backends& backends) { router.mount<JoinHandler>(backends.cluster); }
 
 }  // namespace clusterkit::http

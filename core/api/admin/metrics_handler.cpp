@@ -1,17 +1,17 @@
-#include "api/admin/metrics_handler.hpp"
-
+// GET /metrics: Prometheus text, or the original library's JSON when that is what the client accepts.
 #include <prometheus/text_serializer.h>
-
 #include <algorithm>
 #include <limits>
 #include <sstream>
 
 #include "api/admin/cluster_metrics.hpp"
-#include "api/admin/health_handler.hpp"
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/client_limits.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
 #include "http/server/accept.hpp"
+#include "http/server/http_stats.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -79,8 +79,7 @@ prometheus::ClientMetric converted(const MetricFamily& family, const MetricFamil
   return metric;
 }
 
-}  // namespace
-
+// Prometheus' text format 0.0.4.
 std::string prometheusText(const std::vector<MetricFamily>& families) {
   std::vector<prometheus::MetricFamily> all;
   for (const MetricFamily& source : families) {
@@ -97,6 +96,22 @@ std::string prometheusText(const std::vector<MetricFamily>& families) {
   return std::move(out).str();
 }
 
+class MetricsHandler {
+ public:
+  MetricsHandler(const Cluster& api, const ServerMeters& meters)
+      : api_(api), limits_(meters.limits), stats_(meters.stats) {}
+  void addTo(Router& router);
+
+ private:
+  void metrics(Call& call) const;
+  std::string json() const;
+  std::string text() const;
+
+  const Cluster& api_;
+  const ClientLimits& limits_;
+  const HttpStats* const& stats_;
+};
+
 void MetricsHandler::addTo(Router& router) {
   router.add({Method::get, "/metrics", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { metrics(call); }});
@@ -112,8 +127,8 @@ void MetricsHandler::metrics(Call& call) const {
 }
 
 std::string MetricsHandler::json() const {
-  const auto state = api_.state();
-  const NodeView node = api_.node();
+  const auto state = api_.reader.state();
+  const NodeView node = api_.local.node();
   const auto counted = [this](auto read) { return stats_ != nullptr ? read(*stats_) : std::uint64_t{0}; };
   JsonText json;
   json.beginObject().field("node_count", state->nodes.size());
@@ -130,7 +145,7 @@ std::string MetricsHandler::json() const {
 }
 
 std::string MetricsHandler::text() const {
-  std::vector<MetricFamily> all = api_.metrics();
+  std::vector<MetricFamily> all = api_.local.metrics();
   const auto addNew = [&all](std::vector<MetricFamily> more) {
     for (MetricFamily& one : more) {
       const bool known =
@@ -138,10 +153,16 @@ std::string MetricsHandler::text() const {
       if (!known) all.push_back(std::move(one));
     }
   };
-  addNew(clusterMetrics(*api_.state(), api_.node(), *api_.membership()));
+  addNew(clusterMetrics(*api_.reader.state(), api_.local.node(), *api_.reader.membership()));
   if (stats_ != nullptr) addNew(serverFamilies(*stats_));
   addNew(limitFamilies(limits_));
   return prometheusText(all);
+}
+
+}  // namespace
+
+void addMetricsRoutes(Router& router, const Backends& backends, const ServerMeters& meters) {
+  router.mount<MetricsHandler>(backends.cluster, meters);
 }
 
 }  // namespace clusterkit::http

@@ -1,5 +1,5 @@
-#include "api/admin/nodes_handler.hpp"
-
+// /v1/nodes/{id}: the node, its drain and removal.
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
 #include "base/text.hpp"
@@ -52,7 +52,23 @@ void writeOwned(JsonText& json, const ClusterState& state, MemberId member) {
   json.endObject();
 }
 
-}  // namespace
+class NodesHandler {
+ public:
+  explicit NodesHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void show(Call& call) const;
+  template <class Change>
+  void change(Call& call, const char* verb) const;
+  void drain(Call& call) const;
+  void undrain(Call& call) const;
+  void remove(Call& call) const;
+  MemberId memberOf(const NodeId& id) const;
+  std::string describe(const NodeId& id) const;
+
+  const Cluster& api_;
+};
 
 void NodesHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/nodes/{id}", RequiredAccess::read(AccessArea::Nodes), 0,
@@ -66,16 +82,17 @@ void NodesHandler::addTo(Router& router) {
 }
 
 std::string NodesHandler::describe(const NodeId& id) const {
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   const NodeRecord* node = &requireNode(*state, id);
   JsonText more;
   more.beginObject().field("member", hex64(node->spec.member.value));
   more.field("transport_address", node->spec.transportAddress).field("version", node->spec.version);
   more.field("joined_at", rfc3339(node->joinedAt)).flag("drain_requested", node->drainRequested);
   writeOwned(more.key("partitions"), *state, node->spec.member);
-  if (const auto none = whyNoPartitions(*state, *node, api_.node().news)) writeNoPartitions(more, *none);
+  if (const auto none = whyNoPartitions(*state, *node, api_.local.node().news))
+    writeNoPartitions(more, *none);
   more.endObject();
-  std::string text = nodeJson(*node, *api_.membership());
+  std::string text = nodeJson(*node, *api_.reader.membership());
   text.back() = ',';
   return text + more.take().substr(1);
 }
@@ -91,22 +108,24 @@ template <class Change>
 void NodesHandler::change(Call& call, const char* verb) const {
   const NodeId& id = call.path[0];
   WriteOptions options = writeOptions(call);
-  const NodeRecord* node = api_.state()->findNode(id);
+  const NodeRecord* node = api_.reader.state()->findNode(id);
   const MemberId member = node == nullptr && options.idempotency ? MemberId() : memberOf(id);
   if (options.idempotency) options.idempotency->request = std::string(verb) + " " + id;
-  api_.propose(Change{member}, std::move(options),
-               answerWrite(call.responder, [this, id](const Outcome& done) {
-                 const auto state = api_.state();
-                 return jsonResponse(state->findNode(id) != nullptr ? describe(id) : gone(id, done.index));
-               }));
+  api_.proposer.propose(
+      Change{member}, std::move(options), answerWrite(call.responder, [this, id](const Outcome& done) {
+        const auto state = api_.reader.state();
+        return jsonResponse(state->findNode(id) != nullptr ? describe(id) : gone(id, done.index));
+      }));
 }
 
-MemberId NodesHandler::memberOf(const NodeId& id) const { return requireNode(*api_.state(), id).spec.member; }
+MemberId NodesHandler::memberOf(const NodeId& id) const {
+  return requireNode(*api_.reader.state(), id).spec.member;
+}
 
 void NodesHandler::drain(Call& call) const {
   const Query query(call.request.query, {"dry_run"});
   if (!query.flag("dry_run")) return change<DrainNode>(call, "drain");
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   call.responder.respond(jsonResponse(costOfDrain(*state, call.path[0])));
 }
@@ -122,9 +141,16 @@ void NodesHandler::remove(Call& call) const {
   const NodeId& id = call.path[0];
   WriteOptions options = writeOptions(call);
   if (!options.idempotency) memberOf(id);  // 404 at once; with a key, the node may be gone because of it
-  api_.removeNode(id, consent, std::move(options), answerWrite(call.responder, [id](const Outcome& outcome) {
-                    return jsonResponse(gone(id, outcome.index));
-                  }));
+  facade::removeNode(api_, id, consent, std::move(options),
+                     answerWrite(call.responder, [id](const Outcome& outcome) {
+                       return jsonResponse(gone(id, outcome.index));
+                     }));
+}
+
+}  // namespace
+
+void addNodesRoutes(Router& router, const Backends& backends) {
+  router.mount<NodesHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

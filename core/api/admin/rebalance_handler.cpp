@@ -1,5 +1,5 @@
-#include "api/admin/rebalance_handler.hpp"
-
+// GET and POST /v1/rebalance, POST /v1/rebalance/pause, /resume, /cancel.
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/json_text.hpp"
 #include "cluster/codec/event_json.hpp"
@@ -69,7 +69,19 @@ std::string planJson(const ClusterState& state, const RebalancePlan& plan) {
   return json.take();
 }
 
-}  // namespace
+class RebalanceHandler {
+ public:
+  explicit RebalanceHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void show(Call& call) const;
+  void start(Call& call) const;
+  void preview(Call& call) const;
+  void control(Call& call, ControlRebalance::Action action) const;
+
+  const Cluster& api_;
+};
 
 void RebalanceHandler::addTo(Router& router) {
   using Action = ControlRebalance::Action;
@@ -89,30 +101,30 @@ void RebalanceHandler::addTo(Router& router) {
 void RebalanceHandler::show(Call& call) const {
   const Query query(call.request.query, {"dry_run"});
   if (query.flag("dry_run")) return preview(call);
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   Response response = jsonResponse(stateJson(*state));
   response.position = positionOf(*state);
   call.responder.respond(std::move(response));
 }
 
 void RebalanceHandler::preview(Call& call) const {
-  api_.previewRebalance(clusterDeadline(),
-                        answerTo<RebalancePlan>(call.responder, [this](const RebalancePlan& plan) {
-                          return jsonResponse(planJson(*api_.state(), plan));
-                        }));
+  facade::previewRebalance(api_, clusterDeadline(),
+                           answerTo<RebalancePlan>(call.responder, [this](const RebalancePlan& plan) {
+                             return jsonResponse(planJson(*api_.reader.state(), plan));
+                           }));
 }
 
 void RebalanceHandler::start(Call& call) const {
   const Query query(call.request.query, {"dry_run"});
   if (query.flag("dry_run")) return preview(call);
   WriteOptions options = writeOptions(call);
-  api_.startRebalance(std::move(options), answerWrite(call.responder, [](const Outcome& outcome) {
-                        JsonText json;
-                        json.beginObject().field("plan", outcome.index.value).endObject();
-                        Response response = jsonResponse(json.take());
-                        response.status = 202;
-                        return response;
-                      }));
+  facade::startRebalance(api_, std::move(options), answerWrite(call.responder, [](const Outcome& outcome) {
+                           JsonText json;
+                           json.beginObject().field("plan", outcome.index.value).endObject();
+                           Response response = jsonResponse(json.take());
+                           response.status = 202;
+                           return response;
+                         }));
 }
 
 void RebalanceHandler::control(Call& call, ControlRebalance::Action action) const {
@@ -120,7 +132,14 @@ void RebalanceHandler::control(Call& call, ControlRebalance::Action action) cons
   ControlRebalance command;
   command.plan = LogIndex(query.number("plan").value_or(0));
   command.action = action;
-  proposeFor(api_, call, command, [this](const Outcome&) { return jsonResponse(stateJson(*api_.state())); });
+  proposeFor(api_, call, command,
+             [this](const Outcome&) { return jsonResponse(stateJson(*api_.reader.state())); });
+}
+
+}  // namespace
+
+void addRebalanceRoutes(Router& router, const Backends& backends) {
+  router.mount<RebalanceHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

@@ -1,5 +1,5 @@
-#include "api/admin/reload_handler.hpp"
-
+// POST /v1/node/reload: this node takes its configuration as it is now.
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/json_text.hpp"
 #include "http/common/query.hpp"
@@ -42,7 +42,14 @@ Response reloadResponse(const ReloadView& view) {
   return jsonResponse(json.take());
 }
 
-}  // namespace
+class ReloadHandler {
+ public:
+  explicit ReloadHandler(ReloadApi& node) : node_(node) {}
+  void addTo(Router& router);
+
+ private:
+  ReloadApi& node_;
+};
 
 void ReloadHandler::addTo(Router& router) {
   router.add(
@@ -50,6 +57,12 @@ void ReloadHandler::addTo(Router& router) {
          const Query none(call.request.query, {});
          node_.reload(std::string(call.by), answerTo<ReloadView>(call.responder, reloadResponse));
        }});
+}
+
+}  // namespace
+
+void addReloadRoutes(Router& router, const Backends& backends) {
+  router.mount<ReloadHandler>(backends.reload);
 }
 
 }  // namespace clusterkit::http

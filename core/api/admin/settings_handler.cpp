@@ -1,10 +1,11 @@
-#include "api/admin/settings_handler.hpp"
-
+// GET and PATCH of settings that belong to the cluster: /v1/cluster/settings, /v1/rebalance/settings.
 #include <algorithm>
 #include <stdexcept>
 
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/text.hpp"
+#include "cluster/settings/settings_group.hpp"
 #include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 
@@ -38,7 +39,19 @@ SettingsGroup::Values valuesIn(const SettingsGroup& group, const JsonBody& body)
   return values;
 }
 
-}  // namespace
+class SettingsHandler {
+ public:
+  SettingsHandler(const Cluster& api, const SettingsGroup& group) : api_(api), group_(group) {}
+  void addTo(Router& router);
+
+ private:
+  void show(Call& call) const;
+  void change(Call& call) const;
+  Response answer(const ClusterState& state) const;
+
+  const Cluster& api_;
+  const SettingsGroup& group_;
+};
 
 void SettingsHandler::addTo(Router& router) {
   router.add({Method::get, group_.target, RequiredAccess::read(AccessArea::Admin), 0,
@@ -67,7 +80,7 @@ Response SettingsHandler::answer(const ClusterState& state) const {
 
 void SettingsHandler::show(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   call.responder.respond(answer(*state));
 }
@@ -81,7 +94,14 @@ void SettingsHandler::change(Call& call) const {
   } catch (const std::invalid_argument& fault) {
     refuseRequest(fault.what());
   }
-  proposeFor(api_, call, std::move(command), [this](const Outcome&) { return answer(*api_.state()); });
+  proposeFor(api_, call, std::move(command), [this](const Outcome&) { return answer(*api_.reader.state()); });
+}
+
+}  // namespace
+
+void addSettingsRoutes(Router& router, const Backends& backends) {
+  router.mount<SettingsHandler>(backends.cluster, rebalanceSettings());
+  router.mount<SettingsHandler>(backends.cluster, clusterSettings());
 }
 
 }  // namespace clusterkit::http

@@ -1,5 +1,6 @@
-#include "api/admin/sinks_handler.hpp"
-
+// The hook sinks of this node: GET /v1/sinks, GET /v1/sinks/{name}, POST .../pause, .../resume,
+// .../replay?since=SEQ, .../reload.
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/json_text.hpp"
 #include "http/common/query.hpp"
@@ -31,7 +32,20 @@ Response sinksResponse(const std::vector<SinkView>& sinks) {
   return jsonResponse(json.take());
 }
 
-}  // namespace
+class SinksHandler {
+ public:
+  SinksHandler(const Cluster& cluster, SinkApi& sinks) : cluster_(cluster), sinks_(sinks) {}
+  void addTo(Router& router);
+
+ private:
+  void list(Call& call) const;
+  void show(Call& call) const;
+  void replay(Call& call) const;
+  void control(Call& call, SinkControl control) const;
+
+  const Cluster& cluster_;
+  SinkApi& sinks_;
+};
 
 void SinksHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/sinks", RequiredAccess::read(AccessArea::Admin), 0,
@@ -73,7 +87,7 @@ void SinksHandler::replay(Call& call) const {
   const Query query(call.request.query, {"since"});
   const auto since = query.number("since");
   if (!since) refuseRequest("since is missing: the number of the last event not to repeat");
-  const std::uint64_t newest = cluster_.state()->nextEvent.value - 1;
+  const std::uint64_t newest = cluster_.reader.state()->nextEvent.value - 1;
   if (*since > newest)
     refuseRequest("since = " + std::to_string(*since) + ": the newest event is " + std::to_string(newest));
   control(call, ReplaySink{EventSeq(*since)});
@@ -83,6 +97,12 @@ void SinksHandler::control(Call& call, SinkControl control) const {
   std::string name = call.path[0];
   sinks_.controlSink(std::move(name), control, std::string(call.by),
                      answerTo<SinkView>(call.responder, sinkResponse));
+}
+
+}  // namespace
+
+void addSinksRoutes(Router& router, const Backends& backends) {
+  router.mount<SinksHandler>(backends.cluster, backends.sinks);
 }
 
 }  // namespace clusterkit::http

@@ -1,9 +1,11 @@
-#include "api/admin/snapshot_handler.hpp"
-
+// GET /v1/snapshot: the whole replicated state as a file, for `clusterkit snapshot restore`.
 #include <array>
+#include <atomic>
 #include <charconv>
 #include <chrono>
+#include <memory>
 
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "cluster/codec/snapshot.hpp"
 #include "http/common/query.hpp"
@@ -62,7 +64,17 @@ class SnapshotStream : public StreamSource {
   const MonotonicTime until_ = std::chrono::steady_clock::now() + kLongest;
 };
 
-}  // namespace
+class SnapshotHandler {
+ public:
+  explicit SnapshotHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void save(Call& call) const;
+
+  const Cluster& api_;
+  std::shared_ptr<std::atomic<int>> underWay_ = std::make_shared<std::atomic<int>>(0);
+};
 
 void SnapshotHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/snapshot", RequiredAccess::read(AccessArea::Snapshots), 0,
@@ -72,9 +84,9 @@ void SnapshotHandler::addTo(Router& router) {
 void SnapshotHandler::save(Call& call) const {
   const Query query(call.request.query, {"consistency"});
   const bool linearizable = query.choice("consistency", {"linearizable", "local"}) == 0;
-  requireCluster(*api_.state());
+  requireCluster(*api_.reader.state());
   const auto begin = [this, chunked = call.request.http11](Responder& responder, LogIndex) {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     Response head;
     head.contentType = kOctets;
     if (chunked) head.with("Transfer-Encoding", "chunked");
@@ -82,8 +94,15 @@ void SnapshotHandler::save(Call& call) const {
     responder.stream(std::move(head),
                      std::make_unique<SnapshotStream>(*state, std::make_unique<Place>(underWay_), chunked));
   };
-  if (linearizable) return api_.readBarrier(clusterDeadline(), withAnswer<LogIndex>(call.responder, begin));
+  if (linearizable)
+    return api_.proposer.readBarrier(clusterDeadline(), withAnswer<LogIndex>(call.responder, begin));
   begin(call.responder, {});
+}
+
+}  // namespace
+
+void addSnapshotRoutes(Router& router, const Backends& backends) {
+  router.mount<SnapshotHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

@@ -1,8 +1,8 @@
-#include "api/admin/status_handler.hpp"
-
-#include "api/admin/health_handler.hpp"
+// GET /v1/status: this node, its consensus and the hash of its state; GET /v1/plugins.
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/cluster_generation.hpp"
+#include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
@@ -74,7 +74,18 @@ void writeCluster(JsonText& json, const ClusterState& state, HealthStatus health
   json.field("health", toString(health)).field("feature_level", state.level).endObject();
 }
 
-}  // namespace
+class StatusHandler {
+ public:
+  explicit StatusHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void status(Call& call) const;
+  void plugins(Call& call) const;
+  void writePlugins(JsonText& json) const;
+
+  const Cluster& api_;
+};
 
 void StatusHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/status", RequiredAccess::read(AccessArea::Nodes).orAnotherNode(), 0,
@@ -85,13 +96,13 @@ void StatusHandler::addTo(Router& router) {
 
 void StatusHandler::status(Call& call) const {
   const Query query(call.request.query, {"index"});
-  if (const std::string* asker = call.request.headers.find(kAskerHeader)) api_.seenBy(*asker);
+  if (const std::string* asker = call.request.headers.find(kAskerHeader)) api_.local.seenBy(*asker);
   const auto wanted = query.number("index");
-  const auto state = api_.state();
-  const auto membership = api_.membership();
-  const NodeView node = api_.node();
+  const auto state = api_.reader.state();
+  const auto membership = api_.reader.membership();
+  const NodeView node = api_.local.node();
   const LogIndex index = wanted ? LogIndex(*wanted) : state->appliedIndex;
-  const auto hash = index == state->appliedIndex ? stateHash(*state) : api_.stateHashAt(index);
+  const auto hash = index == state->appliedIndex ? stateHash(*state) : api_.reader.stateHashAt(index);
   if (!hash) {
     throw RequestError(ErrorCode::notFound, "the state hash at index " + std::to_string(index.value) +
                                                 " is not kept here; the state is at " +
@@ -106,7 +117,7 @@ void StatusHandler::status(Call& call) const {
   writeLastSync(json, node);
   writeAge(json, node);
   json.key("uptime_ms").integer(node.uptime.count()).field("time", rfc3339(node.wallTime));
-  if (const auto disk = api_.disk())
+  if (const auto disk = api_.local.disk())
     json.key("disk")
         .beginObject()
         .field("free", disk->free)
@@ -131,13 +142,19 @@ void StatusHandler::plugins(Call& call) const {
 
 void StatusHandler::writePlugins(JsonText& json) const {
   json.key("plugins").beginArray();
-  for (const PluginView& plugin : api_.plugins()) {
+  for (const PluginView& plugin : api_.local.plugins()) {
     json.beginObject().field("kind", plugin.kind).field("id", plugin.id).field("instance", plugin.instance);
     json.field("version", plugin.version).field("file", plugin.file).field("state", plugin.state);
     if (!plugin.message.empty()) json.field("message", plugin.message);
     json.endObject();
   }
   json.endArray();
+}
+
+}  // namespace
+
+void addStatusRoutes(Router& router, const Backends& backends) {
+  router.mount<StatusHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

@@ -1,11 +1,12 @@
-#include "api/admin/stores_handler.hpp"
-
+// The applications' stores: /v1/stores; /v1/nodes/{id}/store, where one starts and reports; /v1/nodes/{id}/partitions.
 #include <algorithm>
 
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
 #include "base/text.hpp"
 #include "facade/store_health.hpp"
+#include "http/common/errors.hpp"
 #include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 
@@ -91,13 +92,23 @@ Response storesOf(const ClusterState& state) {
   return response;
 }
 
-}  // namespace
+class StoresHandler {
+ public:
+  explicit StoresHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
 
-Error foreignData(std::string problem) {
-  Error error{ErrorCode::conflict, std::move(problem), Applied::no};
-  error.name = "foreign_data";
-  return error;
-}
+ private:
+  void list(Call& call) const;
+  void adopt(Call& call) const;
+  void partitions(Call& call) const;
+  void start(Call& call) const;
+  void heartbeat(Call& call) const;
+  void failure(Call& call) const;
+  void sync(Call& call) const;
+  void report(Call& call, CommandBody command) const;
+
+  const Cluster& api_;
+};
 
 void StoresHandler::addTo(Router& router) {
   const RequiredAccess reads = RequiredAccess::read(AccessArea::Nodes),
@@ -118,7 +129,7 @@ void StoresHandler::addTo(Router& router) {
 
 void StoresHandler::list(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   call.responder.respond(storesOf(*state));
 }
@@ -126,23 +137,23 @@ void StoresHandler::list(Call& call) const {
 void StoresHandler::adopt(Call& call) const {
   const Query query(call.request.query, {"above"});
   const AdoptStores command{Epoch(query.number("above", 0, 1, kMaxStoredEpoch))};
-  proposeFor(api_, call, command, [this](const Outcome&) { return storesOf(*api_.state()); });
+  proposeFor(api_, call, command, [this](const Outcome&) { return storesOf(*api_.reader.state()); });
 }
 
 void StoresHandler::partitions(Call& call) const {
   const Query none(call.request.query, {});
-  call.responder.respond(partitionsOf(*api_.state(), call.path[0]));
+  call.responder.respond(partitionsOf(*api_.reader.state(), call.path[0]));
 }
 
 // A start with foreign data is recorded, so that health names it and the operator can adopt it.
 void StoresHandler::start(Call& call) const {
   const Query query(call.request.query, {"complete"});
   const NodeId id = call.path[0];
-  StartStore start{requireNode(*api_.state(), id).spec.member,
+  StartStore start{requireNode(*api_.reader.state(), id).spec.member,
                    query.flag("complete") ? StoredData::Complete : StoredData::Incomplete};
   if (!call.request.body.empty() && call.request.body != "{}") readStart(JsonBody(call.request), start);
   proposeFor(api_, call, std::move(start), [this, id](const Outcome&) {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     const StoreRecord* store = state->stores.find(id);
     if (store == nullptr || store->state != StoreState::Foreign) return partitionsOf(*state, id);
     return errorResponse(foreignData(problemOf(*state, *store)));
@@ -154,10 +165,10 @@ void StoresHandler::heartbeat(Call& call) const {
   const Query none(call.request.query, {});
   const JsonBody body(call.request);
   body.allowOnly({"run"});
-  if (const NodeId self = api_.node().id; self != call.path[0])
+  if (const NodeId self = api_.local.node().id; self != call.path[0])
     refuseRequest("a store sends heartbeats to its own node, and this is node " + self);
-  api_.storeHeartbeat(hexIn(body, "run"));
-  const auto state = api_.state();
+  api_.local.storeHeartbeat(hexIn(body, "run"));
+  const auto state = api_.reader.state();
   requireCluster(*state);
   JsonText json;
   json.beginObject().field("cluster", hex64(state->facts->id.value));
@@ -169,7 +180,7 @@ void StoresHandler::failure(Call& call) const {
   const Query none(call.request.query, {});
   const JsonBody body(call.request);
   body.allowOnly({"run", "problem"});
-  const MemberId member = requireNode(*api_.state(), call.path[0]).spec.member;
+  const MemberId member = requireNode(*api_.reader.state(), call.path[0]).spec.member;
   report(call,
          ReportStoreFailure{member, hexIn(body, "run"), StoreState::Failing, body.requiredText("problem")});
 }
@@ -180,13 +191,19 @@ void StoresHandler::sync(Call& call) const {
   body.allowOnly({"primary", "in_sync"});
   const auto inSync = body.flag("in_sync");
   if (!inSync) refuseRequest("in_sync must be true or false");
-  const MemberId primary = requireNode(*api_.state(), body.requiredText("primary")).spec.member;
-  const MemberId owner = requireNode(*api_.state(), call.path[0]).spec.member;
+  const MemberId primary = requireNode(*api_.reader.state(), body.requiredText("primary")).spec.member;
+  const MemberId owner = requireNode(*api_.reader.state(), call.path[0]).spec.member;
   report(call, ReportOwnerSync{primary, owner, *inSync});
 }
 
 void StoresHandler::report(Call& call, CommandBody command) const {
   proposeFor(api_, call, std::move(command), respondWithIndex);
+}
+
+}  // namespace
+
+void addStoresRoutes(Router& router, const Backends& backends) {
+  router.mount<StoresHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

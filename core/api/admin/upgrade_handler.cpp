@@ -1,7 +1,8 @@
-#include "api/admin/upgrade_handler.hpp"
-
+// GET /v1/upgrade: which nodes have to be upgraded before the cluster uses what is new; POST
+// /v1/upgrade/finish.
 #include <algorithm>
 
+#include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "cluster/codec/upgrade.hpp"
 #include "http/common/query.hpp"
@@ -23,7 +24,17 @@ std::string upgradeJson(const ClusterState& state) {
   return json.take();
 }
 
-}  // namespace
+class UpgradeHandler {
+ public:
+  explicit UpgradeHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void show(Call& call) const;
+  void finish(Call& call) const;
+
+  const Cluster& api_;
+};
 
 void UpgradeHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/upgrade", RequiredAccess::read(AccessArea::Nodes), 0,
@@ -34,7 +45,7 @@ void UpgradeHandler::addTo(Router& router) {
 
 void UpgradeHandler::show(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   Response response = jsonResponse(upgradeJson(*state));
   response.position = positionOf(*state);
@@ -45,14 +56,20 @@ void UpgradeHandler::show(Call& call) const {
 void UpgradeHandler::finish(Call& call) const {
   const Query none(call.request.query, {});
   const auto ask = [this, options = withoutKey(call)](Responder& responder, LogIndex) {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     if (const auto refusal = notYet(*state, RaiseLevel{newestLevel(*state)}))
       throw RequestError(errorOf(*refusal));
-    api_.finishUpgrade(options, answerWrite(responder, [this](const Outcome&) {
-                         return jsonResponse(upgradeJson(*api_.state()));
-                       }));
+    facade::finishUpgrade(api_, options, answerWrite(responder, [this](const Outcome&) {
+                            return jsonResponse(upgradeJson(*api_.reader.state()));
+                          }));
   };
-  api_.readBarrier(clusterDeadline(), withAnswer<LogIndex>(call.responder, ask));
+  api_.proposer.readBarrier(clusterDeadline(), withAnswer<LogIndex>(call.responder, ask));
+}
+
+}  // namespace
+
+void addUpgradeRoutes(Router& router, const Backends& backends) {
+  router.mount<UpgradeHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

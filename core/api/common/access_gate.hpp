@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
+#include "api/common/backends.hpp"
 #include "api/common/client_limits.hpp"
 #include "api/common/router.hpp"
-#include "facade/cluster_api.hpp"
 
 namespace clusterkit::http {
 
@@ -37,7 +37,7 @@ struct AccessControl {
 // Of one HTTP thread. [loop]
 class AccessGate {
  public:
-  AccessGate(const ClusterApi& cluster, std::shared_ptr<AccessControl> control)
+  AccessGate(const StateReader& cluster, std::shared_ptr<AccessControl> control)
       : cluster_(cluster), control_(std::move(control)) {}
 
   // Throws RequestError: 401, 403, or 429.
@@ -57,7 +57,7 @@ class AccessGate {
   Caller identify(const Request& head, const ClusterState& state) const;
   Caller ownerOf(std::string_view credentials, const Request& head, const ClusterState& state) const;
 
-  const ClusterApi& cluster_;
+  const StateReader& cluster_;
   const std::shared_ptr<AccessControl> control_;
 };
 

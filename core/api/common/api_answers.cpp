@@ -118,6 +118,19 @@ void writeAge(JsonText& json, const NodeView& node) {
     json.null();
 }
 
+void writeWarnings(JsonText& json, const NodeView& node) {
+  if (node.warnings.empty()) return;
+  json.key("warnings").beginArray();
+  for (const std::string& warning : node.warnings) json.string(warning);
+  json.endArray();
+}
+
+Error foreignData(std::string problem) {
+  Error error{ErrorCode::conflict, std::move(problem), Applied::no};
+  error.name = "foreign_data";
+  return error;
+}
+
 void writeLastSync(JsonText& json, const NodeView& node) {
   json.key("last_sync");
   if (node.lastSync)

@@ -7,9 +7,9 @@
 #include <memory>
 #include <utility>
 
+#include "api/common/backends.hpp"
 #include "api/common/router.hpp"
 #include "base/json_text.hpp"
-#include "facade/cluster_api.hpp"
 #include "http/common/errors.hpp"
 #include "http/server/responder.hpp"
 
@@ -28,6 +28,8 @@ inline void writeNodes(JsonText& json, const ClusterState& state, const Owners& 
 
 Error errorOf(const Outcome& refused);  // anything but Applied
 Error errorOf(const Failure& failure);
+// The refusal of a store that has the data of another cluster.
+Error foreignData(std::string problem);
 
 // Takes the responder away: whatever else may throw has to be done in a statement before, not in another
 // argument of the same call. A callback that gives `responder` and the value to `use`, or answers with the
@@ -76,17 +78,17 @@ Response madeElsewhere(const Outcome& outcome);
 
 // Proposes a command for a request and answers with what `respond` makes of the outcome.
 template <class Respond>
-void proposeFor(ClusterApi& api, Call& call, CommandBody command, Respond respond) {
+void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond respond) {
   WriteOptions options = writeOptions(call);  // may throw, so before the responder is given away
   const auto answer = [&api, respond = std::move(respond)](const Outcome& outcome) {
     try {
       return respond(outcome);
     } catch (const RequestError&) {
-      if (api.state()->appliedIndex >= outcome.index) throw;
+      if (api.reader.state()->appliedIndex >= outcome.index) throw;
       return madeElsewhere(outcome);
     }
   };
-  api.propose(std::move(command), std::move(options), answerWrite(call.responder, answer));
+  api.proposer.propose(std::move(command), std::move(options), answerWrite(call.responder, answer));
 }
 
 // Throws RequestError 503 when this node is not yet part of a cluster.
@@ -100,6 +102,8 @@ Position positionOf(const ClusterState& state);
 
 // "age_ms": how old what this node shows of the others may be; null when it knows of no cluster.
 void writeAge(JsonText& json, const NodeView& node);
+// "warnings", when there are any.
+void writeWarnings(JsonText& json, const NodeView& node);
 // "last_sync", likewise.
 void writeLastSync(JsonText& json, const NodeView& node);
 

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,6 +40,13 @@ class Router {
   // `pattern`: "/v1/nodes/{id}/drain"; {id} is one segment, {key...} at the end is all the rest; neither is
   // empty. A GET route answers HEAD too. Throws std::logic_error for a route that exists.
   void add(Route route);
+  // Makes a handler that lives as long as this router, and lets it add its routes.
+  template <class Handler, class... Arguments>
+  void mount(Arguments&&... arguments) {
+    auto handler = std::make_shared<Handler>(std::forward<Arguments>(arguments)...);
+    handler->addTo(*this);
+    handlers_.push_back(std::move(handler));
+  }
   std::vector<const Route*> routes() const;  // good until the next add()
 
   // No such path, or not with this method; `allow` is the value for the Allow header.
@@ -65,6 +73,7 @@ class Router {
   };
   const Path* findPath(std::string_view path) const;
 
+  std::vector<std::shared_ptr<void>> handlers_;
   std::map<std::string, std::size_t, std::less<>> exact_;  // patterns without {…}: number in paths_
   std::vector<Path> paths_;
   std::vector<std::size_t> patterns_;  // numbers in paths_ of those with {…}

@@ -12,18 +12,18 @@ std::string ageMillis(const NodeView& node) {
 
 }  // namespace
 
-void answerFromState(ClusterApi& api, Call& call, const Query& query,
+void answerFromState(const Cluster& api, Call& call, const Query& query,
                      std::function<Response(const ClusterState&)> answer) {
   if (query.choice("consistency", {"linearizable", "local"}) == 0) {
-    api.readBarrier(clusterDeadline(), answerTo<LogIndex>(call.responder, [&api, answer](LogIndex) {
-                      return answer(*api.state());
-                    }));
+    api.proposer.readBarrier(clusterDeadline(), answerTo<LogIndex>(call.responder, [&api, answer](LogIndex) {
+                               return answer(*api.reader.state());
+                             }));
     return;
   }
-  const auto state = api.state();
+  const auto state = api.reader.state();
   requireCluster(*state);
   Response response = answer(*state);
-  response.with("X-ClusterKit-Age-Ms", ageMillis(api.node()));
+  response.with("X-ClusterKit-Age-Ms", ageMillis(api.local.node()));
   call.responder.respond(std::move(response));
 }
 

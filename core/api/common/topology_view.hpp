@@ -9,8 +9,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "api/common/backends.hpp"
 #include "base/json_text.hpp"
-#include "facade/cluster_api.hpp"
 #include "http/common/ip_format.hpp"
 #include "http/common/message.hpp"
 
@@ -46,12 +46,12 @@ class TopologyView {
 // Makes a new view when the topology has changed.
 class TopologyCache {
  public:
-  explicit TopologyCache(const ClusterApi& api, IpFormat ipFormat = IpFormat::Address)
+  explicit TopologyCache(const StateReader& api, IpFormat ipFormat = IpFormat::Address)
       : api_(api), ipFormat_(ipFormat) {}
   const TopologyView& of(const ClusterState& state);
 
  private:
-  const ClusterApi& api_;
+  const StateReader& api_;
   const IpFormat ipFormat_;
   std::unique_ptr<const TopologyView> view_;
   LogIndex index_;

@@ -3,16 +3,16 @@
 
 #include <vector>
 
+#include "api/common/backends.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "api/data/event_cursor.hpp"
-#include "facade/cluster_api.hpp"
 #include "http/server/pending.hpp"
 
 namespace clusterkit::http {
 
 class EventPoll final : public LongPoll {
  public:
-  EventPoll(ClusterApi& api, EventCursor cursor, std::size_t limit, StreamAuthorization permit)
+  EventPoll(StateReader& api, EventCursor cursor, std::size_t limit, StreamAuthorization permit)
       : api_(api), cursor_(cursor), limit_(limit), permit_(std::move(permit)) {}
 
   std::optional<Response> look() override;
@@ -21,7 +21,7 @@ class EventPoll final : public LongPoll {
  private:
   Response answer(const ClusterState& state, const std::vector<Bytes>& lines) const;
 
-  ClusterApi& api_;
+  StateReader& api_;
   EventCursor cursor_;
   const std::size_t limit_;
   const StreamAuthorization permit_;

@@ -4,10 +4,10 @@
 
 #include <string>
 
+#include "api/common/backends.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "api/data/event_cursor.hpp"
 #include "cluster/codec/event_lines.hpp"
-#include "facade/cluster_api.hpp"
 #include "http/server/pending.hpp"
 
 namespace clusterkit::http {
@@ -18,7 +18,7 @@ std::string eventFrame(const ClusterEvent& event, const std::string& line);
 class EventStream final : public StreamSource {
  public:
   // `frames` gives each event's frame and outlives the stream, like `api`.
-  EventStream(ClusterApi& api, EventLines& frames, EventCursor cursor, StreamAuthorization permit)
+  EventStream(StateReader& api, EventLines& frames, EventCursor cursor, StreamAuthorization permit)
       : api_(api), frames_(frames), cursor_(cursor), permit_(std::move(permit)), told_(cursor.last()) {}
 
   // What a stream begins with: how long to wait before coming back, and where it begins.
@@ -31,7 +31,7 @@ class EventStream final : public StreamSource {
  private:
   void end(OutputQueue& out, std::string_view reason) const;
 
-  ClusterApi& api_;
+  StateReader& api_;
   EventLines& frames_;
   EventCursor cursor_;
   const StreamAuthorization permit_;

@@ -1,11 +1,13 @@
-#include "api/data/events_handler.hpp"
-
+// GET /v1/events: long poll, or server-sent events for those who accept them.
 #include <memory>
 
 #include "api/common/api_answers.hpp"
+#include "api/data/event_cursor.hpp"
 #include "api/data/event_poll.hpp"
 #include "api/data/event_stream.hpp"
+#include "api/data/routes.hpp"
 #include "base/units.hpp"
+#include "cluster/codec/event_lines.hpp"
 #include "http/common/query.hpp"
 #include "http/server/accept.hpp"
 #include "http/server/ended_stream.hpp"
@@ -44,11 +46,22 @@ StreamAuthorization permitOf(const Call& call, const ClusterState& state) {
   return {call.by, state, *call.rule};
 }
 
-}  // namespace
+class EventsHandler {
+ public:
+  explicit EventsHandler(const Cluster& api);
+  void addTo(Router& router);
 
-EventsHandler::EventsHandler(ClusterApi& api)
+ private:
+  void events(Call& call);
+  void stream(Call& call, const ClusterState& state, EventCursor cursor);
+
+  const Cluster& api_;
+  EventLines frames_;  // of server-sent events, made of the node's lines
+};
+
+EventsHandler::EventsHandler(const Cluster& api)
     : api_(api), frames_([&api](const ClusterEvent& event) {
-        return eventFrame(event, *api.eventLines().line(event));
+        return eventFrame(event, *api.reader.eventLines().line(event));
       }) {}
 
 void EventsHandler::addTo(Router& router) {
@@ -63,7 +76,7 @@ void EventsHandler::events(Call& call) {
   const std::uint64_t limit = query.number("limit", kDefaultLimit, 1, kLargestLimit);
   const auto types = query.text("types");
   const EventTypes wanted = types ? EventTypes(*types) : EventTypes();
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   const bool streams = asksFor(call.request, kEventStream);
   if (streams && !state->exists()) return call.responder.respond(endedStream("starting"));
   requireCluster(*state);
@@ -76,7 +89,7 @@ void EventsHandler::events(Call& call) {
   const MonotonicTime now = std::chrono::steady_clock::now();
   call.responder.poll(
       since ? now + wait : now,
-      std::make_unique<EventPoll>(api_, EventCursor(since ? EventSeq(*since) : newest, wanted),
+      std::make_unique<EventPoll>(api_.reader, EventCursor(since ? EventSeq(*since) : newest, wanted),
                                   static_cast<std::size_t>(limit), permitOf(call, *state)));
 }
 
@@ -90,7 +103,13 @@ void EventsHandler::stream(Call& call, const ClusterState& state, EventCursor cu
   head.with("X-Accel-Buffering", "no");  // nginx would collect events before it passes them on
   head.position = positionOf(state);
   call.responder.stream(std::move(head),
-                        std::make_unique<EventStream>(api_, frames_, cursor, permitOf(call, state)));
+                        std::make_unique<EventStream>(api_.reader, frames_, cursor, permitOf(call, state)));
+}
+
+}  // namespace
+
+void addEventsRoutes(Router& router, const Backends& backends) {
+  router.mount<EventsHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

@@ -1,7 +1,7 @@
-#include "api/data/kv_handler.hpp"
-
+// GET, PUT, DELETE /v1/kv/{key}; GET /v1/kv.
 #include "api/common/api_answers.hpp"
 #include "api/common/state_reads.hpp"
+#include "api/data/routes.hpp"
 #include "base/json_text.hpp"
 
 namespace clusterkit::http {
@@ -90,7 +90,20 @@ Response acquired(const std::string& key, const Outcome& outcome) {
       .with(kLockIndexHeader, std::to_string(outcome.version));
 }
 
-}  // namespace
+class KvHandler {
+ public:
+  explicit KvHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void get(Call& call) const;
+  void put(Call& call) const;
+  void remove(Call& call) const;
+  void list(Call& call) const;
+  void acquire(Call& call, AcquireLock wish) const;
+
+  const Cluster& api_;
+};
 
 void KvHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/kv", RequiredAccess::readKeys(), 0, [this](Call& call) { list(call); }});
@@ -126,7 +139,7 @@ void KvHandler::acquire(Call& call, AcquireLock wish) const {
   WriteOptions options = writeOptions(call);
   auto done = answerWrite(call.responder,
                           [key = wish.key](const Outcome& outcome) { return acquired(key, outcome); });
-  api_.acquireLocks(std::move(wish), std::move(options), std::move(done));
+  facade::acquireLocks(api_, std::move(wish), std::move(options), std::move(done));
 }
 
 void KvHandler::remove(Call& call) const {
@@ -144,5 +157,9 @@ void KvHandler::list(Call& call) const {
   answerFromState(api_, call, query,
                   [page = std::move(page)](const ClusterState& state) { return pageResponse(state, page); });
 }
+
+}  // namespace
+
+void addKvRoutes(Router& router, const Backends& backends) { router.mount<KvHandler>(backends.cluster); }
 
 }  // namespace clusterkit::http

@@ -1,10 +1,24 @@
-#include "api/data/lookup_handler.hpp"
-
+// GET /v1/lookup?key=…: who owns a key.
 #include "api/common/api_answers.hpp"
+#include "api/common/topology_view.hpp"
+#include "api/data/routes.hpp"
 #include "base/json_text.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
+namespace {
+
+class LookupHandler {
+ public:
+  LookupHandler(const Cluster& api, TopologyCache& topology) : api_(api), topology_(topology) {}
+  void addTo(Router& router);
+
+ private:
+  void lookup(Call& call) const;
+
+  const Cluster& api_;
+  TopologyCache& topology_;
+};
 
 void LookupHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/lookup", RequiredAccess::read(AccessArea::Nodes), 0,
@@ -15,7 +29,7 @@ void LookupHandler::lookup(Call& call) const {
   const Query query(call.request.query, {}, {"key"});
   const std::vector<std::string> keys = query.all("key");
   if (keys.empty()) throw RequestError(ErrorCode::invalid, "query parameter 'key' is missing", Applied::no);
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   requireCluster(*state);
   const TopologyView& view = topology_.of(*state);
   std::string text = "{\"keys\":[";
@@ -32,6 +46,12 @@ void LookupHandler::lookup(Call& call) const {
   Response response = jsonResponse(std::move(text));
   response.position = positionOf(*state);
   call.responder.respond(std::move(response));
+}
+
+}  // namespace
+
+void addLookupRoutes(Router& router, const Backends& backends, TopologyCache& topology) {
+  router.mount<LookupHandler>(backends.cluster, topology);
 }
 
 }  // namespace clusterkit::http

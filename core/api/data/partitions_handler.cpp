@@ -1,7 +1,7 @@
-#include "api/data/partitions_handler.hpp"
-
+// /v1/partitions/{id}: the partition, reports of its owners, a promotion without the newest writes.
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
+#include "api/data/routes.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
@@ -26,7 +26,19 @@ PartitionId partitionOf(const ClusterState& state, const std::string& text) {
   return *partition;
 }
 
-}  // namespace
+class PartitionsHandler {
+ public:
+  explicit PartitionsHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void show(Call& call) const;
+  void ready(Call& call) const;
+  void promote(Call& call) const;
+  void change(Call& call, CommandBody command, PartitionId partition) const;
+
+  const Cluster& api_;
+};
 
 void PartitionsHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/partitions/{id}", RequiredAccess::read(AccessArea::Nodes), 0,
@@ -41,7 +53,7 @@ void PartitionsHandler::addTo(Router& router) {
 
 void PartitionsHandler::show(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   const PartitionId partition = partitionOf(*state, call.path[0]);
   JsonText more;
   more.beginObject().key("handoff");
@@ -70,9 +82,9 @@ void PartitionsHandler::ready(Call& call) const {
   body.allowOnly({"node", "handoff"});
   ReportPartitionReady report;
   {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     report.partition = partitionOf(*state, call.path[0]);
-    const std::string node = body.text("node").value_or(api_.node().id);
+    const std::string node = body.text("node").value_or(api_.local.node().id);
     const NodeRecord* record = state->findNode(node);
     if (record == nullptr) throw RequestError(ErrorCode::notFound, "there is no node " + node, Applied::no);
     report.member = record->spec.member;
@@ -87,18 +99,24 @@ void PartitionsHandler::promote(Call& call) const {
     refuseRequest(
         "this loses the writes that only owners which are down have; to do it, add ?lose_writes=true");
   if (call.path.empty()) return proposeFor(api_, call, GiveUpWaiting{{}, true}, respondWithIndex);
-  const PartitionId partition = partitionOf(*api_.state(), call.path[0]);
+  const PartitionId partition = partitionOf(*api_.reader.state(), call.path[0]);
   change(call, GiveUpWaiting{partition}, partition);
 }
 
 // Answers with the partition as it is then.
 void PartitionsHandler::change(Call& call, CommandBody command, PartitionId partition) const {
   proposeFor(api_, call, std::move(command), [this, partition](const Outcome& outcome) {
-    const auto state = api_.state();
+    const auto state = api_.reader.state();
     std::string text = partitionJson(*state, partition);
     text.back() = ',';
     return jsonResponse(text + "\"index\":" + std::to_string(outcome.index.value) + "}");
   });
+}
+
+}  // namespace
+
+void addPartitionsRoutes(Router& router, const Backends& backends) {
+  router.mount<PartitionsHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

@@ -1,10 +1,11 @@
-#include "api/data/services_handler.hpp"
-
+// The services that applications find by name. GET /v1/services, GET /v1/services/{name}, PUT and DELETE
+// /v1/services/{name}/{id}, POST …/{id}/pass, warn and fail; GET /v1/prometheus-targets.
 #include <algorithm>
 
 #include "api/common/api_answers.hpp"
 #include "api/common/service_message.hpp"
 #include "api/data/prometheus_targets.hpp"
+#include "api/data/routes.hpp"
 #include "cluster/codec/upgrade.hpp"
 #include "http/common/query.hpp"
 
@@ -68,7 +69,23 @@ std::string onlyTtlOf(const ServiceRecord& service) {
   return found;
 }
 
-}  // namespace
+class ServicesHandler {
+ public:
+  ServicesHandler(const Cluster& cluster, ServiceApi& services) : cluster_(cluster), services_(services) {}
+  void addTo(Router& router);
+
+ private:
+  void list(Call& call) const;
+  void show(Call& call) const;
+  void put(Call& call) const;
+  void remove(Call& call) const;
+  void report(Call& call, CheckStatus status) const;
+  void prometheusTargets(Call& call) const;
+  NodeId nodeIn(const std::optional<std::string>& asked) const;
+
+  const Cluster& cluster_;
+  ServiceApi& services_;
+};
 
 void ServicesHandler::addTo(Router& router) {
   const std::string instance = "/v1/services/{name}/{id}";
@@ -90,12 +107,12 @@ void ServicesHandler::addTo(Router& router) {
 
 // Unless a node is named, it is this one.
 NodeId ServicesHandler::nodeIn(const std::optional<std::string>& asked) const {
-  return asked ? *asked : cluster_.node().id;
+  return asked ? *asked : cluster_.local.node().id;
 }
 
 void ServicesHandler::list(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = cluster_.state();
+  const auto state = cluster_.reader.state();
   requireServices(*state);
   JsonText json;
   json.beginObject().key("services").beginArray();
@@ -112,7 +129,7 @@ void ServicesHandler::list(Call& call) const {
 
 void ServicesHandler::show(Call& call) const {
   const Query query(call.request.query, {"passing", "node"}, {"tag"});
-  const auto state = cluster_.state();
+  const auto state = cluster_.reader.state();
   requireServices(*state);
   const std::string& name = call.path[0];
   const std::string node = query.text("node").value_or("");
@@ -132,7 +149,7 @@ void ServicesHandler::put(Call& call) const {
   ServiceRecord service = parseService(JsonBody(call.request), node, name, id);
   if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
   checkRegistration(service.spec);
-  const auto state = cluster_.state();
+  const auto state = cluster_.reader.state();
   const ServiceRecord* present = findService(*state, node, id);
   if (present != nullptr && present->spec.service != name)
     throw RequestError(ErrorCode::conflict,
@@ -141,7 +158,7 @@ void ServicesHandler::put(Call& call) const {
   if (std::string refusal = services_.refusalOf(service); !refusal.empty())
     refuseRequest("service " + id + ": " + refusal);
   proposeFor(cluster_, call, RegisterService{std::move(service)}, [this, node, id](const Outcome&) {
-    return jsonResponse(instanceJson(*cluster_.state(), node, id));
+    return jsonResponse(instanceJson(*cluster_.reader.state(), node, id));
   });
 }
 
@@ -149,7 +166,7 @@ void ServicesHandler::remove(Call& call) const {
   const Query query(call.request.query, {"node"});
   const std::string &name = call.path[0], &id = call.path[1];
   const NodeId node = nodeIn(query.text("node"));
-  const auto state = cluster_.state();
+  const auto state = cluster_.reader.state();
   // With an Idempotency-Key it may be gone because of this request.
   if (call.request.headers.find("Idempotency-Key") == nullptr || findService(*state, node, id) != nullptr) {
     requireServices(*state);
@@ -166,9 +183,9 @@ void ServicesHandler::remove(Call& call) const {
 void ServicesHandler::report(Call& call, CheckStatus status) const {
   const Query query(call.request.query, {"check", "note"});
   const std::string &name = call.path[0], &id = call.path[1];
-  const auto state = cluster_.state();
+  const auto state = cluster_.reader.state();
   requireServices(*state);
-  const ServiceRecord& service = require(*state, cluster_.node().id, name, id);
+  const ServiceRecord& service = require(*state, cluster_.local.node().id, name, id);
   const auto asked = query.text("check");
   if (asked && !hasCheck(service, *asked))
     throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);
@@ -183,7 +200,7 @@ void ServicesHandler::report(Call& call, CheckStatus status) const {
 
 void ServicesHandler::prometheusTargets(Call& call) const {
   const Query query(call.request.query, {"passing"}, {"service", "tag"});
-  const auto state = cluster_.state();
+  const auto state = cluster_.reader.state();
   requireServices(*state);
   std::vector<std::string> services = query.all("service");
   if (services.empty())
@@ -195,6 +212,12 @@ void ServicesHandler::prometheusTargets(Call& call) const {
       writePrometheusTarget(json, *state, instance);
   json.endArray();
   call.responder.respond(answer(std::move(json), *state));
+}
+
+}  // namespace
+
+void addServicesRoutes(Router& router, const Backends& backends) {
+  router.mount<ServicesHandler>(backends.cluster, backends.services);
 }
 
 }  // namespace clusterkit::http

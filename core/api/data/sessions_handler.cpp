@@ -1,7 +1,7 @@
-#include "api/data/sessions_handler.hpp"
-
+// POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; POST /v1/locks/resume.
 #include "api/common/api_answers.hpp"
 #include "api/common/state_reads.hpp"
+#include "api/data/routes.hpp"
 #include "base/json_text.hpp"
 #include "base/units.hpp"
 #include "http/common/json_body.hpp"
@@ -83,7 +83,21 @@ Response pageResponse(const ClusterState& state, const std::string& after, std::
   return response;
 }
 
-}  // namespace
+class SessionsHandler {
+ public:
+  explicit SessionsHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void create(Call& call) const;
+  void list(Call& call) const;
+  void show(Call& call) const;
+  void renew(Call& call) const;
+  void end(Call& call) const;
+  void resumeLocks(Call& call) const;
+
+  const Cluster& api_;
+};
 
 void SessionsHandler::addTo(Router& router) {
   const RequiredAccess reads = RequiredAccess::read(AccessArea::Services),
@@ -103,7 +117,7 @@ void SessionsHandler::create(Call& call) const {
   const SessionSpec spec = specIn(JsonBody(call.request));
   proposeFor(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
     JsonText json;
-    writeSession(json, sessionId(api_.state()->facts->seed, outcome.index), {spec, outcome.index});
+    writeSession(json, sessionId(api_.reader.state()->facts->seed, outcome.index), {spec, outcome.index});
     return jsonResponse(json.key("locks").beginArray().endArray().endObject().take());
   });
 }
@@ -124,10 +138,10 @@ void SessionsHandler::show(Call& call) const {
 
 void SessionsHandler::renew(Call& call) const {
   const Query query(call.request.query, {});
-  api_.renewSession(call.path[0], clusterDeadline(),
-                    answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
-                      return sessionResponse(*api_.state(), id);
-                    }));
+  facade::renewSession(api_, call.path[0], clusterDeadline(),
+                       answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
+                         return sessionResponse(*api_.reader.state(), id);
+                       }));
 }
 
 void SessionsHandler::resumeLocks(Call& call) const {
@@ -143,6 +157,12 @@ void SessionsHandler::end(Call& call) const {
                json.beginObject().field("id", id).field("index", outcome.index.value).endObject();
                return jsonResponse(json.take());
              });
+}
+
+}  // namespace
+
+void addSessionsRoutes(Router& router, const Backends& backends) {
+  router.mount<SessionsHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/descriptor_stream.hpp"
-#include "config/cluster_secrets.hpp"
+#include "config/sections/cluster_secrets.hpp"
 #include "options/secret_file.hpp"
 #include "os/durable_files.hpp"
 #include "os/owned_descriptor.hpp"

@@ -9,12 +9,12 @@ namespace clusterkit {
 Reload::Reload(EventLoop& loop, Workers& workers, Log& log, ReloadTurns& turns, Steps steps)
     : loop_(loop), workers_(workers), log_(log), turns_(turns), steps_(std::move(steps)) {}
 
-void Reload::reload(std::string by, http::Callback<http::ReloadView> done) {
+void Reload::reload(std::string by, facade::Callback<facade::ReloadView> done) {
   loop_.post([this, alive = lifetime_.watch(), by = std::move(by), done = std::move(done)] {
     if (alive.expired()) return;
     if (!steps_.prepare)
       return done(
-          http::Failure{http::FailureKind::Unsupported, "the configuration of this node is in no file"});
+          facade::Failure{facade::FailureKind::Unsupported, "the configuration of this node is in no file"});
     waiting_.push_back(done);
     if (!by.empty()) waitingBy_.push_back(by);
     if (waiting_.size() == 1) turns_.take([this] { begin(); });
@@ -29,21 +29,21 @@ void Reload::begin() {
     try {
       fresh = std::make_shared<Prepared>(steps.prepare());
     } catch (const std::exception& error) {
-      fresh = http::Failure{http::FailureKind::Invalid, error.what()};
+      fresh = facade::Failure{facade::FailureKind::Invalid, error.what()};
     }
     loop.post([this, alive, fresh = std::move(fresh)]() mutable {
       if (!alive.expired()) take(std::move(fresh));
     });
   });
-  if (!reading) end(http::Failure{http::FailureKind::Unavailable, "too much work is waiting; try again"});
+  if (!reading) end(facade::Failure{facade::FailureKind::Unavailable, "too much work is waiting; try again"});
 }
 
 void Reload::take(Fresh fresh) {
-  if (const auto* failure = std::get_if<http::Failure>(&fresh)) return end(*failure);
+  if (const auto* failure = std::get_if<facade::Failure>(&fresh)) return end(*failure);
   const auto prepared = std::get<std::shared_ptr<Prepared>>(std::move(fresh));
   prepared->by = askedBy();
   steps_.take(*prepared, [this, alive = lifetime_.watch(),
-                          rest = prepared](const http::Answer<http::ReloadView>& answer) mutable {
+                          rest = prepared](const facade::Answer<facade::ReloadView>& answer) mutable {
     if (alive.expired()) return;
     dispose(std::move(rest));
     end(answer);
@@ -59,20 +59,20 @@ void Reload::dispose(std::shared_ptr<Prepared> rest) {
   (void)workers_.tryRun([rest = std::move(rest)] {});
 }
 
-void Reload::end(const http::Answer<http::ReloadView>& answer) {
-  if (const auto* failure = std::get_if<http::Failure>(&answer))
+void Reload::end(const facade::Answer<facade::ReloadView>& answer) {
+  if (const auto* failure = std::get_if<facade::Failure>(&answer))
     log_.error("reload_refused", {{"reason", failure->message},
-                                  {"effect", failure->kind == http::FailureKind::Unknown
+                                  {"effect", failure->kind == facade::FailureKind::Unknown
                                                  ? "the cluster may have the node's new record; reload again"
                                                  : "nothing was changed"}});
   else
-    report(std::get<http::ReloadView>(answer));
+    report(std::get<facade::ReloadView>(answer));
   for (const auto& done : std::exchange(asked_, {})) done(answer);
   turns_.end();
 }
 
-void Reload::report(const http::ReloadView& view) {
-  const auto shown = [](const http::ReloadView::Key& key, const std::optional<std::string>& value) {
+void Reload::report(const facade::ReloadView& view) {
+  const auto shown = [](const facade::ReloadView::Key& key, const std::optional<std::string>& value) {
     return key.secret ? std::string("(secret)") : value.value_or("(not set)");
   };
   for (const auto& key : view.taken)

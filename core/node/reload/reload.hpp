@@ -18,11 +18,11 @@
 
 namespace clusterkit {
 
-class Reload final : public http::ReloadApi {
+class Reload final : public facade::ReloadApi {
  public:
   // Checked and made, and not in use yet.
   struct Prepared {
-    http::ReloadView view;
+    facade::ReloadView view;
     Settings wanted;                           // all that the configuration says
     Settings settings;                         // what the node has after it
     std::vector<ChosenPlugin> plugins;         // of its sinks
@@ -34,7 +34,7 @@ class Reload final : public http::ReloadApi {
   struct Steps {
     std::function<Prepared()> prepare;  // on a worker's thread; throws what says why not
     // Takes all of it or nothing, and answers on the loop. Prepared outlives the answer.
-    std::function<void(Prepared&, http::Callback<http::ReloadView>)> take;
+    std::function<void(Prepared&, facade::Callback<facade::ReloadView>)> take;
   };
 
   // All outlive this object, and what `steps.prepare` uses outlives the workers' work. No steps: the configuration is in
@@ -42,16 +42,16 @@ class Reload final : public http::ReloadApi {
   Reload(EventLoop& loop, Workers& workers, Log& log, ReloadTurns& turns, Steps steps);
 
   // [any] Requests that come while one waits for its turn are answered with it.
-  void reload(std::string by, http::Callback<http::ReloadView> done) override;
+  void reload(std::string by, facade::Callback<facade::ReloadView> done) override;
 
  private:
-  using Fresh = http::Answer<std::shared_ptr<Prepared>>;
+  using Fresh = facade::Answer<std::shared_ptr<Prepared>>;
 
   void begin();
   void take(Fresh fresh);
   void dispose(std::shared_ptr<Prepared> rest);
-  void end(const http::Answer<http::ReloadView>& answer);
-  void report(const http::ReloadView& view);
+  void end(const facade::Answer<facade::ReloadView>& answer);
+  void report(const facade::ReloadView& view);
   std::string askedBy() const;
 
   EventLoop& loop_;
@@ -59,9 +59,9 @@ class Reload final : public http::ReloadApi {
   Log& log_;
   ReloadTurns& turns_;
   const Steps steps_;
-  std::vector<http::Callback<http::ReloadView>> waiting_;  // for the next one
-  std::vector<http::Callback<http::ReloadView>> asked_;    // for the one under way
-  std::vector<std::string> waitingBy_, askedBy_;           // the names of those who have one
+  std::vector<facade::Callback<facade::ReloadView>> waiting_;  // for the next one
+  std::vector<facade::Callback<facade::ReloadView>> asked_;    // for the one under way
+  std::vector<std::string> waitingBy_, askedBy_;               // the names of those who have one
   Lifetime lifetime_;
 };
 

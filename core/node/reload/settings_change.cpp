@@ -65,7 +65,7 @@ bool maySay(const ck_option& row, SectionOwner owner) {
 
 class Comparison {
  public:
-  http::ReloadView changed;
+  facade::ReloadView changed;
 
   // Null: the section is not there. `owner`: whose rows these are.
   template <class Way>
@@ -87,7 +87,7 @@ class Comparison {
   // The file may hold others than before.
   void noteSecrets(const Settings& running, const Settings& fresh) {
     constexpr const char* name = "cluster.secret_file";
-    const auto isNamed = [](const http::ReloadView::Key& key) { return key.key == name; };
+    const auto isNamed = [](const facade::ReloadView::Key& key) { return key.key == name; };
     if (running.cluster.secrets == fresh.cluster.secrets ||
         std::any_of(changed.taken.begin(), changed.taken.end(), isNamed))
       return;
@@ -121,8 +121,8 @@ ConfigSection merged(const SectionSchema& schema, const ConfigSection& running, 
 
 }  // namespace
 
-http::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plugins,
-                             const Configuration& fresh) {
+facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plugins,
+                               const Configuration& fresh) {
   Comparison comparison;
   const auto optionsOf = [](const Settings& settings, const SectionSchema& schema, const std::string& name) {
     const ConfigSection* section = sectionIn(settings, schema.kind, name);

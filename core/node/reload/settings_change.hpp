@@ -14,8 +14,8 @@ struct Configuration {
 
 // `taken` and `restart`, in the order of the table; keys of a section's plugin stand behind the section's own. Keys of the
 // cluster are left out: what counts there is not what this node had before.
-http::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plugins,
-                             const Configuration& fresh);
+facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plugins,
+                               const Configuration& fresh);
 
 // The settings of `fresh` where a reload takes them, those of `running` elsewhere. Throws ConfigError where the two do not
 // go together.

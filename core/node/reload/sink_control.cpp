@@ -5,37 +5,37 @@
 namespace clusterkit {
 namespace {
 
-http::SinkView viewOf(const SinkStatus& status) {
+facade::SinkView viewOf(const SinkStatus& status) {
   return {status.name,         status.plugin,           status.scope,
           status.state,        status.delivered,        status.newest,
           status.underWay,     status.attempts,         status.deliveredTotal,
           status.retriesTotal, status.deadLettersTotal, status.lastError};
 }
 
-http::Failure failureOf(const Failure& failure) {
-  const auto kind = failure.status == Status::NotFound      ? http::FailureKind::NotFound
-                    : failure.status == Status::Conflict    ? http::FailureKind::Refused
-                    : failure.status == Status::Invalid     ? http::FailureKind::Invalid
-                    : failure.status == Status::NoSpace     ? http::FailureKind::NoSpace
-                    : failure.status == Status::Unknown     ? http::FailureKind::Unknown
-                    : failure.status == Status::Unsupported ? http::FailureKind::Unsupported
-                                                            : http::FailureKind::Unavailable;
+facade::Failure failureOf(const Failure& failure) {
+  const auto kind = failure.status == Status::NotFound      ? facade::FailureKind::NotFound
+                    : failure.status == Status::Conflict    ? facade::FailureKind::Refused
+                    : failure.status == Status::Invalid     ? facade::FailureKind::Invalid
+                    : failure.status == Status::NoSpace     ? facade::FailureKind::NoSpace
+                    : failure.status == Status::Unknown     ? facade::FailureKind::Unknown
+                    : failure.status == Status::Unsupported ? facade::FailureKind::Unsupported
+                                                            : facade::FailureKind::Unavailable;
   return {kind, failure.text};
 }
 
 }  // namespace
 
-void JournalControl::listSinks(http::Callback<std::vector<http::SinkView>> done) {
+void JournalControl::listSinks(facade::Callback<std::vector<facade::SinkView>> done) {
   loop_.post([this, alive = lifetime_.watch(), done = std::move(done)] {
     if (alive.expired()) return;
-    std::vector<http::SinkView> views;
+    std::vector<facade::SinkView> views;
     for (const SinkStatus& status : journal_.statuses()) views.push_back(viewOf(status));
     done(std::move(views));
   });
 }
 
-void JournalControl::controlSink(std::string name, http::SinkControl control, std::string by,
-                                 http::Callback<http::SinkView> done) {
+void JournalControl::controlSink(std::string name, facade::SinkControl control, std::string by,
+                                 facade::Callback<facade::SinkView> done) {
   loop_.post([this, alive = lifetime_.watch(), name = std::move(name), control, by = std::move(by),
               done = std::move(done)] {
     if (alive.expired()) return;
@@ -45,13 +45,13 @@ void JournalControl::controlSink(std::string name, http::SinkControl control, st
       else
         done(failureOf(result.failure()));
     };
-    if (std::holds_alternative<http::PauseSink>(control))
+    if (std::holds_alternative<facade::PauseSink>(control))
       return journal_.pause(name, std::move(answered), by);
-    if (std::holds_alternative<http::ResumeSink>(control))
+    if (std::holds_alternative<facade::ResumeSink>(control))
       return journal_.resume(name, std::move(answered), by);
-    if (std::holds_alternative<http::ReloadSink>(control))
+    if (std::holds_alternative<facade::ReloadSink>(control))
       return reload_.reload(name, by, std::move(answered));
-    journal_.replay(name, std::get<http::ReplaySink>(control).after, std::move(answered), by);
+    journal_.replay(name, std::get<facade::ReplaySink>(control).after, std::move(answered), by);
   });
 }
 

@@ -1,4 +1,4 @@
-// What the HTTP API needs of the node's hook sinks (http/sink_api.hpp), made of the event journal.
+// What the HTTP API needs of the node's hook sinks (facade/sink_api.hpp), made of the event journal.
 #pragma once
 
 #include "events/event_journal.hpp"
@@ -7,15 +7,15 @@
 
 namespace clusterkit {
 
-class JournalControl final : public http::SinkApi {
+class JournalControl final : public facade::SinkApi {
  public:
   // All outlive this object.
   JournalControl(EventLoop& loop, EventJournal& journal, SinkReload& reload)
       : loop_(loop), journal_(journal), reload_(reload) {}
 
-  void listSinks(http::Callback<std::vector<http::SinkView>> done) override;
-  void controlSink(std::string name, http::SinkControl control, std::string by,
-                   http::Callback<http::SinkView> done) override;
+  void listSinks(facade::Callback<std::vector<facade::SinkView>> done) override;
+  void controlSink(std::string name, facade::SinkControl control, std::string by,
+                   facade::Callback<facade::SinkView> done) override;
 
  private:
   EventLoop& loop_;

@@ -14,15 +14,15 @@ constexpr Duration kChangeLimit = 10s;  // of a change of the cluster
 constexpr std::size_t kLoggedOutput = 200;
 constexpr std::size_t kMostAtOnce = 200;  // with 4 KiB each
 
-std::string problemIn(const http::Answer<Outcome>& answer) {
-  if (const auto* failure = std::get_if<http::Failure>(&answer)) return failure->message;
+std::string problemIn(const facade::Answer<Outcome>& answer) {
+  if (const auto* failure = std::get_if<facade::Failure>(&answer)) return failure->message;
   return std::get<Outcome>(answer).message;
 }
 
 }  // namespace
 
-CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, http::ClusterApi& api, Log& log,
-                             Self self, ConfiguredServices configured)
+CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, const facade::Cluster& api,
+                             Log& log, Self self, ConfiguredServices configured)
     : loop_(loop),
       coordinator_(coordinator),
       api_(api),
@@ -90,11 +90,11 @@ void CheckReporter::registerConfigured(const ClusterState& state) {
 }
 
 void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime deadline,
-                           http::Callback<CheckStatus> done) {
+                           facade::Callback<CheckStatus> done) {
   if (behind_) follow();
   if (!runner_.report(report.check, {report.status, checkOutput(report.output)}))
-    return done(http::Failure{http::FailureKind::NotFound, "node " + self_.node + " has no check " +
-                                                               report.check + " with a time to live"});
+    return done(facade::Failure{facade::FailureKind::NotFound, "node " + self_.node + " has no check " +
+                                                                   report.check + " with a time to live"});
   if (!runner_.schedule().isChanged(report.check)) return done(report.status);
   waiting_.push_back({report.check, report.status, std::move(done)});
   tell(deadline);
@@ -113,15 +113,15 @@ void CheckReporter::tell(MonotonicTime deadline) {
   propose(SetCheckStatuses{self_.node, telling_}, deadline, [this](const auto& answer) { told(answer); });
 }
 
-void CheckReporter::told(const http::Answer<Outcome>& answer) {
+void CheckReporter::told(const facade::Answer<Outcome>& answer) {
   const auto changes = std::exchange(telling_, {});
   const auto* outcome = std::get_if<Outcome>(&answer);
   const bool known = outcome != nullptr && outcome->applied();
   if (known) follow();
   for (Waiting& one : std::exchange(waiting_, {})) {
     if (!known)
-      one.done(outcome != nullptr ? http::Failure{http::FailureKind::Refused, outcome->message}
-                                  : std::get<http::Failure>(answer));
+      one.done(outcome != nullptr ? facade::Failure{facade::FailureKind::Refused, outcome->message}
+                                  : std::get<facade::Failure>(answer));
     else if (runner_.schedule().isChanged(one.check))
       waiting_.push_back(std::move(one));
     else
@@ -153,10 +153,10 @@ void CheckReporter::removeExpired() {
   }
 }
 
-void CheckReporter::propose(CommandBody command, MonotonicTime deadline, http::Callback<Outcome> done) {
-  api_.propose(
+void CheckReporter::propose(CommandBody command, MonotonicTime deadline, facade::Callback<Outcome> done) {
+  api_.proposer.propose(
       std::move(command), {deadline, std::nullopt},
-      [&loop = loop_, alive = lifetime_.watch(), done = std::move(done)](http::Answer<Outcome> answer) {
+      [&loop = loop_, alive = lifetime_.watch(), done = std::move(done)](facade::Answer<Outcome> answer) {
         loop.post([alive, done, answer = std::move(answer)]() mutable {
           if (!alive.expired()) done(std::move(answer));
         });

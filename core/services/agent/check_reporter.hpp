@@ -8,6 +8,7 @@
 
 #include "cluster/model/services.hpp"
 #include "cluster/replication/coordinator.hpp"
+#include "facade/cluster.hpp"
 #include "facade/service_api.hpp"
 #include "services/checks/check_runner.hpp"
 
@@ -25,19 +26,19 @@ class CheckReporter {
     std::uint64_t boot = 0;
   };
   // What is given outlives it, and the loop takes tasks for as long as `api` has callbacks.
-  CheckReporter(EventLoop& loop, const Coordinator& coordinator, http::ClusterApi& api, Log& log, Self self,
-                ConfiguredServices configured);
+  CheckReporter(EventLoop& loop, const Coordinator& coordinator, const facade::Cluster& api, Log& log,
+                Self self, ConfiguredServices configured);
 
   void configure(ConfiguredServices configured);
   void changed();  // the cluster has other services than before
   void report(const SetCheckStatuses::Change& report, MonotonicTime deadline,
-              http::Callback<CheckStatus> done);
+              facade::Callback<CheckStatus> done);
 
  private:
   struct Waiting {
     std::string check;
     CheckStatus status;
-    http::Callback<CheckStatus> done;
+    facade::Callback<CheckStatus> done;
   };
   using Services = std::map<std::string, ServicePointer>;
 
@@ -45,14 +46,14 @@ class CheckReporter {
   void registerConfigured(const ClusterState& state);
   void act();
   void tell(MonotonicTime deadline);
-  void told(const http::Answer<Outcome>& answer);
+  void told(const facade::Answer<Outcome>& answer);
   void removeExpired();
-  void propose(CommandBody command, MonotonicTime deadline, http::Callback<Outcome> done);
+  void propose(CommandBody command, MonotonicTime deadline, facade::Callback<Outcome> done);
   void tryAgain();
 
   EventLoop& loop_;
   const Coordinator& coordinator_;
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
   Log& log_;
   const Self self_;
   ConfiguredServices configured_;

@@ -5,7 +5,7 @@
 
 namespace clusterkit {
 
-ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, http::ClusterApi& api, Log& log,
+ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log,
                            Self self, ConfiguredServices configured)
     : loop_(loop),
       coordinator_(coordinator),
@@ -45,9 +45,9 @@ std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
 }
 
 void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
-                               http::Callback<CheckStatus> done) {
+                               facade::Callback<CheckStatus> done) {
   done = [this, last = SetCheckStatuses::Change{report.check, report.status, checkOutput(report.output)},
-          done = std::move(done)](http::Answer<CheckStatus> answer) {
+          done = std::move(done)](facade::Answer<CheckStatus> answer) {
     if (std::holds_alternative<CheckStatus>(answer)) {
       const std::lock_guard guard(reportsMutex_);
       reports_[last.check] = last;
@@ -58,8 +58,8 @@ void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime de
               done = std::move(done)]() mutable {
     if (alive.expired()) return;
     if (!thread_)
-      return done(
-          http::Failure{http::FailureKind::NotFound, "node " + self_.node + " has no check " + report.check});
+      return done(facade::Failure{facade::FailureKind::NotFound,
+                                  "node " + self_.node + " has no check " + report.check});
     thread_->loop().post([this, report = std::move(report), deadline, done = std::move(done)] {
       if (checks_) checks_->report(report, deadline, done);
     });

@@ -12,7 +12,7 @@
 
 namespace clusterkit {
 
-class ServiceAgent final : public http::ServiceApi, public ClusterObserver {
+class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
  public:
   struct Self {
     NodeId node;
@@ -20,7 +20,7 @@ class ServiceAgent final : public http::ServiceApi, public ClusterObserver {
     std::uint64_t boot = 0;
   };
   // Registers itself with the coordinator; everything given outlives this object. [loop]
-  ServiceAgent(EventLoop& loop, Coordinator& coordinator, http::ClusterApi& api, Log& log, Self self,
+  ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log, Self self,
                ConfiguredServices configured);
   ~ServiceAgent() override;
 
@@ -29,7 +29,7 @@ class ServiceAgent final : public http::ServiceApi, public ClusterObserver {
 
   std::string refusalOf(const ServiceRecord& service) const override;
   void reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
-                   http::Callback<CheckStatus> done) override;
+                   facade::Callback<CheckStatus> done) override;
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override;
 
   void onState(const ClusterState& state, Events events) override;
@@ -43,7 +43,7 @@ class ServiceAgent final : public http::ServiceApi, public ClusterObserver {
 
   EventLoop& loop_;
   Coordinator& coordinator_;
-  http::ClusterApi& api_;
+  const facade::Cluster& api_;
   Log& log_;
   const Self self_;
   Published<ConfiguredServices> configured_;

@@ -1,7 +1,7 @@
 // GET /v1/snapshot: the whole state, in one piece for whoever reads it, or recognizably cut short.
 #include <gmock/gmock.h>
 
-#include "api/admin/snapshot_handler.hpp"
+#include "api/admin/routes.hpp"
 #include "api/support/api_fixture.hpp"
 #include "cluster/codec/snapshot.hpp"
 #include "support/eventually.hpp"

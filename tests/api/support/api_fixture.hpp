@@ -6,9 +6,8 @@
 #include <string>
 
 #include "api/api.hpp"
-#include "api/data/services_handler.hpp"
+#include "api/support/fake_backends.hpp"
 #include "api/support/fake_cluster.hpp"
-#include "api/support/fake_services.hpp"
 #include "http/server/http_server.hpp"
 #include "http/support/raw_client.hpp"
 #include "http/support/test_server.hpp"
@@ -51,8 +50,8 @@ class ApiTest : public testing::Test {
   }
 
   FakeCluster cluster_;
-  FakeServices services_{cluster_};
-  ServicesHandler servicesHandler_{cluster_, services_};
+  FakeBackends backends_{cluster_};
+  FakeServices& services_ = backends_.services;
   const std::shared_ptr<AccessControl> access_ = std::make_shared<AccessControl>();
   std::deque<Api> apis_;  // one for each thread
   HttpServer server_;
@@ -61,8 +60,7 @@ class ApiTest : public testing::Test {
   std::deque<Api> makeApis() {
     std::deque<Api> apis;
     for (std::size_t i = 0; i < threadsUnderTest(); ++i)
-      servicesHandler_.addTo(
-          apis.emplace_back(cluster_, std::vector<std::string>(), IpFormat::Address, access_).router());
+      apis.emplace_back(backends_, std::vector<std::string>(), IpFormat::Address, access_);
     return apis;
   }
   std::vector<RequestHandler*> handlers() {

@@ -1,5 +1,6 @@
 #include "api/support/fake_cluster.hpp"
 
+#include "cluster/codec/command_codec.hpp"
 #include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit::http::test {
@@ -16,6 +17,19 @@ ClusterFacts facts() {
   facts.replicationFactor = 2;
   facts.eventsRetain = 200;
   return facts;
+}
+
+DutyResult resultOf(const Outcome& outcome) {
+  return {outcome.index,   {}, {}, static_cast<std::uint32_t>(outcome.code), outcome.version,
+          outcome.message, {}};
+}
+
+template <class AnyDuty>
+WriteOptions optionsOf(const AnyDuty& duty, const std::string& request) {
+  WriteOptions options{{}, {}, duty.by};
+  if (!duty.idempotencyKey.empty())
+    options.idempotency = Idempotency{duty.idempotencyKey, duty.knownIndex, request};
+  return options;
 }
 
 }  // namespace
@@ -212,70 +226,84 @@ void FakeCluster::readBarrier(MonotonicTime, Callback<LogIndex> done) {
   });
 }
 
-void FakeCluster::acquireLocks(CommandBody wish, WriteOptions options, Callback<Outcome> done) {
-  propose(std::move(wish), std::move(options), std::move(done));
-}
-
-void FakeCluster::renewSession(std::string session, MonotonicTime, Callback<LogIndex> done) {
+void FakeCluster::ask(Duty duty, MonotonicTime, Callback<DutyResult> done) {
   if (failed(done)) return;
-  post([this, session = std::move(session), done] {
-    if (state()->sessions.find(session) != nullptr) return done(state()->appliedIndex);
-    done(Failure{FailureKind::NotFound, "there is no session " + session});
+  post([this, duty = std::move(duty), done] {
+    done(std::visit([this](const auto& one) { return this->carryOut(one); }, duty));
   });
 }
 
-void FakeCluster::join(JoinRequest request, MonotonicTime, Callback<JoinAccepted> done) {
-  if (failed(done)) return;
+DutyResult FakeCluster::write(CommandBody body, const WriteOptions& options) {
   {
     const std::lock_guard lock(mutex_);
-    joins_.push_back(request);
+    writes_.push_back(options);
   }
-  post([this, request, done] {
-    const Outcome outcome = apply(AddNode{request.node, stamp()});
-    if (!outcome.applied()) return done(Failure{FailureKind::Refused, outcome.message});
-    done(JoinAccepted{request.node.id, ClusterId(0xc1), static_cast<std::uint32_t>(state()->nodes.size()),
-                      outcome.index});
-  });
+  return resultOf(apply(std::move(body), options.idempotency));
 }
 
-void FakeCluster::removeNode(NodeId node, RemoveNode::Consent consent, WriteOptions options,
-                             Callback<Outcome> done) {
-  if (failed(done)) return;
-  if (options.idempotency) options.idempotency->request = "remove " + node;
+Answer<DutyResult> FakeCluster::carryOut(const AcquireLockDuty& duty) {
+  Command wish = std::get<Command>(decodeCommand(duty.command));
+  return write(std::move(wish.body), {{}, wish.idempotency, wish.by});
+}
+
+Answer<DutyResult> FakeCluster::carryOut(const RenewSessionDuty& duty) const {
+  if (state()->sessions.find(duty.session) == nullptr)
+    return Failure{FailureKind::NotFound, "there is no session " + duty.session};
+  return resultOf({OutcomeCode::Applied, state()->appliedIndex, 0, {}});
+}
+
+Answer<DutyResult> FakeCluster::carryOut(const JoinDuty& duty) {
+  const NodeSpec node = std::get<AddNode>(std::get<Command>(decodeCommand(duty.command)).body).node;
+  {
+    const std::lock_guard lock(mutex_);
+    joins_.push_back({node, duty, duty.by});
+  }
+  const Outcome outcome = apply(AddNode{node, stamp()});
+  if (!outcome.applied()) return Failure{FailureKind::Refused, outcome.message};
+  DutyResult result = resultOf(outcome);
+  result.cluster = ClusterId(0xc1);
+  return result;
+}
+
+Answer<DutyResult> FakeCluster::carryOut(const AnnounceDuty&) {
+  return Failure{FailureKind::Unsupported, "no front end announces"};
+}
+
+Answer<DutyResult> FakeCluster::carryOut(const RemoveDuty& duty) {
+  const WriteOptions options = optionsOf(duty, "remove " + duty.node);
   if (const auto known =
           options.idempotency ? outcomeOfRepeated(*state(), *options.idempotency) : std::nullopt)
-    return post([done, known] { done(*known); });
-  const MemberId member =
-      state()->findNode(node) != nullptr ? state()->findNode(node)->spec.member : MemberId();
+    return resultOf(*known);
   RemoveNode command;
-  command.member = member;
-  command.consent = consent;
-  propose(command, std::move(options), std::move(done));
+  if (state()->findNode(duty.node) != nullptr) command.member = state()->findNode(duty.node)->spec.member;
+  command.consent = duty.consent;
+  return write(command, options);
 }
 
-void FakeCluster::transferLeadership(std::optional<NodeId> to, WriteOptions, Callback<MemberId> done) {
-  if (failed(done)) return;
-  transferredTo = to;
-  post([done] { done(MemberId(2)); });
+Answer<DutyResult> FakeCluster::carryOut(const TransferDuty& duty) {
+  transferredTo = duty.node.empty() ? std::nullopt : std::optional(duty.node);
+  DutyResult result;
+  result.leader = MemberId(2);
+  return result;
 }
 
-void FakeCluster::finishUpgrade(WriteOptions options, Callback<Outcome> done) {
-  propose(RaiseLevel{newestLevel(*state())}, std::move(options), std::move(done));
+Answer<DutyResult> FakeCluster::carryOut(const FinishUpgradeDuty& duty) {
+  const RaiseLevel command{newestLevel(*state())};
+  return write(command, {{}, {}, duty.by});
 }
 
-void FakeCluster::previewRebalance(MonotonicTime, Callback<RebalancePlan> done) {
-  if (failed(done)) return;
-  post([this, done] { done(plan); });
+Answer<DutyResult> FakeCluster::carryOut(const PreviewDuty&) const {
+  DutyResult result;
+  result.moves = plan.moves;
+  return result;
 }
 
-void FakeCluster::startRebalance(WriteOptions options, Callback<Outcome> done) {
-  if (failed(done)) return;
+Answer<DutyResult> FakeCluster::carryOut(const RebalanceDuty& duty) {
   StartRebalance command;
   command.mapEpoch = state()->mapEpoch();
   command.handoff = HandoffMode::Acknowledged;
   command.moves = plan.ownerChanges();
-  if (options.idempotency) options.idempotency->request = "rebalance";
-  propose(std::move(command), std::move(options), std::move(done));
+  return write(std::move(command), optionsOf(duty, "rebalance"));
 }
 
 }  // namespace clusterkit::http::test

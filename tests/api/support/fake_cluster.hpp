@@ -1,4 +1,4 @@
-// A ClusterApi without consensus, store or transport: the real state and the real apply, driven by a test.
+// A facade::Cluster without consensus, store or transport: the real state and the real apply, driven by a test.
 // Like the real one, it answers writes and barriers from a thread of its own, unless it is told to answer at
 // once.
 #pragma once
@@ -12,13 +12,13 @@
 #include <thread>
 #include <vector>
 
+#include "api/common/backends.hpp"
 #include "cluster/apply/apply.hpp"
 #include "cluster/codec/event_lines.hpp"
-#include "facade/cluster_api.hpp"
 
 namespace clusterkit::http::test {
 
-class FakeCluster : public ClusterApi {
+class FakeCluster : public StateReader, public Proposer, public LocalNode, public LeaderRequests {
  public:
   // ThreeNodes: node-1 (member 1, leader), node-2 (member 2), node-3 (member 3, learner); 4 partitions, 2
   // copies; the last 200 events.
@@ -27,6 +27,8 @@ class FakeCluster : public ClusterApi {
   enum class Answers { OnItsThread, AtOnce };
   explicit FakeCluster(Start start = Start::ThreeNodes, Answers answers = Answers::OnItsThread);
   ~FakeCluster() override;
+
+  operator const Cluster&() const { return parts_; }
 
   // Applies a command as if the log had brought it.
   Outcome apply(CommandBody body, std::optional<Idempotency> idempotency = {});
@@ -65,15 +67,9 @@ class FakeCluster : public ClusterApi {
 
   void propose(CommandBody body, WriteOptions options, Callback<Outcome> done) override;
   void readBarrier(MonotonicTime deadline, Callback<LogIndex> done) override;
-  void acquireLocks(CommandBody wish, WriteOptions options, Callback<Outcome> done) override;
-  void renewSession(std::string session, MonotonicTime deadline, Callback<LogIndex> done) override;
-  void join(JoinRequest request, MonotonicTime deadline, Callback<JoinAccepted> done) override;
-  void removeNode(NodeId node, RemoveNode::Consent consent, WriteOptions options,
-                  Callback<Outcome> done) override;
-  void transferLeadership(std::optional<NodeId> to, WriteOptions options, Callback<MemberId> done) override;
-  void finishUpgrade(WriteOptions options, Callback<Outcome> done) override;
-  void previewRebalance(MonotonicTime deadline, Callback<RebalancePlan> done) override;
-  void startRebalance(WriteOptions options, Callback<Outcome> done) override;
+  void ask(Duty duty, MonotonicTime deadline, Callback<DutyResult> done) override;
+  void seenBy(const std::string&) override {}
+  void storeHeartbeat(std::uint64_t) override {}
 
  private:
   // Runs `work` on the fake's thread, after what was given before; or here and now.
@@ -81,7 +77,19 @@ class FakeCluster : public ClusterApi {
   void run();
   template <class T>
   bool failed(const Callback<T>& done);
+  // As the leader, on the fake's thread.
+  Answer<DutyResult> carryOut(const JoinDuty& duty);
+  Answer<DutyResult> carryOut(const AnnounceDuty& duty);
+  Answer<DutyResult> carryOut(const RemoveDuty& duty);
+  Answer<DutyResult> carryOut(const TransferDuty& duty);
+  Answer<DutyResult> carryOut(const RebalanceDuty& duty);
+  Answer<DutyResult> carryOut(const PreviewDuty& duty) const;
+  Answer<DutyResult> carryOut(const FinishUpgradeDuty& duty);
+  Answer<DutyResult> carryOut(const RenewSessionDuty& duty) const;
+  Answer<DutyResult> carryOut(const AcquireLockDuty& duty);
+  DutyResult write(CommandBody body, const WriteOptions& options);
 
+  const Cluster parts_{*this, *this, *this, *this};
   const Answers answers_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "cli/common/commands.hpp"
-#include "config/cluster_secrets.hpp"
+#include "config/sections/cluster_secrets.hpp"
 #include "support/temp_dir.hpp"
 
 namespace clusterkit::cli {

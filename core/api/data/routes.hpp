@@ -1,0 +1,17 @@
+// The routes for applications: a function for each *_handler.cpp. What is given outlives the router.
+#pragma once
+
+#include "api/common/backends.hpp"
+#include "api/common/router.hpp"
+#include "api/common/topology_view.hpp"
+
+namespace clusterkit::http {
+
+void addEventsRoutes(Router& router, const Backends& backends);
+void addKvRoutes(Router& router, const Backends& backends);
+void addLookupRoutes(Router& router, const Backends& backends, TopologyCache& topology);
+void addPartitionsRoutes(Router& router, const Backends& backends);
+void addServicesRoutes(Router& router, const Backends& backends);
+void addSessionsRoutes(Router& router, const Backends& backends);
+
+}  // namespace clusterkit::http

@@ -1,0 +1,98 @@
+#include "config/sections/cluster_section.hpp"
+
+#include <stdexcept>
+
+#include "base/text.hpp"
+#include "cluster/settings/cluster_options.hpp"
+#include "config/sections/cluster_secrets.hpp"
+#include "config/sections/keys.hpp"
+#include "placement/partition_id.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr SectionKey<ClusterSettings> kClusterKeys[] = {
+    into<&ClusterSettings::name>(option("name", CK_TYPE_STRING, "clusterkit",
+                                        "Name of the cluster; nodes of another name are refused")),
+    reloadable(withoutBlanks(
+        option("seeds", CK_TYPE_LIST, "",
+               "HTTP addresses (host:port) of nodes, the same list for all nodes; a node without data "
+               "joins through them; none: start a new cluster"))),
+    reloadable(option(
+        "secret_file", CK_TYPE_PATH, nullptr,
+        "File with the secret that all nodes of the cluster share. Nodes without it cannot join, and the "
+        "traffic between nodes is encrypted. 'clusterkit new secret' writes one")),
+    into<&ClusterSettings::partitionCount>(option("partition_count", CK_TYPE_INT, "64",
+                                                  "Partitions; fixed when the cluster is created", 1,
+                                                  kMaxPartitionCount)),
+    into<&ClusterSettings::finishUpgradeAfter>(reloadable(option(
+        "finish_upgrade_after", CK_TYPE_DURATION, "10m",
+        "Time from the upgrade of the last node until the cluster uses new features; after it no node can go "
+        "back to the old version",
+        0, 8760 * kHour))),
+};
+
+// Options of a running cluster that stand in this section of the configuration: "events.retain" in [events].
+SectionSchema withClusterOptions(SectionSchema schema) {
+  for (ck_option row : clusterOptions()) {
+    const std::string_view name = row.name;
+    const std::size_t dot = name.find('.');
+    const std::string_view kind = dot == std::string_view::npos ? "cluster" : name.substr(0, dot);
+    if (kind != schema.kind) continue;
+    if (dot != std::string_view::npos) row.name += dot + 1;
+    schema.rows.push_back(row);
+  }
+  return schema;
+}
+
+std::vector<std::string> readSecrets(const CheckedOptions& options) {
+  try {
+    return readClusterSecrets(options.text("secret_file"));
+  } catch (const std::invalid_argument& error) {
+    throw options.fault("secret_file", error.what());
+  }
+}
+
+}  // namespace
+
+SectionSchema clusterSection() {
+  return withClusterOptions(
+      {"cluster", false, SectionOwner::Core,
+       "The cluster this node starts or joins. A new cluster begins with replication_factor, max_voters, "
+       "value_quota and idempotency_retain; from then on 'clusterkit settings' changes them.",
+       rowsOf(kClusterKeys)});
+}
+
+ClusterSettings readCluster(const CheckedOptions& options) {
+  auto cluster = readKeys(kClusterKeys, options);
+  if (cluster.name.empty()) throw options.fault("name", "is empty; allowed: 1 to 128 bytes");
+  checkName(options, "name");
+  for (const auto& seed : options.list("seeds")) {
+    const auto address = parseAddress(seed);
+    if (!address || address->isWildcard() || address->port == 0)
+      throw options.fault("seeds", inQuotes(seed) + " is no address; allowed: host:port, comma-separated");
+    cluster.seeds.push_back(*address);
+  }
+  if (options.has("secret_file")) cluster.secrets = readSecrets(options);
+  readValue(cluster.replicationFactor, options, "replication_factor");
+  readValue(cluster.maxVoters, options, "max_voters");
+  if (cluster.maxVoters % 2 == 0) throw options.fault("max_voters", kEvenVoters);
+  readValue(cluster.valueQuota, options, "value_quota");
+  readValue(cluster.idempotencyRetain, options, "idempotency_retain");
+  return cluster;
+}
+
+SectionSchema eventsSection() {
+  return withClusterOptions(
+      {"events",
+       false,
+       SectionOwner::Core,
+       "The event journal. A new cluster begins with this; from then on 'clusterkit settings' changes it.",
+       {}});
+}
+
+EventSettings readEvents(const CheckedOptions& options) {
+  return {static_cast<std::uint32_t>(options.number("retain"))};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,21 @@
+// [consul]
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "config/sections/http_section.hpp"
+#include "config/sections/section_schema.hpp"
+
+namespace clusterkit {
+
+struct ConsulSettings {
+  std::optional<Address> listen;  // not given: there is no such port
+  std::string datacenter;
+  bool tls = false;
+};
+
+SectionSchema consulSection();
+ConsulSettings readConsul(const CheckedOptions& options, const HttpSettings& http);
+
+}  // namespace clusterkit

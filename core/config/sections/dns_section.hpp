@@ -1,0 +1,21 @@
+// [dns]
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "config/sections/section_schema.hpp"
+#include "net/address.hpp"
+
+namespace clusterkit {
+
+struct DnsSettings {
+  std::optional<Address> listen;  // not given: there is no such port
+  std::string domain;
+  Duration ttl{};
+};
+
+SectionSchema dnsSection();
+DnsSettings readDns(const CheckedOptions& options);
+
+}  // namespace clusterkit

@@ -1,0 +1,30 @@
+#include "config/sections/health_section.hpp"
+
+#include "config/sections/keys.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr SectionKey<HealthSettings> kHealthKeys[] = {
+    into<&HealthSettings::enabled>(
+        reloadable(option("enabled", CK_TYPE_BOOL, "true", "Whether silent nodes are declared down"))),
+    into<&HealthSettings::interval>(
+        reloadable(option("interval", CK_TYPE_DURATION, "500ms", "Time between two probes of a node",
+                          10 * kMillisecond, kHour))),
+    into<&HealthSettings::timeout>(
+        reloadable(option("timeout", CK_TYPE_DURATION, "500ms", "Longest time for the answer to a probe",
+                          10 * kMillisecond, kHour))),
+    into<&HealthSettings::threshold>(reloadable(
+        option("threshold", CK_TYPE_INT, "3",
+               "Failed probes in a row that make a node down; one less makes it suspect", 1, 100))),
+};
+
+}  // namespace
+
+SectionSchema healthSection() {
+  return {"health", false, SectionOwner::Core, "Failure detection.", rowsOf(kHealthKeys)};
+}
+
+HealthSettings readHealth(const CheckedOptions& options) { return readKeys(kHealthKeys, options); }
+
+}  // namespace clusterkit

@@ -1,0 +1,35 @@
+// [http]
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "config/sections/section_schema.hpp"
+#include "http/common/ip_format.hpp"
+#include "net/address.hpp"
+#include "tls/context.hpp"
+
+namespace clusterkit {
+
+struct HttpSettings {
+  Address listen;
+  std::optional<Address> advertise;  // not given: what listen was bound to
+  http::IpFormat ipFormat = http::IpFormat::Address;
+  std::vector<std::string> allowedHosts;
+  tls::Files tls;  // without a certificate there is no TLS
+  tls::ClientCertificates tlsClients = tls::ClientCertificates::None;
+  bool alsoPlain = false;
+  std::uint64_t maxTargetSize = 0, maxHeaderSize = 0, maxHeaders = 0, maxBodySize = 0;
+  std::uint64_t threads = 1;
+  std::uint64_t maxConnections = 0, maxConnectionsPerSource = 0;
+  std::uint64_t maxBodyMemory = 0, maxStreamBacklog = 0;
+  std::uint64_t maxWritesPerSecond = 0;  // per client address; 0: no limit
+  Duration requestTimeout{}, answerTimeout{}, writeTimeout{}, idleTimeout{};
+};
+
+SectionSchema httpSection();
+HttpSettings readHttp(const CheckedOptions& options);
+
+}  // namespace clusterkit

@@ -1,0 +1,22 @@
+// [log]
+#pragma once
+
+#include <filesystem>
+#include <optional>
+
+#include "config/sections/section_schema.hpp"
+#include "runtime/line_log.hpp"
+#include "runtime/log.hpp"
+
+namespace clusterkit {
+
+struct LogSettings {
+  LogLevel level = LogLevel::Info;
+  LogFormat format = LogFormat::Text;
+  std::optional<std::filesystem::path> file;  // not given: standard error
+};
+
+SectionSchema logSection();
+LogSettings readLog(const CheckedOptions& options);
+
+}  // namespace clusterkit

@@ -1,0 +1,127 @@
+#include "config/sections/service_section.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+#include "config/sections/keys.hpp"
+#include "services/spec/check_url.hpp"
+#include "services/spec/target_rules.hpp"
+#include "tls/context.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
+    reloadable(withoutBlanks(
+        requiredOption("address", CK_TYPE_STRING, "host:port where this node offers the service"))),
+    into<&ServiceSettings::tags>(reloadable(option("tags", CK_TYPE_LIST, "", "Words that its events carry"))),
+    reloadable(withoutBlanks(option(
+        "check", CK_TYPE_STRING, "none",
+        "How the node sees that the service is well: none, ttl (it reports by itself), tcp (address takes a "
+        "connection), script, or a URL such as http://127.0.0.1:8080/health"))),
+    reloadable(
+        option("check_command", CK_TYPE_STRING, "",
+               "For script: the path of a program, then its arguments, with blanks between them; exit code "
+               "0 is passing, 1 warning")),
+    reloadable(option("interval", CK_TYPE_DURATION, "10s", "Between two checks; for ttl: the time to live",
+                      100 * kMillisecond, 24 * kHour)),
+    reloadable(
+        option("timeout", CK_TYPE_DURATION, "10s", "Longest time for one check", 10 * kMillisecond, kHour)),
+    reloadable(
+        option("deregister_after", CK_TYPE_DURATION, "0s",
+               "A service that is critical for so long is removed until the node starts again or reads its "
+               "configuration; 0s: never",
+               0, 8760 * kHour)),
+};
+
+constexpr SectionKey<CheckRules> kChecksKeys[] = {
+    into<&CheckRules::scripts>(reloadable(
+        option("scripts", CK_TYPE_BOOL, "false", "Whether checks of [service.NAME] may run programs"))),
+    into<&CheckRules::registeredScripts>(reloadable(
+        option("registered_scripts", CK_TYPE_BOOL, "false",
+               "With scripts: also checks that somebody registers by HTTP. Whoever may do that runs programs "
+               "on this node"))),
+    into<&CheckRules::targets>(reloadable(withoutBlanks(option(
+        "targets", CK_TYPE_LIST, "",
+        "Hosts, IP addresses and networks (10.0.0.0/8) that checks may connect to; none: all but link-local "
+        "addresses")))),
+    into<&CheckRules::authorities>(reloadable(
+        option("authorities", CK_TYPE_PATH, nullptr,
+               "PEM file with the authorities of services that speak TLS; those of the system if not set"))),
+};
+
+std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceSettings& service,
+                                   const CheckRules& rules) {
+  const std::string& text = options.text("check");
+  if (text != "script" && !options.text("check_command").empty())
+    throw options.fault("check_command", "needs 'check = script'");
+  if (text == "none") return std::nullopt;
+  CheckSpec check;
+  check.id = defaultCheckId(service.name, 0, 1);
+  check.interval = options.duration("interval");
+  check.deregisterAfter = options.duration("deregister_after");
+  if (text == "ttl") return check;
+  check.timeout = options.duration("timeout");
+  if (text == "tcp") {
+    check.kind = CheckKind::Tcp;
+    check.target = toString(service.address);
+  } else if (text == "script") {
+    check.kind = CheckKind::Script;
+    std::istringstream words(options.text("check_command"));
+    words >> check.target;
+    for (std::string word; words >> word;) check.arguments.push_back(word);
+    if (std::string refusal = refusalOf(check, true, rules); !refusal.empty())
+      throw options.fault("check_command", "cannot run: " + refusal);
+  } else {
+    check.kind = CheckKind::Http;
+    check.target = text;
+    if (!parseCheckUrl(text))
+      throw options.fault("check",
+                          "is no check; allowed: none, ttl, tcp, script or http[s]://host:port/path");
+  }
+  if (const std::string fault = checkCheckSpec(check); !fault.empty())
+    throw options.fault("check", "is wrong: " + fault);
+  return check;
+}
+
+}  // namespace
+
+SectionSchema serviceSection() {
+  return {"service", true, SectionOwner::Core,
+          "One service that this node offers. Any number, each with a name.", rowsOf(kServiceKeys)};
+}
+
+ServiceSettings readService(const CheckedOptions& options, const ConfigSection& section,
+                            const CheckRules& rules) {
+  auto service = readKeys(kServiceKeys, options);
+  service.name = section.instance;
+  service.address = readReachable(options, "address");
+  if (service.tags.size() > kMaxServiceTags ||
+      !std::all_of(service.tags.begin(), service.tags.end(), isServiceText))
+    throw options.fault("tags",
+                        "is too much; allowed: 64 tags of 1024 bytes each, without control characters");
+  service.check = readCheck(options, service, rules);
+  return service;
+}
+
+SectionSchema checksSection() {
+  return {"checks", false, SectionOwner::Core, "What this node lets the checks of services do.",
+          rowsOf(kChecksKeys)};
+}
+
+CheckRules readChecks(const CheckedOptions& options) {
+  auto rules = readKeys(kChecksKeys, options);
+  if (rules.registeredScripts && !rules.scripts)
+    throw options.fault("registered_scripts", "needs 'scripts = true'");
+  try {
+    const TargetRules checked(rules.targets);
+    if (!rules.authorities.empty()) tls::Context::forClient({.authorities = rules.authorities});
+  } catch (const tls::SetupError& error) {
+    throw options.fault("authorities", std::string("cannot be used: ") + error.what());
+  } catch (const std::invalid_argument& error) {
+    throw options.fault("targets", std::string("is wrong: ") + error.what());
+  }
+  return rules;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,81 @@
+#include "config/sections/sink_section.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "base/text.hpp"
+#include "cluster/model/event.hpp"
+#include "config/sections/keys.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr SectionKey<SinkSettings> kSinkKeys[] = {
+    into<&SinkSettings::plugin>(
+        reloadable(withoutBlanks(requiredOption("plugin", CK_TYPE_STRING, "Id of the sink plugin")))),
+    reloadable(withoutBlanks(
+        option("events", CK_TYPE_LIST, "", "Types of events to deliver, such as node_join; none: all"))),
+    choiceOption("scope", "every|leader", "every", "Which nodes deliver: every one, or the leader only"),
+    reloadable(choiceOption(
+        "start", "new|oldest", "new",
+        "Where a sink without a cursor begins: with this node's own start, or the oldest event kept")),
+    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::concurrency>(
+        reloadable(option("concurrency", CK_TYPE_INT, "1",
+                          "Deliveries at one time; above 1 ordered per partition only", 1, 50))),
+    into<&SinkSettings::rules, &SinkRules::timeout>(reloadable(
+        option("timeout", CK_TYPE_DURATION, "30s", "Deadline of one delivery", kMillisecond, 24 * kHour))),
+    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::maxAttempts>(
+        reloadable(option("max_attempts", CK_TYPE_INT, "0",
+                          "Attempts before an event is given up; 0: no limit", 0, 1'000'000))),
+    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::backoff>(
+        reloadable(option("backoff", CK_TYPE_DURATION, "1s",
+                          "Wait before the second attempt, doubled from then on", kMillisecond, kHour))),
+    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::maxBackoff>(
+        reloadable(option("max_backoff", CK_TYPE_DURATION, "1m",
+                          "Longest wait between two attempts, unless the sink itself asks for a longer one",
+                          kMillisecond, 24 * kHour))),
+    into<&SinkSettings::rules, &SinkRules::deadLetter>(reloadable(
+        option("dead_letter", CK_TYPE_BOOL, "true", "Keep events that were given up, for a replay"))),
+    reloadable(choiceOption("isolation", "inline|process", "inline",
+                            "Where the sink runs; process is not there in this version")),
+};
+
+std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options) {
+  const auto known = eventTypes();
+  std::set<std::string, std::less<>> types;
+  for (const std::string& type : options.list("events")) {
+    if (std::find(known.begin(), known.end(), type) == known.end()) {
+      const std::vector<std::string> all(known.begin(), known.end());
+      throw options.fault("events",
+                          "has no type of event in " + inQuotes(type) + "; allowed: " + joined(all));
+    }
+    types.insert(type);
+  }
+  return types;
+}
+
+}  // namespace
+
+SectionSchema sinkSection() {
+  return {"sink", true, SectionOwner::CorePlugin,
+          "One hook sink: told of every event. Any number, each with a name.", rowsOf(kSinkKeys)};
+}
+
+SinkSettings readSink(const CheckedOptions& options, const ConfigSection& section) {
+  auto sink = readKeys(kSinkKeys, options);
+  if (!isInstanceName(sink.plugin))
+    throw options.fault("plugin", "is no plugin id; allowed: [a-z0-9-]{1,32}");
+  SinkRules& rules = sink.rules;
+  rules.name = section.instance;
+  rules.delivery.types = readEventTypes(options);
+  if (rules.delivery.maxBackoff < rules.delivery.backoff)
+    throw options.fault("max_backoff",
+                        "is shorter than 'backoff', which is " + inQuotes(options.text("backoff")));
+  rules.scope = options.text("scope") == "leader" ? SinkScope::Leader : SinkScope::Every;
+  rules.start = options.text("start") == "oldest" ? SinkStart::Oldest : SinkStart::New;
+  sink.isolation = options.text("isolation") == "process" ? SinkIsolation::Process : SinkIsolation::Inline;
+  sink.section = section;
+  return sink;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,23 @@
+// [sink.NAME]: the keys of the host, beside those of the plugin.
+#pragma once
+
+#include <string>
+
+#include "config/sections/section_schema.hpp"
+#include "events/sink_rules.hpp"
+
+namespace clusterkit {
+
+enum class SinkIsolation { Inline, Process };
+
+struct SinkSettings {
+  std::string plugin;  // id
+  SinkRules rules;
+  SinkIsolation isolation = SinkIsolation::Inline;
+  ConfigSection section;  // raw, for the plugin's own options
+};
+
+SectionSchema sinkSection();
+SinkSettings readSink(const CheckedOptions& options, const ConfigSection& section);
+
+}  // namespace clusterkit

@@ -1,0 +1,113 @@
+#include "facade/leader_calls.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/codec/command_codec.hpp"
+
+namespace clusterkit::facade {
+namespace {
+
+// Passes a failure on, and else what `convert` makes of the result.
+template <class T, class Convert>
+Callback<DutyResult> converted(Callback<T> done, Convert convert) {
+  return [done = std::move(done), convert = std::move(convert)](Answer<DutyResult> answer) {
+    if (auto* failure = std::get_if<Failure>(&answer)) return done(std::move(*failure));
+    done(convert(std::get<DutyResult>(std::move(answer))));
+  };
+}
+
+// Of the command by which the leader has carried a request out.
+Answer<Outcome> outcomeOf(const DutyResult& result) {
+  const auto code = static_cast<OutcomeCode>(std::min(result.outcomeCode, 255u));
+  if (toString(code).empty())
+    return Failure{FailureKind::Unknown, "the leader answered with outcome " +
+                                             std::to_string(result.outcomeCode) +
+                                             ", which this version does not know"};
+  return Outcome{code, result.index, result.outcomeVersion, result.outcomeMessage};
+}
+
+template <class AnyDuty>
+void askForOutcome(const Cluster& cluster, AnyDuty duty, WriteOptions options, Callback<Outcome> done) {
+  duty.by = std::move(options.by);
+  if (options.idempotency) {
+    duty.idempotencyKey = options.idempotency->key;
+    duty.knownIndex = options.idempotency->knownIndex;
+  }
+  cluster.leader.ask(std::move(duty), options.deadline, converted(std::move(done), outcomeOf));
+}
+
+}  // namespace
+
+void acquireLocks(const Cluster& cluster, CommandBody wish, WriteOptions options, Callback<Outcome> done) {
+  Command command;
+  command.idempotency = std::move(options.idempotency);
+  command.by = std::move(options.by);
+  command.body = std::move(wish);
+  cluster.leader.ask(AcquireLockDuty{encodeCommand(command)}, options.deadline,
+                     converted(std::move(done), outcomeOf));
+}
+
+void renewSession(const Cluster& cluster, std::string session, MonotonicTime deadline,
+                  Callback<LogIndex> done) {
+  cluster.leader.ask(RenewSessionDuty{std::move(session)}, deadline,
+                     converted(std::move(done), [](const DutyResult& result) { return result.index; }));
+}
+
+void join(const Cluster& cluster, JoinRequest request, MonotonicTime deadline, Callback<JoinAccepted> done) {
+  const auto accepted = [&cluster, id = request.node.id](const DutyResult& result) {
+    const auto nodes = static_cast<std::uint32_t>(cluster.reader.state()->nodes.size());
+    return JoinAccepted{id, result.cluster, nodes, result.index};
+  };
+  Command command;
+  command.origin = {cluster.local.node().member, 0, 1};  // the leader proposes it as its own
+  command.body = AddNode{std::move(request.node), {}};
+  cluster.leader.ask(JoinDuty{std::move(request.claims), encodeCommand(command), std::move(request.by)},
+                     deadline, converted(std::move(done), accepted));
+}
+
+void removeNode(const Cluster& cluster, NodeId node, RemoveNode::Consent consent, WriteOptions options,
+                Callback<Outcome> done) {
+  askForOutcome(cluster, RemoveDuty{std::move(node), consent, {}, {}}, std::move(options), std::move(done));
+}
+
+// No command makes a node the leader, so a command after it says that somebody wanted it.
+void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteOptions options,
+                        Callback<MemberId> done) {
+  const MonotonicTime deadline = options.deadline;
+  auto record = [&cluster, options = std::move(options),
+                 done = std::move(done)](const Answer<DutyResult>& answer) {
+    if (const auto* failure = std::get_if<Failure>(&answer)) return done(*failure);
+    const MemberId leader = std::get<DutyResult>(answer).leader;
+    if (cluster.reader.state()->level < TransferLeadership::since) return done(leader);
+    // Leadership was handed over, whether the events tell of it or not.
+    cluster.proposer.propose(TransferLeadership{leader}, options,
+                             [leader, done](const Answer<Outcome>&) { done(leader); });
+  };
+  cluster.leader.ask(TransferDuty{std::move(to).value_or("")}, deadline, std::move(record));
+}
+
+void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done) {
+  Callback<Outcome> explain = [done = std::move(done)](Answer<Outcome> answer) {
+    const auto* failure = std::get_if<Failure>(&answer);
+    if (failure != nullptr && failure->kind == FailureKind::Unsupported)
+      answer = Failure{FailureKind::Refused, "the leader runs an older version: upgrade it first"};
+    done(std::move(answer));
+  };
+  cluster.leader.ask(FinishUpgradeDuty{std::move(options.by)}, options.deadline,
+                     converted(std::move(explain), outcomeOf));
+}
+
+void previewRebalance(const Cluster& cluster, MonotonicTime deadline, Callback<RebalancePlan> done) {
+  cluster.leader.ask(PreviewDuty(), deadline, converted(std::move(done), [](DutyResult result) {
+                       RebalancePlan plan;
+                       plan.moves = std::move(result.moves);
+                       return plan;
+                     }));
+}
+
+void startRebalance(const Cluster& cluster, WriteOptions options, Callback<Outcome> done) {
+  askForOutcome(cluster, RebalanceDuty(), std::move(options), std::move(done));
+}
+
+}  // namespace clusterkit::facade

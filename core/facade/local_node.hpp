@@ -1,0 +1,87 @@
+// The node that is asked: what it says of itself, and what others tell it. [any]
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/cluster_types.hpp"
+#include "base/term.hpp"
+#include "cluster/model/node.hpp"
+#include "cluster/replication/node_conditions.hpp"
+#include "clusterkit/types.hpp"
+#include "runtime/metrics.hpp"
+
+namespace clusterkit::facade {
+
+enum class ConsensusRole : std::uint8_t { Follower, Candidate, Leader, Learner, Removed, NotStarted };
+
+struct NodeView {
+  NodeId id;
+  std::string name;
+  MemberId member;
+  std::string httpAddress;  // advertised
+  ConsensusRole role = ConsensusRole::NotStarted;
+  Term term;
+  Term lastTerm;  // of the last log entry
+  LogIndex firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, snapshotIndex;
+  std::chrono::milliseconds uptime{};
+  bool caughtUp = false;     // since it last lost the leader, its state has been as new as that one's
+  bool storeFull = false;    // the disk has no room: writes wait for some, reads go on
+  bool commitsWait = false;  // it leads, and for seconds no majority of the voters has written what is new
+  std::string problem;       // why nobody should ask it and what to do about it; empty: nothing is wrong
+  std::vector<std::string> warnings;  // of others that it has met and that should not be there
+  std::string exposure;  // what strangers on the network can do with it, and what to set; empty: nothing
+  // Where other nodes find it, and which run of its data folder this is.
+  std::string transportAddress, transportKey;
+  std::uint64_t boot = 0, previousBoot = 0;
+  // Without a cluster and without data: which seed is to found one, and what it waits for.
+  std::optional<std::string> founder;
+  std::string waitsFor;
+  // When this node last heard the leader, or as the leader a majority; what it has applied may lag behind. Before that
+  // in this run, the time of the last change that it has. None: it has nothing of any cluster.
+  std::optional<WallTime> lastSync;
+  WallTime wallTime{};    // by this node's clock
+  Duration clockAhead{};  // of the middle of the members' clocks; negative: behind
+  NodeConditions news;
+
+  // Of what this node shows of the others.
+  std::optional<std::chrono::milliseconds> age() const {
+    if (!lastSync) return std::nullopt;
+    return std::chrono::duration_cast<std::chrono::milliseconds>(std::max(Duration(), wallTime - *lastSync));
+  }
+};
+
+// Of the file system that has the node's data.
+struct DiskRoom {
+  std::uint64_t free = 0, size = 0;  // bytes
+};
+
+struct PluginView {
+  std::string kind;      // "consensus", "transport", "store", "sink"
+  std::string instance;  // of a sink: the section's name; otherwise empty
+  std::string id;        // "raft"
+  std::string version;
+  std::string file;     // where it was loaded from
+  std::string state;    // "running", "paused", "failed"
+  std::string message;  // the reason of a failure; empty when all is well
+};
+
+class LocalNode {
+ public:
+  virtual ~LocalNode() = default;
+
+  virtual NodeView node() const = 0;
+  virtual std::optional<DiskRoom> disk() const = 0;  // none: not known
+  virtual std::vector<PluginView> plugins() const = 0;
+  virtual std::vector<MetricFamily> metrics() const = 0;
+
+  // Another node has asked for this one's status, and says who it is (kAskerHeader).
+  virtual void seenBy(const std::string& asker) = 0;
+  // The application's store beside this node lives.
+  virtual void storeHeartbeat(std::uint64_t run) = 0;
+};
+
+}  // namespace clusterkit::facade

@@ -1,0 +1,206 @@
+#include "node/cluster_entry.hpp"
+
+#include <utility>
+
+#include "base/cluster_generation.hpp"
+#include "controller/join_check.hpp"
+#include "join/formation.hpp"
+#include "join/join_message.hpp"
+
+namespace clusterkit {
+namespace {
+
+std::vector<std::string> seedsOf(const Settings& settings) {
+  std::vector<std::string> all;
+  for (const Address& seed : settings.cluster.seeds) all.push_back(toString(seed));
+  return all;
+}
+
+std::string whatToDo(ClusterId own, ClusterId by) {
+  if (own == by)
+    return "the data folder of this node is a copy of another's that runs: it takes no part; stop it, empty "
+           "its data folder, give it a node.id of its own and let it join the cluster (cluster.seeds)";
+  return "this node is of generation " + std::to_string(generationOf(own)) + " of the cluster, generation " +
+         std::to_string(generationOf(by)) +
+         " goes on since a recovery: it takes no part any more; stop it, empty its data folder and let it "
+         "join the recovered cluster (cluster.seeds)";
+}
+
+}  // namespace
+
+ClusterEntry::ClusterEntry(NodeBase& base, Startup& startup, LocalMember& member, PeerClient& peers,
+                           const Settings& settings, std::function<void(const char*)> announce)
+    : base_(base),
+      startup_(startup),
+      identity_(startup.identity()),
+      member_(member),
+      status_(member.status()),
+      peers_(peers),
+      settings_(settings),
+      announce_(std::move(announce)),
+      seeds_(seedsOf(settings)) {}
+
+void ClusterEntry::enter() {
+  if (base_.isEnding()) return;
+  if (identity_.supersededBy) {
+    announce_("left behind");
+    standBehind();
+  } else if (startup_.restarted()) {
+    announce_("restart");
+    startConsensus(BootKind::Restart);
+  } else if (startup_.refusesToFound()) {
+    return;
+  } else if (settings_.cluster.seeds.empty()) {
+    foundCluster();
+  } else {
+    announce_("join");
+    joinCluster();
+  }
+}
+
+// Always under a new id: one that the folder has, without a log, may be that of a cluster which it was about
+// to join, and whoever founds is none of that.
+void ClusterEntry::foundCluster() {
+  identity_.cluster = foundingId(base_.loop.random64());
+  announce_("new cluster");
+  member_.duties().setFoundingId(identity_.cluster);
+  base_.coordinator.peers().setCluster(identity_.cluster);
+  startup_.save([this] { startConsensus(BootKind::New); });
+}
+
+void ClusterEntry::joinCluster() {
+  const auto onLoop = [this](auto then) {
+    base_.loop.post([this, then = std::move(then)]() mutable {
+      if (!base_.isEnding()) then();
+    });
+  };
+  if (!startup_.lostItsLog())
+    status_.notice([this](StatusTracker::Notices& notices) { notices.founder = founderAmong(seeds_); });
+  joiner_ = std::make_unique<Joiner>(
+      Joiner::Request{seeds_, joinQuestion(), asker(), !startup_.lostItsLog()}, peers_, base_.log,
+      Joiner::Answers{.joined =
+                          [this, onLoop](JoinAcceptance accepted) {
+                            onLoop([this, accepted = std::move(accepted)]() mutable {
+                              joined(accepted.cluster, std::move(accepted.members));
+                            });
+                          },
+                      .founds = [this, onLoop] { onLoop([this] { foundCluster(); }); },
+                      .waits =
+                          [this, onLoop](const std::string& why) {
+                            onLoop([this, why] {
+                              status_.notice(
+                                  [&](StatusTracker::Notices& notices) { notices.waitsFor = why; });
+                            });
+                          }});
+}
+
+void ClusterEntry::joined(ClusterId cluster, std::vector<Peer> members) {
+  identity_.cluster = cluster;
+  base_.coordinator.peers().setCluster(cluster);
+  // Until the log brings the configuration, these are whom this node listens to.
+  std::erase_if(members, [this](const Peer& member) { return member.member == identity_.member; });
+  startup_.stack().transport().listenTo(std::move(members));
+  startup_.save([this] { startConsensus(BootKind::Join); });
+}
+
+void ClusterEntry::startConsensus(BootKind kind) {
+  if (base_.isEnding()) return;  // told to stop while the identity was being stored
+  if (!startup_.startConsensus(kind, identity_.cluster)) return;
+  status_.notice([](StatusTracker::Notices& notices) { notices = {}; });
+  status_.watchConsensus();
+  membershipCheck_ = std::make_unique<MembershipCheck>(
+      base_.loop, base_.workers, base_.coordinator, startup_.stack().transport(), peers_, base_.log,
+      joinQuestion(), otherSeeds(), [this] { base_.end("removed from the cluster"); });
+  lookOut();
+}
+
+void ClusterEntry::lookOut() {
+  PeerScanner::Findings findings;
+  findings.superseded = [this](ClusterId by) { leaveBehind(by); };
+  findings.isCopyOf = [this](const std::string& original) { standAside(original); };
+  findings.met = [this](const std::string& problem, const std::vector<std::string>& warnings) {
+    status_.notice([&](StatusTracker::Notices& notices) {
+      notices.problem = problem;
+      notices.warnings = warnings;
+    });
+  };
+  scanner_ = std::make_unique<PeerScanner>(base_.loop, base_.workers, base_.coordinator,
+                                           startup_.stack().transport(), peers_, base_.log, asker(), seeds_,
+                                           std::move(findings));
+  status_.onSeen([this](const std::string& text) {
+    if (const auto by = askerIn(text)) scanner_->seenBy(*by);
+  });
+}
+
+void ClusterEntry::reconfigure() {
+  const bool sameSeeds = std::exchange(seeds_, seedsOf(settings_)) == seedsOf(settings_);
+  if (membershipCheck_) membershipCheck_->configure(joinQuestion(), otherSeeds());
+  if (sameSeeds) return;
+  if (joiner_) joiner_->setSeeds(seeds_);
+  if (scanner_) scanner_->setSeeds(seeds_);
+}
+
+std::unique_ptr<Joiner> ClusterEntry::stop() {
+  if (joiner_) joiner_->giveUp();
+  // Else the workers would wait for whom these two are asking.
+  if (membershipCheck_) membershipCheck_->stop();
+  if (scanner_) scanner_->stop();
+  return std::move(joiner_);
+}
+
+std::vector<std::string> ClusterEntry::otherSeeds() const {
+  std::vector<std::string> others = seeds_;
+  std::erase(others, member_.self().httpAddress);
+  return others;
+}
+
+Asker ClusterEntry::asker() const {
+  return {member_.self().httpAddress, identity_.member, identity_.boot, identity_.cluster};
+}
+
+std::string ClusterEntry::joinQuestion() const {
+  facade::JoinRequest question;
+  question.node = member_.self();
+  if (identity_.cluster) question.claims.cluster = identity_.cluster;
+  // What the configuration leaves open, the cluster has decided.
+  const ClusterSettings& cluster = settings_.cluster;
+  if (settings_.given.contains("cluster.name")) question.claims.clusterName = cluster.name;
+  if (settings_.given.contains("cluster.partition_count"))
+    question.claims.partitionCount = cluster.partitionCount;
+  if (startup_.restarted()) question.claims.previousBoot = startup_.previousBoot();
+  question.claims.protocol = kProtocol;
+  return http::joinRequestBody(question);
+}
+
+// --- A node that was left behind by a recovery of its cluster, or whose data folder is a copy: it takes no part any more,
+// keeps what it knows readable, and says what is wrong until an operator has emptied its data folder.
+
+void ClusterEntry::standAside(const std::string& original) {
+  base_.log.error("copied_folder", {{"member", identity_.member}, {"runs_at", original}});
+  leaveBehind(identity_.cluster);  // it went on without this one, under the same id
+}
+
+void ClusterEntry::leaveBehind(ClusterId by) {
+  if (base_.isEnding()) return;
+  identity_.supersededBy = by;
+  // Kept, so that it does not wake up as a voter when it finds nobody to ask.
+  saveIdentity(startup_.stack().store(), identity_, [this](const CallOutcome& outcome) {
+    if (!outcome.ok()) base_.log.warn("superseded_not_stored", {{"reason", outcome.text}});
+  });
+  membershipCheck_->stop();
+  startup_.stack().stopConsensus([this](const CallOutcome&) {
+    if (!base_.isEnding())
+      base_.coordinator.role(Role::Removed, base_.coordinator.membership()->term, MemberId());
+  });
+  standBehind();
+}
+
+void ClusterEntry::standBehind() {
+  const std::string problem = whatToDo(identity_.cluster, identity_.supersededBy);
+  base_.log.error(
+      "superseded",
+      {{"cluster", identity_.cluster}, {"superseded_by", identity_.supersededBy}, {"what", problem}});
+  member_.endConsensus(problem);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,65 @@
+#include "node/frontends/frontends.hpp"
+
+#include <utility>
+
+#include "base/version.hpp"
+#include "node/frontends/access_control.hpp"
+#include "node/frontends/listening.hpp"
+#include "node/frontends/server_tls.hpp"
+
+namespace clusterkit {
+
+Frontends::Frontends(const Settings& settings, Log& log)
+    : settings_(settings), log_(log), tls_(serverTls(settings, log)) {}
+
+void Frontends::start(const Parts& parts) {
+  access_ = makeAccessControl(settings_, parts.accessWasClosed, log_);
+  std::vector<http::RequestHandler*> handlers;
+  for (std::uint64_t i = 0; i < settings_.http.threads; ++i) {
+    http::Api& api = apis_.emplace_back(parts.backends, allowedHosts(), settings_.http.ipFormat, access_);
+    api.guardBy(parts.peerAuth);
+    api.measure(parts.metrics);
+    handlers.push_back(&api);
+  }
+  const auto tls = std::exchange(tls_, nullptr);
+  server_ = listenFor(serverOptions(settings_.http, tls), handlers);
+  if (settings_.consul.listen) {
+    consulApi_ = std::make_unique<consul::Api>(parts.backends.cluster, parts.backends.services,
+                                               consul::Options{settings_.consul.datacenter, kVersion},
+                                               access_, allowedHosts());
+    consul_ = listenFor(consulServerOptions(settings_, tls), {consulApi_.get()}, "[consul] listen: ");
+    consulApi_->attach(*consul_);
+  }
+  if (settings_.dns.listen) dns_ = dnsServer(settings_, parts.coordinator);
+  for (http::Api& api : apis_) api.attach(*server_);
+  if (consul_) log_.info("consul_listening", {{"address", toString(*settings_.consul.listen)}});
+  if (dns_) log_.info("dns_listening", {{"address", toString(*settings_.dns.listen)}});
+  if (consul_) consul_->start();
+  if (dns_) dns_->start();
+  server_->start();  // last: from now on a reload may change the settings
+}
+
+void Frontends::reconfigure(std::shared_ptr<tls::ServerContext> tls) {
+  if (consul_) {
+    consul_->limit(consulServerOptions(settings_, tls));
+    consulApi_->allowHosts(allowedHosts());
+  }
+  server_->limit(serverOptions(settings_.http, std::move(tls)));
+  access_->limits.setMaxWritesPerSecond(settings_.http.maxWritesPerSecond);
+  for (http::Api& api : apis_) api.allowHosts(allowedHosts());
+}
+
+void Frontends::stop() {
+  if (server_) server_->stop();
+  if (consul_) consul_->stop();
+  dns_.reset();
+}
+
+std::vector<std::string> Frontends::allowedHosts() const {
+  std::vector<std::string> names = settings_.http.allowedHosts;
+  // Other nodes ask by the name that this one has told them.
+  if (!names.empty()) names.push_back(settings_.http.advertise.value_or(settings_.http.listen).host);
+  return names;
+}
+
+}  // namespace clusterkit

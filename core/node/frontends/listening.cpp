@@ -1,0 +1,77 @@
+#include "node/frontends/listening.hpp"
+
+#include "base/exit_code.hpp"
+#include "base/node_failure.hpp"
+
+namespace clusterkit {
+namespace {
+
+std::chrono::milliseconds ms(Duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d); }
+
+dns::ServerOptions dnsServerOptions(const Settings& settings) {
+  const auto ttl = std::chrono::duration_cast<std::chrono::seconds>(settings.dns.ttl).count();
+  return {settings.dns.listen.value_or(Address{"localhost"}),
+          static_cast<std::uint32_t>(ttl),
+          {dns::labelsOf(settings.dns.domain), settings.consul.datacenter, settings.node.id}};
+}
+
+}  // namespace
+
+http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<tls::ServerContext> tls) {
+  http::ServerOptions out;
+  out.listen = toString(settings.listen);
+  out.tls = std::move(tls);
+  out.alsoPlain = settings.alsoPlain;
+  out.parser.targetBytes = settings.maxTargetSize;
+  out.parser.headerBytes = settings.maxHeaderSize;
+  out.parser.headerCount = settings.maxHeaders;
+  out.parser.bodyBytes = settings.maxBodySize;
+  out.maxConnections = settings.maxConnections;
+  out.maxConnectionsPerSource = settings.maxConnectionsPerSource;
+  out.bodyBytesInFlight = settings.maxBodyMemory;
+  out.streamBacklogBytes = settings.maxStreamBacklog;
+  out.requestTimeout = ms(settings.requestTimeout);
+  out.answerTimeout = ms(settings.answerTimeout);
+  out.writeTimeout = ms(settings.writeTimeout);
+  out.idleTimeout = ms(settings.idleTimeout);
+  return out;
+}
+
+http::ServerOptions consulServerOptions(const Settings& settings, std::shared_ptr<tls::ServerContext> tls) {
+  http::ServerOptions out = serverOptions(settings.http, settings.consul.tls ? std::move(tls) : nullptr);
+  out.listen = toString(settings.consul.listen.value_or(Address{"localhost"}));
+  out.alsoPlain = false;
+  out.maxConnectionsPerSource = out.maxConnections;
+  out.parser.wantsLength = false;
+  return out;
+}
+
+std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
+                                            const std::vector<http::RequestHandler*>& handlers,
+                                            const std::string& where) {
+  try {
+    return std::make_unique<http::HttpServer>(options, handlers);
+  } catch (const http::ListenError& error) {
+    const bool inUse = error.reason() == http::ListenError::Reason::AddressInUse;
+    throw NodeFailure(inUse ? kExitAddressInUse : kExitConfiguration, where + error.what());
+  }
+}
+
+std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator) {
+  const std::string where = "[dns] listen = " + toString(*settings.dns.listen) + ": ";
+  try {
+    return std::make_unique<dns::Server>(
+        dnsServerOptions(settings),
+        [&coordinator](dns::Zone& zone, const dns::Question& question) {
+          return zone.answer(*coordinator.state(), question);
+        },
+        [&coordinator] { return dns::Zone::changedAt(*coordinator.state()); });
+  } catch (const std::system_error& error) {
+    const bool inUse = error.code() == std::errc::address_in_use;
+    throw NodeFailure(inUse ? kExitAddressInUse : kExitConfiguration, where + error.code().message());
+  } catch (const std::runtime_error& error) {
+    throw NodeFailure(kExitConfiguration, error.what());
+  }
+}
+
+}  // namespace clusterkit

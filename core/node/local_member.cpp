@@ -1,0 +1,105 @@
+#include "node/local_member.hpp"
+
+#include "base/version.hpp"
+#include "node/settings_view.hpp"
+
+namespace clusterkit {
+namespace {
+
+facade::PluginView viewOf(const char* kind, const ChosenPlugin& plugin) {
+  return {kind, "", plugin.component.id, plugin.version, plugin.file, "running", ""};
+}
+
+}  // namespace
+
+LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& settings,
+                         const ChosenPlugins& plugins)
+    : startup_(startup),
+      settings_(settings),
+      self_(describe(settings)),
+      duties_(
+          {base.loop, base.log, base.coordinator, startup.stack().transport(), startup.stack().consensus()},
+          controllerOptions(settings), {describeCluster(base.loop), self_}),
+      gate_(base.coordinator, duties_),
+      status_(base.loop, base.coordinator, base.metrics,
+              {self_.id,
+               self_.name,
+               self_.member,
+               self_.httpAddress,
+               startup.self(),
+               self_.boot,
+               startup.previousBoot(),
+               {viewOf("consensus", plugins.consensus), viewOf("transport", plugins.transport),
+                viewOf("store", plugins.store)},
+               settings.node.dataDir}),
+      api_(base.loop, base.coordinator, gate_, base.metrics, base.eventLines, self_.id),
+      announcer_(base.loop, base.coordinator, gate_, base.log, self_),
+      membershipLog_(base.coordinator, status_, base.log),
+      services_(base.loop, base.coordinator, cluster_, base.log, {self_.id, self_.member, self_.boot},
+                configuredServices(settings)),
+      settingsCheck_(base.loop, base.coordinator, base.log,
+                     {clusterFacts(settings), settings.given, settings.rebalance, exposure()}),
+      accessMemory_(base.coordinator, startup.stack().store(), base.log) {
+  status_.expose(exposure());
+  duties_.onNews([this](const NodeConditions& news) {
+    status_.notice([&](StatusTracker::Notices& notices) { notices.news = news; });
+  });
+}
+
+NodeSpec LocalMember::describe(const Settings& settings) const {
+  NodeSpec spec;
+  spec.id = settings.node.id;
+  spec.member = startup_.identity().member;
+  spec.boot = startup_.identity().boot;
+  spec.name = settings.node.name;
+  spec.httpAddress = advertisedHttp(settings.http);
+  spec.transportAddress = startup_.transport().endpoint;
+  spec.transportKey = startup_.transport().publicKey;
+  spec.zone = settings.node.zone;
+  spec.weight = settings.node.weight;
+  spec.version = versionWithLevel(kVersion, kNewestLevel);
+  for (const ServiceSettings& service : settings.services) spec.services.push_back(serviceSpec(service));
+  return spec;
+}
+
+ClusterFacts LocalMember::describeCluster(EventLoop& loop) const {
+  ClusterFacts facts = clusterFacts(settings_);
+  facts.id = startup_.identity().cluster;
+  loop.random(&facts.seed, sizeof facts.seed);
+  return facts;
+}
+
+Exposure LocalMember::exposure() const {
+  const auto listen = settings_.transport.values.find("listen");
+  const std::string& transport =
+      listen != settings_.transport.values.end() ? listen->second.text : startup_.transport().endpoint;
+  return {.api = settings_.http.listen,
+          .transport = parseAddress(transport).value_or(Address{"localhost"}),
+          .consul = settings_.consul.listen.value_or(Address{"localhost"}),
+          .tls = !settings_.http.tls.certificate.empty(),
+          .consulTls = settings_.consul.tls,
+          .secret = !startup_.transport().publicKey.empty()};
+}
+
+void LocalMember::described(const NodeSpec& self) {
+  self_ = self;
+  announcer_.describe(self);
+}
+
+void LocalMember::reconfigure() {
+  duties_.configure(controllerOptions(settings_));
+  services_.configure(configuredServices(settings_));
+  status_.expose(exposure());
+}
+
+void LocalMember::endConsensus(const std::string& problem) {
+  status_.endConsensus(problem);
+  api_.answerWaiting();
+}
+
+void LocalMember::stop() {
+  status_.stop();
+  api_.answerWaiting();
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,178 @@
+#include "node/status_tracker.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kCatchUpLimit = 5s;  // of one try
+constexpr Duration kLongPause = 1s;
+constexpr Duration kLongCommit = 3s;
+constexpr Duration kRefresh = 200ms;
+constexpr Duration kRefreshSlack = 100ms;  // the heartbeats of consensus turn the loop more often than that
+
+facade::ConsensusRole roleOf(Role role) {
+  switch (role) {
+    case Role::Follower: return facade::ConsensusRole::Follower;
+    case Role::Candidate: return facade::ConsensusRole::Candidate;
+    case Role::Leader: return facade::ConsensusRole::Leader;
+    case Role::Learner: return facade::ConsensusRole::Learner;
+    case Role::Removed: return facade::ConsensusRole::Removed;
+  }
+  return facade::ConsensusRole::Follower;
+}
+
+}  // namespace
+
+StatusTracker::StatusTracker(EventLoop& loop, Coordinator& coordinator, const MetricsRegistry& metrics,
+                             Self self)
+    : loop_(loop),
+      coordinator_(coordinator),
+      metrics_(metrics),
+      self_(std::move(self)),
+      startedAt_(loop.now()),
+      status_(std::make_unique<const ConsensusStatus>()),
+      exposure_(std::make_unique<const Exposure>()),
+      notices_(std::make_unique<const Notices>()) {
+  coordinator_.addObserver(*this);
+}
+
+StatusTracker::~StatusTracker() {
+  if (refreshing_) loop_.cancel(refreshing_);
+}
+
+void StatusTracker::watchConsensus() {
+  consensusRuns_ = true;
+  refresh();
+  lookedAt_ = loop_.now();
+  catchUp();
+  refreshLater();
+}
+
+void StatusTracker::endConsensus(const std::string& problem) {
+  notice([&](Notices& notices) { notices.problem = problem; });
+  ended_ = true;
+  stop();
+}
+
+void StatusTracker::notice(const std::function<void(Notices&)>& change) {
+  if (ended_) return;
+  change(present_);
+  notices_.publish(std::make_unique<const Notices>(present_));
+}
+
+void StatusTracker::seenBy(const std::string& asker) {
+  loop_.post([this, alive = lifetime_.watch(), asker] {
+    if (!alive.expired() && seen_) seen_(asker);
+  });
+}
+
+void StatusTracker::refresh() {
+  storeFull_ = coordinator_.storeIsFull();
+  clockAhead_ = coordinator_.clock().ahead({loop_.now(), loop_.wall()});
+  Result<ConsensusStatus> status = coordinator_.consensus().status();
+  if (!status) return;
+  // Asked while a batch is handed over, the consensus has not heard yet that it is applied.
+  status.value().appliedIndex = std::max(status.value().appliedIndex, coordinator_.current().appliedIndex);
+  watchCommits(status.value());
+  status_.publish(std::make_unique<const ConsensusStatus>(std::move(status.value())));
+}
+
+void StatusTracker::watchCommits(const ConsensusStatus& status) {
+  const bool waits = status.role == Role::Leader && status.lastIndex > status.commitIndex;
+  if (!waits || status.commitIndex != std::exchange(committed_, status.commitIndex))
+    waitsSince_ = loop_.now();
+  commitsWait_ = loop_.now() - waitsSince_ > kLongCommit;
+}
+
+// One linearizable read: after it this node has applied all that was acknowledged before.
+void StatusTracker::catchUp() {
+  if (caughtUp_ || catchingUp_ || !coordinator_.membership()->leader) return;
+  catchingUp_ = true;
+  coordinator_.readBarrier(loop_.now() + kCatchUpLimit,
+                           [this, alive = lifetime_.watch()](const Result<LogIndex>& result) {
+                             if (alive.expired()) return;
+                             catchingUp_ = false;
+                             caughtUp_ = result.ok();
+                           });
+}
+
+void StatusTracker::refreshLater() {
+  refreshing_ = loop_.patientTimerAt(loop_.now() + kRefresh, kRefreshSlack, [this] {
+    refreshing_ = {};
+    if (!consensusRuns_) return;
+    refresh();
+    // After a pause of this process the others are ahead, though it may never have noticed that it lost the leader.
+    if (loop_.now() - std::exchange(lookedAt_, loop_.now()) > kLongPause) caughtUp_ = false;
+    catchUp();
+    refreshLater();
+  });
+}
+
+facade::NodeView StatusTracker::node() const {
+  facade::NodeView view;
+  view.id = self_.id;
+  const auto state = coordinator_.state();
+  const NodeRecord* record = state->findNode(self_.member);
+  view.name = record != nullptr ? record->spec.name : self_.name;  // a reload may have changed it
+  view.member = self_.member;
+  view.httpAddress = self_.httpAddress;
+  view.uptime = std::chrono::duration_cast<std::chrono::milliseconds>(loop_.now() - startedAt_);
+  const auto notices = notices_.read();
+  view.problem = notices->problem;
+  Exposure exposure = *exposure_.read();
+  exposure.closed = state->accessClosed;
+  view.exposure = exposure.advice();
+  view.warnings = notices->warnings;
+  view.founder = notices->founder;
+  view.waitsFor = notices->waitsFor;
+  view.news = notices->news;
+  view.clockAhead = clockAhead_;
+  view.transportAddress = self_.peer.endpoint;
+  view.transportKey = self_.peer.publicKey;
+  view.boot = self_.boot;
+  view.previousBoot = self_.previousBoot;
+  view.storeFull = storeFull_;
+  view.caughtUp = caughtUp_;
+  view.commitsWait = commitsWait_;
+  const auto status = status_.read();
+  view.wallTime = loop_.wall();
+  if (status->contactAt)
+    view.lastSync = view.wallTime - (loop_.now() - *status->contactAt);
+  else if (state->exists())
+    view.lastSync = state->lastStamp;
+  if (!consensusRuns_) return view;
+  view.role = roleOf(status->role);
+  view.term = status->term;
+  view.lastTerm = Term(status->lastTerm);
+  view.firstIndex = status->firstIndex;
+  view.lastIndex = status->lastIndex;
+  view.durableIndex = status->durableIndex;
+  view.commitIndex = status->commitIndex;
+  view.appliedIndex = status->appliedIndex;
+  view.snapshotIndex = status->snapshotIndex;
+  return view;
+}
+
+std::optional<facade::DiskRoom> StatusTracker::disk() const {
+  std::error_code fault;
+  const std::filesystem::space_info space = std::filesystem::space(self_.dataDir, fault);
+  if (fault) return std::nullopt;
+  return facade::DiskRoom{space.available, space.capacity};
+}
+
+void StatusTracker::onState(const ClusterState&, Events) {
+  if (consensusRuns_) refresh();
+}
+
+void StatusTracker::onRole(Role, Term, MemberId leader) {
+  if (!leader) caughtUp_ = false;
+  if (!consensusRuns_) return;
+  refresh();
+  catchUp();
+}
+
+}  // namespace clusterkit

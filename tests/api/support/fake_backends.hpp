@@ -1,0 +1,32 @@
+// All that the API is answered from: a FakeCluster, and a node without checks that run, sinks or a configuration.
+#pragma once
+
+#include "api/support/fake_services.hpp"
+
+namespace clusterkit::http::test {
+
+class FakeBackends {
+ public:
+  explicit FakeBackends(FakeCluster& cluster)
+      : services(cluster), all_{cluster, services, noSinks_, noReload_} {}
+  operator const Backends&() const { return all_; }
+
+  FakeServices services;
+
+ private:
+  struct NoSinks : SinkApi {
+    void listSinks(Callback<std::vector<SinkView>> done) override { done(std::vector<SinkView>{}); }
+    void controlSink(std::string name, SinkControl, std::string, Callback<SinkView> done) override {
+      done(Failure{FailureKind::NotFound, std::move(name)});
+    }
+  };
+  struct NoReload : ReloadApi {
+    void reload(std::string, Callback<ReloadView> done) override { done(ReloadView{}); }
+  };
+
+  NoSinks noSinks_;
+  NoReload noReload_;
+  const Backends all_;
+};
+
+}  // namespace clusterkit::http::test
