@@ -49,12 +49,12 @@ Duration lockDelayIn(const JsonBody& body) {
 }
 
 std::vector<std::string> checksIn(const JsonBody& body) {
-  if (!body.has("Checks") && !body.has("NodeChecks") && !body.has("CheckReporter"))
+  if (!body.has("Checks") && !body.has("NodeChecks") && !body.has("ServiceChecks"))
     return {std::string(kNodeCheck)};
   std::vector<std::string> checks;
   for (const char* field : {"Checks", "NodeChecks"})
     for (const std::string& check : body.texts(field)) checks.push_back(ownCheckId(check));
-  for (const JsonBody& check : body.objects("CheckReporter")) checks.push_back(check.requiredText("ID"));
+  for (const JsonBody& check : body.objects("ServiceChecks")) checks.push_back(check.requiredText("ID"));
   return checks;
 }
 
@@ -89,7 +89,7 @@ void writeSession(JsonText& json, const ClusterState& state, const std::string& 
     else
       json.string(consulCheckId(check));
   }
-  json.endArray().key("CheckReporter");
+  json.endArray().key("ServiceChecks");
   if (ofServices.empty()) {
     json.null();
   } else {

@@ -22,7 +22,7 @@ TEST_F(ConsulSessions, PatroniGetsTwiceItsTimeAndReadsBackWhatItSent) {
       bodyOf("session/info/" + id),
       StartsWith(
           "[{\"ID\":\"" + id +
-          R"(","Name":"pg-n1","Node":"node-1","LockDelay":1000000,"Behavior":"delete","TTL":"15.0s","NodeChecks":[],"CheckReporter":null,)"));
+          R"(","Name":"pg-n1","Node":"node-1","LockDelay":1000000,"Behavior":"delete","TTL":"15.0s","NodeChecks":[],"ServiceChecks":null,)"));
 }
 
 TEST_F(ConsulSessions, DependOnTheHealthOfTheirNodeUnlessToldOtherwise) {
