@@ -13,7 +13,7 @@ find_path(LDNS_INCLUDE_DIR ldns/ldns.h REQUIRED)
 include(Folders)
 
 # Foundations
-clusterkit_folder(base LINK OpenSSL::Crypto Poco::Foundation)
+clusterkit_folder(base LINK OpenSSL::Crypto Poco::JSON Poco::Foundation)
 clusterkit_folder(os)
 clusterkit_folder(net EXPOSES Threads::Threads)
 clusterkit_folder(tls EXPOSES Threads::Threads LINK ${CMAKE_DL_LIBS})
@@ -22,12 +22,12 @@ clusterkit_folder(runtime USES base os EXPOSES Threads::Threads)
 clusterkit_folder(options USES base)
 
 # The plugin host
-clusterkit_folder(host/loader IN host USES os options LINK Boost::headers Poco::JSON Poco::Foundation ${CMAKE_DL_LIBS})
+clusterkit_folder(host/loader IN host USES os options LINK Boost::headers Poco::Foundation ${CMAKE_DL_LIBS})
 clusterkit_folder(host/instance IN host USES runtime)
 clusterkit_folder(host/ports IN host USES host/instance)
 
 # HTTP without routes
-clusterkit_folder(http/common USES base LINK Poco::JSON Poco::Foundation)
+clusterkit_folder(http/common USES base LINK Poco::Foundation)
 clusterkit_folder(http/client USES net tls http/common EXPOSES Poco::Net Poco::Foundation)
 clusterkit_folder(http/server USES net tls runtime http/common EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
 
@@ -67,7 +67,7 @@ clusterkit_folder(node/reload IN node USES facade config)
 clusterkit_folder(node USES dns services/agent api consul node/reload)
 clusterkit_folder(library IN node USES sharding node)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp process_id.cpp)
-clusterkit_folder(cli/common IN cli_parts USES os http/client LINK Poco::JSON)
+clusterkit_folder(cli/common IN cli_parts USES os http/client)
 clusterkit_folder(cli/remote IN cli_parts USES client cluster/settings cli/common)
 clusterkit_folder(cli/local IN cli_parts USES config cli/common LINK OpenSSL::Crypto)
 clusterkit_folder(cli IN cli_parts USES cli/remote cli/local EXCEPT main.cpp)
@@ -76,6 +76,8 @@ clusterkit_folder(cli IN cli_parts USES cli/remote cli/local EXCEPT main.cpp)
 target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
 target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_VERSION="${PROJECT_VERSION}">)
+# An object file of its own: a plugin that links base and reads no JSON does not load Poco's JSON library.
+set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_subdirectory(daemon)
 add_subdirectory(cli)

@@ -45,7 +45,7 @@ clusterkit_test(node_test LABEL unit FOLDERS join node library daemon
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
-clusterkit_test(cli_test LABEL unit FOLDERS cli/common cli/remote cli/local
+clusterkit_test(cli_test LABEL unit FOLDERS cli/common cli/remote cli/local SOURCES cli/usage_test.cpp
   LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support OpenSSL::Crypto)
 
 # The same servers again, with threads that share the clients, and with limits that come while they run.

@@ -35,6 +35,27 @@ void appendNumber(std::string& out, T value) {
 
 }  // namespace
 
+void appendJsonString(std::string& out, std::string_view text, Escapes escapes) {
+  const bool forTerminals = escapes == Escapes::ForTerminals;
+  out += '"';
+  for (;;) {
+    const auto special = std::find_if_not(text.begin(), text.end(), isPlain);
+    out.append(text.begin(), special);
+    text.remove_prefix(static_cast<std::size_t>(special - text.begin()));
+    if (text.empty()) break;
+    const std::size_t length = utf8SequenceLength(text);
+    if (length == 0)
+      out += forTerminals ? "\\ufffd" : "\xef\xbf\xbd";
+    else if (length == 1 ||
+             (forTerminals && text < "\xc2\xa0"))  // the last byte of a C1 control is its number
+      appendEscape(out, static_cast<unsigned char>(text[length - 1]));
+    else
+      out.append(text.substr(0, length));
+    text.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  out += '"';
+}
+
 void JsonText::separate() {
   if (needComma_) text_ += ',';
   needComma_ = true;
@@ -75,22 +96,7 @@ JsonText& JsonText::key(std::string_view name) {
 
 JsonText& JsonText::string(std::string_view text) {
   separate();
-  text_ += '"';
-  for (;;) {
-    const auto special = std::find_if_not(text.begin(), text.end(), isPlain);
-    text_.append(text.begin(), special);
-    text.remove_prefix(static_cast<std::size_t>(special - text.begin()));
-    if (text.empty()) break;
-    const std::size_t length = utf8SequenceLength(text);
-    if (length == 0)
-      text_ += "\xef\xbf\xbd";  // U+FFFD
-    else if (length == 1)
-      appendEscape(text_, static_cast<unsigned char>(text[0]));
-    else
-      text_.append(text.substr(0, length));
-    text.remove_prefix(std::max<std::size_t>(length, 1));
-  }
-  text_ += '"';
+  appendJsonString(text_, text);
   return *this;
 }
 
@@ -106,15 +112,13 @@ JsonText& JsonText::integer(std::int64_t value) {
   return *this;
 }
 
-JsonText& JsonText::boolean(bool value) {
-  separate();
-  text_ += value ? "true" : "false";
-  return *this;
-}
+JsonText& JsonText::boolean(bool value) { return raw(value ? "true" : "false"); }
 
-JsonText& JsonText::null() {
+JsonText& JsonText::null() { return raw("null"); }
+
+JsonText& JsonText::raw(std::string_view json) {
   separate();
-  text_ += "null";
+  text_ += json;
   return *this;
 }
 

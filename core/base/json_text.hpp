@@ -9,6 +9,11 @@
 
 namespace clusterkit {
 
+// ForTerminals also escapes C1 controls, so that the text cannot drive a terminal, and writes U+FFFD for wrong bytes as \ufffd.
+enum class Escapes : std::uint8_t { Usual, ForTerminals };
+// Appends `text` in quotes. Bytes that are not UTF-8 are written as U+FFFD.
+void appendJsonString(std::string& out, std::string_view text, Escapes escapes = Escapes::Usual);
+
 class JsonText {
  public:
   JsonText& beginObject();
@@ -22,6 +27,7 @@ class JsonText {
   JsonText& integer(std::int64_t value);
   JsonText& boolean(bool value);
   JsonText& null();
+  JsonText& raw(std::string_view json);  // one value that is JSON already
 
   // Shorthands for key and value.
   JsonText& field(std::string_view name, std::string_view text) { return key(name).string(text); }

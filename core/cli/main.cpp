@@ -1,12 +1,12 @@
 // clusterkit: the command for people who run a cluster.
-#include <Poco/Exception.h>
 #include <signal.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <iostream>
 
+#include "base/json_body.hpp"
 #include "base/version.hpp"
+#include "cli/commands.hpp"
 #include "cli/common/command_line.hpp"
 #include "cli/common/descriptor_stream.hpp"
 #include "cli/common/node_access.hpp"
@@ -25,22 +25,13 @@ int act(const Request& request) {
     out << "clusterkit " << kVersion << "\n" << std::flush;
     return 0;
   }
-  // A command is one word, or two: "kv get".
-  const std::string two = request.words[0] + (request.words.size() > 1 ? " " + request.words[1] : "");
-  const auto command = std::find_if(commands().begin(), commands().end(), [&](const Command& c) {
-    return c.name == request.words[0] || c.name == two;
-  });
-  if (command == commands().end()) throw UsageError("'" + two + "' is no command; see clusterkit help");
-  const auto words = 1 + std::count(command->name.begin(), command->name.end(), ' ');
-  const std::vector<std::string> arguments(request.words.begin() + words, request.words.end());
-  if (arguments.size() < command->least || arguments.size() > command->most)
-    throw UsageError(hintFor(*command, arguments));
+  const auto [command, arguments] = invocationOf(request.words);
   const auto access =
-      command->asks == Asks::Nobody ? nullptr : accessOf(request, Logins::ofUser(variableOfProcess));
+      command.asks == Asks::Nobody ? nullptr : accessOf(request, Logins::ofUser(variableOfProcess));
   const auto client = clientFor(request.address, access);
   int exitCode = 0;
   try {
-    command->run({*client, request.output, in, out}, arguments);
+    command.run({*client, request.output, in, out}, arguments);
   } catch (const CommandFailed& failure) {
     out.flush();  // what it has said before it failed
     if (failure.what()[0] != '\0') throw;
@@ -75,8 +66,8 @@ int guardedMain(int argc, const char* const* argv) {
     return say(error.what(), 2);
   } catch (const StreamError& error) {
     return error.code() == std::errc::broken_pipe ? endByBrokenPipe() : say(error.what(), 1);
-  } catch (const Poco::Exception& error) {
-    return say("the answer cannot be read: " + error.displayText(), 1);
+  } catch (const JsonError& error) {
+    return say(std::string("the answer cannot be read: ") + error.what(), 1);
   } catch (const std::exception& error) {
     return say(error.what(), 1);
   }

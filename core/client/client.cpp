@@ -130,8 +130,8 @@ std::vector<DataEntry> Client::listData(const std::string& prefix) const {
   for (std::string after;;) {
     const http::ClientAnswer answer = parts_->get(target + after);
     const auto next = read([&] {
-      const http::JsonBody page(answer.body);
-      for (const http::JsonBody& entry : page.objects("keys"))
+      const JsonBody page(answer.body);
+      for (const JsonBody& entry : page.objects("keys"))
         entries.push_back({entry.requiredText("key"), entry.number("version").value_or(0),
                            entry.number("size").value_or(0)});
       return page.text("next_after");

@@ -2,16 +2,11 @@
 
 #include <cstdio>
 
+#include "base/json_body.hpp"
 #include "base/json_text.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit {
 namespace {
-
-std::uint64_t numberOf(const http::JsonBody& json, std::string_view name) {
-  if (const auto number = json.number(name)) return *number;
-  http::refuseRequest("the answer has no number " + std::string(name));
-}
 
 // RFC 3339 as nodes write it: in UTC, with nanoseconds.
 WallTime timeIn(const std::string& text) {
@@ -21,17 +16,17 @@ WallTime timeIn(const std::string& text) {
   unsigned long long fraction = 0;
   if (std::sscanf(text.c_str(), "%4d-%2u-%2uT%2u:%2u:%2u.%9lluZ", &year, &month, &day, &hour, &minute,
                   &second, &fraction) != 7)
-    http::refuseRequest("'" + text + "' is no time");
+    throw JsonError("'" + text + "' is no time");
   const sys_days date(std::chrono::year(year) / static_cast<int>(month) / static_cast<int>(day));
   return WallTime(date) + hours(hour) + minutes(minute) + seconds(second) + nanoseconds(fraction);
 }
 
 NodeEvent eventIn(std::string_view text) {
-  const http::JsonBody json(text);
+  const JsonBody json(text);
   NodeEvent event;
-  event.seq = EventSeq(numberOf(json, "seq"));
-  event.index = LogIndex(numberOf(json, "index"));
-  event.epoch = Epoch(numberOf(json, "epoch"));
+  event.seq = EventSeq(json.requiredNumber("seq"));
+  event.index = LogIndex(json.requiredNumber("index"));
+  event.epoch = Epoch(json.requiredNumber("epoch"));
   event.time = timeIn(json.requiredText("timestamp"));
   event.type = json.requiredText("type");
   event.json = text;
@@ -60,7 +55,7 @@ std::vector<std::string_view> elementsOf(std::string_view page) {
 // As hook sinks are told of one: it has the number of the last event that it stands for.
 NodeEvent gapBehind(EventSeq since, const http::ClientAnswer& answer) {
   const std::uint64_t oldest = answer.number(http::kOldestSeqHeader).value_or(0);
-  if (oldest <= since.value + 1) http::refuseRequest("the node does not say which event is the oldest");
+  if (oldest <= since.value + 1) throw JsonError("the node does not say which event is the oldest");
   NodeEvent gap;
   gap.seq = EventSeq(oldest - 1);
   gap.index = LogIndex(answer.number(http::kIndexHeader).value_or(0));
@@ -81,7 +76,7 @@ EventPage pageIn(const http::ClientAnswer& answer, EventSeq since) {
     const EventSeq last = gap.seq;
     return {{std::move(gap)}, last};
   }
-  EventPage page{{}, EventSeq(numberOf(http::JsonBody(answer.body), "last_seq"))};
+  EventPage page{{}, EventSeq(JsonBody(answer.body).requiredNumber("last_seq"))};
   for (const std::string_view event : elementsOf(answer.body)) page.events.push_back(eventIn(event));
   return page;
 }

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/json_body.hpp"
 #include "base/json_text.hpp"
 #include "base/units.hpp"
 #include "client/event_feed.hpp"
 #include "client/requests.hpp"
-#include "http/common/json_body.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit {
@@ -28,9 +28,9 @@ std::string bodyFor(const LockOptions& options) {
 
 bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
   return read([&] {
-    const auto locks = http::JsonBody(session.body).objects("locks");
+    const auto locks = JsonBody(session.body).objects("locks");
     return std::any_of(locks.begin(), locks.end(),
-                       [lock](const http::JsonBody& one) { return one.number("index") == lock.value; });
+                       [lock](const JsonBody& one) { return one.number("index") == lock.value; });
   });
 }
 
@@ -78,7 +78,7 @@ void KeptSession::create(MonotonicTime until) {
                             .body = bodyFor(options_),
                             .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
   const http::ClientAnswer answer = ask(renewals_, request, until);
-  id_ = read([&] { return http::JsonBody(answer.body).requiredText("id"); });
+  id_ = read([&] { return JsonBody(answer.body).requiredText("id"); });
 }
 
 bool KeptSession::hold(LogIndex lock) {

@@ -6,12 +6,12 @@
 #include <optional>
 #include <utility>
 
+#include "base/json_body.hpp"
 #include "client/attempts.hpp"
 #include "client/event_feed.hpp"
 #include "client/kept_session.hpp"
 #include "client/requests.hpp"
 #include "http/client/error_response.hpp"
-#include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 #include "os/random.hpp"
 
@@ -23,7 +23,7 @@ using Clock = std::chrono::steady_clock;
 
 bool tellsOfRelease(const NodeEvent& event, const std::string& key) {
   if (event.type == "gap") return true;  // it may be among the lost ones
-  const http::JsonBody told(event.json);
+  const JsonBody told(event.json);
   return told.text("change") == "released" && told.text("key") == key && !told.has("space");
 }
 

@@ -6,6 +6,7 @@
 #include <initializer_list>
 #include <string>
 
+#include "base/json_body.hpp"
 #include "client/connections.hpp"
 
 namespace clusterkit {
@@ -27,7 +28,7 @@ template <class Parse>
 auto read(const Parse& parse) {
   try {
     return parse();
-  } catch (const http::RequestError& error) {
+  } catch (const JsonError& error) {
     throw ClientError("bad_answer", std::string("no answer of a node: ") + error.what());
   }
 }

@@ -1,9 +1,9 @@
 // The library's Services: registration and lookup of services as C++.
 #include <clusterkit/services.hpp>
 
+#include "base/json_body.hpp"
 #include "base/json_text.hpp"
 #include "client/requests.hpp"
-#include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 #include "os/random.hpp"
 
@@ -55,7 +55,7 @@ const char* wordFor(ServiceStatus status) {
   return "/fail";
 }
 
-Service serviceIn(const http::JsonBody& body) {
+Service serviceIn(const JsonBody& body) {
   Service service;
   service.name = body.requiredText("service");
   service.id = body.requiredText("id");
@@ -118,8 +118,7 @@ std::vector<Service> Services::find(const std::string& name, const std::vector<s
       ask(parts_->all, {.target = target}, std::chrono::steady_clock::now() + parts_->options.timeout);
   return read([&answer] {
     std::vector<Service> found;
-    for (const http::JsonBody& one : http::JsonBody(answer.body).objects("instances"))
-      found.push_back(serviceIn(one));
+    for (const JsonBody& one : JsonBody(answer.body).objects("instances")) found.push_back(serviceIn(one));
     return found;
   });
 }

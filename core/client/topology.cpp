@@ -9,12 +9,7 @@
 namespace clusterkit {
 namespace {
 
-http::JsonBody required(const http::JsonBody& json, std::string_view name) {
-  if (auto found = json.object(name)) return *std::move(found);
-  http::refuseRequest("the answer has no object " + std::string(name));
-}
-
-ClusterNode nodeIn(const http::JsonBody& json) {
+ClusterNode nodeIn(const JsonBody& json) {
   ClusterNode node;
   node.id = json.requiredText("id");
   node.name = json.text("name").value_or("");
@@ -31,14 +26,14 @@ ClusterId clusterIdIn(const std::string& text) {
   std::uint64_t id = 0;
   const char* const end = text.data() + text.size();
   if (std::from_chars(text.data(), end, id, 16).ptr != end)
-    http::refuseRequest("'" + text + "' is no id of a cluster");
+    throw JsonError("'" + text + "' is no id of a cluster");
   return ClusterId(id);
 }
 
 void takeAddresses(std::map<std::string, ClusterNode>& nodes, const AskNode& ask) {
   for (std::uint64_t offset = 0, total = 1; offset < total;) {
-    const http::JsonBody page(ask("/nodes?limit=1000&offset=" + std::to_string(offset)).body);
-    for (const http::JsonBody& json : page.objects("nodes"))
+    const JsonBody page(ask("/nodes?limit=1000&offset=" + std::to_string(offset)).body);
+    for (const JsonBody& json : page.objects("nodes"))
       if (const auto node = nodes.find(json.requiredText("id")); node != nodes.end())
         node->second.ip = json.requiredText("ip");
     offset = page.number("next_offset").value_or(total);
@@ -48,25 +43,25 @@ void takeAddresses(std::map<std::string, ClusterNode>& nodes, const AskNode& ask
 
 }  // namespace
 
-http::JsonBody partitionsIn(const http::JsonBody& answer) {
-  return required(required(required(answer, "cluster"), "partition_map"), "partitions");
+JsonBody partitionsIn(const JsonBody& answer) {
+  return answer.requiredObject("cluster").requiredObject("partition_map").requiredObject("partitions");
 }
 
 Topology topologyIn(const http::ClientAnswer& answer, const AskNode& ask) {
-  const http::JsonBody body(answer.body);
-  const http::JsonBody cluster = required(body, "cluster");
+  const JsonBody body(answer.body);
+  const JsonBody cluster = body.requiredObject("cluster");
   Topology topology{.cluster = clusterIdIn(cluster.requiredText("id")),
                     .index = LogIndex(answer.number(http::kIndexHeader).value_or(0)),
                     .partitions = {},
                     .nodes = {}};
-  for (const http::JsonBody& json : cluster.objects("nodes")) {
+  for (const JsonBody& json : cluster.objects("nodes")) {
     ClusterNode node = nodeIn(json);
     topology.nodes.emplace(node.id, std::move(node));
   }
   const auto hasPortOnly = [](const auto& node) { return node.second.ip.starts_with(':'); };
   if (std::any_of(topology.nodes.begin(), topology.nodes.end(), hasPortOnly))
     takeAddresses(topology.nodes, ask);
-  const http::JsonBody partitions = partitionsIn(body);
+  const JsonBody partitions = partitionsIn(body);
   for (std::uint32_t number = 0;; ++number) {
     const auto json = partitions.object(toString(PartitionId(number)));
     if (!json) break;
@@ -76,7 +71,7 @@ Topology topologyIn(const http::ClientAnswer& answer, const AskNode& ask) {
                                    .replicas = json->texts("replica_nodes"),
                                    .epoch = Epoch(json->number("epoch").value_or(0))});
   }
-  if (topology.partitions.empty()) http::refuseRequest("the answer has no partitions");
+  if (topology.partitions.empty()) throw JsonError("the answer has no partitions");
   return topology;
 }
 

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/json_body.hpp"
 #include "http/client/http_client.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit {
 
@@ -32,6 +32,6 @@ using AskNode = std::function<http::ClientAnswer(const std::string& target)>;
 // Throw http::RequestError when it is no such answer. `ask`: for the addresses, where the answer has only their ports
 // (http.ip_format).
 Topology topologyIn(const http::ClientAnswer& answer, const AskNode& ask);
-http::JsonBody partitionsIn(const http::JsonBody& answer);  // by id, with what Topology leaves out
+JsonBody partitionsIn(const JsonBody& answer);  // by id, with what Topology leaves out
 
 }  // namespace clusterkit

@@ -8,8 +8,6 @@
 namespace clusterkit::consul {
 namespace {
 
-using http::JsonBody;
-
 constexpr std::size_t kCatalogBytes = 128 * 1024;
 
 // None: it is a member of the cluster.

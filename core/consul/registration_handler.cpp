@@ -11,8 +11,6 @@
 namespace clusterkit::consul {
 namespace {
 
-using http::JsonBody;
-
 constexpr std::size_t kAgentBytes = 128 * 1024;
 
 // Old clients change things by GET, which a page of any site can make a browser send. Programs send none of these.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/json_body.hpp"
 #include "base/units.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
@@ -9,13 +10,11 @@
 #include "consul/wire/errors.hpp"
 #include "consul/wire/go_duration.hpp"
 #include "consul/writes.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::consul {
 namespace {
 
 using namespace std::chrono_literals;
-using http::JsonBody;
 
 constexpr std::size_t kSessionBytes = 16 * 1024;
 constexpr Duration kLockDelay = 15s, kLongestLockDelay = 60s, kShortestTtl = 10s, kLongestTtl = 24h;

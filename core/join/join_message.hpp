@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/json_body.hpp"
 #include "facade/cluster_api.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::http {
 
@@ -29,6 +29,6 @@ struct JoinReply {
 };
 
 std::string joinReplyBody(const JoinReply& reply);
-JoinReply parseJoinReply(std::string_view text);  // throws RequestError when it is not one
+JoinReply parseJoinReply(std::string_view text);  // throws JsonError or RequestError
 
 }  // namespace clusterkit::http

@@ -3,6 +3,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "http/client/error_response.hpp"
 #include "join/join_message.hpp"
@@ -112,6 +113,8 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
     return JoinRefusal{Kind::NoAnswer, error.what()};
   } catch (const std::invalid_argument& error) {  // what a node advertises, or a seed, is no address
     return JoinRefusal{Kind::NoAnswer, error.what()};
+  } catch (const JsonError& error) {
+    return JoinRefusal{Kind::NoAnswer, std::string("the answer cannot be read: ") + error.what()};
   } catch (const http::RequestError& error) {
     return JoinRefusal{Kind::NoAnswer, std::string("the answer cannot be read: ") + error.what()};
   }

@@ -3,14 +3,14 @@
 #include <sstream>
 
 #include "base/cluster_generation.hpp"
+#include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "http/client/http_client.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit {
 namespace {
 
-std::uint64_t hexIn(const http::JsonBody& body, std::string_view name) {
+std::uint64_t hexIn(const JsonBody& body, std::string_view name) {
   return parseHex64(body.text(name).value_or("")).value_or(0);
 }
 
@@ -18,7 +18,7 @@ std::uint64_t hexIn(const http::JsonBody& body, std::string_view name) {
 
 std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_view status) {
   try {
-    const http::JsonBody body(status);
+    const JsonBody body(status);
     const auto node = body.object("node");
     const auto cluster = body.object("cluster");
     if (!node || !cluster) return std::nullopt;
@@ -39,7 +39,7 @@ std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_vi
     }
     if (const auto forming = body.object("forming")) seen.founder = forming->text("founder").value_or("");
     return seen;
-  } catch (const http::RequestError&) {
+  } catch (const JsonError&) {
     return std::nullopt;
   }
 }

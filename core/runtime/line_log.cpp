@@ -6,6 +6,8 @@
 #include <ctime>
 #include <utility>
 
+#include "base/json_text.hpp"
+
 namespace clusterkit {
 
 std::string_view name(LogLevel level) {
@@ -19,63 +21,6 @@ std::string_view name(LogLevel level) {
 }
 
 namespace {
-
-// Bytes of the well-formed UTF-8 character that begins at `at`, 0 when there is none.
-std::size_t utf8Length(std::string_view text, std::size_t at) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned char first = byte(at);
-  std::size_t length = 0;
-  if (first < 0x80) return 1;
-  if (first >= 0xC2 && first <= 0xDF)
-    length = 2;
-  else if (first >= 0xE0 && first <= 0xEF)
-    length = 3;
-  else if (first >= 0xF0 && first <= 0xF4)
-    length = 4;
-  else
-    return 0;
-  if (at + length > text.size()) return 0;
-  for (std::size_t i = 1; i < length; ++i)
-    if ((byte(at + i) & 0xC0) != 0x80) return 0;
-  const unsigned char second = byte(at + 1);
-  const bool overlongOrSurrogate = (first == 0xE0 && second < 0xA0) || (first == 0xED && second > 0x9F) ||
-                                   (first == 0xF0 && second < 0x90) || (first == 0xF4 && second > 0x8F);
-  return overlongOrSurrogate ? 0 : length;
-}
-
-// Inside quotes; the result is a valid JSON string, and a terminal cannot be driven by it.
-void appendEscaped(std::string& out, std::string_view text) {
-  char code[8];
-  for (std::size_t i = 0; i < text.size();) {
-    const char c = text[i];
-    const std::size_t length = utf8Length(text, i);
-    const bool c1Control = length == 2 && c == '\xC2' && static_cast<unsigned char>(text[i + 1]) < 0xA0;
-    if (c == '"' || c == '\\') {
-      out += '\\';
-      out += c;
-    } else if (c == '\n') {
-      out += "\\n";
-    } else if (c == '\t') {
-      out += "\\t";
-    } else if (length == 0) {
-      out += "\\ufffd";
-    } else if (c1Control || (length == 1 && (static_cast<unsigned char>(c) < 0x20 || c == 0x7F))) {
-      const unsigned point =
-          c1Control ? static_cast<unsigned char>(text[i + 1]) : static_cast<unsigned char>(c);
-      std::snprintf(code, sizeof code, "\\u%04x", point);
-      out += code;
-    } else {
-      out.append(text, i, length);
-    }
-    i += length == 0 ? 1 : length;
-  }
-}
-
-void appendQuoted(std::string& out, std::string_view text) {
-  out += '"';
-  appendEscaped(out, text);
-  out += '"';
-}
 
 bool isPlain(std::string_view text) {
   if (text.empty()) return false;
@@ -114,7 +59,7 @@ void appendValue(std::string& out, LogFormat format, const LogField::Value& valu
     if (format == LogFormat::Text && isPlain(*text))
       out += *text;
     else
-      appendQuoted(out, *text);
+      appendJsonString(out, *text, Escapes::ForTerminals);
   } else if (const auto* flag = std::get_if<bool>(&value)) {
     out += *flag ? "true" : "false";
   } else if (const auto* number = std::get_if<double>(&value)) {

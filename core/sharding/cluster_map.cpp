@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 
+#include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "client/topology.hpp"
 #include "http/client/error_response.hpp"
@@ -10,7 +11,7 @@ namespace clusterkit {
 namespace {
 
 // A state of a later version counts as one in which the cluster does not know the store.
-StoreStanding standingIn(const http::JsonBody& json) {
+StoreStanding standingIn(const JsonBody& json) {
   return {parseStoreState(json.requiredText("state")).value_or(StoreState::Awaited),
           parseHex64(json.text("run").value_or("")).value_or(0), LogIndex(json.number("start").value_or(0)),
           json.text("problem").value_or("")};
@@ -28,7 +29,7 @@ ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpCl
   ClusterMap map;
   try {
     map.ownership.epoch = Epoch(answer.number(http::kEpochHeader).value_or(0));
-    const http::JsonBody body(answer.body);
+    const JsonBody body(answer.body);
     const Topology told = topologyIn(answer, [&](const std::string& target) { return client.get(target); });
     map.ownership.cluster = told.cluster;
     map.ownership.index = told.index;
@@ -37,19 +38,19 @@ ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpCl
       map.ownership.nodes.emplace(memberOf(id), id);
     }
     map.ownership.tracksStores = body.has("stores");
-    for (const http::JsonBody& store : body.objects("stores"))
+    for (const JsonBody& store : body.objects("stores"))
       map.ownership.stores[memberOf(store.requiredText("node"))] = standingIn(store);
-    const http::JsonBody partitions = partitionsIn(body);
+    const JsonBody partitions = partitionsIn(body);
     for (const Partition& known : told.partitions)
       if (const auto json = partitions.object(known.id))
         map.ownership.partitions.push_back(ownershipOf(known, *json));
-  } catch (const http::RequestError& error) {
+  } catch (const JsonError& error) {
     throw std::runtime_error(std::string("what the node answers is no cluster: ") + error.what());
   }
   return map;
 }
 
-PartitionOwnership ClusterMapReader::ownershipOf(const Partition& known, const http::JsonBody& json) {
+PartitionOwnership ClusterMapReader::ownershipOf(const Partition& known, const JsonBody& json) {
   if (!json.has("whole"))
     throw std::runtime_error(
         "the cluster has no `handoff = safe`: clusterkit rebalance settings handoff=safe");
@@ -59,7 +60,7 @@ PartitionOwnership ClusterMapReader::ownershipOf(const Partition& known, const h
   for (const std::string& replica : known.replicas) partition.owners.push_back(memberOf(replica));
   if (!known.primary.empty() && !json.has("waits_for")) partition.primary = partition.owners.front();
   for (const std::string& node : json.texts("whole")) partition.whole.push_back(memberOf(node));
-  for (const http::JsonBody& copier : json.objects("filling"))
+  for (const JsonBody& copier : json.objects("filling"))
     partition.filling.push_back(
         {memberOf(copier.requiredText("node")), LogIndex(copier.number("handoff").value_or(0))});
   for (const std::string& node : json.texts("out_of_sync")) partition.outOfSync.push_back(memberOf(node));

@@ -7,8 +7,8 @@
 #include <map>
 #include <string>
 
+#include "base/json_body.hpp"
 #include "http/client/http_client.hpp"
-#include "http/common/json_body.hpp"
 #include "sharding/ownership.hpp"
 
 namespace clusterkit {
@@ -27,7 +27,7 @@ class ClusterMapReader {
   ClusterMap read(const http::ClientAnswer& answer, http::HttpClient& client);
 
  private:
-  PartitionOwnership ownershipOf(const Partition& known, const http::JsonBody& json);
+  PartitionOwnership ownershipOf(const Partition& known, const JsonBody& json);
 
   std::map<std::string, MemberId> members_;
 };

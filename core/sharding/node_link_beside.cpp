@@ -4,8 +4,8 @@
 #include <mutex>
 #include <thread>
 
+#include "base/json_body.hpp"
 #include "http/client/error_response.hpp"
-#include "http/common/json_body.hpp"
 #include "runtime/line_log.hpp"
 #include "runtime/workers.hpp"
 #include "sharding/cluster_map.hpp"
@@ -34,7 +34,7 @@ std::string nodeIdAt(const std::string& address, const Access& access) {
   try {
     const http::ClientAnswer answer = http::HttpClient(address, kRequest, nullptr, access).get("/v1/status");
     if (const auto refusal = http::refusalIn(answer)) throw std::runtime_error(refusal->message);
-    return http::JsonBody(answer.body).object("node").value().requiredText("id");
+    return JsonBody(answer.body).object("node").value().requiredText("id");
   } catch (const std::exception& error) {
     throw StoreError("no node answers at " + address + ": " + error.what(), 0);
   }
@@ -189,7 +189,7 @@ class LinkBeside final : public NodeLink {
           since.clear();  // the history is cut: begin anew
           continue;
         }
-        since = "&since=" + std::to_string(http::JsonBody(events.body).number("last_seq").value_or(0));
+        since = "&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
         readMap(client);
         continue;
       } catch (const std::exception&) {

@@ -1,11 +1,11 @@
 // Commands of `clusterkit` that ask a node, in front of the real API on a FakeCluster.
 #pragma once
 
-#include <algorithm>
 #include <sstream>
 
 #include "api/support/api_fixture.hpp"
-#include "cli/common/commands.hpp"
+#include "base/text.hpp"
+#include "cli/commands.hpp"
 
 namespace clusterkit::test {
 
@@ -15,12 +15,13 @@ class CommandTest : public http::test::ApiTest {
 
   std::string run(std::string_view command, const Arguments& arguments,
                   cli::Output output = cli::Output::Table) const {
-    const auto found = std::find_if(cli::commands().begin(), cli::commands().end(),
-                                    [&](const cli::Command& known) { return known.name == command; });
+    Arguments words = splitTrimmed(command, ' ');
+    words.insert(words.end(), arguments.begin(), arguments.end());
+    const cli::Invocation call = cli::invocationOf(words);
     http::HttpClient client(address_);
     std::istringstream in("from standard input");
     std::ostringstream out;
-    found->run({client, output, in, out}, arguments);
+    call.command.run({client, output, in, out}, call.arguments);
     return out.str();
   }
   template <class Error>

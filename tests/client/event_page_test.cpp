@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/json_body.hpp"
 #include "http/common/errors.hpp"
 
 namespace clusterkit {
@@ -45,9 +46,9 @@ TEST(EventPage, TellsLostEventsAsOneGap) {
 }
 
 TEST(EventPage, RefusesWhatIsNone) {
-  EXPECT_THROW(pageIn({200, {}, "<html>"}, {}), http::RequestError);
-  EXPECT_THROW(pageIn({200, {}, "{}"}, {}), http::RequestError);
-  EXPECT_THROW(pageIn({410, {}, "{}"}, EventSeq(6)), http::RequestError);
+  EXPECT_THROW(pageIn({200, {}, "<html>"}, {}), JsonError);
+  EXPECT_THROW(pageIn({200, {}, "{}"}, {}), JsonError);
+  EXPECT_THROW(pageIn({410, {}, "{}"}, EventSeq(6)), JsonError);
 }
 
 }  // namespace

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "base/json_body.hpp"
 #include "fuzz/require.hpp"
-#include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::fuzz {
@@ -50,7 +50,7 @@ Head takeHead(std::string_view& text) {
 
 void checkError(std::string_view body) {
   require(body.starts_with(kErrorBody), "a refusal says why", body);
-  const http::JsonBody json(body);  // exactly one object
+  const JsonBody json(body);  // exactly one object
   const auto error = json.object("error");
   for (const char* field : {"code", "message", "outcome"}) error->requiredText(field);
 }

@@ -1,4 +1,5 @@
 // What a node reads of another node's HTTP answers: who is in the cluster that it joins, and who is there.
+#include "base/json_body.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
 #include "http/common/errors.hpp"
@@ -8,13 +9,18 @@
 namespace clusterkit {
 namespace {
 
+void requireOneLine(const std::string& why) {
+  fuzz::require(!why.empty() && why.find('\n') == std::string::npos, "a refusal is one line", why);
+}
+
 void readJoinReply(std::string_view text) {
   http::JoinReply reply;
   try {
     reply = http::parseJoinReply(text);
+  } catch (const JsonError& refused) {
+    return requireOneLine(refused.what());
   } catch (const http::RequestError& refused) {
-    const std::string& why = refused.error().message;
-    return fuzz::require(!why.empty() && why.find('\n') == std::string::npos, "a refusal is one line", why);
+    return requireOneLine(refused.error().message);
   }
   const std::string again = http::joinReplyBody(reply);
   fuzz::require(http::joinReplyBody(http::parseJoinReply(again)) == again,

@@ -8,8 +8,8 @@
 #include "api/data/event_poll.hpp"
 #include "api/support/every_route.hpp"
 #include "api/support/fake_cluster.hpp"
+#include "base/json_body.hpp"
 #include "cluster/model/event.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -27,6 +27,8 @@ std::string refusalOf(const Route& route) {
   try {
     route.endpoint(call);
   } catch (const RequestError& refused) {
+    return refused.what();
+  } catch (const JsonError& refused) {
     return refused.what();
   }
   return "accepted";

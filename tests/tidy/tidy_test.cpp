@@ -34,6 +34,7 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^sqlite3)"), {"plugins/store-sqlite"}},
       {std::regex(R"(^(lua|lauxlib))"), {"plugins/hooks-script"}},
       {std::regex(R"(^Poco/Net/)"), {"core/http/", "plugins/hooks-webhook"}},
+      {std::regex(R"(^Poco/(JSON|Dynamic)/)"), {"core/base/", "plugins/hooks-script"}},
       {std::regex(R"(^Poco/Crypto/)"), {"plugins/hooks-webhook"}},
       {std::regex(R"(^openssl/)"),
        {"core/base/", "core/cli/local/", "core/placement/", "core/tls/", "plugins/hooks-webhook"}},

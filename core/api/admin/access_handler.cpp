@@ -4,11 +4,11 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/stream_authorization.hpp"
+#include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "cluster/codec/token_text.hpp"
-#include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 #include "os/random.hpp"
 
@@ -159,7 +159,7 @@ void AccessHandler::showToken(Call& call) const {
 void AccessHandler::createToken(Call& call) const {
   const Query query(call.request.query, {"replace"});
   const std::string& name = call.path[0];
-  CreateToken command = commandIn(JsonBody(call.request), name);
+  CreateToken command = commandIn(JsonBody(jsonIn(call.request)), name);
   command.replace = query.flag("replace");
   std::string text;
   if (!name.starts_with(kCertificateToken)) {

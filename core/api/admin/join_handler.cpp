@@ -34,7 +34,7 @@ void JoinHandler::addTo(Router& router) {
 
 void JoinHandler::join(Call& call) const {
   const Query none(call.request.query, {});
-  JoinRequest request = parseJoinRequest(JsonBody(call.request));
+  JoinRequest request = parseJoinRequest(JsonBody(jsonIn(call.request)));
   request.by = call.by;
   api_.join(
       std::move(request), clusterDeadline(),

@@ -4,8 +4,8 @@
 #include <stdexcept>
 
 #include "api/common/api_answers.hpp"
+#include "base/json_body.hpp"
 #include "base/text.hpp"
-#include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -74,7 +74,7 @@ void SettingsHandler::show(Call& call) const {
 
 void SettingsHandler::change(Call& call) const {
   const Query query(call.request.query, {"cas"});
-  const SettingsGroup::Values values = valuesIn(group_, JsonBody(call.request));
+  const SettingsGroup::Values values = valuesIn(group_, JsonBody(jsonIn(call.request)));
   CommandBody command;
   try {
     command = group_.change(values, query.number("cas"));

@@ -4,9 +4,9 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
+#include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "facade/store_health.hpp"
-#include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -140,7 +140,8 @@ void StoresHandler::start(Call& call) const {
   const NodeId id = call.path[0];
   StartStore start{requireNode(*api_.state(), id).spec.member,
                    query.flag("complete") ? StoredData::Complete : StoredData::Incomplete};
-  if (!call.request.body.empty() && call.request.body != "{}") readStart(JsonBody(call.request), start);
+  if (!call.request.body.empty() && call.request.body != "{}")
+    readStart(JsonBody(jsonIn(call.request)), start);
   proposeFor(api_, call, std::move(start), [this, id](const Outcome&) {
     const auto state = api_.state();
     const StoreRecord* store = state->stores.find(id);
@@ -152,7 +153,7 @@ void StoresHandler::start(Call& call) const {
 // The store reads the owners anew when the response differs from the last one.
 void StoresHandler::heartbeat(Call& call) const {
   const Query none(call.request.query, {});
-  const JsonBody body(call.request);
+  const JsonBody body(jsonIn(call.request));
   body.allowOnly({"run"});
   if (const NodeId self = api_.node().id; self != call.path[0])
     refuseRequest("a store sends heartbeats to its own node, and this is node " + self);
@@ -167,7 +168,7 @@ void StoresHandler::heartbeat(Call& call) const {
 
 void StoresHandler::failure(Call& call) const {
   const Query none(call.request.query, {});
-  const JsonBody body(call.request);
+  const JsonBody body(jsonIn(call.request));
   body.allowOnly({"run", "problem"});
   const MemberId member = requireNode(*api_.state(), call.path[0]).spec.member;
   report(call,
@@ -176,7 +177,7 @@ void StoresHandler::failure(Call& call) const {
 
 void StoresHandler::sync(Call& call) const {
   const Query none(call.request.query, {});
-  const JsonBody body(call.request);
+  const JsonBody body(jsonIn(call.request));
   body.allowOnly({"primary", "in_sync"});
   const auto inSync = body.flag("in_sync");
   if (!inSync) refuseRequest("in_sync must be true or false");

@@ -1,9 +1,9 @@
 // Services as JSON: what registers one, and what lookups answer.
 #pragma once
 
+#include "base/json_body.hpp"
 #include "base/json_text.hpp"
 #include "cluster/model/services.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::http {
 

@@ -2,8 +2,8 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
+#include "base/json_body.hpp"
 #include "cluster/codec/event_json.hpp"
-#include "http/common/json_body.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -66,7 +66,7 @@ void PartitionsHandler::show(Call& call) const {
 
 void PartitionsHandler::ready(Call& call) const {
   const Query none(call.request.query, {});
-  const JsonBody body(call.request);
+  const JsonBody body(jsonIn(call.request));
   body.allowOnly({"node", "handoff"});
   ReportPartitionReady report;
   {

@@ -129,7 +129,7 @@ void ServicesHandler::put(Call& call) const {
   const Query query(call.request.query, {"node"});
   const std::string &name = call.path[0], &id = call.path[1];
   const NodeId node = nodeIn(query.text("node"));
-  ServiceRecord service = parseService(JsonBody(call.request), node, name, id);
+  ServiceRecord service = parseService(JsonBody(jsonIn(call.request)), node, name, id);
   if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
   checkRegistration(service.spec);
   const auto state = cluster_.state();

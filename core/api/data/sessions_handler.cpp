@@ -2,9 +2,9 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/state_reads.hpp"
+#include "base/json_body.hpp"
 #include "base/json_text.hpp"
 #include "base/units.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -100,7 +100,7 @@ void SessionsHandler::addTo(Router& router) {
 // A repeated request is answered like the first one, also when the session has ended meanwhile.
 void SessionsHandler::create(Call& call) const {
   const Query query(call.request.query, {});
-  const SessionSpec spec = specIn(JsonBody(call.request));
+  const SessionSpec spec = specIn(JsonBody(jsonIn(call.request)));
   proposeFor(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
     JsonText json;
     writeSession(json, sessionId(api_.state()->facts->seed, outcome.index), {spec, outcome.index});

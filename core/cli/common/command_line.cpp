@@ -7,17 +7,7 @@
 #include "base/command_variables.hpp"
 
 namespace clusterkit::cli {
-namespace {
 
-constexpr const char* kDefaultAddress = "127.0.0.1:8080";
-
-// They stand before the command: behind it a word may be a key or a value.
-struct AccessOption {
-  std::string name;
-  const char* variable;
-  std::string http::ClientAccess::*value;
-  const char* about;
-};
 const std::array<AccessOption, 4>& accessOptions() {
   static const std::array<AccessOption, 4> all = {{
       {"--token-file", variables::kTokenFile, &http::ClientAccess::tokenFile,
@@ -38,6 +28,8 @@ const AccessOption* accessOption(const std::string& word) {
   return found != all.end() ? &*found : nullptr;
 }
 
+namespace {
+
 // What no option has said. A token in a variable of its own comes before one in a file.
 void addVariables(Request& request, const Variables& variables) {
   if (request.address.empty()) request.address = variables(variables::kAddress);
@@ -48,11 +40,6 @@ void addVariables(Request& request, const Variables& variables) {
                          (option.value == &http::ClientAccess::tokenFile && !request.access.token.empty());
     if (!isGiven) request.access.*option.value = variables(option.variable);
   }
-}
-
-std::string row(std::string left, const std::string& about) {
-  left.resize(std::max<std::size_t>(left.size() + 2, 52), ' ');
-  return "  " + left + about + "\n";
 }
 
 }  // namespace
@@ -88,31 +75,6 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
   }
   addVariables(request, variables);
   return request;
-}
-
-std::string usage() {
-  std::string out = "clusterkit [OPTIONS] COMMAND [ARGUMENTS]\nclusterkit --version\n\n";
-  out +=
-      row("--address HOST:PORT", "the node to ask, with https:// over TLS; else CLUSTERKIT_ADDRESS, else " +
-                                     std::string(kDefaultAddress));
-  out += row("--json", "prints what the node answers");
-  for (const AccessOption& option : accessOptions()) out += row(option.name + " FILE", option.about);
-  out += "\n";
-  for (const Command& command : commands()) out += row(command.name + " " + command.arguments, command.about);
-  out += "\nVariables do what options do:";
-  for (const AccessOption& option : accessOptions()) out += std::string(" ") + option.variable;
-  return out +
-         ", and CLUSTERKIT_TOKEN, which has the token itself.\n"
-         "With --cas, a value changes only if it has this version; 0: only if there is none.\n"
-         "Exit codes: 0 done, 1 the node refused or did not answer, or the output could not be written, "
-         "2 wrong arguments. Of check: 0 all is well, 1 something is to be done, 2 nobody could be asked.\n";
-}
-
-std::string hintFor(const Command& command, const std::vector<std::string>& arguments) {
-  for (const std::string& word : arguments)
-    if (accessOption(word) != nullptr)
-      return word + " stands before the command: clusterkit " + word + " FILE " + command.name;
-  return "usage: clusterkit " + command.name + " " + command.arguments;
 }
 
 }  // namespace clusterkit::cli

@@ -1,6 +1,7 @@
 // The words behind `clusterkit`, and the variables that stand for some of them.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <string>
 #include <vector>
@@ -23,8 +24,16 @@ std::string variableOfProcess(const char* name);
 // Throws UsageError.
 Request parseCommandLine(const std::vector<std::string>& words, const Variables& variables);
 
-std::string usage();
-// For a command with too few or too many arguments.
-std::string hintFor(const Command& command, const std::vector<std::string>& arguments);
+inline constexpr const char* kDefaultAddress = "127.0.0.1:8080";
+
+// They stand before the command: behind it a word may be a key or a value.
+struct AccessOption {
+  std::string name;
+  const char* variable;
+  std::string http::ClientAccess::*value;
+  const char* about;
+};
+const std::array<AccessOption, 4>& accessOptions();
+const AccessOption* accessOption(const std::string& word);  // null when the word is none
 
 }  // namespace clusterkit::cli

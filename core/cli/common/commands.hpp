@@ -1,22 +1,15 @@
-// The commands of `clusterkit`: each asks one node over HTTP and prints a table for people, or the node's
-// JSON for programs.
+// What every command of `clusterkit` is given, and how it fails.
 #pragma once
 
-#include <cstdint>
 #include <iosfwd>
 #include <stdexcept>
 #include <string>
-#include <vector>
 
+#include "cli/common/arguments.hpp"
 #include "http/client/http_client.hpp"
 
 namespace clusterkit::cli {
 
-// Wrong words on the command line; exit code 2.
-class UsageError : public std::runtime_error {
- public:
-  using std::runtime_error::runtime_error;
-};
 // The node answered with an error; exit code 1.
 class RequestRefused : public std::runtime_error {
  public:
@@ -41,24 +34,5 @@ struct Session {
   std::istream& in;
   std::ostream& out;
 };
-
-inline constexpr std::size_t kAnyNumber = -1;
-
-enum class Asks : std::uint8_t { Node, Nobody };
-
-struct Command {
-  std::string name;
-  std::string arguments;  // "KEY [VALUE]"
-  std::string about;      // one line
-  std::size_t least, most;
-  void (*run)(const Session& session, const std::vector<std::string>& arguments);
-  Asks asks = Asks::Node;  // Nobody: what it needs to ask, such as a token, is not looked at
-};
-
-// The body of a 2xx answer; anything else is thrown as RequestRefused with the API's own message.
-std::string checked(const http::ClientAnswer& answer);
-
-// In the order of the help text.
-const std::vector<Command>& commands();
 
 }  // namespace clusterkit::cli

@@ -1,23 +1,26 @@
 #include "cli/common/facts.hpp"
 
+#include <algorithm>
 #include <ostream>
 
 #include "cli/common/table.hpp"
 
 namespace clusterkit::cli {
 
-void print(const Session& session, const Poco::JSON::Object& facts) {
-  if (session.output == Output::Json) {
-    facts.stringify(session.out);
-    session.out << "\n";
-    return;
-  }
+void Facts::put(Fact fact) {
+  const auto known = std::ranges::find(facts_, fact.name, &Fact::name);
+  (known != facts_.end() ? *known : facts_.emplace_back()) = std::move(fact);
+}
+
+void Facts::print(const Session& session) const {
   Table table({"FIELD", "VALUE"});
-  for (const std::string& name : facts.getNames()) {
-    const std::string value = facts.get(name).toString();
-    table.add({name, value.empty() ? "-" : value});
+  JsonText json;
+  json.beginObject();
+  for (const Fact& fact : facts_) {
+    table.add({fact.name, fact.text.empty() ? "-" : fact.text});
+    json.key(fact.name).raw(fact.json);
   }
-  session.out << table.text();
+  session.out << (session.output == Output::Json ? json.endObject().take() + "\n" : table.text());
 }
 
 }  // namespace clusterkit::cli

@@ -1,12 +1,33 @@
 // What a command found out, as one JSON object or as a table of fields.
 #pragma once
 
-#include <Poco/JSON/Object.h>
+#include <cstdint>
+#include <string>
+#include <vector>
 
+#include "base/json_text.hpp"
 #include "cli/common/commands.hpp"
 
 namespace clusterkit::cli {
 
-void print(const Session& session, const Poco::JSON::Object& facts);
+// In the order in which they were first set.
+class Facts {
+ public:
+  void set(const std::string& name, const std::string& text) {
+    put({name, text, JsonText().string(text).take()});
+  }
+  void set(const std::string& name, std::uint64_t number) { setJson(name, std::to_string(number)); }
+  void setJson(const std::string& name, const std::string& json) { put({name, json, json}); }
+
+  void print(const Session& session) const;
+
+ private:
+  struct Fact {
+    std::string name, text, json;
+  };
+  void put(Fact fact);
+
+  std::vector<Fact> facts_;
+};
 
 }  // namespace clusterkit::cli

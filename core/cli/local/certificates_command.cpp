@@ -1,5 +1,4 @@
-#include "cli/local/certificates_command.hpp"
-
+// `clusterkit new certificates`: an authority and certificates for a test cluster, as files.
 #include <arpa/inet.h>
 
 #include <algorithm>
@@ -8,8 +7,10 @@
 #include <iterator>
 #include <ostream>
 #include <set>
+#include <span>
 
 #include "base/text.hpp"
+#include "cli/common/commands.hpp"
 #include "cli/common/whole_file.hpp"
 #include "cli/local/certificates.hpp"
 
@@ -17,8 +18,6 @@ namespace fs = std::filesystem;
 
 namespace clusterkit::cli {
 namespace {
-
-using Arguments = std::vector<std::string>;
 
 constexpr const char* kAuthority = "authority";
 
@@ -54,8 +53,8 @@ Holder serverOf(const std::string& word) {
   const std::size_t equals = word.find('=');
   Holder server{word.substr(0, equals), {"localhost", "127.0.0.1", "::1"}};
   checkHolderName(server.name);
-  const Arguments hosts =
-      equals == std::string::npos ? Arguments{server.name} : splitTrimmed(word.substr(equals + 1), ',');
+  const auto hosts =
+      equals == std::string::npos ? std::vector{server.name} : splitTrimmed(word.substr(equals + 1), ',');
   for (const std::string& host : hosts) {
     if (!isHost(host))
       throw UsageError("new certificates: " + inQuotes(host) + " of " + server.name +
@@ -66,17 +65,12 @@ Holder serverOf(const std::string& word) {
   return server;
 }
 
-std::vector<Holder> holdersIn(const Arguments& words) {
+std::vector<Holder> holdersIn(const Arguments& arguments) {
   std::vector<Holder> holders;
   std::set<std::string> names;
-  for (auto word = words.begin(); word != words.end(); ++word) {
-    if (*word != "--client") {
-      holders.push_back(serverOf(*word));
-    } else {
-      if (++word == words.end()) throw UsageError("new certificates: --client needs a NAME");
-      checkHolderName(*word);
-      holders.push_back({*word, {}});
-    }
+  for (const auto& [flag, name] : std::span(arguments.inOrder()).subspan(1)) {  // behind the folder
+    if (!flag.empty()) checkHolderName(name);
+    holders.push_back(flag.empty() ? serverOf(name) : Holder{name, {}});
     if (!names.insert(holders.back().name).second)
       throw UsageError("new certificates: '" + holders.back().name + "' is there twice");
   }
@@ -123,9 +117,12 @@ void print(std::ostream& out, const Holder& holder, const Files& files, const fs
 
 }  // namespace
 
+// An authority that is in the folder signs; else there is a new one. Prints the configuration that uses the files.
+// Touches no file that is there.
 void newCertificates(const Session& session, const Arguments& arguments) {
-  const fs::path folder = fs::absolute(arguments.front()).lexically_normal();
-  const std::vector<Holder> holders = holdersIn({arguments.begin() + 1, arguments.end()});
+  if (arguments.inOrder().size() < 2) arguments.refuse();
+  const fs::path folder = fs::absolute(arguments.word(0)).lexically_normal();
+  const std::vector<Holder> holders = holdersIn(arguments);
   for (const Holder& holder : holders)
     for (const fs::path& file : {Files(folder, holder.name).certificate, Files(folder, holder.name).key})
       if (fs::exists(fs::symlink_status(file)))

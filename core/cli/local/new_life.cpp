@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/codec/event_json.hpp"
@@ -71,17 +72,15 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
 
 }  // namespace
 
-LifeOptions takeLifeOptions(std::vector<std::string>& arguments) {
+LifeOptions lifeOptionsOf(const Arguments& arguments) {
   LifeOptions options;
-  options.keepsLevel = std::erase(arguments, "--keep-level") > 0;
-  const auto flag = std::ranges::find(arguments, "--lock-wait");
-  if (flag == arguments.end()) return options;
-  const std::string value = flag + 1 != arguments.end() ? flag[1] : "";
-  options.lockWait = parseDuration(value);
+  options.keepsLevel = arguments.has("--keep-level");
+  const auto value = arguments.value("--lock-wait");
+  if (!value) return options;
+  options.lockWait = parseDuration(*value);
   if (!options.lockWait || *options.lockWait > kLongestLockWait)
-    throw UsageError("--lock-wait " + inQuotes(value) + ": allowed is a time from 0s to " +
+    throw UsageError("--lock-wait " + inQuotes(*value) + ": allowed is a time from 0s to " +
                      formatDuration(kLongestLockWait));
-  arguments.erase(flag, flag + 2);
   return options;
 }
 
@@ -99,11 +98,12 @@ std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterSta
   return all;
 }
 
-void announce(const Session& session, const std::vector<Difference>& differences, Poco::JSON::Object& facts) {
+void announce(const Session& session, const std::vector<Difference>& differences, Facts& facts) {
   if (session.output == Output::Json) {
-    Poco::JSON::Object afterwards(Poco::JSON_PRESERVE_KEY_ORDER);
-    for (const auto& [subject, text] : differences) afterwards.set(subject, text);
-    facts.set("afterwards", afterwards);
+    JsonText afterwards;
+    afterwards.beginObject();
+    for (const auto& [subject, text] : differences) afterwards.field(subject, text);
+    facts.setJson("afterwards", afterwards.endObject().take());
     return;
   }
   std::cerr << "What will be different afterwards:\n";

@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::size_t kSecretBytes = 32;
 
-std::string newSecret() { return hexOfBytes(randomBytes(kSecretBytes)) + "\n"; }
+std::string randomSecret() { return hexOfBytes(randomBytes(kSecretBytes)) + "\n"; }
 
 UsageError refusal(const fs::path& file, const std::string& what) {
   return UsageError("new secret '" + file.string() + "': " + what);
@@ -47,7 +47,7 @@ void writeNew(const fs::path& file, const std::string& text) {
 void writeSecret(const fs::path& file) {
   if (fs::exists(fs::symlink_status(file)))
     throw refusal(file, "it exists already; --add puts a new secret above those in it");
-  writeNew(file, newSecret());
+  writeNew(file, randomSecret());
   sync(fs::absolute(file).parent_path());
 }
 
@@ -63,13 +63,19 @@ void addSecret(const fs::path& file) {
   }
   const fs::path whole = fs::canonical(file), next = whole.string() + ".new";
   fs::remove(next);  // of an attempt that was killed
-  writeNew(next, newSecret() + text + "\n");
+  writeNew(next, randomSecret() + text + "\n");
   struct stat before {};
   orThrow(::stat(whole.c_str(), &before), whole);
   orThrow(::chown(next.c_str(), before.st_uid, before.st_gid), next);
   orThrow(::chmod(next.c_str(), before.st_mode & 0777), next);
   fs::rename(next, whole);
   sync(whole.parent_path());
+}
+
+void newSecret(const Session& session, const Arguments& arguments) {
+  (arguments.value("--add") ? addSecret : writeSecret)(arguments.word(0));
+  session.out << arguments.word(0)
+              << ": give the same file to every node, and name it in cluster.secret_file\n";
 }
 
 }  // namespace clusterkit::cli

@@ -54,4 +54,10 @@ std::vector<std::string> writeSinkProject(const SinkTemplate& project, const std
   return written;
 }
 
+void newSink(const Session& session, const Arguments& arguments) {
+  const SinkTemplate& project = arguments.value("--c") ? cSinkTemplate() : cppSinkTemplate();
+  for (const std::string& file : writeSinkProject(project, arguments.word(0), "."))
+    session.out << arguments.word(0) << "/" << file << "\n";
+}
+
 }  // namespace clusterkit::cli

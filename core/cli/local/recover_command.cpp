@@ -1,7 +1,5 @@
-#include "cli/local/recover_command.hpp"
-
-#include <Poco/JSON/Object.h>
-
+// `clusterkit recover FOLDER`: a cluster that lost its majority goes on with this node alone, in a new
+// generation.
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -26,34 +24,22 @@
 namespace clusterkit::cli {
 namespace {
 
-using Arguments = std::vector<std::string>;
-using Poco::JSON::Object;
-
 constexpr const char* kHowToConfirm =
     "nothing was changed. Make sure that no other node of this cluster runs and that no other folder has a "
     "newer log (clusterkit store inspect), then say it again with --as-sole-voter";
 
 struct Wanted {
-  std::string folder, store = "sqlite", consensus = "raft";
-  bool confirmed = false;
-  LifeOptions options;
-};
+  explicit Wanted(const Arguments& arguments)
+      : options(lifeOptionsOf(arguments)),
+        folder(std::filesystem::absolute(arguments.word(0))),
+        store(arguments.word(1, "sqlite")),
+        consensus(arguments.word(2, "raft")),
+        confirmed(arguments.has("--as-sole-voter")) {}
 
-Wanted wantedBy(Arguments arguments) {
-  Wanted wanted;
-  wanted.confirmed = std::erase(arguments, "--as-sole-voter") > 0;
-  wanted.options = takeLifeOptions(arguments);
-  const bool option = std::any_of(arguments.begin(), arguments.end(),
-                                  [](const std::string& word) { return word.starts_with("--"); });
-  if (option || arguments.empty() || arguments.size() > 3)
-    throw UsageError(
-        "usage: clusterkit recover FOLDER [--as-sole-voter] [--lock-wait TIME] [--keep-level] [STORE "
-        "[CONSENSUS]]");
-  wanted.folder = std::filesystem::absolute(arguments[0]).string();
-  if (arguments.size() > 1) wanted.store = arguments[1];
-  if (arguments.size() > 2) wanted.consensus = arguments[2];
-  return wanted;
-}
+  LifeOptions options;
+  std::string folder, store, consensus;
+  bool confirmed;
+};
 
 // The survivor's store, read from a copy, and what it means.
 class Patient {
@@ -109,11 +95,11 @@ class Patient {
   std::vector<StoredEntry> log_;
 };
 
-Object factsOf(const Survivor& survivor, const RecoveryPlan& plan) {
+Facts factsOf(const Survivor& survivor, const RecoveryPlan& plan) {
   const Identity& before = *survivor.identity;
   std::string dropped;
   for (const std::string& node : plan.dropped) dropped += (dropped.empty() ? "" : ", ") + node;
-  Object facts(Poco::JSON_PRESERVE_KEY_ORDER);
+  Facts facts;
   facts.set("node", before.nodeId);
   facts.set("state", survivor.image.repairing() ? "repairing" : "whole");
   facts.set("cluster", hex64(before.cluster.value));
@@ -133,8 +119,9 @@ Object factsOf(const Survivor& survivor, const RecoveryPlan& plan) {
 
 }  // namespace
 
+// Without --as-sole-voter it only shows what would be done, and ends with exit code 1.
 void recover(const Session& session, const Arguments& arguments) {
-  const Wanted wanted = wantedBy(arguments);
+  const Wanted wanted(arguments);
   const FolderLock alone = lockFolder(wanted.folder);
   undoExchange(std::filesystem::path(wanted.folder) / "store");
   const FolderLock lock = lockStore(wanted.folder);  // nobody writes to it between the look and the new store
@@ -143,7 +130,7 @@ void recover(const Session& session, const Arguments& arguments) {
   RecoveryPlan plan = planRecovery(survivor, random64(), std::chrono::system_clock::now());
   plan.life.options = wanted.options;
   const bool needed = !isWholeCluster(survivor, plan, patient.members());
-  Object facts = factsOf(survivor, plan);
+  Facts facts = factsOf(survivor, plan);
   facts.set("recovery", needed ? "not confirmed" : "not needed: start the node, it is the whole cluster");
   const ClusterState restored = needed ? restoredState(survivor.state, plan.life) : ClusterState();
   if (needed) announce(session, differencesOf(survivor.state, restored), facts);
@@ -154,8 +141,8 @@ void recover(const Session& session, const Arguments& arguments) {
     facts.set("recovery", "done");
     facts.set("backup", before.string());
   }
-  print(session, facts);
-  if (needed && !wanted.confirmed) throw NotConfirmed(kHowToConfirm);
+  facts.print(session);
+  if (needed && !wanted.confirmed) throw CommandFailed(1, kHowToConfirm);
 }
 
 }  // namespace clusterkit::cli

@@ -1,8 +1,5 @@
-#include "cli/local/snapshot_command.hpp"
-
-#include <Poco/JSON/Object.h>
-#include <Poco/JSON/Parser.h>
-
+// `clusterkit snapshot save|inspect|restore`: a copy of the whole replicated state, made while the cluster
+// runs, and a new life of the cluster that begins with it.
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
@@ -12,6 +9,7 @@
 
 #include "base/cluster_generation.hpp"
 #include "base/text.hpp"
+#include "cli/common/answers.hpp"
 #include "cli/common/facts.hpp"
 #include "cli/common/node_access.hpp"
 #include "cli/local/new_life.hpp"
@@ -26,9 +24,6 @@ namespace fs = std::filesystem;
 
 namespace clusterkit::cli {
 namespace {
-
-using Arguments = std::vector<std::string>;
-using Poco::JSON::Object;
 
 // The node gives up after ten minutes.
 constexpr http::ClientTimeouts kPatience{std::chrono::seconds(2), std::chrono::seconds(30),
@@ -99,10 +94,10 @@ std::string runningOf(const ClusterState& copy, const std::shared_ptr<const http
     const NodeSpec& node = entry.value->spec;
     try {
       const auto answer = clientFor(node.httpAddress, access, {500ms, 1s, 2s})->get("/v1/status");
-      const auto status = Poco::JSON::Parser().parse(answer.body).extract<Object::Ptr>();
-      const auto cluster = status->getObject("cluster");
-      if (cluster.isNull() || status->has("problem")) continue;
-      const ClusterId id(std::stoull(cluster->getValue<std::string>("id"), nullptr, 16));
+      const JsonBody status = answerIn(answer.body);
+      const auto cluster = status.object("cluster");
+      if (!cluster || status.has("problem")) continue;
+      const ClusterId id(std::stoull(cluster->requiredText("id"), nullptr, 16));
       if (sameCluster(id, copy.facts->id)) return "node " + node.id + " at " + node.httpAddress;
     } catch (const std::exception&) {
       // nobody there, or somebody else
@@ -111,9 +106,9 @@ std::string runningOf(const ClusterState& copy, const std::shared_ptr<const http
   return {};
 }
 
-Object factsOf(const Copy& copy, const fs::path& file) {
+Facts factsOf(const Copy& copy, const fs::path& file) {
   const ClusterState& state = copy.state;
-  Object facts(Poco::JSON_PRESERVE_KEY_ORDER);
+  Facts facts;
   facts.set("file", file.string());
   facts.set("bytes", copy.bytes);
   facts.set("cluster", hex64(state.facts->id.value));
@@ -128,11 +123,10 @@ Object factsOf(const Copy& copy, const fs::path& file) {
 
 }  // namespace
 
+// The file appears whole, or stays as it was.
 void snapshotSave(const Session& session, const Arguments& arguments) {
-  Arguments files = arguments;
-  const bool local = std::erase(files, "--local") > 0;
-  if (files.size() != 1) throw UsageError("usage: clusterkit snapshot save FILE [--local]");
-  const fs::path file = pathOf(files.front());
+  const bool local = arguments.value("--local").has_value();
+  const fs::path file = pathOf(arguments.word(0));
   const auto target = openSnapshotTarget(file, session.out);
   CopyReader reader;
   session.client.setTimeouts(kPatience);
@@ -145,31 +139,25 @@ void snapshotSave(const Session& session, const Arguments& arguments) {
   target->finish();
   // What is said must not get between the bytes.
   std::ostream& out = isStandardOutput(file) ? std::cerr : session.out;
-  print({session.client, session.output, session.in, out}, factsOf(copy, file));
+  factsOf(copy, file).print({session.client, session.output, session.in, out});
 }
 
 void snapshotInspect(const Session& session, const Arguments& arguments) {
-  const fs::path file = pathOf(arguments.front());
-  print(session, factsOf(load(session, file), file));
+  const fs::path file = pathOf(arguments.word(0));
+  factsOf(load(session, file), file).print(session);
 }
 
-void snapshotRestore(const Session& session, const Arguments& words) {
-  Arguments arguments = words;
-  const bool forced = std::erase(arguments, "--force") > 0;
-  const bool onlyShows = std::erase(arguments, "--dry-run") > 0;
-  const LifeOptions options = takeLifeOptions(arguments);
-  const auto isFlag = [](const std::string& word) { return word.starts_with("--"); };
-  if (arguments.size() < 3 || arguments.size() > 5 ||
-      std::any_of(arguments.begin() + 3, arguments.end(), isFlag))
-    throw UsageError(
-        "usage: clusterkit snapshot restore FILE FOLDER NODE [--dry-run] [--force] [--lock-wait TIME] "
-        "[--keep-level] [STORE [CONSENSUS]]");
-  const fs::path file = pathOf(arguments[0]);
+void snapshotRestore(const Session& session, const Arguments& arguments) {
+  const bool forced = arguments.has("--force"), onlyShows = arguments.has("--dry-run");
+  const LifeOptions options = lifeOptionsOf(arguments);
+  const std::string store = arguments.word(3, "sqlite"), consensus = arguments.word(4, "raft");
+  if (store.starts_with("--") || consensus.starts_with("--")) arguments.refuse();
+  const fs::path file = pathOf(arguments.word(0));
   const Copy copy = load(session, file);
-  const NodeRecord* node = copy.state.findNode(arguments[2]);
+  const NodeRecord* node = copy.state.findNode(arguments.word(2));
   if (node == nullptr)
-    throw FileError(file,
-                    "there is no node '" + arguments[2] + "' in it; its nodes are " + nodesOf(copy.state));
+    throw FileError(
+        file, "there is no node '" + arguments.word(2) + "' in it; its nodes are " + nodesOf(copy.state));
   if (const std::string runs = forced || onlyShows ? "" : runningOf(copy.state, session.client.access());
       !runs.empty())
     throw FileError(file,
@@ -179,20 +167,20 @@ void snapshotRestore(const Session& session, const Arguments& words) {
                         "--force");
   const auto next = nextGeneration(copy.state.facts->id, random64());
   if (!next) throw FileError(file, "the cluster has had 65535 generations: found a new one");
-  const RestoredNode restored{fs::absolute(arguments[1]),
-                              arguments.size() > 3 ? arguments[3] : "sqlite",
-                              arguments.size() > 4 ? arguments[4] : "raft",
+  const RestoredNode restored{fs::absolute(arguments.word(1)),
+                              store,
+                              consensus,
                               {node->spec.member, *next, node->spec.boot, node->spec.id}};
   const NewLife life{*next, node->spec.member, {}, {}, std::chrono::system_clock::now(), options};
   const Copy restoredCopy{restoredState(copy.state, life), copy.bytes};
-  Object facts = factsOf(restoredCopy, file);
+  Facts facts = factsOf(restoredCopy, file);
   facts.set("folder", restored.dataDir.string());
   announce(session, differencesOf(copy.state, restoredCopy.state), facts);
   if (onlyShows)
-    facts.set("dry_run", true);
+    facts.setJson("dry_run", "true");
   else
     createStore(restored, restoredCopy.state);
-  print(session, facts);
+  facts.print(session);
 }
 
 }  // namespace clusterkit::cli

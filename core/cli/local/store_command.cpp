@@ -1,12 +1,9 @@
-#include "cli/local/store_command.hpp"
-
-#include <Poco/Base64Encoder.h>
-#include <Poco/JSON/Object.h>
-
+// `clusterkit store inspect|verify|dump FOLDER [PLUGIN]`: looks at the store of a node that does not run.
 #include <ostream>
-#include <sstream>
 
+#include "base/base64.hpp"
 #include "base/cluster_generation.hpp"
+#include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "cli/common/facts.hpp"
 #include "cli/common/table.hpp"
@@ -16,22 +13,10 @@
 namespace clusterkit::cli {
 namespace {
 
-using Poco::JSON::Object;
-using Arguments = std::vector<std::string>;
-
 constexpr const char* kUsualStore = "sqlite";
 
 StoppedStore open(const Arguments& arguments) {
-  return StoppedStore(arguments[0], arguments.size() > 1 ? arguments[1] : kUsualStore);
-}
-
-std::string base64(const std::string& bytes) {
-  std::ostringstream out;
-  Poco::Base64Encoder encoder(out);
-  encoder.rdbuf()->setLineLength(0);
-  encoder << bytes;
-  encoder.close();
-  return out.str();
+  return StoppedStore(arguments.word(0), arguments.word(1, kUsualStore));
 }
 
 std::string joined(const std::vector<std::string>& lines) {
@@ -47,9 +32,9 @@ std::string commandIn(const StoredEntry& entry) {
   return command == nullptr ? "" : std::string(commandName(command->body));
 }
 
-Object factsOf(StoppedStore& store) {
+Facts factsOf(StoppedStore& store) {
   const StoreImage& image = store.image();
-  Object facts(Poco::JSON_PRESERVE_KEY_ORDER);
+  Facts facts;
   facts.set("state", image.repairing() ? "repairing" : "whole");
   if (const auto identity = store.identity()) {
     facts.set("node", identity->nodeId);
@@ -73,7 +58,7 @@ Object factsOf(StoppedStore& store) {
   return facts;
 }
 
-void addState(Object& facts, const ClusterState& state) {
+void addState(Facts& facts, const ClusterState& state) {
   facts.set("state_index", state.appliedIndex.value);
   facts.set("state_hash", hex64(stateHash(state)));
   facts.set("state_nodes", state.nodes.size());
@@ -97,15 +82,15 @@ std::uint64_t readEveryEntry(StoppedStore& store) {
 
 }  // namespace
 
-void storeInspect(const Session& session, const std::vector<std::string>& arguments) {
+void storeInspect(const Session& session, const Arguments& arguments) {
   StoppedStore store = open(arguments);
-  Object facts = factsOf(store);
+  Facts facts = factsOf(store);
   if (const auto snapshot = store.snapshot()) addState(facts, stateOf(*snapshot));
-  print(session, facts);
+  facts.print(session);
 }
 
-void storeVerify(const Session& session, const std::vector<std::string>& arguments) {
-  Object found(Poco::JSON_PRESERVE_KEY_ORDER);
+void storeVerify(const Session& session, const Arguments& arguments) {
+  Facts found;
   std::string problem;
   try {
     StoppedStore store = open(arguments);
@@ -122,11 +107,11 @@ void storeVerify(const Session& session, const std::vector<std::string>& argumen
     found.set("verdict", "refused");
     found.set("found", problem);
   }
-  print(session, found);
-  if (!problem.empty()) throw StoreNotWhole(problem);
+  found.print(session);
+  if (!problem.empty()) throw CommandFailed(1, problem);
 }
 
-void storeDump(const Session& session, const std::vector<std::string>& arguments) {
+void storeDump(const Session& session, const Arguments& arguments) {
   StoppedStore store = open(arguments);
   Table table({"INDEX", "TERM", "TYPE", "BYTES", "COMMAND"});
   LogIndex next = store.image().first;
@@ -134,15 +119,15 @@ void storeDump(const Session& session, const std::vector<std::string>& arguments
     for (const StoredEntry& entry : some) {
       const std::string command = commandIn(entry);
       if (session.output == Output::Json) {
-        Object line(Poco::JSON_PRESERVE_KEY_ORDER);
-        line.set("index", entry.index.value);
-        line.set("term", entry.term);
-        line.set("type", entry.type);
-        line.set("flags", entry.flags);
-        line.set("command", command);
-        line.set("data", base64(entry.bytes));
-        line.stringify(session.out);
-        session.out << "\n";
+        JsonText line;
+        line.beginObject()
+            .field("index", entry.index.value)
+            .field("term", entry.term)
+            .field("type", entry.type);
+        line.field("flags", entry.flags)
+            .field("command", command)
+            .field("data", consul::toBase64(entry.bytes));
+        session.out << line.endObject().text() << "\n";
       } else {
         table.add({std::to_string(entry.index.value), std::to_string(entry.term), std::to_string(entry.type),
                    std::to_string(entry.bytes.size()), command.empty() ? "-" : command});

@@ -1,9 +1,9 @@
-#include "cli/remote/check_command.hpp"
-
+// `clusterkit check`: is all well, and what should I do? Asks every node, and prints what they tell as one screen.
 #include <algorithm>
 #include <ostream>
 
 #include "base/json_text.hpp"
+#include "cli/common/commands.hpp"
 #include "cli/remote/cluster_answers.hpp"
 
 namespace clusterkit::cli {
@@ -42,7 +42,8 @@ std::string screenOf(const std::vector<Subject>& subjects) {
 
 }  // namespace
 
-void check(const Session& session, const std::vector<std::string>&) {
+// Ends with exit code 0: all is well, 1: something is to be done, 2: the node could not be asked.
+void check(const Session& session, const Arguments&) {
   std::vector<Subject> subjects;
   try {
     subjects = diagnose(askCluster(session.client));

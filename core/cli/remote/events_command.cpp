@@ -1,24 +1,20 @@
-#include "cli/remote/events_command.hpp"
-
-#include <Poco/JSON/Array.h>
-#include <Poco/JSON/Object.h>
-#include <Poco/JSON/ParseHandler.h>
-#include <Poco/JSON/Parser.h>
-
+// `clusterkit events`: what has happened in the cluster, one line for each event, and with --follow also what
+// happens next.
 #include <chrono>
 #include <iostream>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <thread>
+#include <utility>
 
+#include "base/json_text.hpp"
+#include "cli/common/answers.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
 using namespace std::chrono_literals;
-using Poco::JSON::Object;
 
 constexpr auto kPause = 1s;           // before a node that did not answer is asked again
 constexpr const char* kWait = "10s";  // of one long poll: shorter than the client's patience
@@ -29,12 +25,12 @@ struct Wish {
   std::string types;
 };
 
-Wish wishOf(const std::vector<std::string>& arguments) {
+Wish wishOf(const Arguments& arguments) {
+  if (arguments.inOrder().size() > 3) arguments.refuse();
   Wish wish;
-  for (const std::string& word : arguments) {
-    if (word == "--follow")
-      wish.follow = true;
-    else if (const auto number = http::parseDecimal(word))
+  wish.follow = arguments.has("--follow");
+  for (const std::string& word : arguments.words()) {
+    if (const auto number = http::parseDecimal(word))
       wish.since = number;
     else if (word.starts_with("-"))
       throw UsageError("events '" + word + "': allowed are --follow, a number, and types of events");
@@ -44,16 +40,13 @@ Wish wishOf(const std::vector<std::string>& arguments) {
   return wish;
 }
 
-// In the order of the fields, which is the order that people know from the documentation.
-Object::Ptr parseInOrder(const std::string& json) {
-  Poco::JSON::Parser parser(new Poco::JSON::ParseHandler(true));
-  return parser.parse(json).extract<Object::Ptr>();
-}
-
-std::string jsonOf(const Poco::Dynamic::Var& value) {
-  std::ostringstream out;
-  Poco::JSON::Stringifier::stringify(value, out);
-  return out.str();
+// One event for people: number, time, type, then its fields as name=value.
+std::string eventText(const JsonBody& event) {
+  std::string out = cell(event, "seq") + " " + cell(event, "timestamp") + " " + cell(event, "type");
+  static const std::set<std::string> shown = {"seq", "timestamp", "type", "id", "index", "epoch"};
+  for (const std::string& name : event.names())
+    if (!shown.contains(name)) out += " " + name + "=" + event.scalar(name).value_or("null");
+  return out;
 }
 
 class Follower {
@@ -75,7 +68,7 @@ class Follower {
 
   // An answer without `since` is where the journal stands.
   std::uint64_t place(const std::string& name) const {
-    return parseInOrder(checked(session_.client.get("/v1/events")))->getValue<std::uint64_t>(name);
+    return answerIn(checked(session_.client.get("/v1/events"))).requiredNumber(name);
   }
 
   // Prints what comes next. False when there is nothing more now.
@@ -90,18 +83,20 @@ class Follower {
     if (wish_.follow && answer->status == 503) return pause("the node is not ready");
     if (wish_.follow && answer->status == 429) return pause("the node limits the requests of this machine");
     if (wish_.follow && answer->status == 410) return skipGap(*answer);
-    const Object::Ptr page = parseInOrder(checked(*answer));
-    const Poco::JSON::Array::Ptr list = page->getArray("events");
-    for (const auto& event : *list) print(jsonOf(event));
-    const auto last = page->getValue<std::uint64_t>("last_seq");
+    // In the order of the fields, which is the order that people know from the documentation.
+    const JsonBody page = answerIn(checked(*answer), JsonBody::Names::InOrder);
+    for (const JsonBody& event : listIn(page, "events")) print(event);
+    const auto last = page.requiredNumber("last_seq");
     const bool moved = last != *wish_.since;
     wish_.since = last;
     if (moved) told_ = false;
     return moved;
   }
 
-  void print(const std::string& json) const {
-    session_.out << (session_.output == Output::Json ? json : eventText(json)) << std::endl;
+  void print(const JsonBody& event) const {
+    JsonText json;
+    session_.out << (session_.output == Output::Json ? event.write(json).take() : eventText(event))
+                 << std::endl;
   }
 
   bool skipGap(const http::ClientAnswer& answer) {
@@ -127,20 +122,8 @@ class Follower {
 
 }  // namespace
 
-std::string eventText(const std::string& json) {
-  const Object::Ptr event = parseInOrder(json);
-  std::string out = event->getValue<std::string>("seq") + " " + event->getValue<std::string>("timestamp") +
-                    " " + event->getValue<std::string>("type");
-  static const std::set<std::string> shown = {"seq", "timestamp", "type", "id", "index", "epoch"};
-  for (const std::string& name : event->getNames()) {
-    if (shown.contains(name)) continue;
-    const auto value = event->get(name);
-    out += " " + name + "=" + (value.isString() ? value.toString() : jsonOf(value));
-  }
-  return out;
-}
-
-void events(const Session& session, const std::vector<std::string>& arguments) {
+// Follows until it is killed or cannot go on; a node that does not answer for a while is asked again.
+void events(const Session& session, const Arguments& arguments) {
   Follower(session, wishOf(arguments)).run();
 }
 

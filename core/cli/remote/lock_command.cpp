@@ -1,8 +1,4 @@
-#include "cli/remote/lock_command.hpp"
-
-#include <Poco/JSON/Array.h>
-#include <Poco/JSON/Object.h>
-#include <Poco/JSON/Parser.h>
+// `clusterkit lock`: runs a command while it holds a lock.
 #include <signal.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -14,44 +10,31 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "cli/common/answers.hpp"
 #include "cli/remote/child_process.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-constexpr const char* kLockUsage = "usage: clusterkit lock KEY [--ttl 15s] [--wait TIME] -- COMMAND...";
 constexpr int kNotAcquired = 124;  // as `timeout` has it
 
 struct LockWish {
-  std::string key = {};
-  Duration ttl = std::chrono::seconds(15);
-  Duration wait = Duration::max();
-  std::vector<std::string> command;
+  std::string key;
+  Duration ttl, wait;
 };
 
-Duration timeIn(const std::string& option, const std::string& text) {
-  if (const auto time = parseDuration(text)) return *time;
-  throw UsageError(option + " '" + text + "': allowed is a time such as 30s or 2m");
+Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time) {
+  for (const std::string& text : arguments.values(flag)) {
+    const auto given = parseDuration(text);
+    if (!given) throw UsageError(flag + " '" + text + "': allowed is a time such as 30s or 2m");
+    time = *given;
+  }
+  return time;
 }
 
-[[noreturn]] void refuse(const std::string& what) { throw UsageError(what + "; " + kLockUsage); }
-
-LockWish lockWishOf(const std::vector<std::string>& arguments) {
-  const auto end = std::find(arguments.begin(), arguments.end(), "--");
-  if (end == arguments.end() || end + 1 == arguments.end()) refuse("'-- COMMAND' is missing");
-  LockWish wish{.command = {end + 1, arguments.end()}};
-  for (auto word = arguments.begin(); word != end; ++word) {
-    if (*word == "--ttl" || *word == "--wait") {
-      const std::string& option = *word;
-      if (++word == end) refuse(option + " has no value");
-      (option == "--ttl" ? wish.ttl : wish.wait) = timeIn(option, *word);
-    } else if (word->starts_with("--")) {
-      refuse("'" + *word + "' is no option");
-    } else if (!std::exchange(wish.key, *word).empty()) {
-      refuse("'" + *word + "' is one key too many");
-    }
-  }
-  if (wish.key.empty()) refuse("KEY is missing");
+LockWish lockWishOf(const Arguments& arguments) {
+  LockWish wish{arguments.word(0), timeIn(arguments, "--ttl", std::chrono::seconds(15)),
+                timeIn(arguments, "--wait", Duration::max())};
   if (wish.ttl < std::chrono::seconds(1) || wish.ttl > std::chrono::hours(48))
     throw UsageError("--ttl '" + formatDuration(wish.ttl) + "': allowed are 1s to 48h");
   return wish;
@@ -72,10 +55,8 @@ std::vector<std::string> nodesOf(http::HttpClient& client) {
   const http::ClientAnswer answer = client.get("/nodes?limit=1000");
   if (answer.status != 200) return addresses;
   const std::string scheme = client.address().starts_with("https://") ? "https://" : "";
-  const auto nodes =
-      Poco::JSON::Parser().parse(answer.body).extract<Poco::JSON::Object::Ptr>()->getArray("nodes");
-  for (unsigned i = 0; i < nodes->size(); ++i) {
-    const std::string address = scheme + nodes->getObject(i)->getValue<std::string>("ip");
+  for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) {
+    const std::string address = scheme + cell(node, "ip");
     if (address != client.address() && http::isAddress(address)) addresses.push_back(address);
   }
   return addresses;
@@ -138,7 +119,7 @@ bool releaseAfterCommand(Lock& held, const LockWish& wish) {
 
 }  // namespace
 
-void lock(const Session& session, const std::vector<std::string>& arguments) {
+void lock(const Session& session, const Arguments& arguments) {
   const LockWish wish = lockWishOf(arguments);
   const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   LockOptions options{.ttl = wish.ttl, .name = holderName()};
@@ -147,7 +128,7 @@ void lock(const Session& session, const std::vector<std::string>& arguments) {
   if (!acquireInTime(held, wish))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");
-  ChildProcess command(wish.command, "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),
+  ChildProcess command(arguments.values("--"), "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),
                        lastMoment(held, wish));
   const auto code = waitWhileHeld(command, held, wish, lost.get());
   if (!code) throw CommandFailed(std::max(1, endWithoutLock(command, wish)), "");

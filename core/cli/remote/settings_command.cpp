@@ -1,12 +1,9 @@
-#include "cli/remote/settings_command.hpp"
-
-#include <Poco/JSON/Object.h>
-#include <Poco/JSON/Parser.h>
-
+// `clusterkit settings` and `clusterkit rebalance settings`: what belongs to the cluster and can be changed.
 #include <map>
 #include <ostream>
 
 #include "base/json_text.hpp"
+#include "cli/common/answers.hpp"
 #include "cli/common/table.hpp"
 #include "cluster/settings/settings_group.hpp"
 
@@ -31,29 +28,25 @@ std::string changeOf(const SettingsGroup& group, const std::vector<std::string>&
   return json.take();
 }
 
-void settings(const Session& session, const SettingsGroup& group, const std::vector<std::string>& arguments) {
-  const auto answer = arguments.empty() ? session.client.get(group.target)
-                                        : session.client.patch(group.target, changeOf(group, arguments));
-  if (answer.status == 404)
-    throw RequestRefused("this node runs a version without these settings: upgrade it, or ask another one");
-  const std::string body = checked(answer);
-  if (session.output == Output::Json) {
-    session.out << body << "\n";
-    return;
-  }
-  const auto values = Poco::JSON::Parser().parse(body).extract<Poco::JSON::Object::Ptr>();
+void settings(const Session& session, const SettingsGroup& group, const Arguments& arguments) {
+  const auto& changes = arguments.words();
+  if (changes.size() > group.options.size()) arguments.refuse();
+  const auto answer = changes.empty() ? session.client.get(group.target)
+                                      : session.client.patch(group.target, changeOf(group, changes));
+  const auto values = shown(session, checked(answer, "these settings"));
+  if (!values) return;
   Table table({"SETTING", "VALUE"});
-  for (const ck_option& option : group.options) table.add({option.name, values->get(option.name).toString()});
+  for (const ck_option& option : group.options) table.add({option.name, cell(*values, option.name)});
   session.out << table.text();
 }
 
 }  // namespace
 
-void changeClusterSettings(const Session& session, const std::vector<std::string>& arguments) {
+void changeClusterSettings(const Session& session, const Arguments& arguments) {
   settings(session, clusterSettings(), arguments);
 }
 
-void changeRebalanceSettings(const Session& session, const std::vector<std::string>& arguments) {
+void changeRebalanceSettings(const Session& session, const Arguments& arguments) {
   settings(session, rebalanceSettings(), arguments);
 }
 

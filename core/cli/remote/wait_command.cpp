@@ -1,13 +1,10 @@
-#include "cli/remote/wait_command.hpp"
-
-#include <Poco/JSON/Object.h>
-#include <Poco/JSON/Parser.h>
-
+// `clusterkit wait`: for scripts that start nodes and go on when these serve.
 #include <chrono>
 #include <iostream>
 #include <thread>
 
 #include "base/units.hpp"
+#include "cli/common/answers.hpp"
 #include "http/client/error_response.hpp"
 
 namespace clusterkit::cli {
@@ -30,8 +27,7 @@ Readiness ask(http::HttpClient& client) {
     if (const auto refusal = http::refusalIn(answer); answer.status == 503 && refusal)
       return {false, refusal->message};
     if (answer.status != 503) return {true, checked(answer)};
-    const auto body = Poco::JSON::Parser().parse(answer.body).extract<Poco::JSON::Object::Ptr>();
-    return {false, body->optValue<std::string>("message", answer.body)};
+    return {false, answerIn(answer.body).text("message").value_or(answer.body)};
   } catch (const http::ClientError& error) {
     return {false, error.what()};
   }
@@ -39,8 +35,8 @@ Readiness ask(http::HttpClient& client) {
 
 }  // namespace
 
-void waitUntilReady(const Session& session, const std::vector<std::string>& arguments) {
-  const std::string longest = arguments.empty() ? kLongest : arguments[0];
+void waitUntilReady(const Session& session, const Arguments& arguments) {
+  const std::string longest = arguments.word(0, kLongest);
   const auto time = parseDuration(longest);
   if (!time) throw UsageError("wait '" + longest + "': allowed is a time such as 30s or 2m");
   const auto end = std::chrono::steady_clock::now() + *time;

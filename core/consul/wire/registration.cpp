@@ -11,7 +11,6 @@ namespace clusterkit::consul {
 namespace {
 
 using namespace std::chrono_literals;
-using http::JsonBody;
 
 constexpr Duration kTimeout = 10s, kShortestRemoval = 1min, kShortestInterval = 10ms;
 

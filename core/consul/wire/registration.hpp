@@ -3,18 +3,18 @@
 
 #include <optional>
 
+#include "base/json_body.hpp"
 #include "cluster/model/service_registry.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::consul {
 
 // Of agent/service/register, with its checks.
-ServiceRecord serviceIn(const http::JsonBody& body, const NodeId& node);
+ServiceRecord serviceIn(const JsonBody& body, const NodeId& node);
 // Of agent/check/register; `defaultId` when it has none.
-ServiceCheck checkIn(const http::JsonBody& body, const std::string& defaultId);
+ServiceCheck checkIn(const JsonBody& body, const std::string& defaultId);
 // A check that somebody else runs: it has only a status.
-ServiceCheck reportedCheckIn(const http::JsonBody& body);
-std::optional<CheckStatus> statusIn(const http::JsonBody& body);
+ServiceCheck reportedCheckIn(const JsonBody& body);
+std::optional<CheckStatus> statusIn(const JsonBody& body);
 // Throws when the check stands in the configuration of its node.
 void requireChangeable(const ServiceRecord& service, std::string_view check);
 

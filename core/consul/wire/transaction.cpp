@@ -6,15 +6,14 @@
 #include <span>
 
 #include "base/base64.hpp"
+#include "base/json_body.hpp"
 #include "cluster/model/consul_values.hpp"
 #include "consul/wire/entries.hpp"
 #include "http/common/errors.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::consul {
 namespace {
 
-using http::JsonBody;
 using Gives = Operation::Gives;
 using Kind = ConsulChange::Kind;
 

@@ -1,9 +1,5 @@
 #include "host/loader/elf_notes.hpp"
 
-#include <Poco/Dynamic/Var.h>
-#include <Poco/Exception.h>
-#include <Poco/JSON/Object.h>
-#include <Poco/JSON/Parser.h>
 #include <clusterkit/plugin.h>
 #include <elf.h>
 
@@ -13,6 +9,7 @@
 #include <limits>
 #include <optional>
 
+#include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
@@ -120,45 +117,37 @@ void collectNotes(Bytes segment, std::uint64_t alignment, std::vector<RawNote>& 
   }
 }
 
-Poco::JSON::Object::Ptr parseNote(std::string_view json) {
+JsonBody parseNote(std::string_view json) {
   while (!json.empty() && json.back() == '\0') json.remove_suffix(1);
   if (json.size() > kMaxNoteText)
     refuse("has a note of " + std::to_string(json.size()) + " bytes, at most 16384 are read");
   if (json.find('\0') != std::string_view::npos || !isUtf8(json)) refuse("has a note that is no UTF-8 text");
   try {
-    Poco::JSON::Parser parser;
-    parser.setDepth(4);
-    auto parsed = parser.parse(std::string(json));
-    if (parsed.type() == typeid(Poco::JSON::Object::Ptr)) return parsed.extract<Poco::JSON::Object::Ptr>();
-  } catch (const Poco::Exception& e) {
-    refuse("has a note that is no JSON: " + inQuotes(json));
-  } catch (const std::exception& e) {
-    refuse("has a note that is no JSON: " + inQuotes(json));
+    return JsonBody(json);
+  } catch (const JsonError&) {
+    refuse(std::string("has a note that is no JSON") + (json.starts_with('[') ? " object: " : ": ") +
+           inQuotes(json));
   }
-  refuse("has a note that is no JSON object: " + inQuotes(json));
 }
 
-std::string stringFact(const Poco::JSON::Object& note, const std::string& key) {
-  const auto value = note.get(key);
-  if (!value.isString()) refuse("has a note whose '" + key + "' is missing or no string");
-  return value.extract<std::string>();
+std::string stringFact(const JsonBody& note, const std::string& key) {
+  if (!note.isText(key)) refuse("has a note whose '" + key + "' is missing or no string");
+  return note.text(key).value_or("");
 }
 
-std::uint32_t numberFact(const Poco::JSON::Object& note, const std::string& key) {
-  const auto value = note.get(key);
-  std::optional<std::int64_t> number;
-  if (!value.isEmpty() && value.isInteger()) number = parseInteger(value.convert<std::string>());
+std::uint32_t numberFact(const JsonBody& note, const std::string& key) {
+  const auto number = note.isText(key) ? std::nullopt : parseInteger(note.scalar(key).value_or(""));
   if (!number || *number < 0 || *number > std::numeric_limits<std::uint32_t>::max())
     refuse("has a note whose '" + key + "' is missing or no number of 32 bits");
   return static_cast<std::uint32_t>(*number);
 }
 
-LibraryNote libraryNote(const Poco::JSON::Object& note) {
+LibraryNote libraryNote(const JsonBody& note) {
   return {numberFact(note, "abi_major"), numberFact(note, "abi_minor"), numberFact(note, "need_minor"),
           stringFact(note, "library"), stringFact(note, "version")};
 }
 
-ComponentNote componentNote(const Poco::JSON::Object& note) {
+ComponentNote componentNote(const JsonBody& note) {
   return {stringFact(note, "kind"), stringFact(note, "id"), stringFact(note, "version"),
           stringFact(note, "summary"), parseNoteFlags(stringFact(note, "flags"))};
 }
@@ -197,9 +186,9 @@ PluginNotes readPluginNotes(Bytes file) {
   for (const RawNote& note : raw) {
     if (note.type == CK_NOTE_LIBRARY) {
       if (library) refuse("has two library notes");
-      library = libraryNote(*parseNote(note.text));
+      library = libraryNote(parseNote(note.text));
     } else if (note.type == CK_NOTE_COMPONENT) {
-      notes.components.push_back(componentNote(*parseNote(note.text)));
+      notes.components.push_back(componentNote(parseNote(note.text)));
     }
   }
   if (!library) refuse("has no ClusterKit note: it is no plugin, or was built without CK_LIBRARY_NOTE");

@@ -1,14 +1,12 @@
 #include "host/loader/plugin_list.hpp"
 
-#include <Poco/JSON/Array.h>
-#include <Poco/JSON/Object.h>
 #include <clusterkit/plugin.h>
 
 #include <algorithm>
 #include <array>
-#include <sstream>
 #include <utility>
 
+#include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "host/loader/plugin_kinds.hpp"
 
@@ -50,36 +48,28 @@ std::string table(const std::vector<Row>& rows) {
   return out;
 }
 
-Poco::JSON::Object::Ptr componentJson(const ComponentNote& component) {
-  Poco::JSON::Object::Ptr out = new Poco::JSON::Object(Poco::JSON_PRESERVE_KEY_ORDER);
-  Poco::JSON::Array flags;
-  for (const auto& flag : flagNames(component.flags)) flags.add(flag);
-  out->set("kind", component.kind);
-  out->set("id", component.id);
-  out->set("version", component.version);
-  out->set("summary", component.summary);
-  out->set("known", !roleOf(component.kind).empty());
-  out->set("flags", flags);
-  return out;
+void writeComponent(JsonText& json, const ComponentNote& component) {
+  json.beginObject().field("kind", component.kind).field("id", component.id);
+  json.field("version", component.version).field("summary", component.summary);
+  json.flag("known", !roleOf(component.kind).empty()).key("flags").beginArray();
+  for (const auto& flag : flagNames(component.flags)) json.string(flag);
+  json.endArray().endObject();
 }
 
-Poco::JSON::Object::Ptr fileJson(const PluginFile& file) {
-  Poco::JSON::Object::Ptr out = new Poco::JSON::Object(Poco::JSON_PRESERVE_KEY_ORDER);
-  out->set("file", oneLine(file.path.string()));
-  out->set("size", file.size);
-  if (!file.sha256.empty()) out->set("sha256", file.sha256);
-  out->set("state", file.ok() ? "ok" : "refused");
-  if (!file.ok()) out->set("reason", file.refusal);
-  if (!file.notes) return out;
-  const LibraryNote& library = file.notes->library;
-  out->set("abi", builtAbi(library));
-  out->set("need", std::to_string(library.abiMajor) + "." + std::to_string(library.needMinor));
-  out->set("library", library.library);
-  out->set("version", library.version);
-  Poco::JSON::Array components;
-  for (const ComponentNote& component : file.notes->components) components.add(componentJson(component));
-  out->set("components", components);
-  return out;
+void writeFile(JsonText& json, const PluginFile& file) {
+  json.beginObject().field("file", oneLine(file.path.string())).field("size", file.size);
+  if (!file.sha256.empty()) json.field("sha256", file.sha256);
+  json.field("state", file.ok() ? "ok" : "refused");
+  if (!file.ok()) json.field("reason", file.refusal);
+  if (file.notes) {
+    const LibraryNote& library = file.notes->library;
+    json.field("abi", builtAbi(library));
+    json.field("need", std::to_string(library.abiMajor) + "." + std::to_string(library.needMinor));
+    json.field("library", library.library).field("version", library.version).key("components").beginArray();
+    for (const ComponentNote& component : file.notes->components) writeComponent(json, component);
+    json.endArray();
+  }
+  json.endObject();
 }
 
 }  // namespace
@@ -106,18 +96,12 @@ std::string listPluginsText(const PluginCatalog& catalog) {
 }
 
 std::string listPluginsJson(const PluginCatalog& catalog) {
-  Poco::JSON::Object out(Poco::JSON_PRESERVE_KEY_ORDER);
-  Poco::JSON::Array places;
-  for (const auto& place : catalog.places()) places.add(place);
-  Poco::JSON::Array plugins;
-  for (const PluginFile& file : catalog.files()) plugins.add(fileJson(file));
-  out.set("host_abi", kHostAbi);
-  out.set("places", places);
-  out.set("plugins", plugins);
-  std::ostringstream text;
-  out.stringify(text, 2);
-  text << "\n";
-  return text.str();
+  JsonText json;
+  json.beginObject().field("host_abi", kHostAbi).key("places").beginArray();
+  for (const auto& place : catalog.places()) json.string(place);
+  json.endArray().key("plugins").beginArray();
+  for (const PluginFile& file : catalog.files()) writeFile(json, file);
+  return json.endArray().endObject().take() + "\n";
 }
 
 }  // namespace clusterkit

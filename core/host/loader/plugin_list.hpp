@@ -11,7 +11,7 @@ namespace clusterkit {
 std::string listPluginsText(const PluginCatalog& catalog);
 
 // {"host_abi","places":[…],"plugins":[{"file","size","sha256","state","reason"?,"abi","need","library","version",
-// "components":[{"kind","id","version","summary","known","flags":[…]}]}]}, with an indent of two. What could
+// "components":[{"kind","id","version","summary","known","flags":[…]}]}]}, in one line. What could
 // not be read of a file is left out.
 std::string listPluginsJson(const PluginCatalog& catalog);
 

@@ -1,6 +1,6 @@
 #include "http/client/error_response.hpp"
 
-#include "http/common/json_body.hpp"
+#include "base/json_body.hpp"
 
 namespace clusterkit::http {
 
@@ -9,7 +9,7 @@ std::optional<ErrorResponse> refusalIn(const ClientAnswer& answer) {
     if (const auto error = JsonBody(answer.body).object("error"))
       return ErrorResponse{error->requiredText("code"), error->requiredText("message"),
                            error->requiredText("outcome"), error->number("version")};
-  } catch (const RequestError&) {
+  } catch (const JsonError&) {
     // no JSON, or another program's
   }
   return std::nullopt;

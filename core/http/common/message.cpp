@@ -60,6 +60,16 @@ Response& Response::with(std::string_view name, std::string value) {
   return *this;
 }
 
+std::string_view jsonIn(const Request& request) {
+  const std::string* type = request.headers.find("Content-Type");
+  if (type != nullptr && !request.body.empty()) {
+    const std::string_view media = std::string_view(*type).substr(0, type->find(';'));
+    if (!equalsIgnoreCase(media.substr(0, media.find_last_not_of(" \t") + 1), kJson))
+      throw RequestError(ErrorCode::unsupportedMediaType, "the body must be application/json", Applied::no);
+  }
+  return request.body;
+}
+
 Response jsonResponse(std::string body) {
   Response response;
   response.body = Body(std::move(body));

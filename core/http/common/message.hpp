@@ -111,6 +111,9 @@ struct Response {
   Response& with(std::string_view name, std::string value);
 };
 
+// The body, for JsonBody. Throws RequestError 415 when it has another Content-Type.
+std::string_view jsonIn(const Request& request);
+
 Response jsonResponse(std::string body);
 Response errorResponse(const Error& error);
 // How a port writes errors; errorResponse() on that of our own API.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "base/json_body.hpp"
 #include "http/server/accept.hpp"
 #include "http/server/ended_stream.hpp"
 
@@ -222,6 +223,8 @@ void Connection::dispatch(const std::function<void(Responder&)>& work, Monotonic
     work(responder);
   } catch (const RequestError& refused) {
     responder.fail(refused.error());
+  } catch (const JsonError& wrong) {
+    responder.fail({ErrorCode::invalid, wrong.what(), Applied::no});
   } catch (const std::exception& broken) {
     responder.fail({ErrorCode::internal, broken.what(), Applied::unknown});
   } catch (...) {

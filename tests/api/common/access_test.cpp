@@ -3,8 +3,8 @@
 
 #include "api/support/api_fixture.hpp"
 #include "api/support/every_route.hpp"
+#include "base/json_body.hpp"
 #include "cluster/codec/token_text.hpp"
-#include "http/common/json_body.hpp"
 
 namespace clusterkit::http::test {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "api/support/api_fixture.hpp"
-#include "http/common/json_body.hpp"
+#include "base/json_body.hpp"
 
 namespace clusterkit::http::test {
 namespace {

@@ -53,9 +53,6 @@ TEST(CommandLine, TakesTheTokenThatStandsNearest) {
 TEST(CommandLine, LeavesKeysAndValuesThatLookLikeOptionsAlone) {
   EXPECT_THAT(parse({"kv", "put", "--key", "--token-file"}).words,
               ElementsAre("kv", "put", "--key", "--token-file"));
-  const Command command{"status", "", "", 0, 0, nullptr};
-  EXPECT_EQ(hintFor(command, {"--token-file", "f"}),
-            "--token-file stands before the command: clusterkit --token-file FILE status");
 }
 
 TEST(CommandLine, NamesWhatIsMissing) {

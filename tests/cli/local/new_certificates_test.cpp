@@ -5,7 +5,7 @@
 
 #include <sstream>
 
-#include "cli/local/certificates_command.hpp"
+#include "cli/commands.hpp"
 #include "support/temp_dir.hpp"
 
 namespace clusterkit::cli {
@@ -22,11 +22,12 @@ using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
 class NewCertificates : public testing::Test {
  protected:
   std::string make(std::vector<std::string> arguments) {
-    arguments.insert(arguments.begin(), folder().string());
+    arguments.insert(arguments.begin(), {"new", "certificates", folder().string()});
     std::istringstream in;
     std::ostringstream out;
     http::HttpClient nobody("127.0.0.1:1");
-    newCertificates({nobody, Output::Table, in, out}, arguments);
+    const Invocation call = invocationOf(arguments);
+    call.command.run({nobody, Output::Table, in, out}, call.arguments);
     return out.str();
   }
   std::string refusalOf(const std::vector<std::string>& arguments) {

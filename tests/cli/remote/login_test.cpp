@@ -4,8 +4,8 @@
 
 #include <sstream>
 
+#include "cli/commands.hpp"
 #include "cli/common/node_access.hpp"
-#include "cli/remote/login_command.hpp"
 #include "http/support/answering_server.hpp"
 #include "support/temp_dir.hpp"
 
@@ -25,13 +25,13 @@ class Login : public testing::Test {
   Login() { ::setenv("XDG_CONFIG_HOME", home_.path().c_str(), 1); }
   ~Login() override { ::unsetenv("XDG_CONFIG_HOME"); }
 
-  using Run = void (*)(const Session&, const std::vector<std::string>&);
-  std::string run(Run command, const std::string& typed = "") const {
+  std::string run(const std::string& command, const std::string& typed = "") const {
     std::istringstream in(typed);
     std::ostringstream out;
     http::HttpClient client(node_.address());
     try {
-      command({client, Output::Table, in, out}, {});
+      const Invocation call = invocationOf({command});
+      call.command.run({client, Output::Table, in, out}, call.arguments);
     } catch (const std::runtime_error& error) {
       return error.what();
     }
@@ -48,27 +48,27 @@ class Login : public testing::Test {
 };
 
 TEST_F(Login, IsForTheCommandsThatFollow) {
-  EXPECT_EQ(run(login, "ck.ann.secret\n"), "logged in at " + node_.address() + " as token ann\n");
+  EXPECT_EQ(run("login", "ck.ann.secret\n"), "logged in at " + node_.address() + " as token ann\n");
   const std::string file = tokenFile(node_.address());
   EXPECT_EQ(test::readFile(file), "ck.ann.secret\n");
   EXPECT_EQ(tokenFile("http://" + node_.address() + "/"), file);
   EXPECT_EQ(tokenFile("https://" + node_.address()), "");
   EXPECT_EQ(tokenFile("127.0.0.1:1"), "");
   EXPECT_EQ(std::filesystem::status(file).permissions(), std::filesystem::perms(0600));
-  EXPECT_EQ(run(logout), "logged out at " + node_.address() + "\n");
+  EXPECT_EQ(run("logout"), "logged out at " + node_.address() + "\n");
   EXPECT_EQ(tokenFile(node_.address()), "");
-  EXPECT_THAT(run(logout), HasSubstr("there was no login"));
+  EXPECT_THAT(run("logout"), HasSubstr("there was no login"));
 }
 
 TEST_F(Login, KeepsNoTokenThatTheNodeRefuses) {
-  run(login, "ck.ann.secret\n");
-  EXPECT_THAT(run(login, "ck.bob.secret\n"), HasSubstr("unauthorized (unauthorized, not_applied)"));
-  EXPECT_EQ(run(login, "\n"), "login: there is no token on standard input");
+  run("login", "ck.ann.secret\n");
+  EXPECT_THAT(run("login", "ck.bob.secret\n"), HasSubstr("unauthorized (unauthorized, not_applied)"));
+  EXPECT_EQ(run("login", "\n"), "login: there is no token on standard input");
   EXPECT_EQ(test::readFile(tokenFile(node_.address())), "ck.ann.secret\n");
 }
 
 TEST_F(Login, RefusesATokenThatOthersMayRead) {
-  run(login, "ck.ann.secret\n");
+  run("login", "ck.ann.secret\n");
   const std::string file = tokenFile(node_.address());
   std::filesystem::permissions(file, std::filesystem::perms(0640));
   try {
@@ -97,7 +97,8 @@ TEST_F(Login, SaysThatANodeIsTooOld) {
   std::istringstream in("ck.ann.secret");
   std::ostringstream out;
   http::HttpClient client(old.address());
-  EXPECT_THROW(login({client, Output::Table, in, out}, {}), RequestRefused);
+  const Invocation login = invocationOf({"login"});
+  EXPECT_THROW(login.command.run({client, Output::Table, in, out}, login.arguments), RequestRefused);
 }
 
 }  // namespace

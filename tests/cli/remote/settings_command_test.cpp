@@ -1,8 +1,6 @@
 // `clusterkit settings` and `clusterkit rebalance settings` ask a node for the cluster's settings, or change some of them.
 #include <gmock/gmock.h>
 
-#include <algorithm>
-
 #include "cli/command_fixture.hpp"
 
 namespace clusterkit::cli {
@@ -55,15 +53,6 @@ TEST_F(SettingsCommand, SaysWhatIsWrong) {
   for (const char* word : {"grace", "=30s"})
     EXPECT_THAT(refusalOf<UsageError>({word}), HasSubstr("allowed is NAME=VALUE")) << word;
   EXPECT_EQ(refusalOf<UsageError>({"grace=1s", "grace=2s"}), "'grace' is there twice");
-}
-
-// The first command that fits counts.
-TEST(Commands, RebalanceSettingsStandsBeforeRebalance) {
-  const auto place = [](std::string_view name) {
-    return std::find_if(commands().begin(), commands().end(),
-                        [&](const Command& c) { return c.name == name; });
-  };
-  EXPECT_LT(place("rebalance settings"), place("rebalance"));
 }
 
 }  // namespace

@@ -1,30 +1,37 @@
-// Request bodies as JSON objects, read strictly: valid UTF-8, no deeper than 64, one object and nothing
-// behind it. Everything wrong is a RequestError, 400, that names the field. Reading copies nothing but what
-// is asked for.
+// The one JSON reader. It reads strictly: valid UTF-8, a limited depth, one object and nothing behind it. Every fault
+// is a JsonError that names the field. Reading copies nothing but what is asked for.
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <map>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "http/common/message.hpp"
+#include "base/json_text.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit {
 
 inline constexpr std::size_t kMaxJsonDepth = 64;
 
+// The text is no JSON, or not the JSON that its reader expects. The HTTP server answers it with 400.
+class JsonError : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
 class JsonBody {
  public:
-  // How fields are found: AnyCase for clients that write "ttl", "TTL" and "Ttl".
-  enum class Names : std::uint8_t { Exact, AnyCase };
+  // How fields are found: AnyCase for clients that write "ttl", "TTL" and "Ttl". InOrder is Exact, and names() and
+  // write() keep the order of the text; its time grows with the square of an object's fields.
+  enum class Names : std::uint8_t { Exact, AnyCase, InOrder };
 
-  // Also checks Content-Type, when there is one (415). An empty body counts as {}.
-  explicit JsonBody(const Request& request);
-  explicit JsonBody(std::string_view text, Names names = Names::Exact);
+  // An empty text counts as {}.
+  explicit JsonBody(std::string_view text, Names names = Names::Exact, std::size_t maxDepth = kMaxJsonDepth);
 
   bool has(std::string_view name) const;
   void allowOnly(std::initializer_list<std::string_view> names) const;  // refuses any other field
@@ -32,15 +39,20 @@ class JsonBody {
   std::optional<std::uint64_t> number(std::string_view name) const;
   std::optional<bool> flag(std::string_view name) const;
   std::string requiredText(std::string_view name) const;  // not empty
+  std::uint64_t requiredNumber(std::string_view name) const;
+  JsonBody requiredObject(std::string_view name) const;
+  std::optional<std::string> scalar(std::string_view name) const;  // what is no string, as JSON writes it
   std::optional<JsonBody> object(std::string_view name) const;
   std::vector<JsonBody> objects(std::string_view name) const;       // an array of objects
   std::vector<std::string> texts(std::string_view name) const;      // an array of strings
   std::vector<std::uint64_t> numbers(std::string_view name) const;  // an array of whole numbers
   bool isObject(std::string_view name) const;
+  bool isArray(std::string_view name) const;
   bool isText(std::string_view name) const;
   std::vector<std::string> names() const;              // of all fields
   std::map<std::string, std::string> textMap() const;  // this object, all values strings
   std::map<std::string, std::string> scalars() const;  // this object; what is no string, as JSON writes it
+  JsonText& write(JsonText& json) const;               // this object
 
  private:
   struct Value;  // keeps Poco's headers out of this one
@@ -52,4 +64,4 @@ class JsonBody {
   std::string path_;  // "node.", for messages
 };
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit

@@ -1,21 +1,23 @@
-#include "http/common/json_body.hpp"
+#include "base/json_body.hpp"
 
 #include <Poco/Exception.h>
 #include <Poco/JSON/Array.h>
 #include <Poco/JSON/Object.h>
+#include <Poco/JSON/ParseHandler.h>
 #include <Poco/JSON/Parser.h>
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 
-namespace clusterkit::http {
+namespace clusterkit {
 namespace {
 
 // Poco's parser builds a tree and destroys it by recursion: what is too deep must not get that far. It also
 // ignores what follows the first value.
-void checkShape(std::string_view text) {
-  if (!isUtf8(text)) refuseRequest("the body is not valid UTF-8");
+void checkShape(std::string_view text, std::size_t maxDepth) {
+  if (!isUtf8(text)) throw JsonError("the body is not valid UTF-8");
   std::size_t depth = 0;
   bool inString = false, ended = false;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -26,37 +28,43 @@ void checkShape(std::string_view text) {
       continue;
     }
     const bool blank = c == ' ' || c == '\t' || c == '\r' || c == '\n';
-    if (ended && !blank) refuseRequest("the body goes on after its JSON object");
+    if (ended && !blank) throw JsonError("the body goes on after its JSON object");
     if (c == '"') inString = true;
-    if ((c == '{' || c == '[') && ++depth > kMaxJsonDepth) {
-      refuseRequest("the JSON is nested deeper than " + std::to_string(kMaxJsonDepth));
+    if ((c == '{' || c == '[') && ++depth > maxDepth) {
+      throw JsonError("the JSON is nested deeper than " + std::to_string(maxDepth));
     }
     if ((c == '}' || c == ']') && (depth == 0 || --depth == 0)) ended = true;
   }
   if (!ended || text.find('{') != text.find_first_not_of(" \t\r\n"))
-    refuseRequest("the body must be one JSON object");
+    throw JsonError("the body must be one JSON object");
 }
 
-Poco::JSON::Object::Ptr parseObject(std::string_view text) {
-  checkShape(text);
+Poco::JSON::Object::Ptr parseObject(std::string_view text, JsonBody::Names names, std::size_t maxDepth) {
+  checkShape(text, maxDepth);
   try {
-    Poco::JSON::Parser parser;
+    Poco::JSON::Parser parser(new Poco::JSON::ParseHandler(names == JsonBody::Names::InOrder));
     return parser.parse(std::string(text)).extract<Poco::JSON::Object::Ptr>();
   } catch (const Poco::Exception&) {
-    refuseRequest("the body is not valid JSON");
+    throw JsonError("the body is not valid JSON");
   }
 }
 
-std::string_view bodyOf(const Request& request) {
-  const std::string* type = request.headers.find("Content-Type");
-  if (type != nullptr && !request.body.empty()) {
-    const std::string_view media = std::string_view(*type).substr(0, type->find(';'));
-    const std::string_view trimmed = media.substr(0, media.find_last_not_of(" \t") + 1);
-    if (!equalsIgnoreCase(trimmed, kJson)) {
-      throw RequestError(ErrorCode::unsupportedMediaType, "the body must be application/json", Applied::no);
-    }
+void writeValue(JsonText& json, const Poco::Dynamic::Var& value) {
+  if (value.type() == typeid(Poco::JSON::Object::Ptr)) {
+    const auto& object = value.extract<Poco::JSON::Object::Ptr>();
+    json.beginObject();
+    for (const std::string& name : object->getNames()) writeValue(json.key(name), object->get(name));
+    json.endObject();
+  } else if (value.type() == typeid(Poco::JSON::Array::Ptr)) {
+    json.beginArray();
+    for (const Poco::Dynamic::Var& element : *value.extract<Poco::JSON::Array::Ptr>())
+      writeValue(json, element);
+    json.endArray();
+  } else if (value.isString()) {
+    json.string(value.extract<std::string>());
+  } else {
+    json.raw(value.isEmpty() ? "null" : value.toString());
   }
-  return request.body;
 }
 
 }  // namespace
@@ -66,21 +74,26 @@ struct JsonBody::Value {
   Names names = Names::Exact;
 
   Poco::Dynamic::Var get(std::string_view name) const {
-    if (names == Names::Exact || object->has(std::string(name))) return object->get(std::string(name));
+    if (names != Names::AnyCase || object->has(std::string(name))) return object->get(std::string(name));
     for (const auto& [other, value] : *object)
-      if (equalsIgnoreCase(other, name)) return value;
+      if (other.size() == name.size() && lowered(other) == lowered(name)) return value;
     return {};
+  }
+  const Poco::JSON::Array& elements(const JsonBody& body, std::string_view name) const {
+    static const Poco::JSON::Array none;
+    const Poco::Dynamic::Var found = get(name);
+    if (found.isEmpty()) return none;
+    if (!body.isArray(name)) body.refuse(name, "must be an array");
+    return *found.extract<Poco::JSON::Array::Ptr>();  // `object` keeps it
   }
 };
 
-JsonBody::JsonBody(const Request& request) : JsonBody(bodyOf(request)) {}
-
-JsonBody::JsonBody(std::string_view text, Names names)
-    : value_(std::make_shared<Value>(Value{
-          text.empty() ? Poco::JSON::Object::Ptr(new Poco::JSON::Object) : parseObject(text), names})) {}
+JsonBody::JsonBody(std::string_view text, Names names, std::size_t maxDepth)
+    : value_(
+          std::make_shared<Value>(Value{parseObject(text.empty() ? "{}" : text, names, maxDepth), names})) {}
 
 void JsonBody::refuse(std::string_view name, const std::string& problem) const {
-  refuseRequest("field " + path_ + std::string(name) + " " + problem);
+  throw JsonError("field " + path_ + std::string(name) + " " + problem);
 }
 
 bool JsonBody::has(std::string_view name) const { return !value_->get(name).isEmpty(); }
@@ -121,6 +134,30 @@ std::string JsonBody::requiredText(std::string_view name) const {
   return *std::move(found);
 }
 
+std::uint64_t JsonBody::requiredNumber(std::string_view name) const {
+  if (const auto found = number(name)) return *found;
+  refuse(name, "is missing");
+}
+
+JsonBody JsonBody::requiredObject(std::string_view name) const {
+  if (auto found = object(name)) return *std::move(found);
+  refuse(name, "is missing");
+}
+
+std::optional<std::string> JsonBody::scalar(std::string_view name) const {
+  const Poco::Dynamic::Var found = value_->get(name);
+  if (found.isEmpty()) return std::nullopt;
+  if (found.isString()) return found.extract<std::string>();
+  JsonText json;
+  writeValue(json, found);
+  return json.take();
+}
+
+bool JsonBody::isArray(std::string_view name) const {
+  const Poco::Dynamic::Var found = value_->get(name);
+  return found.type() == typeid(Poco::JSON::Array::Ptr);
+}
+
 bool JsonBody::isObject(std::string_view name) const {
   const Poco::Dynamic::Var found = value_->get(name);
   return found.type() == typeid(Poco::JSON::Object::Ptr);
@@ -138,13 +175,9 @@ std::optional<JsonBody> JsonBody::object(std::string_view name) const {
 
 std::vector<JsonBody> JsonBody::objects(std::string_view name) const {
   std::vector<JsonBody> all;
-  if (!has(name)) return all;
-  const Poco::Dynamic::Var found = value_->get(name);
-  if (found.type() != typeid(Poco::JSON::Array::Ptr)) refuse(name, "must be an array");
-  const auto& array = found.extract<Poco::JSON::Array::Ptr>();
-  for (unsigned i = 0; i < array->size(); ++i) {
-    auto inner = array->getObject(i);
-    if (inner.isNull()) refuse(name, "must be an array of objects");
+  for (const Poco::Dynamic::Var& element : value_->elements(*this, name)) {
+    if (element.type() != typeid(Poco::JSON::Object::Ptr)) refuse(name, "must be an array of objects");
+    auto inner = element.extract<Poco::JSON::Object::Ptr>();
     all.push_back(JsonBody(std::make_shared<Value>(Value{std::move(inner), value_->names}),
                            path_ + std::string(name) + "[]."));
   }
@@ -153,10 +186,7 @@ std::vector<JsonBody> JsonBody::objects(std::string_view name) const {
 
 std::vector<std::string> JsonBody::texts(std::string_view name) const {
   std::vector<std::string> all;
-  if (!has(name)) return all;
-  const Poco::Dynamic::Var found = value_->get(name);
-  if (found.type() != typeid(Poco::JSON::Array::Ptr)) refuse(name, "must be an array");
-  for (const Poco::Dynamic::Var& element : *found.extract<Poco::JSON::Array::Ptr>()) {
+  for (const Poco::Dynamic::Var& element : value_->elements(*this, name)) {
     if (!element.isString()) refuse(name, "must be an array of strings");
     all.push_back(element.extract<std::string>());
   }
@@ -165,10 +195,7 @@ std::vector<std::string> JsonBody::texts(std::string_view name) const {
 
 std::vector<std::uint64_t> JsonBody::numbers(std::string_view name) const {
   std::vector<std::uint64_t> all;
-  if (!has(name)) return all;
-  const Poco::Dynamic::Var found = value_->get(name);
-  if (found.type() != typeid(Poco::JSON::Array::Ptr)) refuse(name, "must be an array");
-  for (const Poco::Dynamic::Var& element : *found.extract<Poco::JSON::Array::Ptr>()) {
+  for (const Poco::Dynamic::Var& element : value_->elements(*this, name)) {
     if (!element.isInteger() || element.isBoolean() || element.toString().starts_with('-'))
       refuse(name, "must be an array of whole numbers");
     all.push_back(element.convert<Poco::UInt64>());
@@ -183,6 +210,11 @@ std::map<std::string, std::string> JsonBody::scalars() const {
   return all;
 }
 
+JsonText& JsonBody::write(JsonText& json) const {
+  writeValue(json, value_->object);
+  return json;
+}
+
 std::vector<std::string> JsonBody::names() const { return value_->object->getNames(); }
 
 std::map<std::string, std::string> JsonBody::textMap() const {
@@ -194,4 +226,4 @@ std::map<std::string, std::string> JsonBody::textMap() const {
   return all;
 }
 
-}  // namespace clusterkit::http
+}  // namespace clusterkit

@@ -1,0 +1,40 @@
+// What a node answers: checked, read, and printed as JSON or as a table. Reading throws JsonError.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/json_body.hpp"
+#include "cli/common/commands.hpp"
+
+namespace clusterkit::cli {
+
+// The body of a 2xx answer; anything else is thrown as RequestRefused with the API's own message.
+std::string checked(const http::ClientAnswer& answer);
+// The same where a 404 means that the node's version lacks `feature`.
+std::string checked(const http::ClientAnswer& answer, const std::string& feature);
+// Prints the checked body, with or without --json.
+void print(const Session& session, const http::ClientAnswer& answer);
+
+JsonBody answerIn(const std::string& body, JsonBody::Names names = JsonBody::Names::Exact);
+// With --json it prints the body; otherwise it gives the body parsed.
+std::optional<JsonBody> shown(const Session& session, const std::string& body);
+// The objects of an array that must be there.
+std::vector<JsonBody> listIn(const JsonBody& answer, const char* name);
+
+// A field for people: "-" for null, and an array of strings as "a,b".
+std::string cell(const JsonBody& object, const std::string& field, const char* forEmpty = "");
+struct Column {
+  const char *heading, *field;
+};
+std::string tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns,
+                    const char* forEmpty = "");
+// Asks page after page, and prints the array `list` of all pages. What changes meanwhile may or may not be in it.
+void printPages(const Session& session, const std::string& target, const char* list,
+                const std::vector<Column>& columns, const char* forEmpty = "");
+
+// Call it after the output, which says what the node knew last.
+[[noreturn]] void failAsCutOff(const Session& session, const JsonBody& answer);
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,64 @@
+// The words and flags behind the name of a command, read by what the command declares. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace clusterkit::cli {
+
+// Wrong words on the command line; exit code 2.
+class UsageError : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
+// Which arguments are flags, and which are words.
+enum class Words : std::uint8_t {
+  Any,      // a declared flag counts anywhere; all else is a word, also "--help"
+  First,    // as Any, but the first argument is always a word
+  Keys,     // as First, and a flag counts only at the end, with its value
+  NoFlags,  // as Any, but no word begins with "--"
+  Names,  // as NoFlags; empty words before the first name are skipped, and errors say what is missing or too much
+};
+
+// A syntax is what follows a command's name, such as "KEY [VALUE] [--cas VERSION]"; README.md has its rules.
+// The help text has "[OPTION...]" in the place of its braces.
+std::string helpOf(std::string_view syntax);
+
+class Arguments {
+ public:
+  struct Given {
+    std::string flag, value;  // a word has no flag
+  };
+
+  // Throws UsageError, as refuse() does.
+  Arguments(std::string_view name, std::string_view syntax, Words kind,
+            const std::vector<std::string>& typed);
+
+  const std::vector<std::string>& words() const { return words_; }
+  const std::string& word(std::size_t at) const { return words_.at(at); }
+  std::string word(std::size_t at, const char* fallback) const {
+    return at < words_.size() ? words_[at] : fallback;
+  }
+  bool has(std::string_view flag) const { return !values(flag).empty(); }
+  std::optional<std::string> value(const std::string& flag) const;  // refuses a flag that is there twice
+  std::vector<std::string> values(std::string_view flag) const;
+  const std::vector<Given>& inOrder() const { return given_; }
+
+  // Throws UsageError with the problem and the usage line.
+  [[noreturn]] void refuse(const std::string& problem = "") const;
+
+ private:
+  struct Declared;
+  void read(const Declared& declared, Words kind, const std::vector<std::string>& typed);
+
+  std::string usage_;
+  std::vector<std::string> words_;
+  std::vector<Given> given_;
+};
+
+}  // namespace clusterkit::cli

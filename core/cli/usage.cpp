@@ -1,0 +1,56 @@
+#include <algorithm>
+
+#include "cli/commands.hpp"
+#include "cli/common/command_line.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+std::string row(std::string left, const std::string& about) {
+  left.resize(std::max<std::size_t>(left.size() + 2, 52), ' ');
+  return "  " + left + about + "\n";
+}
+
+Arguments argumentsOf(const Command& command, const std::vector<std::string>& typed) {
+  try {
+    return {command.name, command.syntax, command.words, typed};
+  } catch (const UsageError&) {
+    for (auto word = typed.begin(); word != typed.end() && *word != "--"; ++word)
+      if (accessOption(*word) != nullptr &&
+          std::string_view(command.syntax).find(*word) == std::string_view::npos)
+        throw UsageError(*word + " stands before the command: clusterkit " + *word + " FILE " + command.name);
+    throw;
+  }
+}
+
+}  // namespace
+
+std::string usage() {
+  std::string out = "clusterkit [OPTIONS] COMMAND [ARGUMENTS]\nclusterkit --version\n\n";
+  out +=
+      row("--address HOST:PORT", "the node to ask, with https:// over TLS; else CLUSTERKIT_ADDRESS, else " +
+                                     std::string(kDefaultAddress));
+  out += row("--json", "prints what the node answers");
+  for (const AccessOption& option : accessOptions()) out += row(option.name + " FILE", option.about);
+  out += "\n";
+  for (const Command& command : commands())
+    out += row(command.name + (" " + helpOf(command.syntax)), command.about);
+  out += "\nVariables do what options do:";
+  for (const AccessOption& option : accessOptions()) out += std::string(" ") + option.variable;
+  return out +
+         ", and CLUSTERKIT_TOKEN, which has the token itself.\n"
+         "With --cas, a value changes only if it has this version; 0: only if there is none.\n"
+         "Exit codes: 0 done, 1 the node refused or did not answer, or the output could not be written, "
+         "2 wrong arguments. Of check: 0 all is well, 1 something is to be done, 2 nobody could be asked.\n";
+}
+
+Invocation invocationOf(const std::vector<std::string>& words) {
+  const std::string two = words[0] + (words.size() > 1 ? " " + words[1] : "");
+  for (const Command& command : commands())
+    if (command.name == words[0] || command.name == two)
+      return {command,
+              argumentsOf(command, {words.begin() + (command.name == words[0] ? 1 : 2), words.end()})};
+  throw UsageError("'" + two + "' is no command; see clusterkit help");
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,95 @@
+// One parser reads the words and flags of every command.
+#include "cli/common/arguments.hpp"
+
+#include <gmock/gmock.h>
+
+namespace clusterkit::cli {
+namespace {
+
+using testing::ElementsAre;
+using Typed = std::vector<std::string>;
+
+struct Row {
+  const char* syntax;
+  Words kind = Words::Any;
+
+  Arguments read(const Typed& typed) const { return {"do", syntax, kind, typed}; }
+  std::string problemOf(const Typed& typed) const {
+    try {
+      read(typed);
+      return "accepted";
+    } catch (const UsageError& error) {
+      return error.what();
+    }
+  }
+};
+
+TEST(Arguments, CountWordsAsTheyAreDeclared) {
+  const Row row{"FOLDER [STORE [CONSENSUS]]"};
+  EXPECT_EQ(row.problemOf({}), "usage: clusterkit do FOLDER [STORE [CONSENSUS]]");
+  EXPECT_EQ(row.problemOf({"a", "b", "c", "d"}), row.problemOf({}));
+  EXPECT_EQ(row.read({"data", "memory"}).word(1, "sqlite"), "memory");
+  EXPECT_EQ(row.read({"data", "memory"}).word(2, "raft"), "raft");
+  EXPECT_EQ(Row{"NAME RULE..."}.problemOf({"a", "b", "c", "d"}), "accepted");
+  EXPECT_EQ(Row{""}.problemOf({"a"}), "usage: clusterkit do");
+}
+
+TEST(Arguments, TakeFlagsFromAnywhereAmongTheWords) {
+  const Arguments given = Row{"NODE [--dry-run] [--tag TAG]... [--ttl TIME]"}.read(
+      {"--tag", "--dry-run", "--ttl", "1s", "n1", "--tag", ""});
+  EXPECT_THAT(given.words(), ElementsAre("n1"));
+  EXPECT_THAT(given.values("--tag"), ElementsAre("--dry-run", ""));
+  EXPECT_EQ(given.value("--ttl"), "1s");
+  EXPECT_FALSE(given.has("--dry-run"));
+}
+
+TEST(Arguments, SayWhatIsWrongWithAFlag) {
+  const Row row{"[--id ID] --sure"};
+  const std::string line = "usage: clusterkit do [--id ID] --sure";
+  EXPECT_EQ(row.problemOf({"--sure", "--id"}), "--id has no value; " + line);
+  EXPECT_EQ(row.problemOf({"--sure", "--sure"}), "--sure is there twice; " + line);
+  EXPECT_EQ(row.problemOf({"--id", "a"}), line);
+  EXPECT_THROW(row.read({"--sure", "--id", "a", "--id", "b"}).value("--id"), UsageError);
+}
+
+TEST(Arguments, LetKeysAndValuesLookLikeFlags) {
+  const Row row{"KEY [VALUE] [--cas VERSION]", Words::Keys};
+  for (const Typed& typed : {Typed{"--help"}, Typed{"key", "--cas"}, Typed{"--cas", "7"}, Typed{"", "--"}})
+    EXPECT_EQ(row.read(typed).words(), typed);
+  const Arguments both = row.read({"--cas", "--cas", "--cas", "7"});
+  EXPECT_THAT(both.words(), ElementsAre("--cas", "--cas"));
+  EXPECT_EQ(both.value("--cas"), "7");
+  EXPECT_EQ(row.problemOf({"--cas", "7", "key"}), "usage: clusterkit do KEY [VALUE] [--cas VERSION]");
+}
+
+TEST(Arguments, TakeTheFirstArgumentAsAWordWhereTheRowSaysSo) {
+  const Row row{"FOLDER [--client NAME]...", Words::First};
+  EXPECT_THAT(row.read({"--client", "--client", "ann"}).words(), ElementsAre("--client"));
+}
+
+TEST(Arguments, RefuseAMistypedFlagWhereWordsAreNames) {
+  const Row row{"NAME", Words::Names};
+  EXPECT_EQ(row.problemOf({"--prot"}), "'--prot' is no option; usage: clusterkit do NAME");
+  EXPECT_EQ(row.problemOf({""}), "NAME is missing; usage: clusterkit do NAME");
+  EXPECT_EQ(row.problemOf({"a", "b"}), "'b' is one name too many; usage: clusterkit do NAME");
+  EXPECT_THAT(row.read({"", "web"}).words(), ElementsAre("web"));
+}
+
+TEST(Arguments, LeaveAnotherProgramsCommandLineAlone) {
+  const Row row{"KEY [--ttl TIME] -- COMMAND...", Words::Names};
+  const Arguments given = row.read({"job", "--", "run", "--ttl", "--", ""});
+  EXPECT_THAT(given.values("--"), ElementsAre("run", "--ttl", "--", ""));
+  EXPECT_FALSE(given.has("--ttl"));
+  EXPECT_THAT(row.problemOf({"job", "--"}), testing::StartsWith("'-- COMMAND...' is missing"));
+  EXPECT_THAT(row.problemOf({"job", "--ttl", "--", "run"}), testing::StartsWith("--ttl has no value"));
+}
+
+TEST(Arguments, ShowFewerFlagsInTheHelpThanInTheUsageLine) {
+  const Row row{"FOLDER [--sure] {[--force] [--tag TAG]} [STORE]"};
+  EXPECT_EQ(helpOf(row.syntax), "FOLDER [--sure] [OPTION...] [STORE]");
+  EXPECT_EQ(row.problemOf({}), "usage: clusterkit do FOLDER [--sure] [--force] [--tag TAG] [STORE]");
+  EXPECT_TRUE(row.read({"--force", "data"}).has("--force"));
+}
+
+}  // namespace
+}  // namespace clusterkit::cli
