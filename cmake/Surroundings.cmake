@@ -12,7 +12,8 @@ if(PROJECT_IS_TOP_LEVEL)
     # Without this laxness it keeps nothing of what uses a precompiled header, as the tests do (ccache(1), "Precompiled headers").
     set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
   endif()
-  # Only two digests are used of it: linked in, they are 40 KB; as a shared library it is 3 MB of every idle node.
+  # The daemon links only two digests: linked in, they are 40 KB; the shared library is 3 MB of every idle node. TLS loads the shared
+  # library when it is used (core/tls), and the command clusterkit links it (core/cli).
   set(OPENSSL_USE_STATIC_LIBS TRUE)
 else()
   set(CLUSTERKIT_TESTS OFF)

@@ -69,7 +69,7 @@ clusterkit_folder(library IN node USES sharding node)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp process_id.cpp)
 clusterkit_folder(cli/common IN cli_parts USES os http/client)
 clusterkit_folder(cli/remote IN cli_parts USES client cluster/settings cli/common)
-clusterkit_folder(cli/local IN cli_parts USES config cli/common LINK OpenSSL::Crypto)
+clusterkit_folder(cli/local IN cli_parts USES config cli/common)
 clusterkit_folder(cli IN cli_parts USES cli/remote cli/local EXCEPT main.cpp)
 
 # Only their headers: these two libraries are loaded at run time.

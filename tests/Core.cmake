@@ -46,7 +46,10 @@ clusterkit_test(node_test LABEL unit FOLDERS join node library daemon
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
 clusterkit_test(cli_test LABEL unit FOLDERS cli/common cli/remote cli/local SOURCES cli/usage_test.cpp
-  LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support OpenSSL::Crypto)
+  LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support)
+target_include_directories(cli_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
+add_test(NAME cli_shared_openssl COMMAND ${CMAKE_NM} --dynamic --undefined-only $<TARGET_FILE:clusterkit_cli>)
+set_tests_properties(cli_shared_openssl PROPERTIES LABELS unit PASS_REGULAR_EXPRESSION "X509_sign")
 
 # The same servers again, with threads that share the clients, and with limits that come while they run.
 foreach(suite http_server_test api_test)

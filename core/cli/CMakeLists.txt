@@ -12,10 +12,15 @@ endforeach()
 configure_file(local/sink_template.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/sink_template.cpp @ONLY)
 target_sources(clusterkit_cli_parts PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/sink_template.cpp)
 
+# Keys are made by the shared OpenSSL, which gets the system's updates. The linker must meet it before the static one that the
+# digests bring (cmake/Surroundings.cmake), and then takes nothing from that.
+cmake_path(GET OPENSSL_CRYPTO_LIBRARY PARENT_PATH crypto_folder)
+find_library(CLUSTERKIT_SHARED_CRYPTO libcrypto.so HINTS ${crypto_folder} REQUIRED)
+target_include_directories(clusterkit_cli_parts SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
+target_link_libraries(clusterkit_cli_parts PUBLIC ${CLUSTERKIT_SHARED_CRYPTO})
+
 add_executable(clusterkit_cli main.cpp)
 set_target_properties(clusterkit_cli PROPERTIES OUTPUT_NAME clusterkit)
-target_link_libraries(clusterkit_cli PRIVATE clusterkit_cli_parts clusterkit_warnings Poco::Foundation)
-# As in clusterkitd: `store` loads plugins.
-target_link_options(clusterkit_cli PRIVATE -Wl,--exclude-libs,libcrypto.a)
+target_link_libraries(clusterkit_cli PRIVATE clusterkit_cli_parts ${CLUSTERKIT_SHARED_CRYPTO} clusterkit_warnings)
 install(TARGETS clusterkit_cli RUNTIME DESTINATION bin)
 clusterkit_manual_page(clusterkit_cli "asks and changes a ClusterKit cluster")
