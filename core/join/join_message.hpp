@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "facade/leader_calls.hpp"
-#include "http/common/json_body.hpp"
+#include "base/json_body.hpp"
 
 namespace clusterkit::http {
 
@@ -29,6 +29,6 @@ struct JoinReply {
 };
 
 std::string joinReplyBody(const JoinReply& reply);
-JoinReply parseJoinReply(std::string_view text);  // throws RequestError when it is not one
+JoinReply parseJoinReply(std::string_view text);  // throws JsonError or RequestError
 
 }  // namespace clusterkit::http
