@@ -8,19 +8,12 @@
 
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
+#include "os/durable_files.hpp"
 
 namespace fs = std::filesystem;
 
 namespace clusterkit {
 namespace {
-
-// Not every file system can; then there is nothing to gain.
-void syncNamesIn(const fs::path& folder) {
-  const int fd = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return;
-  ::fsync(fd);
-  ::close(fd);
-}
 
 [[noreturn]] void refuse(const fs::path& folder, const std::string& what) {
   throw NodeFailure(kExitConfiguration, "node.data_dir = " + folder.string() + ": " + what);
@@ -58,7 +51,8 @@ PreparedFolder::PreparedFolder(const fs::path& folder) {
     // Whoever can write above the folder can put another one in its place, whatever the umask says.
     if (!error)
       fs::permissions(at, fs::perms::group_write | fs::perms::others_write, fs::perm_options::remove, error);
-    syncNamesIn(at.parent_path().empty() ? fs::path(".") : at.parent_path());
+    // Not every file system can sync a folder; then there is nothing to gain.
+    (void)trySync(at.parent_path().empty() ? fs::path(".") : at.parent_path());
     if (at == made_) break;
   }
   // Others on the machine have no business in a node's log and keys.

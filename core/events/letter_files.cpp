@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "cluster/codec/event_json.hpp"
+#include "os/durable_files.hpp"
 
 namespace clusterkit {
 namespace {
@@ -62,16 +63,6 @@ int append(int fd, const std::string& line, off_t size) {
   return ::fdatasync(fd) == 0 ? 0 : errno;
 }
 
-// A new or renamed file is there after a power loss only once its folder says so, and a new folder once the
-// one above it does.
-int syncFolder(const fs::path& folder) {
-  const int fd = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return errno;
-  const int failed = ::fsync(fd) == 0 ? 0 : errno;
-  ::close(fd);
-  return failed;
-}
-
 }  // namespace
 
 LetterFiles::LetterFiles(EventLoop& loop, Workers& workers, fs::path folder)
@@ -108,8 +99,10 @@ SinkAnswer LetterFiles::write(Place& place, const Letter& letter) {
   ::close(fd);
   // A file that is there already may be that of a run which ended before this.
   const bool synced = place.synced.contains(letter.sink);
-  if (failed == 0 && !synced) failed = syncFolder(place.folder);
-  if (failed == 0 && !synced) failed = syncFolder(place.folder.parent_path());
+  // A new or renamed file is there after a power loss only once its folder says so, and a new folder once the
+  // one above it does.
+  if (failed == 0 && !synced) failed = trySync(place.folder);
+  if (failed == 0 && !synced) failed = trySync(place.folder.parent_path());
   if (failed == 0) place.synced.insert(letter.sink);
   return failed == 0 ? SinkAnswer{} : failedAt(path, failed);
 }

@@ -2,12 +2,10 @@
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <system_error>
-#include <utility>
 
 #include "net/address.hpp"
 
@@ -48,20 +46,7 @@ std::string toString(const SocketAddress& address) {
 }
 
 Socket::Socket(int family) : descriptor_(::socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)) {
-  if (descriptor_ < 0) throw std::system_error(errno, std::generic_category());
+  if (!descriptor_.open()) throw std::system_error(errno, std::generic_category());
 }
-
-Socket::Socket(Socket&& other) noexcept : descriptor_(other.release()) {}
-
-Socket& Socket::operator=(Socket&& other) noexcept {
-  std::swap(descriptor_, other.descriptor_);
-  return *this;
-}
-
-Socket::~Socket() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
-int Socket::release() { return std::exchange(descriptor_, -1); }
 
 }  // namespace clusterkit::net

@@ -6,7 +6,10 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
+
+#include "os/owned_descriptor.hpp"
 
 namespace clusterkit::net {
 
@@ -37,22 +40,16 @@ std::string toString(const SocketAddress& address);  // "127.0.0.1:8080", "[::1]
 class Socket {
  public:
   explicit Socket(int family);  // not blocking; throws std::system_error
-  Socket(Socket&& other) noexcept;
-  Socket& operator=(Socket&& other) noexcept;
-  ~Socket();
   // Owns a socket that somebody else has opened.
-  static Socket owning(int descriptor) { return Socket(Opened{descriptor}); }
+  static Socket owning(int descriptor) { return Socket(OwnedDescriptor(descriptor)); }
 
-  int descriptor() const { return descriptor_; }
-  int release();  // whoever calls it closes the descriptor
+  int descriptor() const { return descriptor_.get(); }
+  int release() { return descriptor_.release(); }  // the caller closes the descriptor
 
  private:
-  struct Opened {
-    int descriptor;
-  };
-  explicit Socket(Opened opened) : descriptor_(opened.descriptor) {}
+  explicit Socket(OwnedDescriptor opened) : descriptor_(std::move(opened)) {}
 
-  int descriptor_;
+  OwnedDescriptor descriptor_;
 };
 
 }  // namespace clusterkit::net

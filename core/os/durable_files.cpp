@@ -7,6 +7,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "os/owned_descriptor.hpp"
+
 namespace fs = std::filesystem;
 
 namespace clusterkit {
@@ -18,12 +20,13 @@ namespace {
 
 }  // namespace
 
+int trySync(const fs::path& path) {
+  const OwnedDescriptor opened(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  return opened.open() && ::fsync(opened.get()) == 0 ? 0 : errno;
+}
+
 void sync(const fs::path& path) {
-  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  const bool synced = fd >= 0 && ::fsync(fd) == 0;
-  const int error = errno;
-  if (fd >= 0) ::close(fd);
-  if (!synced) refuse(path, "synced", error);
+  if (const int error = trySync(path); error != 0) refuse(path, "synced", error);
 }
 
 void syncAll(const fs::path& folder) {

@@ -9,6 +9,8 @@ namespace clusterkit {
 // On disk when these return: a file, or the names in a folder; a folder with everything in it.
 void sync(const std::filesystem::path& path);
 void syncAll(const std::filesystem::path& folder);
+// sync() for callers with errors of their own: returns an errno, or 0, and does not throw.
+[[nodiscard]] int trySync(const std::filesystem::path& path);
 
 // Two folders beside each other change their names in one step, on disk when this returns. Where the file
 // system cannot (some network ones), in three: a crash between them leaves the first under `second`.old.

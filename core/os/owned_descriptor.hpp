@@ -3,21 +3,31 @@
 
 #include <unistd.h>
 
+#include <utility>
+
 namespace clusterkit {
 
 class OwnedDescriptor {
  public:
+  OwnedDescriptor() = default;
   explicit OwnedDescriptor(int descriptor) : descriptor_(descriptor) {}  // negative: there is none
-  OwnedDescriptor(const OwnedDescriptor&) = delete;
-  OwnedDescriptor& operator=(const OwnedDescriptor&) = delete;
-  ~OwnedDescriptor() {
-    if (descriptor_ >= 0) ::close(descriptor_);
+  OwnedDescriptor(OwnedDescriptor&& other) noexcept : descriptor_(other.release()) {}
+  OwnedDescriptor& operator=(OwnedDescriptor&& other) noexcept {
+    const OwnedDescriptor before(std::exchange(descriptor_, other.release()));
+    return *this;
   }
+  ~OwnedDescriptor() { close(); }
 
   int get() const { return descriptor_; }
+  bool open() const { return descriptor_ >= 0; }
+  int release() { return std::exchange(descriptor_, -1); }  // the caller closes it
+  // Not repeated after EINTR: on Linux the number is free by then and may be somebody else's.
+  void close() {
+    if (open()) ::close(release());
+  }
 
  private:
-  const int descriptor_;
+  int descriptor_ = -1;
 };
 
 }  // namespace clusterkit

@@ -1,6 +1,5 @@
 #include "sharding/history_file.hpp"
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -8,7 +7,7 @@
 #include <fstream>
 #include <system_error>
 
-#include "os/owned_descriptor.hpp"
+#include "os/durable_files.hpp"
 
 namespace clusterkit {
 namespace {
@@ -54,8 +53,8 @@ void HistoryFile::remove() const {
 }
 
 void HistoryFile::sync(const std::filesystem::path& path) const {
-  const OwnedDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.get() < 0 || ::fsync(file.get()) != 0) refuse("cannot be synced: " + lastError());
+  if (const int error = trySync(path); error != 0)
+    refuse("cannot be synced: " + std::generic_category().message(error));
 }
 
 }  // namespace clusterkit

@@ -7,6 +7,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "os/owned_descriptor.hpp"
+
 namespace clusterkit::tls {
 namespace {
 
@@ -20,14 +22,12 @@ int noPassphrase(char*, int, int, void* asked) {
 
 std::string readWhole(FileError::Of of, const std::string& file) {
   const auto failed = [&] { return FileError(of, file, std::generic_category().message(errno)); };
-  const int descriptor = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (descriptor < 0) throw failed();
-  const std::unique_ptr<const int, void (*)(const int*)> closing(&descriptor,
-                                                                 [](const int* d) { ::close(*d); });
+  const OwnedDescriptor opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (!opened.open()) throw failed();
   std::string text;
   std::array<char, 65536> piece;
   for (;;) {
-    const ssize_t size = ::read(descriptor, piece.data(), piece.size());
+    const ssize_t size = ::read(opened.get(), piece.data(), piece.size());
     if (size == 0) return text;
     if (size < 0 && errno == EINTR) continue;
     if (size < 0) throw failed();

@@ -11,6 +11,8 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "os/durable_files.hpp"
+
 namespace clusterkit::file {
 namespace {
 
@@ -63,12 +65,8 @@ off_t endOfWholeLines(int fd, off_t end) {
 
 // A new name in a folder is on the disk when the folder is.
 void syncFolder(const std::string& path) {
-  const int folder = ::open(folderOf(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (folder < 0) fail("its folder cannot be opened");
-  const bool done = ::fsync(folder) == 0;
-  const int error = errno;
-  ::close(folder);
-  if (!done) throw std::system_error(error, std::generic_category(), "its folder cannot be written");
+  if (const int error = trySync(folderOf(path)); error != 0)
+    throw std::system_error(error, std::generic_category(), "its folder cannot be written");
 }
 
 }  // namespace

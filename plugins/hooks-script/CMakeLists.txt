@@ -6,7 +6,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp lua/*.cpp)
 list(FILTER sources EXCLUDE REGEX "/plugin.cpp$")
 add_library(hooks_script_parts STATIC ${sources})
 target_include_directories(hooks_script_parts PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(hooks_script_parts PUBLIC ClusterKit::headers PkgConfig::LUA54 Threads::Threads
+target_link_libraries(hooks_script_parts PUBLIC ClusterKit::headers clusterkit_os PkgConfig::LUA54 Threads::Threads
   PRIVATE Poco::JSON clusterkit_warnings)
 target_compile_options(hooks_script_parts PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)
 if(CLUSTERKIT_SANITIZE STREQUAL "address")

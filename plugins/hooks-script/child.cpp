@@ -2,17 +2,14 @@
 
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include <atomic>
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
 
-#include "process_group.hpp"
+#include "os/spawn.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -44,56 +41,6 @@ std::string reason(const Launch& launch, int error) {
   }
 }
 
-// What posix_spawn is told; freed with it.
-class SpawnPlan {
- public:
-  SpawnPlan() {
-    check(::posix_spawn_file_actions_init(&actions_));
-    check(::posix_spawnattr_init(&attributes_));
-  }
-  SpawnPlan(const SpawnPlan&) = delete;
-  SpawnPlan& operator=(const SpawnPlan&) = delete;
-  ~SpawnPlan() {
-    ::posix_spawn_file_actions_destroy(&actions_);
-    ::posix_spawnattr_destroy(&attributes_);
-  }
-
-  void move(const Descriptor& from, int to) {
-    check(::posix_spawn_file_actions_adddup2(&actions_, from.get(), to));
-  }
-  void closeFrom(int first) { check(::posix_spawn_file_actions_addclosefrom_np(&actions_, first)); }
-  void workIn(const std::string& directory) {
-    check(::posix_spawn_file_actions_addchdir_np(&actions_, directory.c_str()));
-  }
-  void detachAndResetSignals() {
-    sigset_t none, all;
-    sigemptyset(&none);
-    sigfillset(&all);
-    check(::posix_spawnattr_setsigmask(&attributes_, &none));
-    check(::posix_spawnattr_setsigdefault(&attributes_, &all));
-    check(::posix_spawnattr_setflags(&attributes_,
-                                     POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF));
-  }
-
-  const posix_spawn_file_actions_t* actions() const { return &actions_; }
-  const posix_spawnattr_t* attributes() const { return &attributes_; }
-
- private:
-  static void check(int error) {
-    if (error != 0) throw std::system_error(error, std::generic_category(), "posix_spawn");
-  }
-
-  posix_spawn_file_actions_t actions_;
-  posix_spawnattr_t attributes_;
-};
-
-std::vector<char*> pointers(const std::vector<std::string>& strings) {
-  std::vector<char*> out;
-  for (const std::string& s : strings) out.push_back(const_cast<char*>(s.c_str()));
-  out.push_back(nullptr);
-  return out;
-}
-
 }  // namespace
 
 LaunchFailure::LaunchFailure(const Launch& launch, int error)
@@ -115,22 +62,10 @@ Child::Child(const Launch& launch) {
 }
 
 void Child::start(const Launch& launch, const Pipe& in, const Pipe& out, const Pipe& err, const Pipe& ack) {
-  SpawnPlan plan;
-  plan.move(in.read, STDIN_FILENO);
-  plan.move(out.write, STDOUT_FILENO);
-  plan.move(err.write, STDERR_FILENO);
-  if (ack.write.open()) plan.move(ack.write, 3);
-  plan.closeFrom(ack.write.open() ? 4 : 3);
-  plan.workIn(launch.directory);
-  plan.detachAndResetSignals();
-
-  std::vector<std::string> argv = launch.arguments;
-  argv.insert(argv.begin(), launch.program);
-  const std::vector<char*> arguments = pointers(argv), environment = pointers(launch.environment);
-  const auto spawn = [&](pid_t& pid) {
-    return ::posix_spawn(&pid, launch.program.c_str(), plan.actions(), plan.attributes(), arguments.data(),
-                         environment.data());
-  };
+  std::vector<int> descriptors = {in.read.get(), out.write.get(), err.write.get()};
+  if (ack.write.open()) descriptors.push_back(ack.write.get());
+  const SpawnPlan plan({launch.program, launch.arguments, launch.environment, descriptors, launch.directory});
+  const auto spawn = [&plan](pid_t& pid) { return plan.spawn(pid); };
   if (canWaitForChildren())
     startAsChild(launch, spawn);
   else
@@ -145,12 +80,11 @@ void Child::startSupervised(const Launch& launch, const Supervisor::Spawn& spawn
 
 void Child::startAsChild(const Launch& launch, const Supervisor::Spawn& spawn) {
   if (const int error = spawn(pid_); error != 0) throw LaunchFailure(launch, error);
-  // By its number: the C library's own declaration lacks C linkage in glibc 2.36.
-  pidfd_ = Descriptor(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
+  pidfd_ = openPidfd(pid_);
   if (pidfd_.open()) return;
   const int why = errno;
   if (why == ESRCH) childrenAreTaken = true;
-  ::kill(-pid_, SIGKILL);
+  signalGroup(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
   throw LaunchFailure(launch, why);
 }

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "descriptor.hpp"
-#include "exit_status.hpp"
+#include "os/exit_status.hpp"
+#include "os/pipe.hpp"
 #include "supervisor.hpp"
 
 namespace clusterkit::script {
@@ -48,7 +48,7 @@ class Child {
   // Readable once the process has ended.
   int endDescriptor() const { return supervisor_ ? supervisor_->descriptor() : pidfd_.get(); }
   // Ends of its pipes; all nonblocking.
-  Descriptor input, output, errors, acks;
+  OwnedDescriptor input, output, errors, acks;
 
   // To the whole group; does nothing once the child was waited for.
   void signal(int number);
@@ -61,7 +61,7 @@ class Child {
   void startAsChild(const Launch& launch, const Supervisor::Spawn& spawn);
 
   pid_t pid_ = 0;
-  Descriptor pidfd_;                        // open unless there is a supervisor
+  OwnedDescriptor pidfd_;                   // open unless there is a supervisor
   std::unique_ptr<Supervisor> supervisor_;  // waits for the process when this one cannot
   bool reaped_ = false;
 };

@@ -43,7 +43,7 @@ void InputFeed::add(std::string_view bytes) {
   bytes_ += bytes;
 }
 
-void InputFeed::pump(Descriptor& pipe) {
+void InputFeed::pump(OwnedDescriptor& pipe) {
   const WithoutSigpipe guard;
   while (waiting()) {
     const auto n = ::write(pipe.get(), bytes_.data() + sent_, bytes_.size() - sent_);

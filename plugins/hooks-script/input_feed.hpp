@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "descriptor.hpp"
+#include "os/owned_descriptor.hpp"
 
 namespace clusterkit::script {
 
@@ -16,7 +16,7 @@ class InputFeed {
 
   // Writes what the pipe takes now; `pipe` is closed when all is sent or nobody reads any more, which is no
   // error: a script need not look at its input.
-  void pump(Descriptor& pipe);
+  void pump(OwnedDescriptor& pipe);
 
  private:
   std::string bytes_;

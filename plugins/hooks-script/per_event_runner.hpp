@@ -4,7 +4,7 @@
 #include <atomic>
 #include <clusterkit/sink.hpp>
 
-#include "descriptor.hpp"
+#include "os/pipe.hpp"
 #include "script_process.hpp"
 #include "settings.hpp"
 

@@ -17,8 +17,6 @@ void reapAdopted(pid_t group) {
 
 }  // namespace
 
-void signalGroup(pid_t group, int signal) { ::kill(-group, signal); }
-
 // The number cannot belong to anybody else while the group has a member. Once it is empty the number is free,
 // but comes round only after all others have been given out, which takes far longer than one look.
 void clearGroup(pid_t group, std::chrono::milliseconds grace) {

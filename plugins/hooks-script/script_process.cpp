@@ -23,7 +23,7 @@ constexpr std::uint64_t kNever = std::numeric_limits<std::uint64_t>::max();
 std::uint64_t orNever(std::uint64_t when) { return when == 0 ? kNever : when; }
 
 // Bytes read; 0: nothing there now. Closes `from` at its end.
-std::size_t readSome(Descriptor& from, char* into, std::size_t size) {
+std::size_t readSome(OwnedDescriptor& from, char* into, std::size_t size) {
   for (;;) {
     const auto n = ::read(from.get(), into, size);
     if (n > 0) return static_cast<std::size_t>(n);
@@ -89,7 +89,7 @@ void ScriptProcess::step(std::uint64_t until, int wake) {
   if (const auto status = child_.reap()) finish(*status);
 }
 
-void ScriptProcess::drain(Descriptor& from, Stream stream, Drain how) {
+void ScriptProcess::drain(OwnedDescriptor& from, Stream stream, Drain how) {
   const auto buffer = std::make_unique_for_overwrite<char[]>(kReadSize);
   const std::size_t most = how == Drain::oneRead ? kReadSize : kMostAfterExit;
   for (std::size_t total = 0; from.open() && total < most;) {

@@ -44,7 +44,7 @@ class ScriptProcess {
 
   int timeoutUntil(std::uint64_t until) const;  // for poll
   void escalate();
-  void drain(Descriptor& from, Stream stream, Drain how);
+  void drain(OwnedDescriptor& from, Stream stream, Drain how);
   void readAcks();
   void finish(const ExitStatus& status);
 

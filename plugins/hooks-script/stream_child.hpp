@@ -12,8 +12,8 @@
 #include <string>
 #include <thread>
 
-#include "descriptor.hpp"
 #include "line_splitter.hpp"
+#include "os/pipe.hpp"
 #include "output_log.hpp"
 #include "script_process.hpp"
 #include "settings.hpp"

@@ -13,7 +13,7 @@ namespace {
 
 // All of it, or nothing: small messages are never torn apart in a pipe.
 template <class Message>
-ssize_t receive(const Descriptor& from, Message& message) {
+ssize_t receive(const OwnedDescriptor& from, Message& message) {
   ssize_t count = 0;
   do count = ::read(from.get(), &message, sizeof message);
   while (count < 0 && errno == EINTR);

@@ -8,8 +8,8 @@
 #include <functional>
 #include <optional>
 
-#include "descriptor.hpp"
-#include "exit_status.hpp"
+#include "os/exit_status.hpp"
+#include "os/pipe.hpp"
 
 namespace clusterkit::script {
 
@@ -39,7 +39,7 @@ class Supervisor {
 
   pid_t pid_ = 0;
   Started started_{};
-  Descriptor reports_;
+  OwnedDescriptor reports_;
 };
 
 }  // namespace clusterkit::script

@@ -8,6 +8,6 @@ add_library(store_sqlite_parts STATIC
 target_include_directories(store_sqlite_parts PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_options(store_sqlite_parts PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
 target_link_libraries(store_sqlite_parts PUBLIC ClusterKit::headers SQLite::SQLite3 Threads::Threads
-  PRIVATE clusterkit_warnings)
+  PRIVATE clusterkit_os clusterkit_warnings)
 
 clusterkit_add_plugin(store-sqlite KIND store SOURCES plugin.cpp LIBRARIES store_sqlite_parts clusterkit_warnings)

@@ -5,12 +5,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "os/durable_files.hpp"
+
 namespace clusterkit::sqlite {
 
 namespace {
 
-[[noreturn]] void fail(const char* what, const std::filesystem::path& path) {
-  const int error = errno;
+[[noreturn]] void fail(const char* what, const std::filesystem::path& path, int error = errno) {
   throw Error(meansNoSpace(error) ? CK_NO_SPACE : CK_IO,
               std::string(what) + " " + path.string() + ": " + systemReason(error), error);
 }
@@ -102,13 +103,7 @@ void makeFolder(const std::filesystem::path& folder) {
 }
 
 void syncFolder(const std::filesystem::path& folder) {
-  const int fd = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) fail("cannot open", folder);
-  const int result = ::fsync(fd);
-  const int error = errno;
-  ::close(fd);
-  errno = error;
-  if (result != 0) fail("cannot sync", folder);
+  if (const int error = trySync(folder); error != 0) fail("cannot sync", folder, error);
 }
 
 void renameFile(const std::filesystem::path& from, const std::filesystem::path& to) {

@@ -11,6 +11,8 @@
 #include <filesystem>
 #include <system_error>
 
+#include "os/durable_files.hpp"
+
 namespace clusterkit::zmq {
 namespace {
 
@@ -23,15 +25,6 @@ std::string newSecretKey() {
   if (zmq_curve_keypair(publicKey.data(), secretKey.data()) != 0)
     throw Error(CK_UNSUPPORTED, "this libzmq was built without CURVE", zmq_errno());
   return {secretKey.data(), keyText};
-}
-
-void sync(const std::string& path, int flags) {
-  const int fd = ::open(path.c_str(), flags | O_CLOEXEC);
-  // Not every file system can sync the names in a folder; then there is nothing to gain.
-  const bool synced = fd >= 0 && (::fsync(fd) == 0 || ((flags & O_DIRECTORY) != 0 && errno == EINVAL));
-  const int error = errno;
-  if (fd >= 0) ::close(fd);
-  if (!synced) fail(path, "synced", error);
 }
 
 void writeNew(const std::string& path, const std::string& line) {
@@ -47,10 +40,11 @@ void make(const std::string& path) {
   const std::string unfinished = path + ".new";
   ::unlink(unfinished.c_str());  // a start that was cut off has left it
   writeNew(unfinished, newSecretKey() + "\n");
-  sync(unfinished, O_RDONLY);
+  if (const int error = trySync(unfinished); error != 0) fail(unfinished, "synced", error);
   if (::rename(unfinished.c_str(), path.c_str()) != 0) fail(path, "made", errno);
-  const std::string folder = std::filesystem::path(path).parent_path().string();
-  sync(folder.empty() ? "." : folder, O_RDONLY | O_DIRECTORY);
+  const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
+  // Not every file system can sync the names in a folder; then there is nothing to gain.
+  if (const int error = trySync(folder); error != 0 && error != EINVAL) fail(folder, "synced", error);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
-#include "exit_status.hpp"
+#include "os/exit_status.hpp"
 
-namespace clusterkit::script {
+namespace clusterkit {
 
 std::string describe(const ExitStatus& status) {
   switch (status.kind) {
@@ -11,4 +11,4 @@ std::string describe(const ExitStatus& status) {
   return "exit status lost";
 }
 
-}  // namespace clusterkit::script
+}  // namespace clusterkit

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace clusterkit::script {
+namespace clusterkit {
 
 struct ExitStatus {
   enum class Kind { code, signal, unknown };  // unknown: somebody else in this process has waited for it
@@ -20,4 +20,4 @@ inline ExitStatus statusOf(const siginfo_t& info) {
 
 std::string describe(const ExitStatus& status);  // "exit code 3", "killed by signal 9"
 
-}  // namespace clusterkit::script
+}  // namespace clusterkit
