@@ -13,6 +13,8 @@ constexpr std::string_view kHexDigits = "0123456789abcdef";
 
 bool isBlank(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
 
+char lowerLetter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
 }  // namespace
 
 std::string oneLine(std::string_view text) {
@@ -91,9 +93,12 @@ std::string_view trimmed(std::string_view text) {
 
 std::string lowered(std::string_view text) {
   std::string out(text);
-  for (char& c : out)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  std::ranges::transform(out, out.begin(), lowerLetter);
   return out;
+}
+
+bool equalsIgnoreCase(std::string_view a, std::string_view b) {
+  return std::ranges::equal(a, b, {}, lowerLetter, lowerLetter);
 }
 
 std::vector<std::string> splitTrimmed(std::string_view text, char separator) {

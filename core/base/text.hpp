@@ -32,6 +32,7 @@ std::string_view trimmed(std::string_view text);
 
 // A to Z as a to z; nothing else changes.
 std::string lowered(std::string_view text);
+bool equalsIgnoreCase(std::string_view a, std::string_view b);  // of these letters only
 
 // Of 1 to 16 hexadecimal digits and nothing else.
 std::optional<std::uint64_t> parseHex64(std::string_view text);

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "dns/name.hpp"
 #include "net/address.hpp"
@@ -43,7 +44,7 @@ void KnownNames::followServices(const ClusterState& state) {
   if (std::exchange(servicesAt_, now) == now) return;
   byService_.clear();
   for (const ServiceSummary& service : listServices(state))
-    byService_[lowerCase(service.service)].push_back(service.service);
+    byService_[lowered(service.service)].push_back(service.service);
 }
 
 void KnownNames::followNodes(const ClusterState& state) {
@@ -56,7 +57,7 @@ void KnownNames::followNodes(const ClusterState& state) {
   for (const auto& service : state.services)
     if (service.value->external && service.value->ofNode()) names.push_back(service.value->node);
   for (const std::string& name : names) {
-    byNode_.emplace(lowerCase(name), name);
+    byNode_.emplace(lowered(name), name);
     const std::string address = addressBytes(hostOfNode(state, name));
     if (!address.empty()) byAddress_[address].push_back(name);
   }
@@ -64,12 +65,12 @@ void KnownNames::followNodes(const ClusterState& state) {
 
 const std::vector<std::string>& KnownNames::servicesCalled(const ClusterState& state, std::string_view name) {
   followServices(state);
-  return findIn(byService_, lowerCase(name));
+  return findIn(byService_, lowered(name));
 }
 
 const std::string* KnownNames::nodeCalled(const ClusterState& state, std::string_view name) {
   followNodes(state);
-  const auto found = byNode_.find(lowerCase(name));
+  const auto found = byNode_.find(lowered(name));
   return found == byNode_.end() ? nullptr : &found->second;
 }
 

@@ -2,12 +2,9 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
+
 namespace clusterkit::dns {
-namespace {
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; }
-
-}  // namespace
 
 Name labelsOf(std::string_view dotted) {
   Name labels;
@@ -25,20 +22,9 @@ std::string joined(const Name& name, std::size_t first, std::size_t count) {
   return text;
 }
 
-std::string lowerCase(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(), lower);
-  return out;
-}
-
-bool isSameLabel(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return lower(x) == lower(y); });
-}
-
 bool endsWith(const Name& name, const Name& suffix) {
   return name.size() >= suffix.size() &&
-         std::equal(suffix.rbegin(), suffix.rend(), name.rbegin(), isSameLabel);
+         std::equal(suffix.rbegin(), suffix.rend(), name.rbegin(), equalsIgnoreCase);
 }
 
 Name operator+(Name left, const Name& right) {

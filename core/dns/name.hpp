@@ -15,9 +15,7 @@ inline constexpr std::size_t kMaxLabelBytes = 63,
 
 Name labelsOf(std::string_view dotted);
 std::string joined(const Name& name, std::size_t first, std::size_t count);  // with dots
-std::string lowerCase(std::string_view text);                                // of ASCII letters
-bool isSameLabel(std::string_view a, std::string_view b);                    // in any case
-bool endsWith(const Name& name, const Name& suffix);                         // likewise
+bool endsWith(const Name& name, const Name& suffix);                         // in any case
 Name operator+(Name left, const Name& right);
 bool isValid(const Name& name);
 

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <set>
 
+#include "base/text.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit::dns {
@@ -61,9 +62,9 @@ std::string reversedAddress(const Name& name) {
 
 // Has no records, but names below it. NXDOMAIN would deny them all (RFC 8020).
 bool isEmptyNonTerminal(const Name& path, std::string_view datacenter) {
-  if (path.size() == 2) return path[0].starts_with('_') && isSameLabel(path[1], "service");
+  if (path.size() == 2) return path[0].starts_with('_') && equalsIgnoreCase(path[1], "service");
   const std::array<std::string_view, 6> kinds = {"service", "node", "partition", "key", "addr", datacenter};
-  const auto isKind = [&path](std::string_view kind) { return isSameLabel(path[0], kind); };
+  const auto isKind = [&path](std::string_view kind) { return equalsIgnoreCase(path[0], kind); };
   return path.size() == 1 && (path[0].starts_with('_') || std::any_of(kinds.begin(), kinds.end(), isKind));
 }
 
@@ -80,7 +81,7 @@ Answer Zone::answer(const ClusterState& state, const Question& question) {
   Place place{{name.begin(), name.begin() + own}, {name.begin() + own, name.end()}};
   if (place.path.empty()) return apex(state, question);
   std::string datacenter = options_.datacenter;
-  if (place.path.size() > 1 && isSameLabel(place.path.back(), datacenter)) {
+  if (place.path.size() > 1 && equalsIgnoreCase(place.path.back(), datacenter)) {
     datacenter = place.path.back();
     place.path.pop_back();
   }
@@ -94,10 +95,10 @@ LogIndex Zone::changedAt(const ClusterState& state) {
 
 Answer Zone::answerHere(const ClusterState& state, const Question& question, const Place& place) {
   const Name domain(place.suffix.begin() + 1, place.suffix.end());
-  if (place.path.size() == 1 && isSameLabel(place.path.back(), "ns"))
+  if (place.path.size() == 1 && equalsIgnoreCase(place.path.back(), "ns"))
     return records(state, question, place, {{hostOfNode(state, options_.self), options_.self}});
-  if (place.path.size() == 2 && isSameLabel(place.path.back(), "addr")) {
-    const std::string address = bytesIn(lowerCase(place.path.front()));
+  if (place.path.size() == 2 && equalsIgnoreCase(place.path.back(), "addr")) {
+    const std::string address = bytesIn(lowered(place.path.front()));
     if (address.size() != kIpv4 && address.size() != kIpv6) return nothing(state, Code::NoSuchName, domain);
     if (!wants(question.type, typeOf(address))) return nothing(state, Code::Fine, domain);
     return {Code::Fine, {{question.name, typeOf(address), address}}, {}, {}};
@@ -107,7 +108,7 @@ Answer Zone::answerHere(const ClusterState& state, const Question& question, con
     return nothing(state, isEmptyNonTerminal(place.path, options_.datacenter) ? Code::Fine : Code::NoSuchName,
                    domain);
   Answer answer = records(state, question, place, *endpoints);
-  const bool ofNode = isSameLabel(place.path.back(), "node");
+  const bool ofNode = equalsIgnoreCase(place.path.back(), "node");
   if (ofNode && wants(question.type, Type::Txt)) {
     const NodeRecord* member = state.findNode(endpoints->front().node);
     const ServiceRecord* own = findService(state, endpoints->front().node, "");
@@ -128,28 +129,28 @@ std::optional<std::vector<Zone::Endpoint>> Zone::resolve(const ClusterState& sta
                                                          Type type) {
   const std::string& kind = path.back();
   const std::size_t rest = path.size() - 1;
-  if (isSameLabel(kind, "node")) {
+  if (equalsIgnoreCase(kind, "node")) {
     const std::string* node = rest > 0 ? names_.nodeCalled(state, joined(path, 0, rest)) : nullptr;
     if (node == nullptr) return std::nullopt;
     return std::vector<Endpoint>{{hostOfNode(state, *node), *node}};
   }
-  if (isSameLabel(kind, "partition") && rest > 0 && lowerCase(path[rest - 1]).starts_with('p')) {
+  if (equalsIgnoreCase(kind, "partition") && rest > 0 && lowered(path[rest - 1]).starts_with('p')) {
     const auto number = numberIn(std::string_view(path[rest - 1]).substr(1), 10);
     if (!number || *number >= state.partitions->partitionCount()) return std::nullopt;
     return owners(state, {path.begin(), path.end() - 2}, PartitionId(*number));
   }
-  if (isSameLabel(kind, "key") && rest > 0 && path[rest - 1].size() == 8) {
-    const auto hash = numberIn(lowerCase(path[rest - 1]), 16);
+  if (equalsIgnoreCase(kind, "key") && rest > 0 && path[rest - 1].size() == 8) {
+    const auto hash = numberIn(lowered(path[rest - 1]), 16);
     if (!hash) return std::nullopt;
     return owners(state, {path.begin(), path.end() - 2},
                   PartitionId(*hash % state.partitions->partitionCount()));
   }
   // RFC 2782 names: _web._tcp, where another word than tcp or udp is a tag. With SRV, "service" may be left out.
-  const bool named = isSameLabel(kind, "service");
+  const bool named = equalsIgnoreCase(kind, "service");
   const std::size_t labels = named ? rest : path.size();
   if (labels == 2 && path[0].starts_with('_') && path[1].starts_with('_') && (named || type == Type::Srv)) {
     const std::string tag = path[1].substr(1);
-    const bool protocol = isSameLabel(tag, "tcp") || isSameLabel(tag, "udp");
+    const bool protocol = equalsIgnoreCase(tag, "tcp") || equalsIgnoreCase(tag, "udp");
     return instances(state, std::string_view(path[0]).substr(1),
                      protocol ? std::vector<std::string>() : std::vector{tag});
   }
@@ -181,11 +182,11 @@ std::vector<Zone::Endpoint> Zone::instances(const ClusterState& state, std::stri
     return std::all_of(tags.begin(), tags.end(), [&record](const std::string& tag) {
       const auto& own = record.spec.tags;
       return std::any_of(own.begin(), own.end(),
-                         [&tag](const std::string& one) { return isSameLabel(one, tag); });
+                         [&tag](const std::string& one) { return equalsIgnoreCase(one, tag); });
     });
   };
   // The cluster itself, as the clients' own API lists it.
-  if (isSameLabel(service, "consul") && tags.empty())
+  if (equalsIgnoreCase(service, "consul") && tags.empty())
     for (const auto& member : state.nodes)
       if ((node.empty() || node == member.key) && conditionOf(state, member.key) != CheckStatus::Critical)
         found.push_back(ofNode(state, *member.value));
@@ -206,8 +207,8 @@ std::vector<Zone::Endpoint> Zone::instances(const ClusterState& state, std::stri
 // number, which clients take first.
 std::optional<std::vector<Zone::Endpoint>> Zone::owners(const ClusterState& state, Name path,
                                                         PartitionId partition) {
-  const bool primaryOnly = !path.empty() && isSameLabel(path.back(), "primary");
-  const bool replicasOnly = !path.empty() && isSameLabel(path.back(), "replica");
+  const bool primaryOnly = !path.empty() && equalsIgnoreCase(path.back(), "primary");
+  const bool replicasOnly = !path.empty() && equalsIgnoreCase(path.back(), "replica");
   if (primaryOnly || replicasOnly) path.pop_back();
   std::vector<Endpoint> found;
   std::uint16_t priority = 1;

@@ -9,17 +9,6 @@
 namespace clusterkit::http {
 namespace {
 
-// RFC 2104.
-std::string hmac(std::string key, std::string_view text) {
-  constexpr std::size_t block = 64;
-  if (key.size() > block) key = sha256(key);
-  key.resize(block, '\0');
-  std::string inner = key, outer = key;
-  for (char& c : inner) c = static_cast<char>(c ^ 0x36);
-  for (char& c : outer) c = static_cast<char>(c ^ 0x5c);
-  return sha256(outer + sha256(inner.append(text)));
-}
-
 // What is proved never fits another purpose: each has keys of its own.
 constexpr std::string_view kQuestion = "clusterkit question", kAnswer = "clusterkit answer";
 

@@ -200,10 +200,8 @@ const TopologyView& TopologyCache::of(const ClusterState& state) {
 bool matchesEtag(std::string_view ifNoneMatch, std::string_view etag) {
   while (!ifNoneMatch.empty()) {
     const std::size_t end = std::min(ifNoneMatch.find(','), ifNoneMatch.size());
-    std::string_view one = ifNoneMatch.substr(0, end);
+    std::string_view one = trimmed(ifNoneMatch.substr(0, end));
     ifNoneMatch.remove_prefix(std::min(end + 1, ifNoneMatch.size()));
-    one.remove_prefix(std::min(one.find_first_not_of(" \t"), one.size()));
-    one = one.substr(0, one.find_last_not_of(" \t") + 1);
     if (one.starts_with("W/")) one.remove_prefix(2);
     if (one == "*" || one == etag) return true;
   }

@@ -18,8 +18,7 @@ std::string tokenOf(const http::Request& head) {
   if (const std::string* header = head.headers.find("X-Consul-Token"); header && !header->empty())
     return *header;
   const std::string* value = head.headers.find(kAuthorization);
-  if (value == nullptr ||
-      !http::equalsIgnoreCase(std::string_view(*value).substr(0, kBearer.size()), kBearer))
+  if (value == nullptr || !equalsIgnoreCase(std::string_view(*value).substr(0, kBearer.size()), kBearer))
     return {};
   return std::string(trimmed(std::string_view(*value).substr(kBearer.size())));
 }
@@ -31,7 +30,7 @@ http::Request withToken(const http::Request& head, bool accessClosed) {
   http::Request out = head;
   out.headers = {};
   for (const http::Header& header : head.headers.all())
-    if (!http::equalsIgnoreCase(header.name, kAuthorization)) out.headers.add(header.name, header.value);
+    if (!equalsIgnoreCase(header.name, kAuthorization)) out.headers.add(header.name, header.value);
   if (!token.empty() && (accessClosed || tokenIn(token)))
     out.headers.add(kAuthorization, std::string(kBearer) + token);
   return out;

@@ -5,10 +5,10 @@
 #include <charconv>
 #include <stdexcept>
 
+#include "base/text.hpp"
+
 namespace clusterkit::http {
 namespace {
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 template <class Integer>
 void appendNumber(std::string& out, std::string_view before, Integer number) {
@@ -19,11 +19,6 @@ void appendNumber(std::string& out, std::string_view before, Integer number) {
 }
 
 }  // namespace
-
-bool equalsIgnoreCase(std::string_view a, std::string_view b) {
-  return a.size() == b.size() &&
-         std::equal(a.begin(), a.end(), b.begin(), [](char x, char y) { return lower(x) == lower(y); });
-}
 
 std::string_view nameOf(Method method) {
   switch (method) {
@@ -112,6 +107,16 @@ void appendHead(std::string& out, const Response& response, const HeadOptions& o
   if (!options.keepAlive) out += "\r\nConnection: close";
   if (options.keepAlive && !options.http11) out += "\r\nConnection: keep-alive";
   out += "\r\n\r\n";
+}
+
+std::string requestBytes(std::string_view method, std::string_view target, const std::vector<Header>& headers,
+                         std::string_view body) {
+  std::string out(method);
+  out.append(" ").append(target).append(" HTTP/1.1\r\n");
+  for (const Header& header : headers)
+    out.append(header.name).append(": ").append(header.value).append("\r\n");
+  out.append("\r\n").append(body);
+  return out;
 }
 
 }  // namespace clusterkit::http

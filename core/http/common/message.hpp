@@ -130,6 +130,8 @@ struct HeadOptions {
 };
 void appendHead(std::string& out, const Response& response, const HeadOptions& options);
 
-bool equalsIgnoreCase(std::string_view a, std::string_view b);
+// A request as bytes. `headers` are all that it has, Host and Content-Length included.
+std::string requestBytes(std::string_view method, std::string_view target, const std::vector<Header>& headers,
+                         std::string_view body);
 
 }  // namespace clusterkit::http

@@ -1,7 +1,7 @@
 #include "http/server/request_parser.hpp"
 
 // Beast asserts that a call brings at least five bytes of a closing chunk, which a slow sender does not do;
-// without the assertion its code handles the short input rightly. This is the only file that includes Beast.
+// without the assertion its code handles the short input rightly.
 #define BOOST_DISABLE_ASSERTS
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
@@ -9,6 +9,7 @@
 #include <boost/beast/http/error.hpp>
 #include <limits>
 
+#include "base/text.hpp"
 #include "http/server/head_checks.hpp"
 
 namespace clusterkit::http {
