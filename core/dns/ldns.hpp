@@ -1,4 +1,5 @@
-// The library ldns, loaded when the DNS server starts: other nodes have neither its code nor that of OpenSSL behind it.
+// The library ldns, which parses requests. It is loaded when the DNS server starts: other nodes have neither its code
+// nor that of OpenSSL behind it.
 // A function that this folder needs is one more word in the list.
 #pragma once
 
@@ -12,14 +13,9 @@ namespace clusterkit::dns {
 
 // clang-format off
 #define CLUSTERKIT_LDNS_FUNCTIONS(F) \
-  F(ldns_buffer_free) F(ldns_buffer_new) F(ldns_pkt2buffer_wire_compress) F(ldns_pkt_edns) \
-  F(ldns_pkt_edns_udp_size) F(ldns_pkt_free) F(ldns_pkt_get_opcode) F(ldns_pkt_id) F(ldns_pkt_new) \
-  F(ldns_pkt_push_rr) F(ldns_pkt_qdcount) F(ldns_pkt_qr) F(ldns_pkt_question) F(ldns_pkt_rd) \
-  F(ldns_pkt_set_aa) F(ldns_pkt_set_edns_udp_size) F(ldns_pkt_set_id) F(ldns_pkt_set_qr) \
-  F(ldns_pkt_set_rcode) F(ldns_pkt_set_rd) F(ldns_pkt_set_tc) F(ldns_rdf_data) F(ldns_rdf_new_frm_data) \
-  F(ldns_rdf_size) F(ldns_rr_free) F(ldns_rr_get_class) F(ldns_rr_get_type) F(ldns_rr_list_rr) \
-  F(ldns_rr_new) F(ldns_rr_owner) F(ldns_rr_push_rdf) F(ldns_rr_set_class) F(ldns_rr_set_owner) \
-  F(ldns_rr_set_question) F(ldns_rr_set_ttl) F(ldns_rr_set_type) F(ldns_wire2pkt)
+  F(ldns_pkt_edns) F(ldns_pkt_edns_udp_size) F(ldns_pkt_free) F(ldns_pkt_get_opcode) F(ldns_pkt_qdcount) \
+  F(ldns_pkt_question) F(ldns_pkt_rd) F(ldns_rdf_data) F(ldns_rdf_size) F(ldns_rr_get_class) \
+  F(ldns_rr_get_type) F(ldns_rr_list_rr) F(ldns_rr_owner) F(ldns_wire2pkt)
 // clang-format on
 
 struct Ldns {
@@ -33,8 +29,6 @@ const Ldns& ldns();
 
 struct Release {
   void operator()(ldns_pkt* packet) const { ldns().ldns_pkt_free(packet); }
-  void operator()(ldns_rr* record) const { ldns().ldns_rr_free(record); }
-  void operator()(ldns_buffer* buffer) const { ldns().ldns_buffer_free(buffer); }
 };
 template <class T>
 using Owned = std::unique_ptr<T, Release>;

@@ -1,4 +1,4 @@
-// An answer to its bytes, in one pass. Pure, but for the library that is loaded.
+// An answer to its bytes, in one pass. Pure.
 #pragma once
 
 #include <cstdint>
