@@ -27,12 +27,12 @@ clusterkit_folder(host/instance IN host USES runtime)
 clusterkit_folder(host/ports IN host USES host/instance)
 
 # HTTP without routes
-clusterkit_folder(http/common USES base LINK Poco::JSON Poco::Foundation)
+clusterkit_folder(http/common USES base LINK $<BUILD_INTERFACE:Boost::headers> Poco::JSON Poco::Foundation)
 clusterkit_folder(http/client USES net tls http/common EXPOSES Poco::Net Poco::Foundation)
 clusterkit_folder(http/server USES net tls runtime http/common EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
 
 clusterkit_folder(services/spec PURE USES base net)
-clusterkit_folder(services/checks USES tls runtime services/spec)
+clusterkit_folder(services/checks USES tls runtime http/common services/spec)
 
 # The replicated state. One library: the model declares functions that codec and apply define.
 clusterkit_folder(cluster/fields PURE IN state USES placement)

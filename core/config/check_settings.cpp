@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "services/spec/check_url.hpp"
+#include "net/url.hpp"
 #include "services/spec/target_rules.hpp"
 #include "tls/context.hpp"
 
@@ -49,7 +49,7 @@ std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceS
   } else {
     check.kind = CheckKind::Http;
     check.target = text;
-    if (!parseCheckUrl(text))
+    if (!parseUrl(text))
       throw options.fault("check",
                           "is no check; allowed: none, ttl, tcp, script or http[s]://host:port/path");
   }

@@ -49,9 +49,9 @@ DescriptorPoll::~DescriptorPoll() {
   ::close(wake_);
 }
 
-bool DescriptorPoll::watch(int fd, Task onReadable) {
-  if (watched_.contains(fd) || !add(poll_, fd, EPOLLIN)) return false;
-  watched_.emplace(fd, std::make_shared<Task>(std::move(onReadable)));
+bool DescriptorPoll::watchFor(For what, int fd, Task onReady) {
+  if (watched_.contains(fd) || !add(poll_, fd, what == For::Reading ? EPOLLIN : EPOLLOUT)) return false;
+  watched_.emplace(fd, std::make_shared<Task>(std::move(onReady)));
   return true;
 }
 
@@ -66,7 +66,7 @@ void DescriptorPoll::clear() {
 }
 
 void DescriptorPoll::poll(Duration limit) {
-  std::array<epoll_event, 16> events{};
+  std::array<epoll_event, 64> events{};
   const int found =
       ::epoll_wait(poll_, events.data(), static_cast<int>(events.size()), toMilliseconds(limit));
   if (found < 0 && errno != EINTR) fail("epoll_wait");

@@ -16,12 +16,12 @@ class DescriptorPoll final : public DescriptorWatch {
   DescriptorPoll(const DescriptorPoll&) = delete;
   DescriptorPoll& operator=(const DescriptorPoll&) = delete;
 
-  bool watch(int fd, Task onReadable) override;
+  bool watchFor(For what, int fd, Task onReady) override;
   void unwatch(int fd) override;
   bool watchesAny() const { return !watched_.empty(); }
   void clear();
 
-  // Waits until something is readable or wake() is called, for `limit` (to the millisecond above it) at most;
+  // Waits until something is ready or wake() is called, for `limit` (to the millisecond above it) at most;
   // Duration::max() is for ever. May return early.
   void poll(Duration limit);
   bool anyReady() const { return !ready_.empty(); }

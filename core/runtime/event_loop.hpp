@@ -19,9 +19,11 @@ using TimerId = Number<struct TimerTag>;
 // What a loop that waits for descriptors offers beside tasks and timers. [loop]
 class DescriptorWatch {
  public:
-  // Runs the task in each turn while `fd` is readable (level-triggered), until unwatch(fd). False: it cannot
-  // be waited for, or is watched already.
-  virtual bool watch(int fd, Task onReadable) = 0;
+  enum class For : std::uint8_t { Reading, Writing };
+  // Runs the task in each turn while that is possible or `fd` has an error (level-triggered), until
+  // unwatch(fd). False: it cannot be waited for, or is watched already.
+  virtual bool watchFor(For what, int fd, Task onReady) = 0;
+  bool watch(int fd, Task onReadable) { return watchFor(For::Reading, fd, std::move(onReadable)); }
   // Before the descriptor is closed. Also from its task.
   virtual void unwatch(int fd) = 0;
 

@@ -9,17 +9,17 @@ namespace {
 
 // In pieces of this size, up to the point where a check stops to read.
 std::string judged(std::string_view answer, std::size_t piece) {
-  HttpAnswer parsed;
-  auto progress = HttpAnswer::Progress::Incomplete;
-  while (progress == HttpAnswer::Progress::Incomplete && !answer.empty()) {
-    progress = parsed.take(answer.substr(0, piece));
+  http::ResponseParser parsed;
+  while (!canBeJudged(parsed) && !answer.empty()) {
+    parsed.take(answer.substr(0, piece));
     answer.remove_prefix(std::min(piece, answer.size()));
   }
-  if (progress == HttpAnswer::Progress::Incomplete) progress = parsed.end();
-  if (progress == HttpAnswer::Progress::Broken) return "broken";
+  parsed.end();
+  if (!canBeJudged(parsed)) return "broken";
   const CheckResult result = judgeAnswer(parsed);
   fuzz::require(result.output.size() <= kMaxCheckOutput && isUtf8(result.output), "an output has its limits");
-  const auto to = redirected(*parseCheckUrl("http://127.0.0.1:1/a/b"), parsed.location());
+  const std::string* location = redirectIn(parsed.head());
+  const auto to = redirected(*parseUrl("http://127.0.0.1:1/a/b"), location != nullptr ? *location : "");
   return std::to_string(static_cast<int>(result.status)) + result.output + (to ? to->target : "");
 }
 

@@ -105,6 +105,18 @@ TEST(Descriptors, OneThatIsNoneOrWatchedAlreadyIsRefused) {
   EXPECT_TRUE(poll.watch(readable.fd(), [] {}));
 }
 
+TEST(Descriptors, OneThatIsWatchedForWritingIsCalledOnceItHasRoom) {
+  DescriptorPoll poll;
+  Readable full;
+  ASSERT_EQ(::eventfd_write(full.fd(), UINT64_MAX - 1), 0);
+  ASSERT_TRUE(poll.watchFor(DescriptorWatch::For::Writing, full.fd(), [] {}));
+  poll.poll(0ns);
+  EXPECT_FALSE(poll.anyReady());
+  full.read();
+  poll.poll(0ns);
+  EXPECT_TRUE(poll.anyReady());
+}
+
 TEST(Descriptors, OneThatAnotherGivesUpInTheSameTurnIsNotCalled) {
   DescriptorPoll poll;
   Readable a, b;

@@ -11,7 +11,7 @@ constexpr Duration kPrecision =
 }  // namespace
 
 CheckRunner::CheckRunner(EventLoop& loop, const CheckRules& rules, std::function<void()> news)
-    : loop_(loop), news_(std::move(news)), sockets_(*loop.descriptors()), names_(loop) {
+    : loop_(loop), news_(std::move(news)), names_(loop) {
   limit(rules);
 }
 
@@ -70,7 +70,7 @@ void CheckRunner::start(const CheckSchedule::Run& run) {
     schedule_.finish(run, {CheckStatus::Critical, checkOutput(refusal)}, loop_.now());
     return;
   }
-  const ProbeTools tools{loop_, sockets_, names_, targets_, rules_.authorities};
+  const ProbeTools tools{loop_, *loop_.descriptors(), names_, targets_, rules_.authorities};
   probes_[run.check] = run.spec.kind == CheckKind::Script ? startScriptProbe(tools, run.spec, done)
                                                           : startSocketProbe(tools, run.spec, done);
 }

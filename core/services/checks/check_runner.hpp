@@ -35,7 +35,6 @@ class CheckRunner {
   EventLoop& loop_;
   CheckRules rules_;
   const std::function<void()> news_;
-  SocketWatch sockets_;
   HostLookup names_;
   std::shared_ptr<const TargetRules> targets_;
   CheckSchedule schedule_;

@@ -3,17 +3,18 @@
 
 #include <string>
 
+#include "http/common/response_parser.hpp"
+#include "net/url.hpp"
 #include "services/checks/check_result.hpp"
-#include "services/checks/http_answer.hpp"
-#include "services/spec/check_url.hpp"
 
 namespace clusterkit {
 
-std::string checkRequest(const CheckSpec& check, const CheckUrl& url);
-inline bool asksForHead(const CheckSpec& check) { return check.method == "HEAD"; }
+std::string checkRequest(const CheckSpec& check, const Url& url);
 
-// A redirect that a check follows: to the same server.
-bool isRedirect(const HttpAnswer& answer);
-CheckResult judgeAnswer(const HttpAnswer& answer);
+// The response is whole, or has as much of a body as a check keeps, whatever follows.
+bool canBeJudged(const http::ResponseParser& response);
+// The location of a redirect; null for other responses.
+const std::string* redirectIn(const http::ResponseHead& head);
+CheckResult judgeAnswer(const http::ResponseParser& response);
 
 }  // namespace clusterkit

@@ -4,7 +4,7 @@
 #include <functional>
 #include <memory>
 
-#include "runtime/socket_watch.hpp"
+#include "runtime/event_loop.hpp"
 #include "services/checks/check_result.hpp"
 #include "services/checks/host_lookup.hpp"
 #include "services/spec/target_rules.hpp"
@@ -21,7 +21,7 @@ class CheckProbe {
 // What all probes of a node use; outlives them.
 struct ProbeTools {
   EventLoop& loop;
-  SocketWatch& sockets;
+  DescriptorWatch& descriptors;
   HostLookup& names;
   std::shared_ptr<const TargetRules> targets;
   std::string authorities;  // PEM file, of servers that speak TLS; empty: those of the system

@@ -42,19 +42,22 @@ class SocketProbe final : public CheckProbe {
   }
 
  private:
+  using For = DescriptorWatch::For;
+  using Progress = http::ResponseParser::Progress;
+
   void begin() {
     if (check_.kind == CheckKind::Tcp) {
       const auto server = parseAddress(check_.target);
       return server ? lookUp(*server) : fail("'" + check_.target + "' is no address");
     }
-    const auto url = parseCheckUrl(check_.target);
+    const auto url = parseUrl(check_.target);
     if (!url) return fail("'" + check_.target + "' is no URL");
     ask(*url);
   }
 
-  void ask(const CheckUrl& url) {
+  void ask(const Url& url) {
     url_ = url;
-    answer_.emplace(!asksForHead(check_));
+    answer_.emplace(http::ResponseParser::Options{.hasBody = check_.method != "HEAD"});
     unsent_ = checkRequest(check_, url);
     lookUp(url.server);
   }
@@ -83,8 +86,8 @@ class SocketProbe final : public CheckProbe {
       socket_.emplace(to.family());
       if (::connect(socket_->descriptor(), to.data(), to.size()) != 0 && errno != EINPROGRESS)
         return connectNext(where + textOf(errno));
-      tools_.sockets.watch(socket_->descriptor(), SocketWatch::For::Writing,
-                           [this, where] { connected(where); });
+      if (!await(For::Writing, [this, where] { connected(where); }))
+        return connectNext(where + textOf(errno));
       if (addresses_.empty()) return;
       const Duration share = (deadline_ - tools_.loop.now()) / static_cast<int>(addresses_.size() + 1);
       attempt_ = tools_.loop.timerAfter(share, [this, where] {
@@ -121,9 +124,13 @@ class SocketProbe final : public CheckProbe {
     if (!inHandshake() && !unsent_.empty() && !send()) return;
     if (unsent_.empty() && !receive()) return;
     const bool writes = (tls_ && tls_->unsent()) || (!inHandshake() && !unsent_.empty());
-    tools_.sockets.watch(socket_->descriptor(),
-                         writes ? SocketWatch::For::Writing : SocketWatch::For::Reading,
-                         [this] { exchange(); });
+    if (!await(writes ? For::Writing : For::Reading, [this] { exchange(); })) fail("wait: " + textOf(errno));
+  }
+
+  // In place of the wait before. False: errno says why not.
+  bool await(For what, Task ready) {
+    tools_.descriptors.unwatch(socket_->descriptor());
+    return tools_.descriptors.watchFor(what, socket_->descriptor(), std::move(ready));
   }
 
   bool inHandshake() const { return tls_ && !tls_->established(); }
@@ -166,27 +173,25 @@ class SocketProbe final : public CheckProbe {
       if (received < 0) return fail("receive: " + textOf(errno)), false;
       size = static_cast<std::size_t>(received);
     }
-    auto progress = size == 0 ? answer_->end() : answer_->take({bytes, size});
+    answer_->take({bytes, size});
     // TLS can end together with the last bytes, while the socket stays open.
-    if (progress == HttpAnswer::Progress::Incomplete && tls_ && tls_->goodbye()) progress = answer_->end();
-    if (progress == HttpAnswer::Progress::Incomplete) return true;
-    if (progress == HttpAnswer::Progress::Broken)
-      fail("no HTTP answer, or one that was cut short");
-    else
-      answered();
-    return false;
+    if (size == 0 || (tls_ && tls_->goodbye())) answer_->end();
+    if (canBeJudged(*answer_)) return answered(), false;
+    if (answer_->progress() == Progress::Broken)
+      return fail("no HTTP answer, or one that was cut short"), false;
+    return true;
   }
 
   void answered() {
-    if (!isRedirect(*answer_)) return end(judgeAnswer(*answer_));
-    const std::string& location = answer_->location();
-    const auto to = redirected(*url_, location);
+    const std::string* location = redirectIn(answer_->head());
+    if (location == nullptr) return end(judgeAnswer(*answer_));
+    const auto to = redirected(*url_, *location);
     if (!to || !to->sameServer(*url_))
-      return fail("HTTP " + std::to_string(answer_->status()) + " to " + location +
+      return fail("HTTP " + std::to_string(answer_->head().status) + " to " + *location +
                   ": a check follows no redirect to another server");
     if (++redirects_ > kMostRedirects) return fail("more than 5 redirects");
     close();
-    ask(CheckUrl(*to));
+    ask(*to);
   }
 
   void endAttempt() {
@@ -196,7 +201,7 @@ class SocketProbe final : public CheckProbe {
   void close() {
     endAttempt();
     tls_.reset();
-    if (socket_) tools_.sockets.unwatch(socket_->descriptor());
+    if (socket_) tools_.descriptors.unwatch(socket_->descriptor());
     socket_.reset();
   }
 
@@ -218,8 +223,8 @@ class SocketProbe final : public CheckProbe {
   std::deque<net::SocketAddress> addresses_;  // still to be tried
   std::optional<net::Socket> socket_;
   std::unique_ptr<tls::Stream> tls_;  // over it
-  std::optional<CheckUrl> url_;
-  std::optional<HttpAnswer> answer_;
+  std::optional<Url> url_;
+  std::optional<http::ResponseParser> answer_;
   std::string unsent_;
   int redirects_ = 0;
   Lifetime lifetime_;

@@ -1,13 +1,13 @@
 #include "services/spec/check_rules.hpp"
 
-#include "services/spec/check_url.hpp"
+#include "net/url.hpp"
 
 namespace clusterkit {
 namespace {
 
 std::string faultOfTarget(const CheckSpec& check) {
   const std::string target = "'" + check.target + "'";
-  if (check.kind == CheckKind::Http && !parseCheckUrl(check.target))
+  if (check.kind == CheckKind::Http && !parseUrl(check.target))
     return target + " is no URL; allowed is http[s]://host:port/path";
   if (!check.serverName.empty() && !parseAddress(check.serverName + ":1"))
     return "server name '" + check.serverName + "' is no host name";

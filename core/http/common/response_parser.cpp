@@ -1,0 +1,169 @@
+// Beast reads the status line, decides where the body ends, and decodes chunks. Of the headers it gets only those that
+// frame the body: it refuses heads that small servers write and other clients take, with bare line feeds, blanks in a
+// name, or both a length and chunks.
+#include "http/common/response_parser.hpp"
+
+#define BOOST_DISABLE_ASSERTS  // see http/server/request_parser.cpp
+#include <algorithm>
+#include <boost/asio/buffer.hpp>
+#include <boost/beast/http/basic_parser.hpp>
+#include <boost/beast/http/error.hpp>
+#include <limits>
+#include <optional>
+#include <utility>
+
+#include "base/text.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLongestFieldName = 256;
+constexpr std::size_t kBeastWindow = 32 * 1024;  // a chunk's line and the trailer must fit into it
+
+// The end of a head, with what `headers` say about the body and the connection.
+std::string framingFields(const Headers& headers) {
+  std::string connection, length;
+  bool chunked = false;
+  for (const Header& header : headers.all()) {
+    if (equalsIgnoreCase(header.name, "Transfer-Encoding"))
+      chunked = lowered(header.value).ends_with("chunked");
+    if (equalsIgnoreCase(header.name, "Content-Length")) length += "Content-Length: " + header.value + "\r\n";
+    if (!equalsIgnoreCase(header.name, "Connection")) continue;
+    for (const std::string& word : splitTrimmed(lowered(header.value), ','))
+      if (word == "close" || word == "keep-alive") connection += "Connection: " + word + "\r\n";
+  }
+  return connection + (chunked ? "Transfer-Encoding: chunked\r\n" : length) + "\r\n";
+}
+
+}  // namespace
+
+class ResponseParser::Beast final : public boost::beast::http::basic_parser<false> {
+ public:
+  explicit Beast(ResponseParser& owner) : owner_(owner) {
+    skip(!owner.options_.hasBody);
+    header_limit(std::numeric_limits<std::uint32_t>::max());
+    body_limit(std::numeric_limits<std::uint64_t>::max());  // without one 1.74 takes any length for too long
+  }
+
+  // How many bytes it has used; nothing when they are malformed.
+  std::optional<std::size_t> feed(std::string_view bytes) {
+    Code error;
+    const std::size_t used = put(boost::asio::const_buffer(bytes.data(), bytes.size()), error);
+    return !error || error == boost::beast::http::error::need_more ? std::optional(used) : std::nullopt;
+  }
+
+ private:
+  using Text = boost::beast::string_view;
+  using Code = boost::beast::error_code;
+
+  void on_response_impl(int status, Text reason, int, Code&) override {
+    owner_.head_.status = status;
+    owner_.head_.reason = trimmed({reason.data(), reason.size()});
+  }
+  std::size_t on_body_impl(Text bytes, Code&) override {
+    owner_.body_.append(bytes.data(), bytes.size());
+    return bytes.size();
+  }
+  std::size_t on_chunk_body_impl(std::uint64_t, Text bytes, Code& error) override {
+    return on_body_impl(bytes, error);
+  }
+  void on_request_impl(boost::beast::http::verb, Text, Text, int, Code&) override {}
+  void on_field_impl(boost::beast::http::field, Text, Text, Code&) override {}
+  void on_header_impl(Code&) override {}
+  void on_body_init_impl(const boost::optional<std::uint64_t>&, Code&) override {}
+  void on_chunk_header_impl(std::uint64_t, Text, Code&) override {}
+  void on_finish_impl(Code&) override {}
+
+  ResponseParser& owner_;
+};
+
+ResponseParser::ResponseParser(const Options& options) : options_(options) {}
+ResponseParser::~ResponseParser() = default;
+
+ResponseParser::Progress ResponseParser::take(std::string_view bytes) {
+  began_ = began_ || !bytes.empty();
+  std::string_view input = unparsed_.append(bytes);
+  takeHead(input);
+  if (hasHead_) takeBody(input);
+  unparsed_.erase(0, unparsed_.size() - input.size());
+  return progress_;
+}
+
+ResponseParser::Progress ResponseParser::end() {
+  if (progress_ != Progress::Incomplete) return progress_;
+  if (hasHead_ && beast_->need_eof()) return progress_ = Progress::Whole;
+  // After the last chunk all of the body is here, also when the empty line behind it is missing.
+  if (hasHead_ && beast_->chunked() && take("\r\n") == Progress::Whole) return progress_;
+  fail("closed the connection " + std::string(position()));
+  return progress_;
+}
+
+bool ResponseParser::keepsAlive() const {
+  if (!hasHead_ || progress_ == Progress::Broken || head_.status == 101) return false;
+  return beast_->keep_alive() && (progress_ == Progress::Incomplete || unparsed_.empty());
+}
+
+std::string_view ResponseParser::position() const {
+  if (!began_) return "without an answer";
+  if (hasHead_) return "within the body of its answer";
+  return headBytes_ == 0 && unparsed_.empty() ? "without an answer but an interim one"
+                                              : "within the head of its answer";
+}
+
+void ResponseParser::takeHead(std::string_view& input) {
+  while (progress_ == Progress::Incomplete && !hasHead_) {
+    const std::size_t end = input.find('\n');
+    if (headBytes_ + std::min(end, input.size()) >= options_.longestHead)
+      return fail("sent a head of more than " + std::to_string(options_.longestHead / 1024) + " KiB");
+    if (end == std::string_view::npos) return;
+    const std::string_view line = trimmed(input.substr(0, end));
+    input.remove_prefix(end + 1);
+    if (std::exchange(headBytes_, headBytes_ + end + 1) == 0)
+      takeStatusLine(line);
+    else if (!line.empty())
+      takeField(line);
+    else
+      endHead();
+  }
+}
+
+void ResponseParser::takeStatusLine(std::string_view line) {
+  head_ = {};
+  beast_ = std::make_unique<Beast>(*this);
+  // Beast wants the blank behind the status also when there is no reason.
+  if (!beast_->feed(std::string(line) + " \r\n") || head_.status < 100)
+    fail("answered something that is not HTTP/1");
+}
+
+void ResponseParser::takeField(std::string_view line) {
+  const std::size_t colon = line.find(':');
+  if (colon == std::string_view::npos) return;  // the rest of a folded line, which nobody here reads
+  if (colon > kLongestFieldName) return fail("answered with malformed headers");
+  head_.headers.add(line.substr(0, colon), trimmed(line.substr(colon + 1)));
+}
+
+void ResponseParser::endHead() {
+  headBytes_ = 0;
+  hasHead_ = head_.status >= 200 || head_.status == 101;  // 101 is the last HTTP on its connection
+  if (hasHead_ && (!beast_->feed(framingFields(head_.headers)) || !beast_->is_header_done()))
+    fail("answered with a malformed length");
+}
+
+void ResponseParser::takeBody(std::string_view& input) {
+  if (progress_ != Progress::Incomplete) return;
+  while (!beast_->is_done()) {
+    if (input.empty()) return;
+    const auto used = beast_->feed(input.substr(0, kBeastWindow));
+    if (!used || (*used == 0 && input.size() >= kBeastWindow)) return fail("answered with malformed chunks");
+    if (*used == 0) return;
+    input.remove_prefix(*used);
+  }
+  progress_ = Progress::Whole;
+}
+
+void ResponseParser::fail(std::string problem) {
+  progress_ = Progress::Broken;
+  problem_ = std::move(problem);
+}
+
+}  // namespace clusterkit::http
