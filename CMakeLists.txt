@@ -38,7 +38,7 @@ include(ManualPage)
 
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
-find_package(Poco REQUIRED COMPONENTS Foundation Util XML JSON Net Crypto)
+find_package(Poco REQUIRED COMPONENTS Foundation Util XML JSON Net)
 
 add_subdirectory(core)
 add_subdirectory(plugins)

@@ -28,7 +28,7 @@ clusterkit_folder(host/ports IN host USES host/instance)
 
 # HTTP without routes
 clusterkit_folder(http/common USES base LINK $<BUILD_INTERFACE:Boost::headers> Poco::JSON Poco::Foundation)
-clusterkit_folder(http/client USES net tls http/common EXPOSES Poco::Net Poco::Foundation)
+clusterkit_folder(http/client USES net tls http/common)
 clusterkit_folder(http/server USES net tls runtime http/common EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
 
 clusterkit_folder(services/spec PURE USES base net)
@@ -47,7 +47,7 @@ clusterkit_folder(controller USES cluster/replication)
 clusterkit_folder(events USES cluster/replication)
 clusterkit_folder(dns USES runtime cluster/model LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(client USES os placement http/client)
-clusterkit_folder(sharding USES runtime cluster/model client)
+clusterkit_folder(sharding USES runtime cluster/model client LINK Poco::Foundation)
 
 # Front ends
 clusterkit_folder(facade USES cluster/replication)

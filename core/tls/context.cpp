@@ -1,5 +1,6 @@
 #include "tls/context.hpp"
 
+#include <filesystem>
 #include <string_view>
 
 #include "tls/certificate.hpp"
@@ -74,12 +75,16 @@ std::shared_ptr<const Context> Context::forClient(const Files& files) {
   const OpenSsl& ssl = openssl();
   const std::shared_ptr<Context> out(new Context(files, false));
   ssl.SSL_CTX_set_alpn_protos(out->raw(), bytes(kHttp11), kHttp11.size());
+  if (files.lenient) ssl.SSL_CTX_clear_options(out->raw(), SSL_OP_NO_RENEGOTIATION);
   if (files.anyServer) return out;
+  std::error_code unreadable;  // trust() tells it
   if (files.authorities.empty())
     ssl.SSL_CTX_set_default_verify_paths(out->raw());
+  else if (files.lenient && std::filesystem::is_directory(files.authorities, unreadable))
+    ssl.SSL_CTX_load_verify_dir(out->raw(), files.authorities.c_str());
   else
     out->trust(files.authorities, false);
-  ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER, judgeServer);
+  ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER, files.lenient ? judgeServerLeniently : judgeServer);
   return out;
 }
 

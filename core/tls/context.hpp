@@ -29,6 +29,9 @@ struct Files {
               key = {};  // both or none; the certificate first, then those between it and its authority
   std::string authorities = {};
   bool anyServer = false;  // a client believes whoever answers
+  // For a client of other people's servers. A server may renegotiate, to ask for a certificate; its certificate may
+  // have its IP address as a name; `authorities` may be a folder as `openssl rehash` leaves it.
+  bool lenient = false;
 
   friend auto operator<=>(const Files&, const Files&) = default;
 };

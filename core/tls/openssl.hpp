@@ -31,6 +31,7 @@ namespace clusterkit::tls {
   F(X509_STORE_CTX_get_error) F(X509_STORE_CTX_get_error_depth) F(X509_STORE_CTX_get_ex_data) F(X509_STORE_CTX_set_error) F(X509_STORE_add_cert) F(X509_STORE_set_flags) \
   F(X509_VERIFY_PARAM_set1_host) F(X509_VERIFY_PARAM_set1_ip_asc) F(X509_check_private_key) \
   F(X509_cmp_current_time) F(X509_free) F(X509_get0_notAfter) F(X509_get0_notBefore) F(X509_get_ext_d2i) \
+  F(SSL_CTX_clear_options) F(SSL_CTX_load_verify_dir) F(X509_check_host) \
   F(X509_get_issuer_name) F(X509_get_subject_name) F(X509_verify_cert_error_string)
 // clang-format on
 

@@ -36,11 +36,16 @@ std::string objectionTo(const X509* certificate, int verdict, const Stream& stre
   }
 }
 
-void note(X509_STORE_CTX* chain) {
+Stream& streamOfChain(X509_STORE_CTX* chain) {
   const OpenSsl& ssl = openssl();
   const auto* connection = static_cast<const SSL*>(
       ssl.X509_STORE_CTX_get_ex_data(chain, ssl.SSL_get_ex_data_X509_STORE_CTX_idx()));
-  auto& stream = *static_cast<Stream*>(ssl.SSL_get_ex_data(connection, 0));
+  return *static_cast<Stream*>(ssl.SSL_get_ex_data(connection, 0));
+}
+
+void note(X509_STORE_CTX* chain) {
+  const OpenSsl& ssl = openssl();
+  Stream& stream = streamOfChain(chain);
   stream.object(
       objectionTo(ssl.X509_STORE_CTX_get_current_cert(chain), ssl.X509_STORE_CTX_get_error(chain), stream));
 }
@@ -50,6 +55,16 @@ void note(X509_STORE_CTX* chain) {
 int judgeServer(int valid, X509_STORE_CTX* chain) {
   if (valid != 1) note(chain);
   return valid;
+}
+
+int judgeServerLeniently(int valid, X509_STORE_CTX* chain) {
+  const OpenSsl& ssl = openssl();
+  const std::string& host = streamOfChain(chain).host();
+  const bool addressIsName =
+      valid != 1 && ssl.X509_STORE_CTX_get_error(chain) == X509_V_ERR_IP_ADDRESS_MISMATCH &&
+      ssl.X509_check_host(ssl.X509_STORE_CTX_get_current_cert(chain), host.data(), host.size(), 0, nullptr) ==
+          1;
+  return addressIsName ? 1 : judgeServer(valid, chain);
 }
 
 // The name in a client's certificate is an identity: without one that can be written down it is of no use.

@@ -7,6 +7,7 @@ namespace clusterkit::tls {
 
 // Callbacks of SSL_CTX_set_verify: of a client, and of a server.
 int judgeServer(int valid, X509_STORE_CTX* chain);
+int judgeServerLeniently(int valid, X509_STORE_CTX* chain);  // see Files::lenient
 int judgeClient(int valid, X509_STORE_CTX* chain);
 
 }  // namespace clusterkit::tls

@@ -2,18 +2,18 @@
 
 namespace clusterkit::webhook {
 
-std::unique_ptr<Connection> ConnectionPool::take() {
+std::unique_ptr<http::ClientConnection> ConnectionPool::take() {
   const std::lock_guard lock(mutex_);
   dropOld();
   while (!idle_.empty()) {
-    std::unique_ptr<Connection> connection = std::move(idle_.back().connection);
+    std::unique_ptr<http::ClientConnection> connection = std::move(idle_.back().connection);
     idle_.pop_back();
-    if (connection->silent()) return connection;
+    if (connection->idle()) return connection;
   }
   return nullptr;
 }
 
-void ConnectionPool::put(std::unique_ptr<Connection> connection) {
+void ConnectionPool::put(std::unique_ptr<http::ClientConnection> connection) {
   const std::lock_guard lock(mutex_);
   dropOld();
   if (idle_.size() < kMost) idle_.push_back({std::move(connection), host_.now()});

@@ -7,7 +7,7 @@
 #include <mutex>
 #include <vector>
 
-#include "connection.hpp"
+#include "http/client/client_connection.hpp"
 
 namespace clusterkit::webhook {
 
@@ -19,13 +19,13 @@ class ConnectionPool {
   explicit ConnectionPool(Host host) : host_(host) {}
 
   // The one used last, if the receiver has not closed it; null when there is none. [any]
-  std::unique_ptr<Connection> take();
+  std::unique_ptr<http::ClientConnection> take();
   // [any]
-  void put(std::unique_ptr<Connection> connection);
+  void put(std::unique_ptr<http::ClientConnection> connection);
 
  private:
   struct Idle {
-    std::unique_ptr<Connection> connection;
+    std::unique_ptr<http::ClientConnection> connection;
     std::uint64_t since;
   };
   void dropOld();

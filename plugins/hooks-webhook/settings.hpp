@@ -6,28 +6,18 @@
 #include <string>
 #include <vector>
 
-#include "target.hpp"
+#include "http/common/message.hpp"
+#include "net/url.hpp"
+#include "tls/context.hpp"
 
 namespace clusterkit::webhook {
 
-struct Header {
-  std::string name, value;
-};
-
-enum class Verify { Full, None };
-
-struct TlsSettings {
-  Verify verify = Verify::Full;
-  std::string caFile;             // empty: the system's certificate authorities
-  std::string certFile, keyFile;  // both or neither
-};
-
 struct Settings {
-  Target target;
+  Url target;
   std::string secret;  // empty: no signature
-  std::vector<Header> headers;
+  std::vector<http::Header> headers;
   std::chrono::nanoseconds connectTimeout;
-  TlsSettings tls;
+  tls::Files tls;
 };
 
 inline constexpr ck_option kOptions[] = {

@@ -1,91 +1,110 @@
 #include "webhook_sink.hpp"
 
-#include <Poco/Exception.h>
-
 #include <algorithm>
+#include <utility>
 
+#include "http/common/query.hpp"
 #include "request.hpp"
 
 namespace clusterkit::webhook {
 namespace {
 
 using namespace std::chrono_literals;
+using Cause = http::ExchangeError::Cause;
 
 // For a delivery that was given none.
 constexpr std::chrono::nanoseconds kDeadline = 60s;
-// A connection whose answer takes longer to read away is not worth keeping.
+// A connection whose answer takes longer to read away, or is larger, is not worth keeping.
 constexpr std::chrono::nanoseconds kFinishTime = 1s;
+constexpr std::size_t kBodyLimit = 64 * 1024;
+
+// Reads the answer's body away, so that the next request can be sent. False: the connection is of no more use.
+bool finish(http::ClientConnection& connection, const http::WaitLimits& limits) {
+  std::size_t total = 0;
+  const auto discard = [&total](std::string_view piece) {
+    total += piece.size();
+    if (total > kBodyLimit) throw http::ExchangeError(Cause::BadResponse, "the body is too large");
+  };
+  try {
+    if (connection.keepsAlive()) connection.readBody(discard, limits.within(kFinishTime, limits.tooLate));
+    return connection.keepsAlive();
+  } catch (const http::ExchangeError&) {
+    return false;  // the answer has been taken; only the connection is lost
+  }
+}
+
+// core/tls gives advice with the names of the client library's options.
+std::string withOwnKeys(std::string text) {
+  using Names = std::pair<std::string_view, std::string_view>;
+  for (const auto& [theirs, ours] :
+       {Names("'authorities'", "ca_file"), Names("'certificate' and 'key'", "cert_file and key_file")})
+    if (const std::size_t at = text.find(theirs); at != std::string::npos)
+      text.replace(at, theirs.size(), ours);
+  return text;
+}
 
 }  // namespace
 
 WebhookSink::WebhookSink(const Setup& setup)
-    : host_(setup.host),
-      settings_(readSettings(setup.config)),
-      watchdog_(host_),
-      dialer_(settings_),
-      pool_(host_) {
-  if (settings_.target.scheme == Scheme::Https && settings_.tls.verify == Verify::None)
+    : host_(setup.host), settings_(readSettings(setup.config)), dialer_(settings_), pool_(host_) {
+  if (settings_.target.secure && settings_.tls.anyServer)
     host_.log(CK_LOG_WARN, "webhook_unverified",
-              {{"receiver", settings_.target.authority},
+              {{"receiver", settings_.target.authority()},
                {"meaning", "verify = none: events and signatures go to whoever answers"}});
 }
 
 Verdict WebhookSink::deliver(const Event& event) {
-  const std::string& who = settings_.target.authority;
-  const std::uint64_t deadline = event.deadline() != 0 ? event.deadline() : watchdog_.after(kDeadline);
+  const std::string who = settings_.target.authority();
   // What an earlier life of the node had under way comes again before anything else is done with.
   const bool known = event.attempt() > 1 || !settled_;
   try {
-    const auto [answer, repeated] = exchange(requestText(settings_, event, wallSeconds()), deadline);
+    const auto [answer, repeated] = exchange(requestText(settings_, event, wallSeconds()), limitsOf(event));
     const Conflict conflict = conflicts_.meaningOf(answer, event.seq(), known || repeated, host_.now());
     Verdict verdict = verdictOf(answer, who, wallSeconds(), conflict);
     if (verdict.status != CK_RETRY) settled_ = true;
     return verdict;
-  } catch (const Stopped& stopped) {
-    return {CK_CANCELLED, who + ": " + stopped.what()};
-  } catch (const Expired& expired) {
-    return {CK_TIMEOUT, who + ": " + expired.what()};
-  } catch (const Poco::Exception& error) {
-    return retry(who + ": " + error.displayText());
+  } catch (const http::ExchangeError& error) {
+    if (error.cause() == Cause::Aborted) return {CK_CANCELLED, who + ": the sink is stopping"};
+    if (error.cause() == Cause::TimedOut) return {CK_TIMEOUT, who + ": " + error.what()};
+    return retry(who + ": " + withOwnKeys(error.what()));
   } catch (const std::exception& error) {
     return retry(who + ": " + error.what());
   }
 }
 
-void WebhookSink::cancel() { watchdog_.stop(); }
+void WebhookSink::cancel() { stop_.abort(); }
 
-WebhookSink::Exchanged WebhookSink::exchange(const std::string& request, std::uint64_t deadline) {
-  std::unique_ptr<Connection> idle = pool_.take();
+// The event's deadline is on the host's clock.
+http::WaitLimits WebhookSink::limitsOf(const Event& event) const {
+  const std::uint64_t left = event.deadline() - std::min(event.deadline(), host_.now());
+  const std::chrono::nanoseconds time(std::min<std::uint64_t>(left, INT64_MAX / 2));
+  return {http::WaitLimits::Clock::now() + (event.deadline() != 0 ? time : kDeadline),
+          "gave no complete answer in time", &stop_};
+}
+
+WebhookSink::Exchanged WebhookSink::exchange(const std::string& request, const http::WaitLimits& limits) {
+  std::unique_ptr<http::ClientConnection> idle = pool_.take();
   const bool repeated = idle != nullptr;
   if (idle) {
     try {
-      return {post(std::move(idle), request, deadline), false};
-    } catch (const NoAnswer&) {
+      return {post(std::move(idle), request, limits), false};
+    } catch (const http::ExchangeError& error) {
       // The receiver has most likely closed it just now. If it did act on the request, the same
       // Idempotency-Key tells.
+      if (error.cause() != Cause::NoResponse) throw;
     }
   }
-  return {post(dialer_.dial(watchdog_, deadline), request, deadline), repeated};
+  return {post(dialer_.dial(limits), request, limits), repeated};
 }
 
-Answer WebhookSink::post(std::unique_ptr<Connection> connection, const std::string& request,
-                         std::uint64_t deadline) {
-  const auto cut = [&open = *connection] { open.cut(); };
-  const auto answered = [&] {
-    const Watch watch(watchdog_, deadline, cut);
-    try {
-      return connection->post(request);
-    } catch (const std::exception&) {
-      watch.check("gave no complete answer in time");
-      throw;
-    }
-  };
-  const auto reusable = [&] {
-    const Watch watch(watchdog_, std::min(deadline, watchdog_.after(kFinishTime)), cut);
-    return connection->finish() && !watch.over();
-  };
-  const Answer answer = answered();
-  if (reusable()) pool_.put(std::move(connection));
+Answer WebhookSink::post(std::unique_ptr<http::ClientConnection> connection, const std::string& request,
+                         const http::WaitLimits& limits) {
+  const http::ResponseHead& head = connection->request(request, limits);
+  const std::string* retryAfter = head.headers.find("Retry-After");
+  const std::string* length = head.headers.find("Content-Length");
+  const Answer answer{head.status, retryAfter != nullptr ? *retryAfter : ""};
+  const bool large = length != nullptr && http::parseDecimal(*length) > kBodyLimit;
+  if (!large && finish(*connection, limits)) pool_.put(std::move(connection));
   return answer;
 }
 

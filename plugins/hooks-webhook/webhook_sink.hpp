@@ -7,8 +7,8 @@
 #include "conflicts.hpp"
 #include "connection_pool.hpp"
 #include "dialer.hpp"
+#include "http/client/client_connection.hpp"
 #include "settings.hpp"
-#include "watchdog.hpp"
 
 namespace clusterkit::webhook {
 
@@ -28,14 +28,16 @@ class WebhookSink : public Sink {
     Answer answer;
     bool repeated;  // the request had been sent before, without an answer
   };
-  Exchanged exchange(const std::string& request, std::uint64_t deadline);
-  Answer post(std::unique_ptr<Connection> connection, const std::string& request, std::uint64_t deadline);
+  http::WaitLimits limitsOf(const Event& event) const;
+  Exchanged exchange(const std::string& request, const http::WaitLimits& limits);
+  Answer post(std::unique_ptr<http::ClientConnection> connection, const std::string& request,
+              const http::WaitLimits& limits);
   std::int64_t wallSeconds() const { return host_.wall() / 1'000'000'000; }
 
   const Host host_;
   const Settings settings_;
-  Watchdog watchdog_;
-  Dialer dialer_;
+  http::AbortSwitch stop_;
+  const Dialer dialer_;
   ConnectionPool pool_;
   Conflicts conflicts_;
   std::atomic<bool> settled_ = false;  // an event is done with since the start

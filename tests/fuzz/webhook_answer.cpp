@@ -1,10 +1,12 @@
 // What a receiver of webhooks answers: the bytes of a stranger, read up to the verdict about the event.
+#include <sys/socket.h>
+
 #include <algorithm>
 
-#include "connection.hpp"
 #include "fuzz/input.hpp"
-#include "fuzz/paired_socket.hpp"
 #include "fuzz/require.hpp"
+#include "http/client/client_connection.hpp"
+#include "verdict.hpp"
 
 namespace clusterkit {
 namespace {
@@ -35,10 +37,15 @@ void checkVerdict(const webhook::Answer& answer) {
 }
 
 // As many events as the receiver answers on one connection, up to what the kernel takes without a reader.
-void deliverSome(webhook::Connection& connection) {
+void deliverSome(http::ClientConnection& connection) {
+  const http::WaitLimits limits{http::WaitLimits::Clock::time_point::max(), "never"};
   for (int event = 0; event < kMostEvents; ++event) {
-    checkVerdict(connection.post("POST / HTTP/1.1\r\nHost: example.org\r\nContent-Length: 0\r\n\r\n"));
-    if (!connection.finish()) return;
+    const http::ResponseHead& head =
+        connection.request("POST / HTTP/1.1\r\nHost: example.org\r\nContent-Length: 0\r\n\r\n", limits);
+    const std::string* retryAfter = head.headers.find("Retry-After");
+    checkVerdict({head.status, retryAfter != nullptr ? *retryAfter : ""});
+    connection.readBody([](std::string_view) {}, limits);
+    if (!connection.keepsAlive()) return;
   }
 }
 
@@ -48,15 +55,16 @@ void deliverSome(webhook::Connection& connection) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace clusterkit;
   if (size > kMostBytes) return 0;
-  auto [receiver, sender] = fuzz::makePairedSockets();
-  if (size > 0) receiver.sendBytes(data, static_cast<int>(size));
-  receiver.shutdownSend();
-  webhook::Connection connection(sender);
+  int ends[2];
+  fuzz::require(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0, "two sockets");
+  const OwnedDescriptor receiver(ends[0]);
+  http::ClientConnection connection(net::Socket::owning(ends[1]), {.longestHead = 32 * 1024});
+  fuzz::require(::send(receiver.get(), data, size, 0) == static_cast<ssize_t>(size),
+                "the kernel takes it all");
+  ::shutdown(receiver.get(), SHUT_WR);
   try {
     deliverSome(connection);
-  } catch (const webhook::NoAnswer& failure) {
-    checkText(failure.what());
-  } catch (const webhook::BadAnswer& failure) {
+  } catch (const http::ExchangeError& failure) {
     checkText(failure.what());
   }
   return 0;

@@ -13,18 +13,18 @@ bool endsALine(char c) { return c == '\r' || c == '\n'; }
 // What stands in the head of a request cannot bring another line into it.
 void checkWebhook(const Config& config) {
   const webhook::Settings settings = webhook::readSettings(config);
-  const webhook::Target& target = settings.target;
-  require(!target.host.empty() && target.port != 0, "a target has a host and a port", target.authority);
-  require(std::all_of(target.authority.begin(), target.authority.end(), isGraphic), "a target can be shown",
-          target.authority);
-  require(target.path.starts_with('/') && std::all_of(target.path.begin(), target.path.end(), isGraphic),
-          "a path can be sent", target.path);
-  for (const webhook::Header& header : settings.headers) {
+  const Url& url = settings.target;
+  const std::string authority = url.authority();
+  require(!url.server.host.empty() && url.server.port != 0, "a target has a host and a port", authority);
+  require(std::all_of(authority.begin(), authority.end(), isGraphic), "a target can be shown", authority);
+  require(url.target.starts_with('/') && std::all_of(url.target.begin(), url.target.end(), isGraphic),
+          "a path can be sent", url.target);
+  for (const http::Header& header : settings.headers) {
     require(!header.name.empty() && std::all_of(header.name.begin(), header.name.end(), isGraphic),
             "a header has a name", header.name);
     require(std::none_of(header.value.begin(), header.value.end(), endsALine), "a header is one line");
   }
-  require(settings.tls.certFile.empty() == settings.tls.keyFile.empty(), "a certificate comes with its key");
+  require(settings.tls.certificate.empty() == settings.tls.key.empty(), "a certificate comes with its key");
 }
 
 }  // namespace

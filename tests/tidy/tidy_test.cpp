@@ -22,6 +22,7 @@ constexpr int kFolderLimit = 40;
 
 // What plugins may include of core beside the public headers, which everybody may.
 const std::set<std::string> kForPlugins = {"core/net", "core/os"};
+const std::string kForWebhook = "core/http/client";  // and what that may include
 
 // A third-party header appears in its one place. `home` is a prefix of the path.
 struct Home {
@@ -33,10 +34,9 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^zmq)"), {"plugins/transport-zmq"}},
       {std::regex(R"(^sqlite3)"), {"plugins/store-sqlite"}},
       {std::regex(R"(^(lua|lauxlib))"), {"plugins/hooks-script"}},
-      {std::regex(R"(^Poco/Net/)"), {"core/http/", "plugins/hooks-webhook"}},
-      {std::regex(R"(^Poco/Crypto/)"), {"plugins/hooks-webhook"}},
-      {std::regex(R"(^openssl/)"),
-       {"core/base/", "core/cli/local/", "core/placement/", "core/tls/", "plugins/hooks-webhook"}},
+      {std::regex(R"(^Poco/Net/)"), {"core/http/server/", "plugins/hooks-webhook"}},
+      {std::regex(R"(^Poco/Crypto/)"), {}},
+      {std::regex(R"(^openssl/)"), {"core/base/", "core/cli/local/", "core/placement/", "core/tls/"}},
       {std::regex(R"(^ldns/)"), {"core/dns/"}},
       {std::regex(R"(^boost/beast)"), {"core/http/"}},
       {std::regex(R"(^boost/dll)"), {"core/host/loader/"}},
@@ -69,6 +69,7 @@ std::string folderOf(const std::string& header) {
 }
 
 bool mayInclude(const std::string& from, const std::string& to) {
+  if (from == "plugins/hooks-webhook") return to == kForWebhook || mayInclude(kForWebhook, to);
   if (from.starts_with("plugins/")) return kForPlugins.contains(to);
   const auto layer = layers().find(from);
   return layer != layers().end() && layer->second.mayInclude.contains(to);

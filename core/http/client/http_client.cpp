@@ -1,58 +1,45 @@
 #include "http/client/http_client.hpp"
 
-#include <Poco/Exception.h>
-#include <Poco/Net/HTTPClientSession.h>
-#include <Poco/Net/HTTPRequest.h>
-#include <Poco/Net/HTTPResponse.h>
-#include <Poco/StreamCopier.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
-
+#include <algorithm>
 #include <cerrno>
-#include <istream>
-#include <ostream>
-#include <system_error>
+#include <utility>
 
-#include "http/client/bounded_socket.hpp"
+#include "base/text.hpp"
 #include "http/client/checked_access.hpp"
+#include "http/client/client_connection.hpp"
 #include "http/common/query.hpp"
 #include "net/connecting.hpp"
-#include "net/lookup.hpp"
+#include "net/resolver.hpp"
+#include "net/url.hpp"
+#include "tls/client_contexts.hpp"
 
 namespace clusterkit::http {
 namespace {
 
 // More than any answer of the API is; protects the client from a server that never ends.
 constexpr std::size_t kLargestAnswer = 64 * 1024 * 1024;
+// A connection that has waited for longer is not used again: the server may be about to close it.
+constexpr std::chrono::seconds kLongestReuse{8};
 
-// Takes the scheme away, if there is one.
-Scheme takeScheme(std::string& address, Scheme otherwise) {
-  for (const auto& [prefix, scheme] :
-       {std::pair("http://", Scheme::Plain), std::pair("https://", Scheme::Tls)}) {
-    if (!address.starts_with(prefix)) continue;
-    address.erase(0, std::string_view(prefix).size());
-    return scheme;
-  }
-  return otherwise;
-}
+struct Server {
+  Address address;
+  Scheme scheme;
+  tls::Files files;  // for TLS
+};
 
 // More than clusterkit::parseAddress takes: a scheme, and IPv6 without brackets.
-Server parseServer(std::string address, const ClientAccess& access = {}) {
-  const std::string original = address;
-  const Scheme scheme = takeScheme(address, access.scheme);
-  while (address.ends_with('/')) address.pop_back();
-  const std::size_t colon = address.rfind(':');
-  const auto port =
-      colon == std::string::npos ? std::nullopt : parseDecimal(std::string_view(address).substr(colon + 1));
-  if (!port || *port == 0 || *port > 65535 || address.find('/') != std::string::npos) {
-    throw std::invalid_argument("'" + original + "' is no address; it should look like 127.0.0.1:8080");
-  }
-  std::string host = address.substr(0, colon);
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  if (host.empty()) host = "127.0.0.1";
-  return {{std::move(host), static_cast<std::uint16_t>(*port)},
-          scheme,
-          {access.certificate, access.key, access.authorities}};
+Server parseServer(const std::string& text, const ClientAccess& access = {}) {
+  const UrlParts url(text);
+  auto address = url.server(0);
+  const bool knownScheme = url.scheme.empty() || url.scheme == "http" || url.scheme == "https";
+  if (!address || !knownScheme || url.target.find_first_not_of('/') != std::string_view::npos ||
+      !url.fragment.empty())
+    throw std::invalid_argument("'" + text + "' is no address; it should look like 127.0.0.1:8080");
+  if (address->host.empty()) address->host = "127.0.0.1";
+  const Scheme scheme = url.scheme.empty()     ? access.scheme
+                        : url.scheme == "http" ? Scheme::Plain
+                                               : Scheme::Tls;
+  return {std::move(*address), scheme, {access.certificate, access.key, access.authorities}};
 }
 
 // Empty: the client has none.
@@ -65,61 +52,72 @@ std::string tokenOf(const ClientAccess& access) {
   }
 }
 
-void readAll(std::istream& in, const HttpClient::BodySink& into) {
-  char buffer[16384];
-  while (in.read(buffer, sizeof buffer) || in.gcount() > 0)
-    into({buffer, static_cast<std::size_t>(in.gcount())});
-}
-
-std::string readAll(std::istream& in) {
-  std::string body;
-  readAll(in, [&](std::string_view piece) {
-    body += piece;
-    if (body.size() > kLargestAnswer) throw Poco::IOException("the answer is too large");
-  });
-  return body;
+// `reached` holds unless TLS says that the server has acted on nothing.
+ClientError clientErrorOf(const ExchangeError& error, const std::string& address,
+                          ClientError::Reached reached) {
+  if (error.cause() == ExchangeError::Cause::NoTls || error.cause() == ExchangeError::Cause::TlsRefused)
+    return {ClientError::Reached::No, address + ": " + error.what()};
+  return {reached, address + " does not answer: " + error.what()};
 }
 
 }  // namespace
 
 struct HttpClient::Session {
-  Session(const Server& to, const ClientTimeouts& timeouts, std::shared_ptr<const AbortSwitch> abort)
-      : server(to.address), socket(to, timeouts, std::move(abort)), http(socket) {}
-  const Address server;
-  BoundedSocket socket;
-  BoundedSession http;
-  bool used = false;
+  const Server server;
+  ClientTimeouts timeouts;
+  const std::shared_ptr<const AbortSwitch> abort;
+  std::unique_ptr<ClientConnection> kept = {};
+  WaitLimits::Clock::time_point keptSince = {};
 
-  ClientAnswer ask(Poco::Net::HTTPRequest& request, const std::string& body, const BodySink* into) {
-    try {
-      return exchange(request, body, into);
-    } catch (const Poco::Exception&) {
-      socket.throwIfRefused();
-      throw;
-    }
+  // Null when there is none that can be used.
+  std::unique_ptr<ClientConnection> takeKept() {
+    if (kept && (WaitLimits::Clock::now() - keptSince >= kLongestReuse || !kept->idle())) kept.reset();
+    return std::move(kept);
   }
 
- private:
-  ClientAnswer exchange(Poco::Net::HTTPRequest& request, const std::string& body, const BodySink* into) {
-    std::ostream& out = http.sendRequest(request);
-    out << body;
-    out.flush();
-    Poco::Net::HTTPResponse response;
-    std::istream& in = http.receiveResponse(response);
-    ClientAnswer answer;
-    answer.status = static_cast<int>(response.getStatus());
-    for (const auto& [name, value] : response) answer.headers.add(name, value);
-    if (into != nullptr && answer.status / 100 == 2) {
-      readAll(in, *into);
-      return answer;
-    }
-    answer.body = readAll(in);
-    // Poco ends a body that was cut short like one that was whole.
-    const bool hasLength = response.hasContentLength() && request.getMethod() != "HEAD";
-    if (hasLength && response.getContentLength64() != static_cast<Poco::Int64>(answer.body.size())) {
-      throw Poco::IOException("the answer was cut short");
-    }
-    used = true;
+  // Throws ClientError, with `name` for the server.
+  std::unique_ptr<ClientConnection> connect(const std::string& name, const WaitLimits& limits) const try {
+    std::unique_ptr<ClientConnection> connection = connectPlain(limits);
+    if (server.scheme == Scheme::Plain || secure(*connection, limits)) return connection;
+    connection.reset();
+    return connectPlain(limits);
+  } catch (const ExchangeError& error) {
+    throw clientErrorOf(error, name, ClientError::Reached::No);
+  } catch (const tls::SetupError& error) {
+    throw ClientError(ClientError::Reached::No, error.what());
+  } catch (const net::ConnectError& error) {
+    const char* why = error.error() == ECONNREFUSED ? "connection refused" : error.what();
+    throw ClientError(ClientError::Reached::No, name + " does not answer: " + why);
+  } catch (const net::LookupError& error) {
+    throw ClientError(ClientError::Reached::No, name + " does not answer: " + error.what());
+  }
+
+  std::unique_ptr<ClientConnection> connectPlain(const WaitLimits& limits) const {
+    const auto check = [&limits] { limits.check(); };
+    net::Connecting connecting(net::Resolver::system().resolve(server.address, check), timeouts.connect);
+    return std::make_unique<ClientConnection>(connecting.next(check));
+  }
+
+  // False when the server speaks no TLS, and need not.
+  bool secure(ClientConnection& connection, const WaitLimits& limits) const try {
+    connection.secure(tls::clientContext(server.files), server.address.host, limits);
+    return true;
+  } catch (const ExchangeError& error) {
+    if (error.cause() != ExchangeError::Cause::NoTls || server.scheme != Scheme::TlsOrPlain) throw;
+    return false;
+  }
+
+  ClientAnswer exchange(std::unique_ptr<ClientConnection> connection, const std::string& request,
+                        const BodySink* into, const WaitLimits& limits) {
+    const ResponseHead& head = connection->request(request, limits);
+    ClientAnswer answer{head.status, head.headers, {}};
+    const BodySink gather = [&answer](std::string_view piece) {
+      if (answer.body.append(piece).size() > kLargestAnswer)
+        throw ExchangeError(ExchangeError::Cause::BadResponse, "the answer is too large");
+    };
+    connection->readBody(into != nullptr && answer.status / 100 == 2 ? *into : gather, limits);
+    if (connection->keepsAlive()) kept = std::move(connection);
+    keptSince = WaitLimits::Clock::now();
     return answer;
   }
 };
@@ -129,31 +127,16 @@ std::optional<std::uint64_t> ClientAnswer::number(std::string_view header) const
   return text != nullptr ? parseDecimal(*text) : std::nullopt;
 }
 
-AbortSwitch::AbortSwitch() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  if (descriptor_ < 0) throw std::system_error(errno, std::generic_category(), "eventfd");
-}
-AbortSwitch::~AbortSwitch() { ::close(descriptor_); }
-void AbortSwitch::abort() noexcept {
-  aborted_ = true;
-  ::eventfd_write(descriptor_, 1);
-}
-
 HttpClient::HttpClient(const std::string& address, ClientTimeouts timeouts,
                        std::shared_ptr<const AbortSwitch> abort, std::shared_ptr<const ClientAccess> access)
     : address_(address),
       access_(std::move(access)),
-      session_(std::make_unique<Session>(parseServer(address, access_ ? *access_ : ClientAccess{}), timeouts,
-                                         std::move(abort))) {
-  session_->http.setKeepAlive(true);
-  setTimeouts(timeouts);
-}
+      session_(new Session{parseServer(address, access_ ? *access_ : ClientAccess{}), timeouts,
+                           std::move(abort)}) {}
 
 HttpClient::~HttpClient() = default;
 
-void HttpClient::setTimeouts(const ClientTimeouts& timeouts) {
-  session_->socket.setTimeouts(timeouts);
-  session_->http.setTimeout(toPoco(timeouts.connect), toPoco(timeouts.answer), toPoco(timeouts.answer));
-}
+void HttpClient::setTimeouts(const ClientTimeouts& timeouts) { session_->timeouts = timeouts; }
 
 bool isAddress(const std::string& text) {
   try {
@@ -168,14 +151,8 @@ ClientAnswer HttpClient::get(const std::string& target, const std::vector<Header
   return send(Method::get, target, {}, headers);
 }
 ClientAnswer HttpClient::download(const std::string& target, const BodySink& into) {
-  session_->http.reset();  // a new connection is not closed by the server meanwhile
-  session_->used = false;
-  try {
-    return send(Method::get, target, {}, {}, &into);
-  } catch (...) {
-    session_->http.reset();  // somewhere in a body
-    throw;
-  }
+  session_->kept.reset();  // a new connection is not closed by the server meanwhile
+  return send(Method::get, target, {}, {}, &into);
 }
 ClientAnswer HttpClient::put(const std::string& target, const std::string& body,
                              const std::vector<Header>& headers) {
@@ -194,42 +171,30 @@ ClientAnswer HttpClient::del(const std::string& target, const std::vector<Header
 
 ClientAnswer HttpClient::send(Method method, const std::string& target, const std::string& body,
                               const std::vector<Header>& headers, const BodySink* into) {
-  Poco::Net::HTTPRequest request(std::string(nameOf(method)), target, Poco::Net::HTTPMessage::HTTP_1_1);
+  std::vector<Header> all = headers;
+  const auto unlessGiven = [&all](const char* name, std::string value) {
+    const auto same = [name](const Header& header) { return equalsIgnoreCase(header.name, name); };
+    if (std::ranges::none_of(all, same)) all.push_back({name, std::move(value)});
+  };
+  unlessGiven("Host", Url{session_->server.scheme == Scheme::Tls, session_->server.address}.authority());
   if (method == Method::put || method == Method::post || method == Method::patch) {
-    request.setContentLength64(static_cast<Poco::Int64>(body.size()));
-    if (method != Method::put && !body.empty()) request.setContentType(std::string(kJson));
+    unlessGiven("Content-Length", std::to_string(body.size()));
+    if (method != Method::put && !body.empty()) unlessGiven("Content-Type", std::string(kJson));
   }
   const std::string token = access_ ? tokenOf(*access_) : "";
-  if (!token.empty()) request.set("Authorization", "Bearer " + token);
-  for (const Header& header : headers) request.set(header.name, header.value);
-  ClientError::Reached reached = ClientError::Reached::No;
-  request.setHost(session_->server.host, session_->server.port);
-  session_->socket.begin();
+  if (!token.empty()) unlessGiven("Authorization", "Bearer " + token);
+  const std::string request = requestBytes(nameOf(method), target, all, body);
+
+  const WaitLimits limits{WaitLimits::Clock::now() + session_->timeouts.whole, "no whole answer in time",
+                          session_->abort.get(), session_->timeouts.answer};
   for (;;) {
+    std::unique_ptr<ClientConnection> connection = session_->takeKept();
+    const bool mayRepeat = connection && method == Method::get;
+    if (!connection) connection = session_->connect(address_, limits);
     try {
-      // A connection that was refused or not made in time has carried nothing; any other failure may have.
-      if (!session_->http.connected()) reached = ClientError::Reached::No;
-      return session_->ask(request, body, into);
-    } catch (const TlsRefused& failure) {
-      session_->http.reset();
-      throw ClientError(ClientError::Reached::No, address_ + ": " + failure.what());
-    } catch (const tls::SetupError& failure) {
-      session_->http.reset();
-      throw ClientError(reached, failure.what());
-    } catch (const net::ConnectError& failure) {
-      session_->http.reset();
-      const bool refused = failure.error() == ECONNREFUSED;
-      throw ClientError(reached,
-                        address_ + " does not answer: " + (refused ? "connection refused" : failure.what()));
-    } catch (const net::LookupError& failure) {
-      session_->http.reset();
-      throw ClientError(reached, address_ + " does not answer: " + failure.what());
-    } catch (const Poco::Exception& failure) {
-      session_->http.reset();
-      const bool again = method == Method::get && std::exchange(session_->used, false);
-      if (again) continue;
-      throw ClientError(ClientError::Reached::Possibly,
-                        address_ + " does not answer: " + failure.displayText());
+      return session_->exchange(std::move(connection), request, into, limits);
+    } catch (const ExchangeError& error) {
+      if (!mayRepeat) throw clientErrorOf(error, address_, ClientError::Reached::Possibly);
     }
   }
 }

@@ -1,8 +1,7 @@
-// A small blocking HTTP client: for the joiner, the command line and tests. One connection, kept alive
-// between requests. Any thread, one at a time.
+// A small blocking client of a node's HTTP API: for other nodes, the command line and the client library. One
+// connection, kept alive between requests. Any thread, one at a time.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -12,6 +11,7 @@
 #include <vector>
 
 #include "http/client/client_access.hpp"
+#include "http/client/wait_limits.hpp"
 #include "http/common/message.hpp"
 
 namespace clusterkit::http {
@@ -43,24 +43,6 @@ struct ClientTimeouts {
   std::chrono::milliseconds whole{60000};   // from the call to the last byte
 };
 
-// Ends, from any thread, the request that a client waits for and all later ones, at once and with a
-// ClientError.
-class AbortSwitch {
- public:
-  AbortSwitch();  // throws std::system_error when the process has no descriptor left
-  ~AbortSwitch();
-  AbortSwitch(const AbortSwitch&) = delete;
-  AbortSwitch& operator=(const AbortSwitch&) = delete;
-
-  void abort() noexcept;
-  bool aborted() const noexcept { return aborted_; }
-  int descriptor() const { return descriptor_; }  // can be read from abort() on
-
- private:
-  std::atomic<bool> aborted_{false};
-  const int descriptor_;
-};
-
 // Whether a client can be made for it: "host:port" with a port from 1, also behind a scheme.
 bool isAddress(const std::string& text);
 
@@ -80,7 +62,7 @@ class HttpClient {
   // GET whose kept-alive connection had been closed by the server.
   ClientAnswer get(const std::string& target, const std::vector<Header>& headers = {});
   // A GET whose body, when the status is 2xx, is given to `into` piece by piece; what that throws ends the
-  // request. Nothing is repeated, and a body that was cut short may look whole.
+  // request. Nothing is repeated. A body that ends with its connection looks whole when it was cut short.
   using BodySink = std::function<void(std::string_view)>;
   ClientAnswer download(const std::string& target, const BodySink& into);
   ClientAnswer put(const std::string& target, const std::string& body,
@@ -97,7 +79,7 @@ class HttpClient {
   const std::shared_ptr<const ClientAccess>& access() const { return access_; }  // null: none
 
  private:
-  struct Session;  // keeps Poco's headers out of this one
+  struct Session;  // the server, and the connection to it
   ClientAnswer send(Method method, const std::string& target, const std::string& body,
                     const std::vector<Header>& headers, const BodySink* into = nullptr);
 

@@ -18,26 +18,32 @@ std::string refusal(const std::string& url) {
 }
 
 TEST(WebhookTarget, IsTakenApart) {
-  const Target target = parseTarget("https://hooks.example.org/a/b?x=1&y=2");
-  EXPECT_EQ(target.scheme, Scheme::Https);
-  EXPECT_EQ(target.host, "hooks.example.org");
-  EXPECT_EQ(target.port, 443);
-  EXPECT_EQ(target.authority, "hooks.example.org");
-  EXPECT_EQ(target.path, "/a/b?x=1&y=2");
+  const Url target = parseTarget("https://hooks.example.org/a/b?x=1&y=2");
+  EXPECT_TRUE(target.secure);
+  EXPECT_EQ(target.server.host, "hooks.example.org");
+  EXPECT_EQ(target.server.port, 443);
+  EXPECT_EQ(target.authority(), "hooks.example.org");
+  EXPECT_EQ(target.target, "/a/b?x=1&y=2");
 }
 
 TEST(WebhookTarget, NamesThePortInTheAuthorityUnlessItIsTheSchemesOwn) {
-  EXPECT_EQ(parseTarget("http://a:80/").authority, "a");
-  EXPECT_EQ(parseTarget("http://a:443/").authority, "a:443");
-  EXPECT_EQ(parseTarget("https://a:8443/").authority, "a:8443");
-  EXPECT_EQ(parseTarget("http://[::1]:8080/x").authority, "[::1]:8080");
-  EXPECT_EQ(parseTarget("http://[::1]:8080/x").host, "::1");
+  EXPECT_EQ(parseTarget("http://a:80/").authority(), "a");
+  EXPECT_EQ(parseTarget("http://a:443/").authority(), "a:443");
+  EXPECT_EQ(parseTarget("https://a:8443/").authority(), "a:8443");
+  EXPECT_EQ(parseTarget("http://[::1]:8080/x").authority(), "[::1]:8080");
+  EXPECT_EQ(parseTarget("http://[::1]:8080/x").server.host, "::1");
 }
 
 TEST(WebhookTarget, KeepsThePathAsItIsWritten) {
-  EXPECT_EQ(parseTarget("http://a").path, "/");
-  EXPECT_EQ(parseTarget("http://a?x").path, "/?x");
-  EXPECT_EQ(parseTarget("http://a/b%2Fc/%20").path, "/b%2Fc/%20");
+  EXPECT_EQ(parseTarget("http://a").target, "/");
+  EXPECT_EQ(parseTarget("http://a?x").target, "/?x");
+  EXPECT_EQ(parseTarget("http://a/b%2Fc/%20").target, "/b%2Fc/%20");
+}
+
+TEST(WebhookTarget, TakesSchemeAndHostInAnyCase) {
+  const Url target = parseTarget("HTTPS://Hooks.Example/Path");
+  EXPECT_TRUE(target.secure);
+  EXPECT_EQ(target.authority() + target.target, "hooks.example/Path");
 }
 
 TEST(WebhookTarget, RefusesWhatCannotBeSentTo) {

@@ -82,6 +82,15 @@ TEST_F(WebhookTls, ACertificateForAnotherNameIsRefusedAlsoOnTheLoopback) {
   expectRefused(Receiver(counting(), elsewhere), {{"ca_file", elsewhere.certFile}});
 }
 
+TEST_F(WebhookTls, ACertificateMayHaveTheAddressAsAName) {
+  const ReceiverTls named = makeCredentials(folder_.path(), "named", "DNS:127.0.0.1");
+  EXPECT_EQ(deliver(Receiver(counting(), named), {{"ca_file", named.certFile}}).status, CK_OK);
+}
+
+TEST_F(WebhookTls, AnUnknownAuthorityIsToldWithTheKeyThatNamesOne) {
+  EXPECT_THAT(deliver(Receiver(counting(), known_), {}).text, HasSubstr("as ca_file"));
+}
+
 TEST_F(WebhookTls, VerifyNoneTakesAnybody) {
   Receiver receiver(counting(), known_);
   EXPECT_EQ(deliver(receiver, {{"verify", "none"}}).status, CK_OK);
