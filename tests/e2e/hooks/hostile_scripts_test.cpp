@@ -2,6 +2,7 @@
 #include <cctype>
 #include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <sstream>
 
 #include "e2e/support/hooked_cluster.hpp"
@@ -27,7 +28,8 @@ std::vector<std::string> childrenOf(pid_t pid) {
   std::vector<std::string> out;
   for (const auto& entry : fs::directory_iterator("/proc")) {
     if (std::isdigit(static_cast<unsigned char>(entry.path().filename().string().front())) == 0) continue;
-    const std::string stat = readFile(entry.path() / "stat");
+    std::string stat;  // stays empty for a process that has ended meanwhile
+    std::getline(std::ifstream(entry.path() / "stat"), stat);
     const auto name = stat.rfind(')');
     if (name == std::string::npos) continue;
     std::istringstream rest(stat.substr(name + 1));
