@@ -15,8 +15,8 @@ include(Folders)
 # Foundations
 clusterkit_folder(base LINK OpenSSL::Crypto Poco::JSON Poco::Foundation)
 clusterkit_folder(os)
-clusterkit_folder(net EXPOSES Threads::Threads)
-clusterkit_folder(tls EXPOSES Threads::Threads LINK ${CMAKE_DL_LIBS})
+clusterkit_folder(net USES os EXPOSES Threads::Threads)
+clusterkit_folder(tls USES os EXPOSES Threads::Threads LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(placement PURE LINK OpenSSL::Crypto)
 clusterkit_folder(runtime USES base os EXPOSES Threads::Threads)
 clusterkit_folder(options USES base)
@@ -27,12 +27,12 @@ clusterkit_folder(host/instance IN host USES runtime)
 clusterkit_folder(host/ports IN host USES host/instance)
 
 # HTTP without routes
-clusterkit_folder(http/common USES base LINK Poco::Foundation)
-clusterkit_folder(http/client USES net tls http/common EXPOSES Poco::Net Poco::Foundation)
+clusterkit_folder(http/common USES base LINK $<BUILD_INTERFACE:Boost::headers> Poco::Foundation)
+clusterkit_folder(http/client USES net tls http/common)
 clusterkit_folder(http/server USES net tls runtime http/common EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
 
 clusterkit_folder(services/spec PURE USES base net)
-clusterkit_folder(services/checks USES tls runtime services/spec)
+clusterkit_folder(services/checks USES tls runtime http/common services/spec)
 
 # The replicated state. One library: the model declares functions that codec and apply define.
 clusterkit_folder(cluster/fields PURE IN state USES placement)
@@ -47,7 +47,7 @@ clusterkit_folder(controller USES cluster/replication)
 clusterkit_folder(events USES cluster/replication)
 clusterkit_folder(dns USES runtime cluster/model LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(client USES os placement http/client)
-clusterkit_folder(sharding USES runtime cluster/model client)
+clusterkit_folder(sharding USES runtime cluster/model client LINK Poco::Foundation)
 
 # Front ends
 clusterkit_folder(facade USES controller)
