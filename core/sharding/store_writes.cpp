@@ -122,7 +122,8 @@ void StoreRules::handOver(WriteId id) {
        {StoreRequest::Kind::Finish, write.partition, write.epoch, write.key, {*write.earlier, write.bytes}},
        [this, alive = lifetime_.watch(), id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
          if (!isAt(id, epoch)) return;
-         const VersionedValue& value = writes_.at(id).value;
+         // Not the version of a later attempt, which the new primary may never have seen.
+         const VersionedValue value{*writes_.at(id).earlier, writes_.at(id).bytes};
          if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
          if (reply && reply->code == StoreReply::Code::Replaced)
            return finish(id, {StoreResult::Code::Unknown, {}, value});

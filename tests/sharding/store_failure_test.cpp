@@ -101,6 +101,37 @@ TEST_F(StoreFailureStory, APrimaryWhoseNodeHearsNothingNewGivesWay) {
   EXPECT_EQ(world_.comeToRest(), "");
 }
 
+TEST_F(StoreFailureStory, OwnersMarkANewEpochBeforeTheyTakeAWriteOfIt) {
+  const PartitionId partition(0);
+  const Epoch before = world_.state().partitions->epochOf(partition);
+  world_.store(replica_).die();
+  world_.store(replica_).start();
+  ASSERT_EQ(world_.comeToRest(), "");
+  const Epoch epoch = world_.state().partitions->epochOf(partition);
+  ASSERT_GT(epoch, before);
+  timeToWrite();
+  for (const MemberId owner : {primary_, third_}) {
+    const auto& mark = world_.store(owner).disk().at(partition).at(markKey(partition));
+    EXPECT_EQ(parseMark(partition, mark.version.writer).value().mark.epoch, epoch) << owner.value;
+  }
+}
+
+TEST_F(StoreFailureStory, AFormerOwnerDropsItsDataOnlyWhenAnotherOneServes) {
+  timeToWrite();
+  SimulatedStore& store = world_.store(third_);
+  OwnershipMap map = store.map();
+  const auto hear = [&](MemberId primary, const Owners& whole) {
+    map.epoch.value += 100;
+    map.partitions[0] = {map.epoch, primary, {primary_}, whole, {}};
+    store.hear(map);
+    world_.pass(10ms);
+  };
+  hear({}, {});
+  EXPECT_TRUE(store.has("key", {}, 1));
+  hear(primary_, {primary_});
+  EXPECT_FALSE(store.has("key", {}, 1));
+}
+
 TEST_F(StoreFailureStory, TheLastWholeOwnerIsWaitedFor) {
   for (const MemberId member : {replica_, third_, primary_}) {
     world_.store(member).die();

@@ -151,6 +151,13 @@ TEST(StoreRestores, GoOnByThemselvesWhenNoStoreHasLostAnything) {
   EXPECT_LE(promotions, 5);
 }
 
+// A primary hands a write on, gets it back, and hands it on again to a store that has missed the epoch in between.
+TEST(StoreMoves, AWriteThatIsHandedOnTwiceIsAnsweredWithAVersionThatAllOwnersHave) {
+  StoreWorld world(
+      1225, {.nodes = 4, .partitions = 1, .keys = 300, .moves = 4, .removals = 0.3, .slowCopies = 0.02});
+  EXPECT_EQ(world.run(16s), "");
+}
+
 // Without that, one request in 45 fails here.
 TEST(StoreMoves, AWriteUnderWayIsFinishedByTheNextPrimary) {
   std::uint64_t writes = 0, unknown = 0;

@@ -39,8 +39,9 @@ TEST(ResponseParser, TakesABodyThatLooksLikeItsEndAndAnotherAnswerAsABody) {
 }
 
 TEST(ResponseParser, TakesBlanksBehindTheSizeOfAChunkAndLeavesThoseOfTheBody) {
-  expectAnswer("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4  \r\n1 \r\n\r\n2\t\r\nab\r\n0 \r\n\r\n",
-               Progress::Whole, "1 \r\nab");
+  expectAnswer(
+      "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4  \r\n1 \r\n\r\n2\t\r\nab\r\n0 \r\n\r\n",
+      Progress::Whole, "1 \r\nab");
 }
 
 TEST(ResponseParser, TakesTheHeadsThatSmallServersWrite) {

@@ -162,7 +162,7 @@ class Writes:
         value = VersionedValue(write.earlier, write.data)
         request = replace(self._shards.request(Kind.FINISH, write.partition, write.key), value=value)
         end = await shard.unless_changed(self._finish_at(primary, request))
-        return Result(end, value=write.value) if end else None
+        return Result(end, value=value) if end else None
 
     async def _finish_at(self, primary: str | None, request: StoreRequest) -> End:
         while True:
