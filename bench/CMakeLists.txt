@@ -33,7 +33,7 @@ add_dependencies(watchers clusterkitd store-sqlite transport-zmq consensus-raft)
 # Kills leaders of a cluster of three daemons.
 find_package(GTest REQUIRED)
 find_package(Poco REQUIRED COMPONENTS Foundation JSON)
-set(e2e ${CMAKE_SOURCE_DIR}/tests/e2e)
+set(e2e ${CMAKE_SOURCE_DIR}/tests/e2e/support)
 add_executable(leader_change leader_change.cpp ${e2e}/test_cluster.cpp ${support}/http.cpp ${support}/process.cpp)
 target_include_directories(leader_change PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(leader_change

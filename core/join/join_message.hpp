@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "facade/leader_calls.hpp"
 #include "base/json_body.hpp"
+#include "facade/leader_calls.hpp"
 
 namespace clusterkit::http {
 
