@@ -47,7 +47,7 @@ std::vector<Owned<X509>> readCertificates(FileError::Of of, const std::string& f
   const std::string text = readWhole(of, file);
   const Owned<BIO> in = reading(text);
   std::vector<Owned<X509>> all;
-  while (X509* next = ssl.PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr)) all.emplace_back(next);
+  while (X509* next = ssl.PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)) all.emplace_back(next);
   // The last attempt found either the end of the file or a damaged certificate.
   const bool atEnd = ERR_GET_REASON(ssl.ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   ssl.ERR_clear_error();

@@ -40,6 +40,14 @@ TEST_F(TlsFiles, ThatAreMissingOrNoneAreNamed) {
   expectRefused({folder, own_.key, authority_.file()}, Of::Certificate, folder, "Is a directory");
 }
 
+// As `openssl x509 -trustout` writes them, and Red Hat's bundle has them.
+TEST_F(TlsFiles, MayHoldAuthoritiesAsTrustedCertificates) {
+  std::string text = clusterkit::test::readFile(authority_.file());
+  for (const std::string edge : {"-----BEGIN ", "-----END "})
+    text.insert(text.find(edge) + edge.size(), "TRUSTED ");
+  EXPECT_NO_THROW((void)Context::forClient({.authorities = write("trusted.pem", text)}));
+}
+
 TEST_F(TlsFiles, ThatHoldSomethingElseAreNamed) {
   const std::string words = write("words.pem", "no certificate\n");
   expectRefused({words, own_.key, authority_.file()}, Of::Certificate, words, "holds no certificate");
