@@ -39,6 +39,13 @@ include(ManualPage)
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(Poco REQUIRED COMPONENTS Foundation Util XML JSON Net)
+# Poco 1.11 calls format() in a way that is ambiguous once std::format is declared, and <chrono> declares it from GCC 13 on.
+include(CheckIncludeFileCXX)
+check_include_file_cxx(format CLUSTERKIT_HAS_STD_FORMAT)
+if(CLUSTERKIT_HAS_STD_FORMAT AND Poco_VERSION VERSION_LESS 1.13)
+  include_directories(SYSTEM $<TARGET_PROPERTY:Poco::Foundation,INTERFACE_INCLUDE_DIRECTORIES>)
+  add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:SHELL:-include Poco/Format.h>")
+endif()
 
 add_subdirectory(core)
 add_subdirectory(plugins)

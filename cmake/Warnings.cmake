@@ -12,3 +12,6 @@ target_compile_options(clusterkit_warnings INTERFACE
 # sanitizers and valgrind do not agree with it. Where it inlines most it sees std::string's parts overlap (GCC bug 105651).
 target_compile_options(clusterkit_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
   $<$<AND:$<CXX_COMPILER_ID:GNU>,$<NOT:$<CONFIG:Debug>>>:-Wno-restrict>)
+# As for GCC, -Wconversion leaves changes of the sign out. Clang reports what libstdc++ 12 itself uses in std::stable_sort as deprecated.
+target_compile_options(clusterkit_warnings INTERFACE
+  $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-sign-conversion -Wno-deprecated-declarations>)

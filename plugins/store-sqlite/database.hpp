@@ -72,7 +72,7 @@ class Statement {
   template <class... Args>
   Statement& bind(Args... args) {
     sqlite3_reset(stmt_);
-    int i = 0;
+    [[maybe_unused]] int i = 0;
     (bindOne(++i, args), ...);
     return *this;
   }

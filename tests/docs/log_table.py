@@ -16,7 +16,7 @@ RENEW = "python3 -B tests/docs/log_table.py --write"
 
 
 def row_of(event: str, calls: list[Call], meaning: str) -> str:
-    """An event with several forms gets a †. tests/e2e/operation/log_test.cpp holds a real run to the rows without it."""
+    """An event with several forms gets a †. e2e_log holds a real run to the rows without it."""
     levels = [level for level in LEVELS if any(call.level == level for call in calls)]
     forms = sorted({call.fields for call in calls}, key=lambda form: (-len(form), form))  # not by the names of files
     fields = [f"`{field}`" if all(field in form for form in forms) else f"(`{field}`)"

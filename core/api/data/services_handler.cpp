@@ -185,7 +185,8 @@ void ServicesHandler::report(Call& call, CheckStatus status) const {
   const std::string &name = call.path[0], &id = call.path[1];
   const auto state = cluster_.reader.state();
   requireServices(*state);
-  const ServiceRecord& service = require(*state, cluster_.local.node().id, name, id);
+  const NodeId self = cluster_.local.node().id;
+  const ServiceRecord& service = require(*state, self, name, id);
   const auto asked = query.text("check");
   if (asked && !hasCheck(service, *asked))
     throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);

@@ -11,7 +11,7 @@ namespace clusterkit::cli {
 const std::array<AccessOption, 4>& accessOptions() {
   static const std::array<AccessOption, 4> all = {{
       {"--token-file", variables::kTokenFile, &http::ClientAccess::tokenFile,
-       "the token that says who asks; else that of `clusterkit login`"},
+       "the token that identifies you; else that of `clusterkit login`"},
       {"--authorities", variables::kAuthorities, &http::ClientAccess::authorities,
        "who may sign the nodes' certificates (PEM); else the system's authorities"},
       {"--certificate", variables::kCertificate, &http::ClientAccess::certificate,

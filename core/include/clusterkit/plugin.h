@@ -264,12 +264,22 @@ CK_ASSERT_SIZE(ck_entry, 40);
 #define CK_CONCAT_(a, b) a##b
 #define CK_CONCAT(a, b) CK_CONCAT_(a, b)
 
-#define CK_NOTE(type_, text)                                                           \
-  __attribute__((used, section(".note.clusterkit"), aligned(4))) static const struct { \
-    uint32_t name_size, text_size, type;                                               \
-    char name[12];                                                                     \
-    char desc[(sizeof(text) + 3) / 4 * 4];                                             \
-  } CK_CONCAT(ck_note_, __COUNTER__) = {11, (uint32_t)sizeof(text), type_, CK_NOTE_NAME, text}
+/* With -Wpedantic, clang 22 and newer warn of __COUNTER__. */
+#if defined(__clang__) && __clang_major__ >= 22
+#define CK_COUNTER_BEGIN \
+  _Pragma("clang diagnostic push") _Pragma("clang diagnostic ignored \"-Wc2y-extensions\"")
+#define CK_COUNTER_END _Pragma("clang diagnostic pop")
+#else
+#define CK_COUNTER_BEGIN
+#define CK_COUNTER_END
+#endif
+
+#define CK_NOTE(type_, text)                                                                            \
+  CK_COUNTER_BEGIN __attribute__((used, section(".note.clusterkit"), aligned(4))) static const struct { \
+    uint32_t name_size, text_size, type;                                                                \
+    char name[12];                                                                                      \
+    char desc[(sizeof(text) + 3) / 4 * 4];                                                              \
+  } CK_CONCAT(ck_note_, __COUNTER__) = {11, (uint32_t)sizeof(text), type_, CK_NOTE_NAME, text} CK_COUNTER_END
 
 #define CK_COMPONENT_NOTE(kind, id, version, summary, flags)                                   \
   CK_NOTE(CK_NOTE_COMPONENT, "{\"kind\":\"" kind "\",\"id\":\"" id "\",\"version\":\"" version \

@@ -140,8 +140,10 @@ TEST(RebalancePolicyBelowLevel1, NothingNewIsApplied) {
     StateBuilder builder{ClusterState()};
     Outcome last;
     std::uint64_t index = 0;
-    for (CommandBody& body : bodies)
-      last = builder.apply(LogIndex(++index), Term(1), {{MemberId(1), 1, index}, {}, {}, std::move(body)});
+    for (CommandBody& body : bodies) {
+      ++index;
+      last = builder.apply(LogIndex(index), Term(1), {{MemberId(1), 1, index}, {}, {}, std::move(body)});
+    }
     return last;
   };
   const CreateCluster old{clusterFacts(), nodeSpec(1)};

@@ -69,7 +69,7 @@ SimNode* Clients::oldestLeader(const std::vector<SimNode*>& nodes, SimNode& othe
 }
 
 void Clients::draw(Client& client, std::size_t number) {
-  Call& call = client.call.emplace();
+  Call& call = client.call.emplace(Call());
   call.id = ++lastCall_;
   call.key = dice_.below(histories_.size());
   call.operation.invoked = ++clock_;
@@ -226,7 +226,7 @@ void Clients::lastRound(const std::vector<SimNode*>& nodes) {
   for (SimNode* node : nodes) {
     for (std::size_t key = 0; key < histories_.size(); ++key) {
       for (const Kind kind : {Kind::Write, Kind::Read}) {
-        Call& call = clients_[client].call.emplace();
+        Call& call = clients_[client].call.emplace(Call());
         call.id = ++lastCall_;
         call.key = key;
         call.operation.kind = kind;

@@ -17,7 +17,6 @@ SimNode::SimNode(const NodeParts& parts, const NodeIdentity& identity, Disk& dis
                  std::span<const MemberId> everybody)
     : parts_(parts),
       identity_(identity),
-      disk_(disk),
       power_(parts.somebodyLostPower),
       storeParts_{identity.member,         disk, power_, parts.dice, parts.trace, parts.witness,
                   parts.plan.snapshotPiece},

@@ -99,7 +99,6 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
 
   const NodeParts parts_;
   const NodeIdentity identity_;
-  Disk& disk_;
   Power power_;
   const DiskStoreParts storeParts_;
   const NetworkTransportParts transportParts_;
