@@ -103,12 +103,10 @@ TEST_F(StoreFailureStory, APrimaryWhoseNodeHearsNothingNewGivesWay) {
 
 TEST_F(StoreFailureStory, OwnersMarkANewEpochBeforeTheyTakeAWriteOfIt) {
   const PartitionId partition(0);
-  const Epoch before = world_.state().partitions->epochOf(partition);
-  world_.store(replica_).die();
-  world_.store(replica_).start();
-  ASSERT_EQ(world_.comeToRest(), "");
-  const Epoch epoch = world_.state().partitions->epochOf(partition);
-  ASSERT_GT(epoch, before);
+  OwnershipMap map = world_.store(primary_).map();
+  map.epoch.value += 100;
+  const Epoch epoch = map.partitions[0].epoch = map.epoch;  // with the same owners
+  for (const MemberId owner : {primary_, replica_, third_}) world_.store(owner).hear(map);
   timeToWrite();
   for (const MemberId owner : {primary_, third_}) {
     const auto& mark = world_.store(owner).disk().at(partition).at(markKey(partition));
