@@ -34,6 +34,9 @@ clusterkit_test_library(simulated_stores SOURCES sharding/simulated_store.cpp sh
   LINK clusterkit_sharding linearizability simulated_loop)
 clusterkit_test(sharding_test LABEL unit FOLDERS sharding
   SOURCES sharding/store_faults.cpp sharding/store_ledger.cpp sharding/store_world.cpp LINK simulated_stores)
+if(CLUSTERKIT_SANITIZE)
+  set_tests_properties(sharding_test PROPERTIES ENVIRONMENT CLUSTERKIT_STORE_SEEDS=5)  # 100 would take longer than its limit
+endif()
 
 clusterkit_test(api_test LABEL unit FOLDERS api api/common api/data api/admin
   LINK clusterkit_http_test_support clusterkit_test_support name_service)
