@@ -1,7 +1,9 @@
 # The plugins of this tree have its version.
 add_compile_definitions(CLUSTERKIT_VERSION="${PROJECT_VERSION}")
 
-foreach(folder store-memory store-sqlite transport-inproc transport-zmq consensus-raft hooks-script hooks-webhook hooks-file)
+file(GLOB lists CONFIGURE_DEPENDS */CMakeLists.txt)
+foreach(list ${lists})
+  cmake_path(GET list PARENT_PATH folder)
   add_subdirectory(${folder})
 endforeach()
 
