@@ -19,8 +19,25 @@ constexpr Duration kLookEvery = std::chrono::microseconds(100);
 
 }  // namespace
 
-ThreadLoop::ThreadLoop(ThreadLoopOptions options) : options_(std::move(options)) {}
-ThreadLoop::~ThreadLoop() = default;
+// Wakes the loop. A thread that has posted rings it at the end of its own turn, when the loop may be gone.
+struct ThreadLoop::Bell {
+  explicit Bell(ThreadLoop* sleeper) : loop(sleeper) {}
+  void ring() {
+    const std::lock_guard lock(mutex);
+    if (loop != nullptr) loop->wakeIfAsleep();
+  }
+
+  std::mutex mutex;
+  ThreadLoop* loop;
+};
+
+ThreadLoop::ThreadLoop(ThreadLoopOptions options)
+    : options_(std::move(options)), bell_(std::make_shared<Bell>(this)) {}
+
+ThreadLoop::~ThreadLoop() {
+  const std::lock_guard lock(bell_->mutex);
+  bell_->loop = nullptr;
+}
 
 void ThreadLoop::run() {
   pthread_setname_np(pthread_self(), options_.name);
@@ -49,13 +66,16 @@ void ThreadLoop::stop() {
 }
 
 void ThreadLoop::post(Task task) {
+  std::shared_ptr<Bell> bell;
   {
     const std::lock_guard lock(mutex_);
     if (stopping_) return;
     posted_.push_back(std::move(task));
     if (!sleeping_) return;
+    bell = bell_;
   }
-  wakeAfterTurn(this, [this] { wakeIfAsleep(); });
+  const void* const whom = bell.get();
+  wakeAfterTurn(whom, [bell = std::move(bell)] { bell->ring(); });
 }
 
 void ThreadLoop::wakeIfAsleep() {

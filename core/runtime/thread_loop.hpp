@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <thread>
 #include <vector>
@@ -56,6 +57,8 @@ class ThreadLoop final : public EventLoop {
   LoopStatistics statistics() const;  // [any]
 
  private:
+  struct Bell;
+
   void wakeIfAsleep();
   bool waitForWork(std::vector<Task>& batch);
   bool takePosted(std::vector<Task>& batch);
@@ -70,6 +73,7 @@ class ThreadLoop final : public EventLoop {
   std::vector<Task> posted_;
   bool sleeping_ = false;
   bool stopping_ = false;
+  const std::shared_ptr<Bell> bell_;
 
   DescriptorPoll descriptors_;  // [loop], but for its wake()
 

@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <array>
 #include <future>
+#include <memory>
 
 #include "runtime/thread_loop.hpp"
 
@@ -60,6 +63,22 @@ TEST(Turn, WhatALoopIsGivenInOneRunsInItsOrder) {
     running.loop().post([&] { together.set_value(done); });
   }
   EXPECT_EQ(together.get_future().get(), 10);
+}
+
+// A sharded store ends while the node's loop, which has posted to the store's, is still in its turn.
+TEST(Turn, ALoopMayEndBeforeTheTurnThatWouldWakeIt) {
+  alignas(RunningLoop) std::array<unsigned char, sizeof(RunningLoop)> room{};
+  for (int round = 0; round < 100; ++round) {  // in most of them the loop sleeps when the task comes
+    auto* running = new (room.data()) RunningLoop;
+    running->call([] {});
+    {
+      const Turn turn;
+      running->loop().post([] {});
+      std::destroy_at(running);
+      room.fill(0xff);  // a mutex that nobody can lock
+    }
+    ASSERT_TRUE(std::ranges::all_of(room, [](unsigned char byte) { return byte == 0xff; }));
+  }
 }
 
 }  // namespace
