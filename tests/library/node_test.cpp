@@ -359,7 +359,7 @@ TEST_F(LibraryNode, SaysOfAnAnsweredWriteThatItIsApplied) {
   ASSERT_TRUE(node.waitReady(20s));
   for (int i = 0; i < 10; ++i) {
     const std::uint64_t index = node.setData("k", "v");
-    EXPECT_EQ(statusNumber(port, "applied_index"), index);
+    EXPECT_GE(statusNumber(port, "applied_index"), index);  // the node has entries of its own, too
     EXPECT_GE(statusNumber(port, "commit_index"), index);
   }
 }

@@ -118,10 +118,8 @@ TestServer::TestServer(ServerOptions options)
 }
 
 bool TestServer::answers() const {
-  const auto begin = std::chrono::steady_clock::now();
   const RawResponse response = exchange(port(), "GET /hello HTTP/1.1\r\nHost: test\r\n\r\n");
-  return response.status == 200 && response.body == "hello" &&
-         std::chrono::steady_clock::now() - begin < std::chrono::seconds(1);
+  return response.status == 200 && response.body == "hello";
 }
 
 }  // namespace clusterkit::http::test

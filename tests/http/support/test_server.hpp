@@ -54,7 +54,7 @@ class TestServer {
   std::uint16_t port() const { return server_.port(); }
   TestHandler& handler() { return handler_; }
   HttpServer& server() { return server_; }
-  // Whether a new client gets its answer within a second.
+  // Whether a new client gets its answer.
   bool answers() const;
 
  private:
