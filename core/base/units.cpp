@@ -4,6 +4,8 @@
 #include <charconv>
 #include <span>
 
+#include "base/text.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -113,9 +115,9 @@ std::optional<std::int64_t> parseInteger(std::string_view text) {
 
 std::optional<bool> parseBoolean(std::string_view text) {
   for (const std::string_view yes : {"true", "yes", "on", "1"})
-    if (text == yes) return true;
+    if (equalsIgnoreCase(text, yes)) return true;
   for (const std::string_view no : {"false", "no", "off", "0"})
-    if (text == no) return false;
+    if (equalsIgnoreCase(text, no)) return false;
   return std::nullopt;
 }
 

@@ -47,7 +47,9 @@ TEST(Units, IntegersAndBooleansAreExact) {
     EXPECT_FALSE(parseInteger(bad)) << bad;
   EXPECT_EQ(parseBoolean("on"), true);
   EXPECT_EQ(parseBoolean("no"), false);
-  for (const char* bad : {"", "True", "2", "y"}) EXPECT_FALSE(parseBoolean(bad)) << bad;
+  for (const char* yes : {"True", "TRUE", "Yes", "ON"}) EXPECT_EQ(parseBoolean(yes), true) << yes;
+  for (const char* no : {"False", "FALSE", "No", "OFF"}) EXPECT_EQ(parseBoolean(no), false) << no;
+  for (const char* bad : {"", "Tru", "2", "y"}) EXPECT_FALSE(parseBoolean(bad)) << bad;
 }
 
 TEST(Units, FormattedTextIsShortAndParsesBack) {
