@@ -19,7 +19,7 @@ clusterkit_bench(store_bench
           ${contract}/store/store_under_test.cpp
   LINK Threads::Threads ${CMAKE_DL_LIBS})
 target_include_directories(store_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
-target_compile_definitions(store_bench PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
+target_compile_definitions(store_bench PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}" CLUSTERKIT_OPTIONAL_STORES="")
 add_dependencies(store_bench store-sqlite)
 
 # A load generator: starts a daemon and opens thousands of event streams to it.

@@ -34,6 +34,14 @@ TEST_P(StoreState, NamedValuesAreReplacedAndDeleted) {
   EXPECT_EQ(store->meta("shape"), "round");
 }
 
+TEST_P(StoreState, ListOfNamesSeesEverySubmitBeforeIt) {
+  if (!store->names()) GTEST_SKIP() << "this store does not list its names";
+  EXPECT_EQ(store->names(), std::vector<std::string>{});
+  ASSERT_EQ(store->submit(BatchOf().meta("b", "1").meta("a", "").meta("gone", "2")), CK_OK);
+  ASSERT_EQ(store->submit(BatchOf().meta("b", "3").meta("gone", std::nullopt)), CK_OK);
+  EXPECT_EQ(store->names(), (std::vector<std::string>{"a", "b"}));
+}
+
 TEST_P(StoreState, NamesAndValuesMayBeAsLongAsPromised) {
   const std::string name(255, 'n');
   const std::string value(64 * 1024, 'v');

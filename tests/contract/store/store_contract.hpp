@@ -41,10 +41,12 @@ class StoreContract : public testing::TestWithParam<std::string> {
   std::unique_ptr<StoreUnderTest> store;
 };
 
+inline std::vector<std::string> everyStore() {
+  return withOptionalStores({"sqlite", "sqlite_unsalted", "sqlite_files", "memory"}, {"rocksdb", "lmdb"});
+}
 inline std::string nameOfStore(const testing::TestParamInfo<std::string>& info) { return info.param; }
 
 #define CLUSTERKIT_EVERY_STORE(suite) \
-  INSTANTIATE_TEST_SUITE_P(           \
-      Stores, suite, testing::Values("sqlite", "sqlite_unsalted", "sqlite_files", "memory"), nameOfStore)
+  INSTANTIATE_TEST_SUITE_P(Stores, suite, testing::ValuesIn(everyStore()), nameOfStore)
 
 }  // namespace clusterkit::contract

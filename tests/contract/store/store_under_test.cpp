@@ -1,7 +1,10 @@
 #include "contract/store/store_under_test.hpp"
 
+#include <clusterkit/store_names.h>
 #include <stdlib.h>
 
+#include <algorithm>
+#include <sstream>
 #include <stdexcept>
 
 namespace clusterkit::contract {
@@ -82,15 +85,35 @@ const ck_store_host_1 StoreUnderTest::upcalls = {
       ++self.writables_;
     }};
 
-StoreUnderTest::StoreUnderTest(const std::string& name, const std::filesystem::path& dataDir,
+namespace {
+
+PluginFile fileOfStore(const std::string& id) {
+  const std::filesystem::path plugins = CLUSTERKIT_PLUGINS;
+  if (id == "lmdb") return {plugins.parent_path() / "examples/store-lmdb.so", "store-lmdb"};
+  return {plugins / ("store-" + id + ".so"), id};
+}
+
+}  // namespace
+
+std::vector<std::string> withOptionalStores(std::vector<std::string> always,
+                                            const std::vector<std::string>& optional) {
+  const std::string built = " " CLUSTERKIT_OPTIONAL_STORES " ";
+  for (const std::string& id : optional)
+    if (built.find(" " + id + " ") != std::string::npos) always.push_back(id);
+  return always;
+}
+
+StoreUnderTest::StoreUnderTest(const PluginFile& file, const std::filesystem::path& dataDir,
                                Options options) {
-  const std::string id = name.substr(0, name.find('_'));
   host_.provide(CK_STORE_HOST, &upcalls, this);
-  const PluginFile file(std::filesystem::path(CLUSTERKIT_PLUGINS) / ("store-" + id + ".so"), id);
   instance_ = std::make_unique<PluginInstance>(file, host_.table(), dataDir, std::move(options));
   table_ = instance_->iface<ck_store_1>(CK_STORE_KIND);
   if (table_ == nullptr) throw std::runtime_error("the store lacks " CK_STORE_KIND);
-  if (name != id) upgrade_ = instance_->iface<ck_store_upgrade_1>(CK_STORE_UPGRADE);
+}
+
+StoreUnderTest::StoreUnderTest(const std::string& name, const std::filesystem::path& dataDir, Options options)
+    : StoreUnderTest(fileOfStore(name.substr(0, name.find('_'))), dataDir, std::move(options)) {
+  if (name.find('_') != std::string::npos) upgrade_ = instance_->iface<ck_store_upgrade_1>(CK_STORE_UPGRADE);
   level_ = name.ends_with("_unsalted") ? 1 : 2;
 }
 
@@ -176,6 +199,20 @@ std::optional<std::string> StoreUnderTest::meta(const std::string& name) {
   if (c.status == CK_OK) return std::string(c.payload.bytes());
   if (c.status != CK_NOT_FOUND) throw std::runtime_error("meta_get failed: " + c.error);
   return std::nullopt;
+}
+
+std::optional<std::vector<std::string>> StoreUnderTest::names() {
+  const auto* table = instance_->iface<ck_store_names_1>(CK_STORE_NAMES);
+  if (table == nullptr) return std::nullopt;
+  const ck_token token = host_.issue();
+  table->list(self(), token);
+  const FakeHost::Completion c = host_.wait(token);
+  if (c.status != CK_OK) throw std::runtime_error("list failed: " + c.error);
+  std::vector<std::string> all;
+  std::istringstream bytes{std::string(c.payload.bytes())};
+  for (std::string name; std::getline(bytes, name, '\0');) all.push_back(name);
+  std::sort(all.begin(), all.end());
+  return all;
 }
 
 StoreUnderTest::Handle StoreUnderTest::snapCreate(std::uint64_t index, std::uint64_t term,

@@ -60,11 +60,17 @@ class TempFolder {
   std::filesystem::path path_;
 };
 
+// These, and those of `optional` that this build has.
+std::vector<std::string> withOptionalStores(std::vector<std::string> always,
+                                            const std::vector<std::string>& optional);
+
 class StoreUnderTest {
  public:
   using Options = std::map<std::string, std::string>;
   // "sqlite_files" is "sqlite" at feature level 2, with its log in files; "sqlite_unsalted" at level 1.
+  // "lmdb" is examples/store-lmdb.
   StoreUnderTest(const std::string& id, const std::filesystem::path& dataDir, Options options = {});
+  StoreUnderTest(const PluginFile& file, const std::filesystem::path& dataDir, Options options = {});
 
   struct Opened {
     ck_status status;
@@ -93,6 +99,8 @@ class StoreUnderTest {
   std::optional<std::uint64_t> termAt(std::uint64_t index);
   // Nothing when there is none; throws on any other failure.
   std::optional<std::string> meta(const std::string& name);
+  // Sorted. Nothing when the store cannot list them.
+  std::optional<std::vector<std::string>> names();
 
   struct Handle {
     ck_status status;
