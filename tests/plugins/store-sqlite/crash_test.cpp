@@ -22,7 +22,10 @@ using contract::TempFolder;
 // Works until it is killed; tells every durable step through the pipe.
 [[noreturn]] void workUntilKilled(const std::string& kind, const std::filesystem::path& folder, Model model,
                                   int pipe) {
-  StoreUnderTest store(kind, folder, {{"checkpoint_pages", "100"}, {"high_water_sync", "1ms"}});
+  StoreUnderTest::Options busy{{"high_water_sync", "1ms"}};
+  if (kind.starts_with("sqlite")) busy["checkpoint_pages"] = "100";
+  if (kind == "rocksdb") busy["memory"] = "256KiB";
+  StoreUnderTest store(kind, folder, busy);
   const auto opened = store.open();
   if (opened.status != CK_OK) _exit(3);
   const std::uint64_t start = model.step();
@@ -56,7 +59,9 @@ std::uint64_t lastTold(int pipe, std::uint64_t before) {
 }
 
 class Crash : public testing::TestWithParam<std::string> {};
-INSTANTIATE_TEST_SUITE_P(, Crash, testing::Values("sqlite", "sqlite_files", "sqlite_files_alone"),
+INSTANTIATE_TEST_SUITE_P(, Crash,
+                         testing::ValuesIn(contract::withOptionalStores(
+                             {"sqlite", "sqlite_files", "sqlite_files_alone"}, {"rocksdb", "lmdb"})),
                          [](const auto& p) { return p.param; });
 
 TEST_P(Crash, S049_KilledAtRandomMomentsItHoldsAPrefixWithAllThatWasDurable) {

@@ -16,7 +16,11 @@ using contract::Entry;
 using contract::StoreUnderTest;
 using contract::TempFolder;
 
-const StoreUnderTest::Options busy{{"checkpoint_pages", "50"}, {"high_water_sync", "1ms"}};
+// Checkpoints, or flushes and compactions, happen all the time.
+StoreUnderTest::Options busyOptions(const std::string& kind) {
+  if (kind == "rocksdb") return {{"memory", "256KiB"}, {"high_water_sync", "1ms"}};
+  return {{"checkpoint_pages", "50"}, {"high_water_sync", "1ms"}};
+}
 
 fs::path freshFolder(const TempFolder& parent, const std::string& name) {
   fs::create_directory(parent.path() / name);
@@ -59,7 +63,7 @@ class Work {
   std::atomic<std::uint64_t> snapshotTold_{0};
 };
 
-// With the log in the database, and in files.
+// With the log in the database, in files, and in RocksDB.
 class PowerLoss : public testing::TestWithParam<std::string> {
  protected:
   // The store of this folder is whole, and holds the model's life up to `told` at least.
@@ -67,7 +71,9 @@ class PowerLoss : public testing::TestWithParam<std::string> {
                           std::uint64_t snapshotTold);
 };
 INSTANTIATE_TEST_SUITE_P(, PowerLoss,
-                         testing::Values("sqlite", "sqlite_unsalted", "sqlite_files", "sqlite_files_alone"),
+                         testing::ValuesIn(contract::withOptionalStores(
+                             {"sqlite", "sqlite_unsalted", "sqlite_files", "sqlite_files_alone"},
+                             {"rocksdb"})),
                          [](const auto& p) { return p.param; });
 
 void PowerLoss::expectWhole(const fs::path& folder, Model& model, std::uint64_t told,
@@ -128,7 +134,7 @@ TEST_P(PowerLoss, S049_S050_ManyOfThemLoseNothingThatWasDurable) {
     std::uint64_t toldSeq = 0, toldSnapshot = 0, toldStep = 0;
     {
       VolatileDisk disk(data);
-      StoreUnderTest store(GetParam(), data, busy);
+      StoreUnderTest store(GetParam(), data, busyOptions(GetParam()));
       Work work(store, model);
       disk.losePowerAt(1 + random() % 400, image, random(), [&] {
         toldSeq = store.durable();
@@ -191,7 +197,7 @@ TEST_P(PowerLoss, S054_S055_AFailureOfAnyOneChangeIsReportedOrHarmless) {
     Life life;
     {
       VolatileDisk disk(data);
-      StoreUnderTest store(GetParam(), data, busy);
+      StoreUnderTest store(GetParam(), data, busyOptions(GetParam()));
       disk.failAt(change);
       life = liveWith(store, Model(toldBy(GetParam())));
       reached = disk.changes() >= change;
@@ -209,10 +215,12 @@ TEST_P(PowerLoss, S054_S055_AFailureOfAnyOneChangeIsReportedOrHarmless) {
     fs::remove_all(image);
   }
   EXPECT_GT(refusedOpens, 5u);
-  EXPECT_GT(failed, 100u);
+  EXPECT_GT(failed, GetParam() == "rocksdb" ? 30u : 100u);  // it makes fewer changes
 }
 
 TEST_P(PowerLoss, S055_ASnapshotWhoseFileFailsDoesNotEndTheStore) {
+  if (GetParam() == "rocksdb")
+    GTEST_SKIP() << "its snapshots are in the database, where a failed write is final";
   TempFolder folder(contract::memoryFolder());
   StoreUnderTest store(GetParam(), folder.path(), {{"high_water_sync", "60s"}});  // no changes but the test's
   VolatileDisk disk(folder.path());

@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdarg>
 #include <cstdio>
+#include <optional>
 
 #include "volatile_disk.hpp"
 
@@ -61,12 +62,14 @@ int openAs(const char* path, int flags, mode_t mode) {
   return fd;
 }
 
-ssize_t writeAs(int fd, const void* bytes, std::size_t size, off_t offset) {
-  const auto call = [&] { return REAL(pwrite64)(fd, bytes, size, offset); };
+// Without an offset: where the descriptor stands.
+ssize_t writeAs(int fd, const void* bytes, std::size_t size, std::optional<off_t> at) {
+  const auto call = [&] { return at ? REAL(pwrite64)(fd, bytes, size, *at) : REAL(write)(fd, bytes, size); };
   VolatileDisk* disk = watching(fd);
   if (disk == nullptr) return call();
   const auto held = disk->lock();
   if (refused(*disk, Change::write, fd)) return -1;
+  const off_t offset = at ? *at : ::lseek(fd, 0, SEEK_CUR);
   const ssize_t written = call();
   if (written > 0)
     disk->model().write(disk->find(fd)->file, static_cast<std::uint64_t>(offset),
@@ -158,6 +161,14 @@ int close(int fd) {
   }
   return REAL(close)(fd);
 }
+int fclose(FILE* file) {  // it closes the descriptor without a call of close
+  if (VolatileDisk* disk = VolatileDisk::present()) {
+    const auto held = disk->lock();
+    disk->closed(::fileno(file));
+  }
+  return REAL(fclose)(file);
+}
+ssize_t write(int fd, const void* bytes, size_t size) { return writeAs(fd, bytes, size, std::nullopt); }
 ssize_t pwrite(int fd, const void* bytes, size_t size, off_t offset) {
   return writeAs(fd, bytes, size, offset);
 }
