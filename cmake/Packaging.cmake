@@ -1,4 +1,4 @@
-# The Debian packages that scripts/package builds: `clusterkit`, a node as a service, and `libclusterkit-dev`.
+# The Debian packages that scripts/package builds: `clusterkit`, a node as a service, `libclusterkit-dev`, and one for each optional plugin.
 foreach(program clusterkit clusterkitd)
   install(FILES packaging/completion/clusterkit DESTINATION share/bash-completion/completions RENAME ${program} COMPONENT node)
 endforeach()
@@ -53,6 +53,20 @@ set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "C++ library of ClusterKit
 For programs with a node inside, for programs that ask the nodes of a
 cluster, and for plugins. With files for CMake and pkg-config.")
 
+# An optional plugin brings its library along, so the package of the node depends on none of these.
+get_property(optional_plugins GLOBAL PROPERTY clusterkit_optional_plugins)
+foreach(plugin ${optional_plugins})
+  install_documents(clusterkit-${plugin} ${plugin}-documents)
+  list(APPEND CPACK_COMPONENTS_ALL ${plugin} ${plugin}-documents)
+  string(TOUPPER ${plugin} group)
+  set(CPACK_DEBIAN_${group}_PACKAGE_NAME clusterkit-${plugin})
+  set(CPACK_DEBIAN_${group}_PACKAGE_SECTION net)
+  set(CPACK_DEBIAN_${group}_PACKAGE_SHLIBDEPS ON)
+  set(CPACK_DEBIAN_${group}_PACKAGE_DEPENDS "clusterkit (= ${PROJECT_VERSION})")
+  get_target_property(CPACK_DEBIAN_${group}_DESCRIPTION ${plugin} CLUSTERKIT_DESCRIPTION)
+  string(APPEND CPACK_DEBIAN_CLUSTERKIT_PACKAGE_SUGGESTS ", clusterkit-${plugin}")
+endforeach()
+
 include(CPack)
 cpack_add_component(node GROUP clusterkit)
 cpack_add_component(service GROUP clusterkit)
@@ -60,3 +74,8 @@ cpack_add_component(development GROUP development)
 cpack_add_component(development_documents GROUP development)
 cpack_add_component_group(clusterkit)
 cpack_add_component_group(development)
+foreach(plugin ${optional_plugins})
+  cpack_add_component(${plugin} GROUP ${plugin})
+  cpack_add_component(${plugin}-documents GROUP ${plugin})
+  cpack_add_component_group(${plugin})
+endforeach()
