@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <iostream>
 #include <random>
+#include <sstream>
 
 #include "torture/guest.hpp"
 #include "torture/nemesis.hpp"
@@ -28,6 +29,18 @@ Settings restless() {
           {"rebalance.grace", "1s"}};
 }
 
+// With the lines SECTION.KEY=VALUE of scripts/torture --set.
+Settings withChosen(Settings settings) {
+  const char* text = std::getenv("CLUSTERKIT_TORTURE_SETTINGS");
+  std::istringstream lines(text == nullptr ? "" : text);
+  for (std::string key, value; std::getline(lines, key, '=');) {
+    std::getline(lines, value);
+    std::cout << key << " = " << value << std::endl;
+    settings[key] = value;
+  }
+  return settings;
+}
+
 TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   const std::uint64_t nodes = fromEnvironment("CLUSTERKIT_TORTURE_NODES", 3);
   const std::chrono::seconds length(fromEnvironment("CLUSTERKIT_TORTURE_SECONDS", 20));
@@ -40,7 +53,7 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
         << OwnNetwork::kNeeds;  // somebody wants to see it
     GTEST_SKIP() << OwnNetwork::kNeeds;
   }
-  TestCluster cluster(restless());
+  TestCluster cluster(withChosen(restless()));
   std::vector<HttpServer> servers;
   for (std::size_t number = 1; number <= nodes; ++number)
     servers.push_back(cluster.add({}, Format::ini, network.host(number)).server());
