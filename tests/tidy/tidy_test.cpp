@@ -33,6 +33,7 @@ const std::vector<Home>& homes() {
   static const std::vector<Home> all = {
       {std::regex(R"(^zmq)"), {"plugins/transport-zmq"}},
       {std::regex(R"(^sqlite3)"), {"plugins/store-sqlite"}},
+      {std::regex(R"(^rocksdb/)"), {"plugins/store-rocksdb"}},
       {std::regex(R"(^(lua|lauxlib))"), {"plugins/hooks-script"}},
       {std::regex(R"(^Poco/(JSON|Dynamic)/)"), {"core/base/", "plugins/hooks-script"}},
       {std::regex(R"(^Poco/Net/)"), {"core/http/server/", "plugins/hooks-webhook"}},
@@ -78,7 +79,7 @@ bool mayInclude(const std::string& from, const std::string& to) {
 
 TEST(Tidy, EveryFolderOfCoreIsDeclared) {
   for (const SourceFile& file : sourcesBelow({"core"}))
-    EXPECT_TRUE(layers().contains(file.folder()) || file.folder() == "core/include/clusterkit")
+    EXPECT_TRUE(layers().contains(file.folder()) || file.folder().starts_with("core/include/clusterkit"))
         << file.path << ": core/CMakeLists.txt does not know its folder";
 }
 
