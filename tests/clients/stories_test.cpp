@@ -4,7 +4,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>
-#include <sys/wait.h>
 
 #include <sstream>
 
@@ -57,13 +56,6 @@ INSTANTIATE_TEST_SUITE_P(Languages, Clients, testing::ValuesIn(kLanguages), name
 std::string versionOf(const Object::Ptr& answer) {
   EXPECT_TRUE(answer->has("version")) << text(answer);
   return answer->optValue<std::string>("version", "none");
-}
-
-// Returns when all its threads stand still.
-void freeze(TestNode& node) {
-  node.process().signal(SIGSTOP);
-  int status = 0;
-  ASSERT_EQ(::waitpid(node.process().pid(), &status, WUNTRACED), node.process().pid());
 }
 
 TEST_P(Clients, WritesValuesThatEveryOtherClientReads) {
@@ -171,7 +163,7 @@ TEST_P(Clients, KnowsTheOwnersOfAKeyWithoutARequest) {
   for (const std::string key : {"user:123", "user:124", "user:125", "%C3%BC"})
     expected[key == "%C3%BC" ? "ü" : key] = ownersBy(cluster().node(2), key);
   EXPECT_TRUE(client->ask(R"({"do":"owners","key":"first"})")->has("primary")) << "the map is there";
-  for (TestNode* node : cluster().running()) freeze(*node);
+  for (TestNode* node : cluster().running()) node->process().freeze();
   for (const auto& [key, owners] : expected)
     EXPECT_ANSWER(client, R"({"do":"owners","key":")" + key + "\"}", owners);
   for (TestNode* node : cluster().running()) node->process().signal(SIGCONT);
@@ -225,7 +217,7 @@ TEST_P(Clients, SaysWhetherAChangeMayHaveHappenedWhenNoNodeAnswers) {
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
   const auto writer = clientOf({node.address()}), reader = clientOf({node.address()});
   const auto lonely = clientOf({"127.0.0.1:" + std::to_string(freePort())});
-  freeze(node);
+  node.process().freeze();
   writer->send(R"({"do":"set","key":"k","value":"v"})");
   reader->send(R"({"do":"get","key":"k"})");
   lonely->send(R"({"do":"set","key":"k","value":"v"})");

@@ -91,12 +91,13 @@ class CommandProcesses {
 }  // namespace
 
 void supervise(pid_t command, int signals, int orders, MonotonicTime killAt) noexcept {
-  // Out of reach of what is sent to the caller's group, or by `pkill clusterkit`.
-  ::setpgid(0, 0);
+  CommandProcesses processes(command);  // remembers the caller's session
+  // Out of reach of what is sent to the caller's group, or by `pkill clusterkit`. A new group alone would not do:
+  // the command's end would then orphan the caller's group, and the kernel hangs up on an orphaned group with a
+  // stopped process.
+  ::setsid();
   ::prctl(PR_SET_NAME, "ck-supervisor");
-  ::signal(SIGTTOU, SIG_IGN);
   ::signal(SIGPIPE, SIG_IGN);
-  CommandProcesses processes(command);
   for (bool killing = false;;) {
     if (const auto exitCode = processes.reap()) ::_exit(*exitCode);
     pollfd ready[] = {{signals, POLLIN, 0}, {killing ? -1 : orders, POLLIN, 0}};

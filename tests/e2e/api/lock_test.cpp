@@ -138,6 +138,19 @@ TEST_F(LockCommand, ItsCommandEndsInTimeWhileItStandsStillItself) {
   EXPECT_THAT(outputOf("first"), HasSubstr("the command is killed"));
 }
 
+// As under cron or systemd, where the caller leads its session.
+TEST_F(LockCommand, HangsUpOnNobodyWhenAnotherProcessOfItsCallerIsStopped) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  const std::string caller =
+      "trap 'echo hung up' HUP; sleep 100 & other=$!; kill -STOP $other;"
+      "until grep -q stopped /proc/$other/status; do :; done;" +
+      cliPath() + " --address " + node.address() +
+      " lock job -- sh -c 'until grep -q ck-supervisor /proc/$PPID/comm; do :; done';"
+      "grep State /proc/$other/status; kill -KILL $other";
+  EXPECT_EQ(runToEnd({"/usr/bin/setsid", "--wait", "/bin/sh", "-c", caller}).output, "State:\tT (stopped)\n");
+}
+
 TEST_F(LockCommand, CtrlCReachesAProcessInAGroupOfItsOwn) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
