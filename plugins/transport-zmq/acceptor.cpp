@@ -1,41 +1,21 @@
 #include "acceptor.hpp"
 
-#include <cerrno>
 #include <limits>
-#include <system_error>
 #include <utility>
 
-#include "net/lookup.hpp"
+#include "net/endpoint.hpp"
 
 namespace clusterkit::zmq {
 namespace {
 
 constexpr int kAcceptBacklog = 128;
 
-[[noreturn]] void throwListenError(const Address& wanted, const std::system_error& error) {
-  const std::string address = toString(wanted);
-  switch (const int reason = error.code().value()) {
-    case EADDRINUSE: throw Error(CK_CONFLICT, address + " is in use by another process", EADDRINUSE);
-    case EACCES: throw Error(CK_DENIED, "no permission to listen on " + address, EACCES);
-    case EADDRNOTAVAIL: throw Error(CK_INVALID, address + " is no address of this machine", reason);
-    default: throw Error(CK_IO, "cannot listen on " + address + ": " + error.code().message(), reason);
-  }
-}
-
-net::Listening listenAt(const Address& wanted) try {
-  return net::listenOn(wanted, kAcceptBacklog);
-} catch (const net::LookupError& error) {
-  throw Error(CK_INVALID, "cannot listen on " + toString(wanted) + ": " + error.what());
-} catch (const std::system_error& error) {
-  throwListenError(wanted, error);
-}
-
 }  // namespace
 
 Acceptor::Acceptor(Wiring& wiring)
     : router_(wiring, wiring.settings.keys.present() ? Mechanism::curve : Mechanism::plain) {
   const Address& wanted = wiring.settings.listen;
-  net::Listening listening = listenAt(wanted);
+  net::Listening listening = net::listenForPeers(wanted, kAcceptBacklog);
   bound_ = {wanted.host, listening.port};
   if (wiring.settings.keys.present() && wiring.keyRules.takesPlain()) {
     plain_.emplace(wiring, Mechanism::plain);

@@ -2,7 +2,7 @@
 
 #include <cstring>
 
-#include "keepalive.hpp"
+#include "net/keepalive.hpp"
 
 namespace clusterkit::zmq {
 namespace {
@@ -32,9 +32,9 @@ void setLiveness(::zmq::socket_t& dealer, std::uint32_t lane, int heartbeatMs) {
   }
   dealer.set(::zmq::sockopt::tcp_maxrt, 10'000);  // bytes unacknowledged for so long: the other host is gone
   dealer.set(::zmq::sockopt::tcp_keepalive, 1);
-  dealer.set(::zmq::sockopt::tcp_keepalive_idle, keepalive::idleSeconds);
-  dealer.set(::zmq::sockopt::tcp_keepalive_intvl, keepalive::intervalSeconds);
-  dealer.set(::zmq::sockopt::tcp_keepalive_cnt, keepalive::probes);
+  dealer.set(::zmq::sockopt::tcp_keepalive_idle, net::keepalive::idleSeconds);
+  dealer.set(::zmq::sockopt::tcp_keepalive_intvl, net::keepalive::intervalSeconds);
+  dealer.set(::zmq::sockopt::tcp_keepalive_cnt, net::keepalive::probes);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include <cerrno>
 
 #include "dealer.hpp"
-#include "keepalive.hpp"
+#include "net/keepalive.hpp"
 #include "security/zap.hpp"
 
 namespace clusterkit::zmq {
@@ -34,9 +34,9 @@ Listener::Listener(Wiring& wiring, Mechanism mechanism)
   router_.set(::zmq::sockopt::rcvhwm, 1000);
   router_.set(::zmq::sockopt::sndhwm, 16);  // acknowledgements only: who does not read them gets no more
   router_.set(::zmq::sockopt::tcp_keepalive, 1);
-  router_.set(::zmq::sockopt::tcp_keepalive_idle, keepalive::idleSeconds);
-  router_.set(::zmq::sockopt::tcp_keepalive_intvl, keepalive::intervalSeconds);
-  router_.set(::zmq::sockopt::tcp_keepalive_cnt, keepalive::probes);
+  router_.set(::zmq::sockopt::tcp_keepalive_idle, net::keepalive::idleSeconds);
+  router_.set(::zmq::sockopt::tcp_keepalive_intvl, net::keepalive::intervalSeconds);
+  router_.set(::zmq::sockopt::tcp_keepalive_cnt, net::keepalive::probes);
   if (mechanism == Mechanism::plain) return;
   requireZap(router_);
   router_.set(::zmq::sockopt::curve_server, true);

@@ -1,5 +1,7 @@
 #include "settings.hpp"
 
+#include "net/endpoint.hpp"
+
 namespace clusterkit::zmq {
 namespace {
 
@@ -48,7 +50,7 @@ const ck_option options[] = {
 Settings readSettings(const Config& config) {
   Settings s;
   const std::string listen = config.str("listen");
-  s.listen = parseEndpoint(listen.empty() ? "127.0.0.1:0" : listen, "127.0.0.1");
+  s.listen = net::parseEndpoint(listen.empty() ? "127.0.0.1:0" : listen, "127.0.0.1");
   s.advertise = config.str("advertise");
   s.maxMessage = config.size("max_message");
   s.queueBytes[CK_LANE_CONTROL] = config.size("control_queue");

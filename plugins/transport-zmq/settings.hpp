@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "endpoint.hpp"
+#include "net/address.hpp"
 #include "security/keys.hpp"
 
 namespace clusterkit::zmq {

@@ -1,7 +1,9 @@
 #include "zmq_transport.hpp"
 
+#include <algorithm>
 #include <clusterkit/types.hpp>
 
+#include "net/endpoint.hpp"
 #include "net/lookup.hpp"
 #include "security/key_file.hpp"
 
@@ -19,13 +21,11 @@ ZmqTransport::~ZmqTransport() = default;
 Transport::Local ZmqTransport::start(std::uint64_t localMember) {
   if (localMember == 0) throw Error(CK_INVALID, "member id 0 is no member");
   if (io_ != nullptr) throw Error(CK_CONFLICT, "the transport has been started already");
-  if (settings_.advertise.empty() && settings_.listen.isWildcard())
-    throw Error(CK_INVALID,
-                "listen = " + toString(settings_.listen) + " needs advertise: the others cannot dial it");
+  net::requireDialable(settings_.listen, settings_.advertise);
   if (!settings_.keyFile.empty()) settings_.keys = keysKeptIn(settings_.keyFile);
   localMember_ = localMember;
   auto exchange = std::make_unique<Exchange>(host_, settings_, keyRules_, localMember, refused_);
-  Local local{advertised(exchange->bound()), settings_.keys.publicKey};
+  Local local{net::advertisedEndpoint(exchange->bound(), settings_.advertise), settings_.keys.publicKey};
   const auto ask = [host = host_, self = std::weak_ptr(self_)](std::uint64_t member) {
     host.post([self, member] {
       if (const auto transport = self.lock()) (*transport)->lookUp(member);
@@ -35,13 +35,6 @@ Transport::Local ZmqTransport::start(std::uint64_t localMember) {
   host_.log(CK_LOG_INFO, "transport_listening",
             {{"endpoint", local.endpoint}, {"keys", settings_.keys.present() ? "curve" : "none"}});
   return local;
-}
-
-std::string ZmqTransport::advertised(const Address& bound) const {
-  if (settings_.advertise.empty()) return toString(bound);
-  Address told = parseEndpoint(settings_.advertise, "", bound.port);
-  if (told.port == 0) told.port = bound.port;
-  return toString(told);
 }
 
 ck_status ZmqTransport::setPeers(const ck_peer* peers, std::uint64_t count) {
@@ -106,7 +99,7 @@ PeerSpec ZmqTransport::describe(const ck_peer& peer, Declared& declared) const {
   PeerSpec spec{
       declared.peer, declared.endpoint, {{}, keyRules_.dialledWith(key), false, !key.empty()}, "", onDemand};
   try {
-    declared.parsed = parseEndpoint(declared.endpoint, "");
+    declared.parsed = net::parseEndpoint(declared.endpoint, "");
     if (declared.parsed.port == 0) spec.problem = "'" + declared.endpoint + "' has no port to connect to";
   } catch (const Error& e) {
     spec.problem = e.what();
@@ -114,7 +107,7 @@ PeerSpec ZmqTransport::describe(const ck_peer& peer, Declared& declared) const {
   if (const std::string problem = keyRules_.problemOf(key); !problem.empty()) spec.problem = problem;
   if (!spec.problem.empty()) return spec;
   spec.target.named = !net::isIpAddress(declared.parsed.host);
-  if (!spec.target.named) spec.target.addresses = {toTcpAddress(declared.parsed)};
+  if (!spec.target.named) spec.target.addresses = {"tcp://" + toString(declared.parsed)};
   return spec;
 }
 
@@ -123,11 +116,15 @@ void ZmqTransport::lookUp(std::uint64_t member) {
   if (it == declared_.end() || it->second.resolving || stopping_) return;
   it->second.resolving = true;
   const std::string endpoint = it->second.endpoint;
-  resolver_.resolve(it->second.parsed, [this, member, endpoint](const Resolver::Answer& answer) {
+  resolver_.resolve(it->second.parsed, [this, member, endpoint](const net::PoolResolver::Answer& answer) {
     const auto found = declared_.find(member);
     if (found == declared_.end() || stopping_) return;
     found->second.resolving = false;
-    io_->submit(SetAddresses{member, endpoint, answer.addresses, answer.problem});
+    std::vector<std::string> addresses;
+    for (const net::SocketAddress& address : answer.addresses)
+      addresses.push_back("tcp://" + toString(address));
+    std::sort(addresses.begin(), addresses.end());
+    io_->submit(SetAddresses{member, endpoint, std::move(addresses), answer.problem});
   });
 }
 

@@ -7,7 +7,7 @@
 #include <mutex>
 
 #include "io_loop.hpp"
-#include "resolver.hpp"
+#include "net/pool_resolver.hpp"
 #include "security/key_rules.hpp"
 
 namespace clusterkit::zmq {
@@ -34,7 +34,6 @@ class ZmqTransport : public Transport {
     bool resolving = false;
   };
 
-  std::string advertised(const Address& bound) const;
   void declareKeys(const std::map<std::uint64_t, const ck_peer*>& peers, const ck_peer* own);
   PeerSpec describe(const ck_peer& peer, Declared& declared) const;
   ck_status sendOne(const ck_message& message, std::vector<Outgoing::Ptr>& taken);
@@ -52,7 +51,7 @@ class ZmqTransport : public Transport {
   PeerCounters departed_;                       // of peers that were removed, and of unknown ones
   const std::shared_ptr<std::atomic<std::uint64_t>> refused_;  // frames of strangers and worse
 
-  Resolver resolver_;
+  net::PoolResolver resolver_;
   std::shared_ptr<ZmqTransport*> self_ =
       std::make_shared<ZmqTransport*>(this);  // for posts that may come late
   std::unique_ptr<IoLoop> io_;

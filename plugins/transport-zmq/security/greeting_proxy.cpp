@@ -1,7 +1,5 @@
 #include "security/greeting_proxy.hpp"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
@@ -11,7 +9,7 @@
 #include <clusterkit/plugin.hpp>
 #include <limits>
 
-#include "keepalive.hpp"
+#include "net/keepalive.hpp"
 
 namespace clusterkit::zmq {
 namespace {
@@ -25,18 +23,6 @@ constexpr std::uint64_t listeningId = 0;  // of both ends; connections count fro
 
 bool isLackOfRoom(int error) {
   return error == EMFILE || error == ENFILE || error == ENOBUFS || error == ENOMEM;
-}
-
-void set(const net::Socket& socket, int level, int option, int value) {
-  ::setsockopt(socket.descriptor(), level, option, &value, sizeof value);
-}
-
-void tune(const net::Socket& client) {
-  set(client, IPPROTO_TCP, TCP_NODELAY, 1);
-  set(client, SOL_SOCKET, SO_KEEPALIVE, 1);
-  set(client, IPPROTO_TCP, TCP_KEEPIDLE, keepalive::idleSeconds);
-  set(client, IPPROTO_TCP, TCP_KEEPINTVL, keepalive::intervalSeconds);
-  set(client, IPPROTO_TCP, TCP_KEEPCNT, keepalive::probes);
 }
 
 }  // namespace
@@ -93,7 +79,7 @@ void GreetingProxy::accept(std::uint64_t now) {
         listenAt_ = now + pauseTime;
         return;
       }
-      tune(*client);
+      net::keepalive::enable(*client);
       const std::uint64_t id = ++made_;
       const auto made = connections_.try_emplace(id, std::move(*client), epoll_, id).first;
       if (made->second.begin())

@@ -1,6 +1,5 @@
 clusterkit_test(transport_zmq_test LABEL unit
-  SOURCES endpoint_test.cpp frame_test.cpp greeting_proxy_test.cpp greeting_test.cpp key_rules_test.cpp
-    lane_credit_test.cpp sequence_window_test.cpp
+  SOURCES frame_test.cpp greeting_proxy_test.cpp greeting_test.cpp key_rules_test.cpp sequence_window_test.cpp
   LINK transport_zmq_parts)
 
 clusterkit_test(transport_zmq_network_test LABEL unit

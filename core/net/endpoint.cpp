@@ -1,12 +1,16 @@
-#include "endpoint.hpp"
+#include "net/endpoint.hpp"
 
 #include <arpa/inet.h>
 
+#include <cerrno>
 #include <charconv>
 #include <clusterkit/plugin.hpp>
 #include <optional>
+#include <system_error>
 
-namespace clusterkit::zmq {
+#include "net/lookup.hpp"
+
+namespace clusterkit::net {
 namespace {
 
 [[noreturn]] void refuse(std::string_view text, const char* why) {
@@ -21,7 +25,7 @@ std::uint16_t parsePort(std::string_view text, std::string_view digits) {
   return static_cast<std::uint16_t>(value);
 }
 
-// What libzmq would read as something else than a host: a device, a source address, a path.
+// libzmq would read other characters as a device, a source address or a path.
 bool hasOnlyHostCharacters(std::string_view host) {
   for (const char c : host) {
     const bool allowed = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
@@ -60,6 +64,16 @@ Address parse(std::string_view text, std::string_view defaultHost, std::optional
   return {std::string(host), hasPort ? parsePort(text, digits) : *port};
 }
 
+[[noreturn]] void throwListenError(const Address& wanted, const std::system_error& error) {
+  const std::string address = toString(wanted);
+  switch (const int reason = error.code().value()) {
+    case EADDRINUSE: throw Error(CK_CONFLICT, address + " is in use by another process", EADDRINUSE);
+    case EACCES: throw Error(CK_DENIED, "no permission to listen on " + address, EACCES);
+    case EADDRNOTAVAIL: throw Error(CK_INVALID, address + " is no address of this machine", reason);
+    default: throw Error(CK_IO, "cannot listen on " + address + ": " + error.code().message(), reason);
+  }
+}
+
 }  // namespace
 
 Address parseEndpoint(std::string_view text, std::string_view defaultHost) {
@@ -70,6 +84,24 @@ Address parseEndpoint(std::string_view text, std::string_view defaultHost, std::
   return parse(text, defaultHost, defaultPort);
 }
 
-std::string toTcpAddress(const Address& address) { return "tcp://" + toString(address); }
+void requireDialable(const Address& listen, std::string_view advertise) {
+  if (advertise.empty() && listen.isWildcard())
+    throw Error(CK_INVALID, "listen = " + toString(listen) + " needs advertise: the others cannot dial it");
+}
 
-}  // namespace clusterkit::zmq
+std::string advertisedEndpoint(const Address& bound, std::string_view advertise) {
+  if (advertise.empty()) return toString(bound);
+  Address told = parseEndpoint(advertise, "", bound.port);
+  if (told.port == 0) told.port = bound.port;
+  return toString(told);
+}
+
+Listening listenForPeers(const Address& wanted, int backlog) try {
+  return listenOn(wanted, backlog);
+} catch (const LookupError& error) {
+  throw Error(CK_INVALID, "cannot listen on " + toString(wanted) + ": " + error.what());
+} catch (const std::system_error& error) {
+  throwListenError(wanted, error);
+}
+
+}  // namespace clusterkit::net

@@ -1,11 +1,11 @@
-#include "endpoint.hpp"
+#include "net/endpoint.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <clusterkit/plugin.hpp>
 
-namespace clusterkit::zmq {
+namespace clusterkit::net {
 namespace {
 
 TEST(Endpoint, ReadsHostAndPort) {
@@ -34,10 +34,13 @@ TEST(Endpoint, RefusesWhatIsNoAddressAndQuotesIt) {
   }
 }
 
-TEST(Endpoint, IsWrittenAsLibzmqWantsIt) {
-  EXPECT_EQ(toTcpAddress({"::1", 80}), "tcp://[::1]:80");
-  EXPECT_EQ(toTcpAddress({"10.0.0.7", 7000}), "tcp://10.0.0.7:7000");
+TEST(Endpoint, IsAdvertisedWithTheBoundPortUnlessItHasItsOwn) {
+  EXPECT_EQ(advertisedEndpoint({"::1", 80}, ""), "[::1]:80");
+  EXPECT_EQ(advertisedEndpoint({"0.0.0.0", 80}, "node-1"), "node-1:80");
+  EXPECT_EQ(advertisedEndpoint({"0.0.0.0", 80}, "node-1:0"), "node-1:80");
+  EXPECT_EQ(advertisedEndpoint({"0.0.0.0", 80}, "node-1:9"), "node-1:9");
+  EXPECT_THROW(requireDialable({"0.0.0.0", 80}, ""), Error);
 }
 
 }  // namespace
-}  // namespace clusterkit::zmq
+}  // namespace clusterkit::net

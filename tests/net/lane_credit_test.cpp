@@ -1,10 +1,10 @@
-#include "lane_credit.hpp"
+#include "net/lane_credit.hpp"
 
 #include <gtest/gtest.h>
 
 #include <thread>
 
-namespace clusterkit::zmq {
+namespace clusterkit::net {
 namespace {
 
 TEST(LaneCredit, RefusesAboveTheLimitAndReportsOnceBelowHalf) {
@@ -62,4 +62,4 @@ TEST(LaneCredit, NoRefillIsLostBetweenTwoThreads) {
 }
 
 }  // namespace
-}  // namespace clusterkit::zmq
+}  // namespace clusterkit::net

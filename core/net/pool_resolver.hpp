@@ -1,27 +1,26 @@
-// Looks names up on the host's pool, so that a slow name service never holds up the node loop nor libzmq's
-// thread (which would look up, blocking, at each connect).
+// Looks names up on the pool of a plugin's host, so that a slow name service never holds up the node loop.
 #pragma once
 
 #include <clusterkit/plugin.hpp>
-
 #include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "endpoint.hpp"
+#include "net/address.hpp"
+#include "net/socket.hpp"
 
-namespace clusterkit::zmq {
+namespace clusterkit::net {
 
-class Resolver {
+class PoolResolver {
  public:
   struct Answer {
-    std::vector<std::string> addresses;  // "tcp://1.2.3.4:5", sorted; empty when it failed
+    std::vector<SocketAddress> addresses;  // at most 16, the preferred one first; empty when it failed
     std::string problem;
   };
   using Done = std::function<void(const Answer&)>;
 
-  explicit Resolver(Host host) : host_(host) {}
+  explicit PoolResolver(Host host) : host_(host) {}
 
   // `done` runs on the loop, unless this object is gone by then. [loop]
   void resolve(const Address& endpoint, Done done);
@@ -31,4 +30,4 @@ class Resolver {
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
-}  // namespace clusterkit::zmq
+}  // namespace clusterkit::net

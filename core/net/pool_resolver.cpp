@@ -1,21 +1,20 @@
-#include "resolver.hpp"
+#include "net/pool_resolver.hpp"
 
-#include <algorithm>
+#include <utility>
 
 #include "net/lookup.hpp"
 
-namespace clusterkit::zmq {
+namespace clusterkit::net {
 namespace {
 
 // Each costs sockets while the peer is down. Name servers that know more give them in changing order.
 constexpr std::size_t kMostAddresses = 16;
 
-Resolver::Answer lookUp(const Address& endpoint) {
-  Resolver::Answer answer;
+PoolResolver::Answer answerFor(const Address& endpoint) {
+  PoolResolver::Answer answer;
   try {
-    for (const net::SocketAddress& found : net::lookUp(endpoint))
-      if (answer.addresses.size() < kMostAddresses) answer.addresses.push_back("tcp://" + toString(found));
-    std::sort(answer.addresses.begin(), answer.addresses.end());
+    for (const SocketAddress& found : lookUp(endpoint))
+      if (answer.addresses.size() < kMostAddresses) answer.addresses.push_back(found);
   } catch (const std::exception& error) {
     answer.problem = error.what();
   }
@@ -24,19 +23,19 @@ Resolver::Answer lookUp(const Address& endpoint) {
 
 struct Job {
   Address endpoint;
-  Resolver::Done done;
+  PoolResolver::Done done;
   std::weak_ptr<bool> alive;
   Host host;
-  Resolver::Answer answer;
+  PoolResolver::Answer answer;
 };
 
 }  // namespace
 
-void Resolver::resolve(const Address& endpoint, Done done) {
+void PoolResolver::resolve(const Address& endpoint, Done done) {
   auto job = std::make_unique<Job>(Job{endpoint, std::move(done), alive_, host_, {}});
   const auto work = [](void* arg) noexcept {
     auto* j = static_cast<Job*>(arg);
-    j->answer = lookUp(j->endpoint);
+    j->answer = answerFor(j->endpoint);
   };
   const auto finish = [](void* arg) noexcept {
     const std::unique_ptr<Job> j(static_cast<Job*>(arg));
@@ -49,7 +48,7 @@ void Resolver::resolve(const Address& endpoint, Done done) {
   if (host_.raw()->offload(host_.raw()->cx, work, finish, job.get()) == CK_OK) {
     job.release();
   } else {
-    // The pool is full: the link asks again in a while.
+    // The pool is full: the caller asks again in a while.
     host_.post([job = std::shared_ptr<Job>(std::move(job))] {
       job->answer.problem = "no thread is free to look up " + job->endpoint.host;
       if (!job->alive.expired()) job->done(job->answer);
@@ -57,4 +56,4 @@ void Resolver::resolve(const Address& endpoint, Done done) {
   }
 }
 
-}  // namespace clusterkit::zmq
+}  // namespace clusterkit::net

@@ -1,12 +1,12 @@
-// How many bytes of one peer and lane wait, from send() until libzmq has written or dropped them.
+// How many bytes of one peer and lane wait, from send() until a transport has written or dropped them.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 
-namespace clusterkit::zmq {
+namespace clusterkit::net {
 
-// Lock-free: reserved on the loop, released there and on libzmq's thread.
+// Lock-free: reserved on the loop, released there and on any other thread.
 class LaneCredit {
  public:
   // Cost of a message beyond its bytes, so that many tiny ones are bounded too.
@@ -53,4 +53,4 @@ class LaneCredit {
   std::atomic<bool> refilled_{false};
 };
 
-}  // namespace clusterkit::zmq
+}  // namespace clusterkit::net
