@@ -11,16 +11,20 @@ namespace clusterkit::tls {
 namespace {
 
 constexpr std::string_view kHttp11 = "\x08http/1.1";  // as ALPN writes it
+constexpr std::string_view kBetweenNodes =
+    "\x0c"
+    "clusterkit/1";
 
 const unsigned char* bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-// A client that offers protocols gets HTTP/1.1, or no connection (RFC 7301).
+// A client that offers protocols gets this one, or no connection (RFC 7301).
+template <const std::string_view& protocol>
 int chooseProtocol(SSL*, const unsigned char** chosen, unsigned char* chosenSize,
                    const unsigned char* offered, unsigned offeredSize, void*) {
   const int found = openssl().SSL_select_next_proto(const_cast<unsigned char**>(chosen), chosenSize,
-                                                    bytes(kHttp11), kHttp11.size(), offered, offeredSize);
+                                                    bytes(protocol), protocol.size(), offered, offeredSize);
   return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
@@ -37,10 +41,12 @@ std::string warningAbout(const std::string& file, const X509* certificate) {
 
 }  // namespace
 
-Context::Context(const Files& files, bool ofServer)
-    : raw_(openssl().SSL_CTX_new(ofServer ? openssl().TLS_server_method() : openssl().TLS_client_method()),
+Context::Context(const Files& files, Side side)
+    : raw_(openssl().SSL_CTX_new(side == Side::Server   ? openssl().TLS_server_method()
+                                 : side == Side::Client ? openssl().TLS_client_method()
+                                                        : openssl().TLS_method()),
            Release()),
-      ofServer_(ofServer),
+      side_(side),
       authorities_(files.authorities) {
   const OpenSsl& ssl = openssl();
   if (!raw_) throw std::bad_alloc();
@@ -60,8 +66,8 @@ Context::Context(const Files& files, bool ofServer)
 
 std::shared_ptr<const Context> Context::forServer(const Files& files, ClientCertificates clients) {
   const OpenSsl& ssl = openssl();
-  const std::shared_ptr<Context> out(new Context(files, true));
-  ssl.SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol, nullptr);
+  const std::shared_ptr<Context> out(new Context(files, Side::Server));
+  ssl.SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol<kHttp11>, nullptr);
   constexpr std::string_view kSessions = "clusterkit";
   ssl.SSL_CTX_set_session_id_context(out->raw(), bytes(kSessions), kSessions.size());
   if (clients == ClientCertificates::None) return out;
@@ -73,7 +79,7 @@ std::shared_ptr<const Context> Context::forServer(const Files& files, ClientCert
 
 std::shared_ptr<const Context> Context::forClient(const Files& files) {
   const OpenSsl& ssl = openssl();
-  const std::shared_ptr<Context> out(new Context(files, false));
+  const std::shared_ptr<Context> out(new Context(files, Side::Client));
   ssl.SSL_CTX_set_alpn_protos(out->raw(), bytes(kHttp11), kHttp11.size());
   if (files.lenient) ssl.SSL_CTX_clear_options(out->raw(), SSL_OP_NO_RENEGOTIATION);
   if (files.anyServer) return out;
@@ -85,6 +91,21 @@ std::shared_ptr<const Context> Context::forClient(const Files& files) {
   else
     out->trust(files.authorities, false);
   ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER, files.lenient ? judgeServerLeniently : judgeServer);
+  return out;
+}
+
+std::shared_ptr<const Context> Context::forPeers(const Files& files) {
+  const OpenSsl& ssl = openssl();
+  const std::shared_ptr<Context> out(new Context(files, Side::Both));
+  ssl.SSL_CTX_set_alpn_protos(out->raw(), bytes(kBetweenNodes), kBetweenNodes.size());
+  ssl.SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol<kBetweenNodes>, nullptr);
+  // No session is resumed: each connection shows its certificate.
+  ssl.SSL_CTX_set_options(out->raw(), SSL_OP_NO_TICKET);
+  ssl.SSL_CTX_set_num_tickets(out->raw(), 0);
+  // Else OpenSSL verifies the own certificate in each handshake, to send its authority along.
+  ssl.SSL_CTX_ctrl(out->raw(), SSL_CTRL_MODE, SSL_MODE_NO_AUTO_CHAIN, nullptr);
+  out->trust(files.authorities, false);
+  ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, judgePeer);
   return out;
 }
 

@@ -1,5 +1,5 @@
 // What the TLS connections of a server or a client share: certificate, key, authorities, and the rules of this
-// project: TLS 1.2 and newer, no renegotiation, HTTP/1.1. [any]
+// project: TLS 1.2 and newer, no renegotiation, HTTP/1.1 or the nodes' own protocol. [any]
 #pragma once
 
 #include <cstdint>
@@ -59,20 +59,26 @@ class Context {
   static std::shared_ptr<const Context> forServer(const Files& files, ClientCertificates clients);
   // Without authorities it trusts those of the system.
   static std::shared_ptr<const Context> forClient(const Files& files);
+  // For both ends of a connection between nodes. Each end shows a certificate of one of the authorities that is good
+  // for servers and clients. The caller compares the name in it (peer.hpp); no host is compared.
+  static std::shared_ptr<const Context> forPeers(const Files& files);
 
-  bool ofServer() const { return ofServer_; }
+  bool ofServer() const { return side_ == Side::Server; }
+  bool ofPeers() const { return side_ == Side::Both; }
   const std::string& authorities() const { return authorities_; }  // the file; empty: the system's
   // What will keep others from accepting the certificate, in one line; empty: nothing.
   const std::string& warning() const { return warning_; }
   ssl_ctx_st* raw() const { return raw_.get(); }
 
  private:
-  Context(const Files& files, bool ofServer);
+  enum class Side : std::uint8_t { Server, Client, Both };
+
+  Context(const Files& files, Side side);
   void useIdentity(const Files& files);
   void trust(const std::string& file, bool tellClients);
 
   std::shared_ptr<ssl_ctx_st> raw_;
-  const bool ofServer_;
+  const Side side_;
   const std::string authorities_;
   std::string warning_;
 };

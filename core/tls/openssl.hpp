@@ -32,6 +32,9 @@ namespace clusterkit::tls {
   F(X509_VERIFY_PARAM_set1_host) F(X509_VERIFY_PARAM_set1_ip_asc) F(X509_check_private_key) \
   F(X509_cmp_current_time) F(X509_free) F(X509_get0_notAfter) F(X509_get0_notBefore) F(X509_get_ext_d2i) \
   F(SSL_CTX_clear_options) F(SSL_CTX_load_verify_dir) F(X509_check_host) \
+  F(SSL_CTX_get0_certificate) F(SSL_CTX_set_num_tickets) F(SSL_get0_verified_chain) F(SSL_get_peer_cert_chain) \
+  F(TLS_method) F(X509_STORE_CTX_free) F(X509_STORE_CTX_get0_chain) F(X509_STORE_CTX_init) F(X509_STORE_CTX_new) \
+  F(X509_STORE_CTX_set_flags) F(X509_check_purpose) F(X509_verify_cert) \
   F(X509_get_issuer_name) F(X509_get_subject_name) F(X509_verify_cert_error_string)
 // clang-format on
 
@@ -49,6 +52,7 @@ struct Release {
   void operator()(X509* certificate) const { openssl().X509_free(certificate); }
   void operator()(EVP_PKEY* key) const { openssl().EVP_PKEY_free(key); }
   void operator()(SSL_CTX* context) const { openssl().SSL_CTX_free(context); }
+  void operator()(X509_STORE_CTX* chain) const { openssl().X509_STORE_CTX_free(chain); }
   void operator()(GENERAL_NAMES* names) const { openssl().GENERAL_NAMES_free(names); }
 };
 template <class T>

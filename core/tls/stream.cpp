@@ -100,6 +100,7 @@ Stream::Stream(std::shared_ptr<const Context> context, int descriptor, Host host
   const OpenSsl& ssl = openssl();
   const std::string& name = host_.name;
   ssl.SSL_set_connect_state(ssl_);
+  if (name.empty() && context_->ofPeers()) return;
   X509_VERIFY_PARAM* wanted = ssl.SSL_get0_param(ssl_);
   if (ssl.X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) == 1) return;
   ssl.ERR_clear_error();
@@ -148,7 +149,11 @@ Stream::Moved Stream::write(std::span<const iovec> pieces) {
   if (promised_ == 0 && flush()) {
     const std::string_view plain = gathered(pieces);
     const int result = openssl().SSL_write(ssl_, plain.data(), static_cast<int>(plain.size()));
-    if (result <= 0) return {stateAfter(result) == State::Blocked ? State::Blocked : State::Failed};
+    if (result <= 0) {
+      const bool blocked = stateAfter(result) == State::Blocked;
+      (void)flush();  // an alert must not stay in the buffer that this thread's connections share
+      return {blocked ? State::Blocked : State::Failed};
+    }
     promised_ = static_cast<std::size_t>(result);
   }
   (void)flush();

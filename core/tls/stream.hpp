@@ -23,7 +23,7 @@ class Stream {
   Stream(std::shared_ptr<const Context> context, int descriptor, std::string_view received);
   // A client's end, which talks to nobody but this host.
   struct Host {
-    std::string name;  // or IP address
+    std::string name;  // or IP address; empty with Context::forPeers
   };
   Stream(std::shared_ptr<const Context> context, int descriptor, Host host);
   ~Stream();
@@ -68,6 +68,7 @@ class Stream {
   void object(std::string reason);  // to the other side's certificate
   const std::string& host() const { return host_.name; }
   const Context& context() const { return *context_; }
+  const ssl_st* raw() const { return ssl_; }
 
  private:
   Stream(std::shared_ptr<const Context> context, Host host, int descriptor);

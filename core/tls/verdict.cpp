@@ -13,13 +13,28 @@ std::string listed(const std::vector<std::string>& names) {
   return out.empty() ? "no host" : out + (names.size() > kMost ? ", …" : "");
 }
 
-std::string objectionTo(const X509* certificate, int verdict, const Stream& stream) {
+Stream& streamOfChain(X509_STORE_CTX* chain) {
   const OpenSsl& ssl = openssl();
-  const std::string& authorities = stream.context().authorities();
+  const auto* connection = static_cast<const SSL*>(
+      ssl.X509_STORE_CTX_get_ex_data(chain, ssl.SSL_get_ex_data_X509_STORE_CTX_idx()));
+  return *static_cast<Stream*>(ssl.SSL_get_ex_data(connection, 0));
+}
+
+void note(X509_STORE_CTX* chain) {
+  Stream& stream = streamOfChain(chain);
+  stream.object(objectionTo(chain, stream.context().authorities(), stream.host()));
+}
+
+}  // namespace
+
+std::string objectionTo(X509_STORE_CTX* chain, const std::string& authorities, const std::string& host) {
+  const OpenSsl& ssl = openssl();
+  const X509* certificate = ssl.X509_STORE_CTX_get_current_cert(chain);
+  const int verdict = ssl.X509_STORE_CTX_get_error(chain);
   switch (verdict) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return "its certificate is for " + listed(hostsOf(certificate)) + ", and not for " + stream.host();
+      return "its certificate is for " + listed(hostsOf(certificate)) + ", and not for " + host;
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return "its certificate has expired on " + toText(ssl.X509_get0_notAfter(certificate));
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
@@ -36,21 +51,14 @@ std::string objectionTo(const X509* certificate, int verdict, const Stream& stre
   }
 }
 
-Stream& streamOfChain(X509_STORE_CTX* chain) {
-  const OpenSsl& ssl = openssl();
-  const auto* connection = static_cast<const SSL*>(
-      ssl.X509_STORE_CTX_get_ex_data(chain, ssl.SSL_get_ex_data_X509_STORE_CTX_idx()));
-  return *static_cast<Stream*>(ssl.SSL_get_ex_data(connection, 0));
+// A client's certificate of the same authority is no node's, even when it has the same name.
+std::string whyOfNoNode(X509* certificate) {
+  const auto isFor = [&](int purpose) { return openssl().X509_check_purpose(certificate, purpose, 0) == 1; };
+  if (!isFor(X509_PURPOSE_SSL_SERVER) || !isFor(X509_PURPOSE_SSL_CLIENT))
+    return "its certificate is not for both servers and clients; a node needs serverAuth and clientAuth";
+  if (!holderOf(certificate)) return "its certificate has no common name, DNS name, e-mail address or URI";
+  return {};
 }
-
-void note(X509_STORE_CTX* chain) {
-  const OpenSsl& ssl = openssl();
-  Stream& stream = streamOfChain(chain);
-  stream.object(
-      objectionTo(ssl.X509_STORE_CTX_get_current_cert(chain), ssl.X509_STORE_CTX_get_error(chain), stream));
-}
-
-}  // namespace
 
 int judgeServer(int valid, X509_STORE_CTX* chain) {
   if (valid != 1) note(chain);
@@ -76,6 +84,20 @@ int judgeClient(int valid, X509_STORE_CTX* chain) {
     return 0;
   }
   return valid;
+}
+
+int judgePeer(int valid, X509_STORE_CTX* chain) {
+  const OpenSsl& ssl = openssl();
+  if (valid != 1) {
+    note(chain);
+    return valid;
+  }
+  if (ssl.X509_STORE_CTX_get_error_depth(chain) != 0) return valid;
+  const std::string objection = whyOfNoNode(ssl.X509_STORE_CTX_get_current_cert(chain));
+  if (objection.empty()) return valid;
+  streamOfChain(chain).object(objection);
+  ssl.X509_STORE_CTX_set_error(chain, X509_V_ERR_INVALID_PURPOSE);
+  return 0;
 }
 
 }  // namespace clusterkit::tls

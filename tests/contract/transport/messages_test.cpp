@@ -98,7 +98,7 @@ TEST_P(TransportContract, AMessageToAnUnknownPeerIsTakenAndCountedAsDropped) {
 
 TEST_P(TransportContract, AnExpiredMessageIsNotSent) {
   Node& a = net.start(1);
-  const PeerOf b{2, freeEndpoint()};
+  const PeerOf b = absentPeer(2);
   a.setPeers({b});
   const std::uint64_t soon = a.now() + 20'000'000;
   ASSERT_EQ(a.send(2, "expired already", CK_LANE_CONTROL, a.now() - 1), CK_OK);
@@ -114,7 +114,7 @@ TEST_P(TransportContract, AnExpiredMessageIsNotSent) {
 
 TEST_P(TransportContract, S111_FullLaneAnswersAgainAndTellsWhenItIsWritable) {
   Node& a = net.start(1, smallBulkQueue());
-  const PeerOf b{2, freeEndpoint()};
+  const PeerOf b = absentPeer(2);
   const std::uint64_t taken = fill(a, b, CK_LANE_BULK);
   ASSERT_GT(taken, 10u);
   ASSERT_LT(taken, 10'000u);
@@ -132,7 +132,7 @@ TEST_P(TransportContract, S111_FullLaneAnswersAgainAndTellsWhenItIsWritable) {
 
 TEST_P(TransportContract, APrefixOfABatchIsTakenWhenTheLaneFills) {
   Node& a = net.start(1, smallBulkQueue());
-  a.setPeers({{2, freeEndpoint()}});
+  a.setPeers({absentPeer(2)});
   const std::string bytes = pattern(20'000);
   const ck_span part = span(bytes);
   const std::vector<ck_message> messages(10, {sizeof(ck_message), CK_LANE_BULK, 2, 0, &part, 1});
@@ -143,7 +143,7 @@ TEST_P(TransportContract, APrefixOfABatchIsTakenWhenTheLaneFills) {
 
 TEST_P(TransportContract, S111_AFullLaneBlocksNeitherOtherLanesNorOtherPeers) {
   Node &a = net.start(1, smallBulkQueue()), &c = net.start(3);
-  const PeerOf absent{2, freeEndpoint()};
+  const PeerOf absent = absentPeer(2);
   const std::uint64_t taken = fill(a, absent, CK_LANE_BULK);
   EXPECT_EQ(a.send(2, "x", CK_LANE_BULK), CK_AGAIN);
   EXPECT_EQ(a.send(2, "beside the full one", CK_LANE_CONTROL), CK_OK);
@@ -163,7 +163,7 @@ TEST_P(TransportContract, S111_AFullLaneBlocksNeitherOtherLanesNorOtherPeers) {
 
 TEST_P(TransportContract, ExpiredMessagesFreeAFullLane) {
   Node& a = net.start(1, smallBulkQueue());
-  a.setPeers({{2, freeEndpoint()}});
+  a.setPeers({absentPeer(2)});
   const std::uint64_t soon = a.now() + 30'000'000;
   while (a.send(2, pattern(1000), CK_LANE_BULK, soon) == CK_OK) continue;
   ASSERT_TRUE(net.until([&] { return a.writables(2, CK_LANE_BULK) == 1; }));
@@ -188,7 +188,7 @@ TEST_P(TransportContract, StatsCountBothWays) {
   EXPECT_EQ(a.table().stats(a.self(), 77, &none), CK_NOT_FOUND);
 }
 
-INSTANTIATE_TEST_SUITE_P(Transports, TransportContract, testing::Values("inproc", "zmq"),
+INSTANTIATE_TEST_SUITE_P(Transports, TransportContract, testing::Values("inproc", "tls", "zmq"),
                          [](const auto& test) { return std::string(test.param); });
 
 }  // namespace

@@ -125,7 +125,26 @@ Network::~Network() {
   while (turn()) continue;
 }
 
+std::string Network::keyOf(std::uint64_t member) const {
+  return id_ == "tls" ? "certificate of node-" + std::to_string(member) : "";
+}
+
+const test::TestAuthority& Network::authority() {
+  if (!authority_) authority_.emplace();
+  return *authority_;
+}
+
+void Network::certify(std::uint64_t member, Options& options) {
+  options.try_emplace("authorities", authority().file());
+  if (options.contains("certificate")) return;
+  if (!certificates_.contains(member))
+    certificates_[member] = authority().issue("node-" + std::to_string(member));
+  options["certificate"] = certificates_[member].certificate;
+  options["key"] = certificates_[member].key;
+}
+
 Node& Network::make(std::uint64_t member, Options options) {
+  if (id_ == "tls") certify(member, options);
   nodes_.push_back(std::make_unique<Node>(file_, member, std::move(options), ++seeds_));
   hosts_.push_back(nodes_.back()->host());
   return *nodes_.back();

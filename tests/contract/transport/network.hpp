@@ -8,11 +8,13 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "contract/support/fake_host.hpp"
 #include "contract/support/plugin_file.hpp"
+#include "support/test_authority.hpp"
 
 namespace clusterkit::contract {
 
@@ -102,7 +104,7 @@ class Node {
 
 class Network {
  public:
-  // `id` is "zmq" or "inproc".
+  // `id` is "zmq", "inproc" or "tls". With "tls" a node whose options name no certificate gets that of "node-MEMBER".
   explicit Network(const std::string& id);
   ~Network();
 
@@ -125,13 +127,19 @@ class Network {
   void runFor(std::chrono::milliseconds time);
 
   const std::string& id() const { return id_; }
+  // The key that a node of this member id will have when it is made without options.
+  std::string keyOf(std::uint64_t member) const;
+  const test::TestAuthority& authority();  // of the nodes' certificates
 
  private:
   bool turn();
+  void certify(std::uint64_t member, Options& options);
 
   const std::string id_;
   const PluginFile file_;
   std::uint64_t seeds_ = 100;
+  std::optional<test::TestAuthority> authority_;
+  std::map<std::uint64_t, test::Certificate> certificates_;
   std::vector<std::shared_ptr<FakeHost>> hosts_;  // they outlive the nodes, as a real host does
   std::vector<std::unique_ptr<Node>> nodes_;
 };

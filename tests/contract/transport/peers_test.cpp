@@ -11,7 +11,7 @@ using testing::IsEmpty;
 
 TEST_P(PeersContract, UpWhenItAnswersAndDownWhenItIsGone) {
   Node& a = net.start(1);
-  const PeerOf b{2, freeEndpoint()};
+  const PeerOf b = absentPeer(2);
   a.setPeers({b});
   net.runFor(50ms);
   EXPECT_THAT(a.news(), IsEmpty());
@@ -47,7 +47,7 @@ TEST_P(PeersContract, S114_AMessageFromANonMemberIsDroppedAndCounted) {
 TEST_P(PeersContract, AnotherMemberBehindTheAddressNeverCountsAsUp) {
   Node &a = net.start(1), &c = net.start(3);
   c.setPeers({a.asPeer()});
-  a.setPeers({{2, c.endpoint()}});
+  a.setPeers({{2, c.endpoint(), net.keyOf(2)}});
   ASSERT_EQ(a.send(2, "for 2 only"), CK_OK);
   ASSERT_TRUE(net.until([&] { return !a.news().empty(); }));
   EXPECT_FALSE(a.sees(2));
@@ -85,7 +85,7 @@ TEST_P(PeersContract, AMemberWithoutAnIdIsRefusedAndNothingChanges) {
 
 TEST_P(PeersContract, RemovingAPeerReleasesWhoWaitsForRoom) {
   Node& a = net.start(1, smallBulkQueue());
-  fill(a, {2, freeEndpoint()}, CK_LANE_BULK);
+  fill(a, absentPeer(2), CK_LANE_BULK);
   a.setPeers({});
   EXPECT_TRUE(net.until([&] { return a.writables(2, CK_LANE_BULK) == 1; }));
 }
@@ -222,7 +222,7 @@ TEST_P(PeersContract, TheFileSaysWhatItIs) {
   EXPECT_EQ(file.component().iface(nullptr, "clusterkit.no-such/1"), nullptr);
 }
 
-INSTANTIATE_TEST_SUITE_P(Transports, PeersContract, testing::Values("inproc", "zmq"),
+INSTANTIATE_TEST_SUITE_P(Transports, PeersContract, testing::Values("inproc", "tls", "zmq"),
                          [](const auto& test) { return std::string(test.param); });
 
 }  // namespace

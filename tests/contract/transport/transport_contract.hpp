@@ -18,6 +18,7 @@ class TransportContract : public testing::TestWithParam<const char*> {
   }
   // An endpoint where nobody listens, until a node of this test does.
   std::string freeEndpoint();
+  PeerOf absentPeer(std::uint64_t member) { return {member, freeEndpoint(), net.keyOf(member)}; }
 
   // Declares a peer under an endpoint where nobody listens yet and fills the lane: how many it took.
   std::uint64_t fill(Node& node, const PeerOf& absent, std::uint32_t lane);

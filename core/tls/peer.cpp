@@ -1,0 +1,80 @@
+#include "tls/peer.hpp"
+
+#include <algorithm>
+#include <ctime>
+#include <new>
+
+#include "tls/certificate.hpp"
+#include "tls/verdict.hpp"
+
+namespace clusterkit::tls {
+namespace {
+
+using Certificates = STACK_OF(X509);
+
+std::chrono::sys_seconds secondsOf(const ASN1_TIME* time) {
+  std::tm parts{};
+  if (openssl().ASN1_TIME_to_tm(time, &parts) != 1) return {};
+  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
+}
+
+// `verified` begins with the holder's certificate.
+Identity identityIn(const Certificates* verified) {
+  const OpenSsl& ssl = openssl();
+  const auto* list = reinterpret_cast<const OPENSSL_STACK*>(verified);
+  Identity identity{{}, std::chrono::sys_seconds::min(), std::chrono::sys_seconds::max()};
+  for (int i = 0; i < ssl.OPENSSL_sk_num(list); ++i) {
+    const auto* certificate = static_cast<const X509*>(ssl.OPENSSL_sk_value(list, i));
+    if (i == 0) identity.name = holderOf(certificate).value_or("");
+    identity.begins = std::max(identity.begins, secondsOf(ssl.X509_get0_notBefore(certificate)));
+    identity.ends = std::min(identity.ends, secondsOf(ssl.X509_get0_notAfter(certificate)));
+  }
+  return identity;
+}
+
+struct Verified {
+  Identity identity;
+  std::string objection;  // empty: the authorities vouch for it
+};
+
+Verified verify(const Context& context, X509* certificate, Certificates* between, unsigned long flags) {
+  const OpenSsl& ssl = openssl();
+  const Owned<X509_STORE_CTX> chain(ssl.X509_STORE_CTX_new());
+  X509_STORE* authorities = ssl.SSL_CTX_get_cert_store(context.raw());
+  if (!chain || ssl.X509_STORE_CTX_init(chain.get(), authorities, certificate, between) != 1)
+    throw std::bad_alloc();
+  ssl.X509_STORE_CTX_set_flags(chain.get(), flags);
+  Verified verified;
+  if (ssl.X509_verify_cert(chain.get()) == 1)
+    verified = {identityIn(ssl.X509_STORE_CTX_get0_chain(chain.get())), whyOfNoNode(certificate)};
+  else
+    verified.objection = objectionTo(chain.get(), context.authorities(), "");
+  ssl.ERR_clear_error();
+  return verified;
+}
+
+}  // namespace
+
+OwnIdentity ownIdentity(const Context& context, const Files& files) {
+  const OpenSsl& ssl = openssl();
+  X509* own = ssl.SSL_CTX_get0_certificate(context.raw());
+  Certificates* between = nullptr;
+  ssl.SSL_CTX_ctrl(context.raw(), SSL_CTRL_GET_CHAIN_CERTS, 0, static_cast<void*>(&between));
+  const Verified now = verify(context, own, between, 0);
+  if (now.objection.empty()) return {now.identity, {}};
+  const Verified ever = verify(context, own, between, X509_V_FLAG_NO_CHECK_TIME);
+  if (!ever.objection.empty()) throw FileError(FileError::Of::Certificate, files.certificate, ever.objection);
+  return {ever.identity, files.certificate + ": " + now.objection};
+}
+
+Identity peerIdentity(const Stream& stream) {
+  return identityIn(openssl().SSL_get0_verified_chain(stream.raw()));
+}
+
+std::string distrustOf(const Stream& stream, const Context& context) {
+  const OpenSsl& ssl = openssl();
+  X509* shown = ssl.SSL_get0_peer_certificate(stream.raw());
+  return verify(context, shown, ssl.SSL_get_peer_cert_chain(stream.raw()), 0).objection;
+}
+
+}  // namespace clusterkit::tls

@@ -1,0 +1,118 @@
+#include "credentials.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "settings.hpp"
+
+namespace clusterkit::tls_transport {
+namespace {
+
+constexpr std::uint64_t kRemindAfter = 3600 * kSecond;
+
+std::string optionOf(tls::FileError::Of file) {
+  using Of = tls::FileError::Of;
+  return file == Of::Certificate ? "certificate" : file == Of::Key ? "key" : "authorities";
+}
+
+}  // namespace
+
+// The stamps come first: a change while the files are read is found at the next look.
+Credentials readCredentials(const tls::Files& files) try {
+  Credentials read{tls::FileStamps(files), tls::Context::forPeers(files), {}};
+  read.own = tls::ownIdentity(*read.context, files);
+  return read;
+} catch (const tls::FileError& error) {
+  throw Error(CK_INVALID, optionOf(error.of()) + ": " + error.what());
+} catch (const tls::SetupError& error) {
+  throw Error(CK_UNSUPPORTED, error.what());
+}
+
+Validity validityOf(const tls::Identity& identity, std::chrono::system_clock::time_point now) {
+  using namespace std::chrono;
+  const sys_seconds second = floor<seconds>(now);
+  if (second < identity.begins || second >= identity.ends) return Validity::OutOfTime;
+  const seconds soon = std::min<seconds>((identity.ends - identity.begins) / 5, days(30));
+  return identity.ends - second < soon ? Validity::EndsSoon : Validity::Good;
+}
+
+struct CredentialWatch::Look {
+  std::weak_ptr<CredentialWatch*> watch;
+  Host host;
+  tls::Files files;
+  std::string name;
+  tls::FileStamps inUse, seen;
+  std::optional<Credentials> fresh = {};
+  std::string problem = {};
+
+  // [pool] Refused files are read at each look: a certificate that is not valid yet will be.
+  void run() noexcept try {
+    const tls::FileStamps before = std::exchange(seen, tls::FileStamps(files));
+    if (seen == inUse || seen != before) return;
+    Credentials read = readCredentials(files);
+    problem = read.own.outOfTime;
+    if (read.own.identity.name != name)
+      problem = files.certificate + ": the certificate is of '" + read.own.identity.name +
+                "', and this node is known as '" + name + "'";
+    if (problem.empty()) fresh = std::move(read);
+  } catch (const std::exception& error) {
+    problem = error.what();
+  }
+};
+
+CredentialWatch::CredentialWatch(Host host, tls::Files files, Credentials first)
+    : host_(host), files_(std::move(files)), present_(std::move(first)), seen_(present_.stamps) {
+  tellValidity();
+}
+
+void CredentialWatch::look() {
+  tellValidity();
+  if (looking_) return;
+  auto job = std::make_unique<Look>(Look{self_, host_, files_, name(), present_.stamps, seen_});
+  const auto work = [](void* arg) noexcept { static_cast<Look*>(arg)->run(); };
+  const auto done = [](void* arg) noexcept {
+    const std::unique_ptr<Look> result(static_cast<Look*>(arg));
+    try {
+      if (const auto watch = result->watch.lock()) (*watch)->looked(*result);
+    } catch (...) {
+      result->host.fatal(currentError());
+    }
+  };
+  looking_ = host_.raw()->offload(host_.raw()->cx, work, done, job.get()) == CK_OK;  // else at the next look
+  if (looking_) (void)job.release();
+}
+
+void CredentialWatch::looked(Look& result) {
+  looking_ = false;
+  seen_ = result.seen;
+  if (std::exchange(refusedBecause_, result.problem) != result.problem && !result.problem.empty())
+    host_.log(CK_LOG_ERROR, "transport_files_refused",
+              {{"reason", result.problem}, {"effect", "the files that were read before stay in use"}});
+  if (!result.fresh) return;
+  present_ = std::move(*result.fresh);
+  host_.log(CK_LOG_INFO, "transport_files_read", {{"certificate", files_.certificate}});
+  tellValidity();
+}
+
+// Certificates are held to the system's clock, as OpenSSL holds them.
+void CredentialWatch::tellValidity() {
+  using namespace std::chrono;
+  const tls::Identity& own = present_.own.identity;
+  const system_clock::time_point now = system_clock::now();
+  const seconds left = own.ends - floor<seconds>(now);
+  host_.gauge("certificate_seconds_left", static_cast<double>(left.count()));
+  const Validity validity = validityOf(own, now);
+  if (std::exchange(told_, validity) == validity && host_.now() < tellAgainAt_) return;
+  tellAgainAt_ = host_.now() + kRemindAfter;
+  if (validity == Validity::EndsSoon)
+    host_.log(CK_LOG_WARN, "transport_certificate_expires",
+              {{"certificate", files_.certificate}, {"hours_left", floor<hours>(left).count()}});
+  if (validity == Validity::OutOfTime)
+    host_.log(CK_LOG_ERROR, "transport_certificate_invalid",
+              {{"certificate", files_.certificate},
+               {"reason", left.count() > 0 ? "it or its authority is not valid yet"
+                                           : "it or its authority has expired"},
+               {"effect", "other nodes refuse this node"}});
+}
+
+}  // namespace clusterkit::tls_transport

@@ -1,0 +1,56 @@
+#include "outbound.hpp"
+
+#include <clusterkit/types.hpp>
+
+namespace clusterkit::tls_transport {
+namespace {
+
+// TCP itself would wait longer and longer between its attempts, and find a network that has healed late.
+constexpr std::uint64_t kConnectTime = 2 * kSecond;
+// Counted and not timed: when this node's own loop has stood still, no peer is to blame.
+constexpr unsigned kMostUnanswered = 3;
+
+}  // namespace
+
+Outbound::Outbound(Wiring& wiring, const net::SocketAddress& address, Addressee peer, std::uint32_t lane)
+    : wiring_(wiring), address_(address), peer_(std::move(peer)), lane_(lane), connection_(wiring, address) {}
+
+void Outbound::receive() {
+  connection_.receive(*this);
+  if (!greeted_ && !connection_.name().empty()) greet();
+}
+
+void Outbound::greet() {
+  if (connection_.name() != peer_.name)
+    throw Error(CK_DENIED, "its certificate is of '" + connection_.name() +
+                               "', and the member is known as '" + peer_.name + "'");
+  connection_.stage(frameOf(FrameKind::Hello, {wiring_.member, peer_.member, wiring_.session, lane_}));
+  greeted_ = true;
+}
+
+bool Outbound::wants(FrameKind kind, std::size_t size) {
+  unanswered_ = 0;
+  if (welcomed_) return false;
+  if (!greeted_ || kind != FrameKind::Welcome || size > kLargestGreeting)
+    throw Error(CK_DENIED, "another program answers there");
+  return true;
+}
+
+void Outbound::take(FrameKind, std::string payload) {
+  const std::optional<Greeting> welcome = greetingIn(payload);
+  if (!welcome) throw Error(CK_DENIED, "another program answers there");
+  if (welcome->from != peer_.member)
+    throw Error(CK_DENIED, "another member answers there: " + hex64(welcome->from));
+  welcomed_ = true;
+}
+
+bool Outbound::overdue() const {
+  return !welcomed_ && connection_.age() >= (connection_.connecting() ? kConnectTime : kGreetingTime);
+}
+
+void Outbound::beat() {
+  if (unanswered_++ >= kMostUnanswered) throw Error(CK_UNAVAILABLE, "it does not answer heartbeats");
+  connection_.stage(frameOf(FrameKind::Ping));
+}
+
+}  // namespace clusterkit::tls_transport
