@@ -92,6 +92,8 @@ void Admission::join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer an
     return answerLater(std::move(answer), Failure{Status::Unavailable, "the cluster is still being founded"});
   if (auto refusal = joinRefusal(state, command->node, duty))
     return answerLater(std::move(answer), Failure{refusal->status, "join refused: " + refusal->text});
+  if (auto refusal = certificateRefusal(coordinator_.membership()->members, peerOf(command->node)))
+    return answerLater(std::move(answer), Failure{Status::Conflict, "join refused: " + *refusal});
   auto candidate = std::make_shared<Candidate>();
   candidate->command = std::move(*command);
   candidate->by = duty.by;
@@ -120,7 +122,7 @@ void Admission::tryMoved(const JoinDuty& duty) {
   const NodeRecord* known = coordinator_.current().findNode(command->node.member);
   if (known != nullptr && isOlderCopy(known->spec, command->node, duty.previousBoot)) return;
   const Peer peer = peerOf(command->node);
-  if (transport_.isUp(peer.member)) return;
+  if (transport_.isUp(peer.member) || certificateRefusal(coordinator_.membership()->members, peer)) return;
   const Standing standing = standingOf(peer);
   if (standing == Standing::Moved) transport_.addCandidate(peer);
   if (standing == Standing::Member) transport_.removeCandidate(peer.member);  // it is back where it was

@@ -3,6 +3,7 @@
 #include "base/cluster_generation.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/upgrade.hpp"
+#include "net/named_key.hpp"
 
 namespace clusterkit {
 namespace {
@@ -57,6 +58,18 @@ std::optional<std::string> nodeRefusal(const ClusterState& state, const NodeSpec
 }
 
 }  // namespace
+
+std::optional<std::string> certificateRefusal(std::span<const Member> members, const Peer& told) {
+  const std::optional<std::string> shown = net::nameInKey(told.publicKey);
+  for (const Member& member : members) {
+    if (member.peer.member != told.member) continue;
+    const std::optional<std::string> known = net::nameInKey(member.peer.publicKey);
+    if (shown && known && *shown != *known)
+      return "its certificate is of " + inQuotes(*shown) + ", and the member is known as " +
+             inQuotes(*known) + "; it needs a certificate with that name, or an empty data folder";
+  }
+  return std::nullopt;
+}
 
 bool isOlderCopy(const NodeSpec& known, const NodeSpec& node, std::optional<std::uint64_t> previousBoot) {
   return known.member == node.member && known.boot != node.boot && previousBoot &&

@@ -87,7 +87,7 @@ void writeService(JsonText& json, const ServiceSpec& service) {
 
 }  // namespace
 
-std::string joinRequestBody(const facade::JoinRequest& request) {
+std::string joinRequestBody(const facade::JoinRequest& request, const PluginNames& plugins) {
   const NodeSpec& node = request.node;
   const JoinClaims& claims = request.claims;
   JsonText json;
@@ -106,6 +106,8 @@ std::string joinRequestBody(const facade::JoinRequest& request) {
   if (claims.replicationFactor) json.field("replication_factor", *claims.replicationFactor);
   if (claims.protocol) json.field("protocol", *claims.protocol);
   if (claims.previousBoot) json.field("previous_boot", hex64(*claims.previousBoot));
+  if (!plugins.transport.empty()) json.field("transport", plugins.transport);
+  if (!plugins.consensus.empty()) json.field("consensus", plugins.consensus);
   json.endObject();
   return json.take();
 }
@@ -139,6 +141,10 @@ facade::JoinRequest parseJoinRequest(const JsonBody& body) {
   claims.protocol = optionalSmall(body, "protocol");
   if (body.has("previous_boot")) claims.previousBoot = hexNumber(body, "previous_boot");
   return request;
+}
+
+PluginNames pluginsInJoinRequest(const JsonBody& body) {
+  return {body.text("transport").value_or(""), body.text("consensus").value_or("")};
 }
 
 std::string joinReplyBody(const JoinReply& reply) {

@@ -8,12 +8,14 @@
 
 #include "base/json_body.hpp"
 #include "facade/leader_calls.hpp"
+#include "join/plugin_names.hpp"
 
 namespace clusterkit::http {
 
-std::string joinRequestBody(const facade::JoinRequest& request);
+std::string joinRequestBody(const facade::JoinRequest& request, const PluginNames& plugins = {});
 // Throws RequestError for what is missing or malformed; says nothing about what the cluster thinks of it.
 facade::JoinRequest parseJoinRequest(const JsonBody& body);
+PluginNames pluginsInJoinRequest(const JsonBody& body);
 
 // What the new node needs to take part: whom to expect messages from.
 struct JoinMember {

@@ -60,6 +60,7 @@ void Joiner::run() {
 
 bool Joiner::tryAll() {
   std::vector<SeedAnswer> answers;
+  std::optional<std::string> misfit;
   for (const std::string& seed : seeds()) {
     if (seed == request_.self.address) {
       answers.push_back({seed, std::nullopt});
@@ -70,15 +71,23 @@ bool Joiner::tryAll() {
     if (const auto* nobody = std::get_if<NobodyThere>(&look)) report(seed, nobody->reason);
     const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});
-    if (seen != nullptr && !seen->founder && trySeed(seed)) return true;
+    if (seen == nullptr || seen->founder) continue;
+    // A seed of an earlier release would not compare them, but its status names its plugins.
+    if (const auto mismatch = pluginMismatch("this node", request_.self.plugins, seen->node, seen->plugins)) {
+      misfit = "join refused: " + *mismatch;
+      report(seed, *misfit);
+    } else if (trySeed(seed)) {
+      return true;
+    }
   }
   if (abort_->aborted()) return true;
-  const auto why = request_.mayFound ? whyNotFound(answers, request_.self)
-                                     : std::optional<std::string>("this node lacks data that it had");
+  auto why = request_.mayFound ? whyNotFound(answers, request_.self)
+                               : std::optional<std::string>("this node lacks data that it had");
   if (!why) {
     answers_.founds();
     return true;
   }
+  if (misfit) why = misfit;
   if (std::exchange(waitsFor_, *why) != *why) {
     log_.info("waits_for_cluster", {{"reason", *why}});
     answers_.waits(*why);

@@ -53,7 +53,7 @@ void PeerScanner::stop() {
 void PeerScanner::setSeeds(std::vector<std::string> seeds) {
   round_.setSeeds(std::move(seeds));
   strangers_.clear();
-  unproved_.clear();
+  misfits_.clear();
 }
 
 // At the first sight of the others, before an election among those left behind has ended.
@@ -73,7 +73,7 @@ void PeerScanner::lookLater() {
     std::vector<Target> targets =
         round_.next(coordinator_.current(), everybody ? Whom::Everybody : Whom::TheSilent);
     addCallers(targets);
-    addUnproved(targets);
+    addMisfits(targets);
     look(std::move(targets));
     tellMet();
     pause_ = reachesLeader() ? kPause : std::min(pause_ * 3 / 2, kPause);
@@ -93,8 +93,8 @@ void PeerScanner::addCallers(std::vector<Target>& targets) {
   }
 }
 
-void PeerScanner::addUnproved(std::vector<Target>& targets) const {
-  for (const auto& [address, expected] : unproved_) {
+void PeerScanner::addMisfits(std::vector<Target>& targets) const {
+  for (const auto& [address, expected] : misfits_) {
     if (targets.size() >= PeerScanRound::kMostAsked) return;
     const auto isThere = [&address = address](const Target& target) { return target.address == address; };
     if (std::none_of(targets.begin(), targets.end(), isThere)) targets.push_back({address, expected});
@@ -147,7 +147,7 @@ void PeerScanner::judge(const std::vector<Target>& targets, const Seen& seen) {
     const auto found = std::find_if(seen.nodes.begin(), seen.nodes.end(),
                                     [&](const ScannedPeer& each) { return each.address == target.address; });
     const auto unproved = seen.unproved.find(target.address);
-    unproved_.erase(target.address);
+    misfits_.erase(target.address);
     if (found != seen.nodes.end())
       judgeOne(target, *found);
     else if (unproved != seen.unproved.end())
@@ -161,10 +161,7 @@ void PeerScanner::judge(const std::vector<Target>& targets, const Seen& seen) {
 
 void PeerScanner::judgeOne(const Target& target, const ScannedPeer& seen) {
   if (seen.peer.member == self_.member) return judgeTwin(target, seen);
-  if (!seen.cluster || sameCluster(seen.cluster, self_.cluster)) {
-    forget(target.address);
-    return follow(seen);
-  }
+  if (!seen.cluster || sameCluster(seen.cluster, self_.cluster)) return judgeMember(target, seen);
   const std::string other = "another cluster, " + clusterOf(seen);
   const auto caller = callers_.find(target.address);
   if (!target.expected.empty())
@@ -176,9 +173,22 @@ void PeerScanner::judgeOne(const Target& target, const ScannedPeer& seen) {
     judgeCaller(caller->second.expected, seen);
 }
 
+void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
+  const auto membership = coordinator_.membership();
+  auto misfit = pluginMismatch(seen.node, seen.plugins, "this node", self_.plugins);
+  if (!misfit) misfit = certificateRefusal(membership->members, seen.peer);
+  // A node without a cluster is told when it asks to join.
+  if (!misfit || !seen.cluster) {
+    forget(target.address);
+    return follow(seen);
+  }
+  misfits_[target.address] = target.expected;
+  meet(target.address, seen.node + " at " + target.address + " cannot talk with this node: " + *misfit);
+}
+
 // It may lack the secret, or have another one, until somebody has changed its configuration, too.
 void PeerScanner::judgeUnproved(const Target& target, const std::string& reason) {
-  unproved_[target.address] = target.expected;
+  misfits_[target.address] = target.expected;
   const std::string who = target.expected.empty() ? "the node" : target.expected;
   meet(target.address, who + " at " + target.address + " is not trusted: " + reason);
 }

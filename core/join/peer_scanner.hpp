@@ -3,7 +3,8 @@
 //   - this node's data folder is a copy of another's that runs;
 //   - a member has moved to another address, while no leader could tell where;
 //   - another cluster is where a node of this one should be, or at a seed;
-//   - a node does not have the cluster's secret.
+//   - a node does not have the cluster's secret;
+//   - a member runs with another transport or consensus, or with the certificate of another name.
 // It looks at all others when it starts and while it reaches no leader, else at those that the cluster does not hear. Who
 // looks says who it is, so that the other side knows as much.
 //
@@ -73,13 +74,14 @@ class PeerScanner final : public ClusterObserver {
   bool reachesLeader() const;
   void lookLater();
   void addCallers(std::vector<PeerScanRound::Target>& targets);
-  void addUnproved(std::vector<PeerScanRound::Target>& targets) const;
+  void addMisfits(std::vector<PeerScanRound::Target>& targets) const;
   bool look(std::vector<PeerScanRound::Target> targets);
   void judge(const std::vector<PeerScanRound::Target>& targets, const Seen& seen);
   void judgeUnproved(const PeerScanRound::Target& target, const std::string& reason);
   void judgeOne(const PeerScanRound::Target& target, const ScannedPeer& seen);
   void judgeTwin(const PeerScanRound::Target& target, const ScannedPeer& seen);
   void judgeCaller(const NodeId& expected, const ScannedPeer& caller);
+  void judgeMember(const PeerScanRound::Target& target, const ScannedPeer& seen);
   void follow(const ScannedPeer& moved);
   void meet(const std::string& address, std::string text, bool isProblem = false);
   void forget(const std::string& address);
@@ -96,7 +98,7 @@ class PeerScanner final : public ClusterObserver {
   Findings findings_;
   std::map<std::string, Stranger> strangers_;  // by address
   std::map<std::string, Caller> callers_;      // by address
-  std::map<std::string, NodeId> unproved_;     // by address: looked at again until they have the secret
+  std::map<std::string, NodeId> misfits_;      // by address: looked at again until their configuration fits
   std::string toldProblem_;
   std::vector<std::string> toldWarnings_;
   TimerId later_;

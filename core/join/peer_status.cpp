@@ -38,6 +38,8 @@ std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_vi
       seen.previousBoot = hexIn(*peer, "previous_boot");
     }
     if (const auto forming = body.object("forming")) seen.founder = forming->text("founder").value_or("");
+    for (const JsonBody& plugin : body.objects("plugins"))
+      seen.plugins.note(plugin.text("kind").value_or(""), plugin.text("id").value_or(""));
     return seen;
   } catch (const JsonError&) {
     return std::nullopt;

@@ -8,6 +8,7 @@
 
 #include "base/cluster_types.hpp"
 #include "cluster/model/node.hpp"
+#include "join/plugin_names.hpp"
 
 namespace clusterkit {
 
@@ -22,6 +23,7 @@ struct ScannedPeer {
   bool hasLeader = false;
   // Of a node without a cluster and without data: which of its seeds is to found one.
   std::optional<std::string> founder;
+  PluginNames plugins = {};
 };
 
 // Nothing when another program answered.
@@ -35,6 +37,7 @@ struct Asker {
   ClusterId cluster;  // 0: none yet
   NodeId expected =
       {};  // which node of its cluster it looks for at the asked address; empty: whoever is there
+  PluginNames plugins = {};  // not in the header: the asker compares them with those in the status
 
   friend bool operator==(const Asker&, const Asker&) = default;
 };

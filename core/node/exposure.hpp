@@ -12,8 +12,9 @@ struct Exposure {
   Address consul{"localhost"};                       // likewise, for clients of Consul
   bool tls = false;                                  // at the API
   bool consulTls = false;
-  bool closed = false;  // who asks the API without a token is refused
-  bool secret = false;  // the nodes have one
+  bool closed = false;        // who asks the API without a token is refused
+  bool secret = false;        // the nodes have one
+  bool certificates = false;  // the transport takes only nodes with one
 
   // One line; empty: only this machine reaches the node, or nothing is left to set.
   std::string advice() const;

@@ -1,6 +1,7 @@
 #include "node/local_member.hpp"
 
 #include "base/version.hpp"
+#include "net/named_key.hpp"
 #include "node/settings_view.hpp"
 
 namespace clusterkit {
@@ -73,12 +74,15 @@ Exposure LocalMember::exposure() const {
   const auto listen = settings_.transport.values.find("listen");
   const std::string& transport =
       listen != settings_.transport.values.end() ? listen->second.text : startup_.transport().endpoint;
+  const std::string& key = startup_.transport().publicKey;
+  const bool certificates = net::nameInKey(key).has_value();
   return {.api = settings_.http.listen,
           .transport = parseAddress(transport).value_or(Address{"localhost"}),
           .consul = settings_.consul.listen.value_or(Address{"localhost"}),
           .tls = !settings_.http.tls.certificate.empty(),
           .consulTls = settings_.consul.tls,
-          .secret = !startup_.transport().publicKey.empty()};
+          .secret = certificates ? !settings_.cluster.secrets.empty() : !key.empty(),
+          .certificates = certificates};
 }
 
 void LocalMember::described(const NodeSpec& self) {

@@ -35,5 +35,14 @@ TEST(Exposure, NamesOnlyWhatIsLeft) {
             "the API at 0.0.0.0:8080 sends tokens and values in clear: set http.tls_certificate");
 }
 
+TEST(Exposure, AsksForASecretAlsoWhenTheTransportHasCertificates) {
+  Exposure node = listeningAt("0.0.0.0");
+  node.tls = node.closed = node.certificates = true;
+  EXPECT_EQ(node.advice(),
+            "whoever has a certificate of the transport's authorities can join: set cluster.secret_file");
+  node.secret = true;
+  EXPECT_EQ(node.advice(), "");
+}
+
 }  // namespace
 }  // namespace clusterkit

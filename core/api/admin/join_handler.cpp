@@ -32,6 +32,7 @@ class JoinHandler {
 
  private:
   void join(Call& call) const;
+  void requireSamePlugins(const PluginNames& ofCandidate) const;
 
   const Cluster& api_;
 };
@@ -41,9 +42,19 @@ void JoinHandler::addTo(Router& router) {
               [this](Call& call) { join(call); }});
 }
 
+// This node compares them with its own: no request gets from it to a leader that has others.
+void JoinHandler::requireSamePlugins(const PluginNames& ofCandidate) const {
+  PluginNames own;
+  for (const PluginView& plugin : api_.local.plugins()) own.note(plugin.kind, plugin.id);
+  if (const auto mismatch = pluginMismatch("the node", ofCandidate, api_.local.node().id, own))
+    throw RequestError(ErrorCode::conflict, "join refused: " + *mismatch, Applied::no);
+}
+
 void JoinHandler::join(Call& call) const {
   const Query none(call.request.query, {});
-  JoinRequest request = parseJoinRequest(JsonBody(jsonIn(call.request)));
+  const JsonBody body(jsonIn(call.request));
+  JoinRequest request = parseJoinRequest(body);
+  requireSamePlugins(pluginsInJoinRequest(body));
   request.by = call.by;
   facade::join(api_, std::move(request), clusterDeadline(),
                answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {

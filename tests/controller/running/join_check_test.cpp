@@ -37,6 +37,22 @@ TEST(JoinCheck, AMovedFolderIsTheOneThatRanLast) {
   EXPECT_THAT(refusalOf(sim, node, claims), HasSubstr("is an older copy"));
 }
 
+TEST(JoinCheck, AMemberMayChangeItsKeyButNotTheNameInItsCertificate) {
+  const auto refusal = [](const std::string& known, const std::string& told, std::uint64_t teller = 1) {
+    Member member{};
+    member.peer = {MemberId(1), "a:1", known};
+    return certificateRefusal({&member, 1}, {MemberId(teller), "b:1", told}).value_or("");
+  };
+  EXPECT_THAT(refusal("certificate of red", "certificate of blue"),
+              HasSubstr("its certificate is of 'blue', and the member is known as 'red'"));
+  EXPECT_EQ(refusal("certificate of red", "certificate of red"), "");
+  EXPECT_EQ(refusal("certificate of red", "certificate of blue", 2), "") << "another member";
+  for (const char* ofOtherTransport : {"", "0123456789012345678901234567890123456789"}) {
+    EXPECT_EQ(refusal(ofOtherTransport, "certificate of red"), "");
+    EXPECT_EQ(refusal("certificate of red", ofOtherTransport), "");
+  }
+}
+
 TEST(JoinCheck, ALiveNodesIdAndAddressesAreItsOwn) {
   const ClusterSim sim({}, 2);
   NodeSpec other = sim.node(2).spec;
