@@ -231,7 +231,10 @@ void PeerScanner::follow(const ScannedPeer& moved) {
   const auto known = std::find_if(membership->members.begin(), membership->members.end(),
                                   [member](const Member& each) { return each.peer.member == member; });
   if (known == membership->members.end()) return;
-  if (known->peer == moved.peer) return transport_.removeCandidate(member);
+  if (known->peer == moved.peer) {
+    followed_.erase(member);
+    return transport_.removeCandidate(member);
+  }
   const NodeRecord* record = coordinator_.current().findNode(member);
   NodeSpec spec;
   spec.member = member;
@@ -240,8 +243,17 @@ void PeerScanner::follow(const ScannedPeer& moved) {
   if (record != nullptr && isOlderCopy(record->spec, spec, moved.previousBoot))
     return meet(moved.address, "the data folder of " + moved.node + " at " + moved.address +
                                    " is an older copy: it has run elsewhere since; empty it");
-  log_.info("member_moved", {{"member", member}, {"endpoint", moved.peer.endpoint}});
-  transport_.addCandidate(moved.peer);
+  if (std::exchange(followed_[member], moved.peer) != moved.peer)
+    log_.info("member_moved", {{"member", member}, {"endpoint", moved.peer.endpoint}});
+  // As between members that have not moved: when all have, not every node connects to every other one.
+  const std::vector<MemberId> learners = membership->all(MemberKind::Learner);
+  const auto learns = [&](MemberId one) {
+    return std::find(learners.begin(), learners.end(), one) != learners.end();
+  };
+  if (learns(member) || learns(self_.member))
+    transport_.listenTo({moved.peer});
+  else
+    transport_.addCandidate(moved.peer);
 }
 
 void PeerScanner::meet(const std::string& address, std::string text, bool isProblem) {

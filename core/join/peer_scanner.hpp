@@ -99,6 +99,7 @@ class PeerScanner final : public ClusterObserver {
   std::map<std::string, Stranger> strangers_;  // by address
   std::map<std::string, Caller> callers_;      // by address
   std::map<std::string, NodeId> misfits_;      // by address: looked at again until their configuration fits
+  std::map<MemberId, Peer> followed_;          // as logged
   std::string toldProblem_;
   std::vector<std::string> toldWarnings_;
   TimerId later_;
