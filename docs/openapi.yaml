@@ -1778,6 +1778,8 @@ components:
         replication_factor: {$ref: '#/components/schemas/Count'}
         protocol: {$ref: '#/components/schemas/Count'}
         previous_boot: {$ref: '#/components/schemas/Hex64'}
+        transport: {type: string, description: Id of the node's transport plugin}
+        consensus: {type: string, description: Id of the node's consensus plugin}
     Service:
       type: object
       required: [service]

@@ -26,6 +26,7 @@ class TransportSection {
     return given != section_.values.end() && given->second.origin != kFromSecret;
   }
   bool lacks(const std::string& key) const { return knows(key) && !sets(key); }
+  bool hasCertificates() const { return knows("certificate") && knows("key") && knows("authorities"); }
 
  private:
   const ConfigSection& section_;
@@ -41,14 +42,27 @@ ConfigError secretFault(const Settings& settings, const std::string& what) {
 // With a secret each node has a key pair of its own, which it makes itself.
 void addKeys(Settings& settings, const TransportSection& given) {
   if (settings.cluster.secrets.empty() || given.sets("secret_key") || given.sets("secret_key_file")) return;
+  if (given.hasCertificates()) return;  // the secret guards the joins, the certificates the traffic
   if (!given.knows("key_file") || !given.knows("plain_peers"))
     throw secretFault(settings, "needs a transport that makes its own keys, and " +
                                     inQuotes(settings.plugins.transport) +
-                                    " does not; allowed: transport = zmq");
+                                    " does not; allowed: transport = zmq or tls");
   const std::string file = (settings.node.dataDir / "transport.key").string();
   if (given.lacks("key_file")) settings.transport.values["key_file"] = {file, kFromSecret};
   // Until the last node has the secret, too.
   if (given.lacks("plain_peers")) settings.transport.values["plain_peers"] = {"true", kFromSecret};
+}
+
+// All three files or none: a node that names one of them means other files than those of its API.
+void addCertificates(Settings& settings, const TransportSection& given) {
+  if (!given.hasCertificates() || given.sets("certificate") || given.sets("key") || given.sets("authorities"))
+    return;
+  const auto take = [&](const std::string& key, const std::string& file) {
+    if (!file.empty()) settings.transport.values[key] = {file, "default from http.tls_" + key};
+  };
+  take("certificate", settings.http.tls.certificate);
+  take("key", settings.http.tls.key);
+  take("authorities", settings.http.tls.authorities);
 }
 
 void addListen(Settings& settings) {
@@ -76,6 +90,7 @@ void addTransportDefaults(Settings& settings, const ck_component& transport) {
   if (settings.http.advertise && given.lacks("advertise"))
     settings.transport.values["advertise"] = {hostOf(*settings.http.advertise),
                                               "default from http.advertise"};
+  addCertificates(settings, given);
   addKeys(settings, given);
   if (given.lacks("listen")) addListen(settings);
 }

@@ -16,6 +16,10 @@ std::vector<std::string> seedsOf(const Settings& settings) {
   return all;
 }
 
+PluginNames pluginsOf(const Settings& settings) {
+  return {settings.plugins.transport, settings.plugins.consensus};
+}
+
 std::string whatToDo(ClusterId own, ClusterId by) {
   if (own == by)
     return "the data folder of this node is a copy of another's that runs: it takes no part; stop it, empty "
@@ -155,7 +159,8 @@ std::vector<std::string> ClusterEntry::otherSeeds() const {
 }
 
 Asker ClusterEntry::asker() const {
-  return {member_.self().httpAddress, identity_.member, identity_.boot, identity_.cluster};
+  return {member_.self().httpAddress, identity_.member, identity_.boot, identity_.cluster, {},
+          pluginsOf(settings_)};
 }
 
 std::string ClusterEntry::joinQuestion() const {
@@ -169,7 +174,7 @@ std::string ClusterEntry::joinQuestion() const {
     question.claims.partitionCount = cluster.partitionCount;
   if (startup_.restarted()) question.claims.previousBoot = startup_.previousBoot();
   question.claims.protocol = kProtocol;
-  return http::joinRequestBody(question);
+  return http::joinRequestBody(question, pluginsOf(settings_));
 }
 
 // --- A node that was left behind by a recovery of its cluster, or whose data folder is a copy: it takes no part any more,

@@ -72,6 +72,7 @@ std::string folderOf(const std::string& header) {
 
 bool mayInclude(const std::string& from, const std::string& to) {
   if (from == "plugins/hooks-webhook") return to == kForWebhook || mayInclude(kForWebhook, to);
+  if (from == "plugins/transport-tls" && to == "core/tls") return true;
   if (from.starts_with("plugins/")) return kForPlugins.contains(to);
   const auto layer = layers().find(from);
   return layer != layers().end() && layer->second.mayInclude.contains(to);

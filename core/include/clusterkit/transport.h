@@ -6,7 +6,11 @@
  * not sent; lanes do not block each other. A transport knows no Raft word: what it carries is opaque.
  *
  * Nodes are known by member id: a random number not 0, minted with the data folder. A wiped node is another
- * member. */
+ * member.
+ *
+ * A transport that authenticates by certificates gives "certificate of NAME" as its key. The host lets a member
+ * change any other key, but never one such name for another. A transport with the options `certificate`, `key`
+ * and `authorities` gets the files of the node's API when none of the three is set. */
 #ifndef CLUSTERKIT_TRANSPORT_H
 #define CLUSTERKIT_TRANSPORT_H
 
