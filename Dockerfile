@@ -9,7 +9,7 @@ RUN scripts/install-deps --build
 COPY . .
 RUN cmake --preset release -D CLUSTERKIT_TESTS=OFF \
  && cmake --build --preset release --target clusterkitd clusterkit_cli plugins \
- && strip build/release/bin/* build/release/lib/clusterkit/plugins/*
+ && strip build/release/bin/* build/release/lib/clusterkit/clusterkit-sink build/release/lib/clusterkit/plugins/*
 
 FROM $DEBIAN
 RUN apt-get update \

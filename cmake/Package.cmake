@@ -19,7 +19,7 @@ add_executable(ClusterKit::clusterkitd ALIAS clusterkitd)
 target_compile_definitions(clusterkit_public_node INTERFACE
   $<BUILD_INTERFACE:CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}">
   $<INSTALL_INTERFACE:CLUSTERKIT_PLUGINS="$<INSTALL_PREFIX>/lib/clusterkit/plugins">)
-add_dependencies(clusterkit_public_node clusterkit_plugins)
+add_dependencies(clusterkit_public_node clusterkit_plugins clusterkit_sink_program)
 if(NOT PROJECT_IS_TOP_LEVEL)
   set(ClusterKit_PLUGINS ${CLUSTERKIT_PLUGIN_DIR} PARENT_SCOPE)
 endif()

@@ -140,8 +140,12 @@
     <!-- <max_backoff>1m</max_backoff> -->
     <!-- Keep events that were given up, for a replay. Can be reloaded. -->
     <!-- <dead_letter>true</dead_letter> -->
-    <!-- Where the sink runs; process is not there in this version (inline, process). Can be reloaded. -->
+    <!-- Where the plugin runs: inside the node, or in a process that may die alone (inline, process). Can be reloaded. -->
     <!-- <isolation>inline</isolation> -->
+    <!-- With isolation = process: the process starts again when it uses more memory; 0: no limit (0B to 1TiB). Can be reloaded. -->
+    <!-- <isolation_memory>512MiB</isolation_memory> -->
+    <!-- With isolation = process: the same for open files and sockets; 0: no limit (0 to 1000000). Can be reloaded. -->
+    <!-- <isolation_files>1024</isolation_files> -->
   <!-- </sink> -->
 
   <!-- One service that this node offers. Any number, each with a name. -->

@@ -808,6 +808,13 @@ paths:
       operationId: reloadSink
       summary: Makes the hook sink anew from the configuration as it is now
       responses: *changedSink
+  /v1/sinks/{name}/skip:
+    parameters: [{$ref: '#/components/parameters/SinkName'}]
+    post:
+      tags: [events]
+      operationId: skipSinkEvent
+      summary: Gives up the event at which the hook sink has crashed this node twice
+      responses: *changedSink
   /v1/sinks/{name}/replay:
     parameters: [{$ref: '#/components/parameters/SinkName'}]
     post:
@@ -1319,7 +1326,7 @@ paths:
     get:
       tags: [operation]
       operationId: listPlugins
-      summary: The consensus, transport and store plugins of this node
+      summary: The plugins of this node, also those of its hook sinks
       responses:
         '200':
           description: The plugins.
@@ -2482,8 +2489,8 @@ components:
         state:
           description: >-
             `starting`: the cursor is not yet known. `standby`: another node leads. `stuck`: a delivery has outlived its deadline. `failed`:
-            the plugin called for its own end.
-          enum: [running, paused, starting, standby, stuck, failed, stopped]
+            the plugin called for its own end, or has crashed this node twice. `restarting`: the sink's own process has ended.
+          enum: [running, paused, starting, restarting, standby, stuck, failed, stopped]
         delivered: {$ref: '#/components/schemas/EventSeq', description: The cursor. Every event up to it was delivered or filtered.}
         newest: {$ref: '#/components/schemas/EventSeq'}
         lag: {$ref: '#/components/schemas/Count', description: From `delivered` to `newest`}
@@ -2493,6 +2500,11 @@ components:
         retries_total: {type: integer, format: int64}
         dead_letters_total: {type: integer, format: int64}
         last_error: {type: string}
+        isolation: {enum: [inline, process]}
+        restarts_total: {type: integer, format: int64, description: Of the sink's own process}
+        pid: {type: integer, description: Of the sink's own process while it runs}
+        last_exit: {type: string, description: Why the sink's own process has ended last}
+        crashed_at: {$ref: '#/components/schemas/EventSeq', description: The event at which the sink has crashed this node twice}
 
     EventPage:
       type: object

@@ -26,7 +26,7 @@ clusterkit_test(replication_test LABEL unit FOLDERS cluster/replication LINK scr
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)
 clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)
 set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
-clusterkit_test(events_test LABEL unit FOLDERS events LINK clusterkit_events simulated_loop)
+clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation simulated_loop)
 clusterkit_test(dns_test LABEL unit FOLDERS dns LINK clusterkit_dns)
 clusterkit_test(client_test LABEL unit FOLDERS client LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
 
@@ -47,7 +47,7 @@ target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SO
 clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends library daemon
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
-add_dependencies(node_test consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
+add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
 clusterkit_test(cli_test LABEL unit FOLDERS cli/common cli/remote cli/local SOURCES cli/usage_test.cpp
   LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support)
 target_include_directories(cli_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})

@@ -11,12 +11,18 @@
 
 namespace clusterkit {
 
+class IsolatedPlugin;
+
 // A component with its checked options.
 struct ChosenPlugin {
   const ck_component& component;
   CheckedOptions options;
   std::string file;
   std::string version;
+  // Of a sink:
+  std::string sha256 = {};
+  std::shared_ptr<const IsolatedPlugin> isolated =
+      {};  // with isolation = process; `component` is its stand-in
 };
 
 struct ChosenSink {

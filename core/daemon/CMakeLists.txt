@@ -4,7 +4,7 @@ target_link_libraries(clusterkitd PRIVATE clusterkit_daemon clusterkit_warnings)
 if(NOT CLUSTERKIT_SANITIZE)
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
-  target_sources(clusterkitd PRIVATE allocator.cpp process_id.cpp)
+  target_sources(clusterkitd PRIVATE allocator.cpp plugin_ends.cpp process_id.cpp)
   target_link_libraries(clusterkitd PRIVATE PkgConfig::JEMALLOC)
 endif()
 # What is linked in of OpenSSL must not answer for the shared one that a plugin may bring.

@@ -4,31 +4,40 @@
 #include <clusterkit/sink.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
+#include <utility>
 
-#include "events/sink_port.hpp"
+#include "clusterkit/types.hpp"
 
 namespace clusterkit {
 
+// All that a plugin is told of one delivery.
+struct FlatEvent {
+  std::uint64_t seq = 0, index = 0, epoch = 0;
+  std::string id;  // 16 bytes
+  std::string type, subject, json;
+  std::int64_t wallNs = 0;
+  std::uint32_t attempt = 0;
+  MonotonicTime deadline{};
+};
+
 class AbiEvent {
  public:
-  explicit AbiEvent(const OutgoingEvent& out)
-      : event_(out.event),
-        json_(out.json),
-        type_(eventType(event_->body)),
-        subject_(eventSubject(event_->body)),
+  explicit AbiEvent(FlatEvent event)
+      : event_(std::move(event)),
         raw_{sizeof(ck_event),
-             out.attempt,
-             event_->seq.value,
-             event_->index.value,
-             event_->epoch.value,
+             event_.attempt,
+             event_.seq,
+             event_.index,
+             event_.epoch,
              {},
-             type_.c_str(),
-             subject_.c_str(),
-             event_->stamp.time_since_epoch().count(),
-             span(*json_),
-             static_cast<std::uint64_t>(out.deadline.time_since_epoch().count())} {
-    std::copy(event_->id.begin(), event_->id.end(), raw_.id);
+             event_.type.c_str(),
+             event_.subject.c_str(),
+             event_.wallNs,
+             {reinterpret_cast<const std::uint8_t*>(event_.json.data()), event_.json.size()},
+             static_cast<std::uint64_t>(event_.deadline.time_since_epoch().count())} {
+    std::copy_n(event_.id.begin(), std::min(event_.id.size(), sizeof raw_.id), raw_.id);
   }
   AbiEvent(const AbiEvent&) = delete;
   AbiEvent& operator=(const AbiEvent&) = delete;
@@ -36,9 +45,7 @@ class AbiEvent {
   const ck_event& raw() const { return raw_; }
 
  private:
-  const std::shared_ptr<const ClusterEvent> event_;
-  const std::shared_ptr<const std::string> json_;
-  const std::string type_, subject_;
+  const FlatEvent event_;
   ck_event raw_;
 };
 

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/crash_record.hpp"
 #include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
@@ -91,13 +92,14 @@ void AsyncSink::start() {
   running_ = true;
 }
 
-void AsyncSink::deliver(OutgoingEvent event, Answered answered) {
+void AsyncSink::take(FlatEvent event, Answered answered) {
   const std::uint64_t batch = ++lastBatch_;
-  auto abi = std::make_unique<AbiEvent>(event);
+  auto abi = std::make_unique<AbiEvent>(std::move(event));
   const ck_event& raw = abi->raw();
   underWay_.emplace(batch, UnderWay{std::move(abi), std::move(answered)});
   ck_status status = CK_OK;
   {
+    const DeliveringEvent delivering(raw.seq);
     const PluginCall call(deliver_);
     status = table_->deliver(instance_->self(), &raw, 1, batch);
   }

@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "base/lifetime.hpp"
-#include "events/abi_event.hpp"
+#include "events/plugin_sink.hpp"
 #include "host/instance/plugin_call.hpp"
 #include "host/instance/plugin_instance.hpp"
 
@@ -20,7 +20,7 @@ struct SinkUpcall {
   std::uint64_t batch, seq;
 };
 
-class AsyncSink final : public SinkPort {
+class AsyncSink final : public PluginSink {
  public:
   // Throws PluginError. `onFatal`: see HostServices.
   AsyncSink(const ck_component& component, const ck_config& config, HostParts parts,
@@ -29,7 +29,7 @@ class AsyncSink final : public SinkPort {
 
   void probe() override;
   void start() override;
-  void deliver(OutgoingEvent event, Answered answered) override;
+  void take(FlatEvent event, Answered answered) override;
   void stop(MonotonicTime deadline, Task done) override;
   void leaveLoop() override;
 

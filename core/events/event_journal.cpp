@@ -12,13 +12,24 @@ namespace {
 
 Failure noSuch(std::string_view sink) { return {Status::NotFound, "no sink '" + std::string(sink) + "'"}; }
 
+void describe(SinkStatus& status, const EventJournal::Plugin& plugin, SinkScope scope) {
+  status.plugin = plugin.id;
+  status.version = plugin.version;
+  status.file = plugin.file;
+  status.scope = toString(scope);
+}
+
 }  // namespace
 
 EventJournal::EventJournal(const Parts& parts) : parts_(parts) { parts_.coordinator.addObserver(*this); }
 
 std::unique_ptr<HookSink> EventJournal::makeSink(NewSink& sink) {
-  HookSink::Parts parts{parts_.loop, parts_.log, parts_.metrics, parts_.deadLetters,
-                        [&lines = parts_.lines](const ClusterEvent& event) { return lines.line(event); }};
+  HookSink::Parts parts{parts_.loop,
+                        parts_.log,
+                        parts_.metrics,
+                        parts_.deadLetters,
+                        [&lines = parts_.lines](const ClusterEvent& event) { return lines.line(event); },
+                        std::move(sink.crashes)};
   return std::make_unique<HookSink>(std::move(sink.rules), std::move(parts), std::move(sink.port),
                                     std::move(sink.cursors), parts_.self);
 }
@@ -64,6 +75,11 @@ void EventJournal::replay(std::string_view sink, EventSeq after, HookSink::Answe
     found->sink->replay(after, complete(*found, "sink_replays", by, std::move(answered)), by);
 }
 
+void EventJournal::skip(std::string_view sink, HookSink::Answered answered, const std::string& by) {
+  if (const Entry* found = find(sink, answered))
+    found->sink->skip(complete(*found, "sink_skips", by, std::move(answered)));
+}
+
 std::optional<Failure> EventJournal::cannotReplace(std::string_view sink,
                                                    std::optional<SinkScope> scope) const {
   const Entry* entry = find(sink);
@@ -93,7 +109,9 @@ void EventJournal::remove(std::string_view sink, MonotonicTime deadline, Task do
       return d();
     }
     parts_.log.info("sink_removed", {{"sink", entry.sink->name()}});
-    SinkMeters(parts_.metrics, entry.sink->name()).lag.set(0);  // nobody waits for it any more
+    const SinkMeters meters(parts_.metrics, entry.sink->name());  // nobody waits for it any more
+    meters.lag.set(0);
+    meters.down.set(0);
     dispose(*entry.sink);
     sinks_.erase(sinks_.begin() + (&entry - sinks_.data()));
     d();
@@ -117,7 +135,7 @@ void EventJournal::putInPlace(Entry& entry, NewSink sink, HookSink::Answered ans
     answered(Failure{Status::Unavailable, kNodeStops});
     return std::exchange(entry.stopped, nullptr)();
   }
-  std::string plugin = std::move(sink.plugin);
+  Plugin plugin = std::move(sink.plugin);
   const std::string by = std::move(sink.by);
   try {
     auto fresh = makeSink(sink);
@@ -145,8 +163,7 @@ HookSink::Answered EventJournal::complete(const Entry& entry, std::string_view l
   return [&log = parts_.log, logged, by, plugin = entry.plugin, scope = entry.scope,
           answered = std::move(answered)](Result<SinkStatus> result) mutable {
     if (result) {
-      result.value().plugin = plugin;
-      result.value().scope = toString(scope);
+      describe(result.value(), plugin, scope);
       log.infoBy(by, logged, {{"sink", result.value().name}, {"after", result.value().delivered}});
     }
     answered(std::move(result));
@@ -160,8 +177,7 @@ void EventJournal::fail(std::string_view sink, const std::string& reason) {
 
 SinkStatus EventJournal::statusOf(const Entry& entry) const {
   SinkStatus status = entry.sink->status();
-  status.plugin = entry.plugin;
-  status.scope = toString(entry.scope);
+  describe(status, entry.plugin, entry.scope);
   return status;
 }
 

@@ -24,12 +24,16 @@ class EventJournal final : public ClusterObserver {
     DeadLetters& deadLetters;
     NodeRun self;
   };
+  struct Plugin {
+    std::string id, version, file;
+  };
   struct NewSink {
     SinkRules rules;
-    std::string plugin;  // its id
+    Plugin plugin;
     std::unique_ptr<SinkPort> port;
     std::unique_ptr<CursorStore> cursors;
-    std::string by = {};  // who had it made anew, for the log
+    std::shared_ptr<CrashRecord> crashes = {};  // null: its crashes are not noted
+    std::string by = {};                        // who had it made anew, for the log
   };
 
   // Registers itself with the coordinator; everything given outlives this object.
@@ -49,6 +53,7 @@ class EventJournal final : public ClusterObserver {
   void pause(std::string_view sink, HookSink::Answered answered, const std::string& by = {});
   void resume(std::string_view sink, HookSink::Answered answered, const std::string& by = {});
   void replay(std::string_view sink, EventSeq after, HookSink::Answered answered, const std::string& by = {});
+  void skip(std::string_view sink, HookSink::Answered answered, const std::string& by = {});
   // Whether replace() would begin now, for a new sink of this scope or, without one, of any. NotFound: an
   // unknown name. Conflict: the scope is another one, or it is being replaced. Unavailable: the node stops.
   std::optional<Failure> cannotReplace(std::string_view sink, std::optional<SinkScope> scope) const;
@@ -68,7 +73,7 @@ class EventJournal final : public ClusterObserver {
  private:
   struct Entry {
     std::unique_ptr<HookSink> sink;
-    std::string plugin;
+    Plugin plugin;
     SinkScope scope;
     bool beingReplaced = false;
     Task stopped = {};  // of a stop that waits for the end of the replacement

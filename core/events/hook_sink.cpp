@@ -29,6 +29,10 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
       self_(self),
       meters_(parts_.metrics, rules_.name),
       schedule_(rules_.delivery) {
+  watchCrashes();
+  port_->onChange([this, alive = lifetime_.watch()] {
+    if (!alive.expired()) pump();
+  });
   port_->start();
 }
 
@@ -49,9 +53,9 @@ void HookSink::setActive(bool active) {
   if (phase_ == Phase::Stopped || phase_ == Phase::Failed) return;
   if (active == (phase_ != Phase::Standby)) return;
   if (active) return load();
-  adopt({});
   phase_ = Phase::Standby;
-  measureLag();
+  adopt({});
+  measure();
 }
 
 void HookSink::load() {
@@ -81,6 +85,7 @@ void HookSink::loaded(Result<std::optional<SinkCursor>> cursor) {
 
 void HookSink::begin(const SinkCursor& cursor) {
   phase_ = Phase::Running;
+  forgetOldCrashes(cursor);
   adopt(cursor);
   parts_.log.info("sink_started",
                   {{"sink", rules_.name}, {"after", cursor.delivered}, {"paused", cursor.paused}});
@@ -91,6 +96,7 @@ void HookSink::adopt(const SinkCursor& cursor) {
   paused_ = cursor.paused;
   generation_ = cursor.generation;
   schedule_.moveTo(cursor);
+  judge();
   savedUpTo_ = cursor.delivered;
   unsaved_ = 0;
   dirty_ = control_ = false;
@@ -130,19 +136,27 @@ std::optional<EventSeq> HookSink::ownStart() const {
 
 void HookSink::pump() {
   deliverDue();
-  measureLag();
+  measure();
 }
 
 // Of a sink that is paused or failed too, since its events wait. In standby another node serves it.
-void HookSink::measureLag() {
+void HookSink::measure() {
   const bool serves = phase_ == Phase::Running || phase_ == Phase::Failed;
   const std::uint64_t newest = state_ != nullptr && serves ? state_->nextEvent.value - 1 : 0;
   meters_.lag.set(static_cast<double>(newest - std::min(newest, schedule_.delivered().value)));
+  meters_.down.set(phase_ == Phase::Failed || guilt_ || isRestarting() ? 1 : 0);
+}
+
+bool HookSink::isRestarting() const {
+  if (stopping_ || port_->ready()) return false;
+  const auto process = port_->process();
+  return process && process->restarts != 0;
 }
 
 void HookSink::deliverDue() {
-  if (phase_ != Phase::Running || paused_ || state_ == nullptr) return;
-  const std::size_t limit = rules_.delivery.concurrency;
+  if (phase_ != Phase::Running || paused_ || guilt_ || state_ == nullptr || !port_->ready()) return;
+  suspects_.forgetUpTo(schedule_.delivered());
+  const std::size_t limit = suspects_.any() ? 1 : rules_.delivery.concurrency;
   const std::size_t room = limit - std::min(limit, unsaved_ + schedule_.running());
   for (Delivery& delivery : schedule_.next(*state_, parts_.loop.now(), room)) deliver(std::move(delivery));
   // What is due already waits for an answer or a cursor, not for a time.
@@ -154,7 +168,12 @@ void HookSink::deliver(Delivery delivery) {
   const MonotonicTime now = parts_.loop.now();
   const MonotonicTime deadline = now + rules_.timeout;
   underWay_.emplace(delivery.id, UnderWay{delivery.event, delivery.attempt, deadline});
+  if (skipped_ && skipped_->seq == delivery.event->seq)
+    return parts_.loop.post([this, alive = lifetime_.watch(), id = delivery.id, why = skipped_->reason] {
+      if (!alive.expired()) answered(id, {Status::Invalid, "skipped by an operator: " + why, {}});
+    });
   watchDeadlines();
+  if (parts_.crashes) parts_.crashes->begun(delivery.event->seq);
   auto line = parts_.line(*delivery.event);
   port_->deliver({delivery.event, std::move(line), delivery.attempt, deadline},
                  [this, alive = lifetime_.watch(), id = delivery.id, now](SinkAnswer answer) {
@@ -166,16 +185,21 @@ void HookSink::deliver(Delivery delivery) {
 
 void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   const UnderWay was = underWay_.extract(id).mapped();
+  const EventSeq seq = was.event->seq;
+  if (parts_.crashes) parts_.crashes->ended(seq);
+  if (answer.death == SinkAnswer::Death::None && answer.status != Status::Again) suspects_.dismiss(seq);
   if (answer.status == Status::Ok) return done(id, Ending::Taken);
   // What did not end well while the node stops, or after it has stepped down, is not over: it is delivered
   // again by the next run, or by the next leader.
   if (phase_ != Phase::Running) return schedule_.retry(id, parts_.loop.now(), {});
-  if (answer.status == Status::Again) {
+  // It may be innocent, so this is none of its attempts.
+  if (answer.death == SinkAnswer::Death::Shared) suspects_.add(seq);
+  if (answer.status == Status::Again || answer.death == SinkAnswer::Death::Shared) {
     schedule_.putBack(id, parts_.loop.now(), kBusyPause);
     return pump();
   }
+  const bool hopeless = isLethal(seq, answer) || !answer.mayRetry();
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
-  const bool hopeless = !answer.mayRetry();
   if (hopeless || schedule_.fail(id, parts_.loop.now(), answer.retryAfter) == DeliverySchedule::Fate::GivenUp)
     return giveUp(id, was, answer);
   ++retries_;
@@ -189,7 +213,16 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   pump();
 }
 
+bool HookSink::isLethal(EventSeq seq, SinkAnswer& answer) {
+  if (answer.death != SinkAnswer::Death::Alone) return false;
+  const std::uint32_t deaths = suspects_.blame(seq);
+  if (deaths < Suspects::kMostDeaths) return false;
+  answer.text += "; " + std::to_string(deaths) + " times at this event";
+  return true;
+}
+
 void HookSink::giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer) {
+  suspects_.dismiss(was.event->seq);
   ++given_;
   meters_.deadLetters.add(1);
   parts_.log.error("sink_gave_up", {{"sink", rules_.name},
@@ -282,6 +315,7 @@ void HookSink::saved(const Save& save, const CallOutcome& outcome, std::vector<A
   if (outcome.ok() && current) {
     generation_ = save.cursor.generation;
     unsaved_ -= std::min(unsaved_, save.covered);
+    forgetOldCrashes(save.cursor);
   }
   for (Answered& answer : answered) {
     if (outcome.ok())
@@ -333,12 +367,14 @@ void HookSink::fail(const std::string& reason) {
                    {{"sink", rules_.name},
                     {"reason", reason},
                     {"effect", "it gets no more events until it is reloaded or the node is started again"}});
+  measure();
 }
 
 // What ends well meanwhile is still written down, as far as the time goes.
 void HookSink::stop(MonotonicTime deadline, Task done) {
   if (std::exchange(stopping_, true)) return parts_.loop.post(std::move(done));
   if (phase_ != Phase::Failed) phase_ = Phase::Stopped;
+  if (parts_.crashes) parts_.crashes->unwatch();
   port_->stop(deadline, [this, alive = lifetime_.watch(), deadline, d = std::move(done)]() mutable {
     if (alive.expired() || !saving_) return d();
     stopped_ = std::move(d);

@@ -13,12 +13,14 @@
 #include <string>
 
 #include "base/lifetime.hpp"
+#include "events/crash_record.hpp"
 #include "events/cursor_store.hpp"
 #include "events/dead_letters.hpp"
 #include "events/delivery_schedule.hpp"
 #include "events/sink_meters.hpp"
 #include "events/sink_port.hpp"
 #include "events/sink_status.hpp"
+#include "events/suspects.hpp"
 #include "runtime/event_loop.hpp"
 #include "runtime/log.hpp"
 
@@ -33,6 +35,7 @@ class HookSink {
     DeadLetters& deadLetters;
     // The JSON line of an event, the same object for all who ask.
     std::function<std::shared_ptr<const std::string>(const ClusterEvent&)> line;
+    std::shared_ptr<CrashRecord> crashes = {};  // null: its crashes are not noted
   };
   using Answered = UniqueFunction<void(Result<SinkStatus>)>;
 
@@ -60,6 +63,8 @@ class HookSink {
   void resume(Answered answered, const std::string& by = {});
   // Goes on with the event after `seq`, back or forwards; what is kept no more is told as a gap.
   void replay(EventSeq seq, Answered answered, const std::string& by = {});
+  // Gives up the event at which the sink has crashed the node twice, and goes on. resume() tries it again.
+  void skip(Answered answered);
   SinkStatus status() const;
   // Answers with the status once the cursor is known.
   void whenLoaded(Answered answered);
@@ -82,9 +87,11 @@ class HookSink {
   std::optional<EventSeq> ownStart() const;
   void pump();
   void deliverDue();
-  void measureLag();
+  void measure();
+  bool isRestarting() const;
   void deliver(Delivery delivery);
   void answered(DeliveryId id, SinkAnswer answer);
+  bool isLethal(EventSeq seq, SinkAnswer& answer);
   void giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer);
   enum class Ending : std::uint8_t { Taken, GivenUp };
   void done(DeliveryId id, Ending ending);
@@ -107,6 +114,12 @@ class HookSink {
   void changeElsewhere(const Edit& edit, const std::string& by, Answered answered);
   void adopt(const SinkCursor& cursor);
   SinkCursor cursor() const;
+  void watchCrashes();
+  void judge();  // after the cursor was set
+  void tellGuilt(const CrashHistory::Verdict& verdict, const std::string& remedy);
+  std::string guiltText() const;
+  void forgetOldCrashes(const SinkCursor& durable);
+  void eraseCrashes();
 
   const SinkRules rules_;
   Parts parts_;
@@ -123,6 +136,9 @@ class HookSink {
   // Rises whenever the cursor is set from elsewhere: older saves say nothing of it.
   std::uint64_t course_ = 0;
   std::map<DeliveryId, UnderWay> underWay_;
+  Suspects suspects_;
+  std::optional<CrashHistory::Verdict> guilt_;    // holds the sink up
+  std::optional<CrashHistory::Verdict> skipped_;  // by an operator
 
   EventSeq savedUpTo_;       // by the last cursor that was handed to the store
   std::size_t unsaved_ = 0;  // deliveries done that no cursor in the store covers

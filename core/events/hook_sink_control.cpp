@@ -10,6 +10,7 @@ void HookSink::pause(Answered answered, const std::string& by) {
 }
 
 void HookSink::resume(Answered answered, const std::string& by) {
+  if (guilt_ && phase_ == Phase::Running) eraseCrashes();
   change([](SinkCursor& cursor) { cursor.paused = false; }, by, std::move(answered));
 }
 
@@ -37,7 +38,10 @@ void HookSink::change(const Edit& edit, const std::string& by, Answered answered
   const SinkCursor before = cursor();
   SinkCursor wanted = before;
   edit(wanted);
-  if (wanted.delivered != before.delivered || wanted.above != before.above) schedule_.moveTo(wanted);
+  if (wanted.delivered != before.delivered || wanted.above != before.above) {
+    schedule_.moveTo(wanted);
+    judge();
+  }
   paused_ = wanted.paused;
   control_ = true;  // several that come while a save is under way are one step
   if (!controlledBy_.empty() && !by.empty() && controlledBy_ != by) controlledBy_ += ", " + by;
@@ -86,6 +90,18 @@ SinkStatus HookSink::status() const {
   out.retriesTotal = retries_;
   out.deadLettersTotal = given_;
   out.lastError = lastError_;
+  if (port_) out.process = port_->process();
+  if (out.process && phase_ != Phase::Failed && isRestarting()) {
+    out.state = "restarting";
+    out.lastError = out.process->lastEnd;
+  } else if (out.state == "running" && !port_->ready()) {
+    out.state = "starting";
+  }
+  if (guilt_ && phase_ == Phase::Running) {
+    out.state = "failed";
+    out.lastError = guiltText();
+    out.crashedAt = guilt_->seq;
+  }
   return out;
 }
 

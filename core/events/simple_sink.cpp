@@ -4,15 +4,15 @@
 #include <string>
 #include <utility>
 
-#include "events/abi_event.hpp"
+#include "events/crash_record.hpp"
 #include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
 namespace {
 
-SinkAnswer callDeliver(const ck_sink_simple_1& table, void* self, const char* plugin,
-                       const OutgoingEvent& out) {
-  const AbiEvent event(out);
+SinkAnswer callDeliver(const ck_sink_simple_1& table, void* self, const char* plugin, FlatEvent flat) {
+  const AbiEvent event(std::move(flat));
+  const DeliveringEvent delivering(event.raw().seq);
   ck_error error = makeError(CK_OK, "");
   const OnPluginStack onStack(plugin, "deliver");
   const ck_status status = table.deliver(self, &event.raw(), &error);
@@ -36,10 +36,11 @@ SimpleSink::~SimpleSink() {
   threads_.reset();
 }
 
-void SimpleSink::deliver(OutgoingEvent event, Answered answered) {
-  threads_->run([table = table_, self = instance_->self(), plugin = host_->label(),
-                 event = std::move(event)] { return callDeliver(*table, self, plugin, event); },
-                std::move(answered));
+void SimpleSink::take(FlatEvent event, Answered answered) {
+  threads_->run(
+      [table = table_, self = instance_->self(), plugin = host_->label(),
+       event = std::move(event)]() mutable { return callDeliver(*table, self, plugin, std::move(event)); },
+      std::move(answered));
 }
 
 void SimpleSink::stop(MonotonicTime deadline, Task done) {

@@ -7,18 +7,19 @@
 
 #include "base/lifetime.hpp"
 #include "events/delivery_threads.hpp"
+#include "events/plugin_sink.hpp"
 #include "host/instance/plugin_instance.hpp"
 
 namespace clusterkit {
 
-class SimpleSink final : public SinkPort {
+class SimpleSink final : public PluginSink {
  public:
   // Throws PluginError. `onFatal`: see HostServices.
   SimpleSink(const ck_component& component, const ck_config& config, HostParts parts,
              HostServices::FatalHandler onFatal, std::uint32_t concurrency);
   ~SimpleSink() override;
 
-  void deliver(OutgoingEvent event, Answered answered) override;
+  void take(FlatEvent event, Answered answered) override;
   void stop(MonotonicTime deadline, Task done) override;
 
  private:

@@ -17,12 +17,15 @@ struct SinkMeters {
                                     {{"sink", sink}})),
         lag(metrics.gauge("clusterkit_sink_lag_events", "Events that a hook sink has not yet done with.",
                           {{"sink", sink}})),
+        down(metrics.gauge("clusterkit_sink_down",
+                           "1 while a hook sink has failed, or its process starts again.", {{"sink", sink}})),
         seconds(metrics.timing("clusterkit_sink_delivery_seconds",
                                "From handing an event over to its answer.", {{"sink", sink}})) {}
   Counter& delivered;
   Counter& retries;
   Counter& deadLetters;
   Gauge& lag;
+  Gauge& down;
   Timing& seconds;
 };
 

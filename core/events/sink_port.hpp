@@ -1,12 +1,17 @@
-// One hook sink as its schedule sees it. Three implementers: a plugin that blocks (simple_sink), a plugin
-// that answers later (async_sink), functions of an embedding program (callback_sink). Everything [loop].
+// One hook sink as its schedule sees it. Four implementers: a plugin that blocks (simple_sink), a plugin
+// that answers later (async_sink), functions of an embedding program (callback_sink), a plugin in a process of its own
+// (isolation/process_sink). Everything [loop].
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/call_outcome.hpp"
 #include "cluster/model/event.hpp"
+#include "events/sink_status.hpp"
 
 namespace clusterkit {
 
@@ -15,6 +20,9 @@ struct SinkAnswer {
   Status status = Status::Ok;
   std::string text;       // for people; why it failed
   Duration retryAfter{};  // not earlier than this; 0: by the sink's own backoff
+  // The sink's process has died meanwhile: with only this event under way, or with others too.
+  enum class Death : std::uint8_t { None, Alone, Shared };
+  Death death = Death::None;
 
   // Worth another attempt. What is neither done nor this is given up at once.
   bool mayRetry() const {
@@ -48,6 +56,12 @@ class SinkPort {
   // The loop's last call, after a stop: from now on it may be destroyed on any one thread, and that may
   // block.
   virtual void leaveLoop() {}
+
+  // Of a sink with a process of its own. It gets no events while that is not ready. `changed` runs on the loop when
+  // there is news of the process; given before start().
+  virtual bool ready() const { return true; }
+  virtual std::optional<SinkProcessStatus> process() const { return std::nullopt; }
+  virtual void onChange(std::function<void()> /*changed*/) {}
 };
 
 }  // namespace clusterkit

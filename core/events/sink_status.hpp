@@ -2,21 +2,32 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "clusterkit/types.hpp"
 
 namespace clusterkit {
 
+struct SinkProcessStatus {
+  std::uint64_t pid = 0;       // 0: none runs
+  std::uint64_t restarts = 0;  // since the sink was made
+  std::string lastEnd;         // why it has ended last; empty: it never has
+};
+
 struct SinkStatus {
   std::string name, plugin, scope;  // scope: "every", "leader"
-  std::string state;           // "running", "paused", "stuck", "standby", "starting", "failed", "stopped"
+  std::string version, file;        // of the plugin
+  // "running", "paused", "stuck", "standby", "starting", "restarting", "failed", "stopped"
+  std::string state;
   EventSeq delivered;          // every event up to here is done with
   EventSeq newest;             // the last event there is
   std::uint64_t underWay = 0;  // deliveries begun and not answered
   std::uint64_t attempts = 0;  // of the event that holds the others up; 0: none does
   std::uint64_t deliveredTotal = 0, retriesTotal = 0, deadLettersTotal = 0;  // since the sink was made
-  std::string lastError;  // empty: none since the last success
+  std::string lastError;                     // empty: none since the last success
+  EventSeq crashedAt;                        // the event at which it has crashed the node twice; 0: none
+  std::optional<SinkProcessStatus> process;  // with isolation = process
 };
 
 }  // namespace clusterkit

@@ -11,13 +11,19 @@ namespace clusterkit::facade {
 
 struct SinkView {
   std::string name, plugin;
-  std::string scope;   // "every", "leader"
-  std::string state;   // "running", "paused", "stuck", "standby", "starting", "failed", "stopped"
+  std::string scope;  // "every", "leader"
+  std::string
+      state;  // "running", "paused", "stuck", "standby", "starting", "restarting", "failed", "stopped"
   EventSeq delivered;  // every event up to here is done with
   EventSeq newest;     // the last event there is
   std::uint64_t underWay = 0, attempts = 0;
   std::uint64_t deliveredTotal = 0, retriesTotal = 0, deadLettersTotal = 0;
   std::string lastError;
+  std::string version = {}, file = {};  // of the plugin
+  EventSeq crashedAt = {};              // the event at which it has crashed the node twice; 0: none
+  bool isolated = false;                // it has a process of its own, and the rest is about that
+  std::uint64_t pid = 0, restartsTotal = 0;
+  std::string lastExit = {};
 };
 
 struct PauseSink {};
@@ -26,7 +32,8 @@ struct ReplaySink {
   EventSeq after;
 };
 struct ReloadSink {};  // anew from the configuration as it is now
-using SinkControl = std::variant<PauseSink, ResumeSink, ReplaySink, ReloadSink>;
+struct SkipEvent {};   // the one at which the sink has crashed the node
+using SinkControl = std::variant<PauseSink, ResumeSink, ReplaySink, ReloadSink, SkipEvent>;
 
 // What the handler needs of the node. Called on the threads of the HTTP server,
 // answers on any thread, exactly once.

@@ -19,13 +19,6 @@ ChosenPlugin choose(const Settings& settings, const ConfigSection& section, cons
           catalog.resolve(role, id).file->path.string(), component.version};
 }
 
-ChosenPlugin choosePluginOf(const SinkSettings& sink, const Settings& settings, const PluginCatalog& catalog,
-                            PluginLibraries& libraries) {
-  ChosenPlugin chosen = choose(settings, sink.section, catalog, libraries, "sink", sink.plugin);
-  checkSink(sink, chosen.component);
-  return chosen;
-}
-
 }  // namespace
 
 PluginCatalog findPlugins(const std::vector<fs::path>& first, const PluginSettings& settings) {
@@ -50,14 +43,14 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
       {},
       std::move(prepared)};
   for (const SinkSettings& sink : settings.sinks)
-    chosen.sinks.push_back(choosePluginOf(sink, settings, catalog, libraries));
+    chosen.sinks.push_back(chooseSinkPlugin(sink, settings, catalog, libraries));
   return chosen;
 }
 
 ChosenSink chooseSink(const Settings& settings, const std::string& name, const PluginCatalog& catalog,
                       PluginLibraries& libraries) {
   for (const SinkSettings& sink : settings.sinks)
-    if (sink.rules.name == name) return {sink, choosePluginOf(sink, settings, catalog, libraries)};
+    if (sink.rules.name == name) return {sink, chooseSinkPlugin(sink, settings, catalog, libraries)};
   throw ConfigError("the configuration has no section [sink." + name + "] any more");
 }
 

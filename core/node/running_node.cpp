@@ -17,7 +17,8 @@ RunningNode::RunningNode(Settings settings, ChosenPlugins plugins, Log& log, End
       peers_(clientAccessOf(settings_.http), settings_.cluster.secrets, log),
       base_(log, std::move(ended)),
       startup_(base_, settings_, plugins_),
-      sinks_(base_, startup_.stack(), settings_, plugins_.sinks),
+      sinks_(base_, startup_.stack(), settings_, plugins_.sinks,
+             plugins_.folder ? SinkUse::Run : SinkUse::Check),
       createdAt_(base_.loop.now()),
       frontends_(settings_, log) {
   if (plugins_.folder) plugins_.folder->keep();

@@ -1,39 +1,85 @@
 #include "node/sink_assembly.hpp"
 
-#include <clusterkit/sink.h>
-
-#include <string_view>
+#include <algorithm>
+#include <string>
 #include <utility>
+#include <vector>
 
-#include "events/async_sink.hpp"
-#include "events/simple_sink.hpp"
+#include "config/settings_schema.hpp"
+#include "events/plugin_sink.hpp"
+#include "isolation/isolated_plugin.hpp"
+#include "isolation/process_sink.hpp"
 
 namespace clusterkit {
 namespace {
 
-bool isSimple(const ck_component& component) {
-  return std::string_view(component.kind) == CK_SINK_SIMPLE_KIND;
+void checkSink(const SinkSettings& sink, const ChosenPlugin& plugin) {
+  const ck_component& component = plugin.component;
+  const bool takesSeveral = !isSimpleSink(component) || (component.flags & CK_COMPONENT_CONCURRENT) != 0;
+  if (sink.rules.delivery.concurrency > 1 && !takesSeveral)
+    throw ConfigError(sink.section.origin + ": [sink." + sink.rules.name +
+                      "] concurrency = " + std::to_string(sink.rules.delivery.concurrency) + ": the plugin " +
+                      component.id + " takes one event at a time; allowed: 1");
+  if (plugin.isolated) return;
+  const OptionRows& rows = plugin.options.rows();
+  for (const std::string key : {"isolation_memory", "isolation_files"}) {
+    const auto given = sink.section.values.find(key);
+    const bool ofPlugin =
+        std::any_of(rows.begin(), rows.end(), [&](const ck_option& row) { return key == row.name; });
+    if (given != sink.section.values.end() && !ofPlugin)
+      throw configFault(sink.section, key, given->second,
+                        "limits the sink's own process; allowed: only with isolation = process");
+  }
+}
+
+// Any value of a plugin may be a secret that has come from the environment.
+std::vector<std::string> valuesOfPlugins(const Settings& settings) {
+  std::vector<std::string> values;
+  for (const ConfigSection& section : settings.sections)
+    if (findSection(section.kind)->owner != SectionOwner::Core)
+      for (const auto& [key, value] : section.values) values.push_back(value.text);
+  return values;
+}
+
+ChosenPlugin chooseIsolated(const SinkSettings& sink, const Settings& settings, const PluginCatalog& catalog,
+                            const PluginLibraries& libraries) {
+  const ResolvedPlugin found = catalog.resolve("sink", sink.plugin);
+  auto isolated = std::make_shared<const IsolatedPlugin>(
+      found, sink.section,
+      OptionRules{settings.folders.base, settings.node.dataDir.string(), keysOf(*findSection("sink"))},
+      SinkLaunch{.program = findSinkProgram(catalog),
+                 .environment = sinkEnvironment(valuesOfPlugins(settings)),
+                 .plugin = libraries.openUnmapped(*found.file),
+                 .sink = sink.rules.name,
+                 .limits = {sink.isolationMemory, sink.isolationFiles}});
+  return {isolated->standIn(),      isolated->checkOptions(), found.file->path.string(),
+          found.component->version, found.file->sha256,       isolated};
+}
+
+ChosenPlugin chooseInline(const SinkSettings& sink, const Settings& settings, const PluginCatalog& catalog,
+                          PluginLibraries& libraries) {
+  const ck_component& component = libraries.component(catalog, "sink", sink.plugin);
+  const PluginFile& file = *catalog.resolve("sink", sink.plugin).file;
+  return {component, pluginOptions(settings, sink.section, component), file.path.string(), component.version,
+          file.sha256};
 }
 
 }  // namespace
 
-void checkSink(const SinkSettings& settings, const ck_component& component) {
-  const std::string at = settings.section.origin + ": [sink." + settings.rules.name + "] ";
-  if (settings.isolation == SinkIsolation::Process)
-    throw ConfigError(at + "isolation = process: this version runs sinks in the daemon; allowed: inline");
-  const bool takesSeveral = !isSimple(component) || (component.flags & CK_COMPONENT_CONCURRENT) != 0;
-  if (settings.rules.delivery.concurrency > 1 && !takesSeveral)
-    throw ConfigError(at + "concurrency = " + std::to_string(settings.rules.delivery.concurrency) +
-                      ": the plugin " + component.id + " takes one event at a time; allowed: 1");
+ChosenPlugin chooseSinkPlugin(const SinkSettings& sink, const Settings& settings,
+                              const PluginCatalog& catalog, PluginLibraries& libraries) {
+  ChosenPlugin chosen = sink.isolation == SinkIsolation::Process
+                            ? chooseIsolated(sink, settings, catalog, libraries)
+                            : chooseInline(sink, settings, catalog, libraries);
+  checkSink(sink, chosen);
+  return chosen;
 }
 
-std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& settings, const ck_component& component,
-                                       const ck_config& config, HostParts parts,
-                                       HostServices::FatalHandler onFatal) {
-  if (isSimple(component))
-    return std::make_unique<SimpleSink>(component, config, parts, std::move(onFatal),
-                                        settings.rules.delivery.concurrency);
-  return std::make_unique<AsyncSink>(component, config, parts, std::move(onFatal));
+std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& sink, const ChosenPlugin& plugin, SinkUse use,
+                                       HostParts parts, HostServices::FatalHandler onFatal) {
+  if (plugin.isolated) return std::make_unique<ProcessSink>(plugin.isolated, sink.rules, use, parts);
+  return makePluginSink(plugin.component, plugin.options.config(), parts, std::move(onFatal),
+                        sink.rules.delivery.concurrency);
 }
 
 }  // namespace clusterkit

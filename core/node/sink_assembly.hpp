@@ -3,18 +3,21 @@
 
 #include <memory>
 
-#include "config/settings.hpp"
+#include "config/chosen_plugins.hpp"
 #include "events/sink_port.hpp"
-#include "host/instance/plugin_instance.hpp"
+#include "host/instance/host_services.hpp"
+#include "host/loader/plugin_library.hpp"
+#include "isolation/sink_use.hpp"
 
 namespace clusterkit {
 
-// Throws ConfigError for what this version, or this plugin, cannot do.
-void checkSink(const SinkSettings& settings, const ck_component& component);
+// Loads the plugin of a sink, unless it is to run in a process of its own, and checks its options. Throws ConfigError,
+// PluginRefused.
+ChosenPlugin chooseSinkPlugin(const SinkSettings& sink, const Settings& settings,
+                              const PluginCatalog& catalog, PluginLibraries& libraries);
 
-// Creates the instance. `onFatal` runs on the loop, at most once. Throws PluginError.
-std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& settings, const ck_component& component,
-                                       const ck_config& config, HostParts parts,
-                                       HostServices::FatalHandler onFatal);
+// Creates the instance. `onFatal` runs on the loop, at most once. Throws PluginError, ConfigError.
+std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& sink, const ChosenPlugin& plugin, SinkUse use,
+                                       HostParts parts, HostServices::FatalHandler onFatal);
 
 }  // namespace clusterkit

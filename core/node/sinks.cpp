@@ -6,7 +6,7 @@
 #include "events/callback_sink.hpp"
 #include "events/local_cursor.hpp"
 #include "events/replicated_cursor.hpp"
-#include "node/sink_assembly.hpp"
+#include "isolation/isolated_plugin.hpp"
 
 namespace clusterkit {
 namespace {
@@ -23,6 +23,25 @@ bool hasSink(const Settings& settings, const std::string& name) {
                      [&](const SinkSettings& sink) { return sink.rules.name == name; });
 }
 
+bool sameValues(const ConfigSection& a, const ConfigSection& b) {
+  return std::equal(
+      a.values.begin(), a.values.end(), b.values.begin(), b.values.end(),
+      [](const auto& x, const auto& y) { return x.first == y.first && x.second.text == y.second.text; });
+}
+
+// In the place of a plugin that is not created. Its sink has failed, and asks nothing of it.
+class AbsentSink final : public SinkPort {
+ public:
+  explicit AbsentSink(EventLoop& loop) : loop_(loop) {}
+  void deliver(OutgoingEvent, Answered answered) override {
+    loop_.post([answered = std::move(answered)]() mutable { answered({Status::Again, {}, {}}); });
+  }
+  void stop(MonotonicTime, Task done) override { loop_.post(std::move(done)); }
+
+ private:
+  EventLoop& loop_;
+};
+
 // Waits for several sinks that end or begin side by side.
 struct Exchange {
   std::size_t open = 1;  // the one who begins them
@@ -36,40 +55,66 @@ struct Exchange {
 
 }  // namespace
 
-Sinks::Sinks(NodeBase& base, PluginStack& stack, Settings& settings, std::vector<ChosenPlugin>& plugins)
+Sinks::Sinks(NodeBase& base, PluginStack& stack, Settings& settings, std::vector<ChosenPlugin>& plugins,
+             SinkUse use)
     : base_(base),
       stack_(stack),
       settings_(settings),
       plugins_(plugins),
       deadLetters_(base.loop, base.workers, settings.node.dataDir / "dead-letters") {
-  for (std::size_t i = 0; i < plugins_.size(); ++i)
-    ports_.push_back(makeSink(settings_.sinks[i], plugins_[i]));
+  for (std::size_t i = 0; i < plugins_.size(); ++i) {
+    if (use == SinkUse::Run && recallCrashes(settings_.sinks[i], plugins_[i]))
+      ports_.push_back(std::make_unique<AbsentSink>(base_.loop));
+    else
+      ports_.push_back(makeSink(settings_.sinks[i], plugins_[i], use));
+  }
 }
 
-std::unique_ptr<SinkPort> Sinks::makeSink(const SinkSettings& sink, const ChosenPlugin& plugin) try {
-  const ck_config config = plugin.options.config();
-  return makeSinkPort(sink, plugin.component, config, stack_.parts(),
-                      [this, name = sink.rules.name](const Failure& why) {
-                        if (journal_) journal_->fail(name, why.text);
-                      });
+std::shared_ptr<CrashRecord> Sinks::crashRecordOf(const SinkSettings& sink,
+                                                  const ChosenPlugin& plugin) const {
+  return std::make_shared<CrashRecord>(settings_.node.dataDir / "sink-crashes" / sink.rules.name,
+                                       nameOf(plugin.component, plugin.options.config()).text(),
+                                       plugin.sha256);
+}
+
+// True: even to create the plugin may crash the node again.
+bool Sinks::recallCrashes(const SinkSettings& sink, const ChosenPlugin& plugin) {
+  const auto& record = crashes_[sink.rules.name] = crashRecordOf(sink, plugin);
+  if (plugin.isolated) return false;
+  if (const std::error_code error = record->read())
+    base_.log.warn("sink_crashes_not_read", {{"sink", sink.rules.name}, {"reason", error.message()}});
+  record->watch();
+  return record->history().guiltyPlugin().has_value();
+}
+
+std::unique_ptr<SinkPort> Sinks::makeSink(const SinkSettings& sink, const ChosenPlugin& plugin,
+                                          SinkUse use) try {
+  return makeSinkPort(sink, plugin, use, stack_.parts(), [this, name = sink.rules.name](const Failure& why) {
+    if (journal_) journal_->fail(name, why.text);
+  });
 } catch (const PluginError& error) {
   refuseOptions("sink." + sink.rules.name, sink.section.origin, error);
 }
 
-EventJournal::NewSink Sinks::placed(const SinkSettings& sink, std::unique_ptr<SinkPort> port) {
+EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin& plugin,
+                                    std::unique_ptr<SinkPort> port, std::shared_ptr<CrashRecord> crashes) {
   std::unique_ptr<CursorStore> cursors;
   if (sink.rules.scope == SinkScope::Leader)
     cursors = std::make_unique<ReplicatedCursor>(base_.loop, base_.coordinator, sink.rules.name);
   else
     cursors = std::make_unique<LocalCursor>(stack_.store(), sink.rules.name);
-  return {sink.rules, sink.plugin, std::move(port), std::move(cursors)};
+  return {sink.rules,
+          {sink.plugin, plugin.version, plugin.file},
+          std::move(port),
+          std::move(cursors),
+          std::move(crashes)};
 }
 
 // Made beside the node's loop, and it says that it would work.
 EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPlugin& plugin) {
-  auto port = makeSink(sink, plugin);
+  auto port = makeSink(sink, plugin, SinkUse::Check);
   port->probe();
-  return placed(sink, std::move(port));
+  return placed(sink, plugin, std::move(port), crashRecordOf(sink, plugin));
 }
 
 void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
@@ -83,13 +128,15 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
       [this](ChosenSink sink) { sinkTaken(std::move(sink)); });
   control_ = std::make_unique<JournalControl>(base_.loop, *journal_, *reload_);
   for (std::size_t i = 0; i < ports_.size(); ++i)
-    journal_->add(placed(settings_.sinks[i], std::move(ports_[i])));
+    journal_->add(placed(settings_.sinks[i], plugins_[i], std::move(ports_[i]),
+                         crashes_[settings_.sinks[i].rules.name]));
   listLocalSinks();
   ports_.clear();
   if (!hooks.any() && dataHooks.empty()) return;
   SinkRules rules;
   rules.name = kCallbacks;
-  journal_->add({std::move(rules), "",
+  journal_->add({std::move(rules),
+                 {},
                  std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), base_.loop, base_.log,
                                                 base_.metrics),
                  std::make_unique<ForgottenCursor>()});
@@ -106,10 +153,22 @@ void Sinks::listLocalSinks() {
   });
 }
 
+// Beside changed keys: keys that cannot be compared, and a new file for a plugin that has crashed the node.
+bool Sinks::needsNewInstance(const SinkSettings& sink, const ChosenPlugin& plugin) const {
+  for (std::size_t i = 0; i < settings_.sinks.size(); ++i) {
+    if (settings_.sinks[i].rules.name != sink.rules.name) continue;
+    if (plugin.isolated && !plugin.isolated->knowsOptions())
+      return !sameValues(settings_.sinks[i].section, sink.section);
+    const auto record = crashes_.find(sink.rules.name);
+    return record != crashes_.end() && record->second->hasCrashes() && plugin.sha256 != plugins_[i].sha256;
+  }
+  return false;
+}
+
 void Sinks::prepare(Reload::Prepared& prepared, const std::vector<ChosenPlugin>& plugins) {
   for (std::size_t i = 0; i < prepared.settings.sinks.size(); ++i) {
     SinkSettings sink = prepared.settings.sinks[i];
-    if (!touches(prepared.view, "sink." + sink.rules.name)) continue;
+    if (!touches(prepared.view, "sink." + sink.rules.name) && !needsNewInstance(sink, plugins[i])) continue;
     const bool isNew = !hasSink(settings_, sink.rules.name);
     if (isNew && sink.rules.start == SinkStart::New) sink.rules.start = SinkStart::Next;
     prepared.sinks.push_back(probedSink(sink, plugins[i]));

@@ -154,6 +154,14 @@ groups:
           summary: '{{ $value }} events wait for the sink {{ $labels.sink }} of {{ $labels.instance }}'
           runbook: docs/monitoring.md#clusterkitsinkbehind
 
+      - alert: ClusterKitSinkDown
+        expr: clusterkit_sink_down == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The sink {{ $labels.sink }} of {{ $labels.instance }} is down'
+          runbook: docs/monitoring.md#clusterkitsinkdown
+
       - alert: ClusterKitEventsGivenUp
         expr: increase(clusterkit_sink_dead_letters_total[1h]) > 0
         for: 1m

@@ -24,6 +24,14 @@ target_link_libraries(e2e_operation_test PRIVATE clusterkit_config test_authorit
 target_link_libraries(e2e_storage_test PRIVATE clusterkit_state SQLite::SQLite3)
 target_compile_definitions(e2e_storage_test PRIVATE CLUSTERKIT_FAULTY_DISK="$<TARGET_FILE:faulty_disk_preload>")
 add_dependencies(e2e_hooks_test test_plugin_counter)
+foreach(name unruly unruly-async)
+  clusterkit_add_plugin(${name} KIND sink SOURCES hooks/unruly_sink.c LIBRARIES clusterkit_warnings NO_INSTALL)
+  set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/unruly)
+  add_dependencies(e2e_hooks_test ${name})
+endforeach()
+target_compile_definitions(unruly-async PRIVATE ANSWERS_LATER)
+target_compile_definitions(e2e_hooks_test PRIVATE CLUSTERKIT_UNRULY_SINKS="$<TARGET_FILE_DIR:unruly>"
+  $<$<BOOL:${CLUSTERKIT_SANITIZE}>:CLUSTERKIT_SANITIZED>)
 add_dependencies(e2e_storage_test faulty_disk_preload)
 
 add_test(NAME e2e_demo COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo ${CMAKE_BINARY_DIR})

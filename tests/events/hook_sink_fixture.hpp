@@ -74,13 +74,15 @@ class FakeCursors final : public CursorStore {
   std::vector<CursorChange> changes;
 };
 
-// Keeps the one gauge that a sink has.
+// Keeps the gauge of the lag.
 class SinkMetrics final : public MetricsSink {
  public:
   Counter& counter(std::string_view n, std::string_view h, const MetricLabels& l) override {
     return others_.counter(n, h, l);
   }
-  Gauge& gauge(std::string_view, std::string_view, const MetricLabels&) override { return lag; }
+  Gauge& gauge(std::string_view n, std::string_view h, const MetricLabels& l) override {
+    return n == "clusterkit_sink_lag_events" ? lag : others_.gauge(n, h, l);
+  }
   Timing& timing(std::string_view n, std::string_view h, const MetricLabels& l) override {
     return others_.timing(n, h, l);
   }

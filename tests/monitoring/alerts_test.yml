@@ -267,6 +267,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'clusterkit_sink_down{instance="bad", sink="audit"}', values: '1x10'}
+      - {series: 'clusterkit_sink_down{instance="good", sink="audit"}', values: '0x7 1x3'}
+    alert_rule_test:
+      - alertname: ClusterKitSinkDown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, sink: audit}
+            exp_annotations:
+              summary: The sink audit of bad is down
+              runbook: docs/monitoring.md#clusterkitsinkdown
+
+  - interval: 1m
+    input_series:
       - {series: 'clusterkit_sink_dead_letters_total{instance="bad", sink="audit"}', values: '0x5 1x10'}
       - {series: 'clusterkit_sink_dead_letters_total{instance="good", sink="audit"}', values: '0x15'}
     alert_rule_test:

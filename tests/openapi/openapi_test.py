@@ -172,6 +172,7 @@ class RealNodes(unittest.TestCase):
         for name in ("pause", "resume", "reload"):
             self.ask("POST /v1/sinks/{name}/" + name)
         self.ask("POST /v1/sinks/{name}/replay", query={"since": 1})
+        self.ask("POST /v1/sinks/{name}/skip", 409)
         self.ask("POST /v1/node/reload")
 
     def change_the_leader(self):

@@ -1,5 +1,5 @@
 // The hook sinks of this node: GET /v1/sinks, GET /v1/sinks/{name}, POST .../pause, .../resume,
-// .../replay?since=SEQ, .../reload.
+// .../replay?since=SEQ, .../reload, .../skip.
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/json_text.hpp"
@@ -15,7 +15,12 @@ void writeSink(JsonText& json, const SinkView& sink) {
   json.field("newest", newest).field("lag", newest - sink.delivered.value);
   json.field("under_way", sink.underWay).field("attempts", sink.attempts);
   json.field("delivered_total", sink.deliveredTotal).field("retries_total", sink.retriesTotal);
-  json.field("dead_letters_total", sink.deadLettersTotal).field("last_error", sink.lastError).endObject();
+  json.field("dead_letters_total", sink.deadLettersTotal).field("last_error", sink.lastError);
+  json.field("isolation", sink.isolated ? "process" : "inline").field("restarts_total", sink.restartsTotal);
+  if (sink.pid != 0) json.field("pid", sink.pid);
+  if (!sink.lastExit.empty()) json.field("last_exit", sink.lastExit);
+  if (sink.crashedAt) json.field("crashed_at", sink.crashedAt.value);
+  json.endObject();
 }
 
 Response sinkResponse(const SinkView& sink) {
@@ -64,6 +69,8 @@ void SinksHandler::addTo(Router& router) {
               plain(ResumeSink{})});
   router.add({Method::post, "/v1/sinks/{name}/reload", RequiredAccess::write(AccessArea::Admin), 0,
               plain(ReloadSink{})});
+  router.add({Method::post, "/v1/sinks/{name}/skip", RequiredAccess::write(AccessArea::Admin), 0,
+              plain(SkipEvent{})});
   router.add({Method::post, "/v1/sinks/{name}/replay", RequiredAccess::write(AccessArea::Admin), 0,
               [this](Call& call) { replay(call); }});
 }

@@ -74,17 +74,41 @@ void writeCluster(JsonText& json, const ClusterState& state, HealthStatus health
   json.field("health", toString(health)).field("feature_level", state.level).endObject();
 }
 
+void writePlugins(JsonText& json, const std::vector<PluginView>& plugins) {
+  json.key("plugins").beginArray();
+  for (const PluginView& plugin : plugins) {
+    json.beginObject().field("kind", plugin.kind).field("id", plugin.id).field("instance", plugin.instance);
+    json.field("version", plugin.version).field("file", plugin.file).field("state", plugin.state);
+    if (!plugin.message.empty()) json.field("message", plugin.message);
+    json.endObject();
+  }
+  json.endArray();
+}
+
+Response pluginsResponse(std::vector<PluginView> plugins, const std::vector<SinkView>& sinks) {
+  for (const SinkView& sink : sinks) {
+    if (sink.plugin.empty()) continue;  // the functions of an embedding program
+    const bool failed = sink.state == "failed" || sink.state == "restarting";
+    const char* state = failed ? "failed" : sink.state == "paused" ? "paused" : "running";
+    plugins.push_back(
+        {"sink", sink.name, sink.plugin, sink.version, sink.file, state, failed ? sink.lastError : ""});
+  }
+  JsonText json;
+  writePlugins(json.beginObject(), plugins);
+  return jsonResponse(json.endObject().take());
+}
+
 class StatusHandler {
  public:
-  explicit StatusHandler(const Cluster& api) : api_(api) {}
+  StatusHandler(const Cluster& api, SinkApi& sinks) : api_(api), sinks_(sinks) {}
   void addTo(Router& router);
 
  private:
   void status(Call& call) const;
   void plugins(Call& call) const;
-  void writePlugins(JsonText& json) const;
 
   const Cluster& api_;
+  SinkApi& sinks_;
 };
 
 void StatusHandler::addTo(Router& router) {
@@ -124,7 +148,7 @@ void StatusHandler::status(Call& call) const {
         .field("size", disk->size)
         .flag("full", node.storeFull)
         .endObject();
-  writePlugins(json);
+  writePlugins(json, api_.local.plugins());
   json.endObject();
   Response response = jsonResponse(json.take());
   response.position = positionOf(*state);
@@ -133,28 +157,16 @@ void StatusHandler::status(Call& call) const {
 
 void StatusHandler::plugins(Call& call) const {
   const Query none(call.request.query, {});
-  JsonText json;
-  json.beginObject();
-  writePlugins(json);
-  json.endObject();
-  call.responder.respond(jsonResponse(json.take()));
-}
-
-void StatusHandler::writePlugins(JsonText& json) const {
-  json.key("plugins").beginArray();
-  for (const PluginView& plugin : api_.local.plugins()) {
-    json.beginObject().field("kind", plugin.kind).field("id", plugin.id).field("instance", plugin.instance);
-    json.field("version", plugin.version).field("file", plugin.file).field("state", plugin.state);
-    if (!plugin.message.empty()) json.field("message", plugin.message);
-    json.endObject();
-  }
-  json.endArray();
+  sinks_.listSinks(answerTo<std::vector<SinkView>>(
+      call.responder, [stack = api_.local.plugins()](const std::vector<SinkView>& sinks) {
+        return pluginsResponse(stack, sinks);
+      }));
 }
 
 }  // namespace
 
 void addStatusRoutes(Router& router, const Backends& backends) {
-  router.mount<StatusHandler>(backends.cluster);
+  router.mount<StatusHandler>(backends.cluster, backends.sinks);
 }
 
 }  // namespace clusterkit::http

@@ -17,7 +17,7 @@
 #include <utility>
 
 #include "cli/common/commands.hpp"
-#include "cli/remote/process_tree.hpp"
+#include "os/process_tree.hpp"
 
 namespace clusterkit::cli {
 namespace {

@@ -161,13 +161,22 @@ Subject clocksOf(const ClusterAnswer& cluster) {
 
 Subject sinksOf(const ClusterAnswer& cluster) {
   Subject subject{"sinks", "", {}};
-  std::size_t sinks = 0;
+  std::size_t sinks = 0, restarts = 0;
   for (const NodeAnswer& node : cluster.nodes) {
     sinks += node.sinks.size();
     for (const SinkAnswer& sink : node.sinks) {
       const std::string name = "sink " + sink.name + " of " + node.id;
       const std::string control = "/v1/sinks/" + sink.name + "/";
-      if (sink.state == "paused")
+      restarts += sink.restarts;
+      if (sink.crashedAt != 0)
+        subject.findings.push_back(
+            name + " is failed (" + sink.lastError + "): POST " + control +
+            "skip gives the event up; or set isolation = process or mend the plugin, and POST " + control +
+            "reload (docs/hooks.md)");
+      else if (sink.state == "restarting")
+        subject.findings.push_back(name + " is restarting, " + count(sink.restarts, "time") + " so far (" +
+                                   sink.lastError + "): see the node's log and docs/hooks.md");
+      else if (sink.state == "paused")
         subject.findings.push_back(name + " is paused: POST " + control + "resume lets it go on");
       else if (sink.state == "failed" || sink.state == "stuck")
         subject.findings.push_back(
@@ -182,6 +191,7 @@ Subject sinksOf(const ClusterAnswer& cluster) {
   subject.summary =
       sinks == 0 ? "none"
                  : std::to_string(sinks) + ", " + std::to_string(subject.findings.size()) + " in trouble";
+  if (restarts != 0) subject.summary += ", " + count(restarts, "restart");
   return subject;
 }
 

@@ -16,7 +16,9 @@ struct DiskAnswer {
 };
 struct SinkAnswer {
   std::string name, state, lastError;
-  std::uint64_t lag = 0;  // events
+  std::uint64_t lag = 0;        // events
+  std::uint64_t restarts = 0;   // of its process
+  std::uint64_t crashedAt = 0;  // the event at which it has crashed its node; 0: none
 };
 
 // One node: as the cluster lists it, and what it says itself.

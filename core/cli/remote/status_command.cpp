@@ -31,9 +31,12 @@ void status(const Session& session, const Arguments&) {
 
 void plugins(const Session& session, const Arguments&) {
   if (const auto answer = shown(session, checked(session.client.get("/v1/plugins"))))
-    session.out << tableOf(
-        answer->objects("plugins"),
-        {{"KIND", "kind"}, {"PLUGIN", "id"}, {"VERSION", "version"}, {"STATE", "state"}, {"FILE", "file"}});
+    session.out << tableOf(answer->objects("plugins"), {{"KIND", "kind"},
+                                                        {"PLUGIN", "id"},
+                                                        {"VERSION", "version"},
+                                                        {"STATE", "state"},
+                                                        {"FILE", "file"},
+                                                        {"SINK", "instance"}});
 }
 
 }  // namespace clusterkit::cli

@@ -14,7 +14,7 @@
 #include <string>
 #include <utility>
 
-#include "cli/remote/process_tree.hpp"
+#include "os/process_tree.hpp"
 
 namespace clusterkit::cli {
 namespace {

@@ -37,7 +37,14 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
     into<&SinkSettings::rules, &SinkRules::deadLetter>(reloadable(
         option("dead_letter", CK_TYPE_BOOL, "true", "Keep events that were given up, for a replay"))),
     reloadable(choiceOption("isolation", "inline|process", "inline",
-                            "Where the sink runs; process is not there in this version")),
+                            "Where the plugin runs: inside the node, or in a process that may die alone")),
+    into<&SinkSettings::isolationMemory>(reloadable(
+        option("isolation_memory", CK_TYPE_SIZE, "512MiB",
+               "With isolation = process: the process starts again when it uses more memory; 0: no limit", 0,
+               1024 * kGiB))),
+    into<&SinkSettings::isolationFiles>(reloadable(
+        option("isolation_files", CK_TYPE_INT, "1024",
+               "With isolation = process: the same for open files and sockets; 0: no limit", 0, 1'000'000))),
 };
 
 std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options) {

@@ -1,6 +1,7 @@
 // [sink.NAME]: the keys of the host, beside those of the plugin.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "config/sections/section_schema.hpp"
@@ -14,7 +15,8 @@ struct SinkSettings {
   std::string plugin;  // id
   SinkRules rules;
   SinkIsolation isolation = SinkIsolation::Inline;
-  ConfigSection section;  // raw, for the plugin's own options
+  std::uint64_t isolationMemory = 0, isolationFiles = 0;  // limits of its process; 0: none
+  ConfigSection section;                                  // raw, for the plugin's own options
 };
 
 SectionSchema sinkSection();

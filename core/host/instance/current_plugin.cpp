@@ -11,6 +11,7 @@
 #include <string>
 #include <thread>
 
+#include "host/instance/sudden_end.hpp"
 #include "runtime/journal_stream.hpp"
 
 namespace clusterkit {
@@ -21,7 +22,7 @@ constinit thread_local CurrentPlugin current;
 
 const char* errorMark = "";  // what a line begins with when the journal reads it
 
-constexpr int crashSignals[] = {SIGSEGV, SIGABRT, SIGBUS, SIGILL, SIGFPE};
+constexpr int crashSignals[] = {SIGSEGV, SIGABRT, SIGBUS, SIGILL, SIGFPE, SIGTRAP};
 
 const char* nameOf(int signal) {
   switch (signal) {
@@ -30,6 +31,7 @@ const char* nameOf(int signal) {
     case SIGBUS: return "SIGBUS";
     case SIGILL: return "SIGILL";
     case SIGFPE: return "SIGFPE";
+    case SIGTRAP: return "SIGTRAP";
     default: return "a signal";
   }
 }
@@ -71,8 +73,11 @@ void onQuestion(int) {
   line.write();
 }
 
-void onCrash(int signal) {
+void onCrash(int signal, siginfo_t* info, void*) {
   const CurrentPlugin at = current;
+  // A signal of another process, such as systemd's watchdog, hits any thread.
+  const bool foreign = info->si_code <= 0 && info->si_pid != ::syscall(SYS_getpid);
+  noteSuddenEnd(foreign ? CurrentPlugin() : at, nameOf(signal));
   CrashLine line;
   line.add("clusterkit: crashed by ");
   line.add(nameOf(signal));
@@ -84,15 +89,15 @@ void onCrash(int signal) {
   }
   line.add("\n");
   line.write();
-  // The action was reset when the handler was entered; the signal is blocked until it returns, then takes its
-  // course.
+  // The signal is blocked until the handler returns, then takes its course.
+  ::signal(signal, SIG_DFL);
   ::raise(signal);
 }
 
 // Freed at the end of its thread.
 class CrashStack {
  public:
-  CrashStack() : memory_(std::make_unique<std::byte[]>(size)) {
+  CrashStack() : memory_(new std::byte[size]) {
     stack_t stack{};
     stack.ss_sp = memory_.get();
     stack.ss_size = size;
@@ -124,9 +129,10 @@ OnPluginStack::~OnPluginStack() { current = before_; }
 void installCrashHandler() {
   errorMark = markOnStderr(LogLevel::Error).data();
   struct sigaction action {};
-  action.sa_handler = onCrash;
-  action.sa_flags = static_cast<int>(SA_RESETHAND | SA_ONSTACK);
+  action.sa_sigaction = onCrash;
+  action.sa_flags = SA_SIGINFO | SA_ONSTACK;
   ::sigemptyset(&action.sa_mask);
+  for (const int signal : crashSignals) ::sigaddset(&action.sa_mask, signal);
   for (const int signal : crashSignals) ::sigaction(signal, &action, nullptr);
 }
 

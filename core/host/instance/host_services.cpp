@@ -44,6 +44,7 @@ void hostRandom(void* cx, void* out, std::uint64_t bytes) noexcept {
 void runForPlugin(HostRecord* owner, const char* what, ck_fn fn, void* arg) {
   const RecordGuard record(owner);
   if (!record) return;
+  if (record->name.kind.starts_with("sink")) useCrashStack();
   const OnPluginStack onStack(record->label.c_str(), what);
   fn(arg);
 }

@@ -45,6 +45,12 @@ bool othersCanWrite(const struct stat& st, const PluginTrust& trust) {
          ", allowed is a mode without 0022");
 }
 
+void checkFile(const struct stat& st, const PluginTrust& trust) {
+  if (!S_ISREG(st.st_mode)) refuse("is no regular file");
+  checkOwner(st, "", trust);
+  if (othersCanWrite(st, trust)) refuseMode(st, "");
+}
+
 std::vector<std::uint8_t> readAll(int fd, std::size_t size) {
   std::vector<std::uint8_t> bytes(size);
   std::size_t done = 0;
@@ -79,15 +85,19 @@ void checkFolderTrust(const std::filesystem::path& folder, const PluginTrust& tr
   }
 }
 
+void checkFileTrust(const std::filesystem::path& file, const PluginTrust& trust) {
+  struct stat st {};
+  if (::stat(file.c_str(), &st) != 0) refuse("cannot be examined: " + errnoText(errno));
+  checkFile(st, trust);
+}
+
 std::vector<std::uint8_t> readPluginFile(const std::filesystem::path& file, const PluginTrust& trust) {
   // Not blocking, so that a named pipe is seen as one and does not hang the start.
   const OwnedDescriptor fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (fd.get() < 0) refuse("cannot be opened: " + errnoText(errno));
   struct stat st {};
   if (::fstat(fd.get(), &st) != 0) refuse("cannot be examined: " + errnoText(errno));
-  if (!S_ISREG(st.st_mode)) refuse("is no regular file");
-  checkOwner(st, "", trust);
-  if (othersCanWrite(st, trust)) refuseMode(st, "");
+  checkFile(st, trust);
   if (st.st_size > kLargestFile)
     refuse("has " + std::to_string(st.st_size) + " bytes, at most 536870912 are taken");
   return readAll(fd.get(), static_cast<std::size_t>(st.st_size));

@@ -27,6 +27,9 @@ struct PluginTrust {
 // /tmp is: there only the owner of an entry can replace it.
 void checkFolderTrust(const std::filesystem::path& folder, const PluginTrust& trust);
 
+// The same for one file, such as a program. The text does not name the file.
+void checkFileTrust(const std::filesystem::path& file, const PluginTrust& trust);
+
 // The bytes of a regular file. Owner and mode are those of the open file, so what is checked is what is read.
 // Throws PluginRefused with a text that does not name the file.
 std::vector<std::uint8_t> readPluginFile(const std::filesystem::path& file, const PluginTrust& trust);

@@ -73,6 +73,15 @@ const ck_component* PluginLibrary::component(std::string_view kind, std::string_
   return nullptr;
 }
 
+std::unique_ptr<PluginLibrary> mapPlugin(const PluginFile& file, const fs::path& copy) {
+  if (!file.notes) refuse("has no notes");
+  auto mapping = std::make_unique<PluginLibrary::Mapping>();
+  openLibrary(mapping->library, copy);
+  const ck_entry* entry = findEntry(mapping->library);
+  auto components = checkEntry(entry, *file.notes);
+  return std::make_unique<PluginLibrary>(file, std::move(mapping), entry, std::move(components));
+}
+
 PluginLibraries::PluginLibraries(fs::path copyFolder, PluginTrust trust)
     : copyFolder_(std::move(copyFolder)), trust_(std::move(trust)) {}
 
@@ -90,27 +99,34 @@ const PluginLibrary& PluginLibraries::load(const PluginFile& file) {
   }
 }
 
-std::unique_ptr<PluginLibrary> PluginLibraries::map(const PluginFile& file) {
+OwnedDescriptor PluginLibraries::openUnmapped(const PluginFile& file) const {
+  try {
+    if (!file.ok()) refuse(file.refusal);
+    return openCopy(checkedCopy(file));
+  } catch (const PluginRefused& e) {
+    throw PluginRefused("plugin " + oneLine(file.path.string()) + " " + e.what());
+  }
+}
+
+fs::path PluginLibraries::checkedCopy(const PluginFile& file) const {
   checkFolderTrust(file.path.parent_path(), trust_);
   const auto bytes = readPluginFile(file.path, trust_);
   const std::string sha256 = sha256Of(bytes);
   if (sha256 != file.sha256)
     refuse("has changed since it was checked: sha256 was " + file.sha256 + ", is " + sha256);
   checkAllowed(sha256, trust_);
-  const PluginNotes notes = readPluginNotes(bytes);
-  checkNotes(notes);
+  checkNotes(readPluginNotes(bytes));
+  return copyFolder_.empty() ? installedFile(file, bytes) : privateCopy(copyFolder_, file, bytes, trust_);
+}
 
-  auto mapping = std::make_unique<PluginLibrary::Mapping>();
-  openLibrary(mapping->library, copyFolder_.empty() ? installedFile(file, bytes)
-                                                    : privateCopy(copyFolder_, file, bytes, trust_));
-  const ck_entry* entry = findEntry(mapping->library);
+std::unique_ptr<PluginLibrary> PluginLibraries::map(const PluginFile& file) {
+  auto mapped = mapPlugin(file, checkedCopy(file));
   // The loader knows files by name and inode; a reused inode would give an old library for a new file.
   for (const auto& library : libraries_) {
-    if (library->entry() == entry)
+    if (library->entry() == mapped->entry())
       refuse("was not mapped: the loader returned " + oneLine(library->file().path.string()) + " instead");
   }
-  auto components = checkEntry(entry, notes);
-  return std::make_unique<PluginLibrary>(file, std::move(mapping), entry, std::move(components));
+  return mapped;
 }
 
 const ck_component& PluginLibraries::component(const PluginCatalog& catalog, std::string_view role,

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "host/loader/plugin_catalog.hpp"
+#include "os/owned_descriptor.hpp"
 
 namespace clusterkit {
 
@@ -42,6 +43,10 @@ class PluginLibrary {
   std::vector<const ck_component*> components_;
 };
 
+// Maps `copy`, which has the bytes of `file`, and checks its entry against the notes of `file`. Who may have written it is
+// the caller's question. Throws PluginRefused with a text that does not name the file.
+std::unique_ptr<PluginLibrary> mapPlugin(const PluginFile& file, const std::filesystem::path& copy);
+
 // All libraries of the process, owned by the composition root.
 class PluginLibraries {
  public:
@@ -58,9 +63,13 @@ class PluginLibraries {
   // load() of what the catalog resolves, and the component in it.
   const ck_component& component(const PluginCatalog& catalog, std::string_view role, std::string_view id);
 
+  // Checks and copies the file as load() does, for another process to map. Runs none of its code.
+  OwnedDescriptor openUnmapped(const PluginFile& file) const;
+
   const std::vector<std::unique_ptr<PluginLibrary>>& loaded() const { return libraries_; }
 
  private:
+  std::filesystem::path checkedCopy(const PluginFile& file) const;
   std::unique_ptr<PluginLibrary> map(const PluginFile& file);
 
   std::filesystem::path copyFolder_;

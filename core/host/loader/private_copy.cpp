@@ -18,6 +18,8 @@ namespace fs = std::filesystem;
 
 using Bytes = std::span<const std::uint8_t>;
 
+constexpr const char* kOwnDescriptors = "/proc/self/fd";
+
 bool isMountedNoexec(const fs::path& path) {
   struct statvfs st {};
   return ::statvfs(path.c_str(), &st) == 0 && (st.f_flag & ST_NOEXEC) != 0;
@@ -58,7 +60,7 @@ fs::path inMemory(const PluginFile& file, Bytes bytes) {
     rest = rest.subspan(static_cast<std::size_t>(written));
   }
   ::fcntl(fd, F_ADD_SEALS, F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE);
-  return "/proc/self/fd/" + std::to_string(fd);
+  return fs::path(kOwnDescriptors) / std::to_string(fd);
 }
 
 void writeFile(const fs::path& path, Bytes bytes) {
@@ -105,6 +107,13 @@ fs::path privateCopy(const fs::path& folder, const PluginFile& file, Bytes bytes
 
 fs::path installedFile(const PluginFile& file, Bytes bytes) {
   return isMountedNoexec(file.path) ? inMemory(file, bytes) : file.path;
+}
+
+OwnedDescriptor openCopy(const fs::path& copy) {
+  if (copy.parent_path() == kOwnDescriptors) return OwnedDescriptor(std::stoi(copy.filename()));
+  OwnedDescriptor opened(::open(copy.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!opened.open()) refuse("cannot be opened: " + std::generic_category().message(errno));
+  return opened;
 }
 
 }  // namespace clusterkit

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "host/loader/plugin_catalog.hpp"
+#include "os/owned_descriptor.hpp"
 
 namespace clusterkit {
 
@@ -18,5 +19,8 @@ std::filesystem::path privateCopy(const std::filesystem::path& folder, const Plu
 
 // The installed file itself, for tools that end soon; a copy in memory where it is on a volume mounted noexec.
 std::filesystem::path installedFile(const PluginFile& file, std::span<const std::uint8_t> bytes);
+
+// Of a path that these two have returned, and that this process does not map. A copy in memory ends with the descriptor.
+OwnedDescriptor openCopy(const std::filesystem::path& copy);
 
 }  // namespace clusterkit

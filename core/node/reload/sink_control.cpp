@@ -6,10 +6,26 @@ namespace clusterkit {
 namespace {
 
 facade::SinkView viewOf(const SinkStatus& status) {
-  return {status.name,         status.plugin,           status.scope,
-          status.state,        status.delivered,        status.newest,
-          status.underWay,     status.attempts,         status.deliveredTotal,
-          status.retriesTotal, status.deadLettersTotal, status.lastError};
+  const SinkProcessStatus process = status.process.value_or(SinkProcessStatus());
+  return {status.name,
+          status.plugin,
+          status.scope,
+          status.state,
+          status.delivered,
+          status.newest,
+          status.underWay,
+          status.attempts,
+          status.deliveredTotal,
+          status.retriesTotal,
+          status.deadLettersTotal,
+          status.lastError,
+          status.version,
+          status.file,
+          status.crashedAt,
+          status.process.has_value(),
+          process.pid,
+          process.restarts,
+          process.lastEnd};
 }
 
 facade::Failure failureOf(const Failure& failure) {
@@ -49,6 +65,8 @@ void JournalControl::controlSink(std::string name, facade::SinkControl control, 
       return journal_.pause(name, std::move(answered), by);
     if (std::holds_alternative<facade::ResumeSink>(control))
       return journal_.resume(name, std::move(answered), by);
+    if (std::holds_alternative<facade::SkipEvent>(control))
+      return journal_.skip(name, std::move(answered), by);
     if (std::holds_alternative<facade::ReloadSink>(control))
       return reload_.reload(name, by, std::move(answered));
     journal_.replay(name, std::get<facade::ReplaySink>(control).after, std::move(answered), by);

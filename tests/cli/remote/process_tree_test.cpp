@@ -1,5 +1,5 @@
 // Whose child a process is, as `clusterkit lock` reads it from /proc.
-#include "cli/remote/process_tree.hpp"
+#include "os/process_tree.hpp"
 
 #include <gmock/gmock.h>
 #include <sys/prctl.h>

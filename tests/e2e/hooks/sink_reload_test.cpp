@@ -55,7 +55,7 @@ TEST_F(SinkReload, WhatIsWrongIsRefusedInOneLineAndChangesNothing) {
   };
   refused("sink.audit.timeout", "soon", "timeout");
   refused("sink.audit.no-such-key", "1", "no-such-key");
-  refused("sink.audit.isolation", "process", "isolation");
+  refused("sink.audit.isolation", "jail", "isolation");
   const std::string command = hook(1).settings().at("sink.audit.command");
   refused("sink.audit.command", "/no/such/program", "/no/such/program");
   node.set("sink.audit.command", command);

@@ -48,7 +48,7 @@ const std::map<std::string, std::string> kValues = {
 };
 // There is no other value with which this node would start.
 const std::set<std::string> kWithoutChoice = {"plugins.consensus", "plugins.allow", "sink.audit.plugin",
-                                              "sink.audit.isolation", "consul.tls"};
+                                              "consul.tls"};
 
 // Of a key that names a file with a content of its own; empty: it is another key.
 std::string fileFor(const std::string& key) {

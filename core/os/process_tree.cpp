@@ -1,4 +1,4 @@
-#include "cli/remote/process_tree.hpp"
+#include "os/process_tree.hpp"
 
 #include <unistd.h>
 
@@ -9,7 +9,7 @@
 #include <sstream>
 #include <string>
 
-namespace clusterkit::cli {
+namespace clusterkit {
 namespace {
 
 // The file has "PID (NAME) STATE PARENT …", and a name may hold anything. 0: the process is gone.
@@ -52,4 +52,4 @@ std::vector<pid_t> withDescendants(std::vector<pid_t> roots) {
   return roots;
 }
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit

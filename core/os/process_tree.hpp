@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-namespace clusterkit::cli {
+namespace clusterkit {
 
 // The children of this process, also those that it has adopted; if `sessions` are given, only those in one of them.
 std::vector<pid_t> children(const std::set<pid_t>& sessions = {});
@@ -14,4 +14,4 @@ std::vector<pid_t> children(const std::set<pid_t>& sessions = {});
 // `roots` and all processes below them. Parents come before their children.
 std::vector<pid_t> withDescendants(std::vector<pid_t> roots);
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit

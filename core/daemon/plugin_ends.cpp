@@ -1,0 +1,83 @@
+// Functions of the C library that the daemon stands in for, to learn which plugin ends the process
+// (host/instance/sudden_end.hpp). Plugins are linked against these when they are loaded.
+#include <dlfcn.h>
+#include <pthread.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <new>
+#include <string_view>
+
+#include "base/exit_code.hpp"
+#include "host/instance/sudden_end.hpp"
+
+namespace clusterkit {
+namespace {
+
+template <class Function>
+Function* ofLibrary(const char* name) {
+  return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
+}
+
+void sayAtOnce(std::string_view text) {
+  [[maybe_unused]] const auto written = ::write(STDERR_FILENO, text.data(), text.size());
+}
+
+// With the plugin's own exit code, a supervisor might take the end for a wanted one.
+[[noreturn]] void endAtOnce(int code) {
+  const CurrentPlugin at = currentPlugin();
+  if (at.plugin != nullptr && !isForkedChild()) {
+    code = kExitPlugin;
+    if (noteSuddenEnd(at, "_exit()"))
+      for (const char* part : {"clusterkitd: ended by _exit() in ", at.plugin, "\n"}) sayAtOnce(part);
+  }
+  for (;;) ::syscall(SYS_exit_group, code);
+}
+
+struct SinkThread {
+  const char* sink;
+  void* (*run)(void*);
+  void* argument;
+};
+
+void* runSinkThread(void* given) {
+  const SinkThread thread = *static_cast<SinkThread*>(given);
+  delete static_cast<SinkThread*>(given);
+  useCrashStack();
+  const OnPluginStack onStack(thread.sink, "a thread of its own");
+  return thread.run(thread.argument);
+}
+
+}  // namespace
+}  // namespace clusterkit
+
+extern "C" {
+
+[[gnu::visibility("default")]] void _exit(int code) { clusterkit::endAtOnce(code); }
+[[gnu::visibility("default")]] void _Exit(int code) noexcept { clusterkit::endAtOnce(code); }
+[[gnu::visibility("default")]] void quick_exit(int code) noexcept { clusterkit::endAtOnce(code); }
+
+// Before the destructors of statics run: these may make other threads crash.
+[[gnu::visibility("default")]] void exit(int code) noexcept {
+  clusterkit::noteSuddenEnd(clusterkit::currentPlugin(), "exit()");
+  clusterkit::ofLibrary<void(int)>("exit")(code);
+  __builtin_unreachable();
+}
+
+// A thread that a sink starts belongs to this sink.
+[[gnu::visibility("default")]] int pthread_create(pthread_t* thread, const pthread_attr_t* attributes,
+                                                  void* (*run)(void*), void* argument) noexcept {
+  using namespace clusterkit;
+  static const auto create =
+      ofLibrary<int(pthread_t*, const pthread_attr_t*, void* (*)(void*), void*)>("pthread_create");
+  const char* plugin = currentPlugin().plugin;
+  if (plugin == nullptr || !std::string_view(plugin).starts_with("sink"))
+    return create(thread, attributes, run, argument);
+  auto* const start = new (std::nothrow) SinkThread{plugin, run, argument};
+  const int error = start != nullptr ? create(thread, attributes, runSinkThread, start) : EAGAIN;
+  if (error != 0) delete start;
+  return error;
+}
+}

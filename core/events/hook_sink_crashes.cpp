@@ -1,0 +1,83 @@
+// What a hook sink does about its crashes of the daemon (crash_history.hpp).
+#include <utility>
+
+#include "base/text.hpp"
+#include "cluster/codec/event_codec.hpp"
+#include "events/hook_sink.hpp"
+
+namespace clusterkit {
+
+// A sink that is made by a reload, or from another plugin file, begins without a past.
+void HookSink::watchCrashes() {
+  if (!parts_.crashes) return;
+  if (parts_.crashes->history().empty()) eraseCrashes();
+  parts_.crashes->watch();
+  const auto verdict = parts_.crashes->history().guiltyPlugin();
+  if (!verdict) return;
+  phase_ = Phase::Failed;
+  const std::string remedy = "set isolation = process or mend the plugin, then reload the sink";
+  lastError_ = verdict->reason + "; " + remedy;
+  tellGuilt(*verdict, remedy);
+}
+
+void HookSink::judge() {
+  suspects_ = {};
+  const std::optional<CrashHistory::Verdict> before = std::exchange(guilt_, std::nullopt);
+  if (!parts_.crashes || phase_ != Phase::Running) return;
+  const CrashHistory& history = parts_.crashes->history();
+  for (const EventSeq seq : history.suspects(cursor())) suspects_.add(seq);
+  const auto verdict = history.guiltyEvent(cursor());
+  if (!verdict || (skipped_ && skipped_->seq == verdict->seq)) return;
+  guilt_ = verdict;
+  if (before) return;
+  tellGuilt(*verdict,
+            "POST /v1/sinks/" + rules_.name +
+                "/skip gives the event up, and resume tries it again; or set isolation = process or "
+                "mend the plugin, then reload the sink");
+}
+
+void HookSink::tellGuilt(const CrashHistory::Verdict& verdict, const std::string& remedy) {
+  parts_.log.error("sink_failed", {{"sink", rules_.name},
+                                   {"reason", verdict.reason},
+                                   {"effect", "it gets no events; the node runs"},
+                                   {"seq", verdict.seq},
+                                   {"remedy", remedy}});
+}
+
+// With what the event is about, once the node has read its log so far.
+std::string HookSink::guiltText() const {
+  const EventSeq seq = guilt_->seq;
+  if (state_ == nullptr || seq < state_->oldestEvent() || seq >= state_->nextEvent) return guilt_->reason;
+  const auto event = findEvent(*state_, seq);
+  const std::string subject = eventSubject(event->body);
+  return guilt_->reason + ", a " + std::string(eventType(event->body)) +
+         (subject.empty() ? "" : " of " + inQuotes(subject));
+}
+
+// The record stays until the cursor is saved: after a restart in between, the sink is failed again.
+void HookSink::skip(Answered answered) {
+  Result<SinkStatus> result = Failure{
+      Status::Conflict, "no event that has crashed this node holds the sink up; replay moves its cursor"};
+  if (guilt_ && phase_ == Phase::Running) {
+    skipped_ = std::exchange(guilt_, std::nullopt);
+    pump();
+    result = status();
+  }
+  parts_.loop.post([answered = std::move(answered), result = std::move(result)]() mutable {
+    answered(std::move(result));
+  });
+}
+
+void HookSink::forgetOldCrashes(const SinkCursor& durable) {
+  if (!parts_.crashes || parts_.crashes->history().empty()) return;
+  if (parts_.crashes->history().suspects(durable).empty()) skipped_.reset();
+  if (parts_.crashes->history().isOver(durable, parts_.loop.wall())) eraseCrashes();
+}
+
+void HookSink::eraseCrashes() {
+  guilt_.reset();
+  if (const std::error_code error = parts_.crashes->erase())
+    parts_.log.warn("sink_crashes_not_erased", {{"sink", rules_.name}, {"reason", error.message()}});
+}
+
+}  // namespace clusterkit

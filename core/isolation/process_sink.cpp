@@ -1,0 +1,126 @@
+#include "isolation/process_sink.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "host/instance/plugin_instance.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr Duration kLongestDelayOfTheNode = std::chrono::seconds(5);
+constexpr Duration kTimeToEndUnstopped = std::chrono::seconds(1);
+
+// A PluginError of the process, whose text is whole already.
+class ToldPluginError final : public PluginError {
+ public:
+  ToldPluginError(const PluginName& plugin, Status status, const std::string& text)
+      : PluginError(plugin, "", status, ""), text_(text) {}
+  const char* what() const noexcept override { return text_.what(); }
+
+ private:
+  std::runtime_error text_;
+};
+
+}  // namespace
+
+ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use,
+                         HostParts parts)
+    : plugin_(std::move(plugin)),
+      rules_(std::move(rules)),
+      use_(use),
+      loop_(parts.loop),
+      log_(parts.log),
+      restarts_(parts.metrics.counter("clusterkit_sink_restarts_total",
+                                      "Times that the process of a hook sink has ended and is started again.",
+                                      {{"sink", rules_.name}})),
+      reports_(rules_.name, parts.log, parts.metrics),
+      thread_([this] { run(); }) {
+  std::unique_lock lock(mutex_);
+  const auto isKnown = [this] { return created_ || firstEnd_; };
+  if (use_ == SinkUse::Check)
+    news_.wait(lock, isKnown);
+  else if (plugin_->knowsOptions())  // or it has had its time already
+    news_.wait_for(lock, kLongestDelayOfTheNode, isKnown);
+  if (use_ == SinkUse::Run) awaited_ = false;
+  if (created_ || !firstEnd_ || (use_ == SinkUse::Run && !firstEnd_->refusal)) return;
+  lock.unlock();
+  finish();
+  throwFirstEnd("create");
+}
+
+ProcessSink::~ProcessSink() { finish(); }
+
+void ProcessSink::finish() {
+  change([this] {
+    if (!stopAt_) stopAt_ = std::chrono::steady_clock::now() + kTimeToEndUnstopped;
+  });
+  thread_.join();
+}
+
+// Without the lock: once it is set, firstEnd_ stays as it is.
+void ProcessSink::throwFirstEnd(const char* function) const {
+  const End end = firstEnd_.value_or(End());
+  const PluginName name{std::string(roleOfKind(plugin_->standIn().kind)), plugin_->standIn().id, rules_.name};
+  if (!end.refusal) throw PluginError(name, function, Status::Unavailable, end.reason);
+  if (end.refusal->ofConfiguration) throw ConfigError(end.reason);
+  throw ToldPluginError(name, toStatus(end.refusal->status), end.reason);
+}
+
+void ProcessSink::probe() {
+  change([this] { probeWanted_ = true; });
+  std::unique_lock lock(mutex_);
+  news_.wait(lock, [this] { return probed_ || firstEnd_; });
+  if (!probed_) throwFirstEnd("probe");
+}
+
+void ProcessSink::start() {
+  change([this] {
+    startWanted_ = true;
+    awaited_ = false;
+  });
+}
+
+void ProcessSink::deliver(OutgoingEvent event, Answered answered) {
+  change([&] {
+    if (ready_)
+      orders_.push_back({std::move(event), std::move(answered)});
+    else
+      answer(std::move(answered), {Status::Again, {}, {}});
+  });
+}
+
+void ProcessSink::answer(Answered answered, SinkAnswer result) {
+  loop_.post([answered = std::move(answered), result = std::move(result)]() mutable {
+    answered(std::move(result));
+  });
+}
+
+// The thread may need longer, to kill a process that does not stop.
+void ProcessSink::stop(MonotonicTime deadline, Task done) {
+  const auto tell = [once = std::make_shared<Task>(std::move(done))] {
+    if (Task task = std::exchange(*once, nullptr)) task();
+  };
+  loop_.timerAt(deadline, tell);
+  change([&] {
+    stopAt_ = deadline;
+    stopped_ = tell;
+  });
+}
+
+bool ProcessSink::ready() const {
+  const std::lock_guard lock(mutex_);
+  return ready_;
+}
+
+std::optional<SinkProcessStatus> ProcessSink::process() const {
+  const std::lock_guard lock(mutex_);
+  return status_;
+}
+
+void ProcessSink::onChange(std::function<void()> changed) {
+  const std::lock_guard lock(mutex_);
+  changed_ = std::move(changed);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,214 @@
+// The thread of a ProcessSink: one process after the other, each from its start to its end.
+#include <pthread.h>
+
+#include <algorithm>
+#include <chrono>
+#include <exception>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "events/plugin_sink.hpp"
+#include "isolation/process_sink.hpp"
+
+namespace clusterkit {
+namespace {
+
+using isolation::ProcessEnded;
+using isolation::Reply;
+using isolation::SinkProcess;
+
+// Behind the deadline of a delivery: a plugin that heeds the deadline needs a moment to say so.
+constexpr Duration kHangsAfter = std::chrono::seconds(2);
+constexpr Duration kLastLook = std::chrono::milliseconds(100);
+// For each step of a start: the sink's timeout, within these bounds.
+constexpr Duration kShortestStep = std::chrono::seconds(10), kLongestStep = std::chrono::seconds(60);
+constexpr Duration kTimeToDestroy = std::chrono::seconds(1);
+// After so long a life, the next pause is the shortest again.
+constexpr Duration kSoundLife = std::chrono::minutes(1);
+constexpr Duration kLongestRetryAfter = std::chrono::milliseconds(UINT32_MAX);
+
+MonotonicTime steadyNow() { return std::chrono::steady_clock::now(); }
+
+class PluginSaidNo : public ProcessEnded {
+ public:
+  explicit PluginSaidNo(Reply said) : ProcessEnded(oneLine(said.text)), reply(std::move(said)) {}
+  Reply reply;
+};
+
+}  // namespace
+
+void ProcessSink::run() {
+  pthread_setname_np(pthread_self(), "ck-sink");
+  for (Duration pause{};;) {
+    const MonotonicTime born = steadyNow();
+    hasDelivered_ = false;
+    const std::optional<End> end = live();
+    reports_.processEnded();
+    if (!end || stopTime()) break;
+    if (hasDelivered_ || steadyNow() - born >= kSoundLife) pause = {};
+    pause = std::min(std::max(2 * pause, rules_.delivery.backoff), rules_.delivery.maxBackoff);
+    bury(*end, pause);
+    std::unique_lock lock(mutex_);
+    if (news_.wait_for(lock, pause, [this] { return stopAt_.has_value(); })) break;
+  }
+  answerOpen({Status::Cancelled, "the sink has stopped", {}});
+  tellStopped();
+}
+
+// Nothing: it was stopped.
+std::optional<ProcessSink::End> ProcessSink::live() try {
+  SinkProcess process(plugin_->launch(),
+                      [this](std::string_view bytes) { reports_.printed(bytes, steadyNow()); });
+  const std::uint64_t pid = ask(process, plugin_->loadRequest(), "load the plugin").pid;
+  change([&] { status_.pid = pid; });
+  isolation::Create create = plugin_->createRequest();
+  create.concurrency = rules_.delivery.concurrency;
+  create.logLevel = reports_.logLevel();
+  ask(process, create, "create the sink");
+  change([this] { created_ = true; });
+  serve(process);
+  return std::nullopt;
+} catch (const PluginSaidNo& no) {
+  return End{no.what(), no.reply};
+} catch (const std::exception& error) {
+  return End{error.what()};
+}
+
+void ProcessSink::serve(SinkProcess& process) {
+  for (;;) {
+    std::unique_lock lock(mutex_);
+    const bool toProbe = std::exchange(probeWanted_, false), toStart = startWanted_ && !ready_;
+    const std::optional<MonotonicTime> stopAt = stopAt_;
+    const std::uint64_t pid = status_.pid;
+    lock.unlock();
+    if (stopAt) return leave(process, *stopAt);
+    if (toProbe) {
+      ask(process, isolation::Probe(), "probe the sink");
+      change([this] { probed_ = true; });
+    } else if (toStart) {
+      ask(process, isolation::Start(), "start the sink");
+      log_.info("sink_process_started", {{"sink", rules_.name}, {"pid", pid}});
+      change([this] {
+        ready_ = true;
+        if (changed_) loop_.post(changed_);
+      });
+    }
+    if (toProbe || toStart) continue;  // other orders may have come meanwhile
+    sendOrders(process);
+    if (hear(process, hangsAt())) isolation::refuseGarbage();
+    if (steadyNow() >= hangsAt()) checkHang(process);
+  }
+}
+
+// Deliveries are numbered in the order of their deadlines.
+MonotonicTime ProcessSink::hangsAt() const {
+  return sent_.empty() ? MonotonicTime::max() : sent_.begin()->second.deadline + kHangsAfter;
+}
+
+// When it is the node that has stood still, the answer waits in the channel.
+void ProcessSink::checkHang(SinkProcess& process) {
+  for (const MonotonicTime end = steadyNow() + kLastLook; steadyNow() < end;) {
+    if (hear(process, end)) isolation::refuseGarbage();
+    if (steadyNow() < hangsAt()) return;
+  }
+  throw ProcessEnded("its process hangs: no answer within the timeout of " + formatDuration(rules_.timeout));
+}
+
+void ProcessSink::sendOrders(SinkProcess& process) {
+  std::unique_lock lock(mutex_);
+  std::deque<Order> orders = std::exchange(orders_, {});
+  lock.unlock();
+  for (Order& order : orders) {
+    sent_.emplace(++lastDelivery_, Sent{order.event.deadline, std::move(order.answered)});
+    process.send(isolation::Deliver{flatten(order.event), lastDelivery_, reports_.logLevel()});
+  }
+}
+
+// Logs of the plugin's destroy still come after the reply. Its exit ends the wait, as ProcessEnded.
+void ProcessSink::leave(SinkProcess& process, MonotonicTime deadline) {
+  ask(process, isolation::Stop{deadline}, "stop");
+  answerOpen({Status::Cancelled, "the sink has stopped", {}});
+  tellStopped();
+  for (const MonotonicTime end = steadyNow() + kTimeToDestroy; steadyNow() < end;) hear(process, end);
+}
+
+Reply ProcessSink::ask(SinkProcess& process, const isolation::Message& request, const char* doing) {
+  const Duration limit = std::clamp(rules_.timeout, kShortestStep, kLongestStep);
+  process.send(request);
+  for (MonotonicTime end = steadyNow() + limit; steadyNow() < end;) {
+    end = std::min(end, stopTime().value_or(end));
+    std::optional<Reply> reply = hear(process, end);
+    if (!reply) continue;
+    if (reply->status != CK_OK) throw PluginSaidNo(std::move(*reply));
+    return std::move(*reply);
+  }
+  throw ProcessEnded("its process hangs: it did not " + std::string(doing) + " within " +
+                     formatDuration(limit));
+}
+
+// Takes one message at most. The caller looks for orders before it calls again.
+std::optional<Reply> ProcessSink::hear(SinkProcess& process, MonotonicTime until) {
+  std::optional<isolation::Message> message = process.receive(until, wake_.descriptor());
+  if (!message)
+    wake_.lower();
+  else if (auto* reply = std::get_if<Reply>(&*message))
+    return std::move(*reply);
+  else if (const auto* told = std::get_if<isolation::Answer>(&*message))
+    take(*told);
+  else if (const auto* line = std::get_if<isolation::LogLine>(&*message))
+    reports_.take(*line);
+  else if (const auto* measure = std::get_if<isolation::Measure>(&*message))
+    reports_.take(*measure);
+  else if (const auto* fatal = std::get_if<isolation::Fatal>(&*message))
+    throw ProcessEnded("the plugin has ended itself: " + oneLine(fatal->text));
+  else
+    isolation::refuseGarbage();
+  return std::nullopt;
+}
+
+void ProcessSink::take(const isolation::Answer& told) {
+  auto sent = sent_.extract(told.delivery);
+  if (!sent) isolation::refuseGarbage();
+  if (told.status == CK_OK) hasDelivered_ = true;
+  answer(std::move(sent.mapped().answered), {toStatus(told.status), oneLine(told.text),
+                                             std::clamp(told.retryAfter, Duration(0), kLongestRetryAfter)});
+}
+
+void ProcessSink::bury(const End& end, Duration pause) {
+  change([&] {
+    if (!firstEnd_) firstEnd_ = end;
+    ready_ = false;
+    status_ = {0, status_.restarts + 1, end.reason};
+    if (changed_) loop_.post(changed_);
+    if (awaited_ && !probed_ && (use_ == SinkUse::Check || end.refusal)) return;
+    restarts_.add(1);
+    log_.warn("sink_process_ended",
+              {{"sink", rules_.name}, {"reason", end.reason}, {"restart_in_ms", pause}});
+  });
+  answerOpen({Status::Unavailable,
+              end.reason,
+              {},
+              sent_.size() == 1 ? SinkAnswer::Death::Alone : SinkAnswer::Death::Shared});
+}
+
+// `result` is for the events that the process has got. The others have not begun.
+void ProcessSink::answerOpen(const SinkAnswer& result) {
+  const std::lock_guard lock(mutex_);
+  ready_ = false;
+  for (auto& [delivery, sent] : std::exchange(sent_, {})) answer(std::move(sent.answered), result);
+  for (Order& order : std::exchange(orders_, {})) answer(std::move(order.answered), {Status::Again, {}, {}});
+}
+
+void ProcessSink::tellStopped() {
+  const std::lock_guard lock(mutex_);
+  status_.pid = 0;
+  if (stopped_) loop_.post(std::exchange(stopped_, nullptr));
+}
+
+std::optional<MonotonicTime> ProcessSink::stopTime() const {
+  const std::lock_guard lock(mutex_);
+  return stopAt_;
+}
+
+}  // namespace clusterkit
