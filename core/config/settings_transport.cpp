@@ -26,7 +26,13 @@ class TransportSection {
     return given != section_.values.end() && given->second.origin != kFromSecret;
   }
   bool lacks(const std::string& key) const { return knows(key) && !sets(key); }
-  bool hasCertificates() const { return knows("certificate") && knows("key") && knows("authorities"); }
+  bool demands(std::string_view key) const {
+    return std::any_of(rows_.begin(), rows_.end(), [&](const ck_option& row) {
+      return key == row.name && (row.flags & CK_OPTION_REQUIRED) != 0;
+    });
+  }
+  // Optional ones do not count: a node that runs without them today must go on so.
+  bool hasCertificates() const { return demands("certificate") && demands("key") && demands("authorities"); }
 
  private:
   const ConfigSection& section_;

@@ -188,6 +188,10 @@ void Admission::announce(const AnnounceDuty& duty, MonotonicTime deadline, DutyA
   const ClusterState& state = coordinator_.current();
   if (state.findNode(command->node.member) == nullptr)
     return answerLater(std::move(answer), Failure{Status::NotFound, "no such member"});
+  const auto membership = coordinator_.membership();
+  if (membership->members.size() > 1)  // nobody else knows the name of a cluster of one
+    if (auto refusal = certificateRefusal(membership->members, peerOf(command->node)))
+      return answerLater(std::move(answer), Failure{Status::Conflict, std::move(*refusal)});
   command->lastSeenAt = lastSeen_(command->node.member);
   const NodeSpec spec = command->node;  // the command is moved into the handler
   updatePeer(spec, [this, alive = lifetime_.watch(), command = std::move(*command), deadline,

@@ -180,7 +180,8 @@ void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
   // A node without a cluster is told when it asks to join.
   if (!misfit || !seen.cluster) {
     forget(target.address);
-    return follow(seen);
+    if (!misfit) follow(seen);
+    return;
   }
   misfits_[target.address] = target.expected;
   meet(target.address, seen.node + " at " + target.address + " cannot talk with this node: " + *misfit);

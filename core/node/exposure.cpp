@@ -24,9 +24,9 @@ std::string Exposure::advice() const {
   add(adviceFor(*this, api, tls, "http.tls_certificate"));
   add(adviceFor(*this, consul, consulTls, "consul.tls"));
   if (!transport.isLoopback() && !secret)
-    add(certificates
-            ? "whoever has a certificate of the transport's authorities can join: set cluster.secret_file"
-            : whoReaches(transport) + "speak for a node: set cluster.secret_file");
+    add(certificates ? "whoever reaches the API can change a member's record, and with a node's certificate "
+                       "can join: set cluster.secret_file"
+                     : whoReaches(transport) + "speak for a node: set cluster.secret_file");
   return all;
 }
 

@@ -39,7 +39,8 @@ TEST(Exposure, AsksForASecretAlsoWhenTheTransportHasCertificates) {
   Exposure node = listeningAt("0.0.0.0");
   node.tls = node.closed = node.certificates = true;
   EXPECT_EQ(node.advice(),
-            "whoever has a certificate of the transport's authorities can join: set cluster.secret_file");
+            "whoever reaches the API can change a member's record, and with a node's certificate can join: "
+            "set cluster.secret_file");
   node.secret = true;
   EXPECT_EQ(node.advice(), "");
 }

@@ -3,6 +3,7 @@
 #include "api/common/api_answers.hpp"
 #include "http/common/query.hpp"
 #include "join/join_message.hpp"
+#include "net/named_key.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -55,6 +56,12 @@ void JoinHandler::join(Call& call) const {
   const JsonBody body(jsonIn(call.request));
   JoinRequest request = parseJoinRequest(body);
   requireSamePlugins(pluginsInJoinRequest(body));
+  // A member without a name would be free to take any other.
+  if (net::nameInKey(api_.local.node().transportKey) && !net::nameInKey(request.node.transportKey))
+    throw RequestError(ErrorCode::conflict,
+                       "join refused: plugins.transport: the node names no certificate, and this cluster's "
+                       "transport needs one",
+                       Applied::no);
   request.by = call.by;
   facade::join(api_, std::move(request), clusterDeadline(),
                answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {

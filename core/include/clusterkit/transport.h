@@ -9,7 +9,7 @@
  * member.
  *
  * A transport that authenticates by certificates gives "certificate of NAME" as its key. The host lets a member
- * change any other key, but never one such name for another. A transport with the options `certificate`, `key`
+ * change any other key, but never one such name for another. A transport with the required options `certificate`, `key`
  * and `authorities` gets the files of the node's API when none of the three is set. */
 #ifndef CLUSTERKIT_TRANSPORT_H
 #define CLUSTERKIT_TRANSPORT_H

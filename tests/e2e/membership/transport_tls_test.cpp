@@ -166,6 +166,9 @@ TEST_F(Transports, AMembersFolderWithAnotherCertificateIsRefusedByName) {
     return other.send({.method = "POST", .target = "/join", .body = join}).body.find(reason) !=
            std::string::npos;
   }));
+  const std::string nameless = join.substr(0, join.find(R"(,"transport_key")")) + "}";
+  EXPECT_THAT(other.send({.method = "POST", .target = "/join", .body = nameless}).body,
+              HasSubstr("the node names no certificate"));
   ASSERT_TRUE(writes(other, "meanwhile"));
   EXPECT_NE(node.get("/v1/kv/meanwhile?consistency=local").body, "meanwhile");
 
@@ -173,6 +176,20 @@ TEST_F(Transports, AMembersFolderWithAnotherCertificateIsRefusedByName) {
   useTls(node, "node-3");
   node.start();
   EXPECT_TRUE(has(node, "meanwhile"));
+}
+
+TEST_F(Transports, AClusterOfOneMayTakeAnotherName) {
+  TestNode& node = cluster_.add();
+  useTls(node, "node-1");
+  node.start();
+  ASSERT_TRUE(writes(node, "before"));
+  node.stop();
+  useTls(node, "node-4");
+  node.start();
+  TestNode& second = cluster_.add();
+  use("tls", second);
+  second.start();
+  EXPECT_TRUE(has(second, "before"));
 }
 
 TEST_F(Transports, AJoinWithAnotherTransportOrConsensusIsRefusedByName) {
