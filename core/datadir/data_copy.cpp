@@ -1,11 +1,16 @@
 #include "datadir/data_copy.hpp"
 
+#include <fcntl.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <charconv>
-#include <set>
+#include <fstream>
+
+#include "datadir/folder_traces.hpp"
 
 namespace fs = std::filesystem;
 
@@ -13,9 +18,7 @@ namespace clusterkit {
 namespace {
 
 constexpr std::string_view kPrefix = "check-";  // then the process that made it
-
-// Files of the host itself, which no plugin reads.
-const std::set<std::string> kOfTheHost = {"plugins", "dead-letters"};
+constexpr std::uintmax_t kSmallBytes = 16u << 20, kSmallFiles = 1000;
 
 bool isCopy(const fs::path& entry) { return entry.filename().string().starts_with(kPrefix); }
 
@@ -32,38 +35,120 @@ void removeAbandoned(const fs::path& dataDir) {
     if (isCopy(entry) && !makerRuns(entry)) fs::remove_all(entry);
 }
 
+bool isWithin(const fs::path& path, const fs::path& folder) {
+  const fs::path rest = path.lexically_normal().lexically_relative(folder.lexically_normal());
+  return !rest.empty() && *rest.begin() != "..";
+}
+
+bool may(int what, const fs::path& path) {
+  return ::faccessat(AT_FDCWD, path.c_str(), what, AT_EACCESS) == 0;
+}
+
+// And readable.
+bool isSmall(const fs::path& path) {
+  if (!fs::is_directory(path)) return may(R_OK, path) && fs::file_size(path) <= kSmallBytes;
+  std::uintmax_t bytes = 0, files = 0;
+  std::error_code error;
+  for (fs::recursive_directory_iterator at(path, fs::directory_options::follow_directory_symlink, error), end;
+       !error && at != end; at.increment(error)) {
+    std::error_code gone;
+    if (at->is_regular_file(gone)) bytes += at->file_size(gone);
+    if (++files > kSmallFiles || bytes > kSmallBytes || (!gone && !may(R_OK, at->path()))) return false;
+  }
+  return !error;
+}
+
+void replaceAll(std::string& text, const std::string& from, const std::string& to) {
+  for (std::size_t at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
+    text.replace(at, from.size(), to);
+}
+
 }  // namespace
 
-DataCopy::DataCopy(const fs::path& dataDir) : original_(dataDir) {
-  const bool there = fs::is_directory(dataDir);
-  if (there) removeAbandoned(dataDir);
-  folder_ =
-      (there ? dataDir : fs::temp_directory_path()) / (std::string(kPrefix) + std::to_string(::getpid()));
-  fs::remove_all(folder_);
-  fs::create_directory(folder_);
-  fs::permissions(folder_, fs::perms::owner_all);
-  if (!there) return;
-  try {
-    for (const fs::directory_entry& entry : fs::directory_iterator(dataDir))
-      if (!isCopy(entry) && !kOfTheHost.contains(entry.path().filename().string()))
-        fs::copy(entry.path(), folder_ / entry.path().filename(),
-                 fs::copy_options::recursive | fs::copy_options::copy_symlinks);
-  } catch (...) {
-    std::error_code ignored;
-    fs::remove_all(folder_, ignored);
-    throw;
-  }
+DataCopy::DataCopy(const fs::path& dataDir, const fs::path& place) : original_(dataDir) {
+  if (place == dataDir) removeAbandoned(dataDir);
+  std::string pattern = (place / (std::string(kPrefix) + std::to_string(::getpid()) + "-XXXXXX")).string();
+  if (::mkdtemp(pattern.data()) == nullptr)
+    throw fs::filesystem_error("no folder for a copy", place, {errno, std::generic_category()});
+  root_ = pattern;
+  folder_ = root_ / "data";
+  std::error_code error;
+  if (fs::create_directory(folder_, root_, error)) return;
+  ::rmdir(root_.c_str());
+  throw fs::filesystem_error("no folder for a copy", place, error);
 }
 
 DataCopy::~DataCopy() {
-  std::error_code ignored;
-  fs::remove_all(folder_, ignored);
+  std::error_code ignored;  // a leftover copy harms nobody
+  fs::remove_all(root_, ignored);
+}
+
+// Sockets, devices and links that lead nowhere or in a circle are left out.
+void DataCopy::copy(const fs::path& from, const fs::path& to) const {
+  if (std::error_code nowhere; !fs::exists(from, nowhere)) return;
+  if (fs::is_regular_file(from)) fs::copy_file(from, to);
+  if (!fs::is_directory(from) || from.filename() == "lost+found") return;
+  const fs::path real = fs::canonical(from);
+  if (isWithin(fs::canonical(root_), real) || isWithin(fs::canonical(from.parent_path()), real)) return;
+  fs::create_directory(to, root_);
+  for (const fs::directory_entry& entry : fs::directory_iterator(from))
+    copy(entry.path(), to / entry.path().filename());
+}
+
+void DataCopy::fill(const Filter& wanted) {
+  filled_ = true;
+  if (!fs::is_directory(original_)) return;
+  for (const fs::directory_entry& entry : fs::directory_iterator(original_)) {
+    const std::string name = entry.path().filename().string();
+    if (!isOfTheHost(name) && (!wanted || wanted(name))) copy(entry.path(), folder_ / name);
+  }
+}
+
+fs::path DataCopy::standInFor(const fs::path& path, Paths paths) {
+  std::error_code unreachable;
+  const bool there = fs::exists(path, unreachable);
+  if (there && !fs::is_directory(path) && !fs::is_regular_file(path)) return path;
+  if (there && paths == Paths::Inputs && fs::is_regular_file(path) && may(X_OK, path))
+    return path;  // a program
+  if (isWithin(path, original_)) {
+    fs::path inside = folder_ / path.lexically_relative(original_.lexically_normal());
+    if (fs::exists(inside) || (!there && (filled_ || !fs::exists(original_)))) return inside;
+  }
+  // The stand-in lacks the same folders as the original, so that the plugin finds the same faults.
+  fs::path above = path.parent_path();
+  while (!fs::exists(above, unreachable) && above != above.parent_path()) above = above.parent_path();
+  const bool writable = there ? may(W_OK, path) : fs::is_directory(above) && may(W_OK, above);
+  if (!writable && !(there && paths == Paths::Data)) return path;
+  const fs::path beside = root_ / ("path-" + std::to_string(standIns_.size()) + ".d");
+  fs::create_directory(beside, root_);
+  fs::path standIn = beside / path.lexically_relative(above);
+  standIns_.emplace_back(beside / "", above / "");
+  if (there && paths == Paths::Data && fs::is_regular_file(path)) {
+    // Databases keep a journal beside their file, under a longer name.
+    for (const fs::directory_entry& entry : fs::directory_iterator(above))
+      if (entry.path().filename().string().starts_with(path.filename().string()))
+        copy(entry.path(), beside / entry.path().filename());
+  } else if (there && (paths == Paths::Data || isSmall(path))) {
+    copy(path, standIn);
+  }
+  if (there && !fs::exists(standIn) && fs::is_directory(path)) fs::create_directory(standIn, root_);
+  if (there && !fs::exists(standIn)) std::ofstream(standIn).flush();
+  return standIn;
+}
+
+void DataCopy::redirect(ConfigSection& section, const CheckedOptions& options, Paths paths) {
+  for (const ck_option& row : options.rows()) {
+    if (row.type != CK_TYPE_PATH || options.text(row.name).empty()) continue;
+    fs::path path = fs::path(options.text(row.name)).lexically_normal();
+    if (!path.has_filename()) path = path.parent_path();
+    if (const fs::path standIn = standInFor(path, paths); standIn != path)
+      section.values[row.name] = {standIn.string(), options.origin(row.name)};
+  }
 }
 
 std::string DataCopy::ofOriginal(std::string text) const {
-  const std::string copy = folder_.string(), original = original_.string();
-  for (std::size_t at = text.find(copy); at != std::string::npos; at = text.find(copy, at + original.size()))
-    text.replace(at, copy.size(), original);
+  for (const auto& [standIn, original] : standIns_) replaceAll(text, standIn.string(), original.string());
+  replaceAll(text, folder_.string(), original_.string());
   return text;
 }
 

@@ -42,6 +42,12 @@ std::optional<Identity> decodeIdentity(std::string_view text) {
   return Identity{MemberId(*member), ClusterId(*cluster), *boot, std::string(text), ClusterId(*successor)};
 }
 
+std::string belongsToAnother(const std::filesystem::path& dataDir, const Identity& identity,
+                             const std::string& nodeId) {
+  return "the data folder " + dataDir.string() + " belongs to node '" + identity.nodeId +
+         "', the configuration says node.id = " + nodeId;
+}
+
 void loadIdentity(StorePort& store, UniqueFunction<void(Result<std::optional<Identity>>)> done) {
   store.getMeta(std::string(kIdentityName),
                 [done = std::move(done)](Result<std::optional<std::string>> value) mutable {

@@ -2,6 +2,7 @@
 // that it lives and dies with the log that it vouches for.
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,6 +33,10 @@ inline constexpr std::string_view kIdentityName = "core.identity";
 
 std::string encodeIdentity(const Identity& identity);
 std::optional<Identity> decodeIdentity(std::string_view text);
+
+// The line that refuses a start under another node.id.
+std::string belongsToAnother(const std::filesystem::path& dataDir, const Identity& identity,
+                             const std::string& nodeId);
 
 // Nothing when the folder is new. Everything [loop].
 void loadIdentity(StorePort& store, UniqueFunction<void(Result<std::optional<Identity>>)> done);

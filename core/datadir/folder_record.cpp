@@ -1,0 +1,123 @@
+#include "datadir/folder_record.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <fstream>
+#include <iterator>
+#include <system_error>
+
+#include "base/exit_code.hpp"
+#include "base/json_body.hpp"
+#include "base/node_failure.hpp"
+#include "base/text.hpp"
+#include "os/durable_files.hpp"
+#include "os/owned_descriptor.hpp"
+
+namespace fs = std::filesystem;
+
+namespace clusterkit {
+namespace {
+
+constexpr std::uint64_t kRecordFormat = 1;
+constexpr std::string_view kIdLetters = "abcdefghijklmnopqrstuvwxyz0123456789-";
+
+void addTexts(JsonText& json, std::string_view name, const std::vector<std::string>& texts) {
+  json.key(name).beginArray();
+  for (const std::string& text : texts) json.string(text);
+  json.endArray();
+}
+
+std::string encodeRecord(const FolderRecord& record) {
+  JsonText json;
+  json.beginObject().field("format", kRecordFormat).field("store", record.store);
+  json.field("consensus", record.consensus)
+      .flag("member", record.member)
+      .flag("own_folder", record.ownFolder);
+  json.key("store_options").beginObject();
+  for (const auto& [key, value] : record.options.values) json.field(key, value);
+  json.endObject();
+  addTexts(json, "store_secrets", record.options.secrets);
+  addTexts(json, "leftovers", record.leftovers);
+  return json.endObject().take() + "\n";
+}
+
+// Ids and leftovers become paths, and leftovers are removed: they must name nothing but a store's place.
+void checkNames(const FolderRecord& record) {
+  for (const std::string& id : {record.store, record.consensus})
+    if (id.find_first_not_of(kIdLetters) != std::string::npos)
+      throw JsonError(inQuotes(id) + " is no plugin id");
+  for (const std::string& name : record.leftovers)
+    if ((name != "store" && !name.starts_with("store-")) || name.find('/') != std::string::npos)
+      throw JsonError(inQuotes(name) + " is no leftover of a store");
+}
+
+FolderRecord decodeRecord(const JsonBody& json) {
+  FolderRecord record;
+  record.store = json.requiredText("store");
+  record.consensus = json.requiredText("consensus");
+  record.member = json.flag("member").value_or(true);
+  record.ownFolder = json.flag("own_folder").value_or(false);
+  if (const auto options = json.object("store_options")) record.options.values = options->textMap();
+  record.options.secrets = json.texts("store_secrets");
+  record.leftovers = json.texts("leftovers");
+  checkNames(record);
+  return record;
+}
+
+void writeNewFile(const fs::path& file, std::string_view text) {
+  const auto check = [&](bool done) {
+    if (!done) throw std::system_error(errno, std::generic_category(), file.string() + " cannot be written");
+  };
+  check(::unlink(file.c_str()) == 0 || errno == ENOENT);
+  const OwnedDescriptor out(::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  check(out.open());
+  // The node's user must be able to read what root writes in its folder.
+  if (struct stat folder{};
+      ::geteuid() == 0 && ::stat(file.parent_path().c_str(), &folder) == 0 && folder.st_uid != 0)
+    check(::fchown(out.get(), folder.st_uid, folder.st_gid) == 0);
+  while (!text.empty()) {
+    const ssize_t written = ::write(out.get(), text.data(), text.size());
+    check(written >= 0 || errno == EINTR);
+    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
+  }
+  check(::fsync(out.get()) == 0);
+}
+
+}  // namespace
+
+std::optional<FolderRecord> readRecord(const fs::path& dataDir) {
+  const fs::path file = dataDir / kRecordFile;
+  std::ifstream in(file, std::ios::binary);
+  if (!in && (errno == ENOENT || errno == ENOTDIR)) return std::nullopt;
+  if (!in)
+    throw NodeFailure(kExitStore,
+                      file.string() + " cannot be read: " + std::generic_category().message(errno));
+  try {
+    const JsonBody json(std::string(std::istreambuf_iterator<char>(in), {}));
+    if (const std::uint64_t format = json.requiredNumber("format"); format != kRecordFormat)
+      throw NodeFailure(kExitStore, file.string() + " has format " + std::to_string(format) +
+                                        "; this version reads format 1. Use the version that wrote it");
+    return decodeRecord(json);
+  } catch (const JsonError& error) {
+    throw NodeFailure(kExitStore, file.string() + " is damaged: " + oneLine(error.what()) +
+                                      ". Remove this file, and start the node with the plugins that it had");
+  }
+}
+
+void writeRecord(const fs::path& dataDir, const FolderRecord& record) {
+  const fs::path file = dataDir / kRecordFile, unfinished = file.string() + ".new";
+  try {
+    writeNewFile(unfinished, encodeRecord(record));
+    fs::rename(unfinished, file);
+  } catch (...) {
+    std::error_code ignored;  // the next write removes it
+    fs::remove(unfinished, ignored);
+    throw;
+  }
+  sync(dataDir);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,206 @@
+#include "datadir/store_change.hpp"
+
+#include <cerrno>
+#include <chrono>
+#include <system_error>
+#include <utility>
+
+#include "base/exit_code.hpp"
+#include "datadir/store_copy.hpp"
+#include "datadir/store_places.hpp"
+#include "os/durable_files.hpp"
+
+namespace fs = std::filesystem;
+
+namespace clusterkit {
+namespace {
+
+class Changer {
+ public:
+  Changer(const StoreChange& change, FolderRecord record, Log& log, const BlockingStore::Cancelled& cancelled)
+      : change_(change),
+        dataDir_(change.dataDir),
+        from_(change.from.id),
+        to_(change.to.id),
+        draft_(dataDir_ / ownFolderOf(to_)),
+        record_(std::move(record)),
+        log_(log),
+        cancelled_(cancelled) {}
+
+  FolderRecord run();
+
+ private:
+  void change();
+  void checkOld(BlockingStore& old);
+  std::vector<std::string> namesIn(BlockingStore& old);
+  void makeDraft();
+  void copy(BlockingStore& old);
+  void commit();
+  void retire(BlockingStore& old);
+  [[noreturn]] void refuse(const std::string& why, int exitCode = kExitStore, bool diskIsFull = false);
+  void undo();
+
+  const StoreChange& change_;
+  const fs::path dataDir_;
+  const std::string from_, to_;
+  const fs::path draft_;
+  FolderRecord record_;  // as it is on disk
+  Log& log_;
+  const BlockingStore::Cancelled& cancelled_;
+  bool begun_ = false;  // something was written
+};
+
+FolderRecord Changer::run() {
+  const auto began = std::chrono::steady_clock::now();
+  try {
+    change();
+  } catch (const StoreFailure& failure) {
+    if (cancelled_ && cancelled_()) refuse("the node was told to stop", 0);
+    refuse("store " + failure.store + ": " + failure.what(), kExitStore, failure.status == Status::NoSpace);
+  } catch (const std::system_error& error) {
+    refuse(error.what(), kExitStore, error.code().value() == ENOSPC || error.code().value() == EDQUOT);
+  } catch (const PluginError&) {
+    undo();
+    throw;
+  }
+  log_.info("store_changed",
+            {{"from", from_}, {"to", to_}, {"took_ms", Duration(std::chrono::steady_clock::now() - began)}});
+  removeLeftovers(dataDir_, record_, log_);
+  return record_;
+}
+
+// The old store stays open to the end, so that its lock keeps nodes of older versions away.
+void Changer::change() {
+  tidy(dataDir_, record_);
+  BlockingStore old(change_.from, change_.fromOptions, log_, cancelled_);
+  checkOld(old);
+  copy(old);
+  if (cancelled_ && cancelled_()) throw StoreFailure(to_, Status::Cancelled, "it was told to stop");
+  commit();
+  retire(old);
+}
+
+void Changer::checkOld(BlockingStore& old) {
+  const std::optional<Identity> identity = old.identity();
+  if (identity && identity->nodeId != change_.nodeId)
+    throw NodeFailure(kExitConfiguration, belongsToAnother(dataDir_, *identity, change_.nodeId));
+  // Of another store than the default one, the options may be wrong.
+  if (!identity && (record_.member || from_ != kDefaultStore))
+    refuse("store " + from_ +
+           " is empty or gone; if its data is lost, empty the data folder and name other " +
+           "members in cluster.seeds");
+  // The interface cannot tell a new store what is missing, and the node would vote as if it had everything.
+  if (old.image().repairing())
+    refuse("store " + from_ + " lacks acknowledged data, and has to be repaired by the leader first");
+}
+
+std::vector<std::string> Changer::namesIn(BlockingStore& old) {
+  if (auto listed = old.names()) return *std::move(listed);
+  if (record_.consensus != kDefaultConsensus)
+    refuse("store " + from_ + " cannot list its named values, and those of consensus " + record_.consensus +
+           " are not known");
+  return change_.knownNames(old);
+}
+
+// Only what the record lists is ever removed, so the record goes first.
+void Changer::makeDraft() {
+  if (!isVacant(draft_)) refuse(draft_.string() + " is in the way; move it out of the data folder");
+  FolderRecord next = record_;
+  next.leftovers = {ownFolderOf(to_)};
+  if (isVacant(dataDir_ / usualFolderOf(to_))) next.leftovers.push_back(usualFolderOf(to_));
+  begun_ = true;
+  writeRecord(dataDir_, next);
+  record_ = next;
+  fs::create_directory(draft_);
+  fs::permissions(draft_, fs::perms::owner_all);
+}
+
+void Changer::copy(BlockingStore& old) {
+  StoreCopy copy(old, namesIn(old), log_);
+  const StoreImage& image = old.image();
+  log_.info("store_change_started", {{"from", from_},
+                                     {"to", to_},
+                                     {"entries", image.last ? image.last.value + 1 - image.first.value : 0},
+                                     {"snapshot_bytes", image.snapshot.totalSize}});
+  makeDraft();
+  {
+    BlockingStore fresh(change_.to, change_.toOptions, log_, cancelled_);
+    if (!fresh.image().empty() || fresh.value(std::string(kIdentityName)))
+      throw StoreFailure(to_, Status::Conflict,
+                         "it holds data already, in a place that its options name; empty it");
+    copy.writeTo(fresh);
+    fresh.close();
+  }
+  BlockingStore reopened(change_.to, change_.toOptions, log_, cancelled_);
+  copy.verify(reopened);
+  reopened.close();
+}
+
+// From before the commit until it is tidied, older versions find neither store.
+void Changer::commit() {
+  FolderRecord next = record_;
+  next.store = to_;
+  next.options = change_.toRecord;
+  syncAll(draft_);  // also the names that the store has made
+  if (from_ == kDefaultStore) bar(homeOf(dataDir_, record_) / "store");
+  if (to_ == kDefaultStore) bar(draft_ / "store");
+  next.ownFolder = !moveUp(draft_, to_);
+  next.leftovers.clear();
+  if (!next.ownFolder) next.leftovers.push_back(ownFolderOf(to_));
+  if (const auto place = placeOf(dataDir_, record_)) next.leftovers.push_back(*place);
+  sync(dataDir_);
+  writeRecord(dataDir_, next);
+  record_ = next;
+}
+
+// Files that the host does not know stay. With an identity that cannot be read, no version starts on them.
+void Changer::retire(BlockingStore& old) {
+  if (!record_.leftovers.empty() && record_.leftovers.back() != ownFolderOf(to_)) return;
+  const std::string name(kIdentityName), note = "this store was replaced by store " + to_;
+  const ck_named_value value{name.c_str(), span(note)};
+  ck_store_batch batch{};
+  batch.meta = &value;
+  batch.meta_count = 1;
+  std::string reason = "the node does not know which files this store owns";
+  try {
+    old.write(batch);
+    if (record_.ownFolder || to_ != kDefaultStore) bar(dataDir_ / "store");
+  } catch (const std::runtime_error& failure) {
+    reason += std::string(", and could not mark them as outdated: ") + failure.what();
+  }
+  log_.warn("store_files_stay", {{"store", from_}, {"reason", reason}});
+}
+
+void Changer::undo() {
+  if (!begun_) return;
+  // The commit may have failed behind its rename. Then nobody knows which record a power loss would leave.
+  if (const auto found = readRecord(dataDir_); found && found->store == to_)
+    throw NodeFailure(kExitStore, "the store was changed from " + from_ + " to " + to_ + ", but " +
+                                      dataDir_.string() + " cannot be synced; see to the disk, then start " +
+                                      "the node again");
+  removeLeftovers(dataDir_, record_, log_);
+}
+
+void Changer::refuse(const std::string& why, int exitCode, bool diskIsFull) {
+  undo();
+  throw StoreNotChanged(exitCode,
+                        "the store of " + dataDir_.string() + " was not changed from " + from_ + " to " +
+                            to_ + ": " + why + ". With plugins.store = " + from_ +
+                            " the node starts as before",
+                        diskIsFull);
+}
+
+}  // namespace
+
+FolderRecord changeStore(const StoreChange& change, const FolderRecord& record, Log& log,
+                         const BlockingStore::Cancelled& cancelled) {
+  return Changer(change, record, log, cancelled).run();
+}
+
+void removeLeftovers(const fs::path& dataDir, FolderRecord& record, Log& log) try {
+  tidy(dataDir, record);
+} catch (const std::system_error& error) {
+  log.warn("store_leftovers_stay", {{"reason", error.what()}});
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,123 @@
+#include "datadir/store_places.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <iterator>
+#include <system_error>
+#include <vector>
+
+#include "os/durable_files.hpp"
+
+namespace fs = std::filesystem;
+
+namespace clusterkit {
+namespace {
+
+constexpr std::string_view kBarNote =
+    "The node's store is not here: folder.json in the data folder names it.\n"
+    "This keeps older versions of ClusterKit from starting without the node's data.\n";
+
+// The name is the bar. The note is for people, and a full disk may cut it short.
+void writeNote(const fs::path& file) { std::ofstream(file) << kBarNote; }
+
+bool isNote(const fs::path& file) {
+  if (fs::file_size(file) > kBarNote.size()) return false;
+  std::ifstream in(file);
+  return in && kBarNote.starts_with(std::string(std::istreambuf_iterator<char>(in), {}));
+}
+
+// All but a bar and what the file system keeps there.
+std::vector<fs::path> dataIn(const fs::path& folder) {
+  std::vector<fs::path> found;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder)) {
+    const fs::path name = entry.path().filename();
+    if (name != "lost+found" && !(name == "lock" && entry.is_directory())) found.push_back(entry.path());
+  }
+  return found;
+}
+
+// A folder that is a mount point or a link stays, without its contents.
+void discard(const fs::path& place) {
+  if (!fs::is_directory(place)) return;
+  if (place.extension() == ".data") return (void)fs::remove_all(place);
+  const bool ofDefaultStore = place.filename() == "store";
+  if (ofDefaultStore) bar(place);
+  for (const fs::path& entry : dataIn(place)) fs::remove_all(entry);
+  sync(place);
+  if (std::error_code mounted; !ofDefaultStore && fs::remove(place, mounted)) writeNote(place);
+}
+
+}  // namespace
+
+std::string usualFolderOf(const std::string& store) {
+  return store == kDefaultStore ? "store" : "store-" + store;
+}
+
+std::string ownFolderOf(const std::string& store) { return "store-" + store + ".data"; }
+
+fs::path homeOf(const fs::path& dataDir, const FolderRecord& record) {
+  return record.ownFolder ? dataDir / ownFolderOf(record.store) : dataDir;
+}
+
+std::optional<std::string> placeOf(const fs::path& dataDir, const FolderRecord& record) {
+  const std::string name = record.ownFolder ? ownFolderOf(record.store) : usualFolderOf(record.store);
+  return isVacant(dataDir / name) ? std::nullopt : std::optional(name);
+}
+
+bool isVacant(const fs::path& place) {
+  if (fs::is_directory(place)) return dataIn(place).empty();
+  return fs::is_regular_file(place) ? isNote(place) : !fs::exists(fs::symlink_status(place));
+}
+
+std::optional<std::string> soleEntryOf(const fs::path& folder) {
+  const std::vector<fs::path> entries = dataIn(folder);
+  return entries.size() == 1 ? std::optional(entries.front().filename().string()) : std::nullopt;
+}
+
+bool moveUp(const fs::path& draft, const std::string& store) {
+  const std::string name = usualFolderOf(store);
+  const fs::path from = draft / name, to = draft.parent_path() / name;
+  if (soleEntryOf(draft) != name || !fs::is_directory(from) || !isVacant(to)) return false;
+  try {
+    if (fs::exists(to))
+      exchange(to, from);
+    else
+      fs::rename(from, to);
+  } catch (const std::system_error& error) {
+    if (error.code() == std::errc::device_or_resource_busy || error.code() == std::errc::cross_device_link)
+      return false;  // a mount point
+    throw;
+  }
+  sync(draft);
+  sync(draft.parent_path());
+  return true;
+}
+
+bool isBarred(const fs::path& folder) { return fs::is_directory(folder / "lock"); }
+
+void bar(const fs::path& folder) {
+  if (isBarred(folder)) return;
+  fs::remove(folder / "lock");
+  fs::create_directories(folder / "lock");
+  writeNote(folder / "lock" / "README");
+  sync(folder);
+  sync(folder.parent_path());
+}
+
+void unbar(const fs::path& folder) {
+  if (isBarred(folder)) fs::remove_all(folder / "lock");
+}
+
+void tidy(const fs::path& dataDir, FolderRecord& record) {
+  if (record.store == kDefaultStore) unbar(homeOf(dataDir, record) / "store");
+  if (record.leftovers.empty()) return;
+  sync(dataDir);  // a power loss must not bring back a record that needs them
+  const std::string inUse = record.ownFolder ? ownFolderOf(record.store) : usualFolderOf(record.store);
+  for (const std::string& name : record.leftovers)
+    if (name != inUse) discard(dataDir / name);
+  sync(dataDir);
+  record.leftovers.clear();
+  writeRecord(dataDir, record);
+}
+
+}  // namespace clusterkit
