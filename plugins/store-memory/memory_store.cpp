@@ -1,5 +1,7 @@
 #include "memory_store.hpp"
 
+#include <clusterkit/store_names.h>
+
 namespace clusterkit::memory {
 
 const ck_option MemoryStore::options[] = {
@@ -179,6 +181,22 @@ void MemoryStore::metaGet(const char* name, ck_token token) {
   const auto found = meta_.find(name);
   if (found == meta_.end()) return refuseLater(token, CK_NOT_FOUND, "no value of that name");
   completeLater(token, CK_OK, found->second.size(), Buffer::of(found->second));
+}
+
+void MemoryStore::listNames(ck_token token) {
+  if (refusedAsClosed(token)) return;
+  std::string names;
+  for (const auto& [name, value] : meta_) names.append(name).push_back('\0');
+  completeLater(token, CK_OK, 0, Buffer::of(std::move(names)));
+}
+
+const void* MemoryStore::extension(const char* wanted) {
+  static constexpr ck_store_names_1 names{
+      sizeof(ck_store_names_1), 0, [](void* self, ck_token token) noexcept {
+        sdk::guardedAsync<sdk::AfterThrow::poison, MemoryStore>(
+            self, token, [&](MemoryStore& store) { store.listNames(token); });
+      }};
+  return std::string_view(wanted) == CK_STORE_NAMES ? &names : nullptr;
 }
 
 void MemoryStore::stop(ck_token token) {

@@ -15,6 +15,7 @@ namespace clusterkit::memory {
 class MemoryStore : public Store {
  public:
   static const ck_option options[];
+  static const void* extension(const char* wanted);  // clusterkit.store.names/1
 
   explicit MemoryStore(const Setup& setup);
 
@@ -31,6 +32,7 @@ class MemoryStore : public Store {
   void snapRead(std::uint64_t handle, std::uint64_t offset, std::uint64_t max, ck_token token) override;
   void snapClose(std::uint64_t handle) override;
   void stop(ck_token token) override;
+  void listNames(ck_token token);
 
  private:
   enum class State { idle, opening, open, failed, stopped };

@@ -71,6 +71,8 @@ std::unique_ptr<LogSlice> Journal::read(std::uint64_t lo, std::uint64_t hi, std:
 
 std::optional<std::string> Journal::metaGet(std::string_view name) { return tables_->meta.get(name); }
 
+std::string Journal::metaNames() { return tables_->meta.names(); }
+
 void Journal::writeControl() {
   control_.lastIndex = shape_.end().index;
   control_.base = log_->base();

@@ -49,6 +49,7 @@ class Journal {
   void install(const SnapshotRow& row, LogShape::LogAfterSnapshot log);
   std::unique_ptr<LogSlice> read(std::uint64_t lo, std::uint64_t hi, std::uint64_t maxBytes);
   std::optional<std::string> metaGet(std::string_view name);
+  std::string metaNames();  // each ended by a zero byte
   // Says whether there was anything to write.
   bool commit();
   void rollback() noexcept;

@@ -1,5 +1,7 @@
 #include "sqlite_store.hpp"
 
+#include <clusterkit/store_names.h>
+
 #include <algorithm>
 
 namespace clusterkit::sqlite {
@@ -160,6 +162,10 @@ void SqliteStore::metaGet(const char* name, ck_token token) {
   writer_->push(ReadMeta{name, token});
 }
 
+void SqliteStore::listNames(ck_token token) {
+  if (!refusedAsClosed(token)) writer_->push(ReadMeta{std::nullopt, token});
+}
+
 // Versions of level 0 read only a log in the database, and those of level 1 no salts.
 void SqliteStore::levelReached(std::uint64_t level) {
   if (state_ != State::open || level == 0) return;
@@ -172,6 +178,12 @@ const void* SqliteStore::extension(const char* wanted) {
         sdk::guardedVoid<sdk::AfterThrow::poison, SqliteStore>(
             self, [&](SqliteStore& store) { store.levelReached(level); });
       }};
+  static constexpr ck_store_names_1 names{
+      sizeof(ck_store_names_1), 0, [](void* self, ck_token token) noexcept {
+        sdk::guardedAsync<sdk::AfterThrow::poison, SqliteStore>(
+            self, token, [&](SqliteStore& store) { store.listNames(token); });
+      }};
+  if (std::string_view(wanted) == CK_STORE_NAMES) return &names;
   return std::string_view(wanted) == CK_STORE_UPGRADE ? &table : nullptr;
 }
 

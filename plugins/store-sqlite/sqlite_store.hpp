@@ -17,7 +17,7 @@ namespace clusterkit::sqlite {
 class SqliteStore : public Store {
  public:
   static const ck_option options[];
-  static const void* extension(const char* wanted);  // clusterkit.store.upgrade/1
+  static const void* extension(const char* wanted);  // clusterkit.store.upgrade/1, clusterkit.store.names/1
 
   explicit SqliteStore(const Setup& setup);
   ~SqliteStore() override;
@@ -36,6 +36,7 @@ class SqliteStore : public Store {
   void snapClose(std::uint64_t handle) override;
   void stop(ck_token token) override;
   void levelReached(std::uint64_t level);
+  void listNames(ck_token token);
 
  private:
   enum class State { idle, opening, failed, open, stopping, stopped };

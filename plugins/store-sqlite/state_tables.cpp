@@ -112,6 +112,14 @@ std::optional<std::string> MetaTable::get(std::string_view name) {
   return value;
 }
 
+std::string MetaTable::names() {
+  std::string names;
+  all_.bind();
+  while (all_.step()) names.append(all_.blob(0)).push_back('\0');
+  all_.reset();
+  return names;
+}
+
 std::optional<std::uint64_t> MetaTable::sum() {
   std::uint64_t sum = 0;
   bool good = true;

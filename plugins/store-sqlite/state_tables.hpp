@@ -44,6 +44,7 @@ class MetaTable {
   std::uint64_t remove(std::string_view name);
   // Throws CK_CORRUPT when the row is damaged.
   std::optional<std::string> get(std::string_view name);
+  std::string names();  // each ended by a zero byte
   // Sum of the checksums, or nothing when a row is damaged.
   std::optional<std::uint64_t> sum();
 

@@ -190,7 +190,7 @@ void Writer::answer(const ReadLog& read) {
 
 void Writer::answer(const ReadMeta& read) {
   try {
-    auto value = journal_.metaGet(read.name);
+    auto value = read.name ? journal_.metaGet(*read.name) : journal_.metaNames();
     if (value)
       host_.complete(read.token, CK_OK, value->size(), 0, Buffer::of(std::move(*value)));
     else

@@ -9,6 +9,7 @@
 #include <deque>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <variant>
 
@@ -21,7 +22,7 @@ struct ReadLog {
   ck_token token;
 };
 struct ReadMeta {
-  std::string name;
+  std::optional<std::string> name;  // nothing: the names of all values
   ck_token token;
 };
 struct InstallSnapshot {
