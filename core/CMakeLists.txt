@@ -63,7 +63,7 @@ clusterkit_folder(consul/wire IN consul USES api/common)
 clusterkit_folder(consul USES consul/wire)
 
 # A node, and the programs
-clusterkit_folder(datadir USES host/ports)
+clusterkit_folder(datadir USES host/loader host/ports)
 clusterkit_folder(config/sections IN config USES tls http/common events)
 clusterkit_folder(config USES host/loader datadir config/sections LINK Poco::XML Poco::Foundation)
 clusterkit_folder(node/reload IN node USES facade config)

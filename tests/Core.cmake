@@ -43,7 +43,9 @@ clusterkit_test(api_test LABEL unit FOLDERS api api/common api/data api/admin
 clusterkit_test(consul_test LABEL unit FOLDERS consul LINK clusterkit_consul clusterkit_http_test_support clusterkit_test_support)
 
 clusterkit_test(config_test LABEL unit FOLDERS config datadir LINK clusterkit_node)
-target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config")
+target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config"
+  CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
+add_dependencies(config_test store-memory store-sqlite)
 clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends library daemon
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")

@@ -12,6 +12,9 @@ CommandBody adopt, changeClusterSettings, changeRebalanceSettings, check, closeA
 CommandBody newCertificates, newSecret, newSink, recover, snapshotInspect, snapshotRestore, snapshotSave,
     storeDump, storeInspect, storeVerify;
 
+constexpr const char* kStoreSyntax =
+    "[FOLDER [PLUGIN]] [--config FILE] {[--set KEY=VALUE]... [--plugin-path FOLDER]...}";
+
 // In the order of the help text.
 constexpr Command kCommands[] = {
     {"check", "", "asks every node: is all well, and what should I do?", check},
@@ -74,16 +77,19 @@ constexpr Command kCommands[] = {
     {"snapshot inspect", "FILE", "reads such a copy and says what is in it; asks no node", snapshotInspect,
      Words::Any, Asks::Nobody},
     {"snapshot restore",
-     "FILE FOLDER NODE {[--dry-run] [--force] [--lock-wait TIME] [--keep-level]} [STORE [CONSENSUS]]",
+     "FILE [FOLDER [NODE]] [--config FILE] {[--dry-run] [--force] [--lock-wait TIME] [--keep-level] "
+     "[--set KEY=VALUE]... [--plugin-path FOLDER]...} [STORE [CONSENSUS]]",
      "a new cluster of one node that begins with it; --dry-run, --force, --lock-wait TIME, --keep-level",
      snapshotRestore},
-    {"store inspect", "FOLDER [PLUGIN]", "what the store of a stopped node holds; asks no node", storeInspect,
+    {"store inspect", kStoreSyntax, "what the store of a stopped node holds; asks no node", storeInspect,
      Words::Any, Asks::Nobody},
-    {"store verify", "FOLDER [PLUGIN]", "reads all of a stopped node's store and says if it is whole",
-     storeVerify, Words::Any, Asks::Nobody},
-    {"store dump", "FOLDER [PLUGIN]", "the log of a stopped node, entry by entry", storeDump, Words::Any,
+    {"store verify", kStoreSyntax, "reads all of a stopped node's store and says if it is whole", storeVerify,
+     Words::Any, Asks::Nobody},
+    {"store dump", kStoreSyntax, "the log of a stopped node, entry by entry", storeDump, Words::Any,
      Asks::Nobody},
-    {"recover", "FOLDER [--as-sole-voter] {[--lock-wait TIME] [--keep-level]} [STORE [CONSENSUS]]",
+    {"recover",
+     "[FOLDER] [--config FILE] [--as-sole-voter] {[--lock-wait TIME] [--keep-level] [--set KEY=VALUE]... "
+     "[--plugin-path FOLDER]...} [STORE [CONSENSUS]]",
      "a stopped survivor becomes the whole cluster; --lock-wait TIME, --keep-level; asks no node", recover,
      Words::NoFlags, Asks::Nobody},
     {"upgrade", "[finish]", "which versions the nodes have; finish: use what is new, once all are upgraded",

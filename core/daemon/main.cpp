@@ -36,15 +36,10 @@ ConfigSources sourcesOf(const CommandLine& line) {
 
 constexpr const char* kTakenAsWritten = "quotes and what looks like a comment are part of this text";
 
-// Every plugin is created as for a start, because only then does it say what is wrong with its options
-// together.
 int checkConfig(const CommandLine& line) {
   LoadedSettings loaded = loadSettings(sourcesOf(line));
   const PluginCatalog catalog = findPlugins(line.pluginPath, loaded.settings.plugins);
   PluginLibraries libraries({}, PluginTrust::ofThisProcess(loaded.settings.plugins.allow));
-  NoLog log;
-  ChosenPlugins chosen = choosePlugins(loaded.settings, catalog, libraries, DataFolder::LeaveAlone);
-  const RunningNode created(loaded.settings, std::move(chosen), log, [](int, const std::string&) {});
   const std::vector<std::string> notes = checkStart(loaded.settings, catalog, libraries);
   std::cout << "configuration ok: node " << loaded.settings.node.id << ", consensus "
             << loaded.settings.plugins.consensus << ", transport " << loaded.settings.plugins.transport
@@ -149,7 +144,8 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
                             PluginTrust::ofThisProcess(settings.plugins.allow));
   std::atomic<int> exitCode{0};
   SystemdNotifier manager(log);
-  ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare);
+  ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
+                                        {&log, [&signals] { return signals.endIsWanted(); }});
   RunningNode node(settings, std::move(plugins), log,
                    [&](int code, const std::string&) {
                      exitCode = code;

@@ -38,6 +38,11 @@ int Signals::next() {
   return number;
 }
 
+bool Signals::endIsWanted() {
+  const std::lock_guard lock(mutex_);
+  return !taken_.empty() && taken_.back() != SIGHUP;
+}
+
 void Signals::fail() { kill(getpid(), kFailed); }
 
 void Signals::started(std::chrono::milliseconds more) {

@@ -27,7 +27,8 @@ class Signals {
 
   // The next one: SIGHUP, SIGINT, SIGTERM or kFailed.
   int next();
-  void fail();  // [any]
+  bool endIsWanted();  // next() would tell so; for a long step of the start [any]
+  void fail();         // [any]
   // The node runs; it may take so much longer to end. Again when that has changed. [any]
   void started(std::chrono::milliseconds more = {});
   std::chrono::milliseconds patience();

@@ -1,25 +1,26 @@
 #include "daemon/start_check.hpp"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <optional>
 #include <system_error>
 #include <utility>
 
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "datadir/data_copy.hpp"
+#include "datadir/folder_lock.hpp"
 #include "datadir/prepared_folder.hpp"
+#include "datadir/recorded_options.hpp"
+#include "datadir/store_change.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
 #include "node/frontends/server_tls.hpp"
 #include "node/launch.hpp"
 #include "node/running_node.hpp"
-#include "os/owned_descriptor.hpp"
+#include "runtime/line_log.hpp"
 
 namespace clusterkit {
 namespace {
@@ -39,10 +40,9 @@ void checkWritable(const std::string& key, const fs::path& file) {
                                               std::generic_category().message(error));
 }
 
-// The store locks its folder for as long as a node runs.
 bool nodeRunsIn(const fs::path& dataDir) {
-  const OwnedDescriptor lock(::open((dataDir / "store" / "lock").c_str(), O_RDONLY | O_CLOEXEC));
-  return lock.get() >= 0 && ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+  return !FolderLock::take(dataDir, FolderLock::Use::Read) ||
+         !FolderLock::take(storeLockOf(dataDir), FolderLock::Use::Read);
 }
 
 void checkListen(const std::string& key, const Address& address, std::vector<std::string>& taken) {
@@ -69,52 +69,133 @@ std::vector<std::string> checkAddresses(const Settings& settings) {
   return taken;
 }
 
-// A key that the start would make, the rehearsal makes beside the copied data.
-void redirectNewKey(Settings& settings, const fs::path& folder, const ck_component& transport) {
-  const CheckedOptions options = pluginOptions(settings, settings.transport, transport);
+// Of a key that the start would make.
+void checkNewKey(const Settings& settings, const CheckedOptions& transport) {
   const auto isKeyFile = [](const ck_option& row) { return std::string_view(row.name) == "key_file"; };
-  if (std::none_of(options.rows().begin(), options.rows().end(), isKeyFile) || !options.has("key_file"))
-    return;
-  const fs::path file = options.text("key_file");
+  if (std::ranges::none_of(transport.rows(), isKeyFile) || !transport.has("key_file")) return;
+  const fs::path file = transport.text("key_file");
   std::error_code ignored;
-  if (fs::exists(file, ignored)) return;
-  if (file.parent_path() != settings.node.dataDir) checkWritable("[transport] key_file", file);
-  settings.transport.values["key_file"] = {(folder / "new.key").string(), options.origin("key_file")};
+  if (!fs::exists(file, ignored) && file.parent_path() != settings.node.dataDir)
+    checkWritable("[transport] key_file", file);
 }
 
-void rehearse(Settings settings, const DataCopy& data, const PluginCatalog& catalog,
-              PluginLibraries& libraries) try {
-  redirectNewKey(settings, data.folder(),
-                 libraries.component(catalog, "transport", settings.plugins.transport));
-  settings.node.dataDir = data.folder();
-  NoLog log;
-  ChosenPlugins chosen = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
-  RunningNode(settings, std::move(chosen), log, [](int, const std::string&) {}).rehearse();
-} catch (const NodeFailure& failure) {
-  // What is wrong with a store, it says of a folder; here the reader looks for a key.
-  const std::string key = failure.exitCode == kExitStore ? "node.data_dir: " : "";
-  throw NodeFailure(failure.exitCode, key + data.ofOriginal(failure.what()));
+// The plugins of the settings, on a copy. Both functions throw std::filesystem::filesystem_error when they cannot copy.
+class Rehearsal {
+ public:
+  // All outlive it.
+  Rehearsal(const Settings& settings, const ChosenPlugins& chosen, const PluginCatalog& catalog,
+            PluginLibraries& libraries)
+      : settings_(settings), chosen_(chosen), catalog_(catalog), libraries_(libraries) {}
+
+  // Only when it is created does a plugin say what is wrong with its options together.
+  void create() {
+    DataCopy copy(settings_.node.dataDir, placeForCopy());
+    onCopy(copy, DataCopy::Paths::Inputs, DataFolder::LeaveAlone, [](RunningNode&) {});
+  }
+
+  void start(const KnownFolder& known) {
+    DataCopy copy(settings_.node.dataDir, placeForCopy());
+    copy.fill();
+    FolderRecord record = known.record;
+    if (changesStore(settings_, record)) {
+      const ck_component& former = formerStore(settings_, record, catalog_, libraries_);
+      ConfigSection section = recordedSection(settings_.node.dataDir, record);
+      copy.redirect(section, recordedOptions(section, former, settings_.node.dataDir), DataCopy::Paths::Data);
+      for (const auto& [key, value] : section.values) record.options.values[key] = value.text;
+    }
+    // The copy lacks some of the traces that the original was recognized by.
+    if (record.store.empty()) {
+      record.store = settings_.plugins.store;
+      record.consensus = settings_.plugins.consensus;
+    }
+    try {
+      writeRecord(copy.folder(), record);
+    } catch (const std::system_error& error) {
+      throw fs::filesystem_error(error.what(), error.code());
+    }
+    onCopy(copy, DataCopy::Paths::Data, DataFolder::Prepare, [](RunningNode& node) { node.rehearse(); });
+  }
+
+ private:
+  fs::path placeForCopy() const {
+    const fs::path& dataDir = settings_.node.dataDir;
+    std::error_code ignored;
+    const bool usable =
+        fs::is_directory(dataDir, ignored) && ::faccessat(AT_FDCWD, dataDir.c_str(), W_OK, AT_EACCESS) == 0;
+    return usable ? dataDir : fs::temp_directory_path();
+  }
+
+  void onCopy(DataCopy& copy, DataCopy::Paths ofStore, DataFolder folder, void (*use)(RunningNode&)) try {
+    Settings settings = settings_;
+    settings.node.dataDir = copy.folder();
+    copy.redirect(settings.store, chosen_.store.options, ofStore);
+    copy.redirect(settings.transport, chosen_.transport.options, DataCopy::Paths::Inputs);
+    copy.redirect(settings.consensus, chosen_.consensus.options, DataCopy::Paths::Inputs);
+    for (std::size_t i = 0; i < settings.sinks.size(); ++i)
+      copy.redirect(settings.sinks[i].section, chosen_.sinks[i].options, DataCopy::Paths::Inputs);
+    NoLog log;
+    ChosenPlugins plugins = choosePlugins(settings, catalog_, libraries_, folder);
+    RunningNode node(settings, std::move(plugins), log, [](int, const std::string&) {});
+    use(node);
+  } catch (const ConfigError& error) {
+    throw ConfigError(copy.ofOriginal(error.what()));
+  } catch (const PluginError& error) {
+    throw NodeFailure(kExitPlugin, copy.ofOriginal(error.what()));
+  } catch (const NodeFailure& failure) {
+    // The start itself has the room of the copy, too.
+    if (const auto* change = dynamic_cast<const StoreNotChanged*>(&failure); change && change->diskIsFull)
+      throw fs::filesystem_error(failure.what(), std::make_error_code(std::errc::no_space_on_device));
+    // What is wrong with a store, it says of a folder; here the reader looks for a key.
+    const std::string key = failure.exitCode == kExitStore ? "node.data_dir: " : "";
+    throw NodeFailure(failure.exitCode, key + copy.ofOriginal(failure.what()));
+  }
+
+  const Settings& settings_;
+  const ChosenPlugins& chosen_;
+  const PluginCatalog& catalog_;
+  PluginLibraries& libraries_;
+};
+
+// Whatever can be said of a change without a look into the store.
+std::string checkChange(const Settings& settings, const FolderRecord& record, const PluginCatalog& catalog,
+                        PluginLibraries& libraries) {
+  const fs::path& dataDir = settings.node.dataDir;
+  recordedOptions(recordedSection(dataDir, record), formerStore(settings, record, catalog, libraries),
+                  dataDir);
+  return "plugins.store = " + settings.plugins.store + ": the next start changes the store of " +
+         dataDir.string() + " from " + record.store + " to " + settings.plugins.store +
+         ", and needs room for both";
 }
 
 }  // namespace
 
-std::vector<std::string> checkStart(const Settings& settings, const PluginCatalog& catalog,
+std::vector<std::string> checkStart(Settings settings, const PluginCatalog& catalog,
                                     PluginLibraries& libraries) {
+  const ChosenPlugins chosen = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
+  Rehearsal rehearsal(settings, chosen, catalog, libraries);
+  std::vector<std::string> notes;
+  const auto attempt = [&](const char* what, const auto& step) {
+    try {
+      step();
+    } catch (const fs::filesystem_error& error) {
+      notes.push_back("node.data_dir = " + settings.node.dataDir.string() + ": " + what +
+                      " not checked, because no copy can be made: " + error.code().message());
+    }
+  };
+  attempt("the plugins' options together were", [&] { rehearsal.create(); });
   checkDataFolder(settings.node.dataDir);
   if (settings.log.file) checkWritable("[log] file", *settings.log.file);
   NoLog log;
   (void)serverTls(settings, log);
-  if (nodeRunsIn(settings.node.dataDir)) return {};
-  std::vector<std::string> notes = checkAddresses(settings);
-  std::optional<DataCopy> data;
-  try {
-    if (notes.empty()) data.emplace(settings.node.dataDir);
-  } catch (const fs::filesystem_error& error) {
-    notes.push_back(
-        "node.data_dir = " + settings.node.dataDir.string() +
-        ": what it holds was not checked, because no copy can be made: " + error.code().message());
-  }
-  if (data) rehearse(settings, *data, catalog, libraries);
+  const KnownFolder known = checkFolderPlugins(settings, catalog);
+  if (changesStore(settings, known.record))
+    notes.push_back(checkChange(settings, known.record, catalog, libraries));
+  if (nodeRunsIn(settings.node.dataDir)) return notes;
+  const std::vector<std::string> taken = checkAddresses(settings);
+  notes.insert(notes.end(), taken.begin(), taken.end());
+  if (!taken.empty()) return notes;
+  checkNewKey(settings, chosen.transport.options);
+  attempt("what it holds was", [&] { rehearsal.start(known); });
   return notes;
 }
 

@@ -60,7 +60,7 @@ Node::Parts::Parts(const NodeOptions& options)
            {}}),
       catalog(findPlugins(absolute(options.pluginPath), settings.plugins)),
       libraries(settings.node.dataDir / "plugins", PluginTrust::ofThisProcess(settings.plugins.allow)),
-      node(settings, choosePlugins(settings, catalog, libraries, DataFolder::Prepare), log,
+      node(settings, choosePlugins(settings, catalog, libraries, DataFolder::Prepare, {&log}), log,
            [this](int exitCode, const std::string& reason) {
              const std::lock_guard lock(mutex);
              failure = reason;

@@ -5,7 +5,6 @@
 namespace clusterkit {
 namespace {
 
-constexpr const char* kName = "core.access";
 constexpr std::string_view kClosed = "closed", kOpen = "open";
 
 }  // namespace
@@ -15,16 +14,17 @@ AccessMemory::AccessMemory(Coordinator& coordinator, StorePort& store, Log& log)
 }
 
 void AccessMemory::load(UniqueFunction<void()> done) {
-  store_.getMeta(kName, [this, done = std::move(done)](Result<std::optional<std::string>> value) mutable {
-    closed_ = !value || value.value() == kClosed;  // what cannot be read lets nobody in
-    done();
-  });
+  store_.getMeta(kAccessName,
+                 [this, done = std::move(done)](Result<std::optional<std::string>> value) mutable {
+                   closed_ = !value || value.value() == kClosed;  // what cannot be read lets nobody in
+                   done();
+                 });
 }
 
 void AccessMemory::onState(const ClusterState& state, Events) {
   if (!state.exists() || state.accessClosed == closed_) return;
   closed_ = state.accessClosed;
-  store_.putMeta(kName, std::string(closed_ ? kClosed : kOpen),
+  store_.putMeta(kAccessName, std::string(closed_ ? kClosed : kOpen),
                  [this, alive = lifetime_.watch()](const CallOutcome& outcome) {
                    if (!outcome.ok() && !alive.expired())
                      log_.warn("access_not_remembered", {{"reason", outcome.text}});

@@ -8,6 +8,8 @@
 
 namespace clusterkit {
 
+inline constexpr const char* kAccessName = "core.access";  // of its value in the store
+
 class AccessMemory final : public ClusterObserver {
  public:
   // Outlive it.

@@ -52,8 +52,6 @@ void ClusterEntry::enter() {
   } else if (startup_.restarted()) {
     announce_("restart");
     startConsensus(BootKind::Restart);
-  } else if (startup_.refusesToFound()) {
-    return;
   } else if (settings_.cluster.seeds.empty()) {
     foundCluster();
   } else {

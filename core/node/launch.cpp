@@ -1,9 +1,11 @@
 #include "node/launch.hpp"
 
 #include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "base/exit_code.hpp"
+#include "datadir/folder_lock.hpp"
 #include "host/loader/plugin_kinds.hpp"
 #include "node/sink_assembly.hpp"
 
@@ -19,6 +21,19 @@ ChosenPlugin choose(const Settings& settings, const ConfigSection& section, cons
           catalog.resolve(role, id).file->path.string(), component.version};
 }
 
+// What the traces say is recorded before a plugin is loaded, because the copies of plugins are among the traces.
+FolderRecord recordOfStart(const Settings& settings, const PluginCatalog& catalog) {
+  const KnownFolder known = checkFolderPlugins(settings, catalog);
+  if (known.recorded || known.record.store.empty()) return known.record;
+  try {
+    const auto lock = FolderLock::take(settings.node.dataDir, FolderLock::Use::Change);
+    if (lock && !readRecord(settings.node.dataDir)) writeRecord(settings.node.dataDir, known.record);
+  } catch (const std::system_error&) {
+    // the start tries again, and logs why it cannot
+  }
+  return known.record;
+}
+
 }  // namespace
 
 PluginCatalog findPlugins(const std::vector<fs::path>& first, const PluginSettings& settings) {
@@ -31,10 +46,11 @@ PluginCatalog findPlugins(const std::vector<fs::path>& first, const PluginSettin
 }
 
 ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, PluginLibraries& libraries,
-                            DataFolder folder) {
+                            DataFolder folder, const ChangeWatch& watch) {
   const PluginSettings& wanted = settings.plugins;
   auto prepared =
       folder == DataFolder::Prepare ? std::make_unique<PreparedFolder>(settings.node.dataDir) : nullptr;
+  const FolderRecord record = prepared ? recordOfStart(settings, catalog) : FolderRecord();
   addTransportDefaults(settings, libraries.component(catalog, "transport", wanted.transport));
   ChosenPlugins chosen{
       choose(settings, settings.store, catalog, libraries, "store", wanted.store),
@@ -44,6 +60,7 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
       std::move(prepared)};
   for (const SinkSettings& sink : settings.sinks)
     chosen.sinks.push_back(chooseSinkPlugin(sink, settings, catalog, libraries));
+  if (chosen.folder) settleStore(settings, record, chosen.store, catalog, libraries, watch);
   return chosen;
 }
 

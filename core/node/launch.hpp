@@ -8,6 +8,7 @@
 #include "host/loader/plugin_catalog.hpp"
 #include "host/loader/plugin_library.hpp"
 #include "node/running_node.hpp"
+#include "node/store_choice.hpp"
 
 namespace clusterkit {
 
@@ -16,10 +17,10 @@ namespace clusterkit {
 PluginCatalog findPlugins(const std::vector<std::filesystem::path>& first, const PluginSettings& settings);
 
 enum class DataFolder { Prepare, LeaveAlone };
-// Loads and configures what the settings choose; makes the data folder (0700) if `folder` says so. Throws
-// ConfigError, PluginRefused, and NodeFailure for a data folder that cannot be used.
+// Loads and configures what the settings choose. Prepare makes the data folder (0700), or changes its store to the chosen
+// one. Throws ConfigError, PluginRefused, PluginError, and NodeFailure for a data folder that cannot be used.
 ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, PluginLibraries& libraries,
-                            DataFolder folder);
+                            DataFolder folder, const ChangeWatch& watch = {});
 
 // Of settings that were read anew, the sink of this name. Throws ConfigError, PluginRefused.
 ChosenSink chooseSink(const Settings& settings, const std::string& name, const PluginCatalog& catalog,

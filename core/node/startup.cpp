@@ -1,12 +1,18 @@
 #include "node/startup.hpp"
 
+#include <chrono>
 #include <utility>
 
 #include "base/cluster_generation.hpp"
 #include "base/exit_code.hpp"
+#include "base/node_failure.hpp"
+#include "datadir/store_faults.hpp"
+#include "node/store_choice.hpp"
 
 namespace clusterkit {
 namespace {
+
+constexpr std::chrono::seconds kLongestSearchForFault{10};
 
 // Of a transport that does not start: what its configuration says, or who else is there.
 int exitCodeOf(Status status) {
@@ -34,15 +40,15 @@ Startup::Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& 
       storeConfig_(plugins.store.options.config()),
       transportConfig_(plugins.transport.options.config()),
       consensusConfig_(plugins.consensus.options.config()),
+      folder_(settings, plugins.store, base.log),
       stack_(makeStack(plugins)) {}
 
 PluginStack Startup::makeStack(const ChosenPlugins& plugins) try {
-  return PluginStack(
-      {{plugins.store.component, storeConfig_},
-       {plugins.transport.component, transportConfig_},
-       {plugins.consensus.component, consensusConfig_}},
-      {base_.loop, base_.workers, base_.log, base_.metrics}, base_.coordinator,
-      [this](const std::string& reason, PluginExit exit) { base_.fail(static_cast<int>(exit), reason); });
+  return PluginStack({{plugins.store.component, storeConfig_},
+                      {plugins.transport.component, transportConfig_},
+                      {plugins.consensus.component, consensusConfig_}},
+                     {base_.loop, base_.workers, base_.log, base_.metrics}, base_.coordinator,
+                     [this](const std::string& reason, PluginExit exit) { pluginFailed(reason, exit); });
 } catch (const PluginError& error) {
   const ConfigSection& section = error.kind() == "store"       ? settings_.store
                                  : error.kind() == "transport" ? settings_.transport
@@ -52,6 +58,11 @@ PluginStack Startup::makeStack(const ChosenPlugins& plugins) try {
 
 void Startup::open(std::function<void()> then) {
   opened_ = std::move(then);
+  try {
+    folder_.take();
+  } catch (const NodeFailure& failure) {
+    return base_.fail(failure.exitCode, failure.what());
+  }
   stack_.startStore([this](Result<StoreImage> image) {
     if (image)
       storeOpened(image.value());
@@ -60,32 +71,66 @@ void Startup::open(std::function<void()> then) {
   });
 }
 
+// A consensus that fails on what the store has given it is not to blame.
+void Startup::pluginFailed(const std::string& reason, PluginExit exit) {
+  const auto fail = [this, reason, exit] { base_.fail(static_cast<int>(exit), reason); };
+  if (exit == PluginExit::StoreFailed || !restarted_ || base_.coordinator.current().exists()) return fail();
+  base_.loop.timerAfter(kLongestSearchForFault, fail);
+  findFault(stack_.store(), image_, [this, fail](const std::string& fault) {
+    if (fault.empty() || base_.stopping)
+      fail();
+    else
+      blameStore(fault);
+  });
+}
+
+void Startup::blameStore(const std::string& fault) {
+  base_.fail(kExitStore, "store " + settings_.plugins.store + " is at fault in the data folder " +
+                             settings_.node.dataDir.string() + ": " + fault +
+                             ". Empty the folder and join as a new member, or restore a copy made after its "
+                             "last stop");
+}
+
 void Startup::storeOpened(const StoreImage& image) {
-  loadIdentity(stack_.store(), [this, image](Result<std::optional<Identity>> found) {
+  image_ = image;
+  loadIdentity(stack_.store(), [this](Result<std::optional<Identity>> found) {
     if (found)
-      identityLoaded(image, std::move(found.value()));
+      identityLoaded(std::move(found.value()));
     else
       base_.fail(kExitStore, withAdvice(found.failure().status, found.failure().text));
   });
 }
 
-void Startup::identityLoaded(const StoreImage& image, std::optional<Identity> found) {
-  if (!found && !image.empty())
-    return base_.fail(
-        kExitStore,
-        "the data folder " + settings_.node.dataDir.string() +
-            " holds a log but no identity: remove it and join as a new member, or restore a copy made "
-            "after its last stop");
-  if (found && found->nodeId != settings_.node.id)
-    return base_.fail(2, "the data folder " + settings_.node.dataDir.string() + " belongs to node '" +
-                             found->nodeId + "', the configuration says node.id = " + settings_.node.id);
-  if (found) {
-    identity_ = *found;
-    // Without a log it knows no other member: it founds or joins once more, under the ids that it has. A kill
-    // between the identity and the first entry would leave it deaf otherwise.
-    restarted_ = identity_.cluster && (image.last || image.snapshot.index);
-    lostItsLog_ = identity_.cluster && !restarted_ && image.repairing();
-  }
+bool Startup::refusesStore(const std::optional<Identity>& found) {
+  const std::string& consensus = settings_.plugins.consensus;
+  const FolderRecord& record = folder_.record();
+  if (!found && !image_.empty())
+    base_.fail(kExitStore,
+               "the data folder " + settings_.node.dataDir.string() +
+                   " holds a log but no identity: remove it and join as a new member, or restore a copy made "
+                   "after its last stop");
+  else if (found && found->nodeId != settings_.node.id)
+    base_.fail(kExitConfiguration, belongsToAnother(settings_.node.dataDir, *found, settings_.node.id));
+  else if (!image_.empty() && !record.consensus.empty() && record.consensus != consensus)
+    base_.fail(kExitConfiguration, ofAnotherConsensus(settings_, record));
+  // Another consensus may use the hard state in another way. It is looked at when that consensus fails.
+  else if (const std::string fault = faultOf(image_); !fault.empty() && consensus == kDefaultConsensus)
+    blameStore(fault);
+  return base_.hasFailed();
+}
+
+void Startup::identityLoaded(std::optional<Identity> found) {
+  if (refusesStore(found)) return;
+  if (found) identity_ = *found;
+  // Without a log it knows no other member: it founds or joins once more, under the ids that it has. A kill
+  // between the identity and the first entry would leave it deaf otherwise.
+  restarted_ = identity_.cluster && (image_.last || image_.snapshot.index);
+  lostItsLog_ = !restarted_ && (folder_.record().member || (identity_.cluster && image_.repairing()));
+  if (refusesToFound()) return;
+  if (lostItsLog_ && !image_.repairing())
+    base_.log.warn("store_is_empty", {{"store", settings_.plugins.store}, {"then", "the node joins again"}});
+  folder_.confirm(restarted_);
+  base_.coordinator.addObserver(folder_);
   previousBoot_ = identity_.boot;
   while (!identity_.member) identity_.member = MemberId(base_.loop.random64());
   identity_.nodeId = settings_.node.id;
@@ -117,12 +162,13 @@ void Startup::startTransport() {
 
 // A cluster of one whose log is gone would begin a new one with nothing in it.
 bool Startup::refusesToFound() {
-  if (restarted_ || !lostItsLog_ || !settings_.cluster.seeds.empty()) return false;
-  base_.fail(kExitStore,
-             "the data folder " + settings_.node.dataDir.string() +
-                 " has lost its whole log: name other members in cluster.seeds to get it from them; of "
-                 "a cluster of one "
-                 "restore a copy");
+  if (!lostItsLog_ || identity_.supersededBy || !settings_.cluster.seeds.empty()) return false;
+  const std::string lost = image_.repairing() ? " has lost its whole log"
+                                              : " has been a member of a cluster, but its store " +
+                                                    settings_.plugins.store + " is empty or gone";
+  base_.fail(kExitStore, "the data folder " + settings_.node.dataDir.string() + lost +
+                             ": name other members in cluster.seeds to get it from them; of a cluster of one "
+                             "restore a copy; to found a new cluster, remove the data folder");
   return true;
 }
 
@@ -136,7 +182,6 @@ bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
 
 // Within one turn of the loop: the consensus gets no time to vote or to send.
 void Startup::rehearse() {
-  if (refusesToFound()) return;
   base_.coordinator.attach(stack_, identity_.member, identity_.boot);
   const ClusterId cluster = identity_.cluster ? identity_.cluster : foundingId(base_.loop.random64());
   if (startConsensus(restarted_ ? BootKind::Restart : BootKind::New, cluster))

@@ -8,6 +8,7 @@
 #include "config/chosen_plugins.hpp"
 #include "datadir/identity.hpp"
 #include "host/ports/plugin_stack.hpp"
+#include "node/folder_keeper.hpp"
 #include "node/node_base.hpp"
 
 namespace clusterkit {
@@ -25,8 +26,8 @@ class Startup {
   void rehearse();
   // False: the node has failed.
   bool startConsensus(BootKind kind, ClusterId cluster);
-  bool refusesToFound();
 
+  FolderKeeper& folder() { return folder_; }
   PluginStack& stack() { return stack_; }
   // After open():
   Identity& identity() { return identity_; }
@@ -34,18 +35,24 @@ class Startup {
   Peer self() const { return {identity_.member, transport_.endpoint, transport_.publicKey}; }
   std::uint64_t previousBoot() const { return previousBoot_; }  // of the data folder
   bool restarted() const { return restarted_; }
-  bool lostItsLog() const { return lostItsLog_; }  // and knows its cluster all the same
+  bool lostItsLog() const { return lostItsLog_; }  // and has been a member all the same
 
  private:
   PluginStack makeStack(const ChosenPlugins& plugins);
   void storeOpened(const StoreImage& image);
-  void identityLoaded(const StoreImage& image, std::optional<Identity> found);
+  void identityLoaded(std::optional<Identity> found);
+  bool refusesStore(const std::optional<Identity>& found);
+  bool refusesToFound();
+  void pluginFailed(const std::string& reason, PluginExit exit);
+  void blameStore(const std::string& fault);
   void startTransport();
 
   NodeBase& base_;
   const Settings& settings_;
   const ck_config storeConfig_, transportConfig_, consensusConfig_;
+  FolderKeeper folder_;
   PluginStack stack_;
+  StoreImage image_;
   std::function<void()> opened_;
   Identity identity_;
   TransportAddress transport_;

@@ -33,6 +33,7 @@ target_compile_definitions(unruly-async PRIVATE ANSWERS_LATER)
 target_compile_definitions(e2e_hooks_test PRIVATE CLUSTERKIT_UNRULY_SINKS="$<TARGET_FILE_DIR:unruly>"
   $<$<BOOL:${CLUSTERKIT_SANITIZE}>:CLUSTERKIT_SANITIZED>)
 add_dependencies(e2e_storage_test faulty_disk_preload)
+add_subdirectory(storage/plugins)
 
 add_test(NAME e2e_demo COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo ${CMAKE_BINARY_DIR})
 set_tests_properties(e2e_demo PROPERTIES LABELS e2e TIMEOUT 180)

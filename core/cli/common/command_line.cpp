@@ -51,6 +51,7 @@ std::string variableOfProcess(const char* name) {
 
 Request parseCommandLine(const std::vector<std::string>& words, const Variables& variables) {
   Request request;
+  std::vector<std::string> ofNode;  // options that the commands on a data folder also take in front of them
   for (auto word = words.begin(); word != words.end(); ++word) {
     const auto next = [&](const std::string& what) {
       const std::string option = *word;
@@ -68,11 +69,17 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
       request.address = next("HOST:PORT");
     else if (option != nullptr)
       request.access.*option->value = next("FILE");
+    else if (request.words.empty() && (*word == "--config" || *word == "--plugin-path"))
+      ofNode.insert(ofNode.end(), {*word, next("a path")});
     else if (word->starts_with("--") && *word != "--help" && *word != "--version" && request.words.empty())
       throw UsageError("'" + *word + "' is no option");
     else
       request.words.push_back(*word);
   }
+  const std::string command = request.words.empty() ? "" : request.words[0];
+  if (!ofNode.empty() && command != "store" && command != "recover" && command != "snapshot")
+    throw UsageError("'" + ofNode[0] + "' is no option");
+  request.words.insert(request.words.end(), ofNode.begin(), ofNode.end());
   addVariables(request, variables);
   return request;
 }

@@ -19,21 +19,6 @@ TEST(Swap, ThreeNodesRunOnMemoryStoresByOneLine) {
   EXPECT_NE(pluginInUse(cluster.node(1), "memory"), "");
 }
 
-TEST(Swap, AStoreIsSwappedAndSwappedBack) {
-  TestCluster cluster;
-  TestNode& node = cluster.addStarted();
-  ASSERT_TRUE(eventually([&] { return node.put("k", "kept").status == 200; }));
-  ASSERT_EQ(node.stop(), 0);
-  node.set("plugins.store", "memory");
-  node.start();
-  ASSERT_TRUE(eventually([&] { return node.ready(); }));
-  EXPECT_EQ(node.value("k"), std::nullopt) << "another store, another life";
-  ASSERT_EQ(node.stop(), 0);
-  node.set("plugins.store", "sqlite");
-  node.start();
-  EXPECT_TRUE(eventually([&] { return node.value("k") == "kept"; })) << "the first life waits in its folder";
-}
-
 TEST(Swap, ATransportIsSwappedAndSwappedBack) {
   TestCluster cluster;
   TestNode& node = cluster.addStarted();

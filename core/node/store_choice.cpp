@@ -1,0 +1,105 @@
+#include "node/store_choice.hpp"
+
+#include <set>
+#include <sstream>
+
+#include "base/exit_code.hpp"
+#include "cluster/model/sink_cursor.hpp"
+#include "datadir/folder_lock.hpp"
+#include "datadir/recorded_options.hpp"
+#include "datadir/store_change.hpp"
+#include "datadir/store_places.hpp"
+#include "node/access_memory.hpp"
+#include "node/startup.hpp"
+#include "runtime/line_log.hpp"
+
+namespace clusterkit {
+namespace {
+
+CheckedOptions storeOptionsIn(const std::filesystem::path& home, Settings settings,
+                              const ck_component& store) {
+  settings.node.dataDir = home;
+  return pluginOptions(settings, settings.store, store);
+}
+
+// Raft has no named values.
+std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& settings) {
+  std::set<std::string> names{std::string(kIdentityName), std::string(kLocalSinks), kAccessName};
+  std::istringstream listed(store.value(std::string(kLocalSinks)).value_or(""));
+  for (std::string sink; std::getline(listed, sink);) names.insert(nameOfLocalCursor(sink));
+  for (const SinkSettings& sink : settings.sinks) names.insert(nameOfLocalCursor(sink.rules.name));
+  return {names.begin(), names.end()};
+}
+
+FolderRecord changeTo(const ChosenPlugin& store, const ck_component& former, const Settings& settings,
+                      const FolderRecord& record, const ChangeWatch& watch) try {
+  const std::filesystem::path& dataDir = settings.node.dataDir;
+  const StoreChange change{
+      dataDir,
+      settings.node.id,
+      former,
+      store.component,
+      recordedOptions(recordedSection(dataDir, record), former, homeOf(dataDir, record)),
+      storeOptionsIn(dataDir / ownFolderOf(store.component.id), settings, store.component),
+      recordOptions(settings.store, store.options, settings.folders.base),
+      [&](BlockingStore& old) { return namesOfTheCore(old, settings); }};
+  NoLog nobody;
+  return changeStore(change, record, watch.log != nullptr ? *watch.log : nobody, watch.cancelled);
+} catch (const PluginError& error) {
+  refuseOptions("store", settings.store.origin, error);
+}
+
+}  // namespace
+
+std::string ofAnotherConsensus(const Settings& settings, const FolderRecord& record) {
+  return "plugins.consensus = " + settings.plugins.consensus + ": the data folder " +
+         settings.node.dataDir.string() + " holds the log of consensus " + record.consensus +
+         "; allowed: " + record.consensus + ", or an empty data folder";
+}
+
+KnownFolder checkFolderPlugins(const Settings& settings, const PluginCatalog& catalog) {
+  const PluginSettings& wanted = settings.plugins;
+  KnownFolder known =
+      recognize(settings.node.dataDir, {wanted.store, wanted.consensus, catalog.ids("store")});
+  const FolderRecord& record = known.record;
+  if (record.store.empty()) return known;
+  // A node that has not got into its cluster yet may correct its consensus; its start looks for a log.
+  if (record.consensus != wanted.consensus && (record.member || !known.recorded)) {
+    catalog.resolve("consensus", wanted.consensus);  // a typing error is told as one
+    throw NodeFailure(kExitConfiguration, ofAnotherConsensus(settings, record));
+  }
+  if (wanted.store == kMemoryStore)
+    throw NodeFailure(kExitConfiguration, "plugins.store = memory: the data folder " +
+                                              settings.node.dataDir.string() + " holds the data of store " +
+                                              record.store + ", which would be lost; allowed: a store that " +
+                                              "keeps its data, or an empty data folder");
+  return known;
+}
+
+bool changesStore(const Settings& settings, const FolderRecord& record) {
+  return !record.store.empty() && record.store != settings.plugins.store;
+}
+
+const ck_component& formerStore(const Settings& settings, const FolderRecord& record,
+                                const PluginCatalog& catalog, PluginLibraries& libraries) try {
+  return libraries.component(catalog, "store", record.store);
+} catch (const PluginRefused& refused) {
+  throw PluginRefused("the data folder " + settings.node.dataDir.string() + " holds the data of store " +
+                      record.store + ", and the change to " + settings.plugins.store +
+                      " needs that plugin: " + refused.what());
+}
+
+void settleStore(const Settings& settings, FolderRecord record, ChosenPlugin& store,
+                 const PluginCatalog& catalog, PluginLibraries& libraries, const ChangeWatch& watch) {
+  const std::filesystem::path& dataDir = settings.node.dataDir;
+  if (changesStore(settings, record)) {
+    const ck_component& former = formerStore(settings, record, catalog, libraries);
+    const FolderLock lock = FolderLock::ofNode(dataDir);
+    if (const auto now = readRecord(dataDir); now && now->store != kMemoryStore && *now != record)
+      throw NodeFailure(kExitStore, "another process has just changed the data folder " + dataDir.string());
+    record = changeTo(store, former, settings, record, watch);
+  }
+  if (record.ownFolder) store.options = storeOptionsIn(homeOf(dataDir, record), settings, store.component);
+}
+
+}  // namespace clusterkit
