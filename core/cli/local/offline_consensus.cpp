@@ -12,13 +12,14 @@ ck_log_entry recordOf(const StoredEntry& entry) {
 
 }  // namespace
 
-OfflineConsensus::OfflineConsensus(OfflineHost& host, const std::string& id)
-    : host_(host), plugin_(host.plugin("consensus", id)), config_(plugin_.options.config()) {
+OfflineConsensus::OfflineConsensus(OfflineHost& host, const ck_component& component,
+                                   const CheckedOptions& options)
+    : host_(host) {
+  const ck_config config = options.config();
   host_.onLoop([&] {
     const HostParts parts = host_.parts();
-    services_ =
-        std::make_unique<HostServices>(nameOf(plugin_.component, config_), parts, [](const Failure&) {});
-    instance_ = std::make_unique<PluginInstance>(plugin_.component, config_, *services_, parts.log);
+    services_ = std::make_unique<HostServices>(nameOf(component, config), parts, [](const Failure&) {});
+    instance_ = std::make_unique<PluginInstance>(component, config, *services_, parts.log);
     table_ = static_cast<const ck_consensus_recovery_1*>(
         instance_->table(CK_CONSENSUS_RECOVERY, sizeof(ck_consensus_recovery_1)));
   });

@@ -12,9 +12,10 @@
 #include <vector>
 
 #include "base/cluster_types.hpp"
-#include "cli/local/offline_host.hpp"
 #include "cluster/model/node.hpp"
+#include "datadir/offline_host.hpp"
 #include "host/instance/plugin_instance.hpp"
+#include "options/options.hpp"
 
 namespace clusterkit::cli {
 
@@ -27,7 +28,7 @@ class RecoveryRefused : public std::runtime_error {
 class OfflineConsensus {
  public:
   // `host` outlives it. Throws PluginError when the plugin cannot recover.
-  OfflineConsensus(OfflineHost& host, const std::string& id);
+  OfflineConsensus(OfflineHost& host, const ck_component& component, const CheckedOptions& options);
   ~OfflineConsensus();
   OfflineConsensus(const OfflineConsensus&) = delete;
   OfflineConsensus& operator=(const OfflineConsensus&) = delete;
@@ -43,8 +44,6 @@ class OfflineConsensus {
 
  private:
   OfflineHost& host_;
-  OfflinePlugin plugin_;
-  const ck_config config_;
   std::unique_ptr<HostServices> services_;
   std::unique_ptr<PluginInstance> instance_;
   const ck_consensus_recovery_1* table_ = nullptr;

@@ -2,7 +2,6 @@
 // generation.
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <map>
 #include <ostream>
 #include <sstream>
@@ -18,7 +17,6 @@
 #include "cluster/apply/apply.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/model/sink_cursor.hpp"
-#include "os/durable_files.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit::cli {
@@ -28,24 +26,11 @@ constexpr const char* kHowToConfirm =
     "nothing was changed. Make sure that no other node of this cluster runs and that no other folder has a "
     "newer log (clusterkit store inspect), then say it again with --as-sole-voter";
 
-struct Wanted {
-  explicit Wanted(const Arguments& arguments)
-      : options(lifeOptionsOf(arguments)),
-        folder(std::filesystem::absolute(arguments.word(0))),
-        store(arguments.word(1, "sqlite")),
-        consensus(arguments.word(2, "raft")),
-        confirmed(arguments.has("--as-sole-voter")) {}
-
-  LifeOptions options;
-  std::string folder, store, consensus;
-  bool confirmed;
-};
-
 // The survivor's store, read from a copy, and what it means.
 class Patient {
  public:
-  explicit Patient(const Wanted& wanted)
-      : store_(wanted.folder, wanted.store), consensus_(store_.host(), wanted.consensus) {
+  explicit Patient(StoppedNode& node)
+      : store_(node), consensus_(store_.host(), node.consensus(), node.consensusOptions(store_.folder())) {
     survivor_.image = store_.image();
     survivor_.identity = store_.identity();
     LogIndex next = store_.image().first;
@@ -121,28 +106,30 @@ Facts factsOf(const Survivor& survivor, const RecoveryPlan& plan) {
 
 // Without --as-sole-voter it only shows what would be done, and ends with exit code 1.
 void recover(const Session& session, const Arguments& arguments) {
-  const Wanted wanted(arguments);
-  const FolderLock alone = lockFolder(wanted.folder);
-  undoExchange(std::filesystem::path(wanted.folder) / "store");
-  const FolderLock lock = lockStore(wanted.folder);  // nobody writes to it between the look and the new store
-  Patient patient(wanted);
+  const LifeOptions options = lifeOptionsOf(arguments);
+  const bool confirmed = arguments.has("--as-sole-voter");
+  StoppedNode node(arguments, 0);
+  // Nobody writes to the folder between the look and the new store.
+  const StoppedNode::Locks locks = node.lock(FolderLock::Use::Change);
+  undoReplacement(node.dataDir());
+  node.readFolder(arguments.word(1, ""), arguments.word(2, ""));
+  Patient patient(node);
   const Survivor& survivor = patient.survivor();
   RecoveryPlan plan = planRecovery(survivor, random64(), std::chrono::system_clock::now());
-  plan.life.options = wanted.options;
+  plan.life.options = options;
   const bool needed = !isWholeCluster(survivor, plan, patient.members());
   Facts facts = factsOf(survivor, plan);
   facts.set("recovery", needed ? "not confirmed" : "not needed: start the node, it is the whole cluster");
   const ClusterState restored = needed ? restoredState(survivor.state, plan.life) : ClusterState();
   if (needed) announce(session, differencesOf(survivor.state, restored), facts);
-  if (needed && wanted.confirmed) {
-    const auto before =
-        replaceStore({wanted.folder, wanted.store, wanted.consensus, plan.identity, patient.sinks()},
-                     restored, "store.before-generation-" + std::to_string(generationOf(plan.life.cluster)));
+  if (needed && confirmed) {
+    const auto before = replaceStore({node, plan.identity, patient.sinks()}, restored,
+                                     ".before-generation-" + std::to_string(generationOf(plan.life.cluster)));
     facts.set("recovery", "done");
     facts.set("backup", before.string());
   }
   facts.print(session);
-  if (needed && !wanted.confirmed) throw CommandFailed(1, kHowToConfirm);
+  if (needed && !confirmed) throw CommandFailed(1, kHowToConfirm);
 }
 
 }  // namespace clusterkit::cli

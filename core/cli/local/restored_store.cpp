@@ -9,8 +9,11 @@
 #include "cli/local/offline_consensus.hpp"
 #include "cli/local/stopped_store.hpp"
 #include "cluster/replication/snapshotter.hpp"
+#include "datadir/folder_traces.hpp"
 #include "datadir/prepared_folder.hpp"
+#include "datadir/store_places.hpp"
 #include "os/durable_files.hpp"
+#include "runtime/line_log.hpp"
 
 namespace fs = std::filesystem;
 
@@ -18,16 +21,19 @@ namespace clusterkit::cli {
 namespace {
 
 // Term and identity first: a snapshot never stands in a store that does not know its term.
-void fill(const fs::path& folder, const RestoredNode& node, const ClusterState& state) {
-  StoppedStore store(folder, node.store, StoreAccess::InPlace);
-  OfflineConsensus consensus(store.host(), node.consensus);
-  const std::string name(kIdentityName), identity = encodeIdentity(node.identity);
+void fill(const fs::path& folder, const RestoredNode& restored, const ClusterState& state) try {
+  StoppedNode& node = restored.node;
+  NoLog log;
+  BlockingStore store(node.store(), node.storeOptions(node.storeSection(), folder), log);
+  const std::string name(kIdentityName), identity = encodeIdentity(restored.identity);
+  if (!store.image().empty() || store.value(name))
+    throw StoreRefused("store " + store.id() + " holds data in a place that its options name, and cannot " +
+                       "write a new store beside it: empty that place for a restore, or change the store");
+  OfflineConsensus consensus(store.host(), node.consensus(), node.consensusOptions(folder));
   std::vector<ck_named_value> values{{name.c_str(), span(identity)}};
-  for (const auto& [key, value] : node.values) values.push_back({key.c_str(), span(value)});
+  for (const auto& [key, value] : restored.values) values.push_back({key.c_str(), span(value)});
   const ck_hard_state hard{state.appliedTerm.value, 0, 0};
   ck_store_batch batch{};
-  batch.size = sizeof batch;
-  batch.flags = CK_BATCH_SYNC;
   batch.hard = &hard;
   batch.meta = values.data();
   batch.meta_count = values.size();
@@ -35,8 +41,11 @@ void fill(const fs::path& folder, const RestoredNode& node, const ClusterState& 
   SnapshotMeta meta;
   meta.index = state.appliedIndex;
   meta.term = state.appliedTerm.value;
-  meta.config = consensus.soleConfig(meta.index, state.findNode(node.identity.member)->spec);
+  meta.config = consensus.soleConfig(meta.index, state.findNode(restored.identity.member)->spec);
   store.write(meta, sourceOf(state));
+  store.close();
+} catch (const StoreFailure& failure) {
+  throw StoreRefused("store " + failure.store + " did not take the new data: " + failure.what());
 }
 
 // Whoever runs the node owns its folder, and must own what is made in it by root.
@@ -55,12 +64,13 @@ void giveToOwnerOf(const fs::path& dataDir, const fs::path& made) {
 // The store in a folder of its own, which goes away with this object.
 class Draft {
  public:
-  Draft(const RestoredNode& node, const ClusterState& state) : folder_(node.dataDir / "store.partial") {
+  Draft(const RestoredNode& restored, const ClusterState& state)
+      : folder_(restored.node.dataDir() / "store.partial") {
     fs::remove_all(folder_);  // of a run that was interrupted
     fs::create_directory(folder_);
     try {
-      fill(folder_, node, state);
-      giveToOwnerOf(node.dataDir, folder_);
+      fill(folder_, restored, state);
+      giveToOwnerOf(restored.node.dataDir(), folder_);
       syncAll(folder_);
     } catch (...) {
       remove();
@@ -71,10 +81,7 @@ class Draft {
   Draft(const Draft&) = delete;
   Draft& operator=(const Draft&) = delete;
 
-  void moveTo(const fs::path& path) const {
-    fs::rename(folder_ / "store", path);
-    sync(path.parent_path());
-  }
+  const fs::path& folder() const { return folder_; }
 
  private:
   void remove() const {
@@ -90,32 +97,81 @@ fs::path unused(const fs::path& wanted) {
   return path;
 }
 
+void moveDurably(const fs::path& from, const fs::path& to) {
+  fs::rename(from, to);
+  sync(to.parent_path());
+}
+
+// Of a store whose files have other names than the usual ones, nobody knows whether they are gone.
+void refuseOtherStore(const StoppedNode& node) {
+  const fs::path& dataDir = node.dataDir();
+  const FolderRecord& planned = node.record();
+  const FolderRecord before = recognize(dataDir, {planned.store, planned.consensus}).record;
+  const bool unknown = !before.store.empty() && !before.ownFolder && before.store != kDefaultStore &&
+                       before.store != planned.store;
+  if (unknown || !isVacant(dataDir / "store") || placeOf(dataDir, before) || placeOf(dataDir, planned) ||
+      !isVacant(dataDir / ownFolderOf(planned.store)))
+    throw StoreNotReadable(dataDir.string() +
+                           " holds a store already: name another folder, or remove it first");
+}
+
+// The record goes first. A node whose restore was cut short knows that it lacks a store, and founds no cluster.
+void install(const Draft& draft, const fs::path& dataDir, FolderRecord record) {
+  for (const fs::directory_entry& entry : fs::directory_iterator(draft.folder()))
+    if (!isVacant(dataDir / entry.path().filename()))
+      throw StoreNotReadable(dataDir.string() +
+                             " holds a store already: name another folder, or remove it first");
+  writeRecord(dataDir, record);
+  if (moveUp(draft.folder(), record.store)) return;
+  record.ownFolder = true;
+  writeRecord(dataDir, record);
+  moveDurably(draft.folder(), homeOf(dataDir, record));
+}
+
 }  // namespace
 
-void createStore(const RestoredNode& node, const ClusterState& state) {
-  const fs::path store = node.dataDir / "store";
-  if (fs::exists(store))
-    throw StoreNotReadable(node.dataDir.string() +
-                           " holds a store already: name another folder, or remove it first");
-  const bool made = !fs::exists(node.dataDir);
-  PreparedFolder(node.dataDir).keep();
+void createStore(const RestoredNode& restored, const ClusterState& state) {
+  const fs::path& dataDir = restored.node.dataDir();
+  refuseOtherStore(restored.node);
+  const bool made = !fs::exists(dataDir);
+  PreparedFolder(dataDir).keep();
   try {
-    const FolderLock alone = lockFolder(node.dataDir);
-    if (fs::exists(store)) throw StoreNotReadable(node.dataDir.string() + " holds a store by now");
-    Draft(node, state).moveTo(store);
+    const StoppedNode::Locks alone = restored.node.lock(FolderLock::Use::Change);
+    refuseOtherStore(restored.node);
+    install(Draft(restored, state), dataDir, restored.node.record());
   } catch (...) {
     std::error_code ignored;  // it stays when somebody else has begun to use it
-    if (made) fs::remove(node.dataDir, ignored);
+    if (made) fs::remove(dataDir, ignored);
     throw;
   }
 }
 
-fs::path replaceStore(const RestoredNode& node, const ClusterState& state, const std::string& name) {
-  const Draft draft(node, state);
-  const fs::path other = unused(node.dataDir / name);
-  draft.moveTo(other);
-  exchange(node.dataDir / "store", other);
-  return other;
+fs::path replaceStore(const RestoredNode& restored, const ClusterState& state, const std::string& suffix) {
+  const fs::path& dataDir = restored.node.dataDir();
+  FolderRecord record = restored.node.record();
+  const Draft draft(restored, state);
+  const std::optional<std::string> sole = soleEntryOf(draft.folder());
+  if (record.ownFolder || (sole && fs::is_directory(dataDir / *sole))) {
+    const fs::path present = record.ownFolder ? homeOf(dataDir, record) : dataDir / sole.value_or("");
+    fs::path other = unused(present.string() + suffix);
+    moveDurably(record.ownFolder ? draft.folder() : draft.folder() / present.filename(), other);
+    exchange(present, other);
+    return other;
+  }
+  // The store's files lie among others, and stay there. The record is the one step.
+  record.ownFolder = true;
+  const fs::path home = homeOf(dataDir, record);
+  if (fs::exists(home)) moveDurably(home, unused(home.string() + suffix));  // of a run that was interrupted
+  moveDurably(draft.folder(), home);
+  writeRecord(dataDir, record);
+  return dataDir;
+}
+
+void undoReplacement(const fs::path& dataDir) {
+  const std::optional<FolderRecord> record = readRecord(dataDir);
+  if (record && record->ownFolder) return undoExchange(homeOf(dataDir, *record));
+  undoExchange(dataDir / "store");
+  if (record) undoExchange(dataDir / usualFolderOf(record->store));
 }
 
 }  // namespace clusterkit::cli

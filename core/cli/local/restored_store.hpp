@@ -6,24 +6,26 @@
 #include <map>
 #include <string>
 
+#include "cli/local/stopped_node.hpp"
 #include "cluster/model/state.hpp"
 #include "datadir/identity.hpp"
 
 namespace clusterkit::cli {
 
 struct RestoredNode {
-  std::filesystem::path dataDir;                   // its node.data_dir
-  std::string store, consensus;                    // ids of its plugins
+  StoppedNode& node;
   Identity identity;                               // the only node of the state
   std::map<std::string, std::string> values = {};  // further small ones of the core's, by name
 };
 
-// Makes `dataDir`, when it is not there, and its store: whole or not at all. Refused when there is a store.
-void createStore(const RestoredNode& node, const ClusterState& state);
+// Makes the data folder, when it is not there, and its store: whole or not at all. Refused when there is a store.
+void createStore(const RestoredNode& restored, const ClusterState& state);
 
-// The store of a stopped node gives way to this one in one step and is then at the path that is returned:
-// `dataDir`/<name>, or <name>.2 and so on when that exists.
-std::filesystem::path replaceStore(const RestoredNode& node, const ClusterState& state,
-                                   const std::string& name);
+// The store of a stopped node gives way to this one in one step. Returns where the former store is then: its name with
+// `suffix`, or with <suffix>.2 and so on when that exists. The caller holds the node's locks.
+std::filesystem::path replaceStore(const RestoredNode& restored, const ClusterState& state,
+                                   const std::string& suffix);
+// Brings the store back where that step, made in three, was cut short.
+void undoReplacement(const std::filesystem::path& dataDir);
 
 }  // namespace clusterkit::cli

@@ -150,14 +150,16 @@ void snapshotInspect(const Session& session, const Arguments& arguments) {
 void snapshotRestore(const Session& session, const Arguments& arguments) {
   const bool forced = arguments.has("--force"), onlyShows = arguments.has("--dry-run");
   const LifeOptions options = lifeOptionsOf(arguments);
-  const std::string store = arguments.word(3, "sqlite"), consensus = arguments.word(4, "raft");
+  const std::string store = arguments.word(3, ""), consensus = arguments.word(4, "");
   if (store.starts_with("--") || consensus.starts_with("--")) arguments.refuse();
+  StoppedNode stopped(arguments, 1);
+  const std::string id = arguments.word(2, stopped.configuredId().value_or("").c_str());
+  if (id.empty()) arguments.refuse("NODE or --config is missing");
   const fs::path file = pathOf(arguments.word(0));
   const Copy copy = load(session, file);
-  const NodeRecord* node = copy.state.findNode(arguments.word(2));
+  const NodeRecord* node = copy.state.findNode(id);
   if (node == nullptr)
-    throw FileError(
-        file, "there is no node '" + arguments.word(2) + "' in it; its nodes are " + nodesOf(copy.state));
+    throw FileError(file, "there is no node '" + id + "' in it; its nodes are " + nodesOf(copy.state));
   if (const std::string runs = forced || onlyShows ? "" : runningOf(copy.state, session.client.access());
       !runs.empty())
     throw FileError(file,
@@ -167,14 +169,12 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
                         "--force");
   const auto next = nextGeneration(copy.state.facts->id, random64());
   if (!next) throw FileError(file, "the cluster has had 65535 generations: found a new one");
-  const RestoredNode restored{fs::absolute(arguments.word(1)),
-                              store,
-                              consensus,
-                              {node->spec.member, *next, node->spec.boot, node->spec.id}};
+  stopped.planFolder(store, consensus);
+  const RestoredNode restored{stopped, {node->spec.member, *next, node->spec.boot, node->spec.id}};
   const NewLife life{*next, node->spec.member, {}, {}, std::chrono::system_clock::now(), options};
   const Copy restoredCopy{restoredState(copy.state, life), copy.bytes};
   Facts facts = factsOf(restoredCopy, file);
-  facts.set("folder", restored.dataDir.string());
+  facts.set("folder", stopped.dataDir().string());
   announce(session, differencesOf(copy.state, restoredCopy.state), facts);
   if (onlyShows)
     facts.setJson("dry_run", "true");

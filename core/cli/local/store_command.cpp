@@ -1,4 +1,4 @@
-// `clusterkit store inspect|verify|dump FOLDER [PLUGIN]`: looks at the store of a node that does not run.
+// `clusterkit store inspect|verify|dump [FOLDER [PLUGIN]]`: looks at the store of a node that does not run.
 #include <ostream>
 
 #include "base/base64.hpp"
@@ -9,14 +9,16 @@
 #include "cli/common/table.hpp"
 #include "cli/local/stopped_store.hpp"
 #include "cluster/codec/command_codec.hpp"
+#include "datadir/store_faults.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-constexpr const char* kUsualStore = "sqlite";
-
-StoppedStore open(const Arguments& arguments) {
-  return StoppedStore(arguments.word(0), arguments.word(1, kUsualStore));
+// The node can start again once its store is copied.
+StoppedStore open(StoppedNode& node, const Arguments& arguments) {
+  const StoppedNode::Locks locks = node.lock(FolderLock::Use::Read);
+  node.readFolder(arguments.word(1, ""), "");
+  return StoppedStore(node);
 }
 
 std::string joined(const std::vector<std::string>& lines) {
@@ -70,12 +72,11 @@ std::uint64_t readEveryEntry(StoppedStore& store) {
   std::uint64_t count = 0;
   LogIndex next = store.image().first;
   for (auto some = store.entries(next); !some.empty(); some = store.entries(next)) {
-    for (const StoredEntry& entry : some) {
-      if (entry.index != next)
-        throw StoreRefused("entry " + std::to_string(next.value) + " is missing in the log");
-      next = LogIndex(next.value + 1);
-      ++count;
-    }
+    if (!store.knowsTermsOf(some))
+      throw StoreRefused("the store tells other terms than its entries from " + std::to_string(next.value) +
+                         " on have");
+    next = LogIndex(next.value + some.size());
+    count += some.size();
   }
   return count;
 }
@@ -83,17 +84,24 @@ std::uint64_t readEveryEntry(StoppedStore& store) {
 }  // namespace
 
 void storeInspect(const Session& session, const Arguments& arguments) {
-  StoppedStore store = open(arguments);
+  StoppedNode node(arguments, 0);
+  StoppedStore store = open(node, arguments);
   Facts facts = factsOf(store);
   if (const auto snapshot = store.snapshot()) addState(facts, stateOf(*snapshot));
+  facts.set("store", node.record().store);
+  facts.set("consensus", node.record().consensus);
   facts.print(session);
 }
 
 void storeVerify(const Session& session, const Arguments& arguments) {
   Facts found;
   std::string problem;
+  StoppedNode node(arguments, 0);
   try {
-    StoppedStore store = open(arguments);
+    StoppedStore store = open(node, arguments);
+    if (const std::string fault = faultOf(store.image());
+        !fault.empty() && node.record().consensus == kDefaultConsensus)
+      throw StoreRefused("store " + node.record().store + " is at fault: " + fault);
     found.set("verdict", store.image().repairing() ? "repairing" : "whole");
     if (store.image().repairing()) problem = "acknowledged data is missing; the leader will make it whole";
     if (const std::string warnings = joined(store.warnings()); !warnings.empty())
@@ -112,7 +120,8 @@ void storeVerify(const Session& session, const Arguments& arguments) {
 }
 
 void storeDump(const Session& session, const Arguments& arguments) {
-  StoppedStore store = open(arguments);
+  StoppedNode node(arguments, 0);
+  StoppedStore store = open(node, arguments);
   Table table({"INDEX", "TERM", "TYPE", "BYTES", "COMMAND"});
   LogIndex next = store.image().first;
   for (auto some = store.entries(next); !some.empty(); some = store.entries(next)) {

@@ -1,0 +1,141 @@
+#include "cli/local/stopped_node.hpp"
+
+#include <map>
+#include <utility>
+
+#include "config/load_settings.hpp"
+#include "datadir/folder_traces.hpp"
+#include "datadir/recorded_options.hpp"
+#include "datadir/store_places.hpp"
+
+namespace fs = std::filesystem;
+
+namespace clusterkit::cli {
+namespace {
+
+std::optional<Settings> configurationOf(const Arguments& arguments) try {
+  const std::optional<std::string> file = arguments.value("--config");
+  if (!file && !arguments.has("--set")) return std::nullopt;
+  return loadSettings({file, arguments.values("--set"), processEnvironment(), fs::current_path()}).settings;
+} catch (const ConfigError& error) {
+  throw UsageError(error.what());
+}
+
+PluginSettings pluginsOfEnvironment() try {
+  Environment variables = processEnvironment();
+  std::erase_if(variables, [](const auto& entry) { return !entry.first.starts_with("CLUSTERKIT_PLUGINS_"); });
+  return loadPluginSettings({std::nullopt, {}, variables, fs::current_path()});
+} catch (const ConfigError& error) {
+  throw UsageError(error.what());
+}
+
+fs::path dataDirOf(const Arguments& arguments, std::size_t at, const std::optional<Settings>& settings) {
+  if (at < arguments.words().size()) return fs::absolute(arguments.word(at));
+  if (!settings) arguments.refuse("FOLDER or --config is missing");
+  return settings->node.dataDir;
+}
+
+PluginCatalog catalogOf(const Arguments& arguments, const PluginSettings& plugins) {
+  PluginSearch search;
+  for (const std::string& folder : arguments.values("--plugin-path"))
+    search.places.push_back(fs::absolute(folder));
+  search.places.insert(search.places.end(), plugins.path.begin(), plugins.path.end());
+  search.builtinFolder = builtinPluginFolder();
+  search.trust = PluginTrust::ofThisProcess(plugins.allow);
+  return PluginCatalog::scan(search);
+}
+
+const std::string& typedOr(const std::string& typed, const std::string& otherwise) {
+  return typed.empty() ? otherwise : typed;
+}
+
+}  // namespace
+
+StoppedNode::StoppedNode(const Arguments& arguments, std::size_t folderAt)
+    : settings_(configurationOf(arguments)),
+      plugins_(settings_ ? settings_->plugins : pluginsOfEnvironment()),
+      dataDir_(dataDirOf(arguments, folderAt, settings_)),
+      catalog_(catalogOf(arguments, plugins_)),
+      libraries_({}, PluginTrust::ofThisProcess(plugins_.allow)) {}
+
+std::optional<std::string> StoppedNode::configuredId() const {
+  return settings_ ? std::optional(settings_->node.id) : std::nullopt;
+}
+
+StoppedNode::Locks StoppedNode::lock(FolderLock::Use use) const {
+  auto folder = FolderLock::take(dataDir_, use);
+  auto store = FolderLock::take(storeLockOf(dataDir_), FolderLock::Use::Read);
+  if (!folder || !store)
+    throw StoreNotReadable(dataDir_.string() +
+                           " is in use: stop its node first, or wait for the command that works on it");
+  return {*std::move(folder), *std::move(store)};
+}
+
+void StoppedNode::readFolder(const std::string& store, const std::string& consensus) {
+  if (!store.empty()) catalog_.resolve("store", store);  // a typing error is told as one
+  const WantedPlugins wanted{typedOr(store, plugins_.store), typedOr(consensus, plugins_.consensus),
+                             catalog_.ids("store")};
+  const KnownFolder known = recognize(dataDir_, wanted);
+  record_ = known.record;
+  if (record_.store.empty()) {
+    if (isVacant(dataDir_ / "store"))
+      throw StoreNotReadable(dataDir_.string() + " is no data folder of a node: it holds no store");
+    record_.store = wanted.store;
+    record_.consensus = wanted.consensus;
+  }
+  if (!known.recorded && !consensus.empty()) record_.consensus = consensus;
+  const auto expect = [&](const char* kind, const std::string& typed, const std::string& found) {
+    if (!typed.empty() && typed != found)
+      throw StoreNotReadable(dataDir_.string() + " was written by " + kind + " " + found + ", not by " +
+                             typed);
+  };
+  expect("store", store, record_.store);
+  expect("consensus", consensus, record_.consensus);
+}
+
+// A folder that has lost its store still knows which plugins it had.
+void StoppedNode::planFolder(const std::string& store, const std::string& consensus) {
+  const std::optional<FolderRecord> before = readRecord(dataDir_);
+  const bool asBefore = before && !settings_ && before->store != kMemoryStore;
+  record_.store = typedOr(store, asBefore ? before->store : plugins_.store);
+  record_.consensus = typedOr(consensus, asBefore ? before->consensus : plugins_.consensus);
+  record_.member = true;
+  if (record_.store == kMemoryStore) throw StoreNotReadable("store memory keeps nothing: name another store");
+  if (configures(record_.store)) {
+    const ConfigSection section = storeSection();
+    const fs::path base = settings_ ? settings_->folders.base : dataDir_;
+    record_.options = recordOptions(section, storeOptions(section, dataDir_), base);
+  } else if (before && before->store == record_.store) {
+    record_.options = before->options;
+  }
+}
+
+ConfigSection StoppedNode::storeSection() const {
+  if (settings_ && configures(record_.store)) return settings_->store;
+  try {
+    return recordedSection(dataDir_, record_);
+  } catch (const ConfigError& error) {
+    throw ConfigError(std::string(error.what()) + "; or give --config with that store");
+  }
+}
+
+CheckedOptions StoppedNode::optionsIn(const fs::path& home, const ConfigSection& section,
+                                      const ck_component& component) const {
+  if (!settings_) return recordedOptions(section, component, home);
+  Settings there = *settings_;
+  there.node.dataDir = home;
+  return pluginOptions(there, section, component);
+}
+
+CheckedOptions StoppedNode::storeOptions(const ConfigSection& section, const fs::path& home) {
+  return configures(record_.store) ? optionsIn(home, section, store())
+                                   : recordedOptions(section, store(), home);
+}
+
+CheckedOptions StoppedNode::consensusOptions(const fs::path& home) {
+  const bool configured = settings_ && settings_->plugins.consensus == record_.consensus;
+  return optionsIn(home, configured ? settings_->consensus : ConfigSection{"consensus", "", "clusterkit", {}},
+                   consensus());
+}
+
+}  // namespace clusterkit::cli
