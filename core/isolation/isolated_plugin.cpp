@@ -61,6 +61,14 @@ CheckedOptions IsolatedPlugin::checkOptions() const {
   return CheckedOptions(section_, optionRows(standIn_), rules);
 }
 
+Duration IsolatedPlugin::grace() const {
+  const CheckedOptions options = checkOptions();
+  for (const ck_option& row : options.rows())
+    if (std::string_view(row.name) == "kill_after" && row.type == CK_TYPE_DURATION)
+      return options.duration(row.name);
+  return {};
+}
+
 isolation::Create IsolatedPlugin::createRequest() const {
   isolation::Create create;
   create.sink = section_.instance;

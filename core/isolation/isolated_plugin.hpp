@@ -25,6 +25,8 @@ class IsolatedPlugin {
   bool knowsOptions() const { return knowsOptions_; }
   // Valid as long as this object. Throws ConfigError. Options that are not known are left to the process.
   CheckedOptions checkOptions() const;
+  // How long the plugin says that it may go on behind a deadline: its option kill_after, if it has one.
+  Duration grace() const;
 
   const SinkLaunch& launch() const { return launch_; }
   isolation::Load loadRequest() const { return {isolation::kProtocol, note_.kind, note_.id}; }

@@ -10,6 +10,7 @@ namespace {
 
 // A host allows 256 names, some under two spellings, and has a few of its own.
 constexpr std::size_t kMostSeries = 1024;
+constexpr std::size_t kLineOverhead = 64;  // time, level and separators
 
 bool isMetricName(std::string_view name) {
   const auto isAllowed = [](char c) {
@@ -39,8 +40,16 @@ std::uint32_t ProcessReports::logLevel() const {
   return level;
 }
 
-void ProcessReports::take(const LogLine& line) {
+void ProcessReports::take(const LogLine& line, MonotonicTime now) {
   if (line.level > CK_LOG_ERROR) refuseGarbage();
+  renewWindow(now);
+  std::size_t size = kLineOverhead + line.event.size();
+  for (const LogLine::Field& field : line.fields) size += field.key.size() + field.text.size();
+  loggedBytes_ += size;
+  if (loggedBytes_ > kLoggedBytesPerWindow) {
+    droppedBytes_ += size;
+    return;
+  }
   std::vector<LogField> fields;
   for (const LogLine::Field& field : line.fields) fields.push_back(logFieldOf(field));
   const auto level = static_cast<LogLevel>(line.level);
@@ -56,26 +65,44 @@ void ProcessReports::take(const Measure& measure) {
     labels.push_back({label.name, label.value});
     series += ' ' + label.name + '=' + label.value;
   }
-  // Each run of a plugin may invent other names.
-  if (!series_.contains(series)) {
-    if (series_.size() == kMostSeries) return;
-    series_.insert(std::move(series));
+  auto known = series_.find(series);
+  if (known == series_.end()) {
+    if (series_.size() == kMostSeries) return;  // each run of a plugin may invent other names
+    known = series_.emplace(std::move(series), instrumentFor(measure, labels)).first;
     if (series_.size() == kMostSeries)
       log_.warn("sink_metrics_limited", {{"sink", sink_}, {"count", kMostSeries}});
   }
-  const auto value = std::bit_cast<double>(measure.bits);
-  if (measure.kind == CK_METRIC_COUNTER && value >= 0)
-    metrics_.counter(measure.name, measure.help, labels).add(value);
-  if (measure.kind == CK_METRIC_GAUGE) metrics_.gauge(measure.name, measure.help, labels).set(value);
-  if (measure.kind == CK_METRIC_TIMING) metrics_.timing(measure.name, measure.help, labels).observe(value);
+  known->second(std::bit_cast<double>(measure.bits));
+}
+
+// Once for each series: for a name that it has with another type, the registry makes a new instrument each time.
+std::function<void(double)> ProcessReports::instrumentFor(const Measure& measure,
+                                                          const MetricLabels& labels) {
+  switch (measure.kind) {
+    case CK_METRIC_COUNTER:
+      return [&counter = metrics_.counter(measure.name, measure.help, labels)](double value) {
+        if (value >= 0) counter.add(value);
+      };
+    case CK_METRIC_GAUGE:
+      return
+          [&gauge = metrics_.gauge(measure.name, measure.help, labels)](double value) { gauge.set(value); };
+    case CK_METRIC_TIMING:
+      return [&timing = metrics_.timing(measure.name, measure.help, labels)](double value) {
+        timing.observe(value);
+      };
+    default: refuseGarbage();
+  }
+}
+
+void ProcessReports::renewWindow(MonotonicTime now) {
+  if (now < windowEnd_) return;
+  tellDropped();
+  windowEnd_ = now + kWindow;
+  lines_ = loggedBytes_ = 0;
 }
 
 void ProcessReports::printed(std::string_view bytes, MonotonicTime now) {
-  if (now >= windowEnd_) {
-    tellDropped();
-    windowEnd_ = now + kWindow;
-    lines_ = 0;
-  }
+  renewWindow(now);
   for (; !bytes.empty() && lines_ < kLinesPerWindow; bytes.remove_prefix(1)) {
     if (bytes.front() != '\n') line_ += bytes.front();
     if (bytes.front() == '\n' || line_.size() == kLongestLine) endLine();

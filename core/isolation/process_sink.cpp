@@ -9,6 +9,7 @@ namespace clusterkit {
 namespace {
 
 constexpr Duration kLongestDelayOfTheNode = std::chrono::seconds(5);
+constexpr Duration kLookForAStopEvery = std::chrono::milliseconds(100);
 constexpr Duration kTimeToEndUnstopped = std::chrono::seconds(1);
 
 // A PluginError of the process, whose text is whole already.
@@ -25,8 +26,9 @@ class ToldPluginError final : public PluginError {
 }  // namespace
 
 ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use,
-                         HostParts parts)
+                         HostParts parts, const std::atomic<bool>& nodeStops)
     : plugin_(std::move(plugin)),
+      nodeStops_(nodeStops),
       rules_(std::move(rules)),
       use_(use),
       loop_(parts.loop),
@@ -37,11 +39,10 @@ ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules
       reports_(rules_.name, parts.log, parts.metrics),
       thread_([this] { run(); }) {
   std::unique_lock lock(mutex_);
-  const auto isKnown = [this] { return created_ || firstEnd_; };
   if (use_ == SinkUse::Check)
-    news_.wait(lock, isKnown);
+    awaitNews(lock, created_);
   else if (plugin_->knowsOptions())  // or it has had its time already
-    news_.wait_for(lock, kLongestDelayOfTheNode, isKnown);
+    news_.wait_for(lock, kLongestDelayOfTheNode, [this] { return created_ || firstEnd_; });
   if (use_ == SinkUse::Run) awaited_ = false;
   if (created_ || !firstEnd_ || (use_ == SinkUse::Run && !firstEnd_->refusal)) return;
   lock.unlock();
@@ -58,6 +59,11 @@ void ProcessSink::finish() {
   thread_.join();
 }
 
+// A node that stops waits for the worker that is here, and then drops what the worker has made.
+void ProcessSink::awaitNews(std::unique_lock<std::mutex>& lock, const bool& wanted) {
+  while (!wanted && !firstEnd_ && !nodeStops_) news_.wait_for(lock, kLookForAStopEvery);
+}
+
 // Without the lock: once it is set, firstEnd_ stays as it is.
 void ProcessSink::throwFirstEnd(const char* function) const {
   const End end = firstEnd_.value_or(End());
@@ -70,8 +76,8 @@ void ProcessSink::throwFirstEnd(const char* function) const {
 void ProcessSink::probe() {
   change([this] { probeWanted_ = true; });
   std::unique_lock lock(mutex_);
-  news_.wait(lock, [this] { return probed_ || firstEnd_; });
-  if (!probed_) throwFirstEnd("probe");
+  awaitNews(lock, probed_);
+  if (!probed_ && firstEnd_) throwFirstEnd("probe");
 }
 
 void ProcessSink::start() {

@@ -2,6 +2,7 @@
 // nothing that the process does reaches the node loop but as an answer.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -27,8 +28,10 @@ namespace clusterkit {
 class ProcessSink final : public SinkPort {
  public:
   // Starts the process and has it create the instance. Throws PluginError or ConfigError when the plugin refuses, and for
-  // SinkUse::Check also when the process dies or hangs. For SinkUse::Run it waits for no more than 5 s.
-  ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use, HostParts parts);
+  // SinkUse::Check also when the process dies or hangs. For SinkUse::Run it waits for no more than 5 s. Once `nodeStops`,
+  // neither this nor probe() waits any longer.
+  ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use, HostParts parts,
+              const std::atomic<bool>& nodeStops);
   ~ProcessSink() override;  // blocks until the process has ended
 
   void probe() override;
@@ -56,6 +59,7 @@ class ProcessSink final : public SinkPort {
 
   template <class Change>
   void change(const Change& edit);
+  void awaitNews(std::unique_lock<std::mutex>& lock, const bool& wanted);
   [[noreturn]] void throwFirstEnd(const char* function) const;
   void finish();
   void answer(Answered answered, SinkAnswer result);
@@ -77,6 +81,8 @@ class ProcessSink final : public SinkPort {
   std::optional<MonotonicTime> stopTime() const;
 
   const std::shared_ptr<const IsolatedPlugin> plugin_;
+  const Duration grace_ = plugin_->grace();
+  const std::atomic<bool>& nodeStops_;
   const SinkRules rules_;
   const SinkUse use_;
   EventLoop& loop_;

@@ -103,7 +103,7 @@ void ProcessSink::serve(SinkProcess& process) {
 
 // Deliveries are numbered in the order of their deadlines.
 MonotonicTime ProcessSink::hangsAt() const {
-  return sent_.empty() ? MonotonicTime::max() : sent_.begin()->second.deadline + kHangsAfter;
+  return sent_.empty() ? MonotonicTime::max() : sent_.begin()->second.deadline + grace_ + kHangsAfter;
 }
 
 // When it is the node that has stood still, the answer waits in the channel.
@@ -157,7 +157,7 @@ std::optional<Reply> ProcessSink::hear(SinkProcess& process, MonotonicTime until
   else if (const auto* told = std::get_if<isolation::Answer>(&*message))
     take(*told);
   else if (const auto* line = std::get_if<isolation::LogLine>(&*message))
-    reports_.take(*line);
+    reports_.take(*line, steadyNow());
   else if (const auto* measure = std::get_if<isolation::Measure>(&*message))
     reports_.take(*measure);
   else if (const auto* fatal = std::get_if<isolation::Fatal>(&*message))

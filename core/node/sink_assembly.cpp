@@ -76,8 +76,10 @@ ChosenPlugin chooseSinkPlugin(const SinkSettings& sink, const Settings& settings
 }
 
 std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& sink, const ChosenPlugin& plugin, SinkUse use,
-                                       HostParts parts, HostServices::FatalHandler onFatal) {
-  if (plugin.isolated) return std::make_unique<ProcessSink>(plugin.isolated, sink.rules, use, parts);
+                                       HostParts parts, const std::atomic<bool>& nodeStops,
+                                       HostServices::FatalHandler onFatal) {
+  if (plugin.isolated)
+    return std::make_unique<ProcessSink>(plugin.isolated, sink.rules, use, parts, nodeStops);
   return makePluginSink(plugin.component, plugin.options.config(), parts, std::move(onFatal),
                         sink.rules.delivery.concurrency);
 }

@@ -1,6 +1,7 @@
 // The hook sinks of the configuration, made of their plugins.
 #pragma once
 
+#include <atomic>
 #include <memory>
 
 #include "config/chosen_plugins.hpp"
@@ -18,6 +19,7 @@ ChosenPlugin chooseSinkPlugin(const SinkSettings& sink, const Settings& settings
 
 // Creates the instance. `onFatal` runs on the loop, at most once. Throws PluginError, ConfigError.
 std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& sink, const ChosenPlugin& plugin, SinkUse use,
-                                       HostParts parts, HostServices::FatalHandler onFatal);
+                                       HostParts parts, const std::atomic<bool>& nodeStops,
+                                       HostServices::FatalHandler onFatal);
 
 }  // namespace clusterkit

@@ -89,9 +89,10 @@ bool Sinks::recallCrashes(const SinkSettings& sink, const ChosenPlugin& plugin) 
 
 std::unique_ptr<SinkPort> Sinks::makeSink(const SinkSettings& sink, const ChosenPlugin& plugin,
                                           SinkUse use) try {
-  return makeSinkPort(sink, plugin, use, stack_.parts(), [this, name = sink.rules.name](const Failure& why) {
-    if (journal_) journal_->fail(name, why.text);
-  });
+  return makeSinkPort(sink, plugin, use, stack_.parts(), base_.stopping,
+                      [this, name = sink.rules.name](const Failure& why) {
+                        if (journal_) journal_->fail(name, why.text);
+                      });
 } catch (const PluginError& error) {
   refuseOptions("sink." + sink.rules.name, sink.section.origin, error);
 }

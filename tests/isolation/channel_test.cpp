@@ -1,6 +1,7 @@
 // What the node makes of the bytes that the process of a sink writes.
 #include <gtest/gtest.h>
 
+#include <map>
 #include <random>
 #include <string>
 
@@ -61,6 +62,22 @@ TEST(SinkChannel, TakesOnlySoManyMetricsAndNoneWithABadName) {
   for (int i = 0; i < 2000; ++i)
     reports.take(Measure{CK_METRIC_GAUGE, "name" + std::to_string(i), "", {}, 0});
   EXPECT_EQ(metrics.families().size(), 1024U);
+}
+
+TEST(SinkChannel, LogsOnlySoMuchInOneWindow) {
+  struct CountingLog : Log {
+    bool enabled(LogLevel) const override { return true; }
+    void write(LogLevel, std::string_view event, Fields) override { ++lines[std::string(event)]; }
+    std::map<std::string, int> lines;
+  } log;
+  MetricsRegistry metrics;
+  ProcessReports reports("x", log, metrics);
+  const LogLine line{CK_LOG_INFO, "chatter", {{"text", std::string(1'000'000, 'a')}}};
+  for (int i = 0; i < 5; ++i) reports.take(line, MonotonicTime());
+  EXPECT_EQ(log.lines["chatter"], 2);
+  reports.take(line, MonotonicTime() + ProcessReports::kWindow);
+  EXPECT_EQ(log.lines["chatter"], 3);
+  EXPECT_EQ(log.lines["sink_output_dropped"], 1);
 }
 
 }  // namespace

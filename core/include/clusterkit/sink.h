@@ -53,6 +53,7 @@ typedef struct ck_sink_simple_1 {
   /* [pool] OK = done; RETRY, AGAIN, TIMEOUT, CANCELLED, UNAVAILABLE = again later; anything else = dead
    * letter. One call at a time, unless the component has CK_COMPONENT_CONCURRENT. It may block until
    * event_in->deadline; one that blocks on keeps only its own sink waiting, and its late answer still counts.
+   * With isolation = process the host ends a plugin that is 2 s late, after the time of its option kill_after, if any.
    * error->retry_after_ms is heeded, also beyond the sink's max_backoff. */
   ck_status (*deliver)(void* self, const ck_event* event_in, ck_error* error) CK_NOEXCEPT;
   /* Optional [any]: the sink ends, with the node or for a reload. Whatever deliver does now should end soon,

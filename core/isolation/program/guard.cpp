@@ -91,7 +91,7 @@ void endAll() {
   ::alarm(kSecondsToEndAll);
   for (pid_t ended = 0; (ended = ::waitpid(-1, nullptr, WNOHANG)) >= 0;) {
     if (ended != 0) continue;
-    for (const pid_t child : children()) ::kill(child, SIGKILL);
+    for (const pid_t below : withDescendants(children())) ::kill(below, SIGKILL);
     ::waitpid(-1, nullptr, 0);
   }
 }

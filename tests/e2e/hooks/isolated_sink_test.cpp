@@ -1,6 +1,7 @@
 // Sinks with isolation = process: they work as inside the node, and what goes wrong costs the sink alone.
 #include <signal.h>
 
+#include <fstream>
 #include <set>
 
 #include "e2e/hooks/unruly_sink.hpp"
@@ -114,6 +115,29 @@ TEST_F(IsolatedSink, IsKilledWhenItHangs) {
   ASSERT_TRUE(becomes(node, "dead_letters_total", "1"));
   EXPECT_THAT(field(node, "last_exit"), HasSubstr("hangs"));
   EXPECT_FALSE(isAlive(pid));
+}
+
+TEST_F(IsolatedSink, GivesAScriptItsTimeBetweenSigtermAndSigkill) {
+  const auto script = cluster_.folder() / "stubborn";
+  std::ofstream(script) << "#!/bin/sh\ntrap '' TERM\nexec sleep 100\n";
+  std::filesystem::permissions(script, std::filesystem::perms::owner_all);
+  TestNode& node = cluster_.addStarted(kIsolated + Settings{{"sink.x.plugin", "script"},
+                                                            {"sink.x.command", script.string()},
+                                                            {"sink.x.timeout", "100ms"},
+                                                            {"sink.x.kill_after", "3s"},
+                                                            {"sink.x.backoff", "1m"},
+                                                            {"sink.x.max_backoff", "1m"}});
+  ASSERT_TRUE(becomes(node, "retries_total", "1"));
+  EXPECT_EQ(field(node, "restarts_total"), "0");
+}
+
+TEST_F(IsolatedSink, DelaysNoStopWhileItHangsInAReload) {
+  TestNode& node = started(kIsolated);
+  node.set("sink.x.at", "hang");
+  node.writeConfig();
+  node.process().signal(SIGHUP);
+  ASSERT_TRUE(takes("hangs\n"));
+  EXPECT_EQ(node.stop(), 0) << node.log();
 }
 
 TEST_F(IsolatedSink, GivesUpNoInnocentEventThatWasUnderWayBesideTheGuiltyOne) {

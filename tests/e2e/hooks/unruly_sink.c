@@ -21,7 +21,7 @@ typedef struct Sink {
 static const ck_option options[] = {
     {"path", CK_TYPE_PATH, CK_OPTION_REQUIRED, NULL, 0, 0, NULL, "Gets a line for each event"},
     {"secret", CK_TYPE_SECRET, 0, NULL, 0, 0, NULL, "Is written to the file"},
-    {"at", CK_TYPE_ENUM, 0, "ease", 0, 0, "ease|refuse|crash|probe", "What goes wrong before any event"},
+    {"at", CK_TYPE_ENUM, 0, "ease", 0, 0, "ease|refuse|crash|probe|hang", "What goes wrong before any event"},
     {0}};
 
 static int is(const char* text, const char* word) { return text != NULL && strcmp(text, word) == 0; }
@@ -117,6 +117,7 @@ static ck_status create(const ck_host* host, const ck_config* config, void** sel
   sink->deaf = is(at, "probe");
   snprintf(sink->path, sizeof sink->path, "%s", config->str(config->cx, "path"));
   sink->file = open(sink->path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  while (is(at, "hang") && dprintf(sink->file, "hangs\n") > 0) pause();
   const char* secret = config->str(config->cx, "secret");
   if (secret != NULL) dprintf(sink->file, "secret=%s\n", secret);
   return CK_OK;
