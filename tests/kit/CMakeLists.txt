@@ -1,0 +1,53 @@
+# Every plugin of the tree passes the kit. One that needs options has them here, in options_of_TARGET.
+set(options_of_transport-zmq --set key_file={dir}/key)
+set(options_of_hooks-file --set path={file})
+set(options_of_hooks-script --set command=/bin/sh --set "args=-c,cat >>{file}")
+set(options_of_hooks-webhook --set url={url})
+
+get_property(folders DIRECTORY ${CMAKE_SOURCE_DIR}/plugins PROPERTY SUBDIRECTORIES)
+foreach(folder ${folders} ${CMAKE_SOURCE_DIR}/tests/examples)
+  get_property(targets DIRECTORY ${folder} PROPERTY BUILDSYSTEM_TARGETS)
+  foreach(target ${targets})
+    get_target_property(type ${target} TYPE)
+    if(type STREQUAL "MODULE_LIBRARY")
+      add_test(NAME kit_${target} COMMAND clusterkit_cli check-plugin $<TARGET_FILE:${target}> ${options_of_${target}})
+      set_tests_properties(kit_${target} PROPERTIES LABELS contract TIMEOUT 480)
+    endif()
+  endforeach()
+endforeach()
+
+# faulty(NAME SOURCE KIND FLAGS [DEFINITION...]): without the list of symbols that clusterkit_add_plugin gives to the linker.
+add_custom_target(kit_faulty_plugins)
+function(faulty name source kind flags)
+  add_library(faulty-${name} MODULE faulty/${source}.c)
+  target_compile_definitions(faulty-${name} PRIVATE KIND=${kind} FLAGS=${flags} ${ARGN})
+  target_link_libraries(faulty-${name} PRIVATE ClusterKit::headers clusterkit_warnings Threads::Threads ${CMAKE_DL_LIBS})
+  set_target_properties(faulty-${name} PROPERTIES PREFIX "" OUTPUT_NAME ${name} LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+  add_dependencies(kit_faulty_plugins faulty-${name})
+endfunction()
+# The flags are CK_COMPONENT_*: 1 deterministic, 2 singleton, 12 needs store and transport, 16 concurrent.
+faulty(any any CK_STORE_KIND 0)
+faulty(second-symbol any CK_STORE_KIND 0 SECOND_SYMBOL)
+faulty(unique-symbol any CK_STORE_KIND 0 UNIQUE_SYMBOL)
+faulty(deterministic-with-threads any CK_STORE_KIND 1)
+faulty(singleton any CK_STORE_KIND 2)
+faulty(store store CK_STORE_KIND 0)
+faulty(store-simulated store CK_STORE_KIND 1)
+faulty(transport transport CK_TRANSPORT_KIND 1)
+faulty(consensus consensus CK_CONSENSUS_KIND 13)
+faulty(consensus-real-time consensus CK_CONSENSUS_KIND 12)
+faulty(sink-simple sink CK_SINK_SIMPLE_KIND 16)
+faulty(sink sink CK_SINK_KIND 0)
+
+foreach(suite faults_test.Common faults_test.Stores faults_test.Transports faults_test.Sinks faults_test.Consensus
+              faults_test.RealTime command_test)
+  string(REGEX REPLACE "_test\\.?" "_" name ${suite})
+  string(REGEX REPLACE "_$" "" name ${name})
+  string(TOLOWER kit_${name} name)
+  add_test(NAME ${name} COMMAND /usr/bin/python3 -B -m unittest ${suite} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS contract TIMEOUT 480 ENVIRONMENT CLUSTERKIT_BUILD=${CMAKE_BINARY_DIR})
+endforeach()
+
+clusterkit_test(kit_disk_test LABEL unit SOURCES disk_test.cpp ${CMAKE_SOURCE_DIR}/core/kit/store/interposed.cpp
+  LINK clusterkit_kit_parts ${CMAKE_DL_LIBS})
+set_target_properties(kit_disk_test PROPERTIES UNITY_BUILD OFF)

@@ -1,0 +1,91 @@
+"""Each rule finds its faults, and passes the same plugin without the fault."""
+import unittest
+
+import faults
+from kit import ANY, INPROC, MEMORY, RAFT, SIMPLE_SINK, SINK, SQLITE, Wrapper, rules_of
+
+
+class Case(unittest.TestCase):
+    def expect_found(self, table: list[faults.Fault]) -> None:
+        for fault in table:
+            with self.subTest(rule=fault.rule, plugin=fault.plugin.name, fault=fault.name):
+                ended = fault.plugin.run(fault.name, "--json", "--rule", fault.rule, *fault.arguments)
+                result = rules_of(ended.stdout)[fault.rule]
+                self.assertEqual((result["result"], ended.returncode), ("failed", 1), result)
+                self.assertRegex(result["reason"], fault.reason)
+
+    def expect_passes(self, plugin: Wrapper, table: list[faults.Fault]) -> None:
+        """Of the rules that have a fault for this plugin."""
+        rules = {fault.rule for fault in table if fault.plugin == plugin}
+        ended = plugin.run("", "--json", *(f for rule in rules for f in ("--rule", rule)))
+        self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
+        passed = {name for name, rule in rules_of(ended.stdout).items() if rule["result"] == "passed"}
+        self.assertEqual(passed, rules - {"transport-wrong-key"})  # without that fault it has no keys
+
+    def skipped_by(self, plugin: Wrapper) -> set[str]:
+        ended = plugin.run("", "--json")
+        self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
+        return {name for name, rule in rules_of(ended.stdout).items() if rule["result"] == "skipped"}
+
+
+class Common(Case):
+    def test_each_rule_finds_its_faults(self) -> None:
+        self.expect_found(faults.COMMON)
+
+    def test_the_plugin_passes_without_a_fault(self) -> None:
+        self.expect_passes(ANY, faults.COMMON)
+
+    def test_a_singleton_is_never_made_twice(self) -> None:
+        ended = Wrapper("singleton", "store-memory").run("shares-state", "--rule", "two-instances")
+        self.assertIn("skipped  113 two-instances: the rule needs two instances, and the component is a SINGLETON", ended.stdout)
+
+
+class Stores(Case):
+    def test_each_rule_finds_its_faults(self) -> None:
+        self.expect_found(faults.STORES)
+
+    def test_the_store_on_disk_passes_without_a_fault(self) -> None:
+        self.expect_passes(SQLITE, faults.STORES)
+
+    def test_a_store_that_keeps_nothing_by_design_skips_the_rules_of_disks(self) -> None:
+        self.assertEqual(self.skipped_by(MEMORY), {"store-reopen", "store-in-use", "store-kill", "store-power-loss",
+                                                   "store-failed-sync", "store-full-disk", "store-damage"})
+
+
+class Transports(Case):
+    def test_each_rule_finds_its_faults(self) -> None:
+        self.expect_found(faults.TRANSPORTS)
+
+    def test_the_transport_passes_without_a_fault(self) -> None:
+        self.expect_passes(INPROC, faults.TRANSPORTS)
+
+    def test_a_wrong_key_can_be_named_by_options(self) -> None:
+        ended = INPROC.run("", "--rule", "transport-wrong-key", "--wrong-key", "queue=1MiB")
+        self.assertIn("FAILED   312 transport-wrong-key: recv gave a message from a node with a wrong key", ended.stdout)
+
+
+class Sinks(Case):
+    def test_each_rule_finds_its_faults(self) -> None:
+        self.expect_found(faults.SINKS)
+
+    def test_both_interfaces_pass_without_a_fault(self) -> None:
+        self.assertEqual(self.skipped_by(SIMPLE_SINK), {"deterministic-imports"})
+        self.assertEqual(self.skipped_by(SINK), {"deterministic-imports", "sink-concurrent"})
+
+
+class Consensus(Case):
+    def test_each_rule_finds_its_faults(self) -> None:
+        self.expect_found(faults.CONSENSUS)
+
+    def test_the_consensus_passes_without_a_fault(self) -> None:
+        self.assertEqual(self.skipped_by(RAFT), set())
+
+
+class RealTime(Case):
+    plugin = Wrapper("consensus-real-time", "consensus-raft")
+
+    def test_a_consensus_that_is_not_deterministic_passes(self) -> None:
+        self.assertEqual(self.skipped_by(self.plugin), {"deterministic-imports", "consensus-repeats"})
+
+    def test_two_leaders_in_one_epoch_are_found(self) -> None:
+        self.expect_found([faults.Fault("consensus-one-leader", self.plugin, "one-epoch", "both lead in epoch 1")])
