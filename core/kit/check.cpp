@@ -1,10 +1,13 @@
 #include "kit/check.hpp"
 
 #include <clusterkit/transport.h>
+#include <dlfcn.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <set>
 #include <stdexcept>
 #include <system_error>
@@ -14,6 +17,7 @@
 #include "base/text.hpp"
 #include "host/loader/plugin_kinds.hpp"
 #include "kit/common/common_rules.hpp"
+#include "kit/common/elf_symbols.hpp"
 
 namespace clusterkit::kit {
 namespace {
@@ -65,6 +69,22 @@ std::vector<ComponentNote> componentsFor(const PluginNotes& notes, const Request
   return chosen;
 }
 
+// Its run-time library must be the first one of the process.
+std::optional<Verdict> missingSanitizer(const Subject& subject) {
+  const ElfSymbols symbols = readElfSymbols(subject.bytes).value_or(ElfSymbols());
+  for (const char* start : {"__asan_init", "__tsan_init", "__msan_init"})
+    if (std::ranges::count(symbols.imported, start) != 0 && ::dlsym(RTLD_DEFAULT, start) == nullptr)
+      return Verdict{Outcome::Unusable, "the file is built with a sanitizer; name its library in LD_PRELOAD"};
+  return std::nullopt;
+}
+
+std::optional<Verdict> leftOut(const Rule& rule, const Request& request) {
+  if (request.left.contains(&rule)) return Verdict{Outcome::Skipped, "--skip names it"};
+  if (request.conditions.lenient && rule.stated == Stated::Later)
+    return Verdict{Outcome::Skipped, "--lenient leaves it out"};
+  return std::nullopt;
+}
+
 }  // namespace
 
 Report check(const Request& request, const std::function<void(const std::string&)>& show) {
@@ -90,18 +110,14 @@ Report check(const Request& request, const std::function<void(const std::string&
   RuleProcesses processes;
   for (const ComponentNote& note : componentsFor(notes, request)) {
     begin(subject.note = note);
-    bool loads = true;
+    std::optional<Verdict> obstacle = missingSanitizer(subject);
     for (const Rule* rule : rulesFor(note, request)) {
-      if (!loads)
-        add({rule, {Outcome::Skipped, "the file does not load"}});
-      else if (request.left.contains(rule))
-        add({rule, {Outcome::Skipped, "--skip names it"}});
-      else if (request.conditions.lenient && rule->stated == Stated::Later)
-        add({rule, {Outcome::Skipped, "--lenient leaves it out"}});
-      else
-        add(processes.run(*rule, subject, request.conditions));
-      if (rule == &commonRules().front())
-        loads = report.components.back().results.back().verdict.outcome != Outcome::Failed;
+      const std::optional<Verdict> without = obstacle ? obstacle : leftOut(*rule, request);
+      const Result result =
+          without ? Result{rule, *without} : processes.run(*rule, subject, request.conditions);
+      if (rule == &commonRules().front() && result.verdict.outcome == Outcome::Failed)
+        obstacle = {Outcome::Skipped, "the file does not load"};
+      add(result);
     }
   }
   return report;

@@ -29,8 +29,7 @@ int exitCodeOf(const Report& report, const Request& request) {
   for (const Report::Component& component : report.components)
     for (const Result& result : component.results)
       if (result.verdict.outcome == Outcome::Unusable)
-        return complain(component.note.id + " cannot be checked: " + result.verdict.reason +
-                            "; --set KEY=VALUE gives it options",
+        return complain(component.note.id + " cannot be checked: " + result.verdict.reason,
                         request.conditions.lenient ? kExitSkipped : kExitUsage);
   return 0;
 }

@@ -83,7 +83,7 @@ struct Ending {
   ExitStatus status = {};
 };
 
-// Ends all that the child has started, too.
+// Ends the child's process group, too.
 Ending awaitChild(pid_t child, int signals, Clock::time_point deadline) {
   Ending ending;
   siginfo_t info{};

@@ -1,5 +1,8 @@
 # Every plugin of the tree passes the kit. One that needs options has them here, in options_of_TARGET.
 set(options_of_transport-zmq --set key_file={dir}/key)
+set(certificates ${CMAKE_CURRENT_BINARY_DIR}/certificates)
+set(options_of_transport-tls --set certificate=${certificates}/node{node}.pem --set key=${certificates}/node{node}.key
+  --set authorities=${certificates}/authority.pem)
 set(options_of_hooks-file --set path={file})
 set(options_of_hooks-script --set command=/bin/sh --set "args=-c,cat >>{file}")
 set(options_of_hooks-webhook --set url={url})
@@ -15,13 +18,22 @@ foreach(folder ${folders} ${CMAKE_SOURCE_DIR}/tests/examples)
     endif()
   endforeach()
 endforeach()
+if(TEST kit_transport-tls)
+  add_test(NAME kit_certificates COMMAND sh -c [[rm -rf "$1" && exec "$0" new certificates "$1" node1 node2 node3 node4]]
+    $<TARGET_FILE:clusterkit_cli> ${certificates})
+  set_tests_properties(kit_certificates PROPERTIES LABELS contract FIXTURES_SETUP kit_certificates)
+  set_tests_properties(kit_transport-tls PROPERTIES FIXTURES_REQUIRED kit_certificates)
+endif()
 
-# faulty(NAME SOURCE KIND FLAGS [DEFINITION...]): without the list of symbols that clusterkit_add_plugin gives to the linker.
+# faulty(NAME SOURCE KIND FLAGS [SYMBOL]): SYMBOL is a definition that makes a symbol, which the linker must not hide.
 add_custom_target(kit_faulty_plugins)
 function(faulty name source kind flags)
   add_library(faulty-${name} MODULE faulty/${source}.c)
   target_compile_definitions(faulty-${name} PRIVATE KIND=${kind} FLAGS=${flags} ${ARGN})
   target_link_libraries(faulty-${name} PRIVATE ClusterKit::headers clusterkit_warnings Threads::Threads ${CMAKE_DL_LIBS})
+  if(NOT ARGN)
+    target_link_options(faulty-${name} PRIVATE -Wl,--version-script=${CMAKE_SOURCE_DIR}/cmake/plugin.map)
+  endif()
   set_target_properties(faulty-${name} PROPERTIES PREFIX "" OUTPUT_NAME ${name} LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
   add_dependencies(kit_faulty_plugins faulty-${name})
 endfunction()
@@ -39,13 +51,14 @@ faulty(consensus-real-time consensus CK_CONSENSUS_KIND 12)
 faulty(sink-simple sink CK_SINK_SIMPLE_KIND 16)
 faulty(sink sink CK_SINK_KIND 0)
 
-foreach(suite faults_test.Common faults_test.Stores faults_test.Transports faults_test.Sinks faults_test.Consensus
-              faults_test.RealTime command_test)
-  string(REGEX REPLACE "_test\\.?" "_" name ${suite})
-  string(REGEX REPLACE "_$" "" name ${name})
-  string(TOLOWER kit_${name} name)
+function(python_suite name suite)
   add_test(NAME ${name} COMMAND /usr/bin/python3 -B -m unittest ${suite} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS contract TIMEOUT 480 ENVIRONMENT CLUSTERKIT_BUILD=${CMAKE_BINARY_DIR})
+endfunction()
+python_suite(kit_command command_test)
+foreach(suite Common Stores Transports Sinks Consensus RealTime)
+  string(TOLOWER kit_faults_${suite} name)
+  python_suite(${name} faults_test.${suite})
 endforeach()
 
 clusterkit_test(kit_disk_test LABEL unit SOURCES disk_test.cpp ${CMAKE_SOURCE_DIR}/core/kit/store/interposed.cpp

@@ -110,6 +110,7 @@ class Arguments(WithFolder):
             (["--set", "9:key=value"], "with a node from 1 to 4"),
             (["--set", "sync_dely=1s"], "unknown key, did you mean 'sync_delay'?"),
             (["--set", "sync_delay=long"], "sync_delay = 'long': is no duration"),
+            (["--set", "3:sync_dely=1s", "--rule", "options"], "unknown key"),
             (["--wrong-key", "a=b"], "--wrong-key is for a transport"),
             (["--component", "disk"], "--component 'disk'; allowed: memory"),
             (["--junit", str(self.folder / "no/report.xml")], "cannot be written"),

@@ -19,7 +19,7 @@ BAD_ACCESS = "(crashed with SIGSEGV|ended the process with exit code [1-9]\\d*)"
 
 COMMON = [
     Fault("entry", ANY, "other-version", "in its note: .* faulty 1 .* in its entry: .* faulty 2 "),
-    Fault("one-symbol", Wrapper("second-symbol", "store-memory"), "", "also exports second_symbol"),
+    Fault("one-symbol", Wrapper("second-symbol", "store-memory"), "", "also exports .*second_symbol"),
     Fault("no-unique-symbols", Wrapper("unique-symbol", "store-memory"), "", "GNU-unique shared_static$"),
     Fault("deterministic-imports", Wrapper("deterministic-with-threads", "store-memory"), "", "imports pthread_create$"),
     Fault("tables", ANY, "null-function", "function 9 of the table clusterkit.store/1 is null"),
@@ -38,7 +38,7 @@ COMMON = [
     Fault("leaks", ANY, "leaks-thread", r"left \d+ threads"),
     Fault("leaks", ANY, "leaks-descriptor", r"left \d+ descriptors"),
     Fault("leaks", ANY, "leaks-child", r"left \d+ child processes"),
-    Fault("two-instances", ANY, "shares-state", "with a second instance: submit .* answered CK_INVALID"),
+    Fault("two-instances", ANY, "shares-state", r"with a second instance: durable\(\d+\) came, and the last batch is"),
     Fault("two-copies", ANY, "one-copy", r"with a second instance: create answered CK_CONFLICT \(the name is taken\)"),
 ]
 

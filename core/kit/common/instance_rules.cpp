@@ -1,6 +1,8 @@
 // Instances that are created and never started, as `clusterkitd --check-config` makes them.
+#include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -69,8 +71,10 @@ void createAndDestroy(Trial& trial) {
 void options(Trial& trial) {
   const auto surroundings = surroundingsOf(trial);
   const OptionRows rows = optionRows(trial.component());
+  std::set<int> nodes{1};
+  for (const Setting& one : trial.conditions().settings) nodes.insert(std::max(one.node, 1));
+  for (const int node : nodes) const Instance asGiven(trial, {.node = node});
   if (rows.empty()) skip("the component has no options");
-  { const Instance asGiven(trial, {}); }
   for (const ck_option& row : rows)
     for (const std::string& value : hardValuesOf(row)) {
       const Circumstance with(std::string("with ") + row.name + " = " + inQuotes(value));

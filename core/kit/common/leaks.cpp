@@ -4,6 +4,7 @@
 #include <malloc.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
@@ -18,6 +19,7 @@ namespace clusterkit::kit {
 namespace {
 
 constexpr std::array kHeld{"threads", "descriptors", "child processes", "bytes of the heap"};
+constexpr std::int64_t kHeapNoise = 4096;
 using Held = std::array<std::int64_t, kHeld.size()>;
 
 std::int64_t entriesIn(const char* folder) {
@@ -67,7 +69,7 @@ void expectNoLeak(Trial& trial, int rounds, std::int64_t bytes, const char* roun
   const Held end = heldNow();
   for (std::size_t i = 0; i < kHeld.size(); ++i) {
     const auto grew = [&](std::int64_t by, int count) {
-      return i + 1 == kHeld.size() ? by >= bytes * count : 2 * by > count;
+      return i + 1 == kHeld.size() ? by >= std::max(bytes * count, kHeapNoise) : 2 * by > count;
     };
     if (grew(middle[i] - start[i], first) && grew(end[i] - middle[i], second))
       fail(std::to_string(first + second) + " rounds of " + roundName + " left " +

@@ -31,7 +31,7 @@ constexpr Rule kConsensusRules[] = {
     {508, "consensus-refusals", "Every proposal is answered, and one that was refused is never committed.",
      consensus_rules::refusals},
     {509, "consensus-barriers",
-     "A barrier covers every acknowledged write, also on a leader that is cut off.",
+     "A barrier covers every acknowledged write, also on a leader that is cut off or has stood still.",
      consensus_rules::barriers},
     {510, "consensus-power-loss",
      "No committed command is lost when some or all nodes lose what was not synced.",

@@ -58,7 +58,7 @@ void oneLeader(Trial& trial) {
 
 void equalLogs(Trial& trial) {
   Cluster cluster(trial, 3);
-  partitions(trial, cluster, roundsOf(trial, 15));
+  partitions(trial, cluster, roundsOf(trial, 60));
 }
 
 // A leader whose followers' answers are late or lost cannot know what becomes of its proposals.
@@ -90,8 +90,10 @@ void barriers(Trial& trial) {
           milliseconds(100), [&] { return *passed; }, "a barrier on " + node->name() + " to answer CK_OK");
     }
     ConsensusNode& old = cluster.node(cutOffLeader(cluster));
+    old.instance().holdTimers(round % 2 == 0);  // then it has not noticed that it is alone
     cluster.write();
     old.barrier();
+    old.instance().holdTimers(false);
     trial.loop().runFor(milliseconds(100));
     cluster.converge();
   }
@@ -99,7 +101,7 @@ void barriers(Trial& trial) {
 
 void powerLoss(Trial& trial) {
   Cluster cluster(trial, 3);
-  for (int round = 0; round < roundsOf(trial, 30); ++round) {
+  for (int round = 0; round < roundsOf(trial, 60); ++round) {
     cluster.load(milliseconds(trial.dice().between(10, 150)));
     cluster.write();  // the power goes at the moment of an acknowledgement
     std::vector<int> victims{1, 2, 3};

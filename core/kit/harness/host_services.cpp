@@ -3,7 +3,6 @@
 #include <chrono>
 #include <cstdio>
 #include <cstring>
-#include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -60,19 +59,18 @@ void HostServices::random(void* cx, void* out, std::uint64_t bytes) noexcept {
 std::uint64_t HostServices::timerAt(void* cx, std::uint64_t when, ck_fn fn, void* arg) noexcept {
   Instance* instance = enter(cx, "timer_at", Thread::Loop);
   if (instance == nullptr) return UINT64_MAX;
-  const auto id = std::make_shared<std::uint64_t>();
-  *id = instance->loop_.at(when, [instance, id, task = pluginTask("a timer's function", fn, arg)]() mutable {
-    instance->timers_.erase(*id);
-    task();
-  });
-  instance->timers_.insert(*id);
-  return *id;
+  const std::uint64_t id = ++instance->lastTimer_;
+  const std::uint64_t ofLoop = instance->loop_.at(when, [instance, id] { instance->fire(id); });
+  instance->timers_.emplace(id, Instance::Alarm{ofLoop, pluginTask("a timer's function", fn, arg)});
+  return id;
 }
 
 std::int32_t HostServices::timerCancel(void* cx, std::uint64_t timer) noexcept {
   Instance* instance = enter(cx, "timer_cancel", Thread::Loop);
-  return instance == nullptr || (instance->timers_.erase(timer) != 0 && instance->loop_.cancel(timer)) ? 1
-                                                                                                       : 0;
+  if (instance == nullptr) return 1;
+  const auto found = instance->timers_.extract(timer);
+  if (found) instance->loop_.cancel(found.mapped().ofLoop);
+  return found ? 1 : 0;
 }
 
 void HostServices::post(void* cx, ck_fn fn, void* arg) noexcept {

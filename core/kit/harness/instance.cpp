@@ -53,7 +53,8 @@ void Instance::create() {
 void Instance::hasStarted() { anyHasStarted = true; }
 
 void Instance::cannotStart(const std::string& why) {
-  conclude(anyHasStarted ? Outcome::Failed : Outcome::Unusable, why);
+  if (anyHasStarted) fail(why);
+  conclude(Outcome::Unusable, why + "; --set KEY=VALUE gives it options");
 }
 
 Instance::~Instance() {
@@ -68,7 +69,7 @@ Instance::~Instance() {
   }
   seat_->instance = nullptr;
   for (const int descriptor : watched_) loop_.descriptors().unwatch(descriptor);
-  for (const std::uint64_t timer : timers_) loop_.cancel(timer);
+  for (const auto& [id, alarm] : timers_) loop_.cancel(alarm.ofLoop);
   if (const std::size_t kept = buffersHeldBy(seat_); kept != 0)
     fail("the plugin did not drop " + std::to_string(kept) + " of the buffers that it had taken");
 }
@@ -159,6 +160,18 @@ void Instance::post(Task task) {
 }
 
 void Instance::after(Duration delay, Task task) { loop_.at(loop_.in(delay), whileAlive(std::move(task))); }
+
+void Instance::fire(std::uint64_t timer) {
+  if (timersHeld_)
+    overdue_.push_back(timer);
+  else if (const auto found = timers_.extract(timer))
+    found.mapped().task();
+}
+
+void Instance::holdTimers(bool hold) {
+  timersHeld_ = hold;
+  for (const std::uint64_t timer : std::exchange(overdue_, {})) fire(timer);
+}
 
 Instance* Instance::enter(void* cx, const char* function, Thread thread) {
   const Seat& seat = *static_cast<Seat*>(cx);

@@ -11,7 +11,6 @@
 #include <filesystem>
 #include <functional>
 #include <map>
-#include <memory>
 #include <mutex>
 #include <set>
 #include <string>
@@ -89,6 +88,8 @@ class Instance {
   // Runs the task on the loop, unless the instance is gone by then.
   void post(Task task);                   // [any]
   void after(Duration delay, Task task);  // [loop]
+  // As in a process that stands still: timers that become due fire only when they are let go. [loop]
+  void holdTimers(bool hold);
 
   // From now on ck_host.fatal is counted, and does not fail the rule.
   void allowFatal() { fatalAllowed_ = true; }
@@ -108,6 +109,10 @@ class Instance {
     const char* call;
     Handler handler;
   };
+  struct Alarm {
+    std::uint64_t ofLoop;
+    Task task;
+  };
   // What the plugin's pointer to its host points at. It outlives the instance.
   struct Seat {
     ck_host host;
@@ -118,6 +123,7 @@ class Instance {
   static void* enterUpcall(void* cx, const char* upcall, Thread thread);
   static Instance* enter(void* cx, const char* function, Thread thread);
   void create();
+  void fire(std::uint64_t timer);
   void complete(ck_token token, const ck_result& result);
   Task whileAlive(Task task) const;
 
@@ -133,7 +139,10 @@ class Instance {
   std::atomic<int> fatals_{0}, posted_{0}, offloaded_{0};
   std::function<void(std::string_view)> onCompletion_;
   std::set<int> watched_;
-  std::set<std::uint64_t> timers_;
+  std::map<std::uint64_t, Alarm> timers_;
+  std::uint64_t lastTimer_ = 0;
+  bool timersHeld_ = false;
+  std::vector<std::uint64_t> overdue_;
 
   mutable std::mutex mutex_;  // for the rest
   Dice dice_;

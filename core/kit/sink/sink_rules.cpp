@@ -63,22 +63,16 @@ void delivers(Trial& trial) {
 
 void oddEvents(Trial& trial) {
   SinkClient sink(trial);
-  const auto deliver = [&](const char* what, const auto& change) {
+  const auto deliver = [&](const char* what, const TestEvent::Plan& event) {
     const Circumstance with(std::string("with ") + what);
-    TestEvent::Plan event = sink.nextEvent();
-    change(event);
     sink.deliver(event);
   };
-  using Plan = TestEvent::Plan;
-  deliver("an event of an unknown type", [](Plan& event) { event.type = "type_of_a_later_version"; });
-  deliver("an event of 1 MiB",
-          [](Plan& event) { event.extra = R"(,"note":")" + std::string(1 << 20, 'x') + '"'; });
-  deliver("quotes, percent signs and UTF-8 in an event", [](Plan& event) {
-    event.extra = R"(,"note":"%s%n \" ' \\ \n \u0000 )"
-                  "\xc3\xa4\xf0\x9f\x99\x82\"";
-  });
-  deliver("an event that was delivered before", [](Plan& event) { event = {.seq = 1, .attempt = 2}; });
-  deliver("a gap in the numbers of events", [](Plan& event) { event.seq = std::uint64_t{1} << 40; });
+  deliver("an event of an unknown type", {.seq = 1, .type = "type_of_a_later_version"});
+  deliver("an event of 1 MiB", {.seq = 2, .note = std::string(1 << 20, 'x')});
+  deliver("quotes, percent signs and UTF-8 in an event",
+          {.seq = 3, .note = "%s%n \" ' \\ \n \xc3\xa4\xf0\x9f\x99\x82"});
+  deliver("an event that was delivered before", {.seq = 3, .attempt = 2});
+  deliver("a gap in the numbers of events", {.seq = std::uint64_t{1} << 40});
 }
 
 void failingReceiver(Trial& trial) {
@@ -110,7 +104,8 @@ void slowReceiver(Trial& trial) {
     const Circumstance during("while the receiver did not answer");
     event.deadline = trial.loop().in(200ms);
     const Delivery& late = beginStalled(trial, sink, event);
-    trial.loop().runFor(400ms);
+    // sink.h lets it block beyond the deadline.
+    trial.loop().runUntil([&] { return late.reply != Reply::None; }, 3s);
     sink.receiver().set(Receiver::Mood::Takes);
     expectKept(sink.await(late), "was slow");
   }

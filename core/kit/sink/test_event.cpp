@@ -8,6 +8,7 @@
 #include <new>
 #include <system_error>
 
+#include "base/json_text.hpp"
 #include "base/text.hpp"
 
 namespace clusterkit::kit {
@@ -22,13 +23,16 @@ std::string idOf(std::uint64_t seq) {
 }
 
 std::string jsonOf(const TestEvent::Plan& plan) {
-  const std::string seq = std::to_string(plan.seq);
-  return R"({"seq":)" + seq + R"(,"type":")" + plan.type + R"(","id":")" + hexOfBytes(idOf(plan.seq)) +
-         R"(","index":)" + seq + R"(,"epoch":1,"timestamp":"2026-01-01T00:00:00.000000000Z","node":{"id":")" +
-         TestEvent::subjectOf(plan.seq) +
-         R"(","ip":"127.0.0.1:8080","name":"check","status":"active","zone":"","weight":1,"incarnation":1,)"
-         R"("last_seen_at":"2026-01-01T00:00:00.000000000Z"},"cluster_size":3,"is_bootstrap":false)" +
-         plan.extra + "}";
+  const std::string time = "2026-01-01T00:00:00.000000000Z";
+  JsonText json;
+  json.beginObject().field("seq", plan.seq).field("type", plan.type).field("id", hexOfBytes(idOf(plan.seq)));
+  json.field("index", plan.seq).key("epoch").number(1).field("timestamp", time);
+  json.key("node").beginObject().field("id", TestEvent::subjectOf(plan.seq)).field("ip", "127.0.0.1:8080");
+  json.field("name", "check").field("status", "active").field("zone", "").key("weight").number(1);
+  json.key("incarnation").number(1).field("last_seen_at", time).endObject();
+  json.key("cluster_size").number(3).flag("is_bootstrap", false);
+  if (!plan.note.empty()) json.field("note", plan.note);
+  return json.endObject().take();
 }
 
 }  // namespace

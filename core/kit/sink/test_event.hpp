@@ -17,7 +17,7 @@ class TestEvent {
     std::uint32_t attempt = 1;
     std::uint64_t deadline = 0;
     std::string type = "node_join";
-    std::string extra = {};  // further fields of the JSON, each behind a comma
+    std::string note = {};  // a further field of the JSON
   };
 
   explicit TestEvent(const Plan& plan);

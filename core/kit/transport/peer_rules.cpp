@@ -1,6 +1,9 @@
 // Who is a peer, and who is heard.
 #include <chrono>
+#include <filesystem>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "kit/transport/station.hpp"
 #include "kit/transport/transport_rules.hpp"
@@ -48,17 +51,24 @@ void peers(Trial& trial) {
   reachEachOther(a, c);
 }
 
-// With its folder, and so with its key. Its endpoint may be another one, as its port may be 0.
+// With its folder, and so with its key. Port 0 gives it another endpoint, unless it takes the old one as `listen`.
 void restart(Trial& trial) {
   Ledger ledger{.records = {}, .reconnects = true};
   Station a(trial, ledger, {.node = 1});
-  const Station::Plan plan{.node = 2, .folder = trial.newFolder()};
-  for (int start = 1; start <= 3; ++start) {
+  const std::filesystem::path folder = trial.newFolder();
+  std::string endpoint;
+  for (int start = 1; start <= 4; ++start) {
     const Circumstance after("after start " + std::to_string(start) + " of member 2");
-    Station b(trial, ledger, plan);
-    a.setPeers({b.asPeer()});
-    b.setPeers({a.asPeer()});
-    reachEachOther(a, b);
+    std::optional<Station> b;
+    if (start % 2 == 0)
+      b.emplace(
+          trial, ledger,
+          Station::Plan{.node = 2, .folder = folder, .settings = {{"listen", endpoint}}, .mayRefuse = true});
+    Station& again =
+        b && b->started() ? *b : b.emplace(trial, ledger, Station::Plan{.node = 2, .folder = folder});
+    if (std::exchange(endpoint, again.endpoint()) != again.endpoint()) a.setPeers({again.asPeer()});
+    again.setPeers({a.asPeer()});
+    reachEachOther(a, again);
   }
 }
 
@@ -85,8 +95,10 @@ void wrongKey(Trial& trial) {
   b.stop();
   ledger.reconnects = true;
   Station impostor(trial, ledger, {.node = 3, .member = b.member(), .settings = wrong, .mayRefuse = true});
-  if (!impostor.started())
-    skip("the transport does not start as member 2 with the key of node 3, so nobody could try it");
+  if (!impostor.started()) {
+    const std::string why = "member 2 does not start with a wrong key: " + impostor.refusal();
+    conclude(wrong.empty() ? Outcome::Skipped : Outcome::Unusable, why);
+  }
   if (wrong.empty() && impostor.key() == b.key())
     skip("all nodes have the same key; give each its own by --set, or name a wrong one by --wrong-key");
   impostor.setPeers({a.asPeer()});

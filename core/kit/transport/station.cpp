@@ -34,9 +34,12 @@ Station::Station(Trial& trial, Ledger& ledger, const Plan& plan)
                         .settings = plan.settings,
                         .upcallsId = CK_TRANSPORT_HOST,
                         .upcalls = &kUpcalls,
-                        .owner = this}),
-      table_(instance_.table<ck_transport_1>(CK_TRANSPORT_KIND)) {
-  start(plan.mayRefuse);
+                        .owner = this,
+                        .mayRefuse = plan.mayRefuse}) {
+  if (instance_.created())
+    start(plan.mayRefuse);
+  else
+    refusal_ = messageOf(instance_.refusal());
 }
 
 Station::~Station() {
@@ -44,14 +47,17 @@ Station::~Station() {
 }
 
 void Station::start(bool mayRefuse) {
+  table_ = &instance_.table<ck_transport_1>(CK_TRANSPORT_KIND);
   std::array<char, 128> endpoint{};
   ck_span key{};
   ck_error error = makeError(CK_OK, "");
   const InCall call("start");
-  const ck_status status = table_.start(instance_.self(), member_, endpoint.data(), &key, &error);
-  if (status != CK_OK && mayRefuse) return;
-  if (status != CK_OK)
-    Instance::cannotStart("start answered " + statusName(status) + " (" + messageOf(error) + ")");
+  const ck_status status = table_->start(instance_.self(), member_, endpoint.data(), &key, &error);
+  if (status != CK_OK) {
+    refusal_ = "start answered " + statusName(status) + " (" + messageOf(error) + ")";
+    if (!mayRefuse) Instance::cannotStart(refusal_);
+    return;
+  }
   if (member_ % 2 == 0)
     Instance::hasStarted();  // options that serve one node alone are no fault of the plugin
   started_ = true;
@@ -61,7 +67,7 @@ void Station::start(bool mayRefuse) {
 }
 
 void Station::stop() {
-  const Answer answer = instance_.stop([&](ck_token token) { table_.stop(instance_.self(), token); });
+  const Answer answer = instance_.stop([&](ck_token token) { table_->stop(instance_.self(), token); });
   if (answer.status != CK_OK) fail("stop answered " + answer.text());
 }
 
@@ -71,7 +77,7 @@ ck_peer Station::asPeer(std::uint32_t flags) const {
 
 void Station::setPeers(const std::vector<ck_peer>& peers) {
   const InCall call("set_peers");
-  expectStatus(table_.set_peers(instance_.self(), peers.data(), peers.size()), CK_OK, "set_peers");
+  expectStatus(table_->set_peers(instance_.self(), peers.data(), peers.size()), CK_OK, "set_peers");
 }
 
 ck_status Station::send(std::uint64_t to, std::uint32_t lane, const std::vector<std::string_view>& parts,
@@ -87,7 +93,7 @@ ck_status Station::send(std::uint64_t to, std::uint32_t lane, const std::vector<
   const ck_message message{sizeof message, lane, to, expiresAt, spans.data(), spans.size()};
   std::uint64_t accepted = 0;
   const InCall call("send");
-  const ck_status status = table_.send(instance_.self(), &message, 1, &accepted);
+  const ck_status status = table_->send(instance_.self(), &message, 1, &accepted);
   lent.assign(lent.size(), '#');  // so that a transport that has kept a pointer shows it
   if (accepted != (status == CK_OK ? 1u : 0u))
     fail("send of one message answered " + statusName(status) + " and accepted " + std::to_string(accepted));

@@ -44,15 +44,17 @@ class Station {
     std::filesystem::path folder = {};
     const ck_component* component = nullptr;
     std::vector<Setting> settings = {};
-    bool mayRefuse = false;  // to start
+    bool mayRefuse = false;  // to be created, or to start
   };
 
-  Station(Trial& trial, Ledger& ledger, const Plan& plan);  // started
+  Station(Trial& trial, Ledger& ledger, const Plan& plan);  // started, unless it may refuse
   ~Station();
 
   bool started() const { return started_; }
+  const std::string& refusal() const { return refusal_; }
+  const std::string& endpoint() const { return endpoint_; }
   Instance& instance() { return instance_; }
-  const ck_transport_1& table() const { return table_; }
+  const ck_transport_1& table() const { return *table_; }
   std::uint64_t member() const { return member_; }
   const std::string& key() const { return key_; }
   ck_peer asPeer(std::uint32_t flags = 0) const;
@@ -83,13 +85,13 @@ class Station {
 
   Ledger& ledger_;
   const std::uint64_t member_;
-  std::string endpoint_, key_;
+  std::string endpoint_, key_, refusal_;
   bool started_ = false;
   std::vector<Parcel> arrivals_;
   std::map<std::uint64_t, bool> up_;
   std::map<std::tuple<std::uint64_t, std::uint32_t>, int> writables_;
   Instance instance_;
-  const ck_transport_1& table_;
+  const ck_transport_1* table_ = nullptr;
 };
 
 // Two stations that are each other's only peer, and have reached each other.
