@@ -1,11 +1,16 @@
-# clusterkit_add_plugin(NAME KIND kind SOURCES file... [LIBRARIES lib...] [DESTINATION dir] [NO_INSTALL])
+# clusterkit_add_plugin(NAME KIND kind SOURCES file... [LIBRARIES lib...] [DESTINATION dir] [NO_INSTALL]
+#                       [CHECK [argument...] | NO_CHECK])
 #
 # Builds NAME.so the way the host wants it: one exported symbol, hidden visibility, no GNU-unique symbols (two
 # generations of one plugin must not share statics), all symbols resolved at link time, never unloaded.
 # Serves this tree and, through find_package(ClusterKit) or FetchContent, other projects.
+#
+# In other projects it adds the test check-plugin-NAME, which is `clusterkit check-plugin` with the arguments behind CHECK.
+# Without CHECK the test is --lenient, so that a project of an earlier release keeps passing. NO_CHECK adds no test, and
+# CLUSTERKIT_CHECK_PLUGINS=OFF none for any plugin.
 function(clusterkit_add_plugin name)
   set(symbols ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/plugin.map)
-  cmake_parse_arguments(ARG "NO_INSTALL" "KIND;DESTINATION" "SOURCES;LIBRARIES" ${ARGN})
+  cmake_parse_arguments(ARG "NO_INSTALL;NO_CHECK" "KIND;DESTINATION" "SOURCES;LIBRARIES;CHECK" ${ARGN})
   if(NOT ARG_SOURCES)
     message(FATAL_ERROR "clusterkit_add_plugin(${name}): SOURCES is missing")
   endif()
@@ -38,4 +43,33 @@ function(clusterkit_add_plugin name)
   if(NOT ARG_NO_INSTALL)
     install(TARGETS ${name} LIBRARY DESTINATION ${ARG_DESTINATION})
   endif()
+  if(DEFINED ARG_CHECK OR "CHECK" IN_LIST ARG_KEYWORDS_MISSING_VALUES)
+    if(ARG_NO_CHECK)
+      message(FATAL_ERROR "clusterkit_add_plugin(${name}): CHECK and NO_CHECK are both there; allowed is one of them")
+    endif()
+    _clusterkit_add_check(${name} WARNING ${ARG_CHECK})
+  elseif(NOT ARG_NO_CHECK AND NOT PROJECT_NAME STREQUAL "ClusterKit" AND NOT CMAKE_PROJECT_NAME STREQUAL "ClusterKit")
+    _clusterkit_add_check(${name} STATUS --lenient)
+  endif()
+endfunction()
+
+# `level` is that of the message for an installation without the kit.
+function(_clusterkit_add_check name level)
+  if(CMAKE_CROSSCOMPILING OR (DEFINED CLUSTERKIT_CHECK_PLUGINS AND NOT CLUSTERKIT_CHECK_PLUGINS))
+    return()
+  endif()
+  if(NOT TARGET ClusterKit::check_plugin)
+    message(${level} "${name} gets no test check-plugin-${name}: this ClusterKit is installed without lib/clusterkit/check-plugin")
+    return()
+  endif()
+  if(TARGET clusterkit_kit)
+    set_target_properties(clusterkit_kit PROPERTIES EXCLUDE_FROM_ALL OFF)
+  endif()
+  set(command $<TARGET_FILE:ClusterKit::check_plugin> $<TARGET_FILE:${name}> ${ARGN})
+  if("--lenient" IN_LIST ARGN)
+    # A project with ClusterKit in it may build named targets only, and the kit is not among them.
+    list(PREPEND command sh -c [[test -x "$0" || exit 77 && exec "$0" "$@"]])
+  endif()
+  add_test(NAME check-plugin-${name} COMMAND ${command})
+  set_tests_properties(check-plugin-${name} PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()

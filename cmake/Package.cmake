@@ -1,6 +1,6 @@
 # What other projects get, by find_package(ClusterKit) or by FetchContent: ClusterKit::headers and clusterkit_add_plugin() for
-# plugins, ClusterKit::clusterkitd for their tests, ClusterKit::node for programs that run a node inside, ClusterKit::client for
-# those that ask one.
+# plugins, ClusterKit::clusterkitd and ClusterKit::check_plugin for their tests, ClusterKit::node for programs that run a node
+# inside, ClusterKit::client for those that ask one.
 
 # clusterkit_public(NAME LIBRARY): ClusterKit::NAME has the public headers and LIBRARY to link, and nothing else of it.
 function(clusterkit_public name library)
@@ -14,6 +14,7 @@ endfunction()
 clusterkit_public(client clusterkit_client)
 clusterkit_public(node clusterkit_node)
 add_executable(ClusterKit::clusterkitd ALIAS clusterkitd)
+add_executable(ClusterKit::check_plugin ALIAS clusterkit_kit)
 
 # For NodeOptions::pluginPath: a program that runs a node lies in a folder of its own.
 target_compile_definitions(clusterkit_public_node INTERFACE

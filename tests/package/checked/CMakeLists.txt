@@ -1,0 +1,24 @@
+# A project whose plugins get the test of clusterkit_add_plugin() in each of its forms.
+cmake_minimum_required(VERSION 3.10)
+project(Checked LANGUAGES C)
+find_package(ClusterKit REQUIRED)
+
+function(sink name definition)
+  clusterkit_add_plugin(${name} KIND sink SOURCES sink.c ${ARGN})
+  target_compile_definitions(${name} PRIVATE ${definition})
+endfunction()
+sink(good GOOD CHECK --set "greeting=good morning")
+sink(crashes CRASHES CHECK)
+sink(leaks LEAKS CHECK)
+sink(lacks-option NEEDS_OPTION CHECK)
+sink(has-option NEEDS_OPTION CHECK --set greeting=hello)
+sink(unchecked CRASHES NO_CHECK)
+
+# As the releases knew the call.
+sink(plain GOOD)
+sink(plain-crashes CRASHES)
+sink(plain-leaks LEAKS)
+sink(plain-lacks-option NEEDS_OPTION)
+sink(plain-sanitized SANITIZED)
+target_link_options(plain-sanitized PRIVATE -Wl,-z,undefs)
+enable_testing()
