@@ -45,7 +45,7 @@ function(clusterkit_library name)
   target_link_libraries(${name} PUBLIC ClusterKit::headers PRIVATE $<BUILD_INTERFACE:clusterkit_warnings>)
   # Plugins link some of them, and two generations of one plugin must not share statics.
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)
-  if(NOT name MATCHES "^clusterkit_(daemon|cli_parts)$")  # only our own programs link these
+  if(NOT name MATCHES "^clusterkit_(daemon|cli_parts|kit_parts)$")  # only our own programs link these
     install(TARGETS ${name} EXPORT ClusterKitTargets ARCHIVE DESTINATION lib/clusterkit COMPONENT development)
   endif()
 endfunction()

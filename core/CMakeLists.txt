@@ -76,6 +76,15 @@ clusterkit_folder(cli/remote IN cli_parts USES client cluster/settings cli/commo
 clusterkit_folder(cli/local IN cli_parts USES config cli/common)
 clusterkit_folder(cli IN cli_parts USES cli/remote cli/local EXCEPT main.cpp)
 
+# The kit for authors of plugins
+clusterkit_folder(kit/harness IN kit_parts USES runtime host/loader LINK ${CMAKE_DL_LIBS})
+clusterkit_folder(kit/store IN kit_parts USES kit/harness EXCEPT interposed.cpp)
+clusterkit_folder(kit/transport IN kit_parts USES kit/harness)
+clusterkit_folder(kit/sink IN kit_parts USES net kit/harness)
+clusterkit_folder(kit/consensus IN kit_parts USES kit/store)
+clusterkit_folder(kit/common IN kit_parts USES kit/transport kit/sink kit/consensus)
+clusterkit_folder(kit IN kit_parts USES kit/common EXCEPT main.cpp)
+
 # Only their headers: these two libraries are loaded at run time.
 target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
@@ -86,3 +95,4 @@ set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLU
 add_subdirectory(daemon)
 add_subdirectory(cli)
 add_subdirectory(isolation/program)
+add_subdirectory(kit)

@@ -9,8 +9,8 @@ CommandBody adopt, changeClusterSettings, changeRebalanceSettings, check, closeA
     registerService, reload, removeNode, resumeLocks, revokeToken, sessions, showAccess, status, transfer,
     undrain, upgrade, waitUntilReady;
 // In cli/local
-CommandBody newCertificates, newSecret, newSink, recover, snapshotInspect, snapshotRestore, snapshotSave,
-    storeDump, storeInspect, storeVerify;
+CommandBody checkPlugin, newCertificates, newSecret, newSink, recover, snapshotInspect, snapshotRestore,
+    snapshotSave, storeDump, storeInspect, storeVerify;
 
 constexpr const char* kStoreSyntax =
     "[FOLDER [PLUGIN]] [--config FILE] {[--set KEY=VALUE]... [--plugin-path FOLDER]...}";
@@ -95,6 +95,11 @@ constexpr Command kCommands[] = {
     {"upgrade", "[finish]", "which versions the nodes have; finish: use what is new, once all are upgraded",
      upgrade},
     {"plugins", "", "what the asked node has loaded", plugins},
+    {"check-plugin",
+     "[FILE] {[--set KEY=VALUE]... [--wrong-key KEY=VALUE]... [--rule RULE]... [--skip RULE]... [--seed N] "
+     "[--component ID] [--timeout TIME] [--junit FILE] [--lenient] [--list]}",
+     "tests a plugin against the rules of its kind; without FILE it names all options", checkPlugin,
+     Words::NoFlags, Asks::Nobody},
     {"new sink", "NAME [--c]", "writes a project for a hook sink in C++ or C; asks no node", newSink,
      Words::Any, Asks::Nobody},
     {"new certificates", "FOLDER [NAME[=HOST,...]]... [--client NAME]...",

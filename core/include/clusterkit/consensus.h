@@ -4,6 +4,10 @@
  * may have gaps; epoch never falls and is the fencing token; a proposal ends OK(index), definitely not done,
  * or CK_UNKNOWN.
  *
+ * Promise: all nodes commit the same commands with the same index and epoch, each proposal at most once; an epoch
+ * has at most one leader; a committed command survives the power loss of all nodes; a majority of voters that hear
+ * each other elects a leader and commits; a member that hears a leader catches up.
+ *
  * All calls and upcalls are [loop] unless tagged. */
 #ifndef CLUSTERKIT_CONSENSUS_H
 #define CLUSTERKIT_CONSENSUS_H

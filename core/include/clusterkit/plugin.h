@@ -13,8 +13,13 @@
  * dropped by the caller, by the buffer's own drop function. Nobody frees the other side's memory.
  *
  * Rules: tables and structs start with their size and grow at the tail only; only fixed-width integers cross;
- * no exception crosses; nothing completes inside the call that started it; time, timers and randomness come
- * from ck_host.
+ * no exception crosses; the host acts on a completion only after the call that started it has returned; time,
+ * timers and randomness come from ck_host.
+ *
+ * The file has no GNU-unique symbol, and two copies of it work side by side in one process, as do two instances
+ * of a component that is no SINGLETON. No upcall comes after the token of stop is completed, and no call of the
+ * host after destroy. An instance leaves no thread, descriptor, child process or memory behind; a library may
+ * keep a pool or a cache for the whole process. `clusterkit check-plugin FILE` tests what these headers state.
  */
 #ifndef CLUSTERKIT_PLUGIN_H
 #define CLUSTERKIT_PLUGIN_H
@@ -91,8 +96,8 @@ CK_ASSERT_SIZE(ck_buf, 32);
 /* ---- asynchronous calls
  * ------------------------------------------------------------------------------------------ */
 
-/* Issued by the host: slot and generation. Each is completed exactly once by ck_host.complete. 0 is never
- * valid. */
+/* Issued by the host: slot and generation. Each is completed exactly once by ck_host.complete; the host ends
+ * those that are still open when stop has completed. 0 is never valid. */
 typedef uint64_t ck_token;
 
 typedef struct ck_result {
@@ -208,7 +213,8 @@ typedef struct ck_config {
 /* ---- entry: data, not code
  * ------------------------------------------------------------------------------------ */
 
-/* Plain decimal literals, joined by | only: the note carries them as text. */
+/* Plain decimal literals, joined by | only: the note carries them as text. A file whose components are all
+ * DETERMINISTIC imports no function for clocks, sleeping, threads or random numbers. */
 #define CK_COMPONENT_DETERMINISTIC 1   /* no clock, thread or randomness but the host's: runs in simulation */
 #define CK_COMPONENT_SINGLETON 2       /* one instance per process */
 #define CK_COMPONENT_NEEDS_STORE 4     /* consensus: wants the node's store */
@@ -224,7 +230,8 @@ typedef struct ck_component {
   const ck_option* options; /* null = none */
   uint32_t option_size;     /* sizeof(ck_option) at the plugin's build */
   uint32_t reserved;
-  /* [ctl] Makes one instance. Only log, now and random of the host may be used in it. */
+  /* [ctl] Makes one instance. Only log, now and random of the host may be used in it. The host has checked
+   * the options' types and ranges; any other wrong value is refused here or at the start, with a text. */
   ck_status (*create)(const ck_host* host, const ck_config* config_in, void** self_out,
                       ck_error* error) CK_NOEXCEPT;
   /* [any] The kind's table, and optional extensions, by id; constant per instance; null if unknown. */

@@ -1,6 +1,10 @@
 /* Kinds "clusterkit.sink/1" and "clusterkit.sink.simple/1": told of every event, in order, at least once.
  *
- * sink.simple is one blocking deliver; the host runs it on the sink's own worker and adapts it to sink/1. */
+ * sink.simple is one blocking deliver; the host runs it on the sink's own worker and adapts it to sink/1.
+ *
+ * An event is acknowledged only when its receiver has taken it. One that the receiver refuses, does not answer in
+ * time, or that the sink's end interrupts, is not dropped; the last of these is no dead letter either. Events may
+ * be large, may come again, and may be of types that a sink does not know. */
 #ifndef CLUSTERKIT_SINK_H
 #define CLUSTERKIT_SINK_H
 
@@ -36,6 +40,7 @@ typedef struct ck_sink_1 {
   ck_status (*deliver)(void* self, const ck_event* events_in, uint64_t count, uint64_t batch) CK_NOEXCEPT;
   ck_status (*probe)(void* self,
                      ck_error* error) CK_NOEXCEPT; /* optional: self-test before a cut-over [pool] */
+  /* Ends the deliveries that are under way, and completes by the deadline. */
   void (*stop)(void* self, uint64_t deadline, ck_token token) CK_NOEXCEPT; /* [loop] */
 } ck_sink_1;
 

@@ -5,6 +5,10 @@
  * transport verified (by key where keys are configured), never a field of the message; an expired message is
  * not sent; lanes do not block each other. A transport knows no Raft word: what it carries is opaque.
  *
+ * Two running transports that name each other as peers reach each other without further calls, also after one
+ * of them has started again. A node that is no peer is not heard, and gets nothing. Where a peer has a key, the
+ * same holds for a node that claims its id with another key.
+ *
  * Nodes are known by member id: a random number not 0, minted with the data folder. A wiped node is another
  * member.
  *
@@ -65,10 +69,11 @@ typedef struct ck_transport_1 {
   ck_status (*start)(void* self, uint64_t local_member, char* local_out_endpoint, ck_span* local_out_key,
                      ck_error* error) CK_NOEXCEPT;
   /* Declarative: connects, drops and rekeys until exactly these are peers. The local member is none: when it is
-   * among them, this is how the cluster knows it. [loop] */
+   * among them, this is how the cluster knows it. INVALID = a member is 0; nothing changes. [loop] */
   ck_status (*set_peers)(void* self, const ck_peer* peers_in, uint64_t count) CK_NOEXCEPT;
   /* Queues in order; *accepted_out messages were taken. AGAIN = the next one's lane is full, wait for its
-   * writable. A message to an unknown peer is counted as dropped and accepted. [loop] */
+   * writable. A message to an unknown peer is counted as dropped and accepted, and so is one that has expired.
+   * INVALID = the next one has an unknown lane, or more than max_message bytes. [loop] */
   ck_status (*send)(void* self, const ck_message* messages_in, uint64_t count,
                     uint64_t* accepted_out) CK_NOEXCEPT;
   ck_status (*stats)(void* self, uint64_t member, ck_peer_stats* out) CK_NOEXCEPT; /* [any] */
@@ -80,6 +85,7 @@ typedef struct ck_transport_1 {
 typedef struct ck_transport_host_1 {
   uint32_t size, flags;
   void (*recv)(void* cx, uint64_t from, uint32_t lane, ck_buf* message_take) CK_NOEXCEPT;
+  /* Up when the peer has answered; down when it has stopped, or no longer answers. */
   void (*peer)(void* cx, uint64_t member, int32_t up, const ck_error* why_or_null) CK_NOEXCEPT;
   void (*writable)(void* cx, uint64_t member, uint32_t lane) CK_NOEXCEPT;
 } ck_transport_host_1;
