@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 #include <system_error>
+#include <utility>
 
 #include "base/text.hpp"
 #include "host/loader/plugin_kinds.hpp"
@@ -37,7 +38,13 @@ std::vector<fs::path> sharedObjectsIn(const fs::path& folder) {
 }
 
 // The first release had no such plugin: a user's own one with this id goes on as before.
-bool givesWay(const PluginFile& file) { return file.path.filename() == "hooks-file.so"; }
+bool givesWay(const PluginFile& file) {
+  const fs::path shipped = file.path.filename();
+  return shipped == "hooks-file.so" || shipped == "store-rocksdb.so" || shipped == "transport-tls.so";
+}
+
+// Among files with the same role and id, the lowest rank wins.
+std::pair<bool, std::size_t> rankOf(const PluginFile* file) { return {givesWay(*file), file->place}; }
 
 bool offers(const PluginFile& file, std::string_view role, std::string_view id) {
   return file.notes &&
@@ -119,7 +126,8 @@ void PluginCatalog::addPlace(const fs::path& place, const PluginTrust& trust) {
     std::error_code error;
     const fs::path target = fs::canonical(path, error);
     if (error) {  // a dangling or circular link
-      files_.push_back({path, 0, "", std::nullopt, "cannot be opened: " + error.message()});
+      files_.push_back(
+          {path, 0, "", std::nullopt, "cannot be opened: " + error.message(), places_.size() - 1});
     } else if (target.parent_path() == real) {
       addFile(target, trust, refusal);
     } else {  // a link to elsewhere: it is that folder that counts
@@ -134,6 +142,7 @@ void PluginCatalog::addFile(const fs::path& path, const PluginTrust& trust,
     if (known.path == path) return;  // two places, or two links, lead to one file
   PluginFile file;
   file.path = path;
+  file.place = places_.size() - 1;
   try {
     const auto bytes = readPluginFile(path, trust);
     file.size = bytes.size();
@@ -159,16 +168,16 @@ std::vector<std::string> PluginCatalog::ids(std::string_view role) const {
 }
 
 ResolvedPlugin PluginCatalog::resolve(std::string_view role, std::string_view id) const {
-  const PluginFile* found = nullptr;
-  for (const PluginFile& file : files_) {
-    if (!offers(file, role, id)) continue;
-    if (found != nullptr && givesWay(*found) == givesWay(file)) {
-      throw PluginRefused(std::string(role) + " plugin " + inQuotes(id) + " is in two files: " +
-                          name(found->path) + " and " + name(file.path) + "; remove one of them");
-    }
-    if (found == nullptr || givesWay(*found)) found = &file;
+  std::vector<const PluginFile*> offering;
+  for (const PluginFile& file : files_)
+    if (offers(file, role, id)) offering.push_back(&file);
+  if (offering.empty()) refuseUnknown(role, id);
+  std::ranges::stable_sort(offering, {}, rankOf);
+  const PluginFile* found = offering[0];
+  if (offering.size() > 1 && rankOf(found) == rankOf(offering[1])) {
+    throw PluginRefused(std::string(role) + " plugin " + inQuotes(id) + " is in two files: " +
+                        name(found->path) + " and " + name(offering[1]->path) + "; remove one of them");
   }
-  if (found == nullptr) refuseUnknown(role, id);
   if (!found->ok()) throw PluginRefused("plugin " + name(found->path) + " " + found->refusal);
   for (const ComponentNote& component : found->notes->components)
     if (component.id == id && roleOf(component.kind) == role) return {found, &component};

@@ -2,9 +2,9 @@
 // code. [ctl]
 //
 // Search order: the folders given on the command line, then those of the config file, then the built-in
-// folder beside the executable. Never the working folder and never LD_LIBRARY_PATH. Order decides nothing:
-// the same role and id in two files is an error that names both, and a file that is found but refused is
-// never passed over for another one.
+// folder beside the executable. Never the working folder and never LD_LIBRARY_PATH. The first place that
+// has a role and id wins. Two such files in that place are an error that names both, and a file that is found
+// but refused is never passed over for another one.
 #pragma once
 
 #include <filesystem>
@@ -24,6 +24,7 @@ struct PluginFile {
   std::string sha256;                // empty if the file could not be read
   std::optional<PluginNotes> notes;  // nothing if they could not be read
   std::string refusal;               // why the file is not taken, one line; empty = ok
+  std::size_t place = 0;             // in the order of the search
 
   bool ok() const { return refusal.empty(); }
 };
@@ -54,8 +55,8 @@ class PluginCatalog {
   const std::vector<std::string>& places() const { return places_; }
 
   // The component of a role ("sink") with this id. Throws PluginRefused: unknown id (with what was found,
-  // where it looked, and the nearest known id), two files (a plugin that is newer than the first release gives way to
-  // a user's own), or a file that was refused (with its reason).
+  // where it looked, and the nearest known id), two files in one place (a plugin that is newer than the first
+  // release gives way to a user's own), or a file that was refused (with its reason).
   ResolvedPlugin resolve(std::string_view role, std::string_view id) const;
 
   // Ids of a role in files that are ok.

@@ -92,6 +92,23 @@ TEST_F(Catalog, AUsersOwnPluginGoesOnWhenANewOneIsShippedWithItsId) {
   EXPECT_EQ(scan().resolve("sink", "counter").file->path.filename(), "the-users.so");
 }
 
+TEST_F(Catalog, TheFirstPlaceWithAnIdWins) {
+  const fs::path one = put("counter", "one"), two = put("counter", "two");
+  PluginSearch ordered = search();
+  ordered.places = {two, one};
+  EXPECT_EQ(PluginCatalog::scan(ordered).resolve("sink", "counter").file->path.filename(), "two.so");
+  ordered.places = {one};
+  ordered.builtinFolder = folder();
+  EXPECT_EQ(PluginCatalog::scan(ordered).resolve("sink", "counter").file->path.filename(), "one.so");
+}
+
+TEST_F(Catalog, ARefusedFileInTheFirstPlaceIsNotPassedOver) {
+  PluginSearch ordered = search();
+  ordered.places = {put("newer_host", "a"), put("sound", "b")};
+  EXPECT_THAT(refusalOf([&] { PluginCatalog::scan(ordered).resolve("sink", "sound"); }),
+              HasSubstr("/a.so needs a newer host"));
+}
+
 TEST_F(Catalog, ALinkToAFileOfTheSameFolderIsNoSecondFile) {
   put("counter");
   fs::create_symlink("counter.so", folder() / "alias.so");
