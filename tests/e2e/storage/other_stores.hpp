@@ -14,7 +14,13 @@
 namespace clusterkit::test {
 
 // The durable stores that a node changes to in the stories, and back from. Those of the product are found by themselves.
-inline std::vector<std::string> otherStores() { return {"twin", "loose"}; }
+inline std::vector<std::string> otherStores() {
+  std::vector<std::string> stores{"twin", "loose"};
+#ifdef CLUSTERKIT_HAS_ROCKSDB
+  stores.emplace_back("rocksdb");
+#endif
+  return stores;
+}
 
 inline std::string nameOfOtherStore(const testing::TestParamInfo<std::string>& info) { return info.param; }
 

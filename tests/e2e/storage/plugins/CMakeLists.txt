@@ -9,3 +9,7 @@ clusterkit_add_plugin(test_consensus_idle KIND consensus SOURCES idle_consensus.
 add_dependencies(e2e_storage_test test_store_twin test_store_loose test_consensus_idle)
 target_compile_definitions(e2e_storage_test PRIVATE CLUSTERKIT_OTHER_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 target_link_libraries(e2e_storage_test PRIVATE torture_parts)
+if(TARGET store-rocksdb)
+  add_dependencies(e2e_storage_test store-rocksdb)
+  target_compile_definitions(e2e_storage_test PRIVATE CLUSTERKIT_HAS_ROCKSDB)
+endif()
