@@ -1,16 +1,19 @@
-# sink_template.cpp: the examples as text.
-foreach(project sink-file sink-file-c)
-  file(GLOB files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/${project}/*)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
-  set(${project}_FILES "")
+# plugin_template.cpp: the examples as text.
+set(templates "")
+foreach(project sink-file sink-file-c sink-file-rust store-lmdb)
+  set(folder ${PROJECT_SOURCE_DIR}/examples/${project})
+  file(GLOB files CONFIGURE_DEPENDS LIST_DIRECTORIES false RELATIVE ${folder} ${folder}/* ${folder}/src/*)
+  list(REMOVE_ITEM files Cargo.lock events.jsonl)  # left by someone who has tried the example in place
+  string(APPEND templates "\n    {\"${project}\", {")
   foreach(file ${files})
-    get_filename_component(name ${file} NAME)
-    file(READ ${file} text)
-    string(APPEND ${project}_FILES "\n    {\"${name}\", R\"~~~(${text})~~~\"},")
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${folder}/${file})
+    file(READ ${folder}/${file} text)
+    string(APPEND templates "\n        {\"${file}\", R\"~~~(${text})~~~\"},")
   endforeach()
+  string(APPEND templates "}},")
 endforeach()
-configure_file(local/sink_template.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/sink_template.cpp @ONLY)
-target_sources(clusterkit_cli_parts PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/sink_template.cpp)
+configure_file(local/plugin_template.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/plugin_template.cpp @ONLY)
+target_sources(clusterkit_cli_parts PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/plugin_template.cpp)
 
 # Keys are made by the shared OpenSSL, which gets the system's updates. The linker must meet it before the static one that the
 # digests bring (cmake/Surroundings.cmake), and then takes nothing from that.

@@ -9,8 +9,8 @@ CommandBody adopt, changeClusterSettings, changeRebalanceSettings, check, closeA
     registerService, reload, removeNode, resumeLocks, revokeToken, sessions, showAccess, status, transfer,
     undrain, upgrade, waitUntilReady;
 // In cli/local
-CommandBody checkPlugin, newCertificates, newSecret, newSink, recover, snapshotInspect, snapshotRestore,
-    snapshotSave, storeDump, storeInspect, storeVerify;
+CommandBody checkPlugin, newCertificates, newSecret, newSink, newStore, recover, snapshotInspect,
+    snapshotRestore, snapshotSave, storeDump, storeInspect, storeVerify;
 
 constexpr const char* kStoreSyntax =
     "[FOLDER [PLUGIN]] [--config FILE] {[--set KEY=VALUE]... [--plugin-path FOLDER]...}";
@@ -100,7 +100,9 @@ constexpr Command kCommands[] = {
      "[--component ID] [--timeout TIME] [--junit FILE] [--lenient] [--list]}",
      "tests a plugin against the rules of its kind; without FILE it names all options", checkPlugin,
      Words::NoFlags, Asks::Nobody},
-    {"new sink", "NAME [--c]", "writes a project for a hook sink in C++ or C; asks no node", newSink,
+    {"new sink", "NAME [--c] [--rust]", "writes a project for a hook sink in C++, C or Rust; asks no node",
+     newSink, Words::Any, Asks::Nobody},
+    {"new store", "NAME", "writes a project for a store of four functions; asks no node", newStore,
      Words::Any, Asks::Nobody},
     {"new certificates", "FOLDER [NAME[=HOST,...]]... [--client NAME]...",
      "writes an authority and certificates for a test cluster; asks no node", newCertificates, Words::First,

@@ -2,7 +2,8 @@ cmake_minimum_required(VERSION 3.25)
 project(sink-file-c LANGUAGES C)
 find_package(ClusterKit REQUIRED)
 
-clusterkit_add_plugin(sink-file-c KIND sink SOURCES sink-file-c.c)
+# CHECK: ctest runs `clusterkit check-plugin` on it.
+clusterkit_add_plugin(sink-file-c KIND sink SOURCES sink-file-c.c CHECK --set path={file})
 
 # The daemon finds the plugin and takes the sample section. Nothing is started, and no event is delivered.
 enable_testing()

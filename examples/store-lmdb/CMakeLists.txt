@@ -4,7 +4,8 @@ find_package(ClusterKit REQUIRED)
 find_package(Threads REQUIRED)
 find_library(LMDB lmdb REQUIRED)  # Debian: liblmdb-dev
 
-clusterkit_add_plugin(store-lmdb KIND store SOURCES store-lmdb.cpp LIBRARIES ${LMDB} Threads::Threads)
+# CHECK: ctest runs `clusterkit check-plugin` on it.
+clusterkit_add_plugin(store-lmdb KIND store SOURCES store-lmdb.cpp LIBRARIES ${LMDB} Threads::Threads CHECK)
 
 # The daemon finds the plugin and takes the sample configuration. Nothing is started.
 enable_testing()

@@ -13,6 +13,15 @@ endfunction()
 program_of_page(sharded-stores)
 program_of_page(library)
 
+# The snippets of docs/plugins.md are parts of plugins, so they are compiled and not linked.
+set(page ${CMAKE_SOURCE_DIR}/docs/plugins.md)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
+execute_process(COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/code_blocks ${page} ${CMAKE_CURRENT_BINARY_DIR}/plugins COMMAND_ERROR_IS_FATAL ANY)
+file(GLOB snippets ${CMAKE_CURRENT_BINARY_DIR}/plugins/*.cpp)
+add_library(docs_plugin_snippets OBJECT ${snippets})
+target_link_libraries(docs_plugin_snippets PRIVATE ClusterKit::headers clusterkit_warnings)
+set_target_properties(docs_plugin_snippets PROPERTIES UNITY_BUILD OFF)
+
 add_test(NAME docs_ownership COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_ownership ${CMAKE_CURRENT_BINARY_DIR}/sharded-stores)
 set_tests_properties(docs_ownership PROPERTIES LABELS e2e TIMEOUT 120)
 

@@ -36,3 +36,7 @@ foreach(mode server sync)
   set_tests_properties(examples_kv_${mode} PROPERTIES LABELS e2e TIMEOUT 120 RESOURCE_LOCK example_ports
     ENVIRONMENT "KV_GRACE=500ms;KV_HEALTH=200ms")
 endforeach()
+
+add_test(NAME examples_c_headers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/c_headers)
+add_test(NAME examples_rust_sink COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rust_sink ${CMAKE_BINARY_DIR}/bin)
+set_tests_properties(examples_c_headers examples_rust_sink PROPERTIES LABELS e2e TIMEOUT 240)

@@ -1,0 +1,23 @@
+// The projects of examples/ that `clusterkit new sink` and `new store` write, built into the command.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+namespace clusterkit::cli {
+
+struct TemplateFile {
+  std::string_view name, text;
+};
+
+struct PluginTemplate {
+  // The example's name: its kind, a dash, and more. The new plugin's name replaces it in the names of files and in
+  // their texts.
+  std::string_view placeholder;
+  std::vector<TemplateFile> files;
+};
+
+// Throws std::out_of_range for an example that is not built in.
+const PluginTemplate& pluginTemplate(std::string_view example);
+
+}  // namespace clusterkit::cli
