@@ -26,8 +26,11 @@ void partitions(Trial& trial, Cluster& cluster, int rounds) {
   Dice& dice = trial.dice();
   for (int round = 0; round < rounds; ++round) {
     cluster.network().lose(dice.below(20));
-    cluster.isolate({dice.percent(50) ? cutOffLeader(cluster) : cluster.any().identity().node});
+    const int alone = dice.percent(60) ? cutOffLeader(cluster) : cluster.any().identity().node;
+    cluster.isolate({alone});
+    if (dice.percent(40)) cluster.node(alone).propose(100);  // a long log of an old epoch
     cluster.load(milliseconds(dice.between(50, 900)));
+    if (dice.percent(50)) continue;
     cluster.isolate({});
     cluster.load(milliseconds(dice.between(10, 300)));
   }
@@ -36,6 +39,22 @@ void partitions(Trial& trial, Cluster& cluster, int rounds) {
 
 void needStore(const Trial& trial) {
   if (!trial.has(CK_COMPONENT_NEEDS_STORE)) skip("the consensus does not use the node's store");
+}
+
+// One follower has a command on its disk, the leader has it in memory, and the third node does not have it. Then the leader
+// loses power, and goes on with the third node.
+void outrunTheLeadersDisk(Trial& trial, Cluster& cluster) {
+  const Circumstance after("after a power cut of a leader whose disk was slow");
+  const int leader = cluster.awaitLeader().identity().node, third = leader % 3 + 1, holder = third % 3 + 1;
+  cluster.isolate({third});
+  cluster.node(leader).store().stall();
+  cluster.node(leader).propose(3);
+  trial.loop().runFor(milliseconds(100));
+  cluster.cutPower({leader});
+  cluster.isolate({holder});
+  cluster.start(leader);
+  cluster.write();
+  cluster.converge();
 }
 
 bool allHaveSnapshots(const Cluster& cluster) {
@@ -58,7 +77,7 @@ void oneLeader(Trial& trial) {
 
 void equalLogs(Trial& trial) {
   Cluster cluster(trial, 3);
-  partitions(trial, cluster, roundsOf(trial, 60));
+  partitions(trial, cluster, roundsOf(trial, 240));
 }
 
 // A leader whose followers' answers are late or lost cannot know what becomes of its proposals.
@@ -113,6 +132,8 @@ void powerLoss(Trial& trial) {
     for (const int number : victims) cluster.start(number);
     cluster.converge();
   }
+  if (trial.has(CK_COMPONENT_NEEDS_STORE) && trial.has(CK_COMPONENT_NEEDS_TRANSPORT))
+    outrunTheLeadersDisk(trial, cluster);
 }
 
 void backPressure(Trial& trial) {

@@ -115,6 +115,7 @@ void ConsensusNode::stop() {
 void ConsensusNode::cutPower() {
   identity_.disk = store_.afterPowerCut();
   powered_ = port_.plugged = false;
+  store_.resume();  // its stop may wait for the store
 }
 
 void ConsensusNode::later(const char* call, Task task) {

@@ -75,11 +75,16 @@ void NodeStore::sync() {
   syncing_ = true;
   const auto takes = std::chrono::microseconds(dice_.between(200, dice_.percent(10) ? 40'000 : 4000));
   user_.after(takes, [this, upto = seq_] {
+    if (stalled_) return;
     flush(unsynced_.size() - std::min<std::size_t>(unsynced_.size(), seq_ - upto));
     syncing_ = false;
     if (seq_ != upto) sync();
     listener_.durable(upto);
   });
+}
+
+void NodeStore::resume() {
+  if (std::exchange(stalled_, false) && syncing_) sync();
 }
 
 bool NodeStore::install(Snapshot snapshot) {

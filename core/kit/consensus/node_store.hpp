@@ -34,6 +34,8 @@ class NodeStore {
 
   // submit answers CK_AGAIN or CK_NO_SPACE until this is called with CK_OK.
   void refuse(ck_status status);
+  void stall() { stalled_ = true; }  // no sync ends
+  void resume();
   bool install(Snapshot snapshot);  // false: it is stale
 
  private:
@@ -53,7 +55,7 @@ class NodeStore {
   LogShape shape_;
   std::deque<Batch> unsynced_;
   std::uint64_t seq_ = 0, lastHandle_ = 0, incomingHandle_ = 0;
-  bool syncing_ = false;
+  bool syncing_ = false, stalled_ = false;
   ck_status refusal_ = CK_OK;
   Snapshot incoming_;
   std::map<std::uint64_t, Snapshot> readable_;
