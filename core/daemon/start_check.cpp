@@ -134,7 +134,7 @@ class Rehearsal {
     for (std::size_t i = 0; i < settings.sinks.size(); ++i)
       copy.redirect(settings.sinks[i].section, chosen_.sinks[i].options, DataCopy::Paths::Inputs);
     NoLog log;
-    ChosenPlugins plugins = choosePlugins(settings, catalog_, libraries_, folder);
+    ChosenPlugins plugins = choosePlugins(settings, catalog_, libraries_, folder, {.rehearsal = true});
     RunningNode node(settings, std::move(plugins), log, [](int, const std::string&) {});
     use(node);
   } catch (const ConfigError& error) {
@@ -156,12 +156,21 @@ class Rehearsal {
   PluginLibraries& libraries_;
 };
 
-// Whatever can be said of a change without a look into the store.
-std::string checkChange(const Settings& settings, const FolderRecord& record, const PluginCatalog& catalog,
-                        PluginLibraries& libraries) {
+// An option that may name a place of which no copy can be made, such as a server or a device. Empty: none.
+std::string optionThatLeadsOutside(const CheckedOptions& options) {
+  for (const ck_option& row : options.rows()) {
+    const std::string& text = options.text(row.name);
+    const bool isFreeText =
+        row.type == CK_TYPE_STRING || row.type == CK_TYPE_LIST || row.type == CK_TYPE_SECRET;
+    std::error_code ignored;
+    if (!text.empty() && (isFreeText || (row.type == CK_TYPE_PATH && fs::is_other(text, ignored))))
+      return row.name;
+  }
+  return {};
+}
+
+std::string noteOfChange(const Settings& settings, const FolderRecord& record) {
   const fs::path& dataDir = settings.node.dataDir;
-  recordedOptions(recordedSection(dataDir, record), formerStore(settings, record, catalog, libraries),
-                  dataDir);
   return "plugins.store = " + settings.plugins.store + ": the next start changes the store of " +
          dataDir.string() + " from " + record.store + " to " + settings.plugins.store +
          ", and needs room for both";
@@ -188,14 +197,25 @@ std::vector<std::string> checkStart(Settings settings, const PluginCatalog& cata
   NoLog log;
   (void)serverTls(settings, log);
   const KnownFolder known = checkFolderPlugins(settings, catalog);
-  if (changesStore(settings, known.record))
-    notes.push_back(checkChange(settings, known.record, catalog, libraries));
+  std::string outside = optionThatLeadsOutside(chosen.store.options);
+  if (changesStore(settings, known.record)) {
+    const fs::path& dataDir = settings.node.dataDir;
+    const CheckedOptions former =
+        recordedOptions(recordedSection(dataDir, known.record),
+                        formerStore(settings, known.record, catalog, libraries), dataDir);
+    if (outside.empty()) outside = optionThatLeadsOutside(former);
+    notes.push_back(noteOfChange(settings, known.record));
+  }
   if (nodeRunsIn(settings.node.dataDir)) return notes;
   const std::vector<std::string> taken = checkAddresses(settings);
   notes.insert(notes.end(), taken.begin(), taken.end());
   if (!taken.empty()) return notes;
   checkNewKey(settings, chosen.transport.options);
-  attempt("what it holds was", [&] { rehearsal.start(known); });
+  if (outside.empty())
+    attempt("what it holds was", [&] { rehearsal.start(known); });
+  else
+    notes.push_back("what the store holds was not checked, because its option " + outside +
+                    " may name a place outside of the data folder");
   return notes;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
@@ -113,7 +114,9 @@ bool isOfTheHost(const std::string& name) {
 KnownFolder recognize(const fs::path& dataDir, const WantedPlugins& wanted) try {
   const std::optional<FolderRecord> record = readRecord(dataDir);
   if (record && record->store != kMemoryStore) return {*record, true};
-  return {traced(dataDir, wanted, record.has_value()), false};
+  FolderRecord guess = traced(dataDir, wanted, record.has_value());
+  const bool inDoubt = guess.store != kDefaultStore && fs::exists(dataDir / "store" / "store.db");
+  return {std::move(guess), false, inDoubt};
 } catch (const fs::filesystem_error& error) {
   throw NodeFailure(kExitStore, error.path1().string() + " cannot be read: " + error.code().message());
 }

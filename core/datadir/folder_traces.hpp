@@ -18,6 +18,8 @@ struct WantedPlugins {
 struct KnownFolder {
   FolderRecord record;    // without a store: the folder holds no data that a plugin is known for
   bool recorded = false;  // false: `record` is what the traces say
+  // They name another store, but the default one has data here. Only that other store's contents can tell.
+  bool inDoubt = false;
 };
 
 // Changes nothing. Throws NodeFailure for a damaged record, and for files of an unknown store where the wanted store

@@ -31,6 +31,7 @@ class Changer {
 
  private:
   void change();
+  void checkNewPlace();
   void checkOld(BlockingStore& old);
   std::vector<std::string> namesIn(BlockingStore& old);
   void makeDraft();
@@ -72,12 +73,26 @@ FolderRecord Changer::run() {
 // The old store stays open to the end, so that its lock keeps nodes of older versions away.
 void Changer::change() {
   tidy(dataDir_, record_);
+  checkNewPlace();
   BlockingStore old(change_.from, change_.fromOptions, log_, cancelled_);
   checkOld(old);
   copy(old);
   if (cancelled_ && cancelled_()) throw StoreFailure(to_, Status::Cancelled, "it was told to stop");
   commit();
-  retire(old);
+  if (!change_.rehearsal) retire(old);
+}
+
+void Changer::checkNewPlace() {
+  const std::optional<std::string> place = placeOf(dataDir_, record_);
+  if (!place) return;
+  for (const ck_option& row : change_.toOptions.rows()) {
+    const std::string& path = change_.toOptions.text(row.name);
+    if (row.type != CK_TYPE_PATH || path.empty()) continue;
+    const fs::path rest = fs::weakly_canonical(path).lexically_relative(fs::canonical(dataDir_ / *place));
+    if (!rest.empty() && *rest.begin() != "..")
+      refuse(std::string("[store] ") + row.name + " lies in the old store's folder, which is removed",
+             kExitConfiguration);
+  }
 }
 
 void Changer::checkOld(BlockingStore& old) {

@@ -36,13 +36,20 @@ std::vector<fs::path> dataIn(const fs::path& folder) {
   return found;
 }
 
+// Of a name in `store`, which may be a disk with other files.
+bool isMadeByDefaultStore(const std::string& name) {
+  return name == "log" || name == "snapshots" || name.starts_with("store.db") ||
+         name.starts_with("high-water") || name.starts_with("damaged.db");
+}
+
 // A folder that is a mount point or a link stays, without its contents.
 void discard(const fs::path& place) {
   if (!fs::is_directory(place)) return;
   if (place.extension() == ".data") return (void)fs::remove_all(place);
   const bool ofDefaultStore = place.filename() == "store";
   if (ofDefaultStore) bar(place);
-  for (const fs::path& entry : dataIn(place)) fs::remove_all(entry);
+  for (const fs::path& entry : dataIn(place))
+    if (!ofDefaultStore || isMadeByDefaultStore(entry.filename())) fs::remove_all(entry);
   sync(place);
   if (std::error_code mounted; !ofDefaultStore && fs::remove(place, mounted)) writeNote(place);
 }

@@ -16,7 +16,9 @@ FolderKeeper::FolderKeeper(const Settings& settings, const ChosenPlugin& store, 
 void FolderKeeper::take() {
   const std::filesystem::path& dataDir = settings_.node.dataDir;
   if (!inMemory()) lock_ = FolderLock::ofNode(dataDir);
-  record_ = recognize(dataDir, {settings_.plugins.store, settings_.plugins.consensus}).record;
+  const KnownFolder known = recognize(dataDir, {settings_.plugins.store, settings_.plugins.consensus});
+  record_ = known.record;
+  inDoubt_ = known.inDoubt;
   const std::filesystem::path home = homeOf(dataDir, record_);
   if ((!record_.store.empty() && record_.store != settings_.plugins.store) ||
       home != store_.options.config().data_dir)

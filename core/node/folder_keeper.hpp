@@ -18,6 +18,7 @@ class FolderKeeper final : public ClusterObserver {
   // Before the store is opened. Throws NodeFailure.
   void take();
   const FolderRecord& record() const { return record_; }
+  bool inDoubt() const { return inDoubt_; }  // as in KnownFolder
   // The store is open and this node's: the record names the plugins of this start.
   void confirm(bool holdsLog);
   void release() { lock_.reset(); }  // after the loop has ended
@@ -36,6 +37,7 @@ class FolderKeeper final : public ClusterObserver {
   Log& log_;
   std::optional<FolderLock> lock_;
   FolderRecord record_;
+  bool inDoubt_ = false;
   std::optional<FolderRecord> onDisk_;
 };
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/exit_code.hpp"
+#include "base/node_failure.hpp"
 #include "datadir/folder_lock.hpp"
 #include "host/loader/plugin_kinds.hpp"
 #include "node/sink_assembly.hpp"
@@ -24,12 +25,14 @@ ChosenPlugin choose(const Settings& settings, const ConfigSection& section, cons
 // What the traces say is recorded before a plugin is loaded, because the copies of plugins are among the traces.
 FolderRecord recordOfStart(const Settings& settings, const PluginCatalog& catalog) {
   const KnownFolder known = checkFolderPlugins(settings, catalog);
-  if (known.recorded || known.record.store.empty()) return known.record;
+  if (known.recorded || known.record.store.empty() || known.inDoubt) return known.record;
   try {
-    const auto lock = FolderLock::take(settings.node.dataDir, FolderLock::Use::Change);
-    if (lock && !readRecord(settings.node.dataDir)) writeRecord(settings.node.dataDir, known.record);
-  } catch (const std::system_error&) {
-    // the start tries again, and logs why it cannot
+    const FolderLock lock = FolderLock::ofNode(settings.node.dataDir);
+    if (!readRecord(settings.node.dataDir)) writeRecord(settings.node.dataDir, known.record);
+  } catch (const std::system_error& error) {
+    // With the same store, the start tries again, and logs why it cannot.
+    if (changesStore(settings, known.record))
+      throw NodeFailure(kExitStore, std::string(error.what()) + "; the store was not changed");
   }
   return known.record;
 }

@@ -7,8 +7,10 @@
 #include <chrono>
 #include <ctime>
 #include <fstream>
+#include <system_error>
 
 #include "base/version.hpp"
+#include "datadir/folder_lock.hpp"
 
 namespace clusterkit {
 namespace {
@@ -48,7 +50,11 @@ std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
       std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()).count());
   struct statvfs disk {};
   // The store may have a disk of its own. A store in memory has no folder.
-  if (::statvfs((dataDir / "store").c_str(), &disk) == 0 || ::statvfs(dataDir.c_str(), &disk) == 0) {
+  std::error_code ignored;
+  const bool abandoned =
+      std::filesystem::is_directory(storeLockOf(dataDir), ignored);  // by a change of the store
+  if ((!abandoned && ::statvfs((dataDir / "store").c_str(), &disk) == 0) ||
+      ::statvfs(dataDir.c_str(), &disk) == 0) {
     const auto block = static_cast<double>(disk.f_frsize);
     add("clusterkit_disk_size_bytes", "Size of the disk that has the data folder.", Type::Gauge,
         block * static_cast<double>(disk.f_blocks));

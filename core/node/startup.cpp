@@ -109,6 +109,12 @@ bool Startup::refusesStore(const std::optional<Identity>& found) {
                "the data folder " + settings_.node.dataDir.string() +
                    " holds a log but no identity: remove it and join as a new member, or restore a copy made "
                    "after its last stop");
+  else if (!found && folder_.inDoubt())
+    base_.fail(
+        kExitStore,
+        "store " + settings_.plugins.store + " is empty, and the data folder " +
+            settings_.node.dataDir.string() +
+            " holds data of store sqlite: start once with plugins.store = sqlite, then change the store");
   else if (found && found->nodeId != settings_.node.id)
     base_.fail(kExitConfiguration, belongsToAnother(settings_.node.dataDir, *found, settings_.node.id));
   else if (!image_.empty() && !record.consensus.empty() && record.consensus != consensus)

@@ -42,7 +42,8 @@ FolderRecord changeTo(const ChosenPlugin& store, const ck_component& former, con
       recordedOptions(recordedSection(dataDir, record), former, homeOf(dataDir, record)),
       storeOptionsIn(dataDir / ownFolderOf(store.component.id), settings, store.component),
       recordOptions(settings.store, store.options, settings.folders.base),
-      [&](BlockingStore& old) { return namesOfTheCore(old, settings); }};
+      [&](BlockingStore& old) { return namesOfTheCore(old, settings); },
+      watch.rehearsal};
   NoLog nobody;
   return changeStore(change, record, watch.log != nullptr ? *watch.log : nobody, watch.cancelled);
 } catch (const PluginError& error) {

@@ -150,6 +150,25 @@ TEST_P(ChangeStoreUnderLoad, NodeByNodeAndBackTheHistoryIsLinearizable) {
   }
 }
 
+using FolderOfTheOldStore = UsedFolder;
+
+TEST_F(FolderOfTheOldStore, IsNoPlaceForTheNewOne) {
+  ASSERT_NO_FATAL_FAILURE(use());
+  node_.set("plugins.store", "twin");
+  node_.set("store.path", (node_.dataDir() / "store" / "new").string());
+  EXPECT_THAT(refusedStart(2), HasSubstr("[store] path lies in the old store's folder"));
+  node_.unset("store.path");
+  expectValuesWith("sqlite");
+}
+
+TEST_F(FolderOfTheOldStore, KeepsTheFilesOfOthers) {
+  ASSERT_NO_FATAL_FAILURE(use());
+  std::ofstream(node_.dataDir() / "store" / "notes") << "mine";
+  ASSERT_NO_FATAL_FAILURE(expectValuesWith("twin"));
+  ASSERT_NO_FATAL_FAILURE(expectValuesWith("sqlite"));
+  EXPECT_EQ(readFile(node_.dataDir() / "store" / "notes"), "mine");
+}
+
 using OptionsOfTheOldStore = UsedFolder;
 
 TEST_F(OptionsOfTheOldStore, ComeFromTheRecordAndItsPlaceIsNeverUsedAgain) {

@@ -111,6 +111,25 @@ TEST_F(KnownFolder, AnOutsideStoreIsRecognizedWithoutARecord) {
   expectValuesWith("sqlite");
 }
 
+// Version 0.2.0 leaves a copy of each plugin that it has loaded, also when it was only tried.
+TEST_F(KnownFolder, AStoreThatWasOnlyTriedDoesNotOutweighTheDataOfSqlite) {
+  ASSERT_NO_FATAL_FAILURE(use());
+  fs::remove(node_.dataDir() / "folder.json");
+  fs::create_directory(node_.dataDir() / "plugins" / "tried");
+  fs::copy(fs::path(CLUSTERKIT_OTHER_PLUGINS) / "test_store_twin.so", node_.dataDir() / "plugins" / "tried");
+  node_.set("plugins.store", "twin");
+  EXPECT_THAT(refusedStart(4), HasSubstr("start once with plugins.store = sqlite"));
+  ASSERT_NO_FATAL_FAILURE(expectValuesWith("sqlite"));
+  expectValuesWith("twin");
+}
+
+TEST_F(KnownFolder, TheCheckOpensNoStoreWhoseOptionsMayNameAServer) {
+  ASSERT_NO_FATAL_FAILURE(use({{"plugins.store", "twin"}, {"store.password", "opensesame"}}));
+  const Finished check = checkWithoutATrace();
+  EXPECT_EQ(check.exitCode, 0);
+  EXPECT_THAT(check.output, HasSubstr("not checked, because its option password may name a place"));
+}
+
 TEST_F(KnownFolder, FilesOfAnUnknownStoreAreNeitherWholeNorStartedOn) {
   fs::create_directories(node_.dataDir() / "store");
   std::ofstream(node_.dataDir() / "store" / "data.mdb") << "pages";
