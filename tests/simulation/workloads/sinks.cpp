@@ -106,7 +106,8 @@ SimSinks::SimSinks(const SinkParts& parts, const std::vector<SinkPlan>& plans, L
       cursors = std::make_unique<ReplicatedCursor>(parts_.loop, coordinator, plan.rules.name);
     else
       cursors = std::make_unique<WatchedCursor>(parts_, plan.rules, store);
-    journal_.add({plan.rules, "simulated", std::make_unique<SimSink>(parts_, plan), std::move(cursors)});
+    journal_.add(
+        {plan.rules, {"simulated", "", ""}, std::make_unique<SimSink>(parts_, plan), std::move(cursors)});
   }
 }
 
