@@ -25,8 +25,10 @@ class Rules(unittest.TestCase):
     rules = json.loads(run("--list", "--json").stdout)["rules"]
 
     def test_the_manual_has_the_table_of_rules(self) -> None:
-        shown = re.findall(r"^\| (\d+) \| `([a-z-]+)`( \*)? \| (.*) \|$", PAGE.read_text().replace("\\*", "*"), re.MULTILINE)
-        self.assertEqual([(int(number), name, not star, demand.replace("`", "")) for number, name, star, demand in shown],
+        shown = re.findall(r"^\| (\d+) \| `([a-z-]+)`( \*)? \| (.*) \|$", PAGE.read_text().replace("\\*", "*"),
+                           re.MULTILINE)
+        self.assertEqual([(int(number), name, not star, demand.replace("`", ""))
+                          for number, name, star, demand in shown],
                          [(rule["number"], rule["name"], rule["lenient"], rule["demand"]) for rule in self.rules])
 
     def test_every_rule_has_a_plugin_with_its_fault(self) -> None:
@@ -42,10 +44,12 @@ class Rules(unittest.TestCase):
 
 class Reports(WithFolder):
     def test_a_crash_fails_its_rule_and_the_others_still_run(self) -> None:
-        ended = ANY.run("crashes", "--rule", "201", "--rule", "deterministic-imports", "--rule", "tables", "--rule", "202")
+        ended = ANY.run("crashes", "--rule", "201", "--rule", "deterministic-imports", "--rule", "tables", "--rule",
+                        "202")
         self.assertEqual(ended.returncode, 1)
         self.assertTrue(ended.stdout.startswith("store.faulty 1 (clusterkit.store/1), seed 1\n"
-                                                "skipped  104 deterministic-imports: the component is not DETERMINISTIC\n"
+                                                "skipped  104 deterministic-imports: "
+                                                "the component is not DETERMINISTIC\n"
                                                 "passed   105 tables\n"
                                                 "FAILED   201 store-entries: after the first entries: "
                                                 "the plugin crashed with SIGABRT in submit\n"), ended.stdout)
@@ -54,18 +58,22 @@ class Reports(WithFolder):
         self.assertTrue(ended.stdout.endswith("\n1 passed, 2 failed, 1 skipped\n"), ended.stdout)
 
     def test_an_exit_with_code_0_is_a_failure(self) -> None:
-        self.assertIn("the plugin ended the process with exit code 0 in submit", ANY.run("exits", "--rule", "202").stdout)
+        self.assertIn("the plugin ended the process with exit code 0 in submit",
+                      ANY.run("exits", "--rule", "202").stdout)
 
     def test_a_hang_ends_at_the_time_limit(self) -> None:
         self.assertIn("the time limit of 2s was reached", ANY.run("hangs", "--rule", "202", "--timeout", "2s").stdout)
 
     def test_junit_and_json_say_the_same(self) -> None:
         file = self.folder / "report.xml"
-        report = json.loads(ANY.run("crashes", "--json", "--junit", str(file), "--rule", "104", "--rule", "105", "--rule", "202").stdout)
+        report = json.loads(ANY.run("crashes", "--json", "--junit", str(file), "--rule", "104", "--rule", "105",
+                                    "--rule", "202").stdout)
         self.assertEqual((report["passed"], report["failed"], report["skipped"]), (1, 1, 1))
         suite = ElementTree.parse(file).getroot()[0]
-        self.assertEqual([suite.get(name) for name in ("name", "tests", "failures", "skipped")], ["store.faulty", "3", "1", "1"])
-        self.assertEqual([(case.get("name"), [(part.tag, part.get("message")) for part in case]) for case in suite.iter("testcase")],
+        self.assertEqual([suite.get(name) for name in ("name", "tests", "failures", "skipped")],
+                         ["store.faulty", "3", "1", "1"])
+        self.assertEqual([(case.get("name"), [(part.tag, part.get("message")) for part in case])
+                          for case in suite.iter("testcase")],
                          [("104 deterministic-imports", [("skipped", "the component is not DETERMINISTIC")]),
                           ("105 tables", []),
                           ("202 store-truncation", [("failure", report["components"][0]["rules"][2]["reason"])])])
@@ -80,7 +88,8 @@ class Reports(WithFolder):
         self.assertRegex(ANY.run("other-version").stdout, r"\n0 passed, 1 failed, \d+ skipped\n$")
 
     def test_a_rule_that_is_left_out_is_skipped(self) -> None:
-        ended = ANY.run("upcall-after-stop", "--lenient", "--skip", "tables", "--rule", "105", "--rule", "110", "--rule", "111")
+        ended = ANY.run("upcall-after-stop", "--lenient", "--skip", "tables", "--rule", "105", "--rule", "110",
+                        "--rule", "111")
         self.assertEqual((ended.returncode, ended.stdout.splitlines()[1:4]),
                          (0, ["skipped  105 tables: --skip names it", "passed   110 tokens",
                               "skipped  111 quiet-end: --lenient leaves it out"]))
@@ -133,7 +142,8 @@ class Arguments(WithFolder):
         self.assertIn("passed   401", run(of_tree("hooks-file"), "--rule", "sink-answers").stdout)
 
     def test_each_node_has_options_of_its_own(self) -> None:
-        ended = run(of_tree("transport-zmq"), "--rule", "transport-wrong-key", "--set", f"2:key_file={self.folder}/second",
+        ended = run(of_tree("transport-zmq"), "--rule", "transport-wrong-key", "--set",
+                    f"2:key_file={self.folder}/second",
                     "--set", f"key_file={self.folder}/node{{node}}")
         self.assertIn("passed   312", ended.stdout)
         self.assertEqual(sorted(file.name for file in self.folder.iterdir()), ["node1", "node3", "second"])

@@ -37,7 +37,8 @@ class Common(Case):
 
     def test_a_singleton_is_never_made_twice(self) -> None:
         ended = Wrapper("singleton", "store-memory").run("shares-state", "--rule", "two-instances")
-        self.assertIn("skipped  113 two-instances: the rule needs two instances, and the component is a SINGLETON", ended.stdout)
+        self.assertIn("skipped  113 two-instances: the rule needs two instances, and the component is a SINGLETON",
+                      ended.stdout)
 
 
 class Stores(Case):
@@ -61,7 +62,8 @@ class Transports(Case):
 
     def test_a_wrong_key_can_be_named_by_options(self) -> None:
         ended = INPROC.run("", "--rule", "transport-wrong-key", "--wrong-key", "queue=1MiB")
-        self.assertIn("FAILED   312 transport-wrong-key: recv gave a message from a node with a wrong key", ended.stdout)
+        self.assertIn("FAILED   312 transport-wrong-key: recv gave a message from a node with a wrong key",
+                      ended.stdout)
 
 
 class Sinks(Case):

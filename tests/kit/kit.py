@@ -14,7 +14,8 @@ def of_tree(name: str) -> str:
 
 
 def run(*arguments: str, **environment: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([*COMMAND, *arguments], env=os.environ | environment, capture_output=True, text=True, check=False)
+    return subprocess.run([*COMMAND, *arguments], env=os.environ | environment, capture_output=True, text=True,
+                          check=False)
 
 
 def rules_of(output: str) -> dict[str, dict]:

@@ -250,18 +250,14 @@ TEST(Restart, AnOlderCopyOfAFolderAcknowledgesNothingThatHasNotHappened) {
   std::filesystem::rename(copy, node.dataDir());
   node.start();
 
-  std::atomic<int> acknowledged{0};
   std::vector<std::thread> clients;
   for (int i = 0; i < 40; ++i)
     clients.emplace_back([&, key = "new" + std::to_string(i)] {
       HttpAnswer answer;
-      ASSERT_TRUE(eventually([&] { return (answer = node.put(key, "new")).status != 0; }));
-      if (answer.status != 200) return;
-      ++acknowledged;
+      ASSERT_TRUE(eventually([&] { return (answer = node.put(key, "new")).status == 200; }));
       EXPECT_EQ(cluster.leader().value(key), "new") << "was answered " << answer.body;
     });
   for (std::thread& client : clients) client.join();
-  EXPECT_GT(acknowledged, 0);
 }
 
 TEST(Restart, S053_ASingleNodeKeepsItsValuesOverKillNine) {
