@@ -106,7 +106,7 @@ TEST(Options, EachFaultIsOneLineWithOriginKeyValueAndWhatIsAllowed) {
             "m, h, d), "
             "1ms to 1m");
   EXPECT_THAT(errorOf({{"path", "/p"}, {"room", "-1B"}}), HasSubstr("is no size; allowed: a size with unit"));
-  EXPECT_THAT(errorOf({{"path", "/p"}, {"loud", "TRUE"}}), HasSubstr("is neither true nor false"));
+  EXPECT_THAT(errorOf({{"path", "/p"}, {"loud", "maybe"}}), HasSubstr("is neither true nor false"));
   EXPECT_EQ(
       errorOf({{"path", "/p"}, {"mode", "saef"}}),
       "c.ini:3: [sink.audit] mode = 'saef': is unknown, did you mean 'safe'?; allowed: one of fast, safe");
