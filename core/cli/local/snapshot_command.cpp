@@ -87,21 +87,36 @@ std::string nodesOf(const ClusterState& state) {
   return all;
 }
 
-// A node of the copy's cluster that answers and takes part; empty when there is none.
+constexpr http::ClientTimeouts kGlance{std::chrono::milliseconds(500), std::chrono::seconds(1),
+                                       std::chrono::seconds(2)};
+
+// Whether a node listens there that asks for TLS or a token.
+bool isGuardedNode(const std::string& address) try {
+  const http::ClientAnswer answer = http::HttpClient(address, kGlance).get("/v1/status");
+  return (answer.status == 400 || answer.status == 401) && answer.body.starts_with(R"({"error":{"code":)");
+} catch (const http::ClientError&) {
+  return false;  // nobody is there
+}
+
+// Says which node of the copy's cluster takes part, or may do so; empty when there is none.
 std::string runningOf(const ClusterState& copy, const std::shared_ptr<const http::ClientAccess>& access) {
-  using namespace std::chrono_literals;
   for (const auto& entry : copy.nodes) {
     const NodeSpec& node = entry.value->spec;
+    const std::string who = "node " + node.id + " at " + node.httpAddress;
     try {
-      const auto answer = clientFor(node.httpAddress, access, {500ms, 1s, 2s})->get("/v1/status");
-      const JsonBody status = answerIn(answer.body);
-      const auto cluster = status.object("cluster");
-      if (!cluster || status.has("problem")) continue;
-      const ClusterId id(std::stoull(cluster->requiredText("id"), nullptr, 16));
-      if (sameCluster(id, copy.facts->id)) return "node " + node.id + " at " + node.httpAddress;
+      const JsonBody status = answerIn(clientFor(node.httpAddress, access, kGlance)->get("/v1/status").body);
+      if (const auto cluster = status.object("cluster")) {
+        const ClusterId id(std::stoull(cluster->requiredText("id"), nullptr, 16));
+        if (!status.has("problem") && sameCluster(id, copy.facts->id))
+          return who + " of this cluster still runs";
+        continue;
+      }
     } catch (const std::exception&) {
-      // nobody there, or somebody else
+      // nobody there, somebody else, or a node that does not trust this command
     }
+    if (isGuardedNode(node.httpAddress))
+      return "without a token or authorities that it accepts, " + who +
+             " does not tell its cluster: it may be one of this cluster that still runs";
   }
   return {};
 }
@@ -164,7 +179,7 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
       !runs.empty())
     throw FileError(file,
                     runs +
-                        " of this cluster still runs, and would be superseded by the restored one. A node "
+                        ", and would be superseded by the restored one. A node "
                         "that lost its data joins with an empty folder; else stop all nodes first, or say "
                         "--force");
   const auto next = nextGeneration(copy.state.facts->id, random64());

@@ -158,7 +158,19 @@ TEST_F(SnapshotFile, ThatIsDamagedOrCutShortOrMeantForAnotherFolderIsRefusedInOn
       run({"snapshot", "restore", file_.string(), (cluster_.folder() / "one-lost-node").string(), "node-1"});
   EXPECT_EQ(superseding.exitCode, 1);
   EXPECT_THAT(superseding.output, HasSubstr("still runs"));
+  ASSERT_EQ(run({"new", "certificates", (cluster_.folder() / "tls").string(), "node-1"}).exitCode, 0);
   node.kill9();
+  node.set("http.tls_certificate", (cluster_.folder() / "tls/node-1.pem").string());
+  node.set("http.tls_key", (cluster_.folder() / "tls/node-1.key").string());
+  node.start();
+  ASSERT_TRUE(eventually([&] { return node.get("/ready").status == 400; }));
+  const Finished guarded =
+      run({"snapshot", "restore", file_.string(), (cluster_.folder() / "one-lost-node").string(), "node-1"});
+  EXPECT_EQ(guarded.exitCode, 1);
+  EXPECT_THAT(guarded.output, HasSubstr("does not tell its cluster"));
+  node.kill9();
+  node.unset("http.tls_certificate");
+  node.unset("http.tls_key");
   const Finished taken = restoreTo(node);
   EXPECT_EQ(taken.exitCode, 1);
   EXPECT_THAT(taken.output, HasSubstr("holds a store already"));
