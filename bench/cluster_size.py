@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What a cluster costs by its number of nodes: all start at once on this machine, then do nothing.
 
-python3 bench/cluster_size.py [--build build/release] [--idle SECONDS] [--keep] [--keys] N...
+python3 bench/cluster_size.py [--build build/release] [--idle SECONDS] [--keep] [--keys] [--tls] N...
 """
 
 import argparse
@@ -40,7 +40,7 @@ def ask(port: int, path: str) -> Any:
 
 
 class Nodes:
-    def __init__(self, count: int, build: str, keys: bool) -> None:
+    def __init__(self, count: int, build: str, keys: bool, tls: bool) -> None:
         self.folder = tempfile.mkdtemp(prefix="clusterkit-size-")
         ports = free_ports(2 * count)
         self.http, transport = ports[:count], ports[count:]
@@ -49,6 +49,10 @@ class Nodes:
         if keys:
             with open(f"{self.folder}/secret", "w", encoding="utf-8") as file:
                 file.write("correct horse battery staple 42\n")
+        if tls:
+            names = [f"node-{number}" for number in range(1, count + 1)]
+            command = [f"{build}/bin/clusterkit", "new", "certificates", f"{self.folder}/tls", *names]
+            subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
         for number, (http, peers) in enumerate(zip(self.http, transport), 1):
             settings = {
                 "node.id": f"node-{number}",
@@ -59,6 +63,11 @@ class Nodes:
             }
             if keys:
                 settings["cluster.secret_file"] = f"{self.folder}/secret"
+            if tls:
+                settings["plugins.transport"] = "tls"
+                settings["transport.certificate"] = f"{self.folder}/tls/node-{number}.pem"
+                settings["transport.key"] = f"{self.folder}/tls/node-{number}.key"
+                settings["transport.authorities"] = f"{self.folder}/tls/authority.pem"
             options = [word for key, value in settings.items() for word in ("--set", f"{key}={value}")]
             with open(f"{self.folder}/node-{number}.log", "wb") as log:
                 self.processes.append(subprocess.Popen([f"{build}/bin/clusterkitd", *options], stdout=log, stderr=log))
@@ -109,7 +118,7 @@ def together(nodes: Nodes, started: float, patience: float) -> float | None:
 
 def measure(count: int, options: argparse.Namespace) -> list[object]:
     started = time.monotonic()
-    nodes = Nodes(count, options.build, options.keys)
+    nodes = Nodes(count, options.build, options.keys, options.tls)
     try:
         seconds = together(nodes, started, options.patience)
         if seconds is None:
@@ -137,6 +146,7 @@ def main() -> None:
     parser.add_argument("--patience", type=float, default=120, help="seconds for the nodes to become one cluster")
     parser.add_argument("--keep", action="store_true", help="keep logs and data")
     parser.add_argument("--keys", action="store_true", help="encrypted, by cluster.secret_file")
+    parser.add_argument("--tls", action="store_true", help="with the transport tls")
     parser.add_argument("nodes", type=int, nargs="+")
     options = parser.parse_args()
     columns = "nodes", "one cluster after", "term", "leader, of a core", "all, of a core", "descriptors of the leader"
