@@ -177,12 +177,11 @@ void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
   const auto membership = coordinator_.membership();
   auto misfit = pluginMismatch(seen.node, seen.plugins, "this node", self_.plugins);
   if (!misfit) misfit = certificateRefusal(membership->members, seen.peer);
+  if (!misfit && !follow(seen))
+    return meet(target.address, "the data folder of " + seen.node + " at " + target.address +
+                                    " is an older copy: it has run elsewhere since; empty it");
   // A node without a cluster is told when it asks to join.
-  if (!misfit || !seen.cluster) {
-    forget(target.address);
-    if (!misfit) follow(seen);
-    return;
-  }
+  if (!misfit || !seen.cluster) return forget(target.address);
   misfits_[target.address] = target.expected;
   meet(target.address, seen.node + " at " + target.address + " cannot talk with this node: " + *misfit);
 }
@@ -225,25 +224,24 @@ void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller)
 }
 
 // Of a member that comes back elsewhere the configuration learns when there is a leader; there may be none without it.
-void PeerScanner::follow(const ScannedPeer& moved) {
+bool PeerScanner::follow(const ScannedPeer& moved) {
   const MemberId member = moved.peer.member;
-  if (moved.peer.endpoint.empty() || !moved.takesPart || transport_.isUp(member)) return;
+  if (moved.peer.endpoint.empty() || !moved.takesPart || transport_.isUp(member)) return true;
   const auto membership = coordinator_.membership();
   const auto known = std::find_if(membership->members.begin(), membership->members.end(),
                                   [member](const Member& each) { return each.peer.member == member; });
-  if (known == membership->members.end()) return;
+  if (known == membership->members.end()) return true;
   if (known->peer == moved.peer) {
     followed_.erase(member);
-    return transport_.removeCandidate(member);
+    transport_.removeCandidate(member);
+    return true;
   }
   const NodeRecord* record = coordinator_.current().findNode(member);
   NodeSpec spec;
   spec.member = member;
   spec.boot = moved.boot;
   spec.transportAddress = moved.peer.endpoint;
-  if (record != nullptr && isOlderCopy(record->spec, spec, moved.previousBoot))
-    return meet(moved.address, "the data folder of " + moved.node + " at " + moved.address +
-                                   " is an older copy: it has run elsewhere since; empty it");
+  if (record != nullptr && isOlderCopy(record->spec, spec, moved.previousBoot)) return false;
   if (std::exchange(followed_[member], moved.peer) != moved.peer)
     log_.info("member_moved", {{"member", member}, {"endpoint", moved.peer.endpoint}});
   // As between members that have not moved: when all have, not every node connects to every other one.
@@ -255,6 +253,7 @@ void PeerScanner::follow(const ScannedPeer& moved) {
     transport_.listenTo({moved.peer});
   else
     transport_.addCandidate(moved.peer);
+  return true;
 }
 
 void PeerScanner::meet(const std::string& address, std::string text, bool isProblem) {

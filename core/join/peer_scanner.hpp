@@ -82,7 +82,7 @@ class PeerScanner final : public ClusterObserver {
   void judgeTwin(const PeerScanRound::Target& target, const ScannedPeer& seen);
   void judgeCaller(const NodeId& expected, const ScannedPeer& caller);
   void judgeMember(const PeerScanRound::Target& target, const ScannedPeer& seen);
-  void follow(const ScannedPeer& moved);
+  bool follow(const ScannedPeer& moved);  // false: it is an older copy of the member
   void meet(const std::string& address, std::string text, bool isProblem = false);
   void forget(const std::string& address);
   void tellMet();

@@ -2,9 +2,15 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <array>
 #include <fstream>
 
+#include "base/text.hpp"
 #include "e2e/support/test_cluster.hpp"
+#include "net/named_key.hpp"
+#include "support/answering_server.hpp"
+#include "support/full_listener.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -176,6 +182,36 @@ TEST_F(Transports, AMembersFolderWithAnotherCertificateIsRefusedByName) {
   useTls(node, "node-3");
   node.start();
   EXPECT_TRUE(has(node, "meanwhile"));
+}
+
+TEST_F(Transports, AMemberIsFollowedOnlyWithItsCertificateAndItsNewestFolder) {
+  startThree("tls");
+  TestNode& node = cluster_.node(1);
+  const auto status = cluster_.node(3).json("/v1/status");
+  const auto member = status->getObject("node")->getValue<std::string>("member");
+  const auto boot = status->getObject("peer")->getValue<std::string>("boot");
+  const FullListener first, second;
+  const std::string wrongPlace = "127.0.0.1:" + std::to_string(first.port());
+  const std::string rightPlace = "127.0.0.1:" + std::to_string(second.port());
+  // Without a cluster, so that nobody is told that its certificate does not fit.
+  const auto claim = [&](const std::string& place, const std::string& name, const std::string& ofBoot) {
+    return httpOk(R"({"role":"follower","cluster":{},"node":{"id":"node-3","member":")" + member +
+                  R"("},"peer":{"transport_address":")" + place + R"(","boot":")" + ofBoot +
+                  R"(","transport_key":")" + hexOfBytes(net::namedKey(name)) + R"("}})");
+  };
+  const std::array claims{claim(wrongPlace, "node-4", boot), claim(wrongPlace, "node-3", "01"),
+                          claim(wrongPlace, "node-3", "01"), claim(rightPlace, "node-3", boot)};
+  std::size_t asked = 0;
+  const AnsweringServer seed(
+      [&](const std::string&) { return claims[std::min(asked++, claims.size() - 1)]; });
+  for (TestNode* each : cluster_.running()) each->stop();
+  node.set("cluster.seeds", seed.address());
+  node.start();
+  ASSERT_TRUE(logs(node, rightPlace));
+  const std::string log = node.log();
+  EXPECT_THAT(log, testing::Not(HasSubstr(wrongPlace)));
+  EXPECT_THAT(log, HasSubstr("is an older copy"));
+  EXPECT_EQ(log.find("is an older copy"), log.rfind("is an older copy")) << "it is said once";
 }
 
 TEST_F(Transports, AClusterOfOneMayTakeAnotherName) {
