@@ -288,6 +288,27 @@ TEST(Settings, TheTransportListensOneThousandPortsAboveHttpUnlessItIsTold) {
   EXPECT_THROW(addTransportDefaults(s, component), ConfigError);
 }
 
+TEST(Settings, OnlyATransportThatDemandsCertificatesGetsThoseOfTheApi) {
+  static constexpr ck_option demanding[] = {requiredOption("certificate", CK_TYPE_PATH, "Its own"),
+                                            requiredOption("key", CK_TYPE_PATH, "Of the certificate"),
+                                            requiredOption("authorities", CK_TYPE_PATH, "Whom it trusts"),
+                                            endOfOptions};
+  static constexpr ck_option offering[] = {option("certificate", CK_TYPE_PATH, nullptr, "Its own"),
+                                           option("key", CK_TYPE_PATH, nullptr, "Of the certificate"),
+                                           option("authorities", CK_TYPE_PATH, nullptr, "Whom it trusts"),
+                                           endOfOptions};
+  Settings s = settingsOf(kBase);
+  s.http.tls.certificate = "/n1.pem";
+  s.http.tls.key = "/n1.key";
+  s.http.tls.authorities = "/authority.pem";
+  addTransportDefaults(s, componentWith(offering));
+  EXPECT_TRUE(s.transport.values.empty());
+  addTransportDefaults(s, componentWith(demanding));
+  EXPECT_EQ(s.transport.values.at("certificate").text, "/n1.pem");
+  EXPECT_EQ(s.transport.values.at("key").text, "/n1.key");
+  EXPECT_EQ(s.transport.values.at("authorities").text, "/authority.pem");
+}
+
 TEST(Settings, ASinksOwnOptionsAreCheckedBesideThoseOfTheHost) {
   static constexpr ck_option rows[] = {requiredOption("command", CK_TYPE_STRING, "What to run"),
                                        endOfOptions};

@@ -97,6 +97,17 @@ TEST_F(TlsStream, TellsAnEndFromABrokenConnection) {
   EXPECT_FALSE(ends_.server.goodbye());
 }
 
+// The connections of a thread seal into one buffer.
+TEST_F(TlsStream, WhatAWriteThatDidNotSucceedHasSealedGoesToNoOtherConnection) {
+  ASSERT_TRUE(ends_.shakeHands());
+  TwoEnds others{Context::forServer(filesOf(authority_.issue("other")), ClientCertificates::None),
+                 Context::forClient({.authorities = authority_.file()})};
+  EXPECT_EQ(write(others.client, "before its handshake").state, State::Blocked);
+  write(ends_.client, "a question");
+  EXPECT_EQ(read(ends_.server), "a question") << ends_.server.failure().text;
+  EXPECT_TRUE(others.shakeHands());
+}
+
 TEST_F(TlsStream, WritingToNobodyFailsWithoutASignal) {
   ASSERT_TRUE(ends_.shakeHands());
   ends_.sockets.closeClient();

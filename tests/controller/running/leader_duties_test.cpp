@@ -9,6 +9,7 @@
 #include "cluster/replication/scripted_cluster.hpp"
 
 #include "cluster/codec/event_codec.hpp"
+#include "net/named_key.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -178,6 +179,22 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
   EXPECT_NE(indexOf(handle(FinishUpgradeDuty{"token deploy"})), 0U);
   EXPECT_EQ(state().level, 2U);
   EXPECT_EQ(findEvent(state(), state().events.newest())->by, "token deploy") << "no older node is left";
+}
+
+TEST_F(Duties, AnAnnouncementCannotGiveAMemberTheNameOfAnotherCertificate) {
+  const Member members[] = {{{MemberId(1), "a", net::namedKey("node-1")}, MemberKind::Voter},
+                            {{MemberId(2), "b", net::namedKey("node-2")}, MemberKind::Learner}};
+  cluster_.node(1).coordinator.members(members, LogIndex(2));
+  const auto announce = [&](const std::string& name) {
+    NodeSpec spec = state().findNode(MemberId(2))->spec;
+    ++spec.boot;
+    spec.transportAddress = "b";
+    spec.transportKey = net::namedKey(name);
+    return handle(AnnounceDuty{encodeCommand({{MemberId(2), 0, 1}, {}, {}, RejoinNode{spec, {}}})});
+  };
+  EXPECT_EQ(indexOf(announce("alice")), 0U);
+  EXPECT_THAT(reason_, testing::HasSubstr("is of 'alice', and the member is known as 'node-2'"));
+  EXPECT_NE(indexOf(announce("node-2")), 0U) << reason_;
 }
 
 class SessionDuties : public Duties {
