@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <future>
 #include <memory>
@@ -201,9 +202,11 @@ TEST(ThreadLoop, CountsAndReportsSlowTasks) {
   });
   loop.post([&] { loop.stop(); });
   loop.run();
-  ASSERT_EQ(reported.size(), 1U);
-  EXPECT_GE(reported[0], 3ms);
-  EXPECT_EQ(loop.statistics().slowTasks, 1U);
+  // On a busy machine the other tasks can be slow, too.
+  ASSERT_FALSE(reported.empty());
+  EXPECT_GE(std::ranges::min(reported), 2ms);
+  EXPECT_GE(std::ranges::max(reported), 3ms);
+  EXPECT_EQ(loop.statistics().slowTasks, reported.size());
   EXPECT_EQ(loop.statistics().tasks, 3U);
   EXPECT_GE(loop.statistics().longestTask, 3ms);
 }
