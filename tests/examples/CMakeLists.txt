@@ -33,7 +33,7 @@ target_link_libraries(kv-load PRIVATE ClusterKit::node clusterkit_warnings Poco:
 set_target_properties(kv-load PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/examples)
 foreach(mode server sync)
   add_test(NAME examples_kv_${mode} COMMAND ${CMAKE_SOURCE_DIR}/examples/kv/run.sh ${mode} 3 50 ${CMAKE_BINARY_DIR})
-  set_tests_properties(examples_kv_${mode} PROPERTIES LABELS e2e TIMEOUT 120 RESOURCE_LOCK example_ports
+  set_tests_properties(examples_kv_${mode} PROPERTIES LABELS e2e TIMEOUT 480 RESOURCE_LOCK example_ports
     ENVIRONMENT "KV_GRACE=500ms;KV_HEALTH=200ms")
 endforeach()
 

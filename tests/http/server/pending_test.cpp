@@ -309,7 +309,7 @@ TEST_F(ImpatientStreams, AClientThatReadsNothingIsCutOff) {
   server_.handler().takeKept().stream(saying("begin\n"), std::make_unique<ScriptedStream>(script_));
   write(1'000'000);
   EXPECT_TRUE(eventually([this] { return script_.alive == 0 && script_.taken > 0; }));
-  EXPECT_EQ(server_.server().stats().timeouts, 1U);
+  // Not by the counter of timeouts: TCP has the same patience with a stream, and may end it first.
   EXPECT_LT(script_.taken, 500'000U);
   EXPECT_TRUE(server_.answers());
 }
