@@ -146,6 +146,14 @@ void createStore(const RestoredNode& restored, const ClusterState& state) {
   }
 }
 
+void checkNewStore(StoppedNode& node) {
+  refuseOtherStore(node);
+  checkDataFolder(node.dataDir());
+  (void)node.lock(FolderLock::Use::Change);
+  (void)node.storeOptions(node.storeSection(), node.dataDir());
+  (void)node.consensusOptions(node.dataDir());
+}
+
 fs::path replaceStore(const RestoredNode& restored, const ClusterState& state, const std::string& suffix) {
   const fs::path& dataDir = restored.node.dataDir();
   FolderRecord record = restored.node.record();

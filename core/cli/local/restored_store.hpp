@@ -20,6 +20,8 @@ struct RestoredNode {
 
 // Makes the data folder, when it is not there, and its store: whole or not at all. Refused when there is a store.
 void createStore(const RestoredNode& restored, const ClusterState& state);
+// Throws what createStore() would for the folder, the plugins and their options. Opens no store, and writes nothing.
+void checkNewStore(StoppedNode& node);
 
 // The store of a stopped node gives way to this one in one step. Returns where the former store is then: its name with
 // `suffix`, or with <suffix>.2 and so on when that exists. The caller holds the node's locks.

@@ -121,6 +121,15 @@ std::string runningOf(const ClusterState& copy, const std::shared_ptr<const http
   return {};
 }
 
+void refuseRunningCluster(const Session& session, const Copy& copy, const fs::path& file) {
+  if (const std::string runs = runningOf(copy.state, session.client.access()); !runs.empty())
+    throw FileError(file,
+                    runs +
+                        ", and would be superseded by the restored one. A node "
+                        "that lost its data joins with an empty folder; else stop all nodes first, or say "
+                        "--force");
+}
+
 Facts factsOf(const Copy& copy, const fs::path& file) {
   const ClusterState& state = copy.state;
   Facts facts;
@@ -175,13 +184,7 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   const NodeRecord* node = copy.state.findNode(id);
   if (node == nullptr)
     throw FileError(file, "there is no node '" + id + "' in it; its nodes are " + nodesOf(copy.state));
-  if (const std::string runs = forced || onlyShows ? "" : runningOf(copy.state, session.client.access());
-      !runs.empty())
-    throw FileError(file,
-                    runs +
-                        ", and would be superseded by the restored one. A node "
-                        "that lost its data joins with an empty folder; else stop all nodes first, or say "
-                        "--force");
+  if (!forced && !onlyShows) refuseRunningCluster(session, copy, file);
   const auto next = nextGeneration(copy.state.facts->id, random64());
   if (!next) throw FileError(file, "the cluster has had 65535 generations: found a new one");
   stopped.planFolder(store, consensus);
@@ -196,6 +199,11 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   else
     createStore(restored, restoredCopy.state);
   facts.print(session);
+  if (!onlyShows) return;
+  // A dry run refuses last: an operator wants to see the differences before the cluster is stopped.
+  session.out.flush();
+  if (!forced) refuseRunningCluster(session, copy, file);
+  checkNewStore(stopped);
 }
 
 }  // namespace clusterkit::cli

@@ -1,12 +1,15 @@
 // `clusterkit snapshot`: a copy of all data from the running cluster, and a new cluster that begins with it.
 #include <Poco/JSON/Parser.h>
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 
 #include <fstream>
 
 #include "e2e/support/test_cluster.hpp"
+#include "os/owned_descriptor.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -190,6 +193,40 @@ TEST_F(SnapshotFile, ThatIsDamagedOrCutShortOrMeantForAnotherFolderIsRefusedInOn
     }
   }
   EXPECT_FALSE(fs::exists(fresh.dataDir())) << "nothing is left behind";
+}
+
+TEST_F(SnapshotFile, ADryRunShowsTheDifferencesAndRefusesAsTheRestoreDoes) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.put("key", "value").status == 200; }));
+  ASSERT_EQ(save(node).exitCode, 0);
+  const fs::path fresh = cluster_.folder() / "fresh";
+  const auto restore = [&](const fs::path& folder, std::vector<std::string> more) {
+    more.insert(more.begin(), {"snapshot", "restore", file_.string(), folder.string(), node.id()});
+    return more;
+  };
+  const auto expectRefused = [&](std::vector<std::string> words, const std::string& why) {
+    const Finished real = run(words);
+    EXPECT_THAT(real.output, HasSubstr(why));
+    words.emplace_back("--dry-run");
+    const Finished dry = run(words);
+    EXPECT_NE(dry.exitCode, 0) << why;
+    EXPECT_EQ(dry.exitCode, real.exitCode) << why;
+    EXPECT_THAT(dry.output, testing::AllOf(HasSubstr("\"afterwards\":"), HasSubstr(why)));
+  };
+  expectRefused(restore(fresh, {}), "still runs");
+  expectRefused(restore(node.dataDir(), {"--force"}), "holds a store already");
+  EXPECT_EQ(run(restore(fresh, {"--force", "--dry-run"})).exitCode, 0);
+  node.kill9();
+  expectRefused(restore(node.dataDir(), {}), "holds a store already");
+  expectRefused(restore(file_, {}), "is no folder");
+  expectRefused(restore(fresh, {"sqlight"}), "no store plugin 'sqlight'");
+  EXPECT_TRUE(factsIn(run(restore(fresh, {"--dry-run"})))->getValue<bool>("dry_run"));
+  EXPECT_FALSE(fs::exists(fresh));
+
+  fs::create_directory(fresh);
+  const OwnedDescriptor held(::open(fresh.c_str(), O_RDONLY | O_CLOEXEC));
+  ASSERT_EQ(::flock(held.get(), LOCK_SH), 0);
+  expectRefused(restore(fresh, {}), "is in use");
 }
 
 }  // namespace
