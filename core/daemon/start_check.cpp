@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <functional>
 #include <system_error>
 #include <utility>
 
@@ -93,7 +94,8 @@ class Rehearsal {
     onCopy(copy, DataCopy::Paths::Inputs, DataFolder::LeaveAlone, [](RunningNode&) {});
   }
 
-  void start(const KnownFolder& known) {
+  // True: the folder has lost its log, and the start joins again.
+  bool start(const KnownFolder& known) {
     DataCopy copy(settings_.node.dataDir, placeForCopy());
     copy.fill();
     FolderRecord record = known.record;
@@ -113,7 +115,12 @@ class Rehearsal {
     } catch (const std::system_error& error) {
       throw fs::filesystem_error(error.what(), error.code());
     }
-    onCopy(copy, DataCopy::Paths::Data, DataFolder::Prepare, [](RunningNode& node) { node.rehearse(); });
+    bool joinsAgain = false;
+    onCopy(copy, DataCopy::Paths::Data, DataFolder::Prepare, [&](RunningNode& node) {
+      node.rehearse();
+      joinsAgain = node.joinsAgain();
+    });
+    return joinsAgain;
   }
 
  private:
@@ -125,7 +132,8 @@ class Rehearsal {
     return usable ? dataDir : fs::temp_directory_path();
   }
 
-  void onCopy(DataCopy& copy, DataCopy::Paths ofStore, DataFolder folder, void (*use)(RunningNode&)) try {
+  void onCopy(DataCopy& copy, DataCopy::Paths ofStore, DataFolder folder,
+              const std::function<void(RunningNode&)>& use) try {
     Settings settings = settings_;
     settings.node.dataDir = copy.folder();
     copy.redirect(settings.store, chosen_.store.options, ofStore);
@@ -176,6 +184,12 @@ std::string noteOfChange(const Settings& settings, const FolderRecord& record) {
          ", and needs room for both";
 }
 
+std::string noteOfLostStore(const Settings& settings) {
+  return "the data folder " + settings.node.dataDir.string() +
+         " has been a member of a cluster, but its store " + settings.plugins.store +
+         " is empty or gone: the next start joins again by cluster.seeds, and founds no cluster";
+}
+
 }  // namespace
 
 std::vector<std::string> checkStart(Settings settings, const PluginCatalog& catalog,
@@ -212,7 +226,9 @@ std::vector<std::string> checkStart(Settings settings, const PluginCatalog& cata
   if (!taken.empty()) return notes;
   checkNewKey(settings, chosen.transport.options);
   if (outside.empty())
-    attempt("what it holds was", [&] { rehearsal.start(known); });
+    attempt("what it holds was", [&] {
+      if (rehearsal.start(known)) notes.push_back(noteOfLostStore(settings));
+    });
   else
     notes.push_back("what the store holds was not checked, because its option " + outside +
                     " may name a place outside of the data folder");

@@ -55,6 +55,8 @@ class RunningNode {
   // Instead of start(): as far into one as nobody else notices, which is the store, the identity, and the transport and
   // the consensus for a moment. Throws what start() would.
   void rehearse();
+  // After rehearse(): the folder has been a member and has lost its log, so a start joins by the seeds.
+  bool joinsAgain() { return startup_.lostItsLog() && !startup_.identity().supersededBy; }
   // Hands leadership over, answers what waits, stops the plugins in reverse order, ends the threads: within 5
   // s.
   void stop();

@@ -97,7 +97,11 @@ TEST_F(KnownFolder, AMemberWhoseStoreIsGoneJoinsAgainByItsSeeds) {
   TestNode& third = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return cluster_.allVote(3) && third.put("k", "v").status == 200; }));
   third.kill9();
+  EXPECT_THAT(third.checkConfig().output, Not(HasSubstr("joins again")));
   fs::remove_all(third.dataDir() / "store");
+  const Finished check = third.checkConfig();
+  EXPECT_EQ(check.exitCode, 0);
+  EXPECT_THAT(check.output, HasSubstr("is empty or gone: the next start joins again by cluster.seeds"));
   third.start();
   EXPECT_TRUE(eventually([&] { return third.ready() && third.value("k") == "v"; }));
   EXPECT_THAT(third.log(), HasSubstr("store_is_empty"));
