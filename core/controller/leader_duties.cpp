@@ -37,6 +37,20 @@ ProposalResult resultOf(const CallOutcome& outcome) {
   return outcome.possiblyDone() ? ProposalResult::Unknown : ProposalResult::Refused;
 }
 
+// A consensus may refuse with a status alone, and Raft does.
+std::string whyNoVoterChange(const CallOutcome& outcome) {
+  if (!outcome.text.empty()) return outcome.text;
+  switch (outcome.status) {
+    case Status::Conflict: return "another change is under way, or the members are not ready for this one";
+    case Status::NotLeader: return "this node leads no longer";
+    case Status::Unavailable: return "there is no leader or no majority";
+    case Status::NoSpace: return "the disk is full";
+    case Status::Timeout: return "it was not done in time";
+    case Status::Unknown: return "nobody knows yet whether it was done";
+    default: return "the consensus names no reason";
+  }
+}
+
 }  // namespace
 
 LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Founding founding)
@@ -342,7 +356,8 @@ void LeaderDuties::change(const VoterChange& change) {
   const auto done = [this, alive = lifetime_.watch(), term = term_](CallOutcome outcome) {
     if (alive.expired() || term_ != term) return;
     if (!outcome.ok())
-      parts_.log.info("voter_change_refused", {{"status", name(outcome.status)}, {"reason", outcome.text}});
+      parts_.log.info("voter_change_refused",
+                      {{"status", name(outcome.status)}, {"reason", whyNoVoterChange(outcome)}});
     controller_.onVoterChangeDone(resultOf(outcome), now());
     wake();
   };

@@ -103,6 +103,19 @@ class Duties : public testing::Test {
   std::string reason_;
 };
 
+TEST_F(Duties, ARefusedVoterChangeIsLoggedWithAReasonAlsoWhenTheConsensusGivesNone) {
+  ScriptedNode& leader = cluster_.node(1);
+  FakeConsensus& consensus = *leader.consensus.object;
+  consensus.changes.clear();  // of the first term
+  apply(AddNode{specOf(3, 3), {}});
+  ASSERT_TRUE(cluster_.runUntil([&] { return consensus.changes.size() == 1; }));
+  consensus.host.complete(consensus.changes.back(), CK_CONFLICT);
+  ASSERT_TRUE(cluster_.runUntil([&] { return consensus.changes.size() == 2; })) << "it tries again";
+  EXPECT_TRUE(leader.log.has("voter_change_refused status=conflict reason=\"another change is under way"));
+  consensus.host.fail(consensus.changes.back(), CK_CONFLICT, "in its own words");
+  EXPECT_TRUE(cluster_.runUntil([&] { return leader.log.has("reason=\"in its own words\""); }));
+}
+
 TEST_F(Duties, ARepeatedRebalanceIsStartedOnceAndGetsTheFirstPlan) {
   const std::uint64_t plan = indexOf(rebalance("r-1"));
   ASSERT_NE(plan, 0U) << reason_;

@@ -243,6 +243,7 @@ void FakeConsensus::commitWaiting() {
 }
 void FakeConsensus::applied(std::uint64_t) { commitWaiting(); }
 void FakeConsensus::changeMembers(const ck_member_change& change, ck_token token) {
+  changes.push_back(token);
   if (!script.changesMembers) return;
   declareMembers({self.value, change.peer.member});
   host.complete(token, CK_OK, ++lastIndex);

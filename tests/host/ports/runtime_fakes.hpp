@@ -179,7 +179,7 @@ class FakeConsensus final : public Consensus {
     ck_token token;
   };
   std::deque<Waiting> waiting;
-  std::vector<ck_token> barriers;  // all that were asked for
+  std::vector<ck_token> barriers, changes;  // all that were asked for
 
  private:
   void commitWaiting();
