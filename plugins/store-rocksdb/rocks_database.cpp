@@ -56,6 +56,17 @@ void check(const Status& status) {
   throw Error(full != 0 ? CK_NO_SPACE : damaged ? CK_CORRUPT : CK_IO, "RocksDB: " + status.ToString(), full);
 }
 
+// Without CURRENT, RocksDB would begin a new database among the files, and later remove the tables as unused.
+void refuseLostCurrent(const std::filesystem::path& folder) {
+  if (!std::filesystem::exists(folder) || std::filesystem::exists(folder / "CURRENT")) return;
+  for (const auto& file : std::filesystem::directory_iterator(folder)) {
+    const std::filesystem::path kind = file.path().extension();
+    if (kind == ".log" || kind == ".sst" || kind == ".blob")
+      throw Error(CK_CORRUPT, "RocksDB's file " + (folder.filename() / "CURRENT").string() +
+                                  " is missing, so this store is damaged");
+  }
+}
+
 rocksdb::WriteBatch batchOf(const KeyValueDatabase::Changes& changes) {
   std::size_t size = 0;
   for (const auto& put : changes.puts) size += put.first.size() + put.second.size() + 16;
@@ -76,6 +87,7 @@ RocksDatabase::RocksDatabase(const Setup& setup)
 
 void RocksDatabase::open(const std::filesystem::path& folder) {
   folder_ = folder;
+  refuseLostCurrent(folder_);
   std::filesystem::remove(folder_ / probeName);
   environment_ = makeEnvironment();
   check(openFor(Access::createIfMissing));

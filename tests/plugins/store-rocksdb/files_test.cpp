@@ -85,5 +85,21 @@ TEST_F(RocksFiles, AMissingFileIsNeverAnEmptyOrShorterStore) {
   }
 }
 
+TEST_F(RocksFiles, ALostCurrentIsNamedWithItsRemedyAtEachStartAndCostsNoOtherFile) {
+  const Path current = original.path() / "store-rocksdb/database/CURRENT", aside = original.path() / "aside";
+  std::filesystem::rename(current, aside);
+  for (int start = 0; start < 2; ++start) {
+    contract::StoreUnderTest store("rocksdb", original.path());
+    const auto opened = store.open();
+    EXPECT_EQ(opened.status, CK_CORRUPT);
+    EXPECT_THAT(
+        opened.error,
+        testing::HasSubstr(
+            "database/CURRENT is missing, so this store is damaged. Remove it and join as a new member"));
+  }
+  std::filesystem::rename(aside, current);
+  EXPECT_EQ(verdictAfter({}, [](const Path&) {}), "whole");
+}
+
 }  // namespace
 }  // namespace clusterkit::rocks
