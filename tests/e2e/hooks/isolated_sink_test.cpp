@@ -3,6 +3,7 @@
 
 #include <fstream>
 #include <set>
+#include <vector>
 
 #include "e2e/hooks/unruly_sink.hpp"
 
@@ -200,6 +201,20 @@ TEST_F(IsolatedSink, LeavesNoProcessBehindWhenItOrItsNodeIsKilled) {
   ASSERT_TRUE(becomes(node, "under_way", "1"));
   node.kill9();
   EXPECT_TRUE(eventually([&] { return !isAlive(orphan) && !isAlive(worker) && !isAlive(guard); }));
+}
+
+TEST_F(IsolatedSink, TakesItsGrandchildrenAlongWhenItIsKilled) {
+  TestNode& node = started(kIsolated);
+  ASSERT_EQ(node.put("family", "1").status, 200);
+  ASSERT_TRUE(takes("generation3=") && takes("family 1\n") && becomes(node, "lag", "0"));
+  const std::string lines = taken();
+  std::vector<std::string> family;
+  for (const std::string name : {"generation1=", "generation2=", "generation3="})
+    family.push_back(std::to_string(std::stoi(lines.substr(lines.find(name) + name.size()))));
+  ASSERT_EQ(parentOf(parentOf(family.back())), family.front());
+  ::kill(std::stoi(field(node, "pid")), SIGKILL);
+  ASSERT_TRUE(becomes(node, "restarts_total", "1") && becomes(node, "state", "running"));
+  for (const std::string& pid : family) EXPECT_FALSE(isAlive(pid)) << pid;
 }
 
 TEST_F(IsolatedSink, ThatCrashesWhileItIsLoadedKeepsNoNodeFromStarting) {

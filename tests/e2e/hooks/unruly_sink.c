@@ -76,6 +76,18 @@ static void leaveOrphan(Sink* sink) {
   _exit(0);
 }
 
+/* A child, a grandchild and a great-grandchild. Each has a session of its own, and a parent that lives. */
+static void leaveFamily(Sink* sink) {
+  if (fork() != 0) return;
+  for (int generation = 1; generation <= 3; ++generation) {
+    setsid();
+    dprintf(sink->file, "generation%d=%d\n", generation, getpid());
+    if (generation == 3 || fork() != 0) break;
+  }
+  sleep(300);
+  _exit(0);
+}
+
 static ck_status deliver(void* self, const ck_event* event, ck_error* error) {
   Sink* sink = self;
   const char* key = event->subject;
@@ -91,6 +103,7 @@ static ck_status deliver(void* self, const ck_event* event, ck_error* error) {
   waste(key);
   if (is(key, "once") && event->attempt == 1) crash();
   if (is(key, "orphan")) leaveOrphan(sink);
+  if (is(key, "family")) leaveFamily(sink);
   if (is(key, "print")) printf("printed by the plugin\n");
   if (is(key, "later")) {
     snprintf(error->msg, sizeof error->msg, "not now");

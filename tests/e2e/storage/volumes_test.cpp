@@ -53,5 +53,24 @@ TEST_F(Volumes, ANodeStartsOnAVolumeThatIsMountedNoexec) {
   expectStart("volume/data");
 }
 
+TEST_F(Volumes, TheDiskMetricsLeaveTheOldStoresDiskAfterAChangeOfTheStore) {
+  TestNode& node = cluster_.add({{"plugins.path", CLUSTERKIT_OTHER_PLUGINS}});
+  const auto disk = node.dataDir() / "store";
+  std::filesystem::create_directories(disk);
+  if (!enterOwnMounts() || ::mount("tmpfs", disk.c_str(), "tmpfs", 0, "size=61m") != 0)
+    GTEST_SKIP() << "mounting is not possible here";
+  for (const auto& [store, place] : {std::pair("sqlite", disk), std::pair("twin", node.dataDir())}) {
+    node.set("plugins.store", store);
+    node.start();
+    ASSERT_TRUE(eventually([&] { return node.ready(); })) << node.log();
+    const std::string metrics = node.get("/metrics").body, name = "\nclusterkit_disk_size_bytes ";
+    ASSERT_NE(metrics.find(name), std::string::npos);
+    const auto size = static_cast<double>(std::filesystem::space(place).capacity);
+    EXPECT_NEAR(std::stod(metrics.substr(metrics.find(name) + name.size())), size, size / 100) << store;
+    ASSERT_EQ(node.stop(), 0);
+  }
+  EXPECT_EQ(::umount2(disk.c_str(), MNT_DETACH), 0);
+}
+
 }  // namespace
 }  // namespace clusterkit::test
