@@ -253,7 +253,8 @@ void HookSink::done(DeliveryId id, Ending ending) {
     ++unsaved_;
     save();
   }
-  if (taken && underWay_.empty()) lastError_.clear();
+  // An event that waits for its next attempt keeps its error, whatever other lanes deliver.
+  if (taken && underWay_.empty() && schedule_.headAttempts() == 0) lastError_.clear();
   pump();
 }
 

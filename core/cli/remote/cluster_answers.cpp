@@ -61,7 +61,8 @@ void askNode(NodeAnswer& node, const Access& access) {
     for (const JsonBody& sink : askIfThere(*client, "/v1/sinks").objects("sinks"))
       node.sinks.push_back({textIn(sink, "name"), textIn(sink, "state"), textIn(sink, "last_error"),
                             sink.requiredNumber("lag"), sink.number("restarts_total").value_or(0),
-                            sink.number("crashed_at").value_or(0)});
+                            sink.number("crashed_at").value_or(0), sink.number("delivered").value_or(0),
+                            sink.number("attempts").value_or(0)});
   } catch (const JsonError& error) {
     node.silence = std::string("its answer cannot be read: ") + error.what();
   } catch (const std::exception& error) {

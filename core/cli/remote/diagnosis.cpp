@@ -11,6 +11,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::uint64_t kFarBehind = 1000;  // entries of the log, or events of a sink
+constexpr std::uint64_t kManyAttempts = 5;  // at one event; a short outage of a receiver takes fewer
 constexpr std::uint64_t kLittleRoom = std::uint64_t{1} << 30;
 constexpr milliseconds kClockDrift{1000};
 
@@ -182,6 +183,12 @@ Subject sinksOf(const ClusterAnswer& cluster) {
         subject.findings.push_back(
             name + " is " + sink.state + (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
             ": see docs/hooks.md, and POST " + control + "reload after a mended setting");
+      else if (sink.attempts >= kManyAttempts && sink.state == "running")
+        subject.findings.push_back(name + " is at attempt " + std::to_string(sink.attempts) + " of event " +
+                                   std::to_string(sink.delivered + 1) +
+                                   (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") + ", and is " +
+                                   count(sink.lag, "event") +
+                                   " behind: repair the receiver, or set max_attempts (docs/hooks.md)");
       else if (sink.lag > kFarBehind && sink.state == "running")
         subject.findings.push_back(name + " is " + std::to_string(sink.lag) + " events behind" +
                                    (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +

@@ -19,6 +19,8 @@ struct SinkAnswer {
   std::uint64_t lag = 0;        // events
   std::uint64_t restarts = 0;   // of its process
   std::uint64_t crashedAt = 0;  // the event at which it has crashed its node; 0: none
+  std::uint64_t delivered = 0;  // all events up to this one are done with
+  std::uint64_t attempts = 0;   // at the next event
 };
 
 // One node: as the cluster lists it, and what it says itself.

@@ -150,6 +150,13 @@ TEST_F(Diagnosis, SinksThatDoNotGetOnAreNamedWithTheirError) {
                           HasSubstr("sink mail of n2 is 4000 events behind")));
 }
 
+TEST_F(Diagnosis, ASinkThatRepeatsOneEventIsNamedFromTheFifthAttemptOn) {
+  node(1).sinks = {{"audit", "running", "status 503", 1, 0, 0, 69, 4},
+                   {"mail", "running", "status 500", 1, 0, 0, 69, 5}};
+  EXPECT_THAT(of("sinks").findings,
+              ElementsAre(HasSubstr("sink mail of n1 is at attempt 5 of event 70 (status 500)")));
+}
+
 TEST_F(Diagnosis, PartitionsSayWhatHelps) {
   cluster_.withFewCopies = 1;
   EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("the cluster makes them by itself")));

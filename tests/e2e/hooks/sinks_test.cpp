@@ -167,6 +167,23 @@ TEST_F(HookedCluster, AHookThatAlwaysFailsEndsInTheDeadLettersAndTheNextOneGoesO
   EXPECT_THAT(letter, testing::HasSubstr("\"key\":\"k\""));
 }
 
+TEST_F(HookedCluster, CheckNamesASinkThatRepeatsOneEventAlsoWhileOtherEventsPass) {
+  const Hook bad(cluster_.folder(), "bad", "[ $CLUSTERKIT_EVENT_SUBJECT != poison ] || exit 75");
+  TestNode& node = addHooked(bad.settings("bad") + Settings{{"sink.bad.events", "value_change"},
+                                                            {"sink.bad.concurrency", "2"},
+                                                            {"sink.bad.backoff", "10ms"}});
+  ASSERT_TRUE(eventually([&] { return node.put("poison", "v").status == 200; }));
+  ASSERT_TRUE(eventually([&] { return sink(node, "bad")->optValue<int>("retries_total", 0) >= 7; }));
+  ASSERT_EQ(node.put("other", "v").status, 200);
+  ASSERT_TRUE(eventually([&] { return sink(node, "bad")->optValue<int>("delivered_total", 0) == 1; }));
+  const Finished check = runToEnd({cliPath(), "--address", node.address(), "check"});
+  EXPECT_EQ(check.exitCode, 1);
+  const std::string seq = std::to_string(sink(node, "bad")->getValue<int>("delivered") + 1);
+  EXPECT_THAT(node.log(), testing::HasSubstr("sink_retry sink=bad seq=" + seq + " "));
+  EXPECT_THAT(check.output,
+              testing::ContainsRegex("sink bad of node-1 is at attempt [0-9]+ of event " + seq + " \\(.*75"));
+}
+
 TEST_F(HookedCluster, ASinkIsPausedResumedAndReplayedOverTheApi) {
   TestNode& node = addHooked();
   ASSERT_TRUE(eventually([&] { return isDone(node); }));
