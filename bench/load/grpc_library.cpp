@@ -48,9 +48,9 @@ struct Read {
 };
 
 template <class Method>
-class Client {
+class LibraryClient {
  public:
-  explicit Client(KV::Stub& stub) : stub_(stub) {}
+  explicit LibraryClient(KV::Stub& stub) : stub_(stub) {}
 
   Round::Clock::time_point asked() const { return asked_; }
 
@@ -125,18 +125,18 @@ class LibraryLoop {
     return channel;
   }
 
-  Client<Method>& next() {
+  LibraryClient<Method>& next() {
     void* tag = nullptr;
     bool ok = false;  // says nothing about the end of a call: its status does
     if (queue_.AsyncNext(&tag, &ok, stalled()) != grpc::CompletionQueue::GOT_EVENT)
       throw WireError("no answer for " + std::to_string(kStall.count()) + " ms");
-    return *static_cast<Client<Method>*>(tag);
+    return *static_cast<LibraryClient<Method>*>(tag);
   }
 
   std::size_t valueBytes_;
   grpc::CompletionQueue queue_;
   std::vector<std::unique_ptr<KV::Stub>> stubs_;
-  std::vector<Client<Method>> clients_;
+  std::vector<LibraryClient<Method>> clients_;
 };
 
 template <class Method>
