@@ -2,6 +2,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 
 #include <cerrno>
 #include <chrono>
@@ -63,6 +64,11 @@ void Connection::finishConnecting() {
   if (::getsockopt(socket_.descriptor(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
   if (error != 0) throw unreachable(error);
   connecting_ = false;
+}
+
+bool Connection::hungUp() const {
+  pollfd wait{socket_.descriptor(), POLLRDHUP, 0};
+  return ::poll(&wait, 1, 0) > 0;
 }
 
 void Connection::receive(FrameReader::Handler& handler) {

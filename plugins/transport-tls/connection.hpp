@@ -31,6 +31,7 @@ class Connection {
   void receive(FrameReader::Handler& handler);
 
   bool connecting() const { return connecting_; }  // TCP has no connection yet
+  bool hungUp() const;                             // the other side has closed, whatever is left to read
   const std::string& name() const {
     return shown_.name;
   }  // in the other end's certificate; empty in the handshake

@@ -14,6 +14,9 @@ Link* Inbound::sender() const {
 }
 
 void Inbound::advance() {
+  // Callers that have given up in the port's queue must cost no handshake, or the queue would only grow.
+  if (!std::exchange(begun_, true) && connection_.hungUp())
+    throw Error(CK_UNAVAILABLE, "the connection was closed");
   connection_.receive(*this);
   connection_.flush();
 }

@@ -35,6 +35,7 @@ class Inbound final : private FrameReader::Handler {
   Connection connection_;
   const std::string source_;
   Greeting hello_;
+  bool begun_ = false;
 };
 
 }  // namespace clusterkit::tls_transport

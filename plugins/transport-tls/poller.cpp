@@ -1,7 +1,9 @@
 #include "poller.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
+#include <span>
 #include <utility>
 
 #include "settings.hpp"
@@ -44,7 +46,7 @@ Poller::Poller(Host host, Ready afterRound)
       epoll_(::epoll_create1(EPOLL_CLOEXEC)),
       afterRound_(std::move(afterRound)) {
   if (!epoll_.open()) throw Error(CK_IO, "no descriptor to wait for the transport's sockets", errno);
-  const auto call = [](void* arg) noexcept {
+  const auto onReady = [](void* arg) noexcept {
     auto& self = *static_cast<Poller*>(arg);
     try {
       self.round();
@@ -53,7 +55,7 @@ Poller::Poller(Host host, Ready afterRound)
       self.host_.fatal(currentError());
     }
   };
-  if (readiness_ == nullptr || readiness_->watch(host_.raw()->cx, epoll_.get(), call, this) != CK_OK)
+  if (readiness_ == nullptr || readiness_->watch(host_.raw()->cx, epoll_.get(), onReady, this) != CK_OK)
     throw Error(CK_UNSUPPORTED, "the host cannot wait for descriptors (" CK_HOST_READINESS ")");
 }
 
@@ -64,21 +66,38 @@ void Poller::round() {
   std::array<epoll_event, 64> events;
   const int found = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), 0);
   if (found < 0 && errno != EINTR) throw Error(CK_IO, "cannot look at the transport's sockets", errno);
-  std::uint64_t spent = 0;
-  for (int i = 0; i < found; ++i) {
-    const std::uint64_t id = events[static_cast<std::size_t>(i)].data.u64;
+  std::vector<Turn> handshakes;
+  for (const epoll_event& event : std::span(events).first(static_cast<std::size_t>(std::max(found, 0)))) {
+    const std::uint64_t id = event.data.u64;
     const auto place = watched_.find(id);
     if (place == watched_.end()) continue;
-    const Watched watched = place->second;  // a copy: the call may destroy its watch
-    if (watched.established) {
-      watched.ready();
-    } else if (spent < kTimeForHandshakes) {
-      const std::uint64_t began = host_.now();
-      watched.ready();
-      spent += host_.now() - began;
-    }
+    if (place->second.established)
+      call(id);
+    else
+      handshakes.push_back({place->second.begun, id});
   }
+  shakeHands(std::move(handshakes));
   afterRound_();
+}
+
+// Served by turns, more handshakes than the loop has time for would all be half done when their time is over, and so
+// again and again. So what is begun goes first, and then the newest, which has the most time left.
+void Poller::shakeHands(std::vector<Turn> turns) {
+  if (turns.empty()) return;
+  std::sort(turns.begin(), turns.end(), std::greater());
+  const std::uint64_t end = host_.now() + kTimeForHandshakes;
+  for (const Turn& turn : turns) {
+    call(turn.id);
+    if (host_.now() >= end) return;
+  }
+}
+
+void Poller::call(std::uint64_t id) {
+  const auto place = watched_.find(id);
+  if (place == watched_.end()) return;
+  place->second.begun = true;
+  const Ready ready = place->second.ready;  // a copy: the call may destroy its watch
+  ready();
 }
 
 }  // namespace clusterkit::tls_transport

@@ -5,9 +5,11 @@
 #include <sys/epoll.h>
 
 #include <clusterkit/plugin.hpp>
+#include <compare>
 #include <cstdint>
 #include <functional>
 #include <unordered_map>
+#include <vector>
 
 #include "os/owned_descriptor.hpp"
 
@@ -48,10 +50,17 @@ class Poller {
  private:
   struct Watched {
     Ready ready;
-    bool established = false;
+    bool begun = false, established = false;
+  };
+  struct Turn {  // of a handshake; the greatest goes first
+    bool begun;
+    std::uint64_t id;
+    auto operator<=>(const Turn&) const = default;
   };
 
   void round();
+  void shakeHands(std::vector<Turn> turns);
+  void call(std::uint64_t id);
 
   const Host host_;
   const ck_host_readiness_1* const readiness_;

@@ -25,11 +25,14 @@ class Caller {
   void sendPlain(const std::string& bytes) {
     ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
   }
+  void hangUp() { ::shutdown(socket_.get(), SHUT_WR); }
   bool isCutOff() {
     char bytes[4096];
     const ssize_t size = ::recv(socket_.get(), bytes, sizeof bytes, MSG_DONTWAIT);
+    answered_ = answered_ || size > 0;
     return size == 0 || (size < 0 && errno != EAGAIN);
   }
+  bool wasAnswered() const { return answered_; }  // as far as isCutOff() has read
 
   // To be called until it is true: the handshake is over, one way or the other.
   bool shakesHands(const std::shared_ptr<const tls::Context>& context) {
@@ -44,6 +47,7 @@ class Caller {
  private:
   OwnedDescriptor socket_;
   std::unique_ptr<tls::Stream> stream_;
+  bool answered_ = false;
 };
 
 class TlsStrangers : public TlsNetwork {
@@ -73,6 +77,14 @@ TEST_F(TlsStrangers, ACallerWithoutTlsOrWithoutACertificateIsCutOff) {
   Caller anonymous = callerWith({});
   EXPECT_TRUE(until([&] { return anonymous.isCutOff(); }));
   EXPECT_EQ(timesLogged(node, "transport_refused"), 2);
+}
+
+TEST_F(TlsStrangers, ACallerThatHasGivenUpBeforeItsTurnCostsNoHandshake) {
+  Caller caller(node);
+  ASSERT_FALSE(caller.shakesHands(tls::Context::forPeers({"", "", net.authority().file()})));
+  caller.hangUp();
+  EXPECT_TRUE(until([&] { return caller.isCutOff(); }));
+  EXPECT_FALSE(caller.wasAnswered());
 }
 
 TEST_F(TlsStrangers, ACallerThatDoesNotGreetIsCutOffAfterItsTime) {
