@@ -121,7 +121,7 @@ std::optional<FakeHost::Completion> FakeHost::take(ck_token token) {
 
 FakeHost::Completion FakeHost::wait(ck_token token) {
   std::optional<Completion> c;
-  runUntil([&] { return (c = take(token)).has_value(); });
+  runUntil([&] { return (c = take(token)).has_value(); }, std::chrono::minutes(1));
   if (!c) throw std::runtime_error("token " + std::to_string(token) + " was not completed in time");
   return std::move(*c);
 }

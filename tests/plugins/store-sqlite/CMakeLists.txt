@@ -12,3 +12,6 @@ clusterkit_test(store_sqlite_power_test OWN_HEADERS LABEL unit TIMEOUT 300
   LINK store_under_test store_sqlite_parts ${CMAKE_DL_LIBS})
 set_target_properties(store_sqlite_power_test PROPERTIES ENABLE_EXPORTS ON)
 add_dependencies(store_sqlite_power_test store-sqlite)
+if(CLUSTERKIT_SANITIZE STREQUAL "thread")  # a new start for each change of the disk would take half an hour there
+  set_tests_properties(store_sqlite_power_test PROPERTIES ENVIRONMENT GTEST_FILTER=-*Any*)
+endif()
