@@ -266,6 +266,7 @@ class NarrowStreams : public Pending {
   static ServerOptions options() {
     ServerOptions options;
     options.streamBacklogBytes = 32 * 1024;
+    options.writeTimeout = 5min;  // on a busy machine a slow reader is very slow
     return options;
   }
   explicit NarrowStreams(ServerOptions options = NarrowStreams::options()) : Pending(std::move(options)) {}
