@@ -48,7 +48,7 @@ class Nodes:
         self.processes: list[subprocess.Popen[bytes]] = []
         if keys:
             with open(f"{self.folder}/secret", "w", encoding="utf-8") as file:
-                file.write("correct horse battery staple 42\n")
+                file.write("correct horse battery staple 4242\n")
         if tls:
             names = [f"node-{number}" for number in range(1, count + 1)]
             command = [f"{build}/bin/clusterkit", "new", "certificates", f"{self.folder}/tls", *names]
