@@ -45,11 +45,13 @@ Result<DutyResult> dutyResultOf(const WriteResult& result, ClusterId cluster) {
   return out;
 }
 
-Admission::Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport, LastSeen lastSeen,
-                     WhyNotRemove whyNotRemove, WhyNotTransfer whyNotTransfer)
+Admission::Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport,
+                     const NodeSpec& self, LastSeen lastSeen, WhyNotRemove whyNotRemove,
+                     WhyNotTransfer whyNotTransfer)
     : loop_(loop),
       coordinator_(coordinator),
       transport_(transport),
+      self_(peerOf(self)),
       lastSeen_(std::move(lastSeen)),
       whyNotRemove_(std::move(whyNotRemove)),
       whyNotTransfer_(std::move(whyNotTransfer)) {}
@@ -94,6 +96,11 @@ void Admission::join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer an
     return answerLater(std::move(answer), Failure{refusal->status, "join refused: " + refusal->text});
   if (auto refusal = certificateRefusal(coordinator_.membership()->members, peerOf(command->node)))
     return answerLater(std::move(answer), Failure{Status::Conflict, "join refused: " + *refusal});
+  // A cluster of one may take another name, but not once a second member has been told the old one.
+  if (certificateRefusal(coordinator_.membership()->members, self_))
+    return answerLater(
+        std::move(answer),
+        Failure{Status::Unavailable, "the new name of the leader's certificate is not stored yet"});
   auto candidate = std::make_shared<Candidate>();
   candidate->command = std::move(*command);
   candidate->by = duty.by;

@@ -19,8 +19,8 @@ class Admission {
   using WhyNotRemove = UniqueFunction<std::string(MemberId, RemoveNode::Consent)>;
   using WhyNotTransfer = UniqueFunction<std::string(MemberId)>;
 
-  Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport, LastSeen lastSeen,
-            WhyNotRemove whyNotRemove, WhyNotTransfer whyNotTransfer);
+  Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport, const NodeSpec& self,
+            LastSeen lastSeen, WhyNotRemove whyNotRemove, WhyNotTransfer whyNotTransfer);
 
   void join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer answer);
   // On any node, while nobody leads: a member that asks from another address is tried there, for it may be its
@@ -61,6 +61,7 @@ class Admission {
   EventLoop& loop_;
   Coordinator& coordinator_;
   TransportPort& transport_;
+  Peer self_;
   LastSeen lastSeen_;
   WhyNotRemove whyNotRemove_;
   WhyNotTransfer whyNotTransfer_;

@@ -60,7 +60,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
       founding_(std::move(founding)),
       controller_({parts.coordinator.self(), parts.coordinator.boot()}, options),
       admission_(
-          parts.loop, parts.coordinator, parts.transport,
+          parts.loop, parts.coordinator, parts.transport, founding_.self,
           [this](MemberId member) { return controller_.lastSignOfLife(member, now()); },
           [this](MemberId member, RemoveNode::Consent consent) {
             lookAtConsensus();

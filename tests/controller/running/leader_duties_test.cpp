@@ -41,10 +41,12 @@ class Duties : public testing::Test {
   void SetUp() override {
     for (const std::uint64_t member : {1, 2}) {
       ScriptedNode& node = cluster_.start(member);
+      NodeSpec self = specOf(member, member);
+      self.transportKey = net::namedKey(self.id);
       duties_[member] = std::make_unique<LeaderDuties>(
           LeaderDuties::Parts{node.loop, node.log, node.coordinator, node.stack->transport(),
                               node.stack->consensus()},
-          quiet(), LeaderDuties::Founding{});
+          quiet(), LeaderDuties::Founding{{}, self});
     }
     cluster_.found();
     apply(AddNode{specOf(2, 2), {}});
@@ -208,6 +210,19 @@ TEST_F(Duties, AnAnnouncementCannotGiveAMemberTheNameOfAnotherCertificate) {
   EXPECT_EQ(indexOf(announce("alice")), 0U);
   EXPECT_THAT(reason_, testing::HasSubstr("is of 'alice', and the member is known as 'node-2'"));
   EXPECT_NE(indexOf(announce("node-2")), 0U) << reason_;
+}
+
+TEST_F(Duties, NobodyJoinsUntilTheLeadersNewNameIsStored) {
+  const auto joinWhileKnownAs = [&](const std::string& name, std::uint64_t index) {
+    const Member alone[] = {{{MemberId(1), "a", net::namedKey(name)}, MemberKind::Voter}};
+    cluster_.node(1).coordinator.members(alone, LogIndex(index));
+    indexOf(handle(JoinDuty{{}, encodeCommand({{MemberId(3), 0, 1}, {}, {}, AddNode{specOf(3, 3), {}}})}));
+    return reason_;
+  };
+  EXPECT_EQ(joinWhileKnownAs("its old name", 2),
+            "the new name of the leader's certificate is not stored yet");
+  EXPECT_THAT(joinWhileKnownAs("node-1", 3), testing::HasSubstr("cannot be reached from the leader"))
+      << "the next step of a join";
 }
 
 class SessionDuties : public Duties {
