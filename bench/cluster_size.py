@@ -49,6 +49,7 @@ class Nodes:
         if keys:
             with open(f"{self.folder}/secret", "w", encoding="utf-8") as file:
                 file.write("correct horse battery staple 4242\n")
+            os.chmod(f"{self.folder}/secret", 0o600)
         if tls:
             names = [f"node-{number}" for number in range(1, count + 1)]
             command = [f"{build}/bin/clusterkit", "new", "certificates", f"{self.folder}/tls", *names]
@@ -82,6 +83,12 @@ class Nodes:
         else:
             shutil.rmtree(self.folder)
 
+    def require_running(self) -> None:
+        for number, process in enumerate(self.processes, 1):
+            if process.poll() is not None:
+                with open(f"{self.folder}/node-{number}.log", encoding="utf-8") as log:
+                    raise SystemExit(f"node-{number} ended with {process.returncode}: {''.join(log.readlines()[-3:])}")
+
     def ticks(self) -> list[int]:
         def of(process: subprocess.Popen[bytes]) -> int:
             with open(f"/proc/{process.pid}/stat", encoding="utf-8") as file:
@@ -104,6 +111,7 @@ class Nodes:
 def together(nodes: Nodes, started: float, patience: float) -> float | None:
     """Seconds until the first node knows all as active, and all are ready."""
     while time.monotonic() < started + patience:
+        nodes.require_running()
         try:
             known = ask(nodes.http[0], "/nodes?limit=1000")["nodes"]
             if sum(node["status"] == "active" for node in known) == len(nodes.http):
