@@ -1,0 +1,1 @@
+#include "log/engine_consensus.hpp"
