@@ -11,3 +11,7 @@ target_link_libraries(name_service PRIVATE clusterkit_warnings ${CMAKE_DL_LIBS})
 add_library(test_authority STATIC test_authority.cpp)
 target_include_directories(test_authority PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(test_authority PRIVATE clusterkit_warnings OpenSSL::Crypto)
+
+add_library(etcd_servers STATIC etcd_servers.cpp)
+target_compile_definitions(etcd_servers PRIVATE CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+target_link_libraries(etcd_servers PUBLIC clusterkit_test_support PRIVATE clusterkit_warnings)

@@ -34,6 +34,7 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^zmq)"), {"plugins/transport-zmq"}},
       {std::regex(R"(^sqlite3)"), {"plugins/store-sqlite"}},
       {std::regex(R"(^rocksdb/)"), {"plugins/store-rocksdb"}},
+      {std::regex(R"(^grpc(pp)?/)"), {"plugins/consensus-etcd/etcd/rpc.cpp"}},
       {std::regex(R"(^(lua|lauxlib))"), {"plugins/hooks-script"}},
       {std::regex(R"(^Poco/(JSON|Dynamic)/)"), {"core/base/", "plugins/hooks-script"}},
       {std::regex(R"(^Poco/Net/)"), {"core/http/server/", "plugins/hooks-webhook"}},
@@ -72,7 +73,8 @@ std::string folderOf(const std::string& header) {
 
 bool mayInclude(const std::string& from, const std::string& to) {
   if (from == "plugins/hooks-webhook") return to == kForWebhook || mayInclude(kForWebhook, to);
-  if (from == "plugins/transport-tls" && to == "core/tls") return true;
+  if ((from == "plugins/transport-tls" || from == "plugins/consensus-etcd/etcd") && to == "core/tls")
+    return true;
   if (from.starts_with("plugins/")) return kForPlugins.contains(to);
   const auto layer = layers().find(from);
   return layer != layers().end() && layer->second.mayInclude.contains(to);

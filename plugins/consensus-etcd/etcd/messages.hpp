@@ -1,0 +1,66 @@
+// The messages of etcd.proto. A function that reads a response gives nothing for bytes that are not
+// well-formed. Pure.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "log/engine.hpp"
+
+namespace clusterkit::etcd::v3 {
+
+inline constexpr const char* kTxn = "/etcdserverpb.KV/Txn";
+inline constexpr const char* kCompact = "/etcdserverpb.KV/Compact";
+inline constexpr const char* kWatch = "/etcdserverpb.Watch/Watch";
+inline constexpr const char* kGrant = "/etcdserverpb.Lease/LeaseGrant";
+inline constexpr const char* kKeepAlive = "/etcdserverpb.Lease/LeaseKeepAlive";
+inline constexpr const char* kRevoke = "/etcdserverpb.Lease/LeaseRevoke";
+inline constexpr const char* kAuthenticate = "/etcdserverpb.Auth/Authenticate";
+inline constexpr const char* kMemberList = "/etcdserverpb.Cluster/MemberList";
+inline constexpr const char* kStatus = "/etcdserverpb.Maintenance/Status";
+
+std::string readRequest(const std::vector<KeyRange>& ranges);
+std::string writeRequest(const Transaction& transaction);
+std::string watchRequest(const KeyRange& range);
+std::string loginRequest(std::string_view user, std::string_view password);
+std::string numberRequest(std::int64_t number);  // the ttl of a grant, a lease, or the revision to compact
+
+struct Header {
+  std::uint64_t cluster = 0, term = 0;
+  std::int64_t revision = 0;
+};
+std::optional<Header> headerIn(std::string_view response);
+
+struct TxnResponse {
+  bool succeeded = false;
+  std::vector<std::vector<Record>> records;  // for each operation
+};
+std::optional<TxnResponse> txnResponseIn(std::string_view bytes);
+
+struct LeaseResponse {
+  LeaseId id = 0;
+  std::int64_t ttl = 0;
+};
+std::optional<LeaseResponse> leaseResponseIn(std::string_view bytes);
+
+struct WatchResponse {
+  bool created = false, canceled = false;
+  std::string reason;
+  std::vector<Change> changes;
+};
+std::optional<WatchResponse> watchResponseIn(std::string_view bytes);
+
+struct StatusResponse {
+  std::int64_t size = 0, quota = 0;
+  bool full = false;  // the alarm NOSPACE is raised
+};
+std::optional<StatusResponse> statusResponseIn(std::string_view bytes);
+
+std::optional<std::string> tokenIn(std::string_view bytes);
+std::optional<std::uint32_t> votersIn(std::string_view memberList);
+
+}  // namespace clusterkit::etcd::v3

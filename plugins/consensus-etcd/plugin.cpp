@@ -1,0 +1,97 @@
+// The plugin's identity and its options. `clusterkitd --plugin-help consensus.etcd` prints them.
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "etcd/etcd_engine.hpp"
+#include "log/engine_consensus.hpp"
+#include "net/url.hpp"
+
+namespace clusterkit::etcd {
+namespace {
+
+LogSettings logSettingsOf(const Config& config) {
+  constexpr std::size_t kLongestPrefix = 256;
+  LogSettings settings;
+  settings.prefix = config.str("prefix");
+  while (settings.prefix.ends_with('/')) settings.prefix.pop_back();
+  if (settings.prefix.empty() || settings.prefix.size() > kLongestPrefix || !isVisibleAscii(settings.prefix))
+    throw Error(CK_INVALID,
+                "prefix: '" + config.str("prefix").substr(0, 64) +
+                    "'; allowed: up to 256 characters of ASCII without blanks, such as /clusterkit");
+  settings.lease = std::chrono::duration_cast<std::chrono::seconds>(config.duration("lease"));
+  if (settings.lease != config.duration("lease"))
+    throw Error(CK_INVALID,
+                "lease: " + std::to_string(config.duration("lease") / std::chrono::milliseconds(1)) +
+                    "ms; allowed: whole seconds, as etcd counts them");
+  settings.snapshotEntries = config.size("snapshot_entries");
+  settings.snapshotBytes = config.size("snapshot_bytes");
+  settings.maxEntry = config.size("max_entry");
+  settings.maxUncommitted = config.size("max_uncommitted");
+  return settings;
+}
+
+v3::Settings engineSettingsOf(const Config& config) {
+  v3::Settings settings;
+  settings.files.certificate = config.str("tls_certificate");
+  settings.files.key = config.str("tls_key");
+  settings.files.authorities = config.str("tls_authorities");
+  settings.user = config.str("user");
+  settings.password = config.str("password");
+  settings.timeout = config.duration("timeout");
+  settings.maxRequest = config.size("max_request");
+  settings.quota = config.size("quota");
+  settings.compact = config.flag("compact");
+  return v3::withEndpoints(settings, config.list("endpoints"));
+}
+
+class EtcdConsensus final : public EngineConsensus {
+  static constexpr std::int64_t kMs = 1'000'000, kS = 1'000 * kMs, kKi = 1024, kMi = 1024 * kKi;
+
+ public:
+  static constexpr ck_option options[] = {
+      option(
+          "endpoints", CK_TYPE_LIST, nullptr,
+          "needed: the client addresses of etcd, each HOST[:PORT] or a URL; the first that serves is used"),
+      option("prefix", CK_TYPE_STRING, "/clusterkit", "all keys in etcd begin with it; one for each cluster"),
+      option("lease", CK_TYPE_DURATION, "5s", "a dead leader is replaced after it; whole seconds", kS,
+             300 * kS),
+      option("timeout", CK_TYPE_DURATION, "1s", "silence after which the next endpoint is tried", 50 * kMs,
+             60 * kS),
+      option("user", CK_TYPE_STRING, nullptr, "a user of etcd who may read and write below the prefix"),
+      option("password", CK_TYPE_SECRET, nullptr, "the password of that user"),
+      option("tls_authorities", CK_TYPE_PATH, nullptr,
+             "PEM file with the authorities that sign etcd's certificates; without it, those of the system"),
+      option("tls_certificate", CK_TYPE_PATH, nullptr,
+             "PEM file with the client certificate; all three files are read again when they change"),
+      option("tls_key", CK_TYPE_PATH, nullptr, "PEM file with the key of the client certificate"),
+      option("max_request", CK_TYPE_SIZE, "1536KiB",
+             "etcd's --max-request-bytes; a larger command is written in parts", 128 * kKi, 32 * kMi),
+      option(
+          "quota", CK_TYPE_SIZE, nullptr,
+          "etcd's --quota-backend-bytes, for the warning at 80 %; without it, what etcd 3.6 tells, or 2GiB",
+          kMi, 1024 * kKi * kMi),
+      option("compact", CK_TYPE_BOOL, "false",
+             "compact etcd after old keys were deleted; this drops the history of all users of that etcd"),
+      option("snapshot_entries", CK_TYPE_INT, "10000", "log entries after which a snapshot is taken", 10,
+             100'000'000),
+      option("snapshot_bytes", CK_TYPE_SIZE, "64MiB", "log bytes after which a snapshot is taken", 64 * kKi,
+             1024 * kMi),
+      option("max_entry", CK_TYPE_SIZE, "4MiB", "a larger command is refused", 64 * kKi, 32 * kMi),
+      option("max_uncommitted", CK_TYPE_SIZE, "64MiB",
+             "proposals beyond this are refused until some are committed", kMi, 1024 * kMi),
+      endOfOptions};
+
+  static const void* extension(const char* wanted) { return extensionOf<EtcdConsensus>(wanted); }
+
+  explicit EtcdConsensus(const Setup& setup)
+      : EngineConsensus(setup.host, logSettingsOf(setup.config),
+                        v3::makeEngine(setup.host, engineSettingsOf(setup.config))) {}
+};
+
+}  // namespace
+}  // namespace clusterkit::etcd
+
+CK_CONSENSUS(clusterkit::etcd::EtcdConsensus, "etcd", CLUSTERKIT_VERSION,
+             "The log and the election in an etcd cluster",
+             CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT);
