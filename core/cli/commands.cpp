@@ -88,8 +88,8 @@ constexpr Command kCommands[] = {
     {"store dump", kStoreSyntax, "the log of a stopped node, entry by entry", storeDump, Words::Any,
      Asks::Nobody},
     {"recover",
-     "[FOLDER] [--config FILE] [--as-sole-voter] {[--lock-wait TIME] [--keep-level] [--set KEY=VALUE]... "
-     "[--plugin-path FOLDER]...} [STORE [CONSENSUS]]",
+     "[FOLDER] [--config FILE] [--as-sole-voter] {[--as-sole-node] [--lock-wait TIME] [--keep-level] "
+     "[--set KEY=VALUE]... [--plugin-path FOLDER]...} [STORE [CONSENSUS]]",
      "a stopped survivor becomes the whole cluster; --lock-wait TIME, --keep-level; asks no node", recover,
      Words::NoFlags, Asks::Nobody},
     {"upgrade", "[finish]", "which versions the nodes have; finish: use what is new, once all are upgraded",

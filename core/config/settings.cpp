@@ -56,7 +56,7 @@ class SettingsReader {
     settings_.rebalance = readRebalance(section("rebalance"), options("rebalance"));
     settings_.events = readEvents(options("events"));
     settings_.log = readLog(options("log"));
-    for (const char* kind : {"cluster", "events", "rebalance"})
+    for (const char* kind : {"cluster", "events", "plugins", "rebalance"})
       for (const auto& [key, value] : section(kind).values) settings_.given.insert(kind + ("." + key));
     settings_.consensus = section("consensus");
     settings_.transport = section("transport");

@@ -12,11 +12,10 @@ const std::string& addressOf(const ClusterState& state, MemberId member) {
   return node == nullptr ? unknown : node->spec.httpAddress;
 }
 
-http::Response votersIn(const facade::Cluster& api, const ClusterState& state) {
+http::Response serversIn(const facade::Cluster& api, const ClusterState& state) {
   JsonText json;
   json.beginArray();
-  for (const MemberId voter : api.reader.membership()->all(MemberKind::Voter))
-    json.string(addressOf(state, voter));
+  for (const MemberId server : api.reader.membership()->mayLead()) json.string(addressOf(state, server));
   return http::jsonResponse(json.endArray().take());
 }
 
@@ -35,7 +34,7 @@ void StatusHandler::addTo(http::Router& router) {
   add("/v1/status/leader", [this] {
     return http::jsonResponse(JsonText().string(leaderAddress(api_, *api_.reader.state())).take());
   });
-  add("/v1/status/peers", [this] { return votersIn(api_, *api_.reader.state()); });
+  add("/v1/status/peers", [this] { return serversIn(api_, *api_.reader.state()); });
 }
 
 }  // namespace clusterkit::consul

@@ -247,10 +247,10 @@ void Admission::remove(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswe
 
 // A leader does not remove itself: it hands over, and the asker finds the new leader.
 void Admission::handOverFirst(DutyAnswer answer) {
-  if (const std::string why = whyNotTransfer_(MemberId()); !why.empty())
-    return answerLater(std::move(answer),
-                       Failure{Status::Conflict, "the leader cannot hand over: " + why +
-                                                     "; drain it first, which gives another node a vote"});
+  if (std::string why = whyNotTransfer_(MemberId()); !why.empty()) {
+    if (!coordinator_.membership()->quorumOutside) why += "; drain it first, which gives another node a vote";
+    return answerLater(std::move(answer), Failure{Status::Conflict, "the leader cannot hand over: " + why});
+  }
   coordinator_.consensus().stepDown(MemberId(), [a = std::move(answer)](CallOutcome outcome) mutable {
     a(outcome.ok() ? Failure{Status::NotLeader, "leadership was handed over first"}
                    : Failure{Status::Conflict, "the leader cannot hand over: " + reasonOf(outcome)});

@@ -21,6 +21,19 @@ std::vector<MemberId> votersIn(const ConsensusView& consensus, const ClusterStat
   return voters;
 }
 
+// A node that has left or was removed keeps its lease while it runs, and is probed no more: it counts as in votersIn().
+std::vector<MemberId> leaseHoldersIn(const ConsensusView& consensus, const ClusterState& state) {
+  if (!consensus.leaseHolders) return {};
+  std::vector<MemberId> holders{consensus.leader};
+  for (const ConsensusMember& m : consensus.members) {
+    if (m.member == consensus.leader || std::ranges::count(*consensus.leaseHolders, m.member) == 0) continue;
+    const NodeRecord* node = state.findNode(m.member);
+    const bool probed = node != nullptr && node->status != NodeStatus::Left;
+    holders.push_back(!probed && m.contact == Contact::Heard ? consensus.leader : m.member);
+  }
+  return holders;
+}
+
 // The service whose health counts for ownership; empty: none does.
 std::string followed(const ClusterState& state) {
   return state.rebalancePolicy ? state.rebalancePolicy->follow : std::string();
@@ -119,7 +132,14 @@ void Controller::onConsensus(ConsensusView consensus) {
   if (consensus == consensus_) return;
   consensus_ = std::move(consensus);
   votersAtRest_ = false;
-  detector_.setVoters(votersIn(consensus_, state_));
+  nameWitnesses();
+}
+
+void Controller::nameWitnesses() {
+  if (consensus_.quorumOutside)
+    detector_.setLeaseHolders(leaseHoldersIn(consensus_, state_));
+  else
+    detector_.setVoters(votersIn(consensus_, state_));
 }
 
 void Controller::watchNodes(const ClusterState& before, MonotonicTime now) {
@@ -142,7 +162,7 @@ void Controller::watchNodes(const ClusterState& before, MonotonicTime now) {
   }
   std::erase_if(runs_, [this](const auto& item) { return state_.findNode(item.first) == nullptr; });
   detector_.setNodes(watched, now);
-  detector_.setVoters(votersIn(consensus_, state_));
+  nameWitnesses();
   rebalancer_.observe(state_, damping_, now);
 }
 

@@ -113,6 +113,7 @@ class Controller {
     void done(ProposalResult result, MonotonicTime now);
   };
 
+  void nameWitnesses();
   void watchNodes(const ClusterState& before, MonotonicTime now);
   std::optional<CommandBody> nextStatusChange(Now now) const;
   std::optional<CommandBody> statusChangeFor(const NodeRecord& node, Now now) const;

@@ -54,10 +54,11 @@ void FailureDetector::setNodes(std::span<const WatchedNode> nodes, MonotonicTime
 
 std::vector<DetectorOutput> FailureDetector::tick(MonotonicTime now) {
   forgiveStandstill(now);
+  const bool mayJudge = majorityAnswers(now);
   for (auto& [node, watch] : watches_) {
     expireProbe(watch, now);
     closeInquiry(watch, now);
-    if (majorityAnswers(now)) {
+    if (mayJudge) {
       investigate(node, watch, now);
     } else {
       discount(watch);
@@ -190,18 +191,23 @@ bool FailureDetector::answers(const Watch& watch, MonotonicTime now) const {
          now - *watch.seenAt <= options_.interval + options_.timeout;
 }
 
-bool FailureDetector::majorityAnswers(MonotonicTime now) const {
+std::size_t FailureDetector::answeringOf(const std::vector<MemberId>& members, MonotonicTime now) const {
   std::size_t answering = 0;
-  for (const MemberId voter : voters_) {
-    const auto found = watches_.find(voter);
+  for (const MemberId member : members) {
+    const auto found = watches_.find(member);
     // One lost probe is forgiven; a cut of the leader's network is older than this when it could condemn
     // anybody.
     const Duration patience = options_.interval + options_.timeout + options_.timeout / 2;
-    const bool here = voter == self_ || (found != watches_.end() && found->second.seenAt &&
-                                         now - *found->second.seenAt <= patience);
+    const bool here = member == self_ || (found != watches_.end() && found->second.seenAt &&
+                                          now - *found->second.seenAt <= patience);
     answering += here ? 1 : 0;
   }
-  return voters_.empty() || answering > voters_.size() / 2;
+  return answering;
+}
+
+bool FailureDetector::majorityAnswers(MonotonicTime now) const {
+  if (holders_) return !holders_->empty() && 2 * answeringOf(*holders_, now) >= holders_->size();
+  return voters_.empty() || answeringOf(voters_, now) > voters_.size() / 2;
 }
 
 // Others that answer just now, taken in turn.

@@ -88,6 +88,10 @@ class FailureDetector {
   // declared Down: then the leader's own network is the likelier culprit, and nothing could be committed
   // anyway.
   void setVoters(std::vector<MemberId> voters) { voters_ = std::move(voters); }
+  // Takes the place of the voters where the quorum is outside: the members that hold a lease, the leader included. A
+  // leader that is cut off can still commit there, so half of them must answer. Empty: the engine is away, and nobody is
+  // declared Down.
+  void setLeaseHolders(std::vector<MemberId> holders) { holders_ = std::move(holders); }
 
   // The outputs of this and of all calls since the last tick, in order.
   std::vector<DetectorOutput> tick(MonotonicTime now);
@@ -141,6 +145,7 @@ class FailureDetector {
   void signOfLife(MemberId node, Watch& watch, MonotonicTime now);
   void setVerdict(MemberId node, Watch& watch, Verdict verdict);
   bool answers(const Watch& watch, MonotonicTime now) const;
+  std::size_t answeringOf(const std::vector<MemberId>& members, MonotonicTime now) const;
   bool majorityAnswers(MonotonicTime now) const;
   std::vector<MemberId> chooseHelpers(MemberId target, MonotonicTime now);
 
@@ -148,6 +153,7 @@ class FailureDetector {
   FailureDetectorOptions options_;
   std::map<MemberId, Watch> watches_;
   std::vector<MemberId> voters_;
+  std::optional<std::vector<MemberId>> holders_;
   std::uint64_t lastSeq_ = 0;
   std::size_t nextHelper_ = 0;
   std::optional<MonotonicTime> plannedWake_;

@@ -211,6 +211,8 @@ ConsensusView LeaderDuties::consensusView(const ConsensusStatus& status) {
   for (const MemberProgress& progress : status.progress) progressOf.emplace(progress.member, &progress);
   ConsensusView view;
   view.leader = status.leader;
+  view.quorumOutside = parts_.consensus.quorumOutside();
+  if (view.quorumOutside) view.leaseHolders = status.engine->holders;
   for (const Member& member : members_) {
     ConsensusMember& shown = view.members.emplace_back();
     shown.member = member.peer.member;
@@ -241,7 +243,7 @@ bool LeaderDuties::someoneCatchesUp(const ConsensusView& view) const {
   const auto behind = [](const ConsensusMember& m) {
     return m.vote == Vote::Learner && m.catchUp == CatchUp::Behind;
   };
-  if (std::any_of(view.members.begin(), view.members.end(), behind)) return true;
+  if (!view.quorumOutside && std::any_of(view.members.begin(), view.members.end(), behind)) return true;
   for (const auto& entry : parts_.coordinator.current().nodes)
     if (entry.value->status == NodeStatus::Joining) return true;
   return false;
@@ -283,17 +285,23 @@ void LeaderDuties::carryOut(Actions actions) {
     parts_.log.warn("node_held_back", {{"node", parts_.coordinator.current().nodeIdOf(node)},
                                        {"effect", "gets no partitions for a while: it went down too often"}});
   for (Proposal& proposal : actions.proposals) propose(std::move(proposal));
-  if (controller_.voterReason() != lastVoterReason_) {
-    lastVoterReason_ = controller_.voterReason();
-    const bool waits = !(actions.voterChange && *actions.voterChange) && lastVoterReason_ != kVotersAtRest;
-    if (waits)
-      parts_.log.info("voters_wait", {{"reason", lastVoterReason_}});
-    else
-      parts_.log.debug("voters", {{"reason", lastVoterReason_}});
-  }
+  logVoterReason(actions.voterChange && *actions.voterChange);
   if (actions.nextWake != MonotonicTime::max())
     wakeAt(std::max(actions.nextWake, parts_.loop.now() + betweenTicks_));
   if (actions.voterChange && *actions.voterChange) change(*actions.voterChange);
+}
+
+void LeaderDuties::logVoterReason(bool changes) {
+  if (controller_.voterReason() == lastVoterReason_) return;
+  lastVoterReason_ = controller_.voterReason();
+  if (parts_.consensus.quorumOutside()) {
+    if (!changes && !lastVoterReason_.empty())
+      parts_.log.info("members_wait", {{"reason", lastVoterReason_}});
+  } else if (!changes && lastVoterReason_ != kVotersAtRest) {
+    parts_.log.info("voters_wait", {{"reason", lastVoterReason_}});
+  } else {
+    parts_.log.debug("voters", {{"reason", lastVoterReason_}});
+  }
 }
 
 // A probe that cannot be sent is one that gets no answer: the detector draws the conclusion.
@@ -352,10 +360,17 @@ void LeaderDuties::propose(Proposal proposal) {
 
 void LeaderDuties::change(const VoterChange& change) {
   const ClusterState& state = parts_.coordinator.current();
-  parts_.log.info("voter_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
-  const auto done = [this, alive = lifetime_.watch(), term = term_](CallOutcome outcome) {
+  const bool votes = !parts_.consensus.quorumOutside();
+  if (votes)
+    parts_.log.info("voter_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
+  else
+    parts_.log.info("member_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
+  const auto done = [this, alive = lifetime_.watch(), term = term_, votes](CallOutcome outcome) {
     if (alive.expired() || term_ != term) return;
-    if (!outcome.ok())
+    if (!outcome.ok() && !votes)
+      parts_.log.info("member_change_refused",
+                      {{"status", name(outcome.status)}, {"reason", whyNoVoterChange(outcome)}});
+    else if (!outcome.ok())
       parts_.log.info("voter_change_refused",
                       {{"status", name(outcome.status)}, {"reason", whyNoVoterChange(outcome)}});
     controller_.onVoterChangeDone(resultOf(outcome), now());

@@ -73,6 +73,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void askIndirect(const AskIndirect& question);
   void propose(Proposal proposal);
   void change(const VoterChange& change);
+  void logVoterReason(bool changes);
   void logLink(const LinkChange& link);
 
   ConsensusView consensusView(const ConsensusStatus& status);

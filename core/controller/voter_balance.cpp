@@ -195,6 +195,37 @@ VoterChange promote(const ConsensusView& consensus, const ClusterState& state, M
   return {VoterChange::Kind::Promote, member, std::move(reason)};
 }
 
+// With an outside quorum: the member could lead, and would not hand over in turn.
+bool mayTakeOver(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member) {
+  const NodeRecord* node = state.findNode(member.member);
+  return member.member != consensus.leader && node != nullptr && staysInCluster(*node) &&
+         member.contact == Contact::Heard;
+}
+
+VoterChange nextChangeWithoutVotes(const ConsensusView& consensus, const ClusterState& state) {
+  for (const ConsensusMember& m : consensus.members)
+    if (m.member != consensus.leader && state.findNode(m.member) == nullptr)
+      return {VoterChange::Kind::Remove, m.member, nameOf(state, m.member) + " was removed from the cluster"};
+  const NodeRecord* leader = state.findNode(consensus.leader);
+  if (leader != nullptr && staysInCluster(*leader)) return none("");
+  const std::string leaves = nameOf(state, consensus.leader) + " leads and is to leave";
+  for (const ConsensusMember& next : consensus.members)
+    if (mayTakeOver(consensus, state, next) && isUp(consensus, state, next))
+      return {VoterChange::Kind::TransferLeadership, next.member, leaves};
+  return none(leaves + ", and no other node can take over");
+}
+
+std::string whyNotTransferWithoutVotes(MemberId to, const ConsensusView& consensus,
+                                       const ClusterState& state) {
+  const auto able = [&](const ConsensusMember& m) {
+    return (!to || m.member == to) && mayTakeOver(consensus, state, m);
+  };
+  if (std::any_of(consensus.members.begin(), consensus.members.end(), able)) return {};
+  if (!to) return "no other node answers and stays in the cluster";
+  const NodeRecord* node = state.findNode(to);
+  return nameOf(state, to) + (node != nullptr && !staysInCluster(*node) ? " is drained" : " does not answer");
+}
+
 // Of how many partitions nobody else who lives has a copy.
 std::size_t lastCopiesAt(MemberId member, const ClusterState& state) {
   std::size_t copies = 0;
@@ -233,6 +264,7 @@ VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& 
     if (consensus.find(node.spec.member) || !isLive(node.status)) continue;
     return {VoterChange::Kind::AddLearner, node.spec.member, "node " + node.spec.id + " joined"};
   }
+  if (consensus.quorumOutside) return nextChangeWithoutVotes(consensus, state);
 
   const std::vector<Candidate> candidates = candidatesOf(consensus, state);
   const std::size_t wanted = votersAmong(candidates.size(), maxVoters);
@@ -312,6 +344,8 @@ std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const Con
 }
 
 std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const ClusterState& state) {
+  if (to && to == consensus.leader) return nameOf(state, to) + " leads already";
+  if (consensus.quorumOutside) return whyNotTransferWithoutVotes(to, consensus, state);
   const auto votes = [&](const ConsensusMember& m) {
     return m.vote == Vote::Voter && m.member != consensus.leader;
   };
@@ -319,7 +353,6 @@ std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const Cl
     const bool someone = std::any_of(consensus.members.begin(), consensus.members.end(), votes);
     return someone ? "" : "no other node has a vote";
   }
-  if (to == consensus.leader) return nameOf(state, to) + " leads already";
   const ConsensusMember* const member = consensus.find(to);
   return member != nullptr && votes(*member) ? "" : nameOf(state, to) + " has no vote";
 }

@@ -9,6 +9,8 @@
 // would leave less to lose. A node that has left the cluster gives up its vote, and one that is drained once
 // there are as many voters without it as the nodes that stay could be: while one of those is down, the vote
 // of the live one is worth more than an end of the drain.
+//
+// Where an engine has the quorum, nobody votes: members are only added and removed, and a leader that leaves hands over.
 #pragma once
 
 #include <cstdint>
@@ -48,6 +50,8 @@ CatchUp catchUpOf(LogIndex matchIndex, LogIndex commitIndex,
 struct ConsensusView {
   MemberId leader;
   std::vector<ConsensusMember> members;
+  bool quorumOutside = false;                              // all members are learners then, and each may lead
+  std::optional<std::vector<MemberId>> leaseHolders = {};  // with quorumOutside; nothing: unknown
 
   const ConsensusMember* find(MemberId member) const;
   bool operator==(const ConsensusView&) const = default;
@@ -57,7 +61,7 @@ struct VoterChange {
   enum class Kind : std::uint8_t { None, AddLearner, Promote, Demote, Remove, TransferLeadership };
   Kind kind = Kind::None;
   MemberId member;     // 0 for None; the next leader for TransferLeadership
-  std::string reason;  // one line for people, also for None
+  std::string reason;  // one line for people, also for None; empty: members without votes are at rest
 
   explicit operator bool() const { return kind != Kind::None; }
 };

@@ -121,4 +121,14 @@ KnownFolder recognize(const fs::path& dataDir, const WantedPlugins& wanted) try 
   throw NodeFailure(kExitStore, error.path1().string() + " cannot be read: " + error.code().message());
 }
 
+std::string holdsAnotherConsensus(const std::filesystem::path& dataDir, const FolderRecord& record,
+                                  const std::string& wanted) {
+  return "plugins.consensus = " + wanted + ": the data folder " + dataDir.string() +
+         " holds the log of consensus " + record.consensus + "; allowed: " + record.consensus +
+         ", or an empty data folder. To change the consensus, " +
+         "run clusterkit snapshot save, stop all nodes, and run clusterkit snapshot restore into an empty "
+         "folder " +
+         "(docs/etcd.md, \"Move a cluster\")";
+}
+
 }  // namespace clusterkit

@@ -29,4 +29,8 @@ KnownFolder recognize(const std::filesystem::path& dataDir, const WantedPlugins&
 // Of a name in a data folder: the host keeps it there for itself, and no plugin reads it.
 bool isOfTheHost(const std::string& name);
 
+// The line that refuses the folder to the consensus `wanted`.
+std::string holdsAnotherConsensus(const std::filesystem::path& dataDir, const FolderRecord& record,
+                                  const std::string& wanted);
+
 }  // namespace clusterkit

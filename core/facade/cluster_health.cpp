@@ -22,6 +22,12 @@ std::string ageText(const NodeView& node) {
   return "; what this node shows of the others is " + std::to_string(age->count() / 1000) + " s old";
 }
 
+std::string whyCommitsWait(const NodeView& node) {
+  if (node.engine && node.engine->quorumOutside)
+    return "writes wait: " + node.engine->name + " has not taken them; look at its disks and the network";
+  return "writes wait: no majority of the voters has them on disk; look at the others' disks";
+}
+
 std::string clockText(const std::string& whose, Duration ahead) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(std::chrono::abs(ahead)).count();
   return "the clock of " + whose + " is " + std::to_string(seconds) + " s " +
@@ -70,6 +76,7 @@ std::uint32_t livePrimariesOf(const ClusterState& state) {
 std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t livePrimaries,
                                        const Membership& membership, const NodeView& node) {
   if (!node.problem.empty()) return node.problem;
+  if (node.engineStopsWrites()) return node.engine->text;
   if (!state.exists()) return notYetInCluster(node);
   if (!membership.leader) return "no leader is known";
   if (node.storeFull && node.appliedIndex < node.commitIndex)
@@ -101,15 +108,16 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
   std::vector<std::string> reasons;
   const ClusterHealth& health = state.health;
   if (!node.problem.empty()) reasons.push_back(node.problem);
+  if (node.engineStopsWrites()) reasons.push_back(node.engine->text);
   reasons.insert(reasons.end(), node.warnings.begin(), node.warnings.end());
   if (node.storeFull) reasons.push_back("the disk of this node is full; writes wait for room");
-  if (node.commitsWait)
-    reasons.push_back("writes wait: no majority of the voters has them on disk; look at the others' disks");
+  if (node.commitsWait) reasons.push_back(whyCommitsWait(node));
   if (!state.exists()) reasons.push_back(notYetInCluster(node));
   if (!membership.leader) reasons.push_back("no leader is known" + ageText(node));
   const std::vector<std::string> news = newsOf(state, node);
   reasons.insert(reasons.end(), news.begin(), news.end());
-  if (membership.members.size() > 1 && disksPerWriteNow(state, membership) == 1)
+  if (!membership.quorumOutside && membership.members.size() > 1 &&
+      disksPerWriteNow(state, membership, node) == 1U)
     reasons.push_back("each write is on one disk only, until another node answers");
   for (const std::string& id : health.unhealthyNodeIds) reasons.push_back("node " + id + " does not answer");
   if (health.partitionsOffline > 0) {
@@ -131,13 +139,18 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
 }
 
 HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node) {
-  if (!membership.leader) return HealthStatus::Critical;
+  if (!membership.leader || node.engineStopsWrites()) return HealthStatus::Critical;
   const bool writesLack =
       node.storeFull || node.commitsWait || !node.news.fullDisks.empty() || !failedStores(state).empty();
   return writesLack ? std::max(state.health.status, HealthStatus::Degraded) : state.health.status;
 }
 
-std::size_t disksPerWriteNow(const ClusterState& state, const Membership& membership) {
+std::optional<std::size_t> disksPerWriteNow(const ClusterState& state, const Membership& membership,
+                                            const NodeView& node) {
+  if (membership.quorumOutside) {
+    if (!node.engine || node.engine->copies == 0) return std::nullopt;
+    return node.engine->copies;
+  }
   std::size_t live = 0;
   for (const Member& member : membership.members) live += state.isLiveMember(member.peer.member) ? 1 : 0;
   return disksPerWrite(membership.all(MemberKind::Voter).size(), live);

@@ -28,8 +28,9 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
 // knew.
 HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node);
 
-// On how many disks a write is when it is answered.
-std::size_t disksPerWriteNow(const ClusterState& state, const Membership& membership);
+// On how many disks a write is when it is answered. Nothing: an outside engine does not tell.
+std::optional<std::size_t> disksPerWriteNow(const ClusterState& state, const Membership& membership,
+                                            const NodeView& node);
 
 // Why a node that lives gets no partitions; none: it gets its share, or its status says why.
 struct NoPartitions {

@@ -12,6 +12,7 @@
 #include "cluster/model/node.hpp"
 #include "cluster/replication/node_conditions.hpp"
 #include "clusterkit/types.hpp"
+#include "host/ports/engine_status.hpp"
 #include "runtime/metrics.hpp"
 
 namespace clusterkit::facade {
@@ -46,7 +47,9 @@ struct NodeView {
   WallTime wallTime{};    // by this node's clock
   Duration clockAhead{};  // of the middle of the members' clocks; negative: behind
   NodeConditions news;
+  SharedEngineStatus engine;  // a problem that lets writes go on is among the warnings, too
 
+  bool engineStopsWrites() const { return engine && engine->stopsWrites(); }
   // Of what this node shows of the others.
   std::optional<std::chrono::milliseconds> age() const {
     if (!lastSync) return std::nullopt;

@@ -20,7 +20,9 @@ void Departure::leave(MonotonicTime deadline, Task done) {
   deadline_ = deadline;
   ledAt_ = loop_.now();
   done_ = std::move(done);
-  log_.info("leaving", {{"effect", "its partitions and its vote go to others first"}});
+  const bool votes = !coordinator_.membership()->quorumOutside;
+  log_.info("leaving", {{"effect", votes ? "its partitions and its vote go to others first"
+                                         : "its partitions go to others first"}});
   coordinator_.propose(DrainNode{coordinator_.self(), true}, {}, deadline,
                        [this, alive = lifetime_.watch()](WriteResult result) {
                          if (alive.expired()) return;
@@ -47,7 +49,8 @@ bool Departure::anybodyStays() const {
 void Departure::await() {
   if (hasLeft()) return end({});
   if (coordinator_.membership()->leader) ledAt_ = loop_.now();
-  if (loop_.now() >= std::min(deadline_, ledAt_ + kLeaderless) || !anybodyStays()) return stay();
+  const Duration leaderless = kLeaderless + coordinator_.consensus().failover();
+  if (loop_.now() >= std::min(deadline_, ledAt_ + leaderless) || !anybodyStays()) return stay();
   loop_.timerAfter(kPoll, [this, alive = lifetime_.watch()] {
     if (!alive.expired()) await();
   });

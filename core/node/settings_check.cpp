@@ -6,6 +6,7 @@ namespace clusterkit {
 namespace {
 
 constexpr Duration kLimit = std::chrono::seconds(10);
+constexpr const char* kMaxVotersKey = "cluster.max_voters";
 
 }  // namespace
 
@@ -29,8 +30,12 @@ void SettingsCheck::onState(const ClusterState& state, Events) {
 
 void SettingsCheck::compare(const ClusterState& state) {
   if (state.exists() && !std::exchange(factsCompared_, true)) {
+    const bool votes = !coordinator_.membership()->quorumOutside;
     for (const FixedFact& fact : differingFacts(configured_.facts, *state.facts))
-      if (configured_.given.contains(fact.key)) tell(fact);
+      if (configured_.given.contains(fact.key) && (votes || fact.key != kMaxVotersKey)) tell(fact);
+    if (!votes && configured_.given.contains(kMaxVotersKey))
+      log_.warn("setting_has_no_effect",
+                {{"key", kMaxVotersKey}, {"reason", "the consensus has its quorum outside of the nodes"}});
     warnOfStrangers(state);
   }
   if (state.rebalancePolicy && !std::exchange(policyCompared_, true))

@@ -6,6 +6,7 @@
 #include "base/cluster_generation.hpp"
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
+#include "datadir/restore_mark.hpp"
 #include "datadir/store_faults.hpp"
 #include "node/store_choice.hpp"
 
@@ -95,10 +96,20 @@ void Startup::storeOpened(const StoreImage& image) {
   image_ = image;
   loadIdentity(stack_.store(), [this](Result<std::optional<Identity>> found) {
     if (found)
-      identityLoaded(std::move(found.value()));
+      loadRestoreMark(std::move(found.value()));
     else
       base_.fail(kExitStore, withAdvice(found.failure().status, found.failure().text));
   });
+}
+
+void Startup::loadRestoreMark(std::optional<Identity> found) {
+  if (!stack_.consensus().engine()) return identityLoaded(std::move(found));
+  stack_.store().getMeta(
+      kRestoreMarkName, [this, found = std::move(found)](Result<std::optional<std::string>> mark) mutable {
+        if (!mark) return base_.fail(kExitStore, withAdvice(mark.failure().status, mark.failure().text));
+        restored_ = isJustRestored(mark.value().value_or(""), image_);
+        identityLoaded(std::move(found));
+      });
 }
 
 bool Startup::refusesStore(const std::optional<Identity>& found) {
@@ -179,7 +190,7 @@ bool Startup::refusesToFound() {
 }
 
 bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
-  stack_.startConsensus({kind, cluster, self()});
+  stack_.startConsensus({kind, cluster, self(), identity_.boot, previousBoot_, restored_, rehearses_});
   return true;
 } catch (const PluginError& error) {
   base_.fail(kExitPlugin, error.what());
@@ -188,6 +199,7 @@ bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
 
 // Within one turn of the loop: the consensus gets no time to vote or to send.
 void Startup::rehearse() {
+  rehearses_ = true;
   base_.coordinator.attach(stack_, identity_.member, identity_.boot);
   const ClusterId cluster = identity_.cluster ? identity_.cluster : foundingId(base_.loop.random64());
   if (startConsensus(restarted_ ? BootKind::Restart : BootKind::New, cluster))

@@ -25,6 +25,12 @@ facade::ConsensusRole roleOf(Role role) {
   return facade::ConsensusRole::Follower;
 }
 
+std::unique_ptr<const ConsensusStatus> statusBeforeStart(ConsensusPort& consensus) {
+  auto status = std::make_unique<ConsensusStatus>();
+  status->engine = consensus.engine();
+  return status;
+}
+
 }  // namespace
 
 StatusTracker::StatusTracker(EventLoop& loop, Coordinator& coordinator, const MetricsRegistry& metrics,
@@ -34,7 +40,7 @@ StatusTracker::StatusTracker(EventLoop& loop, Coordinator& coordinator, const Me
       metrics_(metrics),
       self_(std::move(self)),
       startedAt_(loop.now()),
-      status_(std::make_unique<const ConsensusStatus>()),
+      status_(statusBeforeStart(coordinator.consensus())),
       exposure_(std::make_unique<const Exposure>()),
       notices_(std::make_unique<const Notices>()) {
   coordinator_.addObserver(*this);
@@ -139,6 +145,8 @@ facade::NodeView StatusTracker::node() const {
   view.caughtUp = caughtUp_;
   view.commitsWait = commitsWait_;
   const auto status = status_.read();
+  view.engine = status->engine;
+  if (view.engine && view.engine->warning) view.warnings.push_back(view.engine->text);
   view.wallTime = loop_.wall();
   if (status->contactAt)
     view.lastSync = view.wallTime - (loop_.now() - *status->contactAt);

@@ -7,6 +7,7 @@
 #include "cluster/model/sink_cursor.hpp"
 #include "datadir/folder_lock.hpp"
 #include "datadir/recorded_options.hpp"
+#include "datadir/restore_mark.hpp"
 #include "datadir/store_change.hpp"
 #include "datadir/store_places.hpp"
 #include "node/access_memory.hpp"
@@ -24,7 +25,8 @@ CheckedOptions storeOptionsIn(const std::filesystem::path& home, Settings settin
 
 // Raft has no named values.
 std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& settings) {
-  std::set<std::string> names{std::string(kIdentityName), std::string(kLocalSinks), kAccessName};
+  std::set<std::string> names{std::string(kIdentityName), std::string(kLocalSinks), kAccessName,
+                              kRestoreMarkName};
   std::istringstream listed(store.value(std::string(kLocalSinks)).value_or(""));
   for (std::string sink; std::getline(listed, sink);) names.insert(nameOfLocalCursor(sink));
   for (const SinkSettings& sink : settings.sinks) names.insert(nameOfLocalCursor(sink.rules.name));
@@ -53,9 +55,7 @@ FolderRecord changeTo(const ChosenPlugin& store, const ck_component& former, con
 }  // namespace
 
 std::string ofAnotherConsensus(const Settings& settings, const FolderRecord& record) {
-  return "plugins.consensus = " + settings.plugins.consensus + ": the data folder " +
-         settings.node.dataDir.string() + " holds the log of consensus " + record.consensus +
-         "; allowed: " + record.consensus + ", or an empty data folder";
+  return holdsAnotherConsensus(settings.node.dataDir, record, settings.plugins.consensus);
 }
 
 KnownFolder checkFolderPlugins(const Settings& settings, const PluginCatalog& catalog) {

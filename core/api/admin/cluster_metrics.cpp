@@ -23,7 +23,7 @@ class Gauges {
   std::vector<MetricFamily> all_;
 };
 
-void addNode(Gauges& gauges, const NodeView& node) {
+void addNode(Gauges& gauges, const NodeView& node, bool votes) {
   gauges.add("clusterkit_is_leader", "1 on the node that leads.", node.role == ConsensusRole::Leader ? 1 : 0);
   gauges.add("clusterkit_term", "Term of this node's consensus.", static_cast<double>(node.term.value));
   gauges.add("clusterkit_commit_index", "Newest committed log index.", node.commitIndex);
@@ -36,7 +36,9 @@ void addNode(Gauges& gauges, const NodeView& node) {
   };
   gauges.add("clusterkit_unsynced_entries", "Log entries that this node's disk does not have yet.",
              between(node.lastIndex, node.durableIndex));
-  gauges.add("clusterkit_uncommitted_entries", "Log entries of this node that no majority has yet.",
+  gauges.add("clusterkit_uncommitted_entries",
+             votes ? "Log entries of this node that no majority has yet."
+                   : "Log entries of this node that the engine does not have yet.",
              between(node.lastIndex, node.commitIndex));
   gauges.add("clusterkit_unapplied_entries", "Committed log entries that this node has yet to apply.",
              between(node.commitIndex, node.appliedIndex));
@@ -45,14 +47,45 @@ void addNode(Gauges& gauges, const NodeView& node) {
              std::chrono::duration<double>(node.clockAhead).count());
   if (const auto age = node.age())
     gauges.add("clusterkit_contact_age_seconds",
-               "Time since this node heard the leader, or as it a majority.",
+               votes ? "Time since this node heard the leader, or as it a majority."
+                     : "Time since the engine answered this node.",
                std::chrono::duration<double>(*age).count());
-  gauges.add("clusterkit_commits_wait", "1 while this node leads and no majority stores what is new.",
+  gauges.add("clusterkit_commits_wait",
+             votes ? "1 while this node leads and no majority stores what is new."
+                   : "1 while this node leads and the engine does not store what is new.",
              node.commitsWait ? 1 : 0);
   gauges.add("clusterkit_store_full", "1 while this node's disk has no room for writes.",
              node.storeFull ? 1 : 0);
   gauges.add("clusterkit_uptime_seconds", "Time since this node started.",
              std::chrono::duration<double>(node.uptime).count());
+}
+
+void addVoters(Gauges& gauges, const Membership& membership) {
+  gauges.add("clusterkit_voters", "Members that vote.",
+             static_cast<double>(membership.all(MemberKind::Voter).size()));
+  gauges.add("clusterkit_learners", "Members that do not vote.",
+             static_cast<double>(membership.all(MemberKind::Learner).size()));
+}
+
+void addEngine(Gauges& gauges, const EngineStatus& engine) {
+  const auto add = [&](const char* name, const char* help, std::uint64_t value,
+                       std::vector<MetricFamily::Label> labels = {}) {
+    labels.insert(labels.begin(), MetricFamily::Label{"engine", engine.name});
+    gauges.add(
+        {name, help, MetricFamily::Type::Gauge, {{std::move(labels), static_cast<double>(value), 0, {}}}});
+  };
+  add("clusterkit_engine_up", "0 while a problem of the consensus' engine stops this node's writes.",
+      engine.stopsWrites() ? 0 : 1);
+  if (engine.problem != EngineProblem::None)
+    add("clusterkit_engine_problem", "1 for the present problem of the engine; absent without one.", 1,
+        {{"problem", std::string(wordOf(engine.problem))}});
+  if (engine.holders)
+    add("clusterkit_engine_lease_holders", "Members that hold a lease in the engine.",
+        engine.holders->size());
+  if (engine.usedBytes != 0)
+    add("clusterkit_engine_used_bytes", "Size of all data in the engine.", engine.usedBytes);
+  if (engine.quotaBytes != 0)
+    add("clusterkit_engine_quota_bytes", "The size at which the engine is full.", engine.quotaBytes);
 }
 
 // Partitions that wait for an owner to copy their data.
@@ -110,18 +143,17 @@ std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeVi
   const bool ready = !whyNotReady(state, livePrimariesOf(state), membership, node);
   gauges.add("clusterkit_ready", "1 while GET /ready answers 200.", ready ? 1 : 0);
   gauges.add("clusterkit_has_leader", "1 while this node knows who leads.", membership.leader ? 1 : 0);
-  addNode(gauges, node);
-  gauges.add("clusterkit_voters", "Members that vote.",
-             static_cast<double>(membership.all(MemberKind::Voter).size()));
-  gauges.add("clusterkit_learners", "Members that do not vote.",
-             static_cast<double>(membership.all(MemberKind::Learner).size()));
+  addNode(gauges, node, !membership.quorumOutside);
+  if (!membership.quorumOutside) addVoters(gauges, membership);
+  if (node.engine) addEngine(gauges, *node.engine);
   gauges.add("clusterkit_map_epoch", "Epoch of the partition map.",
              static_cast<double>(state.mapEpoch().value));
   gauges.add("clusterkit_feature_level", "What the cluster may use; rises after an upgrade.", state.level);
   gauges.add("clusterkit_nodes", "Nodes of the cluster.", static_cast<double>(state.nodes.size()));
   gauges.add("clusterkit_healthy_nodes", "Nodes that answer.", state.health.healthyNodes);
-  gauges.add("clusterkit_disks_per_write", "How many disks have a write when it is answered.",
-             static_cast<double>(disksPerWriteNow(state, membership)));
+  if (const auto disks = disksPerWriteNow(state, membership, node))
+    gauges.add("clusterkit_disks_per_write", "How many disks have a write when it is answered.",
+               static_cast<double>(*disks));
   addPartitions(gauges, state, node.member);
   addRebalance(gauges, state);
   gauges.add("clusterkit_values", "Replicated values.", static_cast<double>(state.values.size()));

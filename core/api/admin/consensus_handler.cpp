@@ -54,15 +54,15 @@ void ConsensusHandler::stats(Call& call) const {
   const auto state = api_.reader.state();
   const auto membership = api_.reader.membership();
   const NodeView node = api_.local.node();
-  const std::vector<MemberId> voters = membership->all(MemberKind::Voter);
+  const std::vector<MemberId> peers = membership->mayLead();
   const auto others =
-      voters.size() - static_cast<std::size_t>(std::count(voters.begin(), voters.end(), node.member));
+      peers.size() - static_cast<std::size_t>(std::count(peers.begin(), peers.end(), node.member));
   JsonText json;
   json.beginObject().field("state", raftStateName(node.role)).field("term", node.term.value);
   json.field("last_log_index", node.lastIndex.value).field("last_log_term", node.lastTerm.value);
   json.field("commit_index", node.commitIndex.value).field("applied_index", node.appliedIndex.value);
   json.field("num_peers", others).field("leader", state->nodeIdOf(membership->leader));
-  json.field("num_learners", membership->all(MemberKind::Learner).size()).endObject();
+  json.field("num_learners", membership->mayNotLead().size()).endObject();
   call.responder.respond(jsonResponse(json.take()));
 }
 

@@ -1,4 +1,5 @@
 // GET /health, /ready, /health/detailed.
+#include "api/admin/consensus_json.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
@@ -88,12 +89,13 @@ void HealthHandler::detailed(Call& call) const {
   writeLastSync(json, node);
   writeAge(json, node);
   json.field("uptime", durationText(node.uptime));
+  writeEngine(json, *state, node);
   json.key("cluster").beginObject().field("status", toString(status));
   json.field("healthy_nodes", health.healthyNodes).field("total_nodes", health.totalNodes);
   json.key("unhealthy_node_ids").beginArray();
   for (const std::string& id : health.unhealthyNodeIds) json.string(id);
   json.endArray().field("partitions_offline", health.partitionsOffline);
-  json.field("disks_per_write", disksPerWriteNow(*state, *membership));
+  if (const auto disks = disksPerWriteNow(*state, *membership, node)) json.field("disks_per_write", *disks);
   json.field("partitions_under_replicated", health.partitionsUnderReplicated);
   json.key("reasons").beginArray();
   for (const std::string& reason : reasons) json.string(reason);

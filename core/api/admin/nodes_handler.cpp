@@ -18,7 +18,7 @@ std::string gone(const NodeId& id, LogIndex index) {
 }
 
 // What is left of the cluster once the node has left.
-std::string costOfDrain(const ClusterState& state, const NodeId& id) {
+std::string costOfDrain(const ClusterState& state, const NodeId& id, const SharedEngineStatus& engine) {
   const NodeRecord* leaves = &requireNode(state, id);
   std::size_t staying = 0, partitions = 0;
   for (const auto& entry : state.nodes) {
@@ -27,13 +27,18 @@ std::string costOfDrain(const ClusterState& state, const NodeId& id) {
   }
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p)
     partitions += state.partitions->owns(leaves->spec.member, PartitionId(p)) ? 1 : 0;
-  const std::size_t voters = votersAmong(staying, state.facts->maxVoters);
   JsonText json;
   json.beginObject().flag("dry_run", true).field("node", id).field("partitions_to_move", partitions);
   json.field("live_nodes", staying)
       .field("copies", std::min<std::size_t>(staying, state.facts->replicationFactor));
-  json.field("disks_per_write", disksPerWrite(voters, staying))
-      .field("nodes_that_may_fail", (voters - 1) / 2);
+  if (engine && engine->quorumOutside) {
+    if (engine->copies != 0) json.field("disks_per_write", engine->copies);
+    json.field("nodes_that_may_fail", std::max<std::size_t>(staying, 1) - 1);
+  } else {
+    const std::size_t voters = votersAmong(staying, state.facts->maxVoters);
+    json.field("disks_per_write", disksPerWrite(voters, staying))
+        .field("nodes_that_may_fail", (voters - 1) / 2);
+  }
   return json.endObject().take();
 }
 
@@ -127,7 +132,7 @@ void NodesHandler::drain(Call& call) const {
   if (!query.flag("dry_run")) return change<DrainNode>(call, "drain");
   const auto state = api_.reader.state();
   requireCluster(*state);
-  call.responder.respond(jsonResponse(costOfDrain(*state, call.path[0])));
+  call.responder.respond(jsonResponse(costOfDrain(*state, call.path[0], api_.local.node().engine)));
 }
 void NodesHandler::undrain(Call& call) const {
   const Query none(call.request.query, {});

@@ -14,14 +14,24 @@ namespace {
 
 constexpr std::size_t kLargestChange = 4096;
 
+bool hasEffect(std::string_view name, const Membership& membership) {
+  return !membership.quorumOutside || name != "max_voters";
+}
+
 // The number of the option with this name.
-std::size_t optionNamed(const SettingsGroup& group, const std::string& name, const std::string& value) {
+std::size_t optionNamed(const SettingsGroup& group, const Membership& membership, const std::string& name,
+                        const std::string& value) {
   std::vector<std::string> names;
-  for (const ck_option& option : group.options) names.emplace_back(option.name);
-  const auto found = std::find(names.begin(), names.end(), name);
-  if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
+  for (const ck_option& option : group.options)
+    if (hasEffect(option.name, membership)) names.emplace_back(option.name);
+  const auto found = std::find_if(group.options.begin(), group.options.end(),
+                                  [&](const ck_option& option) { return name == option.name; });
+  if (found != group.options.end() && hasEffect(name, membership))
+    return static_cast<std::size_t>(found - group.options.begin());
   const std::string given = oneLine(name) + " = " + inQuotes(value);
   const std::string allowed = "; allowed: " + joined(names);
+  if (found != group.options.end())
+    refuseRequest(given + " has no effect: the consensus has its quorum outside of the nodes" + allowed);
   if (std::find(group.fixed.begin(), group.fixed.end(), name) != group.fixed.end())
     refuseRequest(given + " cannot be set: it was fixed when the cluster was created" + allowed);
   const std::string nearest = nearestName(name, names);
@@ -29,13 +39,15 @@ std::size_t optionNamed(const SettingsGroup& group, const std::string& name, con
                 (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") + allowed);
 }
 
-SettingsGroup::Values valuesIn(const SettingsGroup& group, const JsonBody& body) {
+SettingsGroup::Values valuesIn(const SettingsGroup& group, const Membership& membership,
+                               const JsonBody& body) {
   SettingsGroup::Values values;
   for (const auto& [name, value] : body.scalars())
-    values.emplace_back(optionNamed(group, name, value), value);
+    values.emplace_back(optionNamed(group, membership, name, value), value);
+  const ck_option& example = group.options[hasEffect(group.options[1].name, membership) ? 1 : 0];
   if (values.empty())
-    refuseRequest("name a setting and its new value, such as {\"" + std::string(group.options[1].name) +
-                  "\":\"" + group.options[1].fallback + "\"}");
+    refuseRequest("name a setting and its new value, such as {\"" + std::string(example.name) + "\":\"" +
+                  example.fallback + "\"}");
   return values;
 }
 
@@ -66,6 +78,7 @@ Response SettingsHandler::answer(const ClusterState& state) const {
   json.beginObject();
   for (std::size_t i = 0; i < group_.options.size(); ++i) {
     const ck_option& option = group_.options[i];
+    if (!hasEffect(option.name, *api_.reader.membership())) continue;
     const std::string text = group_.text(state, i);
     if (option.type == CK_TYPE_INT)
       json.field(option.name, parseDecimal(text).value_or(0));
@@ -87,7 +100,8 @@ void SettingsHandler::show(Call& call) const {
 
 void SettingsHandler::change(Call& call) const {
   const Query query(call.request.query, {"cas"});
-  const SettingsGroup::Values values = valuesIn(group_, JsonBody(jsonIn(call.request)));
+  const SettingsGroup::Values values =
+      valuesIn(group_, *api_.reader.membership(), JsonBody(jsonIn(call.request)));
   CommandBody command;
   try {
     command = group_.change(values, query.number("cas"));

@@ -1,4 +1,5 @@
 // GET /v1/status: this node, its consensus and the hash of its state; GET /v1/plugins.
+#include "api/admin/consensus_json.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/cluster_generation.hpp"
@@ -22,15 +23,6 @@ std::string_view nameOf(ConsensusRole role) {
   return "not_started";
 }
 
-void writeMembers(JsonText& json, const ClusterState& state, const std::vector<MemberId>& members) {
-  json.beginArray();
-  for (const MemberId member : members) {
-    const std::string_view id = state.nodeIdOf(member);
-    json.string(id.empty() ? hex64(member.value) : std::string(id));
-  }
-  json.endArray();
-}
-
 void writeConsensus(JsonText& json, const ClusterState& state, const Membership& membership,
                     const NodeView& node) {
   json.field("role", nameOf(node.role)).field("term", node.term.value).key("leader");
@@ -47,7 +39,9 @@ void writeConsensus(JsonText& json, const ClusterState& state, const Membership&
   json.field("config_index", membership.configIndex.value).field("first_index", node.firstIndex.value);
   json.field("snapshot_index", node.snapshotIndex.value);
   writeMembers(json.key("voters"), state, membership.all(MemberKind::Voter));
-  writeMembers(json.key("learners"), state, membership.all(MemberKind::Learner));
+  writeMembers(json.key("learners"), state, membership.mayNotLead());
+  if (membership.quorumOutside) writeMembers(json.key("members"), state, membership.mayLead());
+  writeEngine(json, state, node);
 }
 
 void writeNode(JsonText& json, const NodeView& node) {

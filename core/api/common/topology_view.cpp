@@ -122,8 +122,9 @@ void writeStores(JsonText& json, const ClusterState& state) {
 
 std::string_view roleOf(const Membership& membership, MemberId member) {
   if (member && member == membership.leader) return "leader";
+  const char* withoutVote = membership.quorumOutside ? "follower" : "learner";
   for (const Member& known : membership.members)
-    if (known.peer.member == member) return known.kind == MemberKind::Voter ? "voter" : "learner";
+    if (known.peer.member == member) return known.kind == MemberKind::Voter ? "voter" : withoutVote;
   return "";
 }
 

@@ -60,7 +60,7 @@ class TopologyCache {
   std::shared_ptr<const Membership> membership_;
 };
 
-// "leader", "voter", "learner", or "" for a member that consensus does not know.
+// "leader", "voter", "learner", "follower" where nobody votes, or "" for a member that consensus does not know.
 std::string_view roleOf(const Membership& membership, MemberId member);
 std::string nodeJson(const NodeRecord& node, const Membership& membership);
 // With handoff = safe: which owners have everything (`whole`), which copy (`filling`, with the order that a report

@@ -1,5 +1,7 @@
 #include "cli/local/offline_consensus.hpp"
 
+#include <clusterkit/consensus_engine.h>
+
 #include <algorithm>
 #include <clusterkit/plugin.hpp>
 
@@ -22,6 +24,7 @@ OfflineConsensus::OfflineConsensus(OfflineHost& host, const ck_component& compon
     instance_ = std::make_unique<PluginInstance>(component, config, *services_, parts.log);
     table_ = static_cast<const ck_consensus_recovery_1*>(
         instance_->table(CK_CONSENSUS_RECOVERY, sizeof(ck_consensus_recovery_1)));
+    hasEngine_ = instance_->tableIfOffered(CK_CONSENSUS_ENGINE, sizeof(ck_consensus_engine_1)) != nullptr;
   });
 }
 

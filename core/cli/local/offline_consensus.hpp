@@ -30,6 +30,9 @@ class OfflineConsensus {
   // `host` outlives it. Throws PluginError when the plugin cannot recover.
   OfflineConsensus(OfflineHost& host, const ck_component& component, const CheckedOptions& options);
   ~OfflineConsensus();
+
+  bool hasEngine() const { return hasEngine_; }  // clusterkit/consensus_engine.h
+
   OfflineConsensus(const OfflineConsensus&) = delete;
   OfflineConsensus& operator=(const OfflineConsensus&) = delete;
 
@@ -43,6 +46,7 @@ class OfflineConsensus {
   std::string soleConfig(LogIndex index, const NodeSpec& node);
 
  private:
+  bool hasEngine_ = false;
   OfflineHost& host_;
   std::unique_ptr<HostServices> services_;
   std::unique_ptr<PluginInstance> instance_;

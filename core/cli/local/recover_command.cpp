@@ -24,7 +24,7 @@ namespace {
 
 constexpr const char* kHowToConfirm =
     "nothing was changed. Make sure that no other node of this cluster runs and that no other folder has a "
-    "newer log (clusterkit store inspect), then say it again with --as-sole-voter";
+    "newer log (clusterkit store inspect), then say it again with ";
 
 // The survivor's store, read from a copy, and what it means.
 class Patient {
@@ -33,6 +33,7 @@ class Patient {
       : store_(node), consensus_(store_.host(), node.consensus(), node.consensusOptions(store_.folder())) {
     survivor_.image = store_.image();
     survivor_.identity = store_.identity();
+    survivor_.hasEngine = consensus_.hasEngine();
     LogIndex next = store_.image().first;
     for (auto some = store_.entries(next); !some.empty(); some = store_.entries(next)) {
       next = LogIndex(some.back().index.value + 1);
@@ -104,15 +105,16 @@ Facts factsOf(const Survivor& survivor, const RecoveryPlan& plan) {
 
 }  // namespace
 
-// Without --as-sole-voter it only shows what would be done, and ends with exit code 1.
+// Without --as-sole-voter, or its other name, it only shows what would be done, and ends with exit code 1.
 void recover(const Session& session, const Arguments& arguments) {
   const LifeOptions options = lifeOptionsOf(arguments);
-  const bool confirmed = arguments.has("--as-sole-voter");
+  const bool confirmed = arguments.has("--as-sole-voter") || arguments.has("--as-sole-node");
   StoppedNode node(arguments, 0);
   // Nobody writes to the folder between the look and the new store.
   const StoppedNode::Locks locks = node.lock(FolderLock::Use::Change);
   undoReplacement(node.dataDir());
   node.readFolder(arguments.word(1, ""), arguments.word(2, ""));
+  node.refuseOtherConsensus();
   Patient patient(node);
   const Survivor& survivor = patient.survivor();
   RecoveryPlan plan = planRecovery(survivor, random64(), std::chrono::system_clock::now());
@@ -129,7 +131,8 @@ void recover(const Session& session, const Arguments& arguments) {
     facts.set("backup", before.string());
   }
   facts.print(session);
-  if (needed && !confirmed) throw CommandFailed(1, kHowToConfirm);
+  const std::string flag = survivor.hasEngine ? "--as-sole-node" : "--as-sole-voter";
+  if (needed && !confirmed) throw CommandFailed(1, kHowToConfirm + flag);
 }
 
 }  // namespace clusterkit::cli

@@ -22,7 +22,8 @@ class NothingToRecover : public std::runtime_error {
 struct Survivor {
   StoreImage image;
   std::optional<Identity> identity;
-  ClusterState state;  // after the whole log, committed or not
+  ClusterState state;      // after the whole log, committed or not
+  bool hasEngine = false;  // its consensus keeps the log in an outside engine
 };
 
 struct RecoveryPlan {

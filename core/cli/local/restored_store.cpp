@@ -11,6 +11,7 @@
 #include "cluster/replication/snapshotter.hpp"
 #include "datadir/folder_traces.hpp"
 #include "datadir/prepared_folder.hpp"
+#include "datadir/restore_mark.hpp"
 #include "datadir/store_places.hpp"
 #include "os/durable_files.hpp"
 #include "runtime/line_log.hpp"
@@ -32,6 +33,8 @@ void fill(const fs::path& folder, const RestoredNode& restored, const ClusterSta
   OfflineConsensus consensus(store.host(), node.consensus(), node.consensusOptions(folder));
   std::vector<ck_named_value> values{{name.c_str(), span(identity)}};
   for (const auto& [key, value] : restored.values) values.push_back({key.c_str(), span(value)});
+  const std::string mark = restoreMarkOf(state.appliedIndex);
+  if (consensus.hasEngine()) values.push_back({kRestoreMarkName, span(mark)});
   const ck_hard_state hard{state.appliedTerm.value, 0, 0};
   ck_store_batch batch{};
   batch.hard = &hard;

@@ -93,6 +93,11 @@ void StoppedNode::readFolder(const std::string& store, const std::string& consen
   expect("consensus", consensus, record_.consensus);
 }
 
+void StoppedNode::refuseOtherConsensus() const {
+  if (settings_ && settings_->given.contains("plugins.consensus") && plugins_.consensus != record_.consensus)
+    throw StoreNotReadable(holdsAnotherConsensus(dataDir_, record_, plugins_.consensus));
+}
+
 // A folder that has lost its store still knows which plugins it had.
 void StoppedNode::planFolder(const std::string& store, const std::string& consensus) {
   const std::optional<FolderRecord> before = readRecord(dataDir_);
@@ -134,8 +139,13 @@ CheckedOptions StoppedNode::storeOptions(const ConfigSection& section, const fs:
 
 CheckedOptions StoppedNode::consensusOptions(const fs::path& home) {
   const bool configured = settings_ && settings_->plugins.consensus == record_.consensus;
-  return optionsIn(home, configured ? settings_->consensus : ConfigSection{"consensus", "", "clusterkit", {}},
-                   consensus());
+  if (configured) return optionsIn(home, settings_->consensus, consensus());
+  try {
+    return optionsIn(home, ConfigSection{"consensus", "", "clusterkit", {}}, consensus());
+  } catch (const ConfigError& error) {
+    throw ConfigError(std::string(error.what()) +
+                      "; give --config with plugins.consensus = " + record_.consensus);
+  }
 }
 
 }  // namespace clusterkit::cli

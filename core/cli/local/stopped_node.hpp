@@ -41,6 +41,9 @@ class StoppedNode {
   void planFolder(const std::string& store,
                   const std::string& consensus);  // the plugins that are to write it
 
+  // After readFolder(). Throws StoreNotReadable when the configuration names another consensus than the folder.
+  void refuseOtherConsensus() const;
+
   const FolderRecord& record() const { return record_; }  // of the folder, or as it is planned
   // These throw PluginRefused, ConfigError.
   const ck_component& store() { return libraries_.component(catalog_, "store", record_.store); }

@@ -4,6 +4,7 @@
 #include <Poco/DateTimeParser.h>
 
 #include <algorithm>
+#include <functional>
 #include <future>
 
 #include "cli/common/answers.hpp"
@@ -40,10 +41,31 @@ std::optional<milliseconds> aheadOfUs(const std::string& time, WallTime before, 
   return duration_cast<milliseconds>(theirs - (before + (after - before) / 2).time_since_epoch());
 }
 
+std::optional<EngineAnswer> engineIn(const JsonBody& status) {
+  const auto engine = status.object("engine");
+  if (!engine) return std::nullopt;
+  return EngineAnswer{textIn(*engine, "name"),
+                      engine->flag("quorum_outside") == true,
+                      engine->flag("up") == true,
+                      textIn(*engine, "problem"),
+                      textIn(*engine, "message"),
+                      engine->number("disks_per_write").value_or(0),
+                      engine->number("used_bytes").value_or(0),
+                      engine->number("quota_bytes").value_or(0)};
+}
+
+void readStateHash(const JsonBody& status, NodeAnswer& node) {
+  if (const std::uint64_t index = status.number("state_hash_index").value_or(0); index != 0)
+    node.stateHashes[index] = textIn(status, "state_hash");
+}
+
 void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAnswer& node) {
   node.problem = textIn(status, "problem");
   node.warnings = status.texts("warnings");
   node.appliedIndex = status.number("applied_index").value_or(0);
+  node.engine = engineIn(status);
+  if (const auto cluster = status.object("cluster")) node.clusterId = textIn(*cluster, "id");
+  readStateHash(status, node);
   node.answerTime = duration_cast<milliseconds>(after - before);
   node.clock = aheadOfUs(textIn(status, "time"), before, after);
   if (const auto disk = status.object("disk"))
@@ -70,13 +92,32 @@ void askNode(NodeAnswer& node, const Access& access) {
   }
 }
 
-void askAll(std::vector<NodeAnswer>& nodes, const Access& access) {
+void askAll(std::vector<NodeAnswer>& nodes, const std::function<void(NodeAnswer&)>& ask) {
   for (std::size_t first = 0; first < nodes.size(); first += kAtOnce) {
     std::vector<std::future<void>> asked;
     for (std::size_t i = first; i < std::min(first + kAtOnce, nodes.size()); ++i)
-      asked.push_back(std::async(std::launch::async, askNode, std::ref(nodes[i]), access));
+      asked.push_back(std::async(std::launch::async, ask, std::ref(nodes[i])));
     for (std::future<void>& one : asked) one.get();
   }
+}
+
+// While clients write, each node has told its hash at another index. A node keeps its last few, so most have the middle one.
+void askForCommonHash(std::vector<NodeAnswer>& nodes, const Access& access) {
+  std::vector<std::uint64_t> indexes;
+  for (const NodeAnswer& node : nodes)
+    if (!node.stateHashes.empty()) indexes.push_back(node.stateHashes.begin()->first);
+  if (indexes.empty()) return;
+  std::sort(indexes.begin(), indexes.end());
+  const std::uint64_t middle = indexes[(indexes.size() - 1) / 2];
+  askAll(nodes, [&](NodeAnswer& node) {
+    if (node.stateHashes.empty() || node.stateHashes.contains(middle)) return;
+    try {
+      const auto client = clientFor(node.address, access, kNodePatience);
+      readStateHash(askIfThere(*client, "/v1/status?index=" + std::to_string(middle)), node);
+    } catch (const std::exception& error) {
+      node.silence = error.what();
+    }
+  });
 }
 
 void readConsensus(const JsonBody& status, ClusterAnswer& cluster) {
@@ -85,6 +126,7 @@ void readConsensus(const JsonBody& status, ClusterAnswer& cluster) {
   cluster.term = status.requiredNumber("term");
   cluster.commitIndex = status.requiredNumber("commit_index");
   cluster.voters = status.texts("voters");
+  cluster.engine = engineIn(status);
 }
 
 void readPartitions(http::HttpClient& client, ClusterAnswer& cluster) {
@@ -163,7 +205,8 @@ ClusterAnswer askCluster(http::HttpClient& client) {
                                    [&](const NodeAnswer& node) { return node.id == cluster.leader; });
   if (leader == cluster.nodes.end() || !tryCluster(leader->address, client.access(), cluster))
     readCluster(client, cluster);
-  askAll(cluster.nodes, client.access());
+  askAll(cluster.nodes, [access = client.access()](NodeAnswer& node) { askNode(node, access); });
+  askForCommonHash(cluster.nodes, client.access());
   return cluster;
 }
 

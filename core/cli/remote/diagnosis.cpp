@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <utility>
 
 #include "base/text.hpp"
 
@@ -46,6 +48,24 @@ std::size_t withStatus(const ClusterAnswer& cluster, const std::string& status) 
                     [&status](const NodeAnswer& node) { return node.status == status; }));
 }
 
+// Nodes of one cluster have the same state at the same index. The first index at which they do not is told.
+std::optional<std::string> splitOf(const ClusterAnswer& cluster) {
+  using NodesByHash = std::map<std::string, std::set<std::string>>;
+  std::map<std::pair<std::string, std::uint64_t>, NodesByHash> states;
+  for (const NodeAnswer& node : cluster.nodes)
+    for (const auto& [index, hash] : node.stateHashes) states[{node.clusterId, index}][hash].insert(node.id);
+  for (const auto& [place, hashes] : states) {
+    if (hashes.size() < 2) continue;
+    std::string sides;
+    for (const auto& [hash, nodes] : hashes)
+      sides += (sides.empty() ? "" : "; ") + hash + " at " + allOf(nodes);
+    return "the states differ at index " + std::to_string(place.second) + " (" + sides +
+           "): stop the writers, save each side with clusterkit snapshot save --local, and restore the right "
+           "one (docs/recover.md)";
+  }
+  return std::nullopt;
+}
+
 Subject nodesOf(const ClusterAnswer& cluster) {
   Subject subject{"nodes", "", {}};
   std::size_t answering = 0;
@@ -57,8 +77,11 @@ Subject nodesOf(const ClusterAnswer& cluster) {
       subject.findings.push_back(node.id + ": " + node.silence +
                                  "; look at its process, its log and the network");
     if (!node.problem.empty()) subject.findings.push_back(node.id + ": " + node.problem);
-    for (const std::string& warning : node.warnings) subject.findings.push_back(node.id + ": " + warning);
+    for (const std::string& warning : node.warnings)
+      if (!node.engine || warning != node.engine->message)
+        subject.findings.push_back(node.id + ": " + warning);
   }
+  if (auto split = splitOf(cluster)) subject.findings.push_back(*std::move(split));
   subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " answer";
   if (const std::size_t left = withStatus(cluster, "left"); left > 0)
     subject.summary += ", " + std::to_string(left) + " left the cluster";
@@ -68,6 +91,11 @@ Subject nodesOf(const ClusterAnswer& cluster) {
 Subject leaderOf(const ClusterAnswer& cluster) {
   if (!cluster.leader.empty())
     return {"leader", cluster.leader + ", term " + std::to_string(cluster.term), {}};
+  if (cluster.engine && cluster.engine->quorumOutside)
+    return {"leader",
+            "none",
+            {"no leader is known, so nothing can be written: one node must reach " + cluster.engine->name +
+             ", and half of the nodes that hold a lease there"}};
   return {"leader",
           "none",
           {"no leader is known, so nothing can be written: a majority of the voters must run and reach each "
@@ -96,6 +124,35 @@ Subject votersOf(const ClusterAnswer& cluster) {
     subject.findings.push_back(who +
                                (spare == 0 ? "no other voter" : "only " + std::to_string(spare) + " more") +
                                " may fail until they are back or replaced (docs/operations.md)");
+  return subject;
+}
+
+// Nodes with the same problem share a line.
+Subject engineOf(const ClusterAnswer& cluster, const EngineAnswer& engine) {
+  struct Affected {
+    std::string message;
+    std::set<std::string> nodes;
+  };
+  std::map<std::string, Affected> problems;
+  std::size_t asked = 0, served = 0;
+  for (const NodeAnswer& node : cluster.nodes) {
+    if (!node.engine) continue;
+    ++asked;
+    served += node.engine->up ? 1 : 0;
+    if (node.engine->problem.empty()) continue;
+    Affected& affected = problems[node.engine->problem];
+    if (affected.nodes.empty()) affected.message = node.engine->message;
+    affected.nodes.insert(node.id);
+  }
+  Subject subject{
+      "engine", engine.name + " serves " + std::to_string(served) + " of " + count(asked, "node"), {}};
+  if (engine.disksPerWrite != 0) subject.summary += ", a write is on " + count(engine.disksPerWrite, "disk");
+  if (engine.usedBytes != 0 && engine.quotaBytes != 0)
+    subject.summary += ", " + roundSize(engine.usedBytes) + " of " + roundSize(engine.quotaBytes) + " used";
+  for (const auto& [problem, affected] : problems) {
+    const bool everywhere = affected.nodes.size() == asked;
+    subject.findings.push_back((everywhere ? "" : allOf(affected.nodes) + ": ") + affected.message);
+  }
   return subject;
 }
 
@@ -259,8 +316,12 @@ Subject versionsOf(const ClusterAnswer& cluster) {
 }  // namespace
 
 std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
-  return {nodesOf(cluster),  leaderOf(cluster), votersOf(cluster),     lagOf(cluster),     disksOf(cluster),
-          clocksOf(cluster), sinksOf(cluster),  partitionsOf(cluster), versionsOf(cluster)};
+  std::vector<Subject> all{nodesOf(cluster), leaderOf(cluster)};
+  if (!cluster.engine || !cluster.engine->quorumOutside) all.push_back(votersOf(cluster));
+  if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));
+  all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster), sinksOf(cluster),
+                         partitionsOf(cluster), versionsOf(cluster)});
+  return all;
 }
 
 }  // namespace clusterkit::cli

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -23,6 +24,15 @@ struct SinkAnswer {
   std::uint64_t attempts = 0;   // at the next event
 };
 
+// The outside engine of the consensus, as one node sees it.
+struct EngineAnswer {
+  std::string name;
+  bool quorumOutside = true;
+  bool up = true;                          // false: the problem stops this node's writes
+  std::string problem = {}, message = {};  // the stable word, and the line with the remedy; empty: none
+  std::uint64_t disksPerWrite = 0, usedBytes = 0, quotaBytes = 0;  // 0: not known
+};
+
 // One node: as the cluster lists it, and what it says itself.
 struct NodeAnswer {
   std::string id, address;
@@ -35,6 +45,9 @@ struct NodeAnswer {
   std::optional<std::chrono::milliseconds> clock;  // how far it is ahead of the asker's
   std::chrono::milliseconds answerTime{};          // the clock is known no better than this
   std::vector<SinkAnswer> sinks;
+  std::optional<EngineAnswer> engine;
+  std::string clusterId;
+  std::map<std::uint64_t, std::string> stateHashes;  // by log index
 };
 
 struct ClusterAnswer {
@@ -42,6 +55,7 @@ struct ClusterAnswer {
   std::uint64_t term = 0;
   std::uint64_t commitIndex = 0;  // the leader's, before the nodes were asked
   std::vector<std::string> voters;
+  std::optional<EngineAnswer> engine;
   std::vector<NodeAnswer> nodes;
   std::size_t partitions = 0, offline = 0, withFewCopies = 0;
   std::set<std::string> awaited;           // nodes without which some partitions have no primary
@@ -60,7 +74,7 @@ struct Subject {
   std::vector<std::string> findings;  // each one sentence: what is wrong, and which command or page helps
 };
 
-// Always the same subjects in the same order.
+// Always the same subjects in the same order. "engine" is there for a consensus that has one, "voters" where nodes vote.
 std::vector<Subject> diagnose(const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::cli

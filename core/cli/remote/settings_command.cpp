@@ -36,7 +36,8 @@ void settings(const Session& session, const SettingsGroup& group, const Argument
   const auto values = shown(session, checked(answer, "these settings"));
   if (!values) return;
   Table table({"SETTING", "VALUE"});
-  for (const ck_option& option : group.options) table.add({option.name, cell(*values, option.name)});
+  for (const ck_option& option : group.options)
+    if (values->has(option.name)) table.add({option.name, cell(*values, option.name)});
   session.out << table.text();
 }
 

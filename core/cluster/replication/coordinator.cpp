@@ -43,6 +43,11 @@ void Coordinator::attach(PluginStack& stack, MemberId self, std::uint64_t boot) 
   stack_ = &stack;
   self_ = self;
   boot_ = boot;
+  if (stack.consensus().quorumOutside()) {
+    Membership first = *membership();
+    first.quorumOutside = true;
+    membership_.publish(shared(std::move(first)));
+  }
   peers_ = std::make_unique<PeerLink>(stack.transport(), log_);
   leaderPath_ =
       std::make_unique<LeaderForwarder>(loop_, stack, *peers_, clock_, LeaderForwarder::Self{self, boot});

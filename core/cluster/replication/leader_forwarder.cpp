@@ -12,9 +12,6 @@ using Fate = WriteResult::Fate;
 
 // For a leader to be known: a little over two elections with the default timeouts.
 constexpr Duration kLeaderWait = 1500ms;
-// How long a command that may be in the log of a deposed leader is given to come back through the new one, or
-// to be settled by what that one commits.
-constexpr Duration kDoubt = kLeaderWait;
 constexpr Duration kSweep = 25ms;          // between two looks at what waits
 constexpr Duration kOutcomePause = 100ms;  // between two questions for outcomes
 
@@ -32,6 +29,7 @@ LeaderForwarder::LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& 
                                  Self self)
     : loop_(loop),
       store_(stack.store()),
+      consensus_(stack.consensus()),
       peers_(peers),
       self_(self),
       desk_(loop, stack, peers, clock),
@@ -72,7 +70,7 @@ void LeaderForwarder::take(std::variant<Write, Request> what, MonotonicTime dead
   if (tickets_.size() >= kMaxTickets)
     return failLater(std::move(what), Fate::NotDone, {Status::Unavailable, "too many writes are under way"});
   const std::uint64_t id = ++lastId_;
-  Ticket ticket{std::move(what), deadline, std::min(deadline, loop_.now() + kLeaderWait), {}};
+  Ticket ticket{std::move(what), deadline, std::min(deadline, loop_.now() + leaderWait()), {}};
   if (std::holds_alternative<Write>(ticket.what)) waitingWrites_.set(static_cast<double>(++writes_));
   tickets_.emplace(id, std::move(ticket));
   submit(id);
@@ -88,8 +86,27 @@ void LeaderForwarder::submit(std::uint64_t id) {
     carryOutHere(id, ticket);
   else if (write != nullptr && write->route == Route::HereOnly)
     fail(found, Fate::NotDone, kLeadsNoMore);
+  else if (auto why = hopeless())
+    fail(found, Fate::NotDone, *std::move(why));
   else if (leader_ && peers_.isUp(leader_))
     send(id, ticket);
+}
+
+Duration LeaderForwarder::leaderWait() const { return kLeaderWait + consensus_.failover(); }
+
+// This node would not learn the outcome, or no leader will come. Whether a full engine takes a write, a leader finds out.
+std::optional<Failure> LeaderForwarder::hopeless() const {
+  const SharedEngineStatus engine = consensus_.engine();
+  if (!engine || !engine->needsOperator()) return std::nullopt;
+  if (engine->problem != EngineProblem::Full) return Failure{Status::NotLeader, engine->text};
+  if (leader_) return std::nullopt;
+  return Failure{Status::NoSpace, engine->text};
+}
+
+std::string LeaderForwarder::withEngineProblem(std::string text) const {
+  const SharedEngineStatus engine = consensus_.engine();
+  if (engine && engine->stopsWrites()) text += ": " + engine->text;
+  return text;
 }
 
 void LeaderForwarder::submitWaiting() {
@@ -157,9 +174,11 @@ void LeaderForwarder::refused(std::uint64_t id, Status status, std::string text)
   }
 }
 
+// A command that may be in the log of a deposed leader is given time to come back through the new one, or to be settled by
+// what that one commits.
 void LeaderForwarder::doubt(Tickets::iterator ticket) {
   ticket->second.stage = Stage::Doubtful;
-  ticket->second.doubtsUntil = std::min(ticket->second.deadline, loop_.now() + kDoubt);
+  ticket->second.doubtsUntil = std::min(ticket->second.deadline, loop_.now() + leaderWait());
   if (ticket->second.term < committedTerm_) lost(ticket);
 }
 
@@ -169,7 +188,7 @@ void LeaderForwarder::lost(Tickets::iterator ticket) {
   if (std::get<Write>(t.what).route == Route::HereOnly) return fail(ticket, Fate::NotDone, kLeadsNoMore);
   t.stage = Stage::Waiting;
   t.refusal = {Status::Ok, {}};
-  t.waitsUntil = std::min(t.deadline, loop_.now() + kLeaderWait);
+  t.waitsUntil = std::min(t.deadline, loop_.now() + leaderWait());
 }
 
 // No log tells what became of a request.
@@ -258,7 +277,8 @@ void LeaderForwarder::sweep() {
     if (t.stage == Stage::Waiting && now >= t.waitsUntil)
       fail(present, Fate::NotDone, givenUp(t));
     else if (t.stage == Stage::Doubtful && now >= t.doubtsUntil)
-      fail(present, Fate::Unknown, {Status::Unknown, "leadership changed while the write was under way"});
+      fail(present, Fate::Unknown,
+           {Status::Unknown, withEngineProblem("leadership changed while the write was under way")});
     else if (t.stage != Stage::Waiting && now >= t.deadline)
       fail(present, Fate::Unknown, overdue(t));
   }
@@ -285,12 +305,13 @@ Failure LeaderForwarder::givenUp(const Ticket& ticket) const {
   if (leader_ && status == Status::Again)
     return {status, text.empty() ? "too many writes are under way" : text};
   if (leader_ && status == Status::Unavailable && !text.empty()) return {status, text};
-  return {Status::NotLeader, leader_ ? "the leader cannot be reached" : "no leader is known"};
+  return {Status::NotLeader,
+          withEngineProblem(leader_ ? "the leader cannot be reached" : "no leader is known")};
 }
 
-Failure LeaderForwarder::overdue(const Ticket& ticket) {
+Failure LeaderForwarder::overdue(const Ticket& ticket) const {
   if (std::holds_alternative<Write>(ticket.what))
-    return {Status::Timeout, "not applied in time; it may be applied later"};
+    return {Status::Timeout, withEngineProblem("not applied in time; it may be applied later")};
   return {Status::Unknown, ticket.stage == Stage::Here
                                ? "not carried out in time; it may be done later"
                                : "the leader has not answered in time; it may have done it"};

@@ -111,8 +111,11 @@ class LeaderForwarder {
   void doubt(Tickets::iterator ticket);
   void lost(Tickets::iterator ticket);
   void settle(Tickets::iterator ticket, Role role);
+  Duration leaderWait() const;
+  std::optional<Failure> hopeless() const;
+  std::string withEngineProblem(std::string text) const;
   Failure givenUp(const Ticket& ticket) const;
-  static Failure overdue(const Ticket& ticket);
+  Failure overdue(const Ticket& ticket) const;
   void sweep();
   void scheduleSweep();
   void askForOutcomes();
@@ -129,6 +132,7 @@ class LeaderForwarder {
 
   EventLoop& loop_;
   const StorePort& store_;
+  ConsensusPort& consensus_;
   PeerLink& peers_;
   const Self self_;
   LeaderRequestServer desk_;

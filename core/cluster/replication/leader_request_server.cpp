@@ -20,7 +20,10 @@ LeaderRequestServer::LeaderRequestServer(EventLoop& loop, PluginStack& stack, Pe
       peers_(peers),
       clock_(clock),
       commitSeconds_(stack.parts().metrics.timing(
-          "clusterkit_commit_seconds", "From a proposal at this leader to its commit by a majority.", {})) {
+          "clusterkit_commit_seconds",
+          consensus_.quorumOutside() ? "From a proposal at this leader to its commit by the engine."
+                                     : "From a proposal at this leader to its commit by a majority.",
+          {})) {
   peers_.on<ForwardCommand>([this](MemberId from, const ForwardCommand& m) { onCommand(from, m); });
   peers_.on<LeaderRequest>([this](MemberId from, const LeaderRequest& m) { onRequest(from, m); });
 }

@@ -16,12 +16,19 @@ struct Membership {
   WallTime leaderSince{};  // when this node learned of it; meaningless without a leader
   LogIndex configIndex;    // of the configuration in force
   std::vector<Member> members;
+  bool quorumOutside = false;  // an engine has the quorum: nobody votes, and every member may lead
 
   std::vector<MemberId> all(MemberKind kind) const {
     std::vector<MemberId> out;
     for (const Member& member : members)
       if (member.kind == kind) out.push_back(member.peer.member);
     return out;
+  }
+  std::vector<MemberId> mayLead() const {
+    return all(quorumOutside ? MemberKind::Learner : MemberKind::Voter);
+  }
+  std::vector<MemberId> mayNotLead() const {
+    return quorumOutside ? std::vector<MemberId>() : all(MemberKind::Learner);
   }
 };
 

@@ -6,13 +6,18 @@
 namespace clusterkit {
 namespace {
 
-Failure late() { return {Status::Timeout, "no quorum confirmed the read in time"}; }
+Failure late(const SharedEngineStatus& engine) {
+  if (engine && engine->stopsWrites()) return {Status::Timeout, engine->text};
+  if (engine && engine->quorumOutside)
+    return {Status::Timeout, engine->name + " did not confirm the read in time"};
+  return {Status::Timeout, "no quorum confirmed the read in time"};
+}
 
-Result<LogIndex> resultOf(const CallOutcome& outcome) {
+Result<LogIndex> resultOf(const CallOutcome& outcome, const SharedEngineStatus& engine) {
   if (outcome.ok()) return outcome.index();
   // A consensus that gives up without another reason has found no quorum.
   if (outcome.status == Status::Timeout || (outcome.status == Status::Unavailable && outcome.text.empty()))
-    return late();
+    return late(engine);
   return Failure{outcome.status, outcome.text.empty() ? std::string(name(outcome.status)) : outcome.text};
 }
 
@@ -33,7 +38,8 @@ void ReadPath::ask() {
   watch(group);
   consensus_.barrier([this, alive = lifetime_.watch(), group](const CallOutcome& outcome) {
     if (!alive.expired()) loop_.cancel(group->timer);
-    const Result<LogIndex> result = resultOf(outcome);
+    const bool explain = !outcome.ok() && !alive.expired();
+    const Result<LogIndex> result = resultOf(outcome, explain ? consensus_.engine() : nullptr);
     for (Reader& reader : std::exchange(group->readers, {})) reader.handler(result);
   });
 }
@@ -53,7 +59,7 @@ void ReadPath::expire(const SharedGroup& group) {
                               std::make_move_iterator(group->readers.end()));
   group->readers.erase(overdue, group->readers.end());
   if (!group->readers.empty()) watch(group);
-  for (Reader& reader : expired) reader.handler(late());
+  for (Reader& reader : expired) reader.handler(late(consensus_.engine()));
 }
 
 }  // namespace clusterkit

@@ -40,7 +40,14 @@ std::vector<fs::path> sharedObjectsIn(const fs::path& folder) {
 // The first release had no such plugin: a user's own one with this id goes on as before.
 bool givesWay(const PluginFile& file) {
   const fs::path shipped = file.path.filename();
-  return shipped == "hooks-file.so" || shipped == "store-rocksdb.so" || shipped == "transport-tls.so";
+  return shipped == "hooks-file.so" || shipped == "store-rocksdb.so" || shipped == "transport-tls.so" ||
+         shipped == "consensus-etcd.so";
+}
+
+// Of the plugins that are not in the main package.
+std::string packageHint(std::string_view role, std::string_view id) {
+  const bool optional = (role == "store" && id == "rocksdb") || (role == "consensus" && id == "etcd");
+  return optional ? ": install the package clusterkit-" + std::string(role) + "-" + std::string(id) : "";
 }
 
 // Among files with the same role and id, the lowest rank wins.
@@ -186,11 +193,12 @@ ResolvedPlugin PluginCatalog::resolve(std::string_view role, std::string_view id
 
 void PluginCatalog::refuseUnknown(std::string_view role, std::string_view id) const {
   const auto known = ids(role);
-  const std::string nearest = nearestName(id, known);
+  const std::string package = packageHint(role, id);
+  const std::string nearest = package.empty() ? nearestName(id, known) : "";
   std::string refused;
   for (const PluginFile& file : files_)
     if (!file.ok()) refused += "; refused: " + name(file.path) + " " + file.refusal;
-  throw PluginRefused("no " + std::string(role) + " plugin " + inQuotes(id) + " was found" +
+  throw PluginRefused("no " + std::string(role) + " plugin " + inQuotes(id) + " was found" + package +
                       (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") + "; " +
                       std::string(role) + " plugins found: " + joined(known) +
                       "; looked in: " + joined(places_) + refused);

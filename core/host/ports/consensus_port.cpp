@@ -6,6 +6,7 @@
 #include "host/instance/plugin_call.hpp"
 #include "host/ports/consensus_meters.hpp"
 #include "host/ports/consensus_upcalls.hpp"
+#include "host/ports/engine_port.hpp"
 
 namespace clusterkit {
 
@@ -27,7 +28,6 @@ MemberProgress progressOf(const ck_progress& p) {
 
 ConsensusStatus statusOf(const ck_consensus_status& raw) {
   ConsensusStatus out;
-  out.role = static_cast<Role>(raw.role);
   out.term = Term(raw.epoch);
   out.leader = MemberId(raw.leader);
   out.commitIndex = LogIndex(raw.commit_index);
@@ -58,10 +58,13 @@ ConsensusPort::ConsensusPort(const ck_component& component, const ck_config& con
       needs_(component.flags),
       host_(std::make_unique<HostServices>(nameOf(component, config), parts, std::move(onFatal))) {
   host_->offer(CK_CONSENSUS_HOST, &ConsensusUpcalls::table, this);
+  host_->offer(CK_CONSENSUS_ENGINE_HOST, &ConsensusUpcalls::engineTable, this);
   instance_ = std::make_unique<PluginInstance>(component, config, *host_, parts_.log);
   table_ = static_cast<const ck_consensus_1*>(instance_->table(CK_CONSENSUS_KIND, sizeof(ck_consensus_1)));
   self_ = instance_->self();
   meters_ = std::make_unique<ConsensusMeters>(*host_, parts_);
+  engine_ = EnginePort::of(*instance_, parts_);
+  quorumOutside_ = engine_ && engine_->last()->quorumOutside;
   store_.attach(*this, host_->name());
   transport_.attach(*this, host_->name());
 }
@@ -74,6 +77,7 @@ ConsensusPort::~ConsensusPort() {
 }
 
 void ConsensusPort::start(const ClusterBoot& boot, const StoreImage& image) {
+  boot_ = boot;
   const ck_store_image abiImage = image.abi();
   ck_cluster_boot abi{};
   abi.size = sizeof abi;
@@ -107,7 +111,18 @@ void ConsensusPort::stop(CallHandler done) {
   table_->stop(self_, token);
 }
 
+bool ConsensusPort::refusesAsTooLarge(const std::string& command, CallHandler& done) {
+  const EngineStatus& engine = *engine_->last();
+  if (engine.maxCommand == 0 || command.size() <= engine.maxCommand) return false;
+  parts_.tokens.answerLater(
+      std::move(done),
+      failed(Status::Invalid, "the command has " + std::to_string(command.size()) + " bytes; allowed with " +
+                                  engine.name + ": " + std::to_string(engine.maxCommand)));
+  return true;
+}
+
 void ConsensusPort::propose(std::string command, CallHandler done) {
+  if (engine_ && refusesAsTooLarge(command, done)) return;
   if (gathered_.commands.empty())
     parts_.loop.atTurnEnd([this, alive = lifetime_.watch()] {
       if (!alive.expired()) flushProposals();
@@ -206,12 +221,25 @@ Result<ConsensusStatus> ConsensusPort::status() {
       continue;
     }
     ConsensusStatus out = statusOf(raw);
+    out.role = roleOf(raw.role);
+    out.engine = engine();
     const std::size_t count = std::min<std::size_t>(raw.progress_count, progress.size());
     out.progress.reserve(count);
     for (std::size_t i = 0; i < count; ++i) out.progress.push_back(progressOf(progress[i]));
     return out;
   }
 }
+
+Role ConsensusPort::roleOf(std::uint32_t role) const {
+  return quorumOutside_ && role == CK_ROLE_LEARNER ? Role::Follower : static_cast<Role>(role);
+}
+
+SharedEngineStatus ConsensusPort::engine() {
+  if (!engine_) return nullptr;
+  return usable() ? engine_->present() : engine_->last();
+}
+
+Duration ConsensusPort::failover() const { return engine_ ? engine_->last()->failover : Duration(); }
 
 void ConsensusPort::poison() {
   failed_ = true;

@@ -16,11 +16,13 @@
 #include "base/cluster_types.hpp"
 #include "base/lifetime.hpp"
 #include "host/instance/plugin_instance.hpp"
+#include "host/ports/engine_status.hpp"
 #include "host/ports/store_port.hpp"
 #include "host/ports/transport_port.hpp"
 
 namespace clusterkit {
 
+class EnginePort;
 struct ConsensusMeters;
 
 struct Committed {
@@ -53,6 +55,9 @@ struct ClusterBoot {
   BootKind kind = BootKind::New;
   ClusterId cluster;
   Peer local;
+  // See ck_local_run.
+  std::uint64_t boot = 0, previousBoot = 0;
+  bool restored = false, rehearsal = false;
 };
 
 enum class ChangeKind : std::uint32_t {
@@ -87,6 +92,7 @@ struct ConsensusStatus {
   std::optional<MonotonicTime> contactAt;  // with a leader, or of the leader with a majority
   std::uint64_t memberCount = 0, voterCount = 0;
   std::vector<MemberProgress> progress;  // on the leader
+  SharedEngineStatus engine;
 };
 
 class ConsensusPort final : private StoreClient, private TransportClient {
@@ -124,6 +130,13 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   // Unavailable while it is not running.
   Result<ConsensusStatus> status();
 
+  // Null for a consensus without an engine. Cheap, and allowed in every phase.
+  SharedEngineStatus engine();
+  // The nodes do not vote. The listener then gets every member as a learner, and no role Learner.
+  bool quorumOutside() const { return quorumOutside_; }
+  // How long an outside engine lets a dead leader keep its office; zero without an engine.
+  Duration failover() const;
+
   // The plugin is of no more use: every call but stop() is refused from now on; what waits ends as lost.
   void poison();
   PluginInstance& instance() { return *instance_; }
@@ -146,6 +159,8 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   bool usable() const { return phase_ == Phase::Running && !failed_; }
   // Store, transport and upcalls still serve a consensus that is being stopped.
   bool alive() const { return (phase_ == Phase::Running || phase_ == Phase::Stopping) && !failed_; }
+  Role roleOf(std::uint32_t role) const;
+  bool refusesAsTooLarge(const std::string& command, CallHandler& done);
   void flushProposals();
   void handOver(std::span<std::string> commands, std::span<CallHandler> handlers);
   // 0: refused, the handler will be told.
@@ -174,6 +189,9 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   const ck_consensus_1* table_ = nullptr;
   void* self_ = nullptr;
   std::unique_ptr<ConsensusMeters> meters_;
+  std::unique_ptr<EnginePort> engine_;
+  bool quorumOutside_ = false;
+  ClusterBoot boot_;
 
   Phase phase_ = Phase::Created;
   bool failed_ = false;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "host/instance/plugin_call.hpp"
+#include "host/ports/engine_port.hpp"
 
 namespace clusterkit {
 
@@ -71,7 +72,8 @@ void ConsensusPort::role(std::uint32_t role, std::uint64_t epoch, std::uint64_t 
   if (epoch < lastRoleTerm_.value)
     return broken("epoch fell from " + std::to_string(lastRoleTerm_.value) + " to " + std::to_string(epoch));
   lastRoleTerm_ = Term(epoch);
-  listener_.role(static_cast<Role>(role), Term(epoch), MemberId(leader));
+  if (engine_) engine_->expire();  // a problem of the engine may be the reason
+  listener_.role(roleOf(role), Term(epoch), MemberId(leader));
 }
 
 void ConsensusPort::members(const ck_member* members, std::uint64_t count, std::uint64_t index) {
@@ -83,7 +85,9 @@ void ConsensusPort::members(const ck_member* members, std::uint64_t count, std::
     const bool whole =
         member.size >= sizeof(ck_member) && member.kind <= CK_MEMBER_LEARNER && member.peer.member != 0;
     if (!require(whole, "members", "a member is too short, of unknown kind, or 0")) return;
-    out.push_back({fromAbi(member.peer), static_cast<MemberKind>(member.kind)});
+    // Where nobody votes, members talk with the leader alone, and the transport connects them on demand.
+    out.push_back(
+        {fromAbi(member.peer), quorumOutside_ ? MemberKind::Learner : static_cast<MemberKind>(member.kind)});
   }
   transport_.setMembers(out);
   listener_.members(out, LogIndex(index));
@@ -196,6 +200,21 @@ ck_token ConsensusUpcalls::expect(void* cx, void (*done)(void* arg, const ck_res
                                   void* arg) noexcept {
   return enter<ck_token>(cx, "expect", 0, [&](ConsensusPort& port) { return port.expect(done, arg); });
 }
+
+ck_status ConsensusUpcalls::localRun(void* cx, ck_local_run* out) noexcept {
+  return enter<ck_status>(cx, "local_run", CK_UNAVAILABLE, [&](ConsensusPort& port) {
+    if (!port.require(out != nullptr && out->size >= sizeof *out, "local_run", "out is null or too short"))
+      return CK_INVALID;
+    const ClusterBoot& run = port.boot_;
+    out->flags = (run.restored ? CK_RUN_RESTORED : 0U) | (run.rehearsal ? CK_RUN_REHEARSAL : 0U);
+    out->boot = run.boot;
+    out->previous_boot = run.previousBoot;
+    return CK_OK;
+  });
+}
+
+const ck_consensus_engine_host_1 ConsensusUpcalls::engineTable{sizeof(ck_consensus_engine_host_1), 0,
+                                                               localRun};
 
 const ck_consensus_host_1 ConsensusUpcalls::table{
     sizeof(ck_consensus_host_1), 0, store, transport, commit, role, members, snapshot, restore, expect};

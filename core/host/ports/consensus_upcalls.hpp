@@ -1,6 +1,8 @@
-// The table behind CK_CONSENSUS_HOST: finds the port, then the checks in consensus_upcalls.cpp. Internal to
-// the consensus' port.
+// The tables behind CK_CONSENSUS_HOST and CK_CONSENSUS_ENGINE_HOST: they find the port, then the checks in
+// consensus_upcalls.cpp. Internal to the consensus' port.
 #pragma once
+
+#include <clusterkit/consensus_engine.h>
 
 #include "host/ports/consensus_port.hpp"
 
@@ -8,6 +10,7 @@ namespace clusterkit {
 
 struct ConsensusUpcalls {
   static const ck_consensus_host_1 table;
+  static const ck_consensus_engine_host_1 engineTable;
 
  private:
   template <class R, class F>
@@ -24,6 +27,7 @@ struct ConsensusUpcalls {
   static void restore(void* cx, const ck_snap_meta* meta, ck_token token) noexcept;
   static ck_token expect(void* cx, void (*done)(void* arg, const ck_result* result) noexcept,
                          void* arg) noexcept;
+  static ck_status localRun(void* cx, ck_local_run* out) noexcept;
 };
 
 }  // namespace clusterkit

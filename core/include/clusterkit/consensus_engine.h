@@ -8,6 +8,8 @@
  *     it hears half of them. Followers need the transport to reach their leader.
  *   - The host adds members by CK_CHANGE_ADD_LEARNER, and never promotes or demotes. The kinds CK_MEMBER_VOTER and
  *     CK_MEMBER_LEARNER mean the same to it, and so do CK_ROLE_FOLLOWER and CK_ROLE_LEARNER.
+ *   - The host declares all members to the transport with CK_PEER_ON_DEMAND. So on_peer() does not tell who lives: a
+ *     member hears another one by sending it a message.
  *   - contact_at of ck_consensus_status is when the engine last answered. `active` of ck_progress is 1 while the
  *     leader hears that member, and match_index is what the member has applied.
  *
