@@ -63,6 +63,7 @@ struct Response {
   Outcome outcome = Outcome::Done;
   std::string
       text;  // unless Done or ConditionFailed: one line for the operator that names the engine and why
+  bool noQuorum = false;                     // it failed because the engine has lost its own majority
   std::vector<std::vector<Record>> records;  // read: for each range its records, sorted by key
   LeaseId lease = 0;                         // grant
   std::chrono::seconds ttl{0};  // grant and renew: the lease lasts at least so long from the call

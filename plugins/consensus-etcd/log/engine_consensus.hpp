@@ -12,20 +12,60 @@
 #pragma once
 
 #include <clusterkit/consensus.hpp>
+#include <clusterkit/consensus_engine.hpp>
+#include <cstdint>
 #include <memory>
+#include <string_view>
 
 #include "log/engine.hpp"
+#include "log/recovery.hpp"
 #include "log/settings.hpp"
 
 namespace clusterkit::etcd {
 
+class LogNode;
+
 class EngineConsensus : public Consensus {
  public:
-  EngineConsensus(Host host, LogSettings settings, std::unique_ptr<Engine> engine);  // throws Error
+  EngineConsensus(Host host, LogSettings settings, std::unique_ptr<Engine> engine);
   ~EngineConsensus() override;
 
   template <class Plugin>
-  static const void* extensionOf(const char* wanted);
+  static const void* extensionOf(const char* wanted) {
+    if (std::string_view(wanted) == CK_CONSENSUS_RECOVERY) return &recovery::table<Plugin>;
+    return sdk::engineTable<Plugin>(wanted);
+  }
+
+  void start(const ck_cluster_boot& boot) override;
+  void propose(const ck_span* commands, std::uint64_t count, ck_token first) override;
+  void barrier(ck_token token) override;
+  void changeMembers(const ck_member_change& change, ck_token token) override;
+  void stepDown(std::uint64_t to, ck_token token) override;
+  void applied(std::uint64_t index) override;
+  void compact(const ck_snap_meta& meta) override;
+  void onMessage(std::uint64_t from, std::uint32_t lane, Buffer message) override;
+  void onPeer(std::uint64_t member, bool up) override;
+  void onDurable(std::uint64_t uptoSeq, const ck_error* error) override;
+  void onStoreWritable() override;
+  void onTransportWritable(std::uint64_t member, std::uint32_t lane) override;
+  ck_status status(ck_consensus_status& out) override;
+  void stop(ck_token token) override;
+
+  EngineReport engineReport() const;
+
+ private:
+  template <class Event>
+  void handle(Event&& event);
+  bool serves(ck_token token) const;
+  void finishStop();
+
+  Host host_;
+  const LogSettings settings_;
+  std::unique_ptr<Engine> engine_;
+  std::unique_ptr<LogNode> node_;  // from start on
+  bool stopping_ = false;
+  ck_token stopToken_ = 0;
+  Timer stopTimer_;
 };
 
 }  // namespace clusterkit::etcd

@@ -1,0 +1,143 @@
+#include "log/lead/archive.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "log/wire/codec.hpp"
+#include "log/wire/stored.hpp"
+
+namespace clusterkit::etcd {
+namespace {
+
+constexpr std::uint64_t kChunkBytes = 512u << 10;
+constexpr int kTriesOfAChunk = 5;
+
+}  // namespace
+
+void Archive::advance() {
+  const std::optional<Leader>& term = office_.term();
+  if (term) watchSpace(*term);
+  if (upload_) {
+    if (upload_->busy) return;
+    if (term != upload_->term) return end("this node does not lead any more");
+    if (context_.due(retryAt_)) proceed(*upload_);
+  } else if (term && reader_.view().survey >= awaitedSurvey_ && isDue() &&
+             !context_.health.whyFull(context_.now()) && context_.due(retryAt_)) {
+    open(*term);
+  }
+}
+
+// An upload costs the size of the state. When the log has grown by as much, uploads at most double the writes.
+bool Archive::isDue() {
+  const std::optional<Manifest>& manifest = reader_.view().manifest;
+  const Position there = manifest ? manifest->checkpoint.at : Position();
+  const Position& here = replica_.snapshot();
+  const bool isOwed = manifest && manifest->size == 0;
+  if (!isOwed && peers_.needs() <= there.index)
+    return here.index > there.index && here.index >= leastIndex_ &&
+           here.bytes - there.bytes >= (manifest ? manifest->size : 0);
+  const std::uint64_t least = std::max(leastIndex_, isOwed ? there.index : peers_.needs());
+  if (here.index < least && replica_.applied().index >= least) replica_.wantSnapshot();
+  return here.index >= least;
+}
+
+void Archive::open(const Leader& term) {
+  Upload& upload = upload_.emplace(Upload());
+  upload.term = term;
+  upload.replaced = reader_.view().manifest;
+  upload.replacedBytes = reader_.view().manifestBytes;
+  upload.busy = true;
+  context_.store->snap_open(context_.storeSelf, context_.expect([this, &upload](const StoreResult& result) {
+    upload.busy = false;
+    if (!result.ok()) return unreadable(result.text);
+    const auto& meta = *reinterpret_cast<const ck_snap_meta*>(result.payload.bytes().data());
+    upload.handle = result.value0;
+    upload.manifest = {checkpointOf(meta), upload.term.epoch, meta.total_size, meta.checksum};
+    if (meta.total_size == 0) unreadable("it is empty");
+  }));
+}
+
+// Chunks have one size whatever the store reads at once, so a repeated upload puts the same keys.
+void Archive::proceed(Upload& upload) {
+  const std::uint64_t size =
+      std::min({kChunkBytes, context_.largestValue(), upload.manifest.size - upload.offset});
+  if (size == 0 && upload.checksum.value() != upload.manifest.checksum)
+    return unreadable("its checksum fails");
+  upload.busy = true;
+  if (size == 0)
+    publish(upload);
+  else if (upload.chunk.size() < size)
+    readChunk(upload, size - upload.chunk.size());
+  else
+    putChunk(upload);
+}
+
+void Archive::readChunk(Upload& upload, std::uint64_t size) {
+  context_.store->snap_read(context_.storeSelf, upload.handle.value_or(0),
+                            upload.offset + upload.chunk.size(), size,
+                            context_.expect([this, &upload](const StoreResult& result) {
+                              upload.busy = false;
+                              if (!result.ok()) return unreadable(result.text);
+                              if (result.payload.bytes().empty()) return unreadable("it ends too early");
+                              upload.chunk += result.payload.bytes();
+                              upload.checksum.add(result.payload.bytes());
+                            }));
+}
+
+void Archive::putChunk(Upload& upload) {
+  Transaction transaction = context_.fenced(upload.term);
+  transaction.puts.push_back({context_.keys.chunk(upload.manifest, upload.offset), upload.chunk});
+  context_.write(std::move(transaction), [this, &upload](const Response& response) {
+    upload.busy = false;
+    const bool isLost = response.outcome == Outcome::Unknown || response.outcome == Outcome::NotDone;
+    if (response.outcome == Outcome::Done) {
+      upload.offset += std::exchange(upload.chunk, {}).size();
+      upload.failures = 0;
+    } else if (isLost && ++upload.failures < kTriesOfAChunk) {
+      retryAt_ = context_.now() + context_.shortPause();
+    } else {
+      end(response.text.empty() ? "this node does not lead any more" : response.text);
+    }
+  });
+}
+
+void Archive::publish(Upload& upload) {
+  const Keys& keys = context_.keys;
+  const std::uint64_t index = upload.manifest.checkpoint.at.index;
+  Transaction transaction = context_.fenced(upload.term);
+  transaction.conditions.push_back({keys.manifest(), upload.replacedBytes});
+  transaction.puts.push_back({keys.manifest(), encode(upload.manifest)});
+  // All chunks go but those of this snapshot and the one before: also what aborted uploads have left.
+  KeyRange older{keys.chunksUpTo(index).key, keys.chunks(upload.manifest).key};
+  if (upload.replaced) {
+    const KeyRange kept = keys.chunks(*upload.replaced);
+    if (kept.key < older.end) transaction.deletes.push_back({std::exchange(older.key, kept.end), kept.key});
+    trim(transaction, upload.replaced->checkpoint.at.index);
+  }
+  if (older.key < older.end) transaction.deletes.push_back(std::move(older));
+  context_.write(std::move(transaction), [this, &upload, index](const Response& response) {
+    mayPublish_ = response.outcome == Outcome::Unknown || (mayPublish_ && response.outcome != Outcome::Done);
+    if (response.outcome != Outcome::Done)
+      return end(response.text.empty() ? "the leader or the snapshot in etcd has changed" : response.text);
+    context_.host.log(CK_LOG_INFO, "etcd_snapshot_uploaded",
+                      {{"index", index}, {"bytes", upload.manifest.size}});
+    context_.engine.reclaim();
+    end({});
+  });
+}
+
+void Archive::unreadable(const std::string& why) {
+  leastIndex_ = std::max(leastIndex_, replica_.snapshot().index + 1);
+  replica_.wantSnapshot();
+  end("this node's snapshot cannot be read, and a newer one is written: " + why);
+}
+
+void Archive::end(const std::string& failure) {
+  if (!failure.empty()) context_.host.log(CK_LOG_WARN, "etcd_upload_failed", {{"reason", failure}});
+  if (upload_ && upload_->handle) context_.store->snap_close(context_.storeSelf, *upload_->handle);
+  upload_.reset();
+  retryAt_ = context_.now() + (failure.empty() ? Duration() : context_.longPause());
+  awaitedSurvey_ = reader_.askSurvey();
+}
+
+}  // namespace clusterkit::etcd

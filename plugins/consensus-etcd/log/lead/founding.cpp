@@ -1,0 +1,93 @@
+#include "log/lead/founding.hpp"
+
+#include <utility>
+
+#include "log/wire/codec.hpp"
+
+namespace clusterkit::etcd {
+namespace {
+
+// The middle of a cluster's id counts its recoveries.
+std::uint64_t generationIn(std::uint64_t cluster) { return cluster >> 16 & 0xffff; }
+
+}  // namespace
+
+std::optional<std::uint64_t> Founding::replaceableOwner() const {
+  const std::optional<std::string>& bytes = reader_.owner();
+  const std::optional<std::uint64_t> owner = bytes ? decodeOwner(*bytes) : std::nullopt;
+  const bool may = context_.local.restored && owner && *owner != context_.cluster &&
+                   CK_SAME_CLUSTER(*owner, context_.cluster);
+  return may ? owner : std::nullopt;
+}
+
+bool Founding::isUnderWay() const {
+  if (over_ || !replica_.isAtOrigin() || reader_.standing() == Standing::Unknown) return false;
+  return !reader_.owner() || replaceableOwner();
+}
+
+std::optional<Problem> Founding::problem() const {
+  if (!isUnderWay() || !runningOwner_ || runningOwner_ != replaceableOwner()) return std::nullopt;
+  return Problem{CK_PROBLEM_SUPERSEDED,
+                 "nodes of another generation of this cluster (" + hex64(*runningOwner_) +
+                     ") run on etcd, and it is not older than this restored one: stop this node; or stop "
+                     "them, and this node replaces their data"};
+}
+
+void Founding::advance() {
+  over_ = over_ || reader_.isGood();
+  if (busy_ || !isUnderWay() || reader_.lastAnswered() < awaitedRead_) return;
+  if (replica_.durable() < replica_.end().index || !context_.due(retryAt_)) return;
+  busy_ = true;
+  const std::optional<std::uint64_t> owner = replaceableOwner();
+  // A restored folder that is started late must not wipe a cluster that has gone on without it.
+  if (owner && generationIn(*owner) >= generationIn(context_.cluster))
+    lookForHolders(*owner);
+  else
+    found(owner);
+}
+
+void Founding::lookForHolders(std::uint64_t owner) {
+  KeyRange holders = Keys(context_.settings.prefix, owner).holders();
+  holders.limit = 1;
+  context_.read({std::move(holders)}, [this, owner](const Response& response) {
+    if (response.outcome != Outcome::Done) return pause();
+    runningOwner_.reset();
+    if (response.records[0].empty()) return found(owner);
+    runningOwner_ = owner;
+    pause();
+  });
+}
+
+void Founding::found(std::optional<std::uint64_t> owner) {
+  const Keys& keys = context_.keys;
+  const Position& end = replica_.end();
+  Transaction transaction;
+  transaction.conditions = {{keys.owner(), owner ? std::optional(encodeOwner(*owner)) : std::nullopt},
+                            {keys.head(), std::nullopt}};
+  transaction.puts = {{keys.owner(), encodeOwner(context_.cluster)}, {keys.head(), encode(end)}};
+  if (end == replica_.snapshot()) {
+    transaction.puts.push_back({keys.manifest(), encode(Manifest{{end, replica_.members()}, 0, 0, 0})});
+  } else {
+    Batch batch{{}, end, 0, {}, {{end, EntryType::Members, encode(replica_.members())}}};
+    batch.body = encodeBody(batch);
+    transaction.puts.push_back({keys.batch(end.index), encodeBatch(batch)});
+  }
+  if (owner) transaction.deletes.push_back(Keys(context_.settings.prefix, *owner).all());
+  context_.write(std::move(transaction), [this, owner](const Response& response) {
+    if (response.outcome == Outcome::Done) {
+      context_.host.log(
+          CK_LOG_INFO, "etcd_prefix_taken",
+          {{"prefix", context_.settings.prefix}, {"replaces", owner ? hex64(*owner) : "nothing"}});
+      if (owner) context_.engine.reclaim();
+    }
+    pause();
+  });
+}
+
+void Founding::pause() {
+  busy_ = false;
+  retryAt_ = context_.now() + context_.longPause();
+  awaitedRead_ = reader_.askSurvey();
+}
+
+}  // namespace clusterkit::etcd

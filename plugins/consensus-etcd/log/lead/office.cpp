@@ -1,0 +1,131 @@
+// Keeping the office, leaving it, and telling the host.
+#include "log/lead/office.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit::etcd {
+
+Office::Office(const Parts& parts)
+    : context_(parts.context),
+      replica_(parts.replica),
+      chain_(parts.chain),
+      reader_(parts.reader),
+      presence_(parts.presence),
+      peers_(parts.peers) {}
+
+void Office::advance(bool appending) {
+  if (term_)
+    keep(*term_, appending);
+  else
+    seek();
+  tell();
+  settleHandOver();
+}
+
+void Office::keep(const Leader& term, bool appending) {
+  const View& view = reader_.view();
+  if (!reader_.isGood() || view.leader != term || chain_.horizon().epoch > term.epoch || !presence_.holds() ||
+      presence_.lease() != term.lease)
+    return leave(0);
+  if (handOver_ && (!appending || context_.due(handOver_->since + context_.longPause())))
+    return leave(handOver_->heir);
+
+  // Nobody could be elected into a full engine.
+  const bool mayResign = !context_.health.whyFull(context_.now());
+  const std::uint64_t unheard = mayResign && std::exchange(judgedSurvey_, view.survey) != view.survey
+                                    ? heirOfTheUnheard(term.epoch)
+                                    : 0;
+  const std::uint64_t fitter = mayResign && replica_.storeIsFull() ? bestFollower(replica_.end().index) : 0;
+  if (unheard == 0 && fitter == 0) return;
+  context_.host.log(
+      CK_LOG_WARN, "etcd_leader_resigns",
+      {{"reason", unheard != 0 ? "most nodes cannot reach this one" : "this node's disk is full"}});
+  shunned_ = unheard != 0;
+  leave(unheard != 0 ? unheard : fitter);
+}
+
+// Followers say in the engine that they miss their leader. So a dead one, whose lease lingers, counts against nobody.
+std::uint64_t Office::heirOfTheUnheard(std::uint64_t epoch) const {
+  std::size_t holders = 0, unheard = 0;
+  std::uint64_t heir = 0;
+  for (const auto& [member, holder] : reader_.view().holders) {
+    if (replica_.members().find(member) == nullptr) continue;
+    ++holders;
+    if (holder.misses != epoch) continue;
+    ++unheard;
+    heir = member;
+  }
+  return 2 * unheard > holders ? heir : 0;
+}
+
+std::uint64_t Office::bestFollower(std::uint64_t leastApplied) const {
+  std::uint64_t best = 0;
+  for (const auto& [member, holder] : reader_.view().holders) {
+    if (!peers_.hears(member, context_.now()) || peers_.heard(member)->applied < leastApplied) continue;
+    if (replica_.members().find(member) == nullptr) continue;
+    best = member;
+    leastApplied = peers_.heard(member)->applied + 1;
+  }
+  return best;
+}
+
+void Office::leave(std::uint64_t heir) {
+  term_.reset();
+  heir_ = heir;
+  context_.again();
+}
+
+void Office::stepDown(std::uint64_t to, ck_token token) {
+  if (!term_) {
+    context_.host.complete(token, told_.leader != 0 ? CK_NOT_LEADER : CK_UNAVAILABLE, told_.leader);
+    return;
+  }
+  const std::uint64_t heir = to != 0 ? to : bestFollower(0);
+  const bool isAble = heir != context_.self.id && reader_.view().holders.contains(heir) &&
+                      replica_.members().find(heir) != nullptr;
+  if (handOver_)
+    context_.host.fail(token, CK_CONFLICT, "leadership is being handed over");
+  else if (const auto full = context_.health.whyFull(context_.now()))
+    context_.host.fail(token, CK_CONFLICT, full->text);
+  else if (!isAble)
+    context_.host.fail(token, CK_CONFLICT, "no such other member holds a lease in etcd");
+  else
+    handOver_ = HandOver{token, to, heir, context_.now()};
+}
+
+void Office::settleHandOver() {
+  if (!handOver_ || term_) return;
+  const HandOver handOver = *handOver_;
+  if (told_.leader == 0 && !context_.due(handOver.since + context_.lease())) return;
+  handOver_.reset();
+  const bool reached = told_.leader != 0 && (handOver.asked == 0 || handOver.asked == told_.leader);
+  context_.host.complete(handOver.token, reached ? CK_OK : CK_TIMEOUT);
+}
+
+// A key `leader` with this member's id is of an earlier run, or is being given up.
+std::uint64_t Office::knownLeader(std::uint64_t epoch) {
+  if (term_) return context_.self.id;
+  const std::optional<Leader>& leader = reader_.view().leader;
+  if (!reader_.isGood() || !leader || leader->epoch != epoch || leader->member == context_.self.id) return 0;
+  if (replica_.isRemoved() || presence_.problem()) return 0;
+  return context_.due(context_.health.contactAt().value_or(MonotonicTime()) + presence_.ttl())
+             ? 0
+             : leader->member;
+}
+
+void Office::tell() {
+  const std::uint64_t epoch = std::max({told_.epoch, chain_.horizon().epoch, reader_.view().head.epoch});
+  const std::uint32_t role = replica_.isRemoved()  ? CK_ROLE_REMOVED
+                             : term_               ? CK_ROLE_LEADER
+                             : replica_.isMember() ? CK_ROLE_FOLLOWER
+                                                   : CK_ROLE_LEARNER;
+  const Told news{role, epoch, knownLeader(epoch)};
+  if (news == told_) return;
+  if (news.epoch != told_.epoch || news.leader != told_.leader) electedAt_ = context_.now();
+  told_ = news;
+  context_.again();
+  context_.up->role(context_.cx(), news.role, news.epoch, news.leader);
+}
+
+}  // namespace clusterkit::etcd

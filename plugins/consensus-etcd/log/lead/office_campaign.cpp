@@ -1,0 +1,105 @@
+// Getting the office. Whatever the response to a campaign was, only a read of `leader` makes a leader.
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "log/lead/office.hpp"
+#include "log/wire/codec.hpp"
+
+namespace clusterkit::etcd {
+
+void Office::seek() {
+  const View& view = reader_.view();
+  if (!reader_.isGood() || view.leader) vacantSince_.reset();
+  if (!reader_.isGood() || writing_ || view.survey < awaitedSurvey_ || !view.isWhole) return;
+  if (view.leader) {
+    if (view.leader->run == context_.run) claim(*view.leader);
+    return;
+  }
+  if (!vacantSince_) vacantSince_ = context_.now();
+  if (shunned_ && !hearsHalf()) return;
+  shunned_ = false;
+  const Position& end = replica_.end();
+  const bool isFit = presence_.holds() && replica_.isQuiet() && !replica_.storeIsFull() &&
+                     (replica_.isAnchored() || replica_.durable() >= end.index);
+  if (isFit && end == view.head && context_.due(std::max(*vacantSince_ + patience(), retryAt_))) campaign();
+}
+
+void Office::claim(const Leader& own) {
+  if (own.epoch <= lastLed_ || own.epoch < told_.epoch || own.lease != presence_.lease() ||
+      !presence_.holds() || chain_.hasGap()) {
+    lastLed_ = std::max(lastLed_, own.epoch);
+    if (context_.due(retryAt_)) release(own);
+  } else if (chain_.horizon().epoch == own.epoch && replica_.end().epoch == own.epoch &&
+             replica_.isAnchored()) {
+    term_ = own;
+    lastLed_ = own.epoch;
+    heir_ = 0;
+    context_.again();
+    if (handOver_) context_.host.complete(handOver_->token, CK_TIMEOUT);  // no other member took over
+    handOver_.reset();
+  }
+}
+
+void Office::release(const Leader& own) {
+  Transaction transaction = context_.fenced(own);
+  transaction.deletes.push_back({context_.keys.leader(), {}});
+  if (const std::uint64_t heir = std::exchange(heir_, 0); heir != 0)
+    transaction.puts.push_back({context_.keys.wish(), encode(Wish{heir, own.epoch})});
+  writing_ = true;
+  context_.write(std::move(transaction), [this](const Response& response) { awaitSurvey(response); });
+}
+
+bool Office::hearsHalf() const {
+  std::size_t holders = 0, heard = 0;
+  for (const auto& [member, holder] : reader_.view().holders) {
+    if (replica_.members().find(member) == nullptr) continue;
+    ++holders;
+    heard += member == context_.self.id || peers_.hears(member, context_.now()) ? 1 : 0;
+  }
+  return 2 * heard >= holders;
+}
+
+// The wished successor goes first, then the holders one after the other: a hundred campaigns at once would cost the
+// engine a hundred writes.
+Duration Office::patience() const {
+  const View& view = reader_.view();
+  const bool isWished =
+      view.wish && view.wish->epoch == view.head.epoch && view.holders.contains(view.wish->member);
+  if (isWished && view.wish->member == context_.self.id) return {};
+  const auto rank = std::distance(view.holders.begin(), view.holders.find(context_.self.id));
+  const Duration step = std::min<Duration>(context_.shortPause() / 2, std::chrono::milliseconds(25));
+  return (isWished ? context_.longPause() : Duration()) + std::min<std::ptrdiff_t>(rank, 8) * step;
+}
+
+void Office::campaign() {
+  const Keys& keys = context_.keys;
+  const Position& end = replica_.end();
+  const std::string own = encode(Leader{context_.self.id, end.epoch + 1, context_.run, presence_.lease()});
+  const Position after = end.next(end.epoch + 1, EntryType::Election, own);
+  Batch batch{end, after, 0, {}, {{after, EntryType::Election, own}}};
+  batch.body = encodeBody(batch);
+
+  Transaction transaction = context_.owned();
+  transaction.conditions.push_back({keys.leader(), std::nullopt});
+  transaction.conditions.push_back({keys.head(), encode(end)});
+  transaction.puts = {{keys.leader(), own, presence_.lease()},
+                      {keys.batch(after.index), encodeBatch(batch)},
+                      {keys.head(), encode(after)}};
+  transaction.deletes.push_back({keys.wish(), {}});
+  writing_ = true;
+  context_.write(std::move(transaction), [this](const Response& response) {
+    if (response.outcome == Outcome::Full) context_.engine.reclaim();
+    awaitSurvey(response);
+  });
+}
+
+void Office::awaitSurvey(const Response& response) {
+  writing_ = false;
+  awaitedSurvey_ = reader_.askSurvey();
+  if (response.outcome == Outcome::Done) return;
+  const bool lasts = response.outcome == Outcome::Full || response.outcome == Outcome::Denied;
+  retryAt_ = context_.now() + (lasts ? context_.longPause() : context_.shortPause());
+}
+
+}  // namespace clusterkit::etcd
