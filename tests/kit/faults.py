@@ -125,6 +125,8 @@ CONSENSUS = [
     Fault("consensus-back-pressure", RAFT, "ignores-again", "after commit had answered CK_AGAIN"),
     Fault("consensus-snapshots", RAFT, "cuts-snapshots", "with other bytes than the host has written"),
     Fault("consensus-repeats", RAFT, "own-randomness", "two runs from the same seed differ"),
+    Fault("consensus-leases", RAFT, "claims-outside-quorum", "the leader to tell that all three members hold a lease"),
+    Fault("consensus-one-survivor", RAFT, "claims-outside-quorum", "after a power cut of all nodes but node 3"),
 ]
 
 ALL = COMMON + STORES + TRANSPORTS + SINKS + CONSENSUS

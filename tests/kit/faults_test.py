@@ -4,6 +4,8 @@ import unittest
 import faults
 from kit import ANY, INPROC, MEMORY, RAFT, SIMPLE_SINK, SINK, SQLITE, Wrapper, rules_of
 
+OF_ENGINES = {"consensus-leases", "consensus-one-survivor"}
+
 
 class Case(unittest.TestCase):
     def expect_found(self, table: list[faults.Fault]) -> None:
@@ -80,14 +82,14 @@ class Consensus(Case):
         self.expect_found(faults.CONSENSUS)
 
     def test_the_consensus_passes_without_a_fault(self) -> None:
-        self.assertEqual(self.skipped_by(RAFT), set())
+        self.assertEqual(self.skipped_by(RAFT), OF_ENGINES)
 
 
 class RealTime(Case):
     plugin = Wrapper("consensus-real-time", "consensus-raft")
 
     def test_a_consensus_that_is_not_deterministic_passes(self) -> None:
-        self.assertEqual(self.skipped_by(self.plugin), {"deterministic-imports", "consensus-repeats"})
+        self.assertEqual(self.skipped_by(self.plugin), {"deterministic-imports", "consensus-repeats"} | OF_ENGINES)
 
     def test_two_leaders_in_one_epoch_are_found(self) -> None:
         self.expect_found([faults.Fault("consensus-one-leader", self.plugin, "one-epoch", "both lead in epoch 1")])

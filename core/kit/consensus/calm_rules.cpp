@@ -1,4 +1,5 @@
 // A cluster without faults. The oracle judges every upcall and answer beside what a rule looks at.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -17,17 +18,33 @@ void expectEqual(const std::string& what, std::uint64_t told, std::uint64_t expe
   if (told != expected) fail(what + " is " + std::to_string(told) + ", expected " + std::to_string(expected));
 }
 
-// `kinds` has CK_MEMBER_* by the number of the node.
+// `kinds` has CK_MEMBER_* by the number of the node. They mean nothing if the quorum is outside.
 void expectMembers(Trial& trial, Cluster& cluster, const std::map<int, std::uint32_t>& kinds,
                    const std::string& change) {
   std::map<std::uint64_t, std::uint32_t> expected;
   for (const auto& [number, kind] : kinds) expected[cluster.identity(number).member] = kind;
+  const auto same = [&](const auto& one, const auto& other) {
+    return one.first == other.first && (cluster.quorumOutside() || one.second == other.second);
+  };
   for (const auto& member : kinds) {
     const ConsensusNode& node = cluster.node(member.first);
-    trial.loop().await([&] { return node.members() == expected; },
+    trial.loop().await([&] { return std::ranges::equal(node.members(), expected, same); },
                        "the upcall members of " + node.name() + " to tell that " + change);
   }
   cluster.converge();
+}
+
+void addAndRemove(Trial& trial, Cluster& cluster) {
+  std::map<int, std::uint32_t> members{{1, 0}, {2, 0}, {3, 0}};
+  expectMembers(trial, cluster, members, "there are three members");
+  cluster.add(4);
+  members[4] = 0;
+  expectMembers(trial, cluster, members, "node 4 is a member");
+  const int leaving = cluster.follower().identity().node;
+  cluster.change(CK_CHANGE_REMOVE, leaving);
+  cluster.stop(leaving);
+  members.erase(leaving);
+  expectMembers(trial, cluster, members, "node " + std::to_string(leaving) + " is removed");
 }
 
 void expectCommands(const ck_consensus_recovery_1& table, void* self, const std::vector<ck_log_entry>& log,
@@ -51,14 +68,15 @@ void single(Trial& trial) {
   ConsensusNode& node = cluster.node(1);
   node.propose(50);
   cluster.load(100ms);
-  expectMembers(trial, cluster, {{1, CK_MEMBER_VOTER}}, "the founder is the only voter");
+  expectMembers(trial, cluster, {{1, CK_MEMBER_VOTER}},
+                cluster.quorumOutside() ? "the founder is the only member" : "the founder is the only voter");
   const ck_consensus_status status = node.status();
   expectEqual("the role of status", status.role, CK_ROLE_LEADER);
   expectEqual("the epoch of status", status.epoch, node.epoch());
   expectEqual("the leader of status", status.leader, node.identity().member);
   expectEqual("the leader of the upcall role", node.leader(), node.identity().member);
   expectEqual("the member_count of status", status.member_count, 1);
-  expectEqual("the voter_count of status", status.voter_count, 1);
+  if (!cluster.quorumOutside()) expectEqual("the voter_count of status", status.voter_count, 1);
   if (status.commit_index < cluster.oracle().acknowledged())
     expectEqual("the commit_index of status", status.commit_index, cluster.oracle().acknowledged());
 }
@@ -66,6 +84,7 @@ void single(Trial& trial) {
 void members(Trial& trial) {
   constexpr std::uint32_t voter = CK_MEMBER_VOTER, learner = CK_MEMBER_LEARNER;
   Cluster cluster(trial, 3);
+  if (cluster.quorumOutside()) return addAndRemove(trial, cluster);
   expectMembers(trial, cluster, {{1, voter}, {2, voter}, {3, voter}}, "there are three voters");
   cluster.start(4);
   cluster.change(CK_CHANGE_ADD_LEARNER, 4);
@@ -119,6 +138,7 @@ void recovery(Trial& trial) {
   if (cluster.node(1).instance().find(CK_CONSENSUS_RECOVERY) == nullptr)
     skip("the consensus does not offer " CK_CONSENSUS_RECOVERY);
   cluster.converge();
+  const bool hasEngine = engineOf(cluster.node(1).instance()).has_value();
   Identity& survivor = cluster.identity(1);
   const Contents stored = cluster.node(1).store().contents();
   ck_store_image image = cluster.node(1).store().image();
@@ -146,9 +166,14 @@ void recovery(Trial& trial) {
                      {},
                      {index, term, std::string(view(config)), stateBytes(cluster.oracle().countUpTo(index))}};
   }
+  if (hasEngine) {  // it still has the log of the generation before
+    survivor.cluster ^= std::uint64_t{1} << 16;
+    survivor.restored = true;
+  }
   const Circumstance after("after a start from the config of sole_config");
   cluster.start(1);
-  expectMembers(trial, cluster, {{1, CK_MEMBER_VOTER}}, "it is the only voter");
+  expectMembers(trial, cluster, {{1, CK_MEMBER_VOTER}},
+                cluster.quorumOutside() ? "it is the only member" : "it is the only voter");
 }
 
 }  // namespace clusterkit::kit::consensus_rules

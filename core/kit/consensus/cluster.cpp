@@ -2,26 +2,58 @@
 
 #include <algorithm>
 #include <chrono>
+#include <random>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "base/text.hpp"
+
 namespace clusterkit::kit {
+namespace {
+
+// Not from the seed: an engine keeps the data of earlier runs.
+std::string unusedClusterName() {
+  std::random_device device;
+  return hex64(std::uint64_t{device()} << 32 | device());
+}
+
+}  // namespace
 
 Cluster::Cluster(Trial& trial, int voters, const ck_component* component, int first)
     : trial_(trial),
       loop_(trial.loop()),
       component_(component),
       id_(trial.dice().next() | 1),
+      name_(unusedClusterName()),
       network_(loop_, trial.dice().next(),
                [this](std::uint64_t from, std::uint64_t to, std::uint32_t lane, std::string bytes) {
                  for (const auto& [number, one] : nodes_)
                    if (one->identity().member == to) return one->receive(from, lane, std::move(bytes));
                }) {
   identity(first).firstBoot = CK_BOOT_NEW;
-  start(first);
+  awaitEngine(start(first));
   write();
   for (int number = first + 1; number < first + voters; ++number) add(number);
+}
+
+// The rule cannot judge a plugin whose engine does not serve it.
+void Cluster::awaitEngine(ConsensusNode& founder) {
+  std::optional<EngineSight> engine = engineOf(founder.instance());
+  if (!engine) return;
+  quorumOutside_ = engine->quorumOutside();
+  const auto settled = [&] {
+    engine = engineOf(founder.instance());
+    const std::uint32_t problem = engine ? engine->told.problem : CK_PROBLEM_NONE;
+    return founder.role() == CK_ROLE_LEADER || problem == CK_PROBLEM_DENIED || problem == CK_PROBLEM_FOREIGN;
+  };
+  loop_.runUntil(settled, loop_.patience() / 3);
+  if (founder.role() == CK_ROLE_LEADER || !engine || !engine->stopsWrites()) return;
+  const bool shared = !trial_.mentions("cluster");
+  conclude(Outcome::Unusable,
+           engine->text + (shared ? "; each cluster of the check needs a place of its own in the engine: "
+                                    "write {cluster} in an option, such as --set 'prefix=/check/{cluster}'"
+                                  : ""));
 }
 
 Cluster::~Cluster() {
@@ -54,6 +86,7 @@ ConsensusNode& Cluster::follower() {
 }
 
 ConsensusNode& Cluster::start(int number) {
+  trial_.define("cluster", name_);
   auto started = std::make_unique<ConsensusNode>(trial_, component_, identity(number), oracle_, network_);
   for (ConsensusNode* other : running()) {
     other->tellPeer(started->identity().member, true);
@@ -112,7 +145,7 @@ void Cluster::change(std::uint32_t kind, int number) {
 void Cluster::add(int number) {
   start(number);
   change(CK_CHANGE_ADD_LEARNER, number);
-  change(CK_CHANGE_PROMOTE, number);
+  if (!quorumOutside_) change(CK_CHANGE_PROMOTE, number);
 }
 
 void Cluster::write() {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "kit/consensus/node.hpp"
@@ -12,10 +13,11 @@ namespace clusterkit::kit {
 
 class Cluster {
  public:
-  // Founded by node `first`, with this many voters.
+  // Founded by node `first`, with this many voters, or members if the quorum is outside.
   Cluster(Trial& trial, int voters, const ck_component* component = nullptr, int first = 1);
   ~Cluster();
 
+  bool quorumOutside() const { return quorumOutside_; }
   Oracle& oracle() { return oracle_; }
   Network& network() { return network_; }
   Identity& identity(int number);
@@ -33,7 +35,7 @@ class Cluster {
   // The one in the highest epoch. Nodes that are isolated do not count.
   ConsensusNode& awaitLeader();
   void change(std::uint32_t kind, int number);  // repeats it until it is done
-  void add(int number);                         // as a voter
+  void add(int number);                         // as a voter, where members vote
   void write();                                 // repeats proposals until one is acknowledged
   // Proposals and barriers on random nodes, for this long.
   void load(Duration time);
@@ -42,11 +44,14 @@ class Cluster {
 
  private:
   ConsensusNode* leader() const;
+  void awaitEngine(ConsensusNode& founder);
 
   Trial& trial_;
   Loop& loop_;
   const ck_component* component_;
   const std::uint64_t id_;
+  const std::string name_;  // for {cluster} in options
+  bool quorumOutside_ = false;
   Oracle oracle_;
   Network network_;
   std::vector<int> isolated_;

@@ -44,6 +44,10 @@ constexpr Rule kConsensusRules[] = {
      consensus_rules::snapshots},
     {513, "consensus-repeats", "A DETERMINISTIC consensus does the same twice from the same seed.",
      consensus_rules::repeats},
+    {514, "consensus-leases", "With an outside quorum, the leader tells which members hold a lease.",
+     consensus_rules::leases},
+    {515, "consensus-one-survivor", "With an outside quorum, any one member leads and commits alone.",
+     consensus_rules::oneSurvivor},
 };
 
 class ConsensusLife final : public Life {
@@ -70,6 +74,7 @@ void checkConsensusTables(const Instance& instance) {
   instance.table<ck_consensus_1>(CK_CONSENSUS_KIND);
   if (instance.find(CK_CONSENSUS_RECOVERY) != nullptr)
     instance.table<ck_consensus_recovery_1>(CK_CONSENSUS_RECOVERY);
+  engineOf(instance);
 }
 
 std::unique_ptr<Life> beginConsensus(Trial& trial, const ck_component& component, int number) {

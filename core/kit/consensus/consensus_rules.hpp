@@ -14,6 +14,8 @@ using Body = void(Trial& trial);
 Body single, members, stepDown, strangers, recovery;
 // In fault_rules.cpp: a cluster under faults.
 Body oneLeader, equalLogs, refusals, barriers, powerLoss, backPressure, snapshots, repeats;
+// In engine_rules.cpp: a consensus whose quorum is outside.
+Body leases, oneSurvivor;
 
 }  // namespace consensus_rules
 }  // namespace clusterkit::kit

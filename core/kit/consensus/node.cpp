@@ -1,5 +1,8 @@
 #include "kit/consensus/node.hpp"
 
+#include <algorithm>
+#include <array>
+#include <cstring>
 #include <vector>
 
 namespace clusterkit::kit {
@@ -9,7 +12,33 @@ bool holdsNothing(const Contents& disk) {
   return disk.hard.term == 0 && disk.entries.empty() && disk.snapshot.index == 0 && disk.values.empty();
 }
 
+std::string endedText(const char* text, std::size_t capacity, const char* field) {
+  if (std::memchr(text, 0, capacity) == nullptr)
+    fail(std::string("the ") + field + " of the engine's status has no end");
+  return text;
+}
+
 }  // namespace
+
+std::optional<EngineSight> engineOf(const Instance& instance) {
+  if (instance.find(CK_CONSENSUS_ENGINE) == nullptr) return std::nullopt;
+  const auto& table = instance.table<ck_consensus_engine_1>(CK_CONSENSUS_ENGINE);
+  std::array<std::uint64_t, 2 * std::size_t{kMostNodes}> holders{};
+  EngineSight sight;
+  ck_engine_status& told = sight.told;
+  told.size = sizeof told;
+  told.holders_out = holders.data();
+  told.holders_capacity = holders.size();
+  const InCall call("status of the engine");
+  expectStatus(table.status(instance.self(), &told), CK_OK, "status of the engine");
+  told.holders_out = nullptr;
+  sight.name = endedText(told.name, sizeof told.name, "name");
+  sight.text = endedText(told.text, sizeof told.text, "text");
+  if ((told.flags & CK_ENGINE_HOLDERS_KNOWN) != 0)
+    sight.holders.emplace(holders.data(),
+                          holders.data() + std::min<std::size_t>(told.holders_count, holders.size()));
+  return sight;
+}
 
 std::string stateBytes(std::size_t position) { return Dice(position).bytes(3000); }
 
@@ -65,6 +94,17 @@ struct ConsensusNode::Upcalls {
     return node->lastExpected_;
   }
 
+  static ck_status localRun(void* cx, ck_local_run* out) noexcept {
+    const ConsensusNode* node = of(cx, "local_run");
+    if (node == nullptr) return CK_UNAVAILABLE;
+    if (node->run_.size == 0) fail("the consensus called local_run before start");
+    if (out == nullptr || out->size < sizeof *out)
+      fail("the consensus called local_run with a size that is too small");
+    *out = node->run_;
+    return CK_OK;
+  }
+
+  static constexpr ck_consensus_engine_host_1 engineTable{sizeof(ck_consensus_engine_host_1), 0, localRun};
   static constexpr ck_consensus_host_1 table{
       sizeof(ck_consensus_host_1), 0, store, transport, commit, role, members, snapshot, restore, expect};
 };
@@ -80,6 +120,8 @@ ConsensusNode::ConsensusNode(Trial& trial, const ck_component* component, Identi
                         .component = component,
                         .upcallsId = CK_CONSENSUS_HOST,
                         .upcalls = &Upcalls::table,
+                        .moreUpcallsId = CK_CONSENSUS_ENGINE_HOST,
+                        .moreUpcalls = &Upcalls::engineTable,
                         .owner = this}),
       table_(instance_.table<ck_consensus_1>(CK_CONSENSUS_KIND)),
       store_(instance_, identity.disk, trial.dice().next(), storeListener()) {
@@ -94,8 +136,10 @@ void ConsensusNode::start() {
   const ck_store_image image = store_.image();
   // One that needs no store has had a past life when it has run before.
   const bool isFirst =
-      (needs_ & CK_COMPONENT_NEEDS_STORE) != 0 ? holdsNothing(identity_.disk) : !identity_.hasRun;
-  identity_.hasRun = true;
+      (needs_ & CK_COMPONENT_NEEDS_STORE) != 0 ? holdsNothing(identity_.disk) : identity_.boot == 0;
+  run_ = {sizeof run_, std::exchange(identity_.restored, false) ? CK_RUN_RESTORED : 0U, identity_.boot + 10,
+          identity_.boot};
+  identity_.boot = run_.boot;
   mustRestore_ = image.snapshot.index != 0;
   const ck_cluster_boot boot{sizeof boot, isFirst ? identity_.firstBoot : CK_BOOT_RESTART, identity_.cluster,
                              identity_.peer(), &image};

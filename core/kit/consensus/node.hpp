@@ -2,12 +2,15 @@
 #pragma once
 
 #include <clusterkit/consensus.h>
+#include <clusterkit/consensus_engine.h>
 
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -26,10 +29,25 @@ struct Identity {
   std::string endpoint = {};
   std::filesystem::path folder = {};
   Contents disk = {};
-  bool hasRun = false;
+  std::uint64_t boot = 0;  // of its last run
+  bool restored = false;   // its next run is CK_RUN_RESTORED
 
   ck_peer peer() const { return {sizeof(ck_peer), 0, member, endpoint.c_str(), {}}; }
 };
+
+// What the table CK_CONSENSUS_ENGINE tells.
+struct EngineSight {
+  ck_engine_status told{};  // without holders_out
+  std::string name, text;
+  std::optional<std::set<std::uint64_t>> holders;
+
+  bool quorumOutside() const { return (told.flags & CK_ENGINE_QUORUM_OUTSIDE) != 0; }
+  bool stopsWrites() const {
+    return told.problem != CK_PROBLEM_NONE && (told.flags & CK_ENGINE_WARNING) == 0;
+  }
+};
+// Nothing: the instance does not offer the table.
+std::optional<EngineSight> engineOf(const Instance& instance);
 
 // The snapshot of a state that has this many commands.
 std::string stateBytes(std::size_t position);
@@ -85,6 +103,7 @@ class ConsensusNode {
   Oracle& oracle_;
   const std::uint32_t needs_;
   Network::Port port_;
+  ck_local_run run_{};
   std::uint32_t role_ = CK_ROLE_FOLLOWER;
   std::uint64_t epoch_ = 0, leader_ = 0;
   std::map<std::uint64_t, std::uint32_t> members_;

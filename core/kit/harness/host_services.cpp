@@ -143,6 +143,7 @@ const void* HostServices::iface(void* cx, const char* id) noexcept {
   const Instance* instance = enter(cx, "iface", Thread::Any);
   if (instance == nullptr || id == nullptr) return nullptr;
   if (std::string_view(id) == instance->plan_.upcallsId) return instance->plan_.upcalls;
+  if (std::string_view(id) == instance->plan_.moreUpcallsId) return instance->plan_.moreUpcalls;
   return std::string_view(id) == CK_HOST_READINESS && !instance->loop_.simulated() ? &readiness : nullptr;
 }
 

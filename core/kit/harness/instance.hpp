@@ -44,6 +44,8 @@ class Instance {
     std::vector<Setting> settings = {};       // after the user's
     const char* upcallsId = "";               // what ck_host.iface offers
     const void* upcalls = nullptr;
+    const char* moreUpcallsId = "";
+    const void* moreUpcalls = nullptr;
     void* owner = nullptr;   // for ownerOf()
     bool mayRefuse = false;  // a create that fails does not end the rule
   };

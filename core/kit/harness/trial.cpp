@@ -86,6 +86,7 @@ bool Trial::mentions(std::string_view name) const {
 CheckedOptions Trial::options(int node, const fs::path& dataFolder, const std::vector<Setting>& more) {
   auto placeholders = placeholders_;
   placeholders["node"] = std::to_string(node);
+  placeholders.try_emplace("cluster", "none");  // of an instance that is never started
   placeholders["dir"] = dataFolder.string();
   const std::string role(roleOf(subject_.note.kind));
   ConfigSection section{role, role == "sink" ? "check" : "", "--set", {}};

@@ -1,5 +1,6 @@
 /* Faults of a consensus. */
 #include <clusterkit/consensus.h>
+#include <clusterkit/consensus_engine.h>
 
 #include "wrapper.h"
 
@@ -127,9 +128,19 @@ static ck_status member_count(void* self, const ck_store_image* image, const ck_
                                       error);
 }
 
+static ck_status engine_status(void* self, ck_engine_status* out) {
+  (void)self;
+  out->flags = CK_ENGINE_QUORUM_OUTSIDE;
+  out->failover = 1000000000;
+  strcpy(out->name, "nothing");
+  return CK_OK;
+}
+
 static const void* wrap_table(void* self, const char* id) {
+  static const ck_consensus_engine_1 engine = {sizeof engine, 0, engine_status};
   static ck_consensus_recovery_1 recovery;
   static ck_consensus_1 table;
+  if (strcmp(id, CK_CONSENSUS_ENGINE) == 0) return fault("claims-outside-quorum") ? &engine : NULL;
   if (strcmp(id, CK_CONSENSUS_RECOVERY) == 0) {
     inner_recovery = base->iface(self, id);
     recovery = *inner_recovery;
