@@ -32,6 +32,7 @@ struct ClusterSimOptions {
   Duration commitDelay = milliseconds(5);
   std::uint64_t leaderRestarts = 0;  // that the state does not know of
   FeatureLevel level = 0;            // of the cluster and of all nodes; from 1 on it begins without a policy
+  bool quorumOutside = false;        // the leader commits alone, also when it is cut off from the nodes
 };
 
 class ClusterSim {
@@ -49,7 +50,9 @@ class ClusterSim {
     run_(CreateCluster{facts, ofLevel(spec(1)), options.level});
     boots[member(1)] = options.leaderRestarts;
     consensus.leader = member(1);
-    consensus.members.push_back({member(1), Vote::Voter, CatchUp::CaughtUp});
+    consensus.quorumOutside = options.quorumOutside;
+    consensus.members.push_back(
+        {member(1), options.quorumOutside ? Vote::Learner : Vote::Voter, CatchUp::CaughtUp});
     controller.onBecomeLeader(state(), consensus, std::nullopt, nowPair());
     for (std::uint64_t n = 2; n <= nodes; ++n) join(n);
     if (nodes > 1) run(seconds(3));
@@ -166,6 +169,7 @@ class ClusterSim {
     return options;
   }
   bool quorum() const {
+    if (consensus.quorumOutside) return true;
     std::size_t live = 0;
     for (const ConsensusMember& m : consensus.members) {
       live += m.vote == Vote::Voter && reachable(m.member) ? 1 : 0;

@@ -105,6 +105,12 @@ TEST_F(RecoveryOfASoleNode, IsNotNeededWhileItIsTheWholeCluster) {
   EXPECT_FALSE(isWholeCluster(repairing, plan(repairing), 1));
 }
 
+TEST_F(RecoveryOfASoleNode, IsNeededOnAnEngineWhichMayHaveLostTheLog) {
+  Survivor onEngine = sole();
+  onEngine.hasEngine = true;
+  EXPECT_FALSE(isWholeCluster(onEngine, plan(onEngine), 1));
+}
+
 TEST_F(RecoveryOfASoleNode, IsNeededAndGoesOnWhenItWasLeftBehind) {
   Survivor leftBehind = sole();
   leftBehind.identity->supersededBy = ClusterId(0x112233440007ffff);

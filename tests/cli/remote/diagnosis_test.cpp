@@ -184,5 +184,60 @@ TEST_F(Diagnosis, NamesTheStoreOfAnApplicationThatHasFailed) {
               ElementsAre(cluster_.storeProblems[0], HasSubstr("see clusterkit stores")));
 }
 
+TEST_F(Diagnosis, StatesThatDifferAtOneIndexAreAFinding) {
+  node(1).stateHashes = {{5000, "aa"}};
+  node(2).stateHashes = {{5000, "aa"}};
+  node(3).stateHashes = {{5001, "bb"}};
+  EXPECT_THAT(of("nodes").findings, IsEmpty());
+  node(3).stateHashes[5000] = "cc";
+  EXPECT_THAT(of("nodes").findings,
+              ElementsAre(HasSubstr("the states differ at index 5000 (aa at n1, n2; cc at n3)")));
+  node(3).clusterId = "of another generation";
+  EXPECT_THAT(of("nodes").findings, IsEmpty());
+}
+
+class DiagnosisOnAnEngine : public Diagnosis {
+ protected:
+  DiagnosisOnAnEngine() {
+    cluster_.voters.clear();
+    cluster_.engine = EngineAnswer{"etcd", true, true, "", "", 2, kGiB, 2 * kGiB};
+    for (NodeAnswer& one : cluster_.nodes) one.engine = cluster_.engine;
+  }
+  void meet(int number, const std::string& problem, const std::string& message, bool up) {
+    node(number).engine = EngineAnswer{"etcd", true, up, problem, message};
+    if (up) node(number).warnings = {message};
+  }
+  std::string screen() const {
+    std::string all;
+    for (const Subject& subject : diagnose(cluster_)) {
+      all += subject.name + ": " + subject.summary + "\n";
+      for (const std::string& finding : subject.findings) all += finding + "\n";
+    }
+    return all;
+  }
+};
+
+TEST_F(DiagnosisOnAnEngine, OneSurvivorIsNoLossOfAMajority) {
+  for (const int number : {2, 3}) {
+    stop(number);
+    node(number).engine.reset();
+  }
+  EXPECT_EQ(of("engine").summary, "etcd serves 1 of 1 node, a write is on 2 disks, 1 GiB of 2 GiB used");
+  EXPECT_THAT(screen(), testing::Not(HasSubstr("nothing can be written")));
+  cluster_.leader.clear();
+  for (const char* word : {"voter", "majority", "recover"})
+    EXPECT_THAT(screen(), testing::Not(HasSubstr(word)));
+}
+
+TEST_F(DiagnosisOnAnEngine, NodesWithTheSameProblemShareALine) {
+  meet(2, "denied", "etcd refuses the password", false);
+  meet(3, "denied", "etcd refuses the password", false);
+  EXPECT_THAT(of("engine").summary, HasSubstr("etcd serves 1 of 3 nodes"));
+  EXPECT_THAT(of("engine").findings, ElementsAre("n2, n3: etcd refuses the password"));
+  for (const int number : {1, 2, 3}) meet(number, "nearly_full", "etcd is nearly full", true);
+  EXPECT_THAT(of("engine").findings, ElementsAre("etcd is nearly full"));
+  EXPECT_THAT(of("nodes").findings, IsEmpty());
+}
+
 }  // namespace
 }  // namespace clusterkit::cli

@@ -4,12 +4,13 @@ namespace clusterkit::test {
 
 using namespace std::chrono_literals;
 
-ScriptedNode::ScriptedNode(MemberId id, std::uint64_t boot)
+ScriptedNode::ScriptedNode(MemberId id, std::uint64_t boot, std::optional<EngineReport> engine)
     : member(id), coordinator(loop, log, [this](const std::string& reason) {
         brokenBy = reason;
         EXPECT_TRUE(mayBreak) << reason;
       }) {
   consensus.commits = consensus.changesMembers = false;  // the test does it
+  consensus.engine = std::move(engine);
   make();
   bool opened = false;
   stack->startStore([&](const Result<StoreImage>& image) { opened = image.ok(); });
@@ -28,7 +29,7 @@ ScriptedNode::~ScriptedNode() {
 
 ScriptedNode& ScriptedCluster::start(std::uint64_t member, std::uint64_t boot) {
   crash(member);
-  nodes_[member] = std::make_unique<ScriptedNode>(MemberId(member), boot);
+  nodes_[member] = std::make_unique<ScriptedNode>(MemberId(member), boot, engine);
   ScriptedNode& started = node(member);
   for (auto& [id, other] : nodes_)
     if (id != member) connect(started, *other);

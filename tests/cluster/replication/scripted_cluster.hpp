@@ -15,7 +15,7 @@ namespace clusterkit::test {
 
 // One run of one member.
 struct ScriptedNode : FakeNode {
-  ScriptedNode(MemberId id, std::uint64_t boot);
+  ScriptedNode(MemberId id, std::uint64_t boot, std::optional<EngineReport> engine = {});
   ~ScriptedNode();
 
   MemberId member;
@@ -48,7 +48,8 @@ class ScriptedCluster {
   // All nodes know feature level 1, and the cluster has it.
   void finishUpgrade();
 
-  std::string by;  // who asks for what is proposed
+  std::optional<EngineReport> engine;  // of the nodes that are started from now on
+  std::string by;                      // who asks for what is proposed
   Fate propose(std::uint64_t member, CommandBody body, std::optional<Idempotency> key = {},
                Duration deadline = std::chrono::seconds(10));
   // Everything that is due happens, a millisecond at a time.

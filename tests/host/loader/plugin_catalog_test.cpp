@@ -74,6 +74,13 @@ TEST_F(Catalog, AnUnknownIdSaysWhatThereIsAndWhereItLooked) {
               HasSubstr("no store plugin 'sqlite' was found; store plugins found: none"));
 }
 
+TEST_F(Catalog, AnOptionalPluginThatIsMissingNamesItsPackage) {
+  EXPECT_THAT(resolveRefusal("consensus", "etcd"),
+              HasSubstr("'etcd' was found: install the package clusterkit-consensus-etcd;"));
+  EXPECT_THAT(resolveRefusal("store", "rocksdb"), HasSubstr("install the package clusterkit-store-rocksdb;"));
+  EXPECT_THAT(resolveRefusal("store", "etcd"), ::testing::Not(HasSubstr("install")));
+}
+
 TEST_F(Catalog, TheSameIdInTwoFilesIsAnErrorThatNamesBoth) {
   put("counter", "one");
   put("counter", "two");

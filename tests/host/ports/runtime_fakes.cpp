@@ -49,11 +49,15 @@ const ck_component& transportComponent() {
                                                                                 "a test's transport", "1", 0);
   return component;
 }
+static const void* tablesOfFakeConsensus(void* instance, const char* id) noexcept {
+  const void* engine = sdk::engineTable<FakeConsensus>(id);
+  if (engine == nullptr) return sdk::ConsensusTraits<FakeConsensus>::iface(instance, id);
+  return static_cast<sdk::Instance<FakeConsensus>*>(instance)->object.script.engine ? engine : nullptr;
+}
 const ck_component& consensusComponent() {
-  static constexpr ck_component component =
-      sdk::component<FakeConsensus, sdk::ConsensusTraits<FakeConsensus>::iface>(
-          CK_CONSENSUS_KIND, "fake", "a test's consensus", "1",
-          CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT);
+  static constexpr ck_component component = sdk::component<FakeConsensus, tablesOfFakeConsensus>(
+      CK_CONSENSUS_KIND, "fake", "a test's consensus", "1",
+      CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT);
   return component;
 }
 
@@ -285,6 +289,13 @@ void FakeConsensus::stop(ck_token token) {
   script.journal->push_back("consensus.stop");
   stopToken = token;
   if (script.answersStop) host.complete(token, CK_OK);
+}
+
+EngineReport wellEngine() {
+  EngineReport report;
+  report.name = "etcd";
+  report.failover = std::chrono::seconds(5);
+  return report;
 }
 
 bool RecordingListener::commit(std::span<const Committed> entries) {

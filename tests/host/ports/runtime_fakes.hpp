@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <clusterkit/consensus.hpp>
+#include <clusterkit/consensus_engine.hpp>
 #include <clusterkit/store.hpp>
 #include <clusterkit/transport.hpp>
 #include <deque>
@@ -61,6 +62,7 @@ struct ConsensusScript {
   std::vector<std::uint64_t> durable;
   int storeFailures = 0;
   int storeWritable = 0;
+  std::optional<EngineReport> engine;  // set before the stack is made: it offers CK_CONSENSUS_ENGINE
 };
 
 // A ck_config whose only content is the script's address.
@@ -159,6 +161,8 @@ class FakeConsensus final : public Consensus {
   ck_status status(ck_consensus_status& out) override;
   void stop(ck_token token) override;
 
+  EngineReport engineReport() const { return script.engine.value(); }
+
   ck_status commitOne(std::uint64_t index, std::uint64_t epoch, std::string_view command);
   void declareMembers(const std::vector<std::uint64_t>& members,
                       const std::set<std::uint64_t>& learners = {});
@@ -184,6 +188,9 @@ class FakeConsensus final : public Consensus {
  private:
   void commitWaiting();
 };
+
+// "etcd" with an outside quorum, a failover of 5 s, and no problem.
+EngineReport wellEngine();
 
 struct RecordingListener final : ConsensusListener {
   bool commit(std::span<const Committed> entries) override;
