@@ -12,19 +12,37 @@ groups:
           runbook: docs/monitoring.md#clusterkitallnodesdown
 
       - alert: ClusterKitNoLeader
-        expr: clusterkit_has_leader == 0
+        expr: clusterkit_has_leader == 0 unless ignoring (engine) clusterkit_engine_up == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} knows no leader'
           runbook: docs/monitoring.md#clusterkitnoleader
 
-      - alert: ClusterKitWritesWait
-        expr: clusterkit_commits_wait == 1
+      # Only a consensus on an outside engine, such as etcd, has the metrics of an engine.
+      - alert: ClusterKitEngineStopsWrites
+        expr: clusterkit_engine_problem == 1 and ignoring (problem) clusterkit_engine_up == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.instance }} leads, and no majority stores its writes'
+          summary: '{{ $labels.instance }} cannot write to {{ $labels.engine }}: {{ $labels.problem }}'
+          remedy: >-
+            {{ if eq $labels.problem "unreachable" }}Start {{ $labels.engine }}, or mend the network and consensus.endpoints.
+            {{- else if eq $labels.problem "no_quorum" }}Start the members of {{ $labels.engine }} that are down.
+            {{- else if eq $labels.problem "denied" }}Mend the password, the certificate or the permissions in {{ $labels.engine }}.
+            {{- else if eq $labels.problem "full" }}Compact and defragment {{ $labels.engine }}, then disarm its alarm.
+            {{- else if eq $labels.problem "deleted" "rewound" }}Stop all nodes, and run clusterkit recover on the newest data folder.
+            {{- else if eq $labels.problem "foreign" }}Give each cluster its own consensus.prefix.
+            {{- else if eq $labels.problem "superseded" "duplicate" }}Stop the node, empty its data folder, and let it join again.
+            {{- else }}Run clusterkit check.{{ end }}
+          runbook: docs/monitoring.md#clusterkitenginestopswrites
+
+      - alert: ClusterKitWritesWait
+        expr: clusterkit_commits_wait == 1 unless ignoring (engine) clusterkit_engine_up == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} leads, and its writes are not committed'
           runbook: docs/monitoring.md#clusterkitwriteswait
 
       - alert: ClusterKitPartitionsOffline
@@ -56,6 +74,7 @@ groups:
         expr: >-
           clusterkit_ready == 0 and clusterkit_has_leader == 1
           and clusterkit_partitions_offline == 0 and clusterkit_store_full == 0
+          unless ignoring (engine) clusterkit_engine_up == 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -119,6 +138,17 @@ groups:
         annotations:
           summary: 'The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left'
           runbook: docs/monitoring.md#clusterkitdiskalmostfull
+
+      - alert: ClusterKitEngineWarning
+        expr: clusterkit_engine_problem == 1 and ignoring (problem) clusterkit_engine_up == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} warns of {{ $labels.engine }}: {{ $labels.problem }}'
+          remedy: >-
+            {{ if eq $labels.problem "nearly_full" }}Compact and defragment {{ $labels.engine }}, or raise its quota.
+            {{- else }}Run clusterkit check.{{ end }}
+          runbook: docs/monitoring.md#clusterkitenginewarning
 
       - alert: ClusterKitDiskSlow
         expr: histogram_quantile(0.99, rate(clusterkit_store_commit_seconds_bucket[5m])) > 0.1

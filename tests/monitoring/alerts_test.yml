@@ -36,7 +36,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
-              summary: bad leads, and no majority stores its writes
+              summary: bad leads, and its writes are not committed
               runbook: docs/monitoring.md#clusterkitwriteswait
 
   - interval: 1m
@@ -316,3 +316,94 @@ tests:
             exp_annotations:
               summary: The clock of bad is 1m 0s off
               runbook: docs/monitoring.md#clusterkitclockwrong
+
+  # Here each bad node is named after its problem, and "warned" has one that lets it write.
+  - interval: 1m
+    input_series:
+      - {series: 'clusterkit_engine_problem{instance="unreachable", engine="etcd", problem="unreachable"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="unreachable", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="no_quorum", engine="etcd", problem="no_quorum"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="no_quorum", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="denied", engine="etcd", problem="denied"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="denied", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="full", engine="etcd", problem="full"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="full", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="rewound", engine="etcd", problem="rewound"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="rewound", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="foreign", engine="etcd", problem="foreign"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="foreign", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="duplicate", engine="etcd", problem="duplicate"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="duplicate", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="other", engine="etcd", problem="other"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="other", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_engine_problem{instance="warned", engine="etcd", problem="nearly_full"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="warned", engine="etcd"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="good", engine="etcd"}', values: '1x10'}
+    alert_rule_test:
+      - alertname: ClusterKitEngineStopsWrites
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: unreachable, engine: etcd, problem: unreachable}
+            exp_annotations:
+              summary: 'unreachable cannot write to etcd: unreachable'
+              remedy: Start etcd, or mend the network and consensus.endpoints.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+          - exp_labels: {severity: critical, instance: no_quorum, engine: etcd, problem: no_quorum}
+            exp_annotations:
+              summary: 'no_quorum cannot write to etcd: no_quorum'
+              remedy: Start the members of etcd that are down.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+          - exp_labels: {severity: critical, instance: denied, engine: etcd, problem: denied}
+            exp_annotations:
+              summary: 'denied cannot write to etcd: denied'
+              remedy: Mend the password, the certificate or the permissions in etcd.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+          - exp_labels: {severity: critical, instance: full, engine: etcd, problem: full}
+            exp_annotations:
+              summary: 'full cannot write to etcd: full'
+              remedy: Compact and defragment etcd, then disarm its alarm.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+          - exp_labels: {severity: critical, instance: rewound, engine: etcd, problem: rewound}
+            exp_annotations:
+              summary: 'rewound cannot write to etcd: rewound'
+              remedy: Stop all nodes, and run clusterkit recover on the newest data folder.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+          - exp_labels: {severity: critical, instance: foreign, engine: etcd, problem: foreign}
+            exp_annotations:
+              summary: 'foreign cannot write to etcd: foreign'
+              remedy: Give each cluster its own consensus.prefix.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+          - exp_labels: {severity: critical, instance: duplicate, engine: etcd, problem: duplicate}
+            exp_annotations:
+              summary: 'duplicate cannot write to etcd: duplicate'
+              remedy: Stop the node, empty its data folder, and let it join again.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+          - exp_labels: {severity: critical, instance: other, engine: etcd, problem: other}
+            exp_annotations:
+              summary: 'other cannot write to etcd: other'
+              remedy: Run clusterkit check.
+              runbook: docs/monitoring.md#clusterkitenginestopswrites
+      - alertname: ClusterKitEngineWarning
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: warned, engine: etcd, problem: nearly_full}
+            exp_annotations:
+              summary: 'warned warns of etcd: nearly_full'
+              remedy: Compact and defragment etcd, or raise its quota.
+              runbook: docs/monitoring.md#clusterkitenginewarning
+
+  # What follows from a problem of the engine is no alert of its own.
+  - interval: 1m
+    input_series:
+      - {series: 'clusterkit_engine_up{instance="leaderless", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_has_leader{instance="leaderless"}', values: '0x10'}
+      - {series: 'clusterkit_engine_up{instance="leader", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_has_leader{instance="leader"}', values: '1x10'}
+      - {series: 'clusterkit_commits_wait{instance="leader"}', values: '1x10'}
+      - {series: 'clusterkit_ready{instance="leader"}', values: '0x10'}
+      - {series: 'clusterkit_partitions_offline{instance="leader"}', values: '0x10'}
+      - {series: 'clusterkit_store_full{instance="leader"}', values: '0x10'}
+    alert_rule_test:
+      - {alertname: ClusterKitNoLeader, eval_time: 10m, exp_alerts: []}
+      - {alertname: ClusterKitWritesWait, eval_time: 10m, exp_alerts: []}
+      - {alertname: ClusterKitNodeNotReady, eval_time: 10m, exp_alerts: []}
