@@ -18,9 +18,9 @@ void Archive::watchSpace(const Leader& term) {
   context_.again();
   const bool isFull = context_.health.whyFull(context_.now()).has_value();
   if (!isFull) freed_ = false;
-  if (!isFull && !context_.engine.state().full) return;
+  if (!isFull && !context_.engine.state().full && !context_.health.whyDenied(context_.now())) return;
   if (isFull && !freed_ && !upload_) freeSpace(term);
-  // No follower reads this key.
+  // No follower watches this key. A refusal of it also keeps the problem in this node's health.
   Transaction probe = context_.fenced(term);
   probe.puts.push_back({context_.keys.probe(), encode(term), term.lease});
   probing_ = true;

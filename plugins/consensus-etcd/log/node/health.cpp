@@ -11,13 +11,13 @@ void Health::note(Call call, const Response& response, MonotonicTime now) {
   failingSince_.reset();
   Refusal& denied = denied_[static_cast<std::size_t>(call)];
   if (response.outcome == Outcome::Denied) {
-    denied = {now + 2 * lease_, response.text};
+    denied = {now + lease_ / 2, response.text};
     return;
   }
   contactAt_ = now;
   denied = {};
   if (response.outcome == Outcome::Full)
-    full_ = {now + lease_, response.text};
+    full_ = {now + lease_ / 2, response.text};
   else if (response.outcome == Outcome::Done && (call == Call::Put || call == Call::Grant))
     full_ = {};
 }
