@@ -92,6 +92,7 @@ void Client::replied(const Shared& call, RpcReply reply) {
 }
 
 void Client::failOver(const Shared& call, Result result) {
+  if (result.endpoint == serving_) whyLeft_ = result.line;
   endpoints_.failed(result.endpoint, result.line);
   if (call->request.only || (!call->request.repeatable && result.outcome == Outcome::Unknown))
     return call->done(std::move(result));
@@ -106,11 +107,9 @@ void Client::servedBy(std::size_t endpoint, const Header& header, const Header& 
   if (isStale(header, before) || header.cluster != newest_.cluster || header.term > newest_.term)
     newest_ = header;
   if (endpoint != endpoints_.current() || endpoint == serving_) return;
-  const std::optional<std::size_t> former = std::exchange(serving_, endpoint);
   host_.log(CK_LOG_INFO, "etcd_endpoint_chosen",
-            {{"endpoint", toString(settings_.endpoints[endpoint])},
-             {"reason", former ? endpoints_.trouble(*former) : std::string("start")}});
-  if (former) moved_();
+            {{"endpoint", toString(settings_.endpoints[endpoint])}, {"reason", whyLeft_}});
+  if (std::exchange(serving_, endpoint)) moved_();
 }
 
 void Client::logIn() {

@@ -67,6 +67,7 @@ class Client {
   std::function<void()> moved_;
   Endpoints endpoints_;
   std::optional<std::size_t> serving_;
+  std::string whyLeft_ = "start";  // why the requests have left the endpoint that served
   Header newest_;
   bool stopped_ = false;
 

@@ -16,7 +16,6 @@ class Endpoints {
   explicit Endpoints(const Settings& settings) : settings_(settings), known_(settings.endpoints.size()) {}
 
   std::size_t current() const { return current_; }
-  const std::string& trouble(std::size_t endpoint) const { return known_[endpoint].trouble; }
   // One line about an endpoint that does not serve or does not belong to the others; empty when all is well.
   std::string problem() const;
 

@@ -19,6 +19,7 @@ Response responseOf(const Result& result) {
   Response response;
   response.outcome = result.outcome;
   response.text = result.line;
+  response.noQuorum = result.fault == Fault::NoLeader;
   return response;
 }
 

@@ -41,12 +41,22 @@ bool wasNotSent(const RpcReply& reply) {
 std::string causeIn(std::string_view detail) {
   constexpr std::size_t kLongest = 100;
   if (detail.starts_with("DNS resolution failed")) return "the name is not found";
+  if (mentions(detail, "handshaker shutdown")) return "no connection in time";
   if (detail.starts_with("failed to connect") && mentions(detail, ": "))
     detail.remove_prefix(detail.rfind(": ") + 2);
   std::string cause(detail.substr(0, kLongest));
   std::ranges::replace_if(
       cause, [](char c) { return c < ' ' || c > '~'; }, '?');
   return cause;
+}
+
+// A server that hangs up tells no reason.
+std::string hintOfTls(const Settings& settings, std::string_view cause) {
+  for (const std::string_view plain :
+       {"refused", "not found", "in time", "timed out", "unreachable", "No route"})
+    if (mentions(cause, plain)) return {};
+  return settings.secure ? "; etcd may also have no TLS, or refuse this node's tls_certificate"
+                         : "; etcd may also want TLS (https://)";
 }
 
 std::string troubleOfEndpoint(Fault fault, const Settings& settings, const std::string& cause) {
@@ -56,9 +66,7 @@ std::string troubleOfEndpoint(Fault fault, const Settings& settings, const std::
     case Fault::Learner: return "is a learner: promote it, or take it out of [consensus] endpoints";
     case Fault::NoConnection:
       return "is not reachable (" + cause + "): start etcd, or check the network and [consensus] endpoints" +
-             (mentions(cause, "refused") || mentions(cause, "not found") ? ""
-              : settings.secure ? "; etcd may also refuse this node's tls_certificate"
-                                : "; etcd may also want TLS (https://)");
+             hintOfTls(settings, cause);
     case Fault::Broken: return "has dropped a request (" + cause + "): check that member and the network";
     case Fault::Silent:
       return "does not respond in time: check that member, its disk and the network, or raise [consensus] "
@@ -104,8 +112,10 @@ std::string refusalOfRequest(Fault fault, const Settings& settings) {
 Fault faultOf(const RpcReply& reply) {
   if (reply.code == RpcCode::Ok) return Fault::None;
   if (wasNotSent(reply)) {
-    const bool ofTls = mentions(reply.message, "andshake") || mentions(reply.message, "peer certificate");
-    return ofTls && !mentions(reply.message, "timed out") ? Fault::Handshake : Fault::NoConnection;
+    // Not "tcp handshaker shutdown" or "Handshake timed out": those are a connection that takes too long.
+    const bool ofTls =
+        mentions(reply.message, "andshake failed") || mentions(reply.message, "peer certificate");
+    return ofTls ? Fault::Handshake : Fault::NoConnection;
   }
   for (const auto& [text, fault] : kErrorTexts)
     if (mentions(reply.message, text)) return fault;
@@ -130,8 +140,8 @@ Outcome outcomeOf(Fault fault) {
     case Fault::Busy:
     case Fault::NotEtcd:
     case Fault::NoLeader:
-    case Fault::TooLarge:
     case Fault::Compacted: return Outcome::NotDone;
+    case Fault::TooLarge:  // it would be refused again, and hold up the writes behind it
     case Fault::Handshake:
     case Fault::TokenExpired:
     case Fault::LoginNeeded:

@@ -53,10 +53,9 @@ TEST(EtcdAccess, LogsInAgainWhenEtcdHasForgottenTheToken) {
 }
 
 TEST(EtcdAccess, LogsInAgainWhenTheRightsOfASignedTokenAreOld) {
-  const test::TestAuthority authority;
-  const test::Certificate signer = authority.issue("signer");
-  EtcdServers etcd(
-      {.flags = {"--bcrypt-cost=4", "--auth-token=jwt,sign-method=ES256,priv-key=" + signer.key}});
+  const test::TempDir folder;
+  const std::string key = folder.write("key", "what etcd signs its tokens with");
+  EtcdServers etcd({.flags = {"--bcrypt-cost=4", "--auth-token=jwt,sign-method=HS256,priv-key=" + key}});
   etcd.enableLogin("nodes", "sesame", "/a");
   EngineUnderTest engine(etcd, loginOf("nodes", "sesame"));
   EXPECT_EQ(engine.put("/a/key", "first").outcome, Outcome::Done);

@@ -58,7 +58,7 @@ TEST(EtcdEngine, TakesTransactionsUpToItsLimitAndReadsMoreThanThat) {
   EXPECT_EQ(engine.read({{"1", "5"}}).records.at(0).size(), 4u);
   for (const std::size_t size : {limit + 8192, 2 * limit}) {  // etcd refuses the first, its gRPC the second
     const Response refused = engine.put("5", std::string(size, 'x'));
-    EXPECT_EQ(refused.outcome, Outcome::NotDone);
+    EXPECT_EQ(refused.outcome, Outcome::Denied);
     EXPECT_THAT(refused.text, HasSubstr("max_request"));
   }
 }

@@ -2,6 +2,7 @@
 #include <signal.h>
 
 #include "etcd/endpoints.hpp"
+#include "etcd/faults.hpp"
 #include "plugins/etcd-engine/engine_under_test.hpp"
 
 namespace clusterkit::etcd {
@@ -30,7 +31,9 @@ TEST(EtcdFailover, GoesOnAtAnotherMemberAndNamesTheOneThatFailed) {
   etcd.process(3).kill9();
   const std::string noLeader = "etcd at " + etcd.address(1) + " has no leader";
   EXPECT_TRUE(engine.until([&] { return engine.get("a/key").text.starts_with(noLeader); }));
-  EXPECT_EQ(engine.put("a/key", "never").outcome, Outcome::NotDone);
+  const Response refused = engine.put("a/key", "never");
+  EXPECT_EQ(refused.outcome, Outcome::NotDone);
+  EXPECT_TRUE(refused.noQuorum);
 }
 
 TEST(EtcdFailover, SaysNotDoneOnlyOfAWriteThatWasNotSent) {
@@ -71,6 +74,16 @@ TEST(EtcdFailover, TellsOfEndpointsOfTwoClusters) {
   EngineUnderTest engine({one.address(1), other.address(1)});
   EXPECT_TRUE(engine.until([&] { return !engine->state().problem.empty(); }));
   EXPECT_THAT(engine->state().problem, HasSubstr("are different clusters"));
+}
+
+TEST(EtcdFailover, DoesNotBlameTlsForAConnectionThatTakesTooLong) {
+  const auto faultOf = [](const std::string& cause) {
+    return v3::faultOf(
+        {v3::RpcCode::Unavailable, "failed to connect to all addresses; last error: " + cause, {}});
+  };
+  EXPECT_EQ(faultOf("UNKNOWN: tcp handshaker shutdown"), v3::Fault::NoConnection);
+  EXPECT_EQ(faultOf("UNKNOWN: Handshake timed out"), v3::Fault::NoConnection);
+  EXPECT_EQ(faultOf("UNKNOWN: Ssl handshake failed"), v3::Fault::Handshake);
 }
 
 TEST(EtcdFailover, DoubtsAMemberWithAnOlderTermOrOfAnotherCluster) {
