@@ -6,6 +6,7 @@ target_compile_definitions(clusterkit_e2e_support PUBLIC
 find_package(Poco REQUIRED COMPONENTS Foundation JSON)
 target_link_libraries(clusterkit_e2e_support
   PUBLIC clusterkit_test_support Poco::JSON Poco::Foundation GTest::gtest GTest::gmock PRIVATE clusterkit_warnings)
+target_link_libraries(clusterkit_e2e_support PUBLIC etcd_servers)
 
 # Preloaded into daemons; the tests are told where it is.
 add_library(faulty_disk_preload MODULE support/faulty_disk_preload.cpp)
@@ -35,6 +36,7 @@ target_compile_definitions(e2e_hooks_test PRIVATE CLUSTERKIT_UNRULY_SINKS="$<TAR
   $<$<BOOL:${CLUSTERKIT_SANITIZE}>:CLUSTERKIT_SANITIZED>)
 add_dependencies(e2e_storage_test faulty_disk_preload)
 add_subdirectory(storage/plugins)
+add_subdirectory(etcd)
 
 add_test(NAME e2e_demo COMMAND ${CMAKE_SOURCE_DIR}/scripts/demo ${CMAKE_BINARY_DIR})
 set_tests_properties(e2e_demo PROPERTIES LABELS e2e TIMEOUT 180)

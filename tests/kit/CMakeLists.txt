@@ -6,6 +6,9 @@ set(options_of_transport-tls --set certificate=${certificates}/node{node}.pem --
 set(options_of_hooks-file --set path={file})
 set(options_of_hooks-script --set command=/bin/sh --set "args=-c,cat >>{file}")
 set(options_of_hooks-webhook --set url={url})
+set(options_of_consensus-etcd --set endpoints={etcd} --set prefix=/check/{cluster} --set lease=1s)
+# What runs the kit for a plugin that needs a server.
+set(launcher_of_consensus-etcd ${CMAKE_CURRENT_SOURCE_DIR}/with_etcd)
 
 get_property(folders DIRECTORY ${CMAKE_SOURCE_DIR}/plugins PROPERTY SUBDIRECTORIES)
 foreach(folder ${folders} ${CMAKE_SOURCE_DIR}/tests/examples)
@@ -13,7 +16,8 @@ foreach(folder ${folders} ${CMAKE_SOURCE_DIR}/tests/examples)
   foreach(target ${targets})
     get_target_property(type ${target} TYPE)
     if(type STREQUAL "MODULE_LIBRARY")
-      add_test(NAME kit_${target} COMMAND clusterkit_cli check-plugin $<TARGET_FILE:${target}> ${options_of_${target}})
+      add_test(NAME kit_${target}
+        COMMAND ${launcher_of_${target}} $<TARGET_FILE:clusterkit_cli> check-plugin $<TARGET_FILE:${target}> ${options_of_${target}})
       set_tests_properties(kit_${target} PROPERTIES LABELS contract TIMEOUT 480)
     endif()
   endforeach()

@@ -1,5 +1,6 @@
 # Real processes, partitions and kills, judged by the simulation's checker: README.md.
-add_library(torture_parts STATIC clients.cpp followers.cpp guest.cpp mixed_cluster.cpp nemesis.cpp own_network.cpp verdict.cpp)
+add_library(torture_parts STATIC clients.cpp etcd_nemesis.cpp followers.cpp guest.cpp mixed_cluster.cpp nemesis.cpp own_network.cpp
+  verdict.cpp)
 target_include_directories(torture_parts PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(torture_parts PUBLIC clusterkit_e2e_support linearizability raft_core PRIVATE clusterkit_warnings)
 

@@ -4,9 +4,11 @@
 
 #include <cstdlib>
 #include <iostream>
+#include <optional>
 #include <random>
 #include <sstream>
 
+#include "torture/etcd_nemesis.hpp"
 #include "torture/guest.hpp"
 #include "torture/nemesis.hpp"
 #include "torture/verdict.hpp"
@@ -23,10 +25,12 @@ std::uint64_t fromEnvironment(const char* name, std::uint64_t otherwise) {
 
 // Snapshots are taken and sent all the time, and partitions move with every node that is away.
 Settings restless() {
-  return {{"consensus.snapshot_entries", "300"},
-          {"consensus.trailing_entries", "50"},
-          {"health.interval", "200ms"},
-          {"rebalance.grace", "1s"}};
+  return {{"consensus.snapshot_entries", "300"}, {"health.interval", "200ms"}, {"rebalance.grace", "1s"}};
+}
+
+Settings onRaft(Settings settings) {
+  settings.insert({"consensus.trailing_entries", "50"});
+  return settings;
 }
 
 // With the lines SECTION.KEY=VALUE of scripts/torture --set.
@@ -47,13 +51,17 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   const std::uint64_t seed = fromEnvironment("CLUSTERKIT_TORTURE_SEED", std::random_device()());
   std::cout << "seed " << seed << ", " << nodes << " nodes, " << length.count() << " s" << std::endl;
 
-  OwnNetwork network(nodes + 1);
+  const bool onEtcd = fromEnvironment("CLUSTERKIT_TORTURE_ETCD", 0) != 0;
+  OwnNetwork network(nodes + 1 + (onEtcd ? EtcdNemesis::kMembers : 0));
   if (!network.works()) {
     ASSERT_EQ(std::getenv("CLUSTERKIT_TORTURE_SECONDS"), nullptr)
         << OwnNetwork::kNeeds;  // somebody wants to see it
     GTEST_SKIP() << OwnNetwork::kNeeds;
   }
-  TestCluster cluster(withChosen(restless()));
+  std::optional<EtcdNemesis> etcd;
+  if (onEtcd) etcd.emplace(network, seed);
+  const Settings settings = withChosen(restless());
+  TestCluster cluster(etcd ? etcd->nodeSettings(settings) : onRaft(settings));
   std::vector<HttpServer> servers;
   for (std::size_t number = 1; number <= nodes; ++number)
     servers.push_back(cluster.add({}, Format::ini, network.host(number)).server());
@@ -66,7 +74,9 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   Nemesis nemesis(cluster, network, nodes, seed);
   for (const auto end = std::chrono::steady_clock::now() + length; std::chrono::steady_clock::now() < end;) {
     nemesis.strike();
+    if (etcd) etcd->strike();
     std::this_thread::sleep_for(nemesis.aWhile());
+    if (etcd) etcd->heal();
     nemesis.heal();
     std::this_thread::sleep_for(nemesis.aWhile());
   }
@@ -78,8 +88,8 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   EXPECT_TRUE(guest.visits() > 0 || length < 1min);
 
   const std::string figures = expectNothingWrong(cluster, nodes, clients, followers);
-  std::cout << figures << "; " << nemesis.strikes() << " strikes; " << guest.visits() << " visits"
-            << std::endl;
+  std::cout << figures << "; " << nemesis.strikes() + (etcd ? etcd->strikes() : 0) << " strikes; "
+            << guest.visits() << " visits" << std::endl;
   // A sanitizer tells by the exit code what it has seen.
   for (std::size_t number = 1; number <= nodes; ++number) EXPECT_EQ(cluster.node(number).stop(), 0);
 }

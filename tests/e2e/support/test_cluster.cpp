@@ -6,9 +6,13 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <sstream>
 #include <stdexcept>
+#include <string_view>
+
+#include "support/etcd_servers.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -51,6 +55,20 @@ std::string asXml(const Settings& settings) {
   return out.str();
 }
 
+// With TEST_CONSENSUS=etcd, a node whose story names no consensus runs on one etcd of this process. The nodes
+// of a folder share a prefix.
+Settings withChosenConsensus(Settings settings, const std::filesystem::path& folder) {
+  const char* chosen = std::getenv("TEST_CONSENSUS");
+  if (chosen == nullptr || settings.contains("plugins.consensus")) return settings;
+  if (std::string_view(chosen) != "etcd")
+    throw std::invalid_argument(std::string("TEST_CONSENSUS=") + chosen + ": allowed is etcd");
+  static const EtcdServers etcd;
+  for (const char* ofRaft : {"election_timeout", "heartbeat", "trailing_entries"})
+    settings.erase(std::string("consensus.") + ofRaft);
+  settings.insert({{"consensus.prefix", folder.string()}, {"consensus.lease", "2s"}});
+  return etcd.nodeSettings(std::move(settings));
+}
+
 }  // namespace
 
 std::string daemonPath() { return CLUSTERKIT_BIN_DIR "/clusterkitd"; }
@@ -90,7 +108,8 @@ std::optional<std::string> TestNode::setting(const std::string& key) const {
 }
 
 void TestNode::writeConfig() const {
-  std::ofstream(config_) << (format_ == Format::ini ? asIni(settings_) : asXml(settings_));
+  const Settings all = withChosenConsensus(settings_, config_.parent_path());
+  std::ofstream(config_) << (format_ == Format::ini ? asIni(all) : asXml(all));
 }
 
 void TestNode::start() {

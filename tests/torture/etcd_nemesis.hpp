@@ -1,0 +1,39 @@
+// What befalls the members of etcd, and the links between them and the nodes, drawn from a seed. What it did is printed.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "simulation/world/dice.hpp"
+#include "support/etcd_servers.hpp"
+#include "torture/own_network.hpp"
+
+namespace clusterkit::test {
+
+class EtcdNemesis {
+ public:
+  static constexpr std::size_t kMembers = 3;
+
+  // Starts the members on the last hosts of `network`. The nodes run on the hosts before them.
+  EtcdNemesis(OwnNetwork& network, std::uint64_t seed);
+
+  Settings nodeSettings(Settings more) const;
+  void strike();  // or not: most of the time etcd is well
+  void heal();    // members go on or are started again; the links are the other nemesis' to mend
+  std::size_t strikes() const { return strikes_; }
+
+ private:
+  std::size_t nodes() const { return network_.size() - kMembers; }
+  std::size_t any() { return dice_.between(std::uint64_t(1), kMembers); }
+  std::size_t leaderOrAny();
+  std::string strikeOnce();
+  std::string cutNode(bool fromAll);
+
+  OwnNetwork& network_;
+  EtcdServers servers_;
+  sim::Dice dice_;
+  std::set<std::size_t> killed_;
+  std::size_t strikes_ = 0;
+};
+
+}  // namespace clusterkit::test
