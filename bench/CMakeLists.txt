@@ -34,20 +34,21 @@ add_dependencies(watchers clusterkitd store-sqlite transport-zmq consensus-raft)
 find_package(GTest REQUIRED)
 find_package(Poco REQUIRED COMPONENTS Foundation JSON)
 set(e2e ${CMAKE_SOURCE_DIR}/tests/e2e/support)
-add_executable(leader_change leader_change.cpp ${e2e}/test_cluster.cpp ${support}/http.cpp ${support}/process.cpp)
+add_executable(leader_change leader_change.cpp ${e2e}/test_cluster.cpp ${support}/etcd_servers.cpp ${support}/http.cpp ${support}/process.cpp)
 target_include_directories(leader_change PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(leader_change
   PRIVATE clusterkit_warnings Poco::JSON Poco::Foundation GTest::gtest Threads::Threads)
 target_compile_definitions(leader_change PRIVATE
   CLUSTERKIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}" CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
   CLUSTERKIT_BUILD_DIR="${CMAKE_BINARY_DIR}")
-add_dependencies(leader_change clusterkitd plugins)
+add_dependencies(leader_change clusterkitd plugins optional_plugins)
 
 # The same work on a cluster of ours and on one of etcd.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
-add_executable(throughput load/throughput.cpp load/clientv3.cpp load/closed_loop.cpp load/etcd_cluster.cpp load/grpc_wire.cpp load/http_wire.cpp
-  load/least_cluster.cpp load/machine.cpp load/round.cpp load/settings.cpp ${e2e}/test_cluster.cpp ${support}/http.cpp ${support}/process.cpp ${support}/test_authority.cpp)
+add_executable(throughput load/throughput.cpp load/clientv3.cpp load/closed_loop.cpp load/grpc_wire.cpp load/http_wire.cpp
+  load/least_cluster.cpp load/machine.cpp load/round.cpp load/settings.cpp ${e2e}/test_cluster.cpp
+  ${support}/etcd_servers.cpp ${support}/http.cpp ${support}/process.cpp ${support}/test_authority.cpp)
 target_include_directories(throughput PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(throughput
   PRIVATE clusterkit_warnings clusterkit_tls OpenSSL::Crypto PkgConfig::NGHTTP2 Poco::JSON Poco::Foundation GTest::gtest Threads::Threads)

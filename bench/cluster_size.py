@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What a cluster costs by its number of nodes: all start at once on this machine, then do nothing.
 
-python3 bench/cluster_size.py [--build build/release] [--idle SECONDS] [--keep] [--keys] [--tls] N...
+python3 bench/cluster_size.py [--build build/release] [--idle SECONDS] [--keep] [--keys] [--tls] [--etcd] N...
 """
 
 import argparse
@@ -39,10 +39,42 @@ def ask(port: int, path: str) -> Any:
         return json.load(answer)
 
 
+def ticks_of(process: subprocess.Popen[bytes]) -> int:
+    with open(f"/proc/{process.pid}/stat", encoding="utf-8") as file:
+        fields = file.read().rsplit(")", 1)[1].split()
+    return int(fields[11]) + int(fields[12])
+
+
+class Etcd:
+    """One member with its defaults."""
+
+    COLUMNS = "etcd, of a core", "its requests a second", "its writes a second", "its memory"
+
+    def __init__(self, folder: str, port: int) -> None:
+        self.address = f"127.0.0.1:{port}"
+        script = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../scripts/etcd")
+        with open(f"{folder}/etcd.log", "wb") as log:
+            self.process = subprocess.Popen([script, "local", f"{folder}/etcd", str(port)], stdout=log, stderr=log)
+
+    def counters(self) -> list[float]:
+        """Processor seconds, requests, writes, and resident bytes."""
+        with urllib.request.urlopen(f"http://{self.address}/metrics", timeout=30) as answer:
+            lines = answer.read().decode().splitlines()
+        names = "grpc_server_started_total", "etcd_server_proposals_committed_total", "process_resident_memory_bytes"
+        sums = [sum(float(line.split()[-1]) for line in lines if line.startswith(name)) for name in names]
+        return [ticks_of(self.process) / TICKS, *sums]
+
+    def cost(self, before: list[float], seconds: float) -> list[str]:
+        after = self.counters()
+        busy, requests, writes, _ = ((b - a) / seconds for a, b in zip(before, after))
+        return [f"{100 * busy:.1f} %", f"{requests:.0f}", f"{writes:.1f}", f"{after[3] / 2**20:.0f} MiB"]
+
+
 class Nodes:
-    def __init__(self, count: int, build: str, keys: bool, tls: bool) -> None:
+    def __init__(self, count: int, build: str, keys: bool, tls: bool, etcd: bool) -> None:
         self.folder = tempfile.mkdtemp(prefix="clusterkit-size-")
-        ports = free_ports(2 * count)
+        ports = free_ports(2 * count + 1)
+        self.etcd = Etcd(self.folder, ports.pop()) if etcd else None
         self.http, transport = ports[:count], ports[count:]
         seeds = ",".join(f"127.0.0.1:{port}" for port in self.http[:3])
         self.processes: list[subprocess.Popen[bytes]] = []
@@ -64,6 +96,9 @@ class Nodes:
             }
             if keys:
                 settings["cluster.secret_file"] = f"{self.folder}/secret"
+            if self.etcd:
+                settings["plugins.consensus"] = "etcd"
+                settings["consensus.endpoints"] = self.etcd.address
             if tls:
                 settings["plugins.transport"] = "tls"
                 settings["transport.certificate"] = f"{self.folder}/tls/node-{number}.pem"
@@ -74,9 +109,10 @@ class Nodes:
                 self.processes.append(subprocess.Popen([f"{build}/bin/clusterkitd", *options], stdout=log, stderr=log))
 
     def stop(self, keep: bool) -> None:
-        for process in self.processes:
+        processes = self.processes + ([self.etcd.process] if self.etcd else [])
+        for process in processes:
             process.send_signal(signal.SIGKILL)
-        for process in self.processes:
+        for process in processes:
             process.wait()
         if keep:
             print("logs:", self.folder)
@@ -90,12 +126,7 @@ class Nodes:
                     raise SystemExit(f"node-{number} ended with {process.returncode}: {''.join(log.readlines()[-3:])}")
 
     def ticks(self) -> list[int]:
-        def of(process: subprocess.Popen[bytes]) -> int:
-            with open(f"/proc/{process.pid}/stat", encoding="utf-8") as file:
-                fields = file.read().rsplit(")", 1)[1].split()
-            return int(fields[11]) + int(fields[12])
-
-        return [of(process) for process in self.processes]
+        return [ticks_of(process) for process in self.processes]
 
     def descriptors(self) -> list[int]:
         return [len(os.listdir(f"/proc/{process.pid}/fd")) for process in self.processes]
@@ -126,22 +157,24 @@ def together(nodes: Nodes, started: float, patience: float) -> float | None:
 
 def measure(count: int, options: argparse.Namespace) -> list[object]:
     started = time.monotonic()
-    nodes = Nodes(count, options.build, options.keys, options.tls)
+    nodes = Nodes(count, options.build, options.keys, options.tls, options.etcd)
     try:
         seconds = together(nodes, started, options.patience)
         if seconds is None:
             return [count, f"not within {options.patience:.0f} s"]
         time.sleep(options.settle)
+        etcd_before = nodes.etcd.counters() if nodes.etcd else []
         before = nodes.ticks()
         time.sleep(options.idle)
         used = [100 * (b - a) / TICKS / options.idle for a, b in zip(before, nodes.ticks())]
+        of_etcd = nodes.etcd.cost(etcd_before, options.idle) if nodes.etcd else []
         led = ask(nodes.http[0], "/consensus/leader")
         leader = int(led["leader_id"].removeprefix("node-")) - 1
         files = nodes.descriptors()
         others = [number for index, number in enumerate(files) if index != leader]
         row = [count, f"{seconds:.1f} s", led["term"], f"{used[leader]:.1f} %", f"{sum(used):.0f} %"]
         usual = sorted(others)[len(others) // 2] if others else ""
-        return row + [files[leader], usual, f"{nodes.mebibytes()[leader]:.0f} MiB"]
+        return row + [files[leader], usual, f"{nodes.mebibytes()[leader]:.0f} MiB", *of_etcd]
     finally:
         nodes.stop(options.keep)
 
@@ -155,11 +188,13 @@ def main() -> None:
     parser.add_argument("--keep", action="store_true", help="keep logs and data")
     parser.add_argument("--keys", action="store_true", help="encrypted, by cluster.secret_file")
     parser.add_argument("--tls", action="store_true", help="with the transport tls")
+    parser.add_argument("--etcd", action="store_true", help="with the consensus etcd, on one member")
     parser.add_argument("nodes", type=int, nargs="+")
     options = parser.parse_args()
     columns = "nodes", "one cluster after", "term", "leader, of a core", "all, of a core", "descriptors of the leader"
-    print("|", " | ".join([*columns, "of another", "memory of the leader"]), "|")
-    print("|", " | ".join(["---"] * 8), "|")
+    head = [*columns, "of another", "memory of the leader", *(Etcd.COLUMNS if options.etcd else ())]
+    print("|", " | ".join(head), "|")
+    print("|", " | ".join(["---"] * len(head)), "|")
     for count in options.nodes:
         print("|", " | ".join(str(value) for value in measure(count, options)), "|", flush=True)
 

@@ -3,6 +3,7 @@
 // asking for the transfer, to the end of the first write begun after it. And what a follower costs them that
 // comes back: one that was killed, and one that stood still, which is how a partition looks to the others.
 // leader_change [KILLS] [TRANSFERS] [RETURNS] [SECTION.KEY=VALUE...]
+// With plugins.consensus=etcd and no endpoints it starts three members of etcd.
 #include <signal.h>
 
 #include <algorithm>
@@ -10,10 +11,12 @@
 #include <cstdlib>
 #include <iomanip>
 #include <iostream>
+#include <optional>
 #include <stdexcept>
 #include <thread>
 
 #include "e2e/support/test_cluster.hpp"
+#include "support/etcd_servers.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -99,6 +102,26 @@ Distribution kill(TestCluster& cluster, int times, int& number) {
   return out;
 }
 
+// The longest write from the signal until the leader has ended, and one more.
+Distribution terminate(TestCluster& cluster, int times, int& number) {
+  Distribution out;
+  for (int round = 0; round < times; ++round) {
+    auto [leader, asked] = scene(cluster, round, number);
+    const auto start = Clock::now();
+    leader.process().signal(SIGTERM);
+    Milliseconds longest{};
+    for (bool last = false; !last;) {
+      if (Clock::now() - start > kPatience) giveUp("the leader did not end");
+      last = !leader.running();
+      const auto before = Clock::now();
+      longest = std::max<Milliseconds>(longest, firstWrite(asked, number) - before);
+    }
+    out.add(longest);
+    leader.start();
+  }
+  return out;
+}
+
 Distribution transfer(TestCluster& cluster, int times, int& number) {
   Distribution out;
   for (int round = 0; round < times; ++round) {
@@ -156,7 +179,11 @@ struct Rounds {
 };
 
 void run(const Rounds& rounds, const Settings& settings) {
-  TestCluster cluster(settings);
+  std::optional<EtcdServers> etcd;
+  const auto consensus = settings.find("plugins.consensus");
+  if (consensus != settings.end() && consensus->second == "etcd" && !settings.contains("consensus.endpoints"))
+    etcd.emplace(EtcdServers::Wish{.members = std::vector<EtcdServers::Place>(3)});
+  TestCluster cluster(etcd ? etcd->nodeSettings(settings) : settings);
   for (int i = 0; i < 3; ++i) cluster.addStarted();
   int number = 0;
   if (!eventually([&] { return settled(cluster); }, kPatience)) giveUp("the nodes were not ready");
@@ -167,6 +194,7 @@ void run(const Rounds& rounds, const Settings& settings) {
   }
   usual.print("a write without any of that");
   kill(cluster, rounds.kills, number).print("writes refused or waiting after kill -9 of the leader");
+  terminate(cluster, rounds.kills, number).print("the longest write after SIGTERM to the leader");
   transfer(cluster, rounds.transfers, number).print("the longest write during a planned transfer");
   returns(cluster, Return::afterKill, rounds.returns, number)
       .print("the longest write while a killed follower is away and comes back");

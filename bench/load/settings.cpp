@@ -40,6 +40,11 @@ EtcdClient etcdClient(std::string_view text) {
                               "': allowed are nghttp2, grpc++ and clientv3");
 }
 
+bool isEtcd(std::string_view consensus) {
+  if (consensus == "raft" || consensus == "etcd") return consensus == "etcd";
+  throw std::invalid_argument("--consensus: '" + std::string(consensus) + "': allowed are raft and etcd");
+}
+
 void addNodeSetting(const std::string& text, std::map<std::string, std::string>& out) {
   const auto equals = text.find('=');
   if (equals == std::string::npos || text.find('.') > equals)
@@ -70,16 +75,20 @@ ThroughputSettings parseSettings(const std::vector<std::string>& arguments) {
       out.measured = std::chrono::milliseconds(number(option, value, 600000)), ++i;
     else if (option == "--etcd-client")
       out.etcdClient = etcdClient(value), ++i;
+    else if (option == "--consensus")
+      out.onEtcd = isEtcd(value), ++i;
     else if (option == "--set")
       addNodeSetting(value, out.node), ++i;
     else if (option == "--only")
       out.works = works(value), ++i;
     else
-      throw std::invalid_argument("'" + option +
-                                  "': allowed are --clients 1,16,64,256, --rounds N, --ms N, " +
-                                  "--only put|linearizable|local, --set SECTION.KEY=VALUE, --to-all, " +
-                                  "--etcd-client nghttp2|grpc++|clientv3, --without-etcd, --least and --tls");
+      throw std::invalid_argument(
+          "'" + option + "': allowed are --clients 1,16,64,256, --rounds N, --ms N, " +
+          "--only put|linearizable|local, --set SECTION.KEY=VALUE, --to-all, " + "--consensus raft|etcd, " +
+          "--etcd-client nghttp2|grpc++|clientv3, --without-etcd, --least and --tls");
   }
+  if (out.onEtcd && !out.withEtcd)
+    throw std::invalid_argument("--consensus etcd: not allowed with --without-etcd");
   return out;
 }
 

@@ -21,6 +21,7 @@ struct ThroughputSettings {
   std::map<std::string, std::string> node;  // settings of our nodes: "section.key" -> value
   bool toAll = false;                       // clients spread over the nodes instead of all at the leader
   bool withEtcd = true;
+  bool onEtcd = false;     // our nodes keep their log in that etcd
   bool withLeast = false;  // the least that a replicated put can cost, too
   bool withTls = false;    // our nodes once more, by TLS
   EtcdClient etcdClient = EtcdClient::nghttp2;

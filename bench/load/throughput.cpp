@@ -9,11 +9,11 @@
 #include "e2e/support/test_cluster.hpp"
 #include "load/clientv3.hpp"
 #include "load/closed_loop.hpp"
-#include "load/etcd_cluster.hpp"
 #include "load/grpc_library.hpp"
 #include "load/least_cluster.hpp"
 #include "load/machine.hpp"
 #include "load/settings.hpp"
+#include "support/etcd_servers.hpp"
 #include "support/test_authority.hpp"
 
 namespace clusterkit::bench {
@@ -68,14 +68,18 @@ std::string spread(const std::vector<Pair>& pairs, const std::function<double(co
 class Throughput {
  public:
   explicit Throughput(const ThroughputSettings& settings)
-      : settings_(settings), etcdDriver_(etcdDriver(settings.etcdClient)), cluster_(nodeSettings()) {
+      : settings_(settings),
+        etcdDriver_(etcdDriver(settings.etcdClient)),
+        etcd_(startEtcd(settings)),
+        cluster_(nodeSettings()) {
     cluster_.startThree();
-    if (settings.withEtcd) etcd_.emplace(etcdFolder_.path());
     if (settings.withLeast) least_.emplace(leastFolder_.path());
   }
 
   void run() {
     if (etcd_) std::printf("client of etcd: %s\n", etcdDriver_.name.c_str());
+    if (settings_.onEtcd)
+      std::printf("our nodes keep their log in this etcd; their processor time includes its\n");
     measureAll(Work::put, "put");
     printMemory();
     measureAll(Work::linearizableRead, "linearizable read");
@@ -83,9 +87,39 @@ class Throughput {
   }
 
  private:
+  // With its defaults. Our nodes on it write whole batches, which without compaction would soon reach its quota.
+  static std::optional<test::EtcdServers> startEtcd(const ThroughputSettings& settings) {
+    if (!settings.withEtcd) return std::nullopt;
+    test::EtcdServers::Wish wish{.members = std::vector<test::EtcdServers::Place>(3)};
+    if (settings.onEtcd) wish.flags = {"--auto-compaction-retention=1m"};
+    return std::optional<test::EtcdServers>(std::in_place, wish);
+  }
+
+  std::vector<std::uint16_t> etcdPorts() const {  // the leader's first
+    std::vector<std::uint16_t> out;
+    for (std::size_t member = 1; member <= etcd_->size(); ++member)
+      out.insert(etcd_->leads(member) ? out.begin() : out.end(), etcd_->port(member));
+    return out;
+  }
+
+  std::vector<pid_t> etcdPids() {
+    std::vector<pid_t> out;
+    for (std::size_t member = 1; member <= etcd_->size(); ++member)
+      out.push_back(etcd_->process(member).pid());
+    return out;
+  }
+
+  std::vector<pid_t> pidsThatWorkForOurs() {
+    std::vector<pid_t> out = pids();
+    if (settings_.onEtcd)
+      for (const pid_t member : etcdPids()) out.push_back(member);
+    return out;
+  }
+
   // With TLS the same ports serve both kinds of clients.
   std::map<std::string, std::string> nodeSettings() const {
     std::map<std::string, std::string> out = settings_.node;
+    if (settings_.onEtcd) out = etcd_->nodeSettings(out);
     if (!settings_.withTls) return out;
     const test::Certificate own = authority_.issue("node");
     out.insert({{"http.tls_certificate", own.certificate},
@@ -111,7 +145,7 @@ class Throughput {
                     .warmUp = 1000ms,
                     .measured = 2000ms};
     driveOurs(chosen(ports()), load);
-    if (etcd_) etcdDriver_.drive(chosen(etcd_->ports()), load);
+    if (etcd_) etcdDriver_.drive(chosen(etcdPorts()), load);
     filled_ = true;
   }
 
@@ -119,8 +153,8 @@ class Throughput {
     if (!filled_) return;
     std::printf("largest resident set of a node after the puts, MiB: ours %.1f", peakMiB(pids()));
     if (etcd_) {
-      const double ratio = peakMiB(pids()) / peakMiB(etcd_->pids());
-      std::printf(", etcd %.1f, ratio %.2f", peakMiB(etcd_->pids()), ratio);
+      const double ratio = peakMiB(pids()) / peakMiB(etcdPids());
+      std::printf(", etcd %.1f, ratio %.2f", peakMiB(etcdPids()), ratio);
     }
     std::printf("\n");
   }
@@ -139,7 +173,7 @@ class Throughput {
       // Who goes first takes turns.
       if (etcd_ && round % 2 == 1) pair.etcd = etcdHalf(load);
       if (settings_.withTls && round % 2 == 1) pair.tls = tlsHalf(load);
-      pair.ours = half(pids(), chosen(ports()), driveOurs, load);
+      pair.ours = half(pidsThatWorkForOurs(), chosen(ports()), driveOurs, load);
       if (settings_.withTls && round % 2 == 0) pair.tls = tlsHalf(load);
       if (etcd_ && round % 2 == 0) pair.etcd = etcdHalf(load);
       if (least_) pair.least = half(least_->pids(), {least_->port()}, driveOurs, load);
@@ -150,12 +184,10 @@ class Throughput {
 
   Half tlsHalf(Load load) {
     load.tls = tls::Context::forClient({.authorities = authority_.file()});
-    return half(pids(), chosen(ports()), driveOurs, load);
+    return half(pidsThatWorkForOurs(), chosen(ports()), driveOurs, load);
   }
 
-  Half etcdHalf(const Load& load) const {
-    return half(etcd_->pids(), chosen(etcd_->ports()), etcdDriver_.drive, load);
-  }
+  Half etcdHalf(const Load& load) { return half(etcdPids(), chosen(etcdPorts()), etcdDriver_.drive, load); }
 
   static Half half(const std::vector<pid_t>& pids, const std::vector<std::uint16_t>& ports, Drive clients,
                    const Load& load) {
@@ -237,9 +269,9 @@ class Throughput {
   test::TestAuthority authority_;
   Driver etcdDriver_;
   bool filled_ = false;
+  std::optional<test::EtcdServers> etcd_;
   test::TestCluster cluster_;
-  test::TempDir etcdFolder_, leastFolder_;
-  std::optional<EtcdCluster> etcd_;
+  test::TempDir leastFolder_;
   std::optional<LeastCluster> least_;
 };
 
