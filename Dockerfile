@@ -1,21 +1,26 @@
 # One node of ClusterKit; docs/container.md tells how to run it.
 # DEBIAN: any image of Debian 12, such as a mirror's.
 ARG DEBIAN=debian:bookworm-slim
+# WITH_ETCD: any text adds the plugin consensus-etcd and gRPC.
+ARG WITH_ETCD=
 
 FROM $DEBIAN AS build
 WORKDIR /src/clusterkit
 COPY scripts/install-deps scripts/
-RUN scripts/install-deps --build
+ARG WITH_ETCD
+RUN scripts/install-deps --build \
+ && if [ -n "$WITH_ETCD" ]; then apt-get update && apt-get install --yes --no-install-recommends libgrpc++-dev; fi
 COPY . .
 RUN cmake --preset release -D CLUSTERKIT_TESTS=OFF \
- && cmake --build --preset release --target clusterkitd clusterkit_cli plugins \
+ && cmake --build --preset release --target clusterkitd clusterkit_cli plugins ${WITH_ETCD:+consensus-etcd} \
  && strip build/release/bin/* build/release/lib/clusterkit/clusterkit-sink build/release/lib/clusterkit/plugins/*
 
 FROM $DEBIAN
+ARG WITH_ETCD
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends ca-certificates \
       libjemalloc2 libldns3 liblua5.4-0 libpocojson80 libpoconet80 libpocoutil80 libpocoxml80 \
-      libprometheus-cpp-core1.0 libsqlite3-0 libssl3 libzmq5 tini \
+      libprometheus-cpp-core1.0 libsqlite3-0 libssl3 libzmq5 tini ${WITH_ETCD:+libgrpc++1.51} \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
  && install --directory --owner=10001 --group=10001 /data
 COPY --from=build /src/clusterkit/build/release/bin /usr/local/bin

@@ -1,5 +1,6 @@
 # A cluster of three nodes: docker compose up --wait
 # They answer at ports 8081, 8082 and 8083 of this machine only: the HTTP API has no login.
+# Three nodes on etcd, at ports 8091 to 8093: docker compose --profile etcd up --wait etcd-node-1 etcd-node-2 etcd-node-3
 x-node: &node
   build: .
   image: clusterkit
@@ -9,6 +10,16 @@ x-node: &node
     interval: 2s
     start_period: 30s
 x-seeds: &seeds node-1:8080,node-2:8080,node-3:8080
+x-etcd-node: &etcd-node
+  <<: *node
+  profiles: [etcd]
+  build: {context: ., args: {WITH_ETCD: "yes"}}
+  image: clusterkit-etcd
+  depends_on: [etcd]
+x-on-etcd: &on-etcd
+  JOIN_ADDR: etcd-node-1:8080,etcd-node-2:8080,etcd-node-3:8080
+  CLUSTERKIT_PLUGINS_CONSENSUS: etcd
+  CLUSTERKIT_CONSENSUS_ENDPOINTS: etcd:2379
 
 services:
   node-1:
@@ -30,7 +41,38 @@ services:
     ports: ["127.0.0.1:8083:8080"]
     volumes: ["node-3:/data"]
 
+  # One member is enough for a trial. It has no login, and no port on this machine.
+  etcd:
+    profiles: [etcd]
+    image: gcr.io/etcd-development/etcd:v3.5.21
+    restart: unless-stopped
+    command: [etcd, --data-dir=/data, --auto-compaction-retention=5m,
+              "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://etcd:2379"]
+    volumes: ["etcd:/data"]
+  etcd-node-1:
+    <<: *etcd-node
+    hostname: etcd-node-1
+    environment: {<<: *on-etcd, NODE_ID: etcd-node-1}
+    ports: ["127.0.0.1:8091:8080"]
+    volumes: ["etcd-node-1:/data"]
+  etcd-node-2:
+    <<: *etcd-node
+    hostname: etcd-node-2
+    environment: {<<: *on-etcd, NODE_ID: etcd-node-2}
+    ports: ["127.0.0.1:8092:8080"]
+    volumes: ["etcd-node-2:/data"]
+  etcd-node-3:
+    <<: *etcd-node
+    hostname: etcd-node-3
+    environment: {<<: *on-etcd, NODE_ID: etcd-node-3}
+    ports: ["127.0.0.1:8093:8080"]
+    volumes: ["etcd-node-3:/data"]
+
 volumes:
   node-1:
   node-2:
   node-3:
+  etcd:
+  etcd-node-1:
+  etcd-node-2:
+  etcd-node-3:

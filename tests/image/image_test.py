@@ -98,7 +98,7 @@ class Pods(Image):
 class ComposeFile(Image):
     def test_starts_three_nodes_that_are_one_cluster(self):
         with open("compose.yaml", encoding="utf-8") as file:
-            services = yaml.safe_load(file)["services"]
+            services = {name: one for name, one in yaml.safe_load(file)["services"].items() if "profiles" not in one}
         addresses = []
         for number, (name, service) in enumerate(services.items(), 1):
             addresses.append(f"127.0.4.{number}:8080")
