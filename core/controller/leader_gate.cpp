@@ -46,6 +46,14 @@ LeaderForwarder::SettledBy settledBy(const Duty& duty, const Coordinator& coordi
   return {};
 }
 
+// A leader does not remove itself, but hands over. An engine tells all nodes of that before the leader can answer.
+MemberId neverDoneBy(const Duty& duty, const Coordinator& coordinator) {
+  const auto* removal = std::get_if<RemoveDuty>(&duty);
+  if (removal == nullptr || !coordinator.membership()->quorumOutside) return {};
+  const NodeRecord* node = coordinator.current().findNode(removal->node);
+  return node != nullptr ? node->spec.member : MemberId();
+}
+
 }  // namespace
 
 LeaderGate::LeaderGate(Coordinator& coordinator, DutyHandler& handler)
@@ -68,7 +76,7 @@ void LeaderGate::ask(Duty duty, MonotonicTime deadline, DutyAnswer answer) {
         else
           answer(Failure{Status::Unknown, "the leader's answer cannot be read"});
       },
-      settledBy(duty, coordinator_));
+      settledBy(duty, coordinator_), neverDoneBy(duty, coordinator_));
 }
 
 void LeaderGate::handle(std::string_view request, MonotonicTime deadline, RequestAnswer answer) {

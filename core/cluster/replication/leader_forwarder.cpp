@@ -61,8 +61,8 @@ void LeaderForwarder::propose(CommandBody body, CommandRequest request, Monotoni
 }
 
 void LeaderForwarder::ask(std::string request, MonotonicTime deadline, RequestAnswer answer,
-                          SettledBy settledBy) {
-  take(Request{std::move(request), std::move(answer), std::move(settledBy)}, deadline);
+                          SettledBy settledBy, MemberId neverDoneBy) {
+  take(Request{std::move(request), std::move(answer), std::move(settledBy), neverDoneBy}, deadline);
 }
 
 void LeaderForwarder::take(std::variant<Write, Request> what, MonotonicTime deadline) {
@@ -193,8 +193,14 @@ void LeaderForwarder::lost(Tickets::iterator ticket) {
 
 // No log tells what became of a request.
 void LeaderForwarder::settle(Tickets::iterator ticket, Role role) {
-  const Ticket& t = ticket->second;
+  Ticket& t = ticket->second;
   if (t.stage != Stage::Sent || t.asked == leader_) return;
+  if (t.asked == std::get<Request>(t.what).neverDoneBy) {
+    requests_.erase(t.attempt);
+    t.stage = Stage::Waiting;
+    t.waitsUntil = std::min(t.deadline, loop_.now() + leaderWait());
+    return;
+  }
   SettledBy& settledBy = std::get<Request>(ticket->second.what).settledBy;
   if (settledBy && !leader_ && role != Role::Removed) return;  // not yet
   if (auto result = settledBy ? settledBy(role, leader_) : std::nullopt)

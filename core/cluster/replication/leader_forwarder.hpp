@@ -60,8 +60,10 @@ class LeaderForwarder {
   // Origin and stamp are filled in here. The handler runs once, never inside this call.
   void propose(CommandBody body, CommandRequest request, MonotonicTime deadline, WriteHandler handler,
                Route route = Route::ToLeader);
-  // Likewise. NotLeader: no leader was found.
-  void ask(std::string request, MonotonicTime deadline, RequestAnswer answer, SettledBy settledBy = {});
+  // Likewise. NotLeader: no leader was found. `neverDoneBy` hands its leadership over instead of carrying this request out,
+  // so the request goes to the next leader even if no answer has come.
+  void ask(std::string request, MonotonicTime deadline, RequestAnswer answer, SettledBy settledBy = {},
+           MemberId neverDoneBy = {});
   // Who carries out requests while this node leads.
   void serve(RequestHandler* handler) { desk_.serve(handler); }
 
@@ -88,6 +90,7 @@ class LeaderForwarder {
     std::string bytes;
     RequestAnswer answer;
     SettledBy settledBy;
+    MemberId neverDoneBy;
   };
   struct Ticket {
     std::variant<Write, Request> what;

@@ -125,6 +125,27 @@ TEST_F(Gate, ANodeThatAskedForItsOwnRemovalTakesBeingRemovedForTheAnswer) {
   EXPECT_EQ(failureOf(handOver), Status::Unknown);
 }
 
+class GateOnAnEngine : public Gate {
+ protected:
+  GateOnAnEngine() { cluster_.engine = wellEngine(); }
+};
+
+TEST_F(GateOnAnEngine, TheRemovalOfALeaderThatHasHandedOverGoesToItsSuccessor) {
+  const auto ofLeader = ask(2, 10s, RemoveDuty{"node-1", RemoveNode::Consent::KeepLastCopies, {}, {}});
+  const auto ofAnother = ask(2, 10s, RemoveDuty{"node-3", RemoveNode::Consent::KeepLastCopies, {}, {}});
+  cluster_.runFor(20ms);
+  ASSERT_EQ(handledAt(1).size(), 2U);
+  cluster_.lead(0, 1);
+  cluster_.lead(3, 2);
+  handledAt(1)[0](Failure{Status::NotLeader, "leadership was handed over first"});
+  cluster_.runFor(100ms);
+  ASSERT_EQ(handledAt(3).size(), 1U);
+  handledAt(3)[0](at(9));
+  ASSERT_EQ(failureOf(ofLeader), Status::Ok);
+  EXPECT_EQ((*ofLeader)->value().index, LogIndex(9));
+  EXPECT_EQ(failureOf(ofAnother), Status::Unknown);
+}
+
 TEST_F(Gate, AnAnswerToAnEarlierAttemptSaysNothingAboutThisOne) {
   const auto answer = ask(2);
   cluster_.runFor(20ms);
