@@ -5,6 +5,11 @@
 #include "log/wire/codec.hpp"
 
 namespace clusterkit::etcd {
+namespace {
+
+constexpr int kMostRefusals = 3;
+
+}  // namespace
 
 Appender::Appender(Context& context, const Replica& replica, Chain& chain, Reader& reader,
                    const Office& office)
@@ -159,6 +164,7 @@ void Appender::onResponse(Flight& flight, const Response& response) {
     case Outcome::Done:
       flight.giveUpAt = context_.now() + 2 * context_.lease();
       flight.mayLand = movesHead;
+      flight.refusals = 0;
       if (!movesHead) {
         ++flight.partsWritten;
       } else if (reader_.isGood() && chain_.hasRoom()) {
@@ -176,7 +182,12 @@ void Appender::onResponse(Flight& flight, const Response& response) {
       if (!flight.mayLand) abandon(CK_UNAVAILABLE, response.text);
       return;
     case Outcome::NotDone:
-    case Outcome::LeaseGone: return;
+    case Outcome::LeaseGone:
+      // A batch that the engine never takes, such as one above its limit, must not hold up all others.
+      if (std::exchange(flight.contactAt, context_.health.contactAt()) != context_.health.contactAt())
+        ++flight.refusals;
+      if (flight.refusals > kMostRefusals && !flight.mayLand) abandon(CK_UNAVAILABLE, response.text);
+      return;
   }
 }
 

@@ -48,6 +48,8 @@ class Appender {
     bool mayLand = false;           // an attempt has ended Unknown, or Done
     std::uint64_t awaitedRead = 0;  // it tells whether the last attempt was done
     std::optional<std::string> full;
+    int refusals = 0;  // by an engine that answered other calls in between
+    std::optional<MonotonicTime> contactAt;
     MonotonicTime retryAt, giveUpAt;
   };
 

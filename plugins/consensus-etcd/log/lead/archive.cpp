@@ -63,6 +63,9 @@ void Archive::proceed(Upload& upload) {
       std::min({kChunkBytes, context_.largestValue(), upload.manifest.size - upload.offset});
   if (size == 0 && upload.checksum.value() != upload.manifest.checksum)
     return unreadable("its checksum fails");
+  // A backup that was put back may have this leader's key too, and lack the entries of this snapshot.
+  if (size == 0 && upload.awaitedRead == 0) upload.awaitedRead = reader_.askHead();
+  if (reader_.view().read < upload.awaitedRead) return;
   upload.busy = true;
   if (size == 0)
     publish(upload);

@@ -32,7 +32,8 @@ class Archive {
     std::uint64_t offset = 0;  // of the chunk
     std::string chunk;
     Crc64 checksum;
-    int failures = 0;  // of this chunk
+    int failures = 0;               // of this chunk
+    std::uint64_t awaitedRead = 0;  // after the last chunk
     bool busy = false;
   };
 
