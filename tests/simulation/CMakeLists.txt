@@ -1,10 +1,10 @@
 # Whole clusters in one thread from a seed: README.md.
 clusterkit_test_library(linearizability SOURCES invariants/linearizability.cpp)
 
-clusterkit_glob(parts world workloads invariants)
+clusterkit_glob(parts engine world workloads invariants)
 list(FILTER parts EXCLUDE REGEX "/linearizability(_test)?.cpp$")
 clusterkit_test_library(simulation_parts
-  LINK linearizability simulated_loop simulated_stores clusterkit_controller clusterkit_events raft_core)
+  LINK linearizability simulated_loop simulated_stores clusterkit_controller clusterkit_events raft_core etcd_log)
 clusterkit_sources(simulation_parts cluster.cpp plan.cpp simulation.cpp ${parts})
 target_compile_definitions(simulation_parts PRIVATE
   CLUSTERKIT_CONSENSUS_PLUGIN="${CLUSTERKIT_PLUGIN_DIR}/consensus-raft.so")
@@ -15,7 +15,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT CLUSTERKIT_SANITIZE)
   set_target_properties(sharding_test PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
   foreach(target clusterkit_base clusterkit_placement clusterkit_runtime clusterkit_host clusterkit_services_spec clusterkit_state
                  clusterkit_replication clusterkit_sharding clusterkit_controller clusterkit_events raft_core consensus-raft
-                 linearizability simulated_loop simulated_stores simulation_parts sharding_test)
+                 etcd_log linearizability simulated_loop simulated_stores simulation_parts sharding_test)
     target_compile_options(${target} PRIVATE -O2 -g1)
   endforeach()
 endif()
@@ -38,8 +38,10 @@ target_link_libraries(clusterkit_sim_size PRIVATE simulation_parts clusterkit_wa
 set_target_properties(clusterkit_sim_size PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 set(usual_seeds 8000)
+set(etcd_seeds 600)
 if(CLUSTERKIT_SANITIZE)
   set(usual_seeds 20)
+  set(etcd_seeds 5)
 endif()
 set(CLUSTERKIT_SIM_SEEDS ${usual_seeds} CACHE STRING "Seeds that the simulation_seeds tests run together")
 set(shards 8)  # tests, so that ctest has something to spread over the cores
@@ -47,7 +49,7 @@ math(EXPR each "(${CLUSTERKIT_SIM_SEEDS} + ${shards} - 1) / ${shards}")
 math(EXPR timeout "300 + ${each} / 2")
 
 clusterkit_test(simulation_test LABEL simulation TIMEOUT ${timeout} SOURCES simulation_test.cpp LINK simulation_parts)
-target_compile_definitions(simulation_test PRIVATE CLUSTERKIT_SIM_SEEDS=${each})
+target_compile_definitions(simulation_test PRIVATE CLUSTERKIT_SIM_SEEDS=${each} CLUSTERKIT_SIM_ETCD_SEEDS=${etcd_seeds})
 set_tests_properties(simulation_test PROPERTIES ENVIRONMENT GTEST_FILTER=-*Seeds*)
 math(EXPR last "${shards} - 1")
 foreach(shard RANGE ${last})

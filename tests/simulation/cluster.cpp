@@ -26,6 +26,11 @@ Cluster::Cluster(const Plan& plan, Trace::Echo echo)
       trace_(scheduler_, echo),
       oracle_(scheduler_, disks_, trace_, verdict_),
       network_(scheduler_, dice_, trace_) {
+  if (plan.engine) {
+    FakeEtcd& etcd = etcd_.emplace(scheduler_, plan.seed);
+    etcd.limits = plan.engine->limits;
+    oracle_.engine.emplace(etcd, etcd::Keys(plan.engine->settings.prefix, plan.facts.id.value), verdict_);
+  }
   oracle_.readsMessages = plan.readsMessages;
   oracle_.watchesSinks = !plan.sinks.empty();
   oracle_.statusOf = [this](MemberId member) -> std::optional<ConsensusStatus> {
@@ -44,7 +49,7 @@ void Cluster::watchLeaders() {
       for (const MemberId other : members()) node->introduce(other);
     else if (node->leads())
       oracle_.stillLeads(node->member(), node->coordinator().membership()->term, node->loop().frozenUntil(),
-                         4 * plan_.raft.electionTimeout);
+                         plan_.engine ? plan_.engine->settings.lease : 4 * plan_.raft.electionTimeout);
   scheduler_.after(plan_.raft.electionTimeout, [this] { watchLeaders(); });
 }
 
@@ -199,7 +204,8 @@ MemberId Cluster::add() {
 void Cluster::start(MemberId member) {
   if (node(member) != nullptr || disk(member).unreadable) return;
   const std::vector<MemberId> everybody = members();
-  const NodeParts parts{plan_, scheduler_, network_, dice_, trace_, oracle_, somebodyLostPower_, calmSinks_};
+  const NodeParts parts{plan_,   scheduler_,         network_,   dice_, trace_,
+                        oracle_, somebodyLostPower_, calmSinks_, etcd()};
   const NodeIdentity identity{member, ++boots_[member], plan_.facts.id,
                               member == MemberId(1) ? BootKind::New : BootKind::Join,
                               plan_.mixesVersions && dice_.oneIn(2) ? Version::Other : Version::Ours};
@@ -245,10 +251,7 @@ std::vector<MemberId> Cluster::consensusMembers(SimNode& leader) const {
 }
 
 std::vector<MemberId> Cluster::voters(SimNode& leader) const {
-  std::vector<MemberId> all;
-  for (const Member& m : leader.coordinator().membership()->members)
-    if (m.kind == MemberKind::Voter) all.push_back(m.peer.member);
-  return all;
+  return leader.coordinator().membership()->mayLead();
 }
 
 }  // namespace clusterkit::sim

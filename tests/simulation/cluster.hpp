@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "simulation/invariants/oracle.hpp"
@@ -44,6 +45,7 @@ class Cluster {
   Scheduler& scheduler() { return scheduler_; }
   Dice& dice() { return dice_; }
   Network& network() { return network_; }
+  FakeEtcd* etcd() { return etcd_ ? &*etcd_ : nullptr; }  // only with Plan::engine
   Trace& trace() { return trace_; }
   Verdict& verdict() { return verdict_; }
   Oracle& oracle() { return oracle_; }
@@ -72,6 +74,7 @@ class Cluster {
   Verdict verdict_;
   Disks disks_;
   std::map<MemberId, std::uint64_t> boots_;
+  std::optional<FakeEtcd> etcd_;
   Oracle oracle_;
   Network network_;
   bool somebodyLostPower_ = false;

@@ -1,4 +1,4 @@
-// The simulation from a command line: clusterkit_sim --seeds N --seed S [--until-broken] [--trace]
+// The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd] [--until-broken] [--trace]
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -15,13 +15,19 @@ using namespace clusterkit::sim;
 struct Arguments {
   std::uint64_t first = 1, count = 1;
   Trace::Echo echo = Trace::Echo::Silent;
+  Backend backend = Backend::Raft;
   bool untilBroken = false;
 };
 
 [[noreturn]] void usage(std::string_view wrong) {
   std::cerr << "clusterkit_sim: '" << wrong
-            << "': allowed are --seed S, --seeds N, --until-broken and --trace\n";
+            << "': allowed are --seed S, --seeds N, --consensus raft|etcd, --until-broken and --trace\n";
   std::exit(2);
+}
+
+Backend backendOf(std::string_view name) {
+  if (name != "raft" && name != "etcd") usage(name);
+  return name == "etcd" ? Backend::Etcd : Backend::Raft;
 }
 
 Arguments parse(int argc, char** argv) {
@@ -32,6 +38,8 @@ Arguments parse(int argc, char** argv) {
       arguments.untilBroken = true;
     else if (name == "--trace")
       arguments.echo = Trace::Echo::Everything;
+    else if (name == "--consensus" && i + 1 < argc)
+      arguments.backend = backendOf(argv[++i]);
     else if ((name == "--seed" || name == "--seeds") && i + 1 < argc)
       (name == "--seed" ? arguments.first : arguments.count) = std::strtoull(argv[++i], nullptr, 10);
     else
@@ -81,6 +89,14 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
     print(parts[part], static_cast<double>(sum.flipped[part]));
 }
 
+void summarizeEngine(const SeedResult& sum) {
+  for (std::size_t fault = 0; fault < kEngineFaults; ++fault)
+    print("fault " + std::string(name(static_cast<EngineFault>(fault))),
+          static_cast<double>(sum.injectedInEngine[fault]));
+  print("rewinds", static_cast<double>(sum.rewinds));
+  print("stopped_by_rewinds", static_cast<double>(sum.stoppedByRewinds));
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -89,7 +105,7 @@ int main(int argc, char** argv) {
   SeedResult sum;
   std::uint64_t broken = 0;
   for (std::uint64_t seed = arguments.first; seed < arguments.first + arguments.count; ++seed) {
-    const SeedResult r = simulate(seed, std::cout, arguments.echo);
+    const SeedResult r = simulate(seed, std::cout, arguments.echo, arguments.backend);
     if (r.violation) {
       ++broken;
       report(r);
@@ -101,5 +117,6 @@ int main(int argc, char** argv) {
     sum.add(r);
   }
   summarize(sum, arguments.count, broken, cpuSeconds() - begun);
+  if (arguments.backend == Backend::Etcd) summarizeEngine(sum);
   return broken == 0 ? 0 : 1;
 }

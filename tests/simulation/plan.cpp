@@ -32,7 +32,7 @@ std::string_view name(Fault fault) {
   return "?";
 }
 
-Plan::Plan(std::uint64_t s) : seed(s) {
+Plan::Plan(std::uint64_t s, Backend backend) : seed(s) {
   Dice dice(s ^ 0x706c616eu);
   nodes = dice.between(3, 7);
   if (dice.oneIn(2)) nodes = 3 + 2 * dice.below(2);
@@ -42,10 +42,18 @@ Plan::Plan(std::uint64_t s) : seed(s) {
   if (dice.oneIn(4)) drawDeposedLeaders(dice);
   if (dice.oneIn(4)) drawDuties(dice);
   if (dice.oneIn(duties ? 2 : 4)) drawSinks(dice);
+  if (backend == Backend::Etcd) drawEngine();
+}
+
+// Sinks and stores judge by one history, which a rewind ends.
+void Plan::drawEngine() {
+  EnginePlan& drawn = engine.emplace(seed);
+  readsMessages = mixesVersions = false;
+  drawn.rewinds = drawn.rewinds && sinks.empty() && !stores;
 }
 
 std::size_t Plan::voters() const {
-  if (!duties) return nodes;
+  if (!duties || engine) return nodes;
   const std::size_t most = std::min<std::size_t>(nodes, facts.maxVoters);
   return most % 2 == 0 ? most - 1 : most;
 }

@@ -10,6 +10,7 @@
 #include "cluster/model/cluster_facts.hpp"
 #include "controller/leader_duties.hpp"
 #include "events/sink_rules.hpp"
+#include "simulation/engine/engine_plan.hpp"
 #include "simulation/world/components.hpp"
 #include "simulation/world/dice.hpp"
 #include "simulation/world/disk.hpp"
@@ -50,15 +51,19 @@ struct SinkPlan {
   std::uint32_t latePercent = 0;  // of its answers come when their time is over
 };
 
+enum class Backend : std::uint8_t { Raft, Etcd };
+
 struct Plan {
-  explicit Plan(std::uint64_t seed);
+  explicit Plan(std::uint64_t seed, Backend backend = Backend::Raft);
 
   // How many are to vote once the cluster is founded: all, or as many as the leader's duties choose.
+  // On an engine, every member counts.
   std::size_t voters() const;
 
   std::uint64_t seed;
   std::size_t nodes = 3;
-  RaftOptions raft;
+  RaftOptions raft;  // on an engine, it only sets the pace of faults
+  std::optional<EnginePlan> engine;
   ClusterFacts facts;
 
   std::size_t clients = 3, keys = 2;
@@ -93,6 +98,7 @@ struct Plan {
   void drawDeposedLeaders(Dice& dice);
   void drawDuties(Dice& dice);
   void drawSinks(Dice& dice);
+  void drawEngine();
   SinkPlan someSink(Dice& dice, std::size_t number) const;
 };
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <ostream>
 
+#include "simulation/engine/rewind.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/clients.hpp"
 #include "simulation/workloads/lockers.hpp"
@@ -33,7 +34,9 @@ class Run {
         lockers_(cluster_),
         sinkOrders_(cluster_),
         stores_(cluster_),
-        nemesis_(cluster_) {}
+        nemesis_(cluster_) {
+    if (plan.engine) engineNemesis_.emplace(cluster_, *plan.engine);
+  }
 
   void run() {
     cluster_.found();
@@ -41,6 +44,8 @@ class Run {
     if (cluster_.verdict().holds()) liveness();
     tooHard_ = clients_.judge(cluster_.verdict());
     stores_.judge(cluster_.verdict());
+    if (cluster_.verdict().holds() && plan_.engine && plan_.engine->rewinds)
+      stoppedByRewind_ = rewind(cluster_, *plan_.engine);
   }
 
   SeedResult result(std::ostream& out) {
@@ -64,6 +69,9 @@ class Run {
     r.tooHard = tooHard_;
     r.injected = nemesis_.injected();
     r.flipped = nemesis_.flipped();
+    if (engineNemesis_) r.injectedInEngine = engineNemesis_->injected();
+    r.rewinds = stoppedByRewind_ ? 1 : 0;
+    r.stoppedByRewinds = stoppedByRewind_.value_or(0);
     if (r.violation) cluster_.trace().printLast(out);
     return r;
   }
@@ -77,6 +85,7 @@ class Run {
     sinkOrders_.begin();
     stores_.begin();
     nemesis_.begin();
+    if (engineNemesis_) engineNemesis_->begin();
     cluster_.runFor(plan_.safety);
     clients_.stop();
     operator_.stop();
@@ -88,6 +97,7 @@ class Run {
 
   void liveness() {
     nemesis_.heal();
+    if (engineNemesis_) engineNemesis_->heal();
     cluster_.calmSinks();
     expect([this] { return runningMembers(cluster_).size() >= kMembersMin && clients_.isIdle(); },
            "a leader is elected");
@@ -133,6 +143,8 @@ class Run {
   SinkOrders sinkOrders_;
   Stores stores_;
   Nemesis nemesis_;
+  std::optional<EngineNemesis> engineNemesis_;
+  std::optional<std::size_t> stoppedByRewind_;
   std::size_t tooHard_ = 0;
 };
 
@@ -160,10 +172,13 @@ void SeedResult::add(const SeedResult& other) {
   tooHard += other.tooHard;
   addTo(injected, other.injected);
   addTo(flipped, other.flipped);
+  addTo(injectedInEngine, other.injectedInEngine);
+  rewinds += other.rewinds;
+  stoppedByRewinds += other.stoppedByRewinds;
 }
 
-SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo) {
-  const Plan plan(seed);
+SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Backend backend) {
+  const Plan plan(seed, backend);
   Run run(plan, echo);
   run.run();
   return run.result(out);

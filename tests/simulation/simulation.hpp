@@ -6,6 +6,7 @@
 #include <iosfwd>
 #include <optional>
 
+#include "simulation/engine/engine_nemesis.hpp"
 #include "simulation/invariants/state_invariants.hpp"
 #include "simulation/invariants/verdict.hpp"
 #include "simulation/world/nemesis.hpp"
@@ -27,12 +28,15 @@ struct SeedResult {
   EventsDenseAndInOrder::Told told{};
   Nemesis::Counts injected{};
   Nemesis::Flipped flipped{};
+  EngineNemesis::Counts injectedInEngine{};
+  std::size_t rewinds = 0, stoppedByRewinds = 0;  // runs; nodes
 
   // Only what can be added up.
   void add(const SeedResult& other);
 };
 
 // A failure's last steps go to `out`.
-SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent);
+SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent,
+                    Backend backend = Backend::Raft);
 
 }  // namespace clusterkit::sim

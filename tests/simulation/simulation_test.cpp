@@ -30,12 +30,13 @@ TEST(Simulation, AHistoryDoesNotDependOnWhatRanBeforeIt) {
 }
 
 // Fails when the seed breaks an invariant.
-SeedResult expectHolds(std::uint64_t seed) {
+SeedResult expectHolds(std::uint64_t seed, Backend backend = Backend::Raft) {
   std::ostringstream steps;
-  const SeedResult r = simulate(seed, steps);
+  const SeedResult r = simulate(seed, steps, Trace::Echo::Silent, backend);
   if (r.violation)
     ADD_FAILURE() << steps.str() << "seed " << seed << " broke " << r.violation->invariant << ": "
-                  << r.violation->detail << "\nagain: scripts/sim --seeds 1 --seed " << seed << " --trace";
+                  << r.violation->detail << "\nagain: scripts/sim --seeds 1 --seed " << seed << " --trace"
+                  << (backend == Backend::Etcd ? " --consensus etcd" : "");
   return r;
 }
 
@@ -43,6 +44,23 @@ SeedResult expectHolds(std::uint64_t seed) {
 TEST(Simulation, HoldsWhereItOnceFailed) {
   for (const std::uint64_t seed : {1998, 2589, 2633, 5371, 14211, 17333, 18219, 19424, 100801})
     expectHolds(seed);
+}
+
+TEST(SimulationOnEtcd, OneSeedIsOneHistory) {
+  EXPECT_EQ(expectHolds(4, Backend::Etcd).traceHash, expectHolds(4, Backend::Etcd).traceHash);
+}
+
+TEST(SimulationOnEtcd, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
+  constexpr std::uint64_t seeds = CLUSTERKIT_SIM_ETCD_SEEDS;
+  SeedResult sum;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) sum.add(expectHolds(seed, Backend::Etcd));
+  EXPECT_LE(sum.tooHard, sum.histories / 1000) << "of " << sum.histories << " histories; they prove nothing";
+  if (seeds < 100) return;
+  EXPECT_GT(sum.answered, 50 * seeds);
+  EXPECT_GT(sum.terms, 2 * seeds);
+  EXPECT_GT(sum.stoppedByRewinds, seeds / 10);
+  for (std::size_t fault = 0; fault < kEngineFaults; ++fault)
+    EXPECT_GT(sum.injectedInEngine[fault], seeds / 10) << name(static_cast<EngineFault>(fault));
 }
 
 // Each shard is a test of its own, so that ctest can spread them over the cores.

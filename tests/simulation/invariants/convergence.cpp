@@ -8,7 +8,8 @@ namespace {
 // Who runs is back in its place or has left it, the voters are odd, and nothing is left to move.
 std::string dutyLeft(Cluster& cluster, const ClusterState& state) {
   const std::size_t voters = cluster.voters(*cluster.leader()).size();
-  if (voters % 2 == 0 || voters > state.facts->maxVoters) return text(voters) + " members vote";
+  if (!cluster.plan().engine && (voters % 2 == 0 || voters > state.facts->maxVoters))
+    return text(voters) + " members vote";
   if (state.rebalance && state.rebalance->phase == RebalancePhase::Running)
     return "the rebalance " + text(state.rebalance->plan.value) + " does not end";
   for (const auto& entry : state.nodes) {
@@ -50,6 +51,10 @@ std::string whatIsMissing(Cluster& cluster) {
   if (!status || status.value().configIndex > status.value().commitIndex)
     return "the last change of members is not committed";
   if (all.size() < kMembersMin) return "the leader is the only member";
+  for (SimNode* node : all)
+    if (const SharedEngineStatus engine = node->coordinator().consensus().engine();
+        engine && engine->stopsWrites())
+      return "member " + text(node->member().value) + " tells: " + engine->text;
   const ClusterState& state = leader->coordinator().current();
   if (cluster.plan().duties)
     if (std::string duty = dutyLeft(cluster, state); !duty.empty()) return duty;

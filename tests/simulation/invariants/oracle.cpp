@@ -5,6 +5,7 @@
 namespace clusterkit::sim {
 
 void Oracle::opened(MemberId member, const Disk& disk) {
+  if (engine) engine->replaced(member);
   committedEntries_.began(member);
   leadersCommit_.began(member);
   events_.began(member);
@@ -13,7 +14,7 @@ void Oracle::opened(MemberId member, const Disk& disk) {
 
 void Oracle::written(MemberId member, const DiskBatch& batch) {
   termsAndVotes_.written(member, batch, verdict_);
-  logMatching_.written(member, batch, verdict_);
+  if (!hasTwoHistories()) logMatching_.written(member, batch, verdict_);
 }
 
 void Oracle::sent(MemberId member, std::uint32_t lane, std::string_view bytes) {
@@ -37,11 +38,11 @@ void Oracle::judgeNews() {
 }
 
 void Oracle::role(MemberId member, Role role, Term term, MemberId) {
-  if (role != Role::Leader) return;
+  if (role != Role::Leader || hasTwoHistories()) return;
   ++terms_;
   oneLeaderPerTerm_.leads(member, term, verdict_);
   oldLeaders_.leads(term, scheduler_.now());
-  leadersCommit_.leads(member);
+  if (!engine) leadersCommit_.leads(member);
   if (term == oneLeaderPerTerm_.newest())
     LeaderIsComplete::leads(member, disks_.at(member), committedEntries_, verdict_);
 }
@@ -56,20 +57,29 @@ void Oracle::members(MemberId member, std::span<const Member> members, LogIndex 
 }
 
 void Oracle::stillLeads(MemberId member, Term term, MonotonicTime awake, Duration patience) {
-  oldLeaders_.stillLeads(member, term, awake, scheduler_.now(), patience, verdict_);
+  if (!hasTwoHistories()) oldLeaders_.stillLeads(member, term, awake, scheduler_.now(), patience, verdict_);
 }
 
 void Oracle::committed(MemberId member, std::span<const Committed> entries) {
-  AppliedIsDurable::committed(member, entries, disks_.at(member), verdict_);
+  if (engine)
+    engine->committed(member, entries);
+  else
+    AppliedIsDurable::committed(member, entries, disks_.at(member), verdict_);
+  if (hasTwoHistories()) return;
   committedEntries_.committed(member, entries, verdict_, [&](LogIndex index, CommittedEntries::Entry entry) {
-    commitIsOnMajority_.committed(member, index, entry.term);
+    if (!engine) commitIsOnMajority_.committed(member, index, entry.term);
     leadersCommit_.committed(member);
     trace_.note(Step::Committed, member.value, index.value, entry.bytes);
   });
 }
 
+void Oracle::restoring(MemberId member) {
+  if (engine) engine->replaced(member);
+}
+
 void Oracle::state(MemberId member, const ClusterState& state, std::uint64_t hash,
                    std::span<const std::shared_ptr<const ClusterEvent>> events) {
+  if (hasTwoHistories()) return;
   stateHashes_.state(member, state.appliedIndex, hash, verdict_);
   events_.state(member, state, events, verdict_);
   epochs_.state(member, state, verdict_);

@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 
+#include "simulation/engine/engine_invariants.hpp"
 #include "simulation/invariants/log_invariants.hpp"
 #include "simulation/invariants/promises.hpp"
 #include "simulation/invariants/state_invariants.hpp"
@@ -24,6 +25,7 @@ class Oracle final : public Witness {
   void role(MemberId member, Role role, Term term, MemberId leader) override;
   void members(MemberId member, std::span<const Member> members, LogIndex index) override;
   void committed(MemberId member, std::span<const Committed> entries) override;
+  void restoring(MemberId member) override;
   void state(MemberId member, const ClusterState& state, std::uint64_t hash,
              std::span<const std::shared_ptr<const ClusterEvent>> events) override;
   void sinkTold(MemberId member, const SinkRules& sink, const ClusterEvent& event) override;
@@ -42,6 +44,7 @@ class Oracle final : public Witness {
   std::function<std::optional<ConsensusStatus>(MemberId)> statusOf;
   bool readsMessages = false;
   bool watchesSinks = false;
+  std::optional<EngineInvariants> engine;  // they stand for those about votes and majorities
 
   // See SinkDeliveries.
   void sinkOrdered(MemberId member, const SinkRules& sink, std::optional<EventSeq> after);
@@ -55,6 +58,7 @@ class Oracle final : public Witness {
 
  private:
   void judgeNews();
+  bool hasTwoHistories() const { return engine && engine->hasRewound(); }
 
   const Scheduler& scheduler_;
   const Disks& disks_;

@@ -25,6 +25,8 @@ class Witness {
   virtual void members(MemberId, std::span<const Member>, LogIndex) {}
   // Before the state is changed by it.
   virtual void committed(MemberId, std::span<const Committed>) {}
+  // A snapshot is about to replace the state.
+  virtual void restoring(MemberId) {}
   // After a batch was applied; after a restore, with no events.
   // With the hash that the node itself tells of this state.
   virtual void state(MemberId, const ClusterState&, std::uint64_t,

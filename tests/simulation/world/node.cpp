@@ -23,15 +23,17 @@ SimNode::SimNode(const NodeParts& parts, const NodeIdentity& identity, Disk& dis
       transportParts_{parts.network, power_, parts.witness, disk, parts.dice, identity.version},
       storeConfig_(configOf(storeParts_, "store")),
       transportConfig_(configOf(transportParts_, "transport")),
-      consensusConfig_(parts.plan.raft.config()),
       log_(parts.trace, identity.member),
       loop_(parts.scheduler),
+      engineParts_{identity.member, parts.etcd, loop_, power_,
+                   parts.plan.engine ? parts.plan.engine->settings : etcd::LogSettings()},
+      consensusConfig_(parts.plan.engine ? configOf(engineParts_, "consensus") : parts.plan.raft.config()),
       workers_(loop_),
       coordinator_(loop_, log_,
                    [this](const std::string& reason) { fatal(reason, PluginExit::InvariantBroken); }) {
   const StackChoices choices{{diskStoreComponent(), storeConfig_},
                              {networkTransportComponent(), transportConfig_},
-                             {raftComponent(), consensusConfig_}};
+                             {parts.plan.engine ? etcdComponent() : raftComponent(), consensusConfig_}};
   ConsensusListener& listener = *this;
   stack_.emplace(choices, StackServices{loop_, workers_, log_, metrics_}, listener,
                  [this](const std::string& reason, PluginExit exit) { fatal(reason, exit); });
@@ -78,8 +80,11 @@ void SimNode::start() {
     try {
       takeSinks();
       running_ = true;
-      stack_->startConsensus(
-          {kind, identity_.cluster, {identity_.member, address.endpoint, address.publicKey}});
+      stack_->startConsensus({kind,
+                              identity_.cluster,
+                              {identity_.member, address.endpoint, address.publicKey},
+                              identity_.boot,
+                              identity_.boot - 1});
     } catch (const PluginError& error) {
       fatal(error.what(), PluginExit::PluginFailed);
     }
@@ -116,6 +121,7 @@ void SimNode::snapshot(const SnapshotMeta& meta) { coordinator_.snapshot(meta); 
 
 void SimNode::restore(const SnapshotMeta& meta, Restored restored) {
   parts_.trace.note(Step::Restored, identity_.member.value, meta.index.value);
+  if (power_.isOn()) parts_.witness.restoring(identity_.member);
   coordinator_.restore(meta, std::move(restored));
 }
 

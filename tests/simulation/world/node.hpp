@@ -8,6 +8,7 @@
 #include "controller/announcer.hpp"
 #include "host/ports/plugin_stack.hpp"
 #include "runtime/workers.hpp"
+#include "simulation/engine/engine_link.hpp"
 #include "simulation/plan.hpp"
 #include "simulation/workloads/sinks.hpp"
 #include "simulation/world/components.hpp"
@@ -26,6 +27,7 @@ struct NodeParts {
   Witness& witness;
   bool& somebodyLostPower;
   const bool& calmSinks;
+  FakeEtcd* etcd;  // only with Plan::engine
 };
 
 // Who it is; the disk outlives the run.
@@ -102,10 +104,12 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   Power power_;
   const DiskStoreParts storeParts_;
   const NetworkTransportParts transportParts_;
-  const ck_config storeConfig_, transportConfig_, consensusConfig_;
+  const ck_config storeConfig_, transportConfig_;
   TracedLog log_;
   NoMetrics metrics_;
   SimulatedLoop loop_;
+  const EngineLinkParts engineParts_;
+  const ck_config consensusConfig_;
   LoopWorkers workers_;
   Coordinator coordinator_;
   Instances instances_;

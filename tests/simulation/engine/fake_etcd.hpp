@@ -1,0 +1,109 @@
+// An engine as etcd is one: keys, leases and watches in one place, which outlives the nodes. It can be away, full or
+// closed, and be put back from a backup. engine_link.hpp has the way there.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "log/engine.hpp"
+#include "simulation/world/dice.hpp"
+#include "support/simulated_loop.hpp"
+
+namespace clusterkit::sim {
+
+// Of the way between a node and the engine.
+struct EngineWeather {
+  Duration delayMin{100'000}, delayMax{1'000'000};
+  Duration timeout{300'000'000};        // after which a call without a response ends Unknown
+  std::uint32_t refusedPercent = 0;     // NotDone
+  std::uint32_t lostPercent = 0;        // of requests, and again of responses
+  std::uint32_t latePercent = 0;        // of requests land after their call has ended Unknown
+  Duration lateMax{2'000'000'000};      // after the timeout
+  std::uint32_t watchBreakPercent = 0;  // of changes break a watch for a while
+};
+
+class FakeEtcd {
+ public:
+  struct Value {
+    std::string bytes;
+    etcd::LeaseId lease = 0;
+  };
+  struct Lease {
+    std::chrono::seconds ttl;
+    MonotonicTime endsAt;
+  };
+  struct Data {
+    std::map<std::string, Value> keys;
+    std::map<etcd::LeaseId, Lease> leases;
+  };
+  struct Watch {
+    MemberId member;
+    etcd::KeyRange range;
+    std::function<void(std::vector<etcd::Change>)> tell;
+    std::optional<MonotonicTime> brokenUntil;
+  };
+  struct Calls {
+    std::size_t reads = 0, writes = 0, renewals = 0;
+  };
+
+  FakeEtcd(Scheduler& scheduler, std::uint64_t seed);
+  FakeEtcd(const FakeEtcd&) = delete;
+  FakeEtcd& operator=(const FakeEtcd&) = delete;
+
+  // What it does with a request that has arrived.
+  etcd::Response read(const std::vector<etcd::KeyRange>& ranges);
+  etcd::Response write(const etcd::Transaction& transaction);
+  etcd::Response grant(std::chrono::seconds ttl);
+  etcd::Response renew(etcd::LeaseId lease);
+  etcd::Response revoke(etcd::LeaseId lease);
+  void watch(const std::shared_ptr<Watch>& watch);  // until its owner drops it
+
+  // Faults.
+  EngineWeather weather;
+  std::set<MemberId> cutOff;
+  bool denies = false, silentWatches = false;
+  void setAway(bool away);  // no lease ends meanwhile, and all begin anew afterwards
+  bool reaches(MemberId member) const { return !away_ && !cutOff.contains(member); }
+  // `applying`: like etcd, it applies the write that finds it full, and reports Full.
+  void fill(bool applying);
+  void makeRoom() { state.full = appliesOneMore_ = false; }
+  void putBack(Data backup);  // into a new process: requests that are under way never land
+  std::uint64_t life() const { return life_; }
+  std::uint64_t largestPut = UINT64_MAX;  // a larger value is NotDone, whatever `limits` says
+
+  const Data& data() const { return data_; }
+  std::vector<etcd::Record> recordsIn(const etcd::KeyRange& range) const;
+  Scheduler& scheduler() { return scheduler_; }
+  Dice& dice() { return dice_; }
+
+  etcd::EngineLimits limits;
+  etcd::EngineState state;
+  Calls calls;
+  std::string misuse;  // the first rule of engine.hpp that a request has broken
+  std::function<void(const etcd::Transaction&)> onWritten;
+
+ private:
+  void tick();
+  void check(const etcd::Transaction& transaction);
+  void endLease(etcd::LeaseId lease);
+  void tell(const std::vector<etcd::Change>& changes);
+
+  Scheduler& scheduler_;
+  Dice dice_;
+  Data data_;
+  etcd::LeaseId lastLease_ = 0;
+  std::uint64_t life_ = 0;
+  std::vector<std::weak_ptr<Watch>> watches_;
+  bool away_ = false, appliesOneMore_ = false;
+};
+
+etcd::Response responseOf(etcd::Outcome outcome);  // with a text where one is due
+
+}  // namespace clusterkit::sim
