@@ -1,0 +1,193 @@
+#include "plugins/consensus-etcd-log/story.hpp"
+
+#include <clusterkit/checksum.hpp>
+#include <sstream>
+#include <stdexcept>
+#include <utility>
+
+#include "log/recovery.hpp"
+
+namespace clusterkit::sim {
+namespace {
+
+Peer peerOf(MemberId member) { return {member, "member-" + std::to_string(member.value), ""}; }
+
+std::string linesOf(const std::vector<std::string>& commands) {
+  std::string lines = "state\n";
+  for (const std::string& command : commands) lines += command + "\n";
+  return lines;
+}
+
+CallHandler into(const EtcdLog::Pending& pending) {
+  return [pending](CallOutcome outcome) { *pending = std::move(outcome); };
+}
+
+}  // namespace
+
+StoryNode::StoryNode(EtcdLog& story, Folder& folder, Network& network)
+    : storeParts_{folder.member, folder.disk, power_, story.dice, story.trace, witness_, 1000},
+      transportParts_{network, power_, witness_, folder.disk, story.dice, Version::Ours},
+      loop(story.scheduler),
+      engineParts_{folder.member, &story.server, loop, power_, story.settings},
+      storeConfig_(configOf(storeParts_, "store")),
+      transportConfig_(configOf(transportParts_, "transport")),
+      consensusConfig_(configOf(engineParts_, "consensus")),
+      workers_(loop) {
+  ConsensusListener& listener = *this;
+  stack.emplace(StackChoices{{diskStoreComponent(), storeConfig_},
+                             {networkTransportComponent(), transportConfig_},
+                             {etcdComponent(), consensusConfig_}},
+                StackServices{loop, workers_, log_, metrics_}, listener,
+                [](const std::string& reason, PluginExit) { ADD_FAILURE() << reason; });
+  stack->startStore([this, &folder](Result<StoreImage> image) {
+    stack->startTransport(folder.member);
+    const std::uint64_t previous = folder.boot++;
+    stack->startConsensus({image.value().empty() ? folder.empty : BootKind::Restart, folder.cluster,
+                           peerOf(folder.member), folder.boot, previous, folder.restored, folder.rehearsal});
+  });
+}
+
+bool StoryNode::commit(std::span<const Committed> entries) {
+  for (const Committed& entry : entries) commands.emplace_back(entry.command);
+  return true;
+}
+
+void StoryNode::role(Role role, Term term, MemberId leader) {
+  toldRole = role;
+  toldTerm = term;
+  toldLeader = leader;
+}
+
+void StoryNode::snapshot(const SnapshotMeta& meta) {
+  stack->store().createSnapshot(meta, piecesOf(linesOf(commands)), [this, meta](const CallOutcome& outcome) {
+    if (outcome.ok()) consensus().compact(meta);
+  });
+}
+
+void StoryNode::restore(const SnapshotMeta&, Restored restored) {
+  stack->store().readSnapshot([this, restored = std::move(restored)](Result<Snapshot> snapshot) mutable {
+    std::istringstream lines(snapshot.value().bytes);
+    commands.clear();
+    for (std::string line; std::getline(lines, line);) commands.push_back(line);
+    commands.erase(commands.begin());
+    ++restores;
+    restored({});
+  });
+}
+
+Folder& EtcdLog::folder(int number) {
+  Folder& found = folders[number];
+  if (!found.member) found.member = MemberId(static_cast<std::uint64_t>(number));
+  return found;
+}
+
+StoryNode& EtcdLog::start(int number, Network* wires) {
+  nodes[number] = std::make_unique<StoryNode>(*this, folder(number), wires != nullptr ? *wires : network);
+  runFor(1us);
+  return node(number);
+}
+
+void EtcdLog::found(int count) {
+  folder(1).empty = BootKind::New;
+  start(1);
+  awaitLeader();
+  for (int number = 2; number <= count; ++number) add(number);
+  runFor(1s);
+}
+
+void EtcdLog::add(int number) {
+  start(number);
+  const auto pending = std::make_shared<std::optional<CallOutcome>>();
+  node(awaitLeader())
+      .consensus()
+      .changeMembers({ChangeKind::AddLearner, peerOf(folder(number).member)}, into(pending));
+  ASSERT_EQ(await(pending).status, Status::Ok);
+}
+
+void EtcdLog::kill(int number) {
+  nodes.erase(number);
+  Disk& disk = folder(number).disk;
+  disk.settle(disk.unsynced.size());
+}
+
+void EtcdLog::stop(int number) {
+  bool stopped = false;
+  node(number).stack->stop(1s, [&](const StopReport& report) {
+    EXPECT_THAT(report.overdue, testing::IsEmpty());
+    stopped = true;
+  });
+  ASSERT_TRUE(eventually([&] { return stopped; }));
+  kill(number);
+}
+
+void EtcdLog::recover(int number, const std::vector<std::string>& commands, ClusterId cluster) {
+  constexpr std::uint64_t index = 6'000'000, term = 50;
+  Folder& restored = folder(number);
+  const Peer peer = peerOf(restored.member);
+  const std::string state = linesOf(commands);
+  const DiskSnapshot snapshot{index, term, crc64(state), etcd::recovery::soleConfig(index, toAbi(peer)),
+                              state};
+  restored.cluster = cluster;
+  restored.restored = true;
+  restored.disk = Disk();
+  restored.disk.durable.set({term, 0, 0});
+  restored.disk.durable.take(SnapshotCommit{std::make_shared<const DiskSnapshot>(snapshot), 0});
+}
+
+void EtcdLog::cutBetween(int one, const std::vector<int>& others) {
+  for (const int other : others) {
+    network.cut(folder(one).member, folder(other).member);
+    network.cut(folder(other).member, folder(one).member);
+  }
+}
+
+bool EtcdLog::eventually(const std::function<bool()>& condition, Duration limit) {
+  return scheduler.runUntil(condition, limit);
+}
+
+int EtcdLog::leader() {
+  int newest = 0;
+  for (const auto& [number, one] : nodes)
+    if (one->leads() && (newest == 0 || one->toldTerm > node(newest).toldTerm)) newest = number;
+  return newest;
+}
+
+int EtcdLog::awaitLeader() {
+  if (!eventually([this] { return leader() != 0; })) throw std::runtime_error("nobody leads");
+  return leader();
+}
+
+bool EtcdLog::shows(int number, EngineProblem problem) {
+  return eventually([&] { return node(number).problem() == problem; });
+}
+
+EtcdLog::Pending EtcdLog::propose(int number, std::string command) {
+  const auto pending = std::make_shared<std::optional<CallOutcome>>();
+  StoryNode& asked = node(number);
+  asked.loop.post(
+      [&asked, pending, command = std::move(command)] { asked.consensus().propose(command, into(pending)); });
+  return pending;
+}
+
+EtcdLog::Pending EtcdLog::barrier(int number) {
+  const auto pending = std::make_shared<std::optional<CallOutcome>>();
+  StoryNode& asked = node(number);
+  asked.loop.post([&asked, pending] { asked.consensus().barrier(into(pending)); });
+  return pending;
+}
+
+CallOutcome EtcdLog::await(const Pending& pending) {
+  eventually([&] { return pending->has_value(); });
+  if (!*pending) throw std::runtime_error("a call is never completed");
+  return std::move(**pending);
+}
+
+void EtcdLog::writeMany(int count, std::size_t bytes) {
+  for (int i = 0; i < count; ++i) {
+    std::string command = std::to_string(dice.below(1'000'000));
+    command.resize(bytes, '.');
+    ASSERT_EQ(write(awaitLeader(), std::move(command)), Status::Ok);
+  }
+}
+
+}  // namespace clusterkit::sim
