@@ -1668,6 +1668,7 @@ components:
           format: int64
           description: The time since `last_sync`. What the node shows of the others may be as old.
         uptime: {type: string, description: 'As in `1h2m3.5s`'}
+        engine: {$ref: '#/components/schemas/Engine'}
         cluster:
           type: object
           required: [status, healthy_nodes, total_nodes, unhealthy_node_ids, partitions_offline, partitions_under_replicated, reasons]
@@ -1680,6 +1681,22 @@ components:
             disks_per_write: {$ref: '#/components/schemas/Count', description: How many disks have a write when it is answered}
             partitions_under_replicated: {$ref: '#/components/schemas/Count'}
             reasons: {type: array, items: {type: string}, description: Why the cluster is not whole}
+    Engine:
+      type: object
+      description: Only where the consensus keeps its log in an outside engine, such as etcd. As this node sees it; what is unknown is left out.
+      required: [name, quorum_outside, up, failover_ms]
+      properties:
+        name: {type: string}
+        quorum_outside: {type: boolean, description: 'The nodes do not vote, and any one of them can lead.'}
+        up: {type: boolean, description: False while the problem stops the writes of this node}
+        problem: {enum: [unreachable, no_quorum, denied, full, nearly_full, deleted, rewound, foreign, superseded, duplicate, other]}
+        message: {type: string, description: The problem and its remedy in one line}
+        failover_ms: {type: integer, format: int64, description: From the death of a leader until another node can be elected}
+        disks_per_write: {$ref: '#/components/schemas/Count'}
+        max_command_bytes: {type: integer, format: int64}
+        used_bytes: {type: integer, format: int64}
+        quota_bytes: {type: integer, format: int64}
+        lease_holders: {$ref: '#/components/schemas/NodeIds'}
     RaftState: {enum: [Leader, Follower, Candidate, Learner, Shutdown, not_initialized]}
     MetricsSummary:
       type: object
@@ -1707,7 +1724,7 @@ components:
         services: {$ref: '#/components/schemas/Services'}
         zone: {type: string}
         weight: {$ref: '#/components/schemas/Count'}
-        role: {enum: [leader, voter, learner]}
+        role: {enum: [leader, voter, learner, follower], description: '`follower` where nodes do not vote'}
         incarnation: {type: integer, format: int64, description: Rises with every life of the node}
         last_seen_at: {$ref: '#/components/schemas/Time', description: 'Of a live node, its last change of status'}
         no_partitions:
@@ -1734,15 +1751,15 @@ components:
                 replica: {$ref: '#/components/schemas/PartitionIds'}
     CostOfDrain:
       type: object
-      required: [dry_run, node, partitions_to_move, live_nodes, copies, disks_per_write, nodes_that_may_fail]
+      required: [dry_run, node, partitions_to_move, live_nodes, copies, nodes_that_may_fail]
       properties:
         dry_run: {const: true}
         node: {$ref: '#/components/schemas/NodeId'}
         partitions_to_move: {$ref: '#/components/schemas/Count'}
         live_nodes: {$ref: '#/components/schemas/Count'}
         copies: {$ref: '#/components/schemas/Count', description: Of each partition}
-        disks_per_write: {$ref: '#/components/schemas/Count'}
-        nodes_that_may_fail: {$ref: '#/components/schemas/Count', description: Of the voters}
+        disks_per_write: {$ref: '#/components/schemas/Count', description: Absent only if an outside engine does not tell}
+        nodes_that_may_fail: {$ref: '#/components/schemas/Count', description: 'Of the voters; all but one where nodes do not vote'}
     RemovedNode:
       type: object
       required: [node_id, index]
@@ -2233,7 +2250,7 @@ components:
       minProperties: 1
       properties:
         replication_factor: {type: integer, minimum: 1, maximum: 16}
-        max_voters: {type: integer, minimum: 1, maximum: 15, description: An odd number}
+        max_voters: {type: integer, minimum: 1, maximum: 15, description: 'An odd number. Where nodes do not vote it is absent, and cannot be set.'}
         value_quota: {type: string, description: 'A size with a unit: `64MiB`'}
         idempotency_retain: {type: integer, minimum: 100, maximum: 1000000}
         events.retain: {type: integer, minimum: 100, maximum: 1000000}
@@ -2241,7 +2258,7 @@ components:
       allOf:
         - $ref: '#/components/schemas/ClusterSettingsChange'
         - type: object
-          required: [replication_factor, max_voters, value_quota, idempotency_retain, events.retain, version]
+          required: [replication_factor, value_quota, idempotency_retain, events.retain, version]
           properties: {version: {$ref: '#/components/schemas/Version'}}
     AccessRule:
       type: string
@@ -2307,7 +2324,7 @@ components:
         last_log_term: {$ref: '#/components/schemas/Term'}
         commit_index: {$ref: '#/components/schemas/LogIndex'}
         applied_index: {$ref: '#/components/schemas/LogIndex'}
-        num_peers: {$ref: '#/components/schemas/Count', description: Other voters}
+        num_peers: {$ref: '#/components/schemas/Count', description: 'Other voters, or other members where nodes do not vote'}
         leader: {$ref: '#/components/schemas/NodeId', description: 'Empty: none is known.'}
         num_learners: {$ref: '#/components/schemas/Count'}
     Status:
@@ -2378,6 +2395,8 @@ components:
         snapshot_index: {$ref: '#/components/schemas/LogIndex'}
         voters: {$ref: '#/components/schemas/NodeIds'}
         learners: {$ref: '#/components/schemas/NodeIds'}
+        members: {$ref: '#/components/schemas/NodeIds', description: 'Only where nodes do not vote; `voters` and `learners` are empty then'}
+        engine: {$ref: '#/components/schemas/Engine'}
         state_hash: {$ref: '#/components/schemas/Hex64', description: The same on every node that has applied the log up to the same index}
         state_hash_index: {$ref: '#/components/schemas/LogIndex'}
         cluster:
