@@ -2,11 +2,13 @@
  *
  * Wide enough for Raft and for a backend that hands the log to an outside cluster: index strictly rises but
  * may have gaps; epoch never falls and is the fencing token; a proposal ends OK(index), definitely not done,
- * or CK_UNKNOWN.
+ * or CK_UNKNOWN. The store takes consecutive indexes only, and the host counts lag by subtraction, so a consensus that
+ * uses the store numbers its entries itself.
  *
  * Promise: all nodes commit the same commands with the same index and epoch, each proposal at most once; an epoch
  * has at most one leader; a committed command survives the power loss of all nodes; a majority of voters that hear
- * each other elects a leader and commits; a member that hears a leader catches up.
+ * each other elects a leader and commits; a member that hears a leader catches up. A consensus whose quorum is outside
+ * of the nodes offers the table of consensus_engine.h, which replaces the promise about voters.
  *
  * All calls and upcalls are [loop] unless tagged. */
 #ifndef CLUSTERKIT_CONSENSUS_H
@@ -37,6 +39,8 @@ typedef struct ck_member {
 } ck_member;
 CK_ASSERT_SIZE(ck_member, 48);
 
+/* The host says RESTART only if the store holds a log entry or a snapshot. So a founder makes one of them durable before
+ * it answers the first proposal; otherwise the node refuses its next start as one that has lost its log. */
 #define CK_BOOT_NEW 0u     /* a new cluster with the local node as its only voter */
 #define CK_BOOT_JOIN 1u    /* empty log; wait for a leader to bring this node in; never campaign before */
 #define CK_BOOT_RESTART 2u /* the store holds a past life */
@@ -82,7 +86,9 @@ typedef struct ck_consensus_status {
       config_index;
   uint64_t elected_at; /* host's clock; 0 = no leader known */
   uint64_t member_count, voter_count;
-  ck_progress* progress_out; /* caller's array, filled on the leader; may be null */
+  /* Caller's array; may be null. A leader must fill it: a new node stays `joining` until its match_index is near the
+   * commit index. */
+  ck_progress* progress_out;
   uint64_t progress_capacity, progress_count;
   /* Host's clock: when a follower last heard a leader; by when a majority had answered the leader, or elected
    * it. 0 = never in this run, or not told. */
@@ -92,17 +98,20 @@ typedef struct ck_consensus_status {
 typedef struct ck_consensus_1 {
   uint32_t size, flags;
   /* The store is open, the transport runs. RESTART with a snapshot: restore() is called before any commit().
-   */
+   * `clusterkitd --check-config` calls start and then stop in one turn of the loop, on a copy of the store. So start
+   * itself writes nothing outside of the node. */
   ck_status (*start)(void* self, const ck_cluster_boot* boot_in, ck_error* error) CK_NOEXCEPT;
   /* Tokens are first .. first+count-1, one per command. OK(value0 = index) is completed when committed and
    * after the commit() upcall that carried it has returned OK. NOT_LEADER(value0 = leader), CANCELLED,
    * AGAIN (too much under way), UNAVAILABLE, NO_SPACE, INVALID (too large): definitely not done. UNKNOWN:
-   * possibly done. */
+   * possibly done. A command is committed in the epoch in which it was proposed, or never, also if the same node leads
+   * again: the host proposes it anew when a later epoch has committed without it. */
   void (*propose)(void* self, const ck_span* commands_in, uint64_t count, ck_token first) CK_NOEXCEPT;
   /* A linearizable read point: OK(value0 = index) means that a state applied up to index contains every write
    * that was acknowledged before this call. Completed once commit() has taken every command up to index.
    * Works on followers too. TIMEOUT, or UNAVAILABLE without a text, means no
-   * quorum; with a text another reason; AGAIN: too many are under way. */
+   * quorum; with a text another reason; AGAIN: too many are under way. A node that has lost its leadership tells so by
+   * role() before a barrier completes with OK: the host renews locks on that answer. */
   void (*barrier)(void* self, ck_token token) CK_NOEXCEPT;
   /* One change at a time: CONFLICT while another is under way. OK(value0 = index) when committed. */
   void (*change_members)(void* self, const ck_member_change* change_in, ck_token token) CK_NOEXCEPT;
