@@ -78,8 +78,9 @@ constexpr Command kCommands[] = {
      Words::Any, Asks::Nobody},
     {"snapshot restore",
      "FILE [FOLDER [NODE]] [--config FILE] {[--dry-run] [--force] [--lock-wait TIME] [--keep-level] "
-     "[--set KEY=VALUE]... [--plugin-path FOLDER]...} [STORE [CONSENSUS]]",
-     "a new cluster of one node that begins with it; --dry-run, --force, --lock-wait TIME, --keep-level",
+     "[--keep-nodes FIRST] [--set KEY=VALUE]... [--plugin-path FOLDER]...} [STORE [CONSENSUS]]",
+     "a new cluster that begins with it; --dry-run, --force, --lock-wait TIME, --keep-level, --keep-nodes "
+     "FIRST",
      snapshotRestore},
     {"store inspect", kStoreSyntax, "what the store of a stopped node holds; asks no node", storeInspect,
      Words::Any, Asks::Nobody},

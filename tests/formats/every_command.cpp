@@ -322,6 +322,8 @@ class EveryCommand {
     run(RecoverCluster{from, *nextGeneration(from, 0xdcba), b, 6'000'000, 90s});
     marks.entries[0].holding = Holding::Complete;
     run(StartStore{b, StoredData::Complete, start.run, {}, {}, marks});
+    const ClusterId second = *nextGeneration(from, 0xdcba);
+    run(RecoverCluster{second, *nextGeneration(second, 0xbeef), b, 6'000'000, 90s, true});
   }
 
   History history_;

@@ -42,6 +42,7 @@ std::string ofLocks(const ClusterState& copy, const ClusterState& restored) {
 
 std::string ofServices(const ClusterState& copy, const ClusterState& restored) {
   const std::string since = "services registered since " + rfc3339Seconds(copy.lastStamp) + " are unknown";
+  if (restored.nodes.size() > 1) return since;
   if (restored.level < 2) return since + "; those of the other nodes are dropped";
   return since + "; " + std::to_string(restored.parkedServices.size()) +
          " of the other nodes come back when these join, and are critical until their checks pass";
@@ -65,6 +66,9 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
            " wait until the stores that have their data offer it: start the nodes and stores of " +
            someOf(awaitedStores(restored)) + ", and of nodes that joined later. For stores that are lost: " +
            "clusterkit promote --all --lose-writes" + ofOldStores(copy);
+  if (restored.nodes.size() > 1)
+    return "keep their owners; a node that has not joined after " +
+           formatDuration(restored.rebalancePolicy->grace) + " (rebalance.grace) loses its partitions";
   return std::to_string(restored.health.partitionsOffline) +
          " had no copy on this node, and begin empty; the other nodes copy from this one" +
          (isSafe(restored) ? ", and their stores drop what they have" : "");
@@ -75,6 +79,7 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
 LifeOptions lifeOptionsOf(const Arguments& arguments) {
   LifeOptions options;
   options.keepsLevel = arguments.has("--keep-level");
+  options.keepsNodes = arguments.has("--keep-nodes");
   const auto value = arguments.value("--lock-wait");
   if (!value) return options;
   options.lockWait = parseDuration(*value);

@@ -10,7 +10,7 @@
 
 namespace clusterkit::cli {
 
-// Reads --lock-wait TIME and --keep-level. Throws UsageError.
+// Reads --lock-wait TIME, --keep-level and --keep-nodes. Throws UsageError.
 LifeOptions lifeOptionsOf(const Arguments& arguments);
 
 struct Difference {

@@ -21,8 +21,30 @@ namespace fs = std::filesystem;
 namespace clusterkit::cli {
 namespace {
 
+ck_store_batch batchOf(const std::vector<ck_named_value>& values, const ck_hard_state* hard) {
+  ck_store_batch batch{};
+  batch.hard = hard;
+  batch.meta = values.data();
+  batch.meta_count = values.size();
+  return batch;
+}
+
 // Term and identity first: a snapshot never stands in a store that does not know its term.
-void fill(const fs::path& folder, const RestoredNode& restored, const ClusterState& state) try {
+void writeState(BlockingStore& store, OfflineConsensus& consensus, std::vector<ck_named_value> values,
+                const ClusterState& state, MemberId self) {
+  const std::string mark = restoreMarkOf(state.appliedIndex);
+  if (consensus.hasEngine()) values.push_back({kRestoreMarkName, span(mark)});
+  const ck_hard_state hard{state.appliedTerm.value, 0, 0};
+  store.write(batchOf(values, &hard));
+  SnapshotMeta meta;
+  meta.index = state.appliedIndex;
+  meta.term = state.appliedTerm.value;
+  meta.config = consensus.soleConfig(meta.index, state.findNode(self)->spec);
+  store.write(meta, sourceOf(state));
+}
+
+// `state` may be null.
+void fill(const fs::path& folder, const RestoredNode& restored, const ClusterState* state) try {
   StoppedNode& node = restored.node;
   NoLog log;
   BlockingStore store(node.store(), node.storeOptions(node.storeSection(), folder), log);
@@ -33,19 +55,10 @@ void fill(const fs::path& folder, const RestoredNode& restored, const ClusterSta
   OfflineConsensus consensus(store.host(), node.consensus(), node.consensusOptions(folder));
   std::vector<ck_named_value> values{{name.c_str(), span(identity)}};
   for (const auto& [key, value] : restored.values) values.push_back({key.c_str(), span(value)});
-  const std::string mark = restoreMarkOf(state.appliedIndex);
-  if (consensus.hasEngine()) values.push_back({kRestoreMarkName, span(mark)});
-  const ck_hard_state hard{state.appliedTerm.value, 0, 0};
-  ck_store_batch batch{};
-  batch.hard = &hard;
-  batch.meta = values.data();
-  batch.meta_count = values.size();
-  store.write(batch);
-  SnapshotMeta meta;
-  meta.index = state.appliedIndex;
-  meta.term = state.appliedTerm.value;
-  meta.config = consensus.soleConfig(meta.index, state.findNode(restored.identity.member)->spec);
-  store.write(meta, sourceOf(state));
+  if (state != nullptr)
+    writeState(store, consensus, std::move(values), *state, restored.identity.member);
+  else
+    store.write(batchOf(values, nullptr));
   store.close();
 } catch (const StoreFailure& failure) {
   throw StoreRefused("store " + failure.store + " did not take the new data: " + failure.what());
@@ -67,7 +80,7 @@ void giveToOwnerOf(const fs::path& dataDir, const fs::path& made) {
 // The store in a folder of its own, which goes away with this object.
 class Draft {
  public:
-  Draft(const RestoredNode& restored, const ClusterState& state)
+  Draft(const RestoredNode& restored, const ClusterState* state)
       : folder_(restored.node.dataDir() / "store.partial") {
     fs::remove_all(folder_);  // of a run that was interrupted
     fs::create_directory(folder_);
@@ -131,9 +144,7 @@ void install(const Draft& draft, const fs::path& dataDir, FolderRecord record) {
   moveDurably(draft.folder(), homeOf(dataDir, record));
 }
 
-}  // namespace
-
-void createStore(const RestoredNode& restored, const ClusterState& state) {
+void create(const RestoredNode& restored, const ClusterState* state) {
   const fs::path& dataDir = restored.node.dataDir();
   refuseOtherStore(restored.node);
   const bool made = !fs::exists(dataDir);
@@ -149,6 +160,11 @@ void createStore(const RestoredNode& restored, const ClusterState& state) {
   }
 }
 
+}  // namespace
+
+void createStore(const RestoredNode& restored, const ClusterState& state) { create(restored, &state); }
+void createEmptyStore(const RestoredNode& restored) { create(restored, nullptr); }
+
 void checkNewStore(StoppedNode& node) {
   refuseOtherStore(node);
   checkDataFolder(node.dataDir());
@@ -160,7 +176,7 @@ void checkNewStore(StoppedNode& node) {
 fs::path replaceStore(const RestoredNode& restored, const ClusterState& state, const std::string& suffix) {
   const fs::path& dataDir = restored.node.dataDir();
   FolderRecord record = restored.node.record();
-  const Draft draft(restored, state);
+  const Draft draft(restored, &state);
   const std::optional<std::string> sole = soleEntryOf(draft.folder());
   if (record.ownFolder || (sole && fs::is_directory(dataDir / *sole))) {
     const fs::path present = record.ownFolder ? homeOf(dataDir, record) : dataDir / sole.value_or("");

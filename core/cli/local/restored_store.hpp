@@ -14,12 +14,14 @@ namespace clusterkit::cli {
 
 struct RestoredNode {
   StoppedNode& node;
-  Identity identity;                               // the only node of the state
+  Identity identity;                               // a node of the state
   std::map<std::string, std::string> values = {};  // further small ones of the core's, by name
 };
 
 // Makes the data folder, when it is not there, and its store: whole or not at all. Refused when there is a store.
 void createStore(const RestoredNode& restored, const ClusterState& state);
+// Likewise, with nothing in it but the identity: the node joins as the member that it was.
+void createEmptyStore(const RestoredNode& restored);
 // Throws what createStore() would for the folder, the plugins and their options. Opens no store, and writes nothing.
 void checkNewStore(StoppedNode& node);
 

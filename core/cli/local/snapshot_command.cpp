@@ -130,6 +130,14 @@ void refuseRunningCluster(const Session& session, const Copy& copy, const fs::pa
                         "--force");
 }
 
+const NodeSpec& nodeIn(const Copy& copy, const fs::path& file, const std::string& id) {
+  const NodeRecord* node = copy.state.findNode(id);
+  if (node == nullptr)
+    throw FileError(file,
+                    "there is no node " + inQuotes(id) + " in it; its nodes are " + nodesOf(copy.state));
+  return node->spec;
+}
+
 Facts factsOf(const Copy& copy, const fs::path& file) {
   const ClusterState& state = copy.state;
   Facts facts;
@@ -174,6 +182,9 @@ void snapshotInspect(const Session& session, const Arguments& arguments) {
 void snapshotRestore(const Session& session, const Arguments& arguments) {
   const bool forced = arguments.has("--force"), onlyShows = arguments.has("--dry-run");
   const LifeOptions options = lifeOptionsOf(arguments);
+  // A folder without a log must not get into a cluster in which its member has voted.
+  if (forced && options.keepsNodes)
+    throw UsageError("--keep-nodes needs all nodes stopped, and takes no --force");
   const std::string store = arguments.word(3, ""), consensus = arguments.word(4, "");
   if (store.starts_with("--") || consensus.starts_with("--")) arguments.refuse();
   StoppedNode stopped(arguments, 1);
@@ -181,23 +192,25 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   if (id.empty()) arguments.refuse("NODE or --config is missing");
   const fs::path file = pathOf(arguments.word(0));
   const Copy copy = load(session, file);
-  const NodeRecord* node = copy.state.findNode(id);
-  if (node == nullptr)
-    throw FileError(file, "there is no node '" + id + "' in it; its nodes are " + nodesOf(copy.state));
+  const NodeSpec& node = nodeIn(copy, file, id);
+  const NodeSpec& first = nodeIn(copy, file, arguments.value("--keep-nodes").value_or(id));
   if (!forced && !onlyShows) refuseRunningCluster(session, copy, file);
   const auto next = nextGeneration(copy.state.facts->id, random64());
   if (!next) throw FileError(file, "the cluster has had 65535 generations: found a new one");
   stopped.planFolder(store, consensus);
-  const RestoredNode restored{stopped, {node->spec.member, *next, node->spec.boot, node->spec.id}};
-  const NewLife life{*next, node->spec.member, {}, {}, std::chrono::system_clock::now(), options};
+  const NewLife life{*next, first.member, {}, {}, std::chrono::system_clock::now(), options};
   const Copy restoredCopy{restoredState(copy.state, life), copy.bytes};
-  Facts facts = factsOf(restoredCopy, file);
+  const bool begins = node.member == first.member;
+  Facts facts = begins ? factsOf(restoredCopy, file) : Facts();
+  if (!begins) facts.set("joins", first.id);
   facts.set("folder", stopped.dataDir().string());
   announce(session, differencesOf(copy.state, restoredCopy.state), facts);
   if (onlyShows)
     facts.setJson("dry_run", "true");
+  else if (begins)
+    createStore({stopped, {node.member, *next, node.boot, node.id}}, restoredCopy.state);
   else
-    createStore(restored, restoredCopy.state);
+    createEmptyStore({stopped, {node.member, ClusterId(), node.boot, node.id}});
   facts.print(session);
   if (!onlyShows) return;
   // A dry run refuses last: an operator wants to see the differences before the cluster is stopped.

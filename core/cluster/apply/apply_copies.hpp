@@ -82,7 +82,7 @@ void storeChangesMember(ApplyStep& step, MemberId old, const NodeSpec& node);
 void storeIsRemoved(ApplyStep& step, const NodeRecord& node);
 // A node has joined under an id that had departed.
 void storeMayReturn(ApplyStep& step, const NodeSpec& node, const std::vector<PartitionId>& owned);
-// Before a recovery takes the other nodes out: nobody is known to be whole, and all stores are awaited.
+// At a recovery: nobody is known to be whole, and all stores are awaited. `survivor`: the only node that will stay, or 0.
 void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor);
 // Every node whose store has not reported may have adopted data.
 void awaitAdoptedStores(ApplyStep& step);

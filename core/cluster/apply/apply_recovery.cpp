@@ -1,4 +1,4 @@
-// A cluster that lost its majority goes on with one survivor, as a new generation.
+// A cluster goes on as a new generation: with one survivor, or with all its nodes.
 #include <utility>
 
 #include "base/cluster_generation.hpp"
@@ -14,17 +14,18 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
     return refused(OutcomeCode::InvalidArgument, "the recovery is of another generation of the cluster");
   if (state.findNode(command.survivor) == nullptr)
     return refused(OutcomeCode::NotFound, "the survivor is no member of the cluster");
+  const MemberId alone = command.keepsNodes ? MemberId() : command.survivor;
   std::vector<std::shared_ptr<const NodeRecord>> others;
   for (const auto& entry : state.nodes)
-    if (entry.value->spec.member != command.survivor) others.push_back(entry.value);
+    if (alone && entry.value->spec.member != alone) others.push_back(entry.value);
   ClusterFacts facts = *state.facts;
   // Numbers of events that only the lost nodes knew come again, so their ids must differ.
   facts.earlier.push_back({facts.id, state.nextEvent});
   facts.id = command.to;
   state.facts = std::make_shared<const ClusterFacts>(std::move(facts));
-  if (tracksStores(state)) doubtAllStores(step, command.from, command.survivor);
+  if (tracksStores(state)) doubtAllStores(step, command.from, alone);
   state.partitions = std::make_shared<const PartitionMap>(state.partitions->withEpochsRaised(command.missed));
-  if (!isSafe(state)) serveWhatIsWhole(step, command.survivor);
+  if (alone && !isSafe(state)) serveWhatIsWhole(step, alone);
   if (state.level >= 2) {
     doubtLocks(step, command.lockWait);
     for (const auto& node : others) parkServices(step, node->spec.id);

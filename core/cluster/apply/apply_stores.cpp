@@ -62,18 +62,22 @@ void storeMayReturn(ApplyStep& step, const NodeSpec& node, const std::vector<Par
   changes.commit();
 }
 
-// The survivor owns every partition, so that each has a node to name.
+// A sole survivor owns every partition, so that each has a node to name.
 void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor) {
   ClusterState& state = step.state;
   for (const auto& entry : state.nodes)
     if (mayHaveData(state, *entry.value)) await(step, entry.key);
-  NodeRecord node = *state.findNode(survivor);
-  node.storeStart = {};
-  putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
+  const auto nodes = state.nodes;
+  for (const auto& entry : nodes) {
+    if (survivor && entry.value->spec.member != survivor) continue;
+    NodeRecord node = *entry.value;
+    node.storeStart = {};
+    putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
+  }
   CopyChanges changes(step, ChangeReason::Gathering);
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
     changes.gatheringOf(PartitionId(p)).reopen(before, state.partitions->epochOf(PartitionId(p)));
-    changes.of(PartitionId(p)).add({survivor}, step.index);
+    if (survivor) changes.of(PartitionId(p)).add({survivor}, step.index);
   }
   changes.commit();
 }

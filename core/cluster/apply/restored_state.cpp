@@ -33,12 +33,15 @@ ClusterState restoredState(ClusterState state, const NewLife& life) {
   if (!life.options.keepsLevel) raiseLevel(state);
   if (state.level < 2 && life.options.lockWait.value_or(Duration{}) > Duration{})
     throw NotRestorable("locks cannot wait below feature level 2");
+  if (state.level < 2 && life.options.keepsNodes)
+    throw NotRestorable("nodes cannot be kept below feature level 2");
   const Duration lockWait =
       state.level >= 2 ? life.options.lockWait.value_or(lockWaitFor(state)) : Duration{};
   const std::uint64_t missed = possiblyMissed(state.lastStamp, life.now);
   Command recovery;
   recovery.stamp = life.now;
-  recovery.body = RecoverCluster{state.facts->id, life.cluster, life.survivor, missed, lockWait};
+  recovery.body =
+      RecoverCluster{state.facts->id, life.cluster, life.survivor, missed, lockWait, life.options.keepsNodes};
   const LogIndex index(std::max(state.appliedIndex, life.after).value + missed);
   const Term term(std::max(state.appliedTerm, life.above).value + 1);
   state.nextEvent.value += missed;

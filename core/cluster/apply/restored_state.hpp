@@ -23,11 +23,12 @@ struct LifeOptions {
   std::optional<Duration> lockWait = {};  // none: as long as a holder may run, by what the state knows
   // The state stays at its feature level, for older nodes. Below level 2 it forgets stores, services and lock holders.
   bool keepsLevel = false;
+  bool keepsNodes = false;  // all nodes stay, with their partitions and services
 };
 
 struct NewLife {
   ClusterId cluster;  // of a later generation than the state's
-  MemberId survivor;  // the only node in it
+  MemberId survivor;  // the node that begins it; the only one in it, unless the nodes are kept
   LogIndex after;     // the highest index that is known to have been used
   Term above;         // and the highest term
   WallTime now;

@@ -33,7 +33,8 @@ auto tableOf(Type<CreateCluster>)
 auto tableOf(Type<RecoverCluster>)
     -> Table<Fixed64<1, &RecoverCluster::from>, Fixed64<2, &RecoverCluster::to>,
              Fixed64<3, &RecoverCluster::survivor>, Varint<4, &RecoverCluster::missed>,
-             Since<2, Varint<5, &RecoverCluster::lockWait>>>;
+             Since<2, Varint<5, &RecoverCluster::lockWait>>,
+             Since<2, Varint<6, &RecoverCluster::keepsNodes>>>;
 auto tableOf(Type<AddNode>) -> Table<Message<1, &AddNode::node>, Varint<2, &AddNode::lastSeenAt>>;
 auto tableOf(Type<RejoinNode>) -> Table<Message<1, &RejoinNode::node>, Varint<2, &RejoinNode::lastSeenAt>>;
 auto tableOf(Type<UpdateNode>) -> Table<Message<1, &UpdateNode::node>>;

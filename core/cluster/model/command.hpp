@@ -125,6 +125,8 @@ struct RecoverCluster {
   MemberId survivor;
   std::uint64_t missed = 0;  // possiblyMissed(): epochs rise by so much, so that none is given out twice
   Duration lockWait{};       // nobody gets a lock for so long; since level 2
+  bool keepsNodes =
+      false;  // the others stay, with their partitions, and join with an empty log; since level 2
 };
 
 // A new leader names itself. Its epoch is that of the entry.

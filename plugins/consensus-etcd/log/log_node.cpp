@@ -20,7 +20,9 @@ Problem nearlyFull(const EngineState& state) {
       "etcd uses " + std::to_string(state.usedBytes >> 20) + " MiB of its quota of " +
           std::to_string(state.quotaBytes >> 20) +
           " MiB, and refuses all writes at the quota: run 'etcdctl compact' and 'etcdctl defrag', and start "
-          "etcd with --auto-compaction-retention or a higher --quota-backend-bytes"};
+          "etcd with --auto-compaction-retention or a higher --quota-backend-bytes; if its quota is higher, "
+          "set "
+          "[consensus] quota"};
 }
 
 }  // namespace

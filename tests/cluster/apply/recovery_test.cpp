@@ -66,6 +66,18 @@ TEST_F(Recovery, OnlyTheSurvivorIsLeftAndTheOthersAreGoneForGood) {
   EXPECT_EQ(eventTypes().front(), "node_rejoin");
 }
 
+TEST_F(Recovery, NodesThatAreKeptComeBackToTheirPartitions) {
+  RecoverCluster withAll = recover(1);
+  withAll.keepsNodes = true;
+  ASSERT_TRUE(run(withAll).applied());
+  EXPECT_EQ(state().facts->id, kSecond);
+  EXPECT_TRUE(eventsOf<NodeLeave>().empty());
+  EXPECT_EQ(ownersOf(0), owners({2, 1}));
+  EXPECT_TRUE(run(AddNode{nodeSpec(3, 9), {}}).applied());
+  EXPECT_EQ(node(3).status, NodeStatus::Active);
+  EXPECT_EQ(ownersOf(1), owners({2, 3}));
+}
+
 TEST_F(Recovery, ASurvivorThatTheOthersHadGivenUpIsKept) {
   ASSERT_TRUE(run(status(1, NodeStatus::Down)).applied());
   ASSERT_TRUE(run(recover(1)).applied());

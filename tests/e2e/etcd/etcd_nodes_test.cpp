@@ -76,6 +76,20 @@ TEST_F(EtcdNodes, ACopyOfADataFolderNeverLeads) {
   EXPECT_EQ(original.value("key"), "first");
 }
 
+// Unlike a folder of Raft it holds no promise, and the log in etcd brings it up to date.
+TEST_F(EtcdNodes, AnOlderCopyOfAFolderCanTakeThePlaceOfANodeThatIsGone) {
+  TestNode& original = startOne();
+  EXPECT_EQ(original.stop(), 0);
+  TestNode& copy = cluster_.addCopyOf(original);
+  copy.unset("cluster.seeds");
+  original.start();
+  ASSERT_TRUE(writes(original, "key", "after the copy"));
+  original.kill9();
+  copy.start();
+  ASSERT_TRUE(writes(copy, "other", "of the copy"));
+  EXPECT_EQ(copy.value("key"), "after the copy");
+}
+
 TEST(EtcdPartition, ALeaderThatReachesEtcdButNoNodeResigns) {
   OwnNetwork network(4);
   if (!network.works()) GTEST_SKIP() << OwnNetwork::kNeeds;

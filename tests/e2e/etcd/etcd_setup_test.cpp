@@ -17,6 +17,7 @@ TEST_F(EtcdSetup, RefusesWrongOptionsInOneLine) {
   const std::string at = etcd_.address(1), missing = (cluster_.folder() / "missing.pem").string();
   const std::vector<std::pair<Settings, std::string>> cases = {
       {{{"consensus.endpoints", ""}}, "endpoints: not set"},
+      {{{"transport.max_message", "1MiB"}}, "raise transport.max_message"},
       {{{"consensus.endpoints", "ftp://" + at}}, "endpoints: 'ftp://"},
       {{{"consensus.endpoints", at + "/v3"}}, "allowed: a client address"},
       {{{"consensus.endpoints", "127.0.0.1:70000"}}, "allowed: a client address"},

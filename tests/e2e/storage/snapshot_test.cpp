@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include <fstream>
+#include <set>
 
 #include "e2e/support/test_cluster.hpp"
 #include "os/owned_descriptor.hpp"
@@ -193,6 +194,46 @@ TEST_F(SnapshotFile, ThatIsDamagedOrCutShortOrMeantForAnotherFolderIsRefusedInOn
     }
   }
   EXPECT_FALSE(fs::exists(fresh.dataDir())) << "nothing is left behind";
+}
+
+TEST_F(SnapshotFile, RestoredOnEveryNodeItKeepsTheOwnersOfAllPartitions) {
+  for (int i = 0; i < 3; ++i)
+    cluster_.addStarted({{"cluster.replication_factor", "2"}, {"rebalance.grace", "1h"}});
+  const TestNode& asked = cluster_.node(1);
+  const auto owners = [&] {
+    std::vector<std::set<std::string>> all;
+    const auto partitions = asked.json("/partitions")->getArray("partitions");
+    for (unsigned p = 0; p < partitions->size(); ++p) {
+      all.push_back({partitions->getObject(p)->getValue<std::string>("primary_node")});
+      for (const auto& replica : *partitions->getObject(p)->getArray("replica_nodes"))
+        all.back().insert(replica.toString());
+    }
+    return all;
+  };
+  ASSERT_TRUE(eventually([&] { return cluster_.allActive(3) && cluster_.balanced(3, 2); }));
+  ASSERT_EQ(asked.put("key", "value").status, 200);
+  const auto before = owners();
+  ASSERT_EQ(save(asked).exitCode, 0);
+  for (TestNode* node : cluster_.running()) node->kill9();
+
+  const auto restore = [&](const TestNode& node, const std::string& first, const char* flag = "--force") {
+    return run({"snapshot", "restore", file_.string(), node.dataDir().string(), node.id(), "--keep-nodes",
+                first, flag});
+  };
+  EXPECT_THAT(restore(asked, "node-1").output, HasSubstr("takes no --force"));
+  EXPECT_THAT(restore(asked, "node-9", "--dry-run").output, HasSubstr("there is no node 'node-9'"));
+  for (std::size_t i = 1; i <= 3; ++i) {
+    cluster_.node(i).loseData();
+    const auto facts = factsIn(restore(cluster_.node(i), "node-1", "--keep-level"));
+    EXPECT_EQ(facts->optValue<std::string>("joins", ""), i == 1 ? "" : "node-1");
+  }
+  cluster_.node(2).start();  // before the first
+  cluster_.node(1).start();
+  ASSERT_TRUE(eventually([&] { return asked.status("node-3") == "down"; })) << "this one is late";
+  cluster_.node(3).start();
+  ASSERT_TRUE(eventually([&] { return cluster_.allActive(3) && cluster_.allVote(3); }));
+  EXPECT_EQ(owners(), before);
+  EXPECT_TRUE(eventually([&] { return cluster_.node(3).get("/v1/kv/key").body == "value"; }));
 }
 
 TEST_F(SnapshotFile, ADryRunShowsTheDifferencesAndRefusesAsTheRestoreDoes) {

@@ -12,6 +12,7 @@ namespace {
 
 // Keys, conditions and headers beside the one large value of a transaction, with the longest prefix.
 constexpr std::uint64_t kBesideTheValue = 4096;
+constexpr std::uint64_t kBesideTheCommand = 16u << 10;  // of a message between nodes
 
 std::uint64_t newRun(const Host& host) {
   std::uint64_t run = 0;
@@ -40,6 +41,13 @@ Context::Context(Host services, const LogSettings& options, Engine& outside, con
   transport = up->transport(cx(), &transportSelf);
   if (store == nullptr || transport == nullptr)
     throw Error(CK_UNSUPPORTED, "the consensus etcd needs a store and a transport, the host offers none");
+  // A follower forwards each command to its leader in one message.
+  const std::uint64_t taken = transport->max_message(transportSelf),
+                      sent = options.maxEntry + kBesideTheCommand;
+  if (taken < sent)
+    throw Error(CK_INVALID, "the transport takes messages of " + std::to_string(taken) +
+                                " bytes at most, but max_entry needs " + std::to_string(sent) +
+                                ": raise transport.max_message, or lower it");
 }
 
 MonotonicTime Context::clock() const { return MonotonicTime(Duration(host.now())); }
