@@ -46,7 +46,7 @@ constexpr Command kCommands[] = {
     {"session end", "ID", "ends a session, and releases its locks", endSession},
     {"locks resume", "", "after a restore: gives locks again, because no holder from before runs",
      resumeLocks},
-    {"settings", "[NAME=VALUE...]", "shows or changes quotas, voters and copies of the running cluster",
+    {"settings", "[NAME=VALUE...]", "shows or changes the limits and copies of the running cluster",
      changeClusterSettings},
     // Before "rebalance", which takes every other word.
     {"rebalance settings", "[NAME=VALUE...]", "shows or changes how the cluster rebalances",

@@ -96,11 +96,10 @@ void Admission::join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer an
     return answerLater(std::move(answer), Failure{refusal->status, "join refused: " + refusal->text});
   if (auto refusal = certificateRefusal(coordinator_.membership()->members, peerOf(command->node)))
     return answerLater(std::move(answer), Failure{Status::Conflict, "join refused: " + *refusal});
-  // A cluster of one may take another name, but not once a second member has been told the old one.
-  if (certificateRefusal(coordinator_.membership()->members, self_))
-    return answerLater(
-        std::move(answer),
-        Failure{Status::Unavailable, "the new name of the leader's certificate is not stored yet"});
+  if (auto refusal = forgetfulVoterRefusal(coordinator_.membership()->members, command->node.member, duty))
+    return answerLater(std::move(answer), Failure{Status::Conflict, "join refused: " + *refusal});
+  if (auto why = whyNoNewMember())
+    return answerLater(std::move(answer), Failure{Status::Unavailable, *std::move(why)});
   auto candidate = std::make_shared<Candidate>();
   candidate->command = std::move(*command);
   candidate->by = duty.by;
@@ -121,6 +120,12 @@ void Admission::join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer an
   }
   transport_.addCandidate(peer);
   awaitReachable(std::move(candidate));
+}
+
+// A cluster of one may take another name, but not once a second member has been told the old one.
+std::optional<std::string> Admission::whyNoNewMember() const {
+  if (!certificateRefusal(coordinator_.membership()->members, self_)) return std::nullopt;
+  return "the new name of the leader's certificate is not stored yet";
 }
 
 void Admission::tryMoved(const JoinDuty& duty) {

@@ -31,6 +31,7 @@ class Admission {
   void transfer(const TransferDuty& duty, DutyAnswer answer);
   void finishUpgrade(const FinishUpgradeDuty& duty, MonotonicTime deadline, DutyAnswer answer);
 
+  std::optional<std::string> whyNoNewMember() const;
   // A node's announcement is in the log and not applied yet: its version is unknown, and the cluster's feature
   // level must not rise. An old node would stop at the command.
   bool isTakingIn() const { return *underWay_ > 0; }

@@ -1,5 +1,7 @@
 #include "controller/join_check.hpp"
 
+#include <algorithm>
+
 #include "base/cluster_generation.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/upgrade.hpp"
@@ -69,6 +71,16 @@ std::optional<std::string> certificateRefusal(std::span<const Member> members, c
              inQuotes(*known) + "; it needs a certificate with that name, or an empty data folder";
   }
   return std::nullopt;
+}
+
+// A node names its protocol, and its cluster once it has joined one.
+std::optional<std::string> forgetfulVoterRefusal(std::span<const Member> members, MemberId member,
+                                                 const JoinClaims& claims) {
+  const auto votes = [member](const Member& m) {
+    return m.peer.member == member && m.kind == MemberKind::Voter;
+  };
+  if (!claims.protocol || claims.cluster || std::ranges::none_of(members, votes)) return std::nullopt;
+  return "this member has a vote, and its data folder has no log: it joins with an empty data folder only";
 }
 
 bool isOlderCopy(const NodeSpec& known, const NodeSpec& node, std::optional<std::uint64_t> previousBoot) {

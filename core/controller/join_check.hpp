@@ -22,6 +22,10 @@ std::optional<Failure> joinRefusal(const ClusterState& state, const NodeSpec& no
 // Why `told` cannot be the member whose id it has: its certificate has another name than that member's had.
 std::optional<std::string> certificateRefusal(std::span<const Member> members, const Peer& told);
 
+// Why a node without a log cannot join as `member`: that one has a vote, and the node has forgotten its promises.
+std::optional<std::string> forgetfulVoterRefusal(std::span<const Member> members, MemberId member,
+                                                 const JoinClaims& claims);
+
 // `node` comes from another address, with a data folder that last ran under `previousBoot`: before `known` did. Another
 // copy of it has promised what this one does not know.
 bool isOlderCopy(const NodeSpec& known, const NodeSpec& node, std::optional<std::uint64_t> previousBoot);

@@ -43,7 +43,7 @@ std::string whyNoVoterChange(const CallOutcome& outcome) {
   switch (outcome.status) {
     case Status::Conflict: return "another change is under way, or the members are not ready for this one";
     case Status::NotLeader: return "this node leads no longer";
-    case Status::Unavailable: return "there is no leader or no majority";
+    case Status::Unavailable: return "there is no leader or no quorum";
     case Status::NoSpace: return "the disk is full";
     case Status::Timeout: return "it was not done in time";
     case Status::Unknown: return "nobody knows yet whether it was done";
@@ -381,6 +381,10 @@ void LeaderDuties::change(const VoterChange& change) {
     case VoterChange::Kind::None: return;
     case VoterChange::Kind::TransferLeadership: return parts_.consensus.stepDown(change.member, done);
     case VoterChange::Kind::AddLearner:
+      if (auto why = admission_.whyNoNewMember())
+        return parts_.loop.post([done, why = *std::move(why)] {
+          done({Status::Unavailable, 0, 0, {}, why});
+        });
       if (const NodeRecord* node = state.findNode(change.member))
         out.peer = {change.member, node->spec.transportAddress, node->spec.transportKey};
       break;

@@ -37,6 +37,7 @@ void SettingsCheck::compare(const ClusterState& state) {
       log_.warn("setting_has_no_effect",
                 {{"key", kMaxVotersKey}, {"reason", "the consensus has its quorum outside of the nodes"}});
     warnOfStrangers(state);
+    warnOfQuota(state);
   }
   if (state.rebalancePolicy && !std::exchange(policyCompared_, true))
     for (const FixedFact& setting : differingSettings(configured_.rebalance, *state.rebalancePolicy))
@@ -48,6 +49,15 @@ void SettingsCheck::tell(const FixedFact& fact) {
                                  {"configured", fact.configured},
                                  {"cluster", fact.cluster},
                                  {"reason", fact.reason}});
+}
+
+// An engine holds two snapshots, and a third one during an upload.
+void SettingsCheck::warnOfQuota(const ClusterState& state) {
+  const SharedEngineStatus engine = coordinator_.consensus().engine();
+  if (!engine || engine->quotaBytes == 0 || state.facts->valueQuotaBytes <= engine->quotaBytes / 3) return;
+  log_.warn("value_quota_too_large", {{"value_quota", state.facts->valueQuotaBytes},
+                                      {"engine_quota", engine->quotaBytes},
+                                      {"advice", "the engine needs room for three times value_quota"}});
 }
 
 void SettingsCheck::warnOfStrangers(const ClusterState& state) {

@@ -31,6 +31,7 @@ class SettingsCheck final : public ClusterObserver {
  private:
   void compare(const ClusterState& state);
   void tell(const FixedFact& fact);
+  void warnOfQuota(const ClusterState& state);
   void warnOfStrangers(const ClusterState& state);
 
   EventLoop& loop_;

@@ -67,8 +67,7 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
            someOf(awaitedStores(restored)) + ", and of nodes that joined later. For stores that are lost: " +
            "clusterkit promote --all --lose-writes" + ofOldStores(copy);
   if (restored.nodes.size() > 1)
-    return "keep their owners; a node that has not joined after " +
-           formatDuration(restored.rebalancePolicy->grace) + " (rebalance.grace) loses its partitions";
+    return "keep their owners; a node that has not joined within rebalance.grace loses its partitions";
   return std::to_string(restored.health.partitionsOffline) +
          " had no copy on this node, and begin empty; the other nodes copy from this one" +
          (isSafe(restored) ? ", and their stores drop what they have" : "");

@@ -182,9 +182,6 @@ void snapshotInspect(const Session& session, const Arguments& arguments) {
 void snapshotRestore(const Session& session, const Arguments& arguments) {
   const bool forced = arguments.has("--force"), onlyShows = arguments.has("--dry-run");
   const LifeOptions options = lifeOptionsOf(arguments);
-  // A folder without a log must not get into a cluster in which its member has voted.
-  if (forced && options.keepsNodes)
-    throw UsageError("--keep-nodes needs all nodes stopped, and takes no --force");
   const std::string store = arguments.word(3, ""), consensus = arguments.word(4, "");
   if (store.starts_with("--") || consensus.starts_with("--")) arguments.refuse();
   StoppedNode stopped(arguments, 1);
@@ -194,13 +191,13 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   const Copy copy = load(session, file);
   const NodeSpec& node = nodeIn(copy, file, id);
   const NodeSpec& first = nodeIn(copy, file, arguments.value("--keep-nodes").value_or(id));
-  if (!forced && !onlyShows) refuseRunningCluster(session, copy, file);
+  const bool begins = node.member == first.member, mayHarm = begins && !forced;
+  if (mayHarm && !onlyShows) refuseRunningCluster(session, copy, file);
   const auto next = nextGeneration(copy.state.facts->id, random64());
   if (!next) throw FileError(file, "the cluster has had 65535 generations: found a new one");
   stopped.planFolder(store, consensus);
   const NewLife life{*next, first.member, {}, {}, std::chrono::system_clock::now(), options};
   const Copy restoredCopy{restoredState(copy.state, life), copy.bytes};
-  const bool begins = node.member == first.member;
   Facts facts = begins ? factsOf(restoredCopy, file) : Facts();
   if (!begins) facts.set("joins", first.id);
   facts.set("folder", stopped.dataDir().string());
@@ -215,7 +212,7 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   if (!onlyShows) return;
   // A dry run refuses last: an operator wants to see the differences before the cluster is stopped.
   session.out.flush();
-  if (!forced) refuseRunningCluster(session, copy, file);
+  if (mayHarm) refuseRunningCluster(session, copy, file);
   checkNewStore(stopped);
 }
 

@@ -53,6 +53,17 @@ TEST(JoinCheck, AMemberMayChangeItsKeyButNotTheNameInItsCertificate) {
   }
 }
 
+TEST(JoinCheck, AVoterDoesNotComeBackWithoutItsLog) {
+  const Member members[] = {{{MemberId(1), "a:1", ""}, MemberKind::Voter},
+                            {{MemberId(2), "b:1", ""}, MemberKind::Learner}};
+  JoinClaims claims;
+  claims.protocol = kProtocol;
+  EXPECT_THAT(forgetfulVoterRefusal(members, MemberId(1), claims).value_or(""), HasSubstr("has no log"));
+  EXPECT_FALSE(forgetfulVoterRefusal(members, MemberId(2), claims));
+  claims.cluster = ClusterId(7);
+  EXPECT_FALSE(forgetfulVoterRefusal(members, MemberId(1), claims));
+}
+
 TEST(JoinCheck, ALiveNodesIdAndAddressesAreItsOwn) {
   const ClusterSim sim({}, 2);
   NodeSpec other = sim.node(2).spec;

@@ -225,6 +225,15 @@ TEST_F(Duties, NobodyJoinsUntilTheLeadersNewNameIsStored) {
       << "the next step of a join";
 }
 
+TEST_F(Duties, NorDoesANodeOfARestoredStateBecomeAMemberUntilThen) {
+  ScriptedNode& leader = cluster_.node(1);
+  leader.consensus.object->changes.clear();  // of the first term
+  const Member alone[] = {{{MemberId(1), "a", net::namedKey("its old name")}, MemberKind::Voter}};
+  leader.coordinator.members(alone, LogIndex(2));
+  ASSERT_TRUE(cluster_.runUntil([&] { return leader.log.has("certificate is not stored yet"); }));
+  EXPECT_TRUE(leader.consensus.object->changes.empty());
+}
+
 class SessionDuties : public Duties {
  protected:
   void SetUp() override {

@@ -47,6 +47,41 @@ TEST_F(EtcdOutage, ANodeStartsWithoutEtcdServesWhatItHadAndStopsCleanly) {
   EXPECT_EQ(only.stop(), 0);
 }
 
+class EtcdOfThree : public OnEtcd {
+ protected:
+  EtcdOfThree() : OnEtcd({.members = std::vector<EtcdServers::Place>(3)}) {}
+};
+
+TEST_F(EtcdOfThree, WithoutItsMajorityIsNamedWhileDnsAndStreamsGoOn) {
+  const std::string dnsPort = std::to_string(freePort());
+  TestNode& only =
+      cluster_.addStarted({{"dns.listen", "127.0.0.1:" + dnsPort}, {"service.web.address", "127.0.0.9:80"}});
+  ASSERT_TRUE(writes(only, "key", "first"));
+  const auto resolves = [&] {
+    return runToEnd({"dig", "+short", "-p", dnsPort, "@127.0.0.1", "web.service.consul"}).output ==
+           "127.0.0.9\n";
+  };
+  ASSERT_TRUE(eventually(resolves));
+  const std::filesystem::path heard = cluster_.folder() / "stream";
+  const Process stream({{"curl", "-sN", "--noproxy", "*", "-H", "Accept: text/event-stream",
+                         only.address() + "/v1/events?since=0"},
+                        heard,
+                        {}});
+  const auto hears = [&](const std::string& text) {
+    return eventually([&] { return readFile(heard).find(text) != std::string::npos; });
+  };
+  ASSERT_TRUE(hears("node_join"));
+
+  etcd_.process(2).kill9();
+  etcd_.process(3).kill9();
+  expectStoppedBy(only, "no_quorum", "majority");
+  EXPECT_TRUE(resolves());
+
+  etcd_.start(2);
+  EXPECT_TRUE(writes(only, "after-the-outage", "value"));
+  EXPECT_TRUE(hears("after-the-outage")) << "on the same connection";
+}
+
 class EtcdQuota : public OnEtcd {
  protected:
   // The node is told a quarter of the quota, so the warning comes long before etcd is full.
@@ -59,6 +94,7 @@ TEST_F(EtcdQuota, IsWarnedOfThenRefusesWritesUntilTheOperatorMakesRoom) {
   const auto fillBy = [&](int count) {
     for (int i = 0; i < count; ++i) etcd_.control({"put", "/other", chunk});
   };
+  EXPECT_TRUE(eventually([&] { return only.log().find("value_quota_too_large") != std::string::npos; }));
   fillBy(20);
   EXPECT_TRUE(shows(only, "nearly_full"));
   EXPECT_TRUE(writes(only, "key", "nearly"));

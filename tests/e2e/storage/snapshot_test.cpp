@@ -216,15 +216,14 @@ TEST_F(SnapshotFile, RestoredOnEveryNodeItKeepsTheOwnersOfAllPartitions) {
   ASSERT_EQ(save(asked).exitCode, 0);
   for (TestNode* node : cluster_.running()) node->kill9();
 
-  const auto restore = [&](const TestNode& node, const std::string& first, const char* flag = "--force") {
-    return run({"snapshot", "restore", file_.string(), node.dataDir().string(), node.id(), "--keep-nodes",
-                first, flag});
+  const auto restore = [&](const TestNode& node, const std::string& first) {
+    return run(
+        {"snapshot", "restore", file_.string(), node.dataDir().string(), node.id(), "--keep-nodes", first});
   };
-  EXPECT_THAT(restore(asked, "node-1").output, HasSubstr("takes no --force"));
-  EXPECT_THAT(restore(asked, "node-9", "--dry-run").output, HasSubstr("there is no node 'node-9'"));
+  EXPECT_THAT(restore(asked, "node-9").output, HasSubstr("there is no node 'node-9'"));
   for (std::size_t i = 1; i <= 3; ++i) {
     cluster_.node(i).loseData();
-    const auto facts = factsIn(restore(cluster_.node(i), "node-1", "--keep-level"));
+    const auto facts = factsIn(restore(cluster_.node(i), "node-1"));
     EXPECT_EQ(facts->optValue<std::string>("joins", ""), i == 1 ? "" : "node-1");
   }
   cluster_.node(2).start();  // before the first

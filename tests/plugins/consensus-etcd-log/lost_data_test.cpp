@@ -40,7 +40,7 @@ TEST_F(EtcdLog, AnOldNodeTakesNoPartAfterARecovery) {
   EXPECT_EQ(read(2), Status::Unavailable);
 }
 
-TEST_F(EtcdLog, ASecondRestoredFolderDoesNotWipeTheClusterThatRuns) {
+TEST_F(EtcdLog, ASecondRestoredFolderDoesNotWipeTheClusterThatWentOn) {
   recover(1, {"first"}, kSecondLife);
   recover(2, {"second"}, ClusterId(kSecondLife.value + 1));
   start(1);
@@ -49,7 +49,10 @@ TEST_F(EtcdLog, ASecondRestoredFolderDoesNotWipeTheClusterThatRuns) {
   ASSERT_TRUE(shows(2, EngineProblem::Superseded));
   EXPECT_FALSE(eventually([&] { return node(2).leads() || !node(1).leads(); }));
   stop(1);
-  EXPECT_EQ(awaitLeader(), 2);
+  EXPECT_FALSE(eventually([&] { return node(2).leads(); })) << "nor while that is stopped";
+  EXPECT_THAT(node(2).problemText(), HasSubstr("etcdctl del --prefix /clusterkit/"));
+  start(1);
+  EXPECT_EQ(awaitLeader(), 1);
 }
 
 TEST_F(EtcdLog, LeavesThePrefixOfAnotherClusterAlone) {

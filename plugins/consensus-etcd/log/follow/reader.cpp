@@ -8,8 +8,9 @@
 namespace clusterkit::etcd {
 namespace {
 
-// The engine limits a read by keys only, so their number follows the size of the last ones.
-constexpr std::uint64_t kFewestBatches = 16, kMostBatches = 256, kBytesPerRead = 8u << 20;
+// The engine limits a read by keys only, so their number follows the size of the last ones. It falls when a read
+// fails, which may have been too large for the time that it had.
+constexpr std::uint64_t kFirstBatches = 16, kMostBatches = 256, kBytesPerRead = 8u << 20;
 
 // The ranges of a read; the log comes last.
 enum Range : std::uint8_t { kOwner, kHead, kLeader, kWish, kHolders, kManifest };
@@ -26,7 +27,7 @@ std::optional<Value> decodeIn(const std::vector<Record>& records) {
 }  // namespace
 
 Reader::Reader(Context& context, Replica& replica, Chain& chain)
-    : context_(context), replica_(replica), chain_(chain), batchesPerRead_(kFewestBatches) {}
+    : context_(context), replica_(replica), chain_(chain), batchesPerRead_(kFirstBatches) {}
 
 std::uint64_t Reader::askHead() {
   if (!std::exchange(headWanted_, true)) context_.again();
@@ -98,6 +99,7 @@ void Reader::read() {
       return take(request, response);
     }
     surveyWanted_ = true;
+    batchesPerRead_ = std::max<std::uint64_t>(batchesPerRead_ / 4, 1);
     backoff_ = std::clamp(2 * backoff_, context_.shortPause(), context_.longPause());
     retryAt_ = context_.now() + backoff_;
   });
@@ -167,7 +169,8 @@ void Reader::takeBatches(const Position& head, const std::vector<Record>& record
   }
   if (records.empty() && chain_.horizon().index < head.index) chain_.noteGap();
   if (!records.empty())
-    batchesPerRead_ = std::clamp(kBytesPerRead * records.size() / bytes, kFewestBatches, kMostBatches);
+    batchesPerRead_ = std::clamp<std::uint64_t>(kBytesPerRead * records.size() / bytes, 1,
+                                                std::min(2 * batchesPerRead_, kMostBatches));
 }
 
 void Reader::takeSurvey(const Request& request, const Records& records) {

@@ -12,7 +12,7 @@ std::uint64_t generationIn(std::uint64_t cluster) { return cluster >> 16 & 0xfff
 
 }  // namespace
 
-std::optional<std::uint64_t> Founding::replaceableOwner() const {
+std::optional<std::uint64_t> Founding::otherGeneration() const {
   const std::optional<std::string>& bytes = reader_.owner();
   const std::optional<std::uint64_t> owner = bytes ? decodeOwner(*bytes) : std::nullopt;
   const bool may = context_.local.restored && owner && *owner != context_.cluster &&
@@ -22,40 +22,26 @@ std::optional<std::uint64_t> Founding::replaceableOwner() const {
 
 bool Founding::isUnderWay() const {
   if (over_ || !replica_.isAtOrigin() || reader_.standing() == Standing::Unknown) return false;
-  return !reader_.owner() || replaceableOwner();
+  return !reader_.owner() || otherGeneration();
 }
 
+// A restored folder that is started late must not wipe a cluster that has gone on without it, whether that runs or not.
 std::optional<Problem> Founding::problem() const {
-  if (!isUnderWay() || !runningOwner_ || runningOwner_ != replaceableOwner()) return std::nullopt;
-  return Problem{CK_PROBLEM_SUPERSEDED,
-                 "nodes of another generation of this cluster (" + hex64(*runningOwner_) +
-                     ") run on etcd, and it is not older than this restored one: stop this node; or stop "
-                     "them, and this node replaces their data"};
+  const std::optional<std::uint64_t> owner = isUnderWay() ? otherGeneration() : std::nullopt;
+  if (!owner || generationIn(*owner) < generationIn(context_.cluster)) return std::nullopt;
+  return Problem{CK_PROBLEM_SUPERSEDED, "etcd holds another generation of this cluster (" + hex64(*owner) +
+                                            "), which is not older than this restored one: stop this node; "
+                                            "or, to give that one up, stop its nodes "
+                                            "and run 'etcdctl del --prefix " +
+                                            context_.settings.prefix + "/'"};
 }
 
 void Founding::advance() {
   over_ = over_ || reader_.isGood();
-  if (busy_ || !isUnderWay() || reader_.lastAnswered() < awaitedRead_) return;
+  if (busy_ || !isUnderWay() || problem() || reader_.lastAnswered() < awaitedRead_) return;
   if (replica_.durable() < replica_.end().index || !context_.due(retryAt_)) return;
   busy_ = true;
-  const std::optional<std::uint64_t> owner = replaceableOwner();
-  // A restored folder that is started late must not wipe a cluster that has gone on without it.
-  if (owner && generationIn(*owner) >= generationIn(context_.cluster))
-    lookForHolders(*owner);
-  else
-    found(owner);
-}
-
-void Founding::lookForHolders(std::uint64_t owner) {
-  KeyRange holders = Keys(context_.settings.prefix, owner).holders();
-  holders.limit = 1;
-  context_.read({std::move(holders)}, [this, owner](const Response& response) {
-    if (response.outcome != Outcome::Done) return pause();
-    runningOwner_.reset();
-    if (response.records[0].empty()) return found(owner);
-    runningOwner_ = owner;
-    pause();
-  });
+  found(otherGeneration());
 }
 
 void Founding::found(std::optional<std::uint64_t> owner) {

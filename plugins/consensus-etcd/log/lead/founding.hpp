@@ -23,8 +23,8 @@ class Founding {
   std::optional<Problem> problem() const;
 
  private:
-  std::optional<std::uint64_t> replaceableOwner() const;
-  void lookForHolders(std::uint64_t owner);
+  std::optional<std::uint64_t> otherGeneration()
+      const;  // the owner, if this folder is a restored one of its cluster
   void found(std::optional<std::uint64_t> owner);
   void pause();
 
@@ -33,7 +33,6 @@ class Founding {
   Reader& reader_;
   bool over_ = false, busy_ = false;
   std::uint64_t awaitedRead_ = 0;
-  std::optional<std::uint64_t> runningOwner_;  // a generation whose nodes hold leases
   MonotonicTime retryAt_;
 };
 
