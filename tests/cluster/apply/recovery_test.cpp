@@ -67,13 +67,20 @@ TEST_F(Recovery, OnlyTheSurvivorIsLeftAndTheOthersAreGoneForGood) {
 }
 
 TEST_F(Recovery, NodesThatAreKeptComeBackToTheirPartitions) {
+  const auto newest = [](int number, std::uint64_t boot) {
+    NodeSpec spec = nodeSpec(number, boot);
+    spec.version = versionWithLevel("0.3.0", kNewestLevel);
+    return spec;
+  };
+  for (const int number : {1, 2, 3}) ASSERT_TRUE(run(UpdateNode{newest(number, 1)}).applied());
+  ASSERT_TRUE(run(RaiseLevel{kNewestLevel}).applied());
   RecoverCluster withAll = recover(1);
   withAll.keepsNodes = true;
   ASSERT_TRUE(run(withAll).applied());
   EXPECT_EQ(state().facts->id, kSecond);
   EXPECT_TRUE(eventsOf<NodeLeave>().empty());
   EXPECT_EQ(ownersOf(0), owners({2, 1}));
-  EXPECT_TRUE(run(AddNode{nodeSpec(3, 9), {}}).applied());
+  EXPECT_TRUE(run(AddNode{newest(3, 9), {}}).applied());
   EXPECT_EQ(node(3).status, NodeStatus::Active);
   EXPECT_EQ(ownersOf(1), owners({2, 3}));
 }

@@ -58,12 +58,12 @@ TEST_F(EtcdOfThree, WithoutItsMajorityIsNamedWhileDnsAndStreamsGoOn) {
       cluster_.addStarted({{"dns.listen", "127.0.0.1:" + dnsPort}, {"service.web.address", "127.0.0.9:80"}});
   ASSERT_TRUE(writes(only, "key", "first"));
   const auto resolves = [&] {
-    return runToEnd({"dig", "+short", "-p", dnsPort, "@127.0.0.1", "web.service.consul"}).output ==
+    return runToEnd({"/usr/bin/dig", "+short", "-p", dnsPort, "@127.0.0.1", "web.service.consul"}).output ==
            "127.0.0.9\n";
   };
   ASSERT_TRUE(eventually(resolves));
   const std::filesystem::path heard = cluster_.folder() / "stream";
-  const Process stream({{"curl", "-sN", "--noproxy", "*", "-H", "Accept: text/event-stream",
+  const Process stream({{"/usr/bin/curl", "-sN", "--noproxy", "*", "-H", "Accept: text/event-stream",
                          only.address() + "/v1/events?since=0"},
                         heard,
                         {}});

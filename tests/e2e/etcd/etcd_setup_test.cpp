@@ -46,6 +46,9 @@ TEST(EtcdMove, AFolderOfRaftIsRefusedWithTheSteps) {
   node.set("plugins.consensus", "etcd");
   node.set("consensus.endpoints", "127.0.0.1:" + std::to_string(freePort()));
   EXPECT_THAT(node.checkConfig().output, HasSubstr("Move a cluster"));
+  const Finished recovery = runToEnd({cliPath(), "recover", "--config", node.configFile().string()});
+  EXPECT_EQ(recovery.exitCode, 1);
+  EXPECT_THAT(recovery.output, HasSubstr("Move a cluster"));
 }
 
 struct SigningKey {
