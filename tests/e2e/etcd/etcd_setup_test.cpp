@@ -46,7 +46,8 @@ TEST(EtcdMove, AFolderOfRaftIsRefusedWithTheSteps) {
   node.set("plugins.consensus", "etcd");
   node.set("consensus.endpoints", "127.0.0.1:" + std::to_string(freePort()));
   EXPECT_THAT(node.checkConfig().output, HasSubstr("Move a cluster"));
-  const Finished recovery = runToEnd({cliPath(), "recover", "--config", node.configFile().string()});
+  const Finished recovery =
+      runToEnd({cliPath(), "recover", "--config", (cluster.folder() / (node.id() + ".ini")).string()});
   EXPECT_EQ(recovery.exitCode, 1);
   EXPECT_THAT(recovery.output, HasSubstr("Move a cluster"));
 }
