@@ -85,6 +85,7 @@ TEST(Resources, S118_ALeaderWithoutDescriptorsRefusesClientsAndKeepsItsPeers) {
   TestNode& leader = cluster.leader();
   TestNode& follower = followerOf(cluster, leader);
   const std::uint64_t term = consensus(leader, "term");
+  ASSERT_EQ(follower.put("first", "v").status, 200);  // a lane connects with its first message
   allowMoreDescriptors(leader.process().pid(), 10);
   {
     // Half a request each, so that none of them is idle. What the node closes meanwhile makes room for more.
