@@ -78,7 +78,10 @@ void HookSink::tellLoaded() {
 
 void HookSink::loaded(Result<std::optional<SinkCursor>> cursor) {
   if (!cursor) return fail(cursor.failure().text);
-  if (cursor.value()) return begin(*cursor.value());
+  if (const std::optional<SinkCursor>& known = cursor.value()) {
+    begin(*known);
+    return pump();
+  }
   phase_ = Phase::WaitingForStart;
   awaitStart();
 }
@@ -89,7 +92,6 @@ void HookSink::begin(const SinkCursor& cursor) {
   adopt(cursor);
   parts_.log.info("sink_started",
                   {{"sink", rules_.name}, {"after", cursor.delivered}, {"paused", cursor.paused}});
-  pump();
 }
 
 void HookSink::adopt(const SinkCursor& cursor) {
@@ -111,7 +113,10 @@ void HookSink::awaitStart() {
   const auto start = ownStart();
   if (!start) return;
   begin({EventSeq(start->value - 1), {}, false, 0});
+  // Without a cursor the next run would begin later, so nothing is delivered until this one is safe.
+  if (rules_.start != SinkStart::Oldest) unsaved_ = rules_.delivery.concurrency;
   save();
+  pump();
 }
 
 // The event that tells of this run of this node; when it is kept no more, the oldest that is.

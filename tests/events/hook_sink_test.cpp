@@ -24,6 +24,16 @@ TEST_F(HookSinkTest, ANewSinkBeginsWithItsNodesOwnJoin) {
   EXPECT_EQ(cursors_->stored->delivered, EventSeq(4));
 }
 
+// Else an event that crashes the node would be the last one before the next run's own beginning.
+TEST_F(HookSinkTest, ANewSinkGetsNothingUntilItsFirstCursorIsSafe) {
+  history_.joined(kBoot);
+  prompt_ = false;
+  start();
+  EXPECT_THAT(port_->seen, IsEmpty());
+  cursors_->finish();
+  EXPECT_THAT(port_->seen, ElementsAre(1));
+}
+
 TEST_F(HookSinkTest, ANewSinkMayBeginWithTheOldestEvent) {
   history_.value("before");
   rules_.start = SinkStart::Oldest;
