@@ -107,6 +107,7 @@ TEST_F(HookedCluster, AHookOfANodeThatDiesInDeliveryAndCatchesUpByASnapshotMisse
       const std::uint64_t away = newest(leader) + 150;
       ASSERT_TRUE(eventually([&] { return newest(leader) >= away; }));
     }
+    cluster_.outgrowSnapshots();
     // Else the others' transports may still hold what it missed, and the leader its log since it began to
     // send.
     for (TestNode* other : cluster_.running()) {

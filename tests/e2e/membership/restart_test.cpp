@@ -134,6 +134,7 @@ TEST(Restart, S059_AFollowerThatWasAwayPastSnapshotsCatchesUpByOneAndLosesWhatIt
   for (TestNode* node : others) node->kill9();
   for (TestNode* node : others) node->start();
   ASSERT_TRUE(writeUntilTheLogBeginsLater());
+  cluster.outgrowSnapshots();
   follower.start();
   const std::string last = "s/" + std::to_string(written - 1);
   EXPECT_TRUE(eventually([&] { return localRead(last).body == "x"; }));
@@ -144,15 +145,17 @@ TEST(Restart, S059_AFollowerThatWasAwayPastSnapshotsCatchesUpByOneAndLosesWhatIt
 }
 
 // In place of the node that is away; with its vote too, the loss of one more would leave no majority.
-bool isOneOfThreeVoters(TestCluster& cluster, const TestNode& fresh) {
-  const auto voters = cluster.leader().json("/v1/status")->getArray("voters");
+bool mayLead(TestCluster& cluster, const TestNode& fresh) {
+  const auto status = cluster.leader().json("/v1/status");
+  if (status->has("engine")) return cluster.leader().status(fresh.id()) == "active";
+  const auto voters = status->getArray("voters");
   return voters && voters->size() == 3 &&
          std::find(voters->begin(), voters->end(), fresh.id()) != voters->end();
 }
 
 // And restarts the others, whose transports may still hold what somebody has missed.
 void bringIntoOffice(TestCluster& cluster, TestNode& fresh) {
-  ASSERT_TRUE(eventually([&] { return isOneOfThreeVoters(cluster, fresh); }));
+  ASSERT_TRUE(eventually([&] { return mayLead(cluster, fresh); }));
   const std::string handOver = "/v1/consensus/transfer?to=" + fresh.id();
   ASSERT_TRUE(eventually(
       [&] { return cluster.leader().send({.method = "POST", .target = handOver}).status == 200; }));

@@ -240,6 +240,12 @@ bool TestCluster::allActive(std::size_t count) {
   return active == count;
 }
 
+void TestCluster::outgrowSnapshots() {
+  const TestNode& asked = leader();
+  if (!asked.json("/v1/status")->has("engine")) return;
+  for (int i = 0; i < 150; ++i) EXPECT_EQ(asked.put("ballast", std::string(8192, 'x')).status, 200);
+}
+
 bool TestCluster::allVote(std::size_t count) {
   return running().at(0)->json("/consensus/stats")->optValue<std::size_t>("num_peers", 0) + 1 == count;
 }

@@ -101,6 +101,8 @@ class TestCluster {
   std::vector<TestNode*> running();
   std::size_t size() const { return nodes_.size(); }
   const std::filesystem::path& folder() const { return folder_.path(); }
+  // For snapshot_entries = 50. etcd's log is trimmed when it has outgrown the snapshot, and only up to the one before.
+  void outgrowSnapshots();
 
   // As seen by the first running node.
   bool allActive(std::size_t count);
