@@ -127,10 +127,10 @@ Distribution transfer(TestCluster& cluster, int times, int& number) {
   for (int round = 0; round < times; ++round) {
     auto [leader, asked] = scene(cluster, round, number);
     const auto start = Clock::now();
-    int status = 0;
-    std::thread asks([&status, &leader = leader, &asked = asked] {
+    HttpAnswer response;
+    std::thread asks([&response, &leader = leader, &asked = asked] {
       const HttpRequest request{.method = "POST", .target = "/v1/consensus/transfer?to=" + asked.id()};
-      status = leader.send(request).status;
+      response = leader.send(request);
     });
     // The longest of the writes until it is done: the transfer begins some time after it was asked for.
     Milliseconds longest{};
@@ -141,7 +141,8 @@ Distribution transfer(TestCluster& cluster, int times, int& number) {
       longest = std::max<Milliseconds>(longest, firstWrite(asked, number) - before);
     }
     asks.join();
-    if (status != 200 || !moved()) giveUp("a transfer was not done");
+    if (response.status != 200) throw std::runtime_error("a transfer was refused: " + response.body);
+    if (!moved()) giveUp("a transfer was not done");
     out.add(longest);
   }
   return out;
