@@ -34,7 +34,8 @@ class SnapshotFile : public testing::Test {
     return run(more);
   }
   Finished restoreTo(const TestNode& node) const {
-    return run({"snapshot", "restore", file_.string(), node.dataDir().string(), node.id()});
+    return run({"snapshot", "restore", file_.string(), node.dataDir().string(), node.id(), "sqlite",
+                consensusUnderTest()});
   }
   static Object::Ptr factsIn(const Finished& done) {
     if (done.exitCode != 0) throw std::runtime_error(done.output);
@@ -217,8 +218,8 @@ TEST_F(SnapshotFile, RestoredOnEveryNodeItKeepsTheOwnersOfAllPartitions) {
   for (TestNode* node : cluster_.running()) node->kill9();
 
   const auto restore = [&](const TestNode& node, const std::string& first) {
-    return run(
-        {"snapshot", "restore", file_.string(), node.dataDir().string(), node.id(), "--keep-nodes", first});
+    return run({"snapshot", "restore", file_.string(), node.dataDir().string(), node.id(), "--keep-nodes",
+                first, "sqlite", consensusUnderTest()});
   };
   EXPECT_THAT(restore(asked, "node-9").output, HasSubstr("there is no node 'node-9'"));
   for (std::size_t i = 1; i <= 3; ++i) {

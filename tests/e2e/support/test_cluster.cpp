@@ -58,10 +58,10 @@ std::string asXml(const Settings& settings) {
 // With TEST_CONSENSUS=etcd, a node whose story names no consensus runs on one etcd of this process. The nodes
 // of a folder share a prefix.
 Settings withChosenConsensus(Settings settings, const std::filesystem::path& folder) {
-  const char* chosen = std::getenv("TEST_CONSENSUS");
-  if (chosen == nullptr || settings.contains("plugins.consensus")) return settings;
-  if (std::string_view(chosen) != "etcd")
-    throw std::invalid_argument(std::string("TEST_CONSENSUS=") + chosen + ": allowed is etcd");
+  const std::string chosen = consensusUnderTest();
+  if (chosen == "raft" || settings.contains("plugins.consensus")) return settings;
+  if (chosen != "etcd")
+    throw std::invalid_argument("TEST_CONSENSUS=" + chosen + ": allowed are raft and etcd");
   static const EtcdServers etcd;
   for (const char* ofRaft : {"election_timeout", "heartbeat", "trailing_entries"})
     settings.erase(std::string("consensus.") + ofRaft);
@@ -73,6 +73,10 @@ Settings withChosenConsensus(Settings settings, const std::filesystem::path& fol
 
 std::string daemonPath() { return CLUSTERKIT_BIN_DIR "/clusterkitd"; }
 std::string cliPath() { return CLUSTERKIT_BIN_DIR "/clusterkit"; }
+std::string consensusUnderTest() {
+  const char* chosen = std::getenv("TEST_CONSENSUS");
+  return chosen != nullptr ? chosen : "raft";
+}
 
 TestNode::TestNode(const std::filesystem::path& folder, std::string id, Settings settings, Format format,
                    Host host)

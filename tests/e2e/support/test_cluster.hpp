@@ -120,5 +120,6 @@ class TestCluster {
 // The built programs.
 std::string daemonPath();
 std::string cliPath();
+std::string consensusUnderTest();  // TEST_CONSENSUS, or raft
 
 }  // namespace clusterkit::test
