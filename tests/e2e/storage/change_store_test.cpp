@@ -112,6 +112,8 @@ TEST_P(ChangeStore, RestoreAndRecoverWriteTheStoreOfTheConfiguration) {
 
   EXPECT_THAT(tool({"snapshot", "restore", copy}).output, HasSubstr("holds a store already"));
   node_.loseData();
+  // The recovered generation is as new as the restored one, which therefore leaves its keys alone.
+  if (consensusUnderTest() == "etcd") node_.set("consensus.prefix", "/restored-" + GetParam());
   const Finished restored = tool({"snapshot", "restore", copy});
   ASSERT_EQ(restored.exitCode, 0) << restored.output;
   EXPECT_EQ(inspected("store"), GetParam());
