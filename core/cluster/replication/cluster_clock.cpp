@@ -37,7 +37,17 @@ void ClusterClock::answered(MemberId member, std::uint64_t question, WallTime th
   if (theirs == WallTime()) return;
   lastWord_ = now.steady;
   clock.distance = distance(theirs, clock.askedAt + (now.steady - clock.askedAt) / 2);
+  if (!isKnown() && mostAgree(now)) return trustOwn(now);
   arrange();
+}
+
+// Then no answer that is still to come can put this node's clock away from the middle.
+bool ClusterClock::mostAgree(Now now) const {
+  const Duration own = distance(now.wall, now.steady);
+  const auto agreeing = std::count_if(others_.begin(), others_.end(), [own](const auto& other) {
+    return other.second.distance && std::chrono::abs(*other.second.distance - own) <= kTolerated;
+  });
+  return 2 * static_cast<std::size_t>(agreeing + 1) > others_.size() + 1;
 }
 
 void ClusterClock::heard(WallTime time, Now now) {

@@ -54,6 +54,7 @@ class ClusterClock {
     std::uint64_t question = 0;  // 0: none waits for an answer
     MonotonicTime askedAt;
   };
+  bool mostAgree(Now now) const;
   void arrange();
 
   std::map<MemberId, Clock> others_;

@@ -61,9 +61,18 @@ TEST_F(Clocks, BeforeTheOthersHaveAnsweredAStampMovesNothing) {
   others({kSecond, kThird});
   EXPECT_FALSE(clock_.isKnown());
   EXPECT_EQ(clock_.tell(now()), WallTime());
-  answers(kSecond, 0s);
+  answers(kSecond, 1h);
   EXPECT_FALSE(clock_.isKnown()) << "of two clocks that differ, which one is right?";
   clock_.trustOwn(now());
+  EXPECT_EQ(errorOfStamp(), 0s);
+}
+
+TEST_F(Clocks, OnceMostClocksAgreeNobodyWaitsForTheRest) {
+  others({kSecond, kThird, kFourth});
+  answers(kSecond, 0s);
+  EXPECT_FALSE(clock_.isKnown()) << "two of four are not most";
+  answers(kThird, 200ms);
+  EXPECT_TRUE(clock_.isKnown());
   EXPECT_EQ(errorOfStamp(), 0s);
 }
 
