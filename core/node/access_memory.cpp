@@ -3,11 +3,6 @@
 #include <utility>
 
 namespace clusterkit {
-namespace {
-
-constexpr std::string_view kClosed = "closed", kOpen = "open";
-
-}  // namespace
 
 AccessMemory::AccessMemory(Coordinator& coordinator, StorePort& store, Log& log) : store_(store), log_(log) {
   coordinator.addObserver(*this);
@@ -16,7 +11,7 @@ AccessMemory::AccessMemory(Coordinator& coordinator, StorePort& store, Log& log)
 void AccessMemory::load(UniqueFunction<void()> done) {
   store_.getMeta(kAccessName,
                  [this, done = std::move(done)](Result<std::optional<std::string>> value) mutable {
-                   closed_ = !value || value.value() == kClosed;  // what cannot be read lets nobody in
+                   closed_ = !value || value.value() == kAccessClosed;  // what cannot be read lets nobody in
                    done();
                  });
 }
@@ -24,7 +19,7 @@ void AccessMemory::load(UniqueFunction<void()> done) {
 void AccessMemory::onState(const ClusterState& state, Events) {
   if (!state.exists() || state.accessClosed == closed_) return;
   closed_ = state.accessClosed;
-  store_.putMeta(kAccessName, std::string(closed_ ? kClosed : kOpen),
+  store_.putMeta(kAccessName, std::string(closed_ ? kAccessClosed : kAccessOpen),
                  [this, alive = lifetime_.watch()](const CallOutcome& outcome) {
                    if (!outcome.ok() && !alive.expired())
                      log_.warn("access_not_remembered", {{"reason", outcome.text}});

@@ -3,12 +3,11 @@
 #pragma once
 
 #include "cluster/replication/coordinator.hpp"
+#include "datadir/access_mark.hpp"
 #include "host/ports/store_port.hpp"
 #include "runtime/log.hpp"
 
 namespace clusterkit {
-
-inline constexpr const char* kAccessName = "core.access";  // of its value in the store
 
 class AccessMemory final : public ClusterObserver {
  public:

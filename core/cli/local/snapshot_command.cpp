@@ -18,6 +18,7 @@
 #include "cluster/apply/restored_state.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "cluster/codec/snapshot.hpp"
+#include "datadir/access_mark.hpp"
 #include "os/random.hpp"
 
 namespace fs = std::filesystem;
@@ -207,7 +208,9 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   else if (begins)
     createStore({stopped, {node.member, *next, node.boot, node.id}}, restoredCopy.state);
   else
-    createEmptyStore({stopped, {node.member, ClusterId(), node.boot, node.id}});
+    createEmptyStore({stopped,
+                      {node.member, ClusterId(), node.boot, node.id},
+                      {{kAccessName, std::string(copy.state.accessClosed ? kAccessClosed : kAccessOpen)}}});
   facts.print(session);
   if (!onlyShows) return;
   // A dry run refuses last: an operator wants to see the differences before the cluster is stopped.
