@@ -1,6 +1,7 @@
 """The image, run as packaging/kubernetes and compose.yaml say: image_test.py IMAGE FOLDER."""
 
 import os
+import subprocess
 import sys
 import unittest
 
@@ -96,9 +97,26 @@ class Pods(Image):
 
 
 class ComposeFile(Image):
-    def test_starts_three_nodes_that_are_one_cluster(self):
+    def setUp(self):
+        super().setUp()
         with open("compose.yaml", encoding="utf-8") as file:
-            services = {name: one for name, one in yaml.safe_load(file)["services"].items() if "profiles" not in one}
+            self.services = yaml.safe_load(file)["services"]
+
+    def test_starts_three_nodes_that_are_one_cluster(self):
+        self.expect_one_cluster({name: one for name, one in self.services.items() if "profiles" not in one})
+
+    def test_starts_three_nodes_on_etcd_in_its_profile(self):
+        """Debian's etcd stands in for the image of etcd, with the same flags."""
+        flags = [*self.services.pop("etcd")["command"][1:], f"--data-dir={FOLDER}/etcd"]
+        etcd = subprocess.Popen(["scripts/etcd", "etcd", *flags], stderr=subprocess.DEVNULL)
+        self.addCleanup(etcd.wait)
+        self.addCleanup(etcd.kill)
+        self.containers.image = f"{IMAGE}-etcd"
+        self.containers.addresses["etcd"] = "127.0.0.1"
+        self.expect_one_cluster({name: one for name, one in self.services.items() if "profiles" in one})
+        self.assertEqual(ask("127.0.4.1:8080", "GET", "/v1/status").json()["engine"]["name"], "etcd")
+
+    def expect_one_cluster(self, services):
         addresses = []
         for number, (name, service) in enumerate(services.items(), 1):
             addresses.append(f"127.0.4.{number}:8080")
