@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/frontends/server_tls.hpp"
+#include "node/settings_check.hpp"
 #include "node/settings_view.hpp"
 
 namespace clusterkit {
@@ -13,11 +14,12 @@ using namespace std::chrono_literals;
 constexpr Duration kRecordLimit = 10s;  // for the cluster's record of this node
 
 // What the configuration says and the cluster has otherwise.
-std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, const ClusterState& state) {
+std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, const Coordinator& coordinator) {
+  const ClusterState& state = coordinator.current();
   std::vector<facade::ReloadView::ClusterKey> out;
   if (!state.exists()) return out;
   for (const FixedFact& fact : differingFacts(clusterFacts(wanted), *state.facts))
-    if (wanted.given.contains(fact.key))
+    if (wanted.given.contains(fact.key) && hasEffect(fact.key, coordinator))
       out.push_back({fact.key, fact.configured, fact.cluster, fact.reason});
   if (!state.rebalancePolicy) return out;
   for (const FixedFact& setting : differingSettings(wanted.rebalance, *state.rebalancePolicy))
@@ -85,7 +87,7 @@ void RunningNode::takeSettings(Reload::Prepared& prepared, facade::Callback<faca
     member_->reconfigure();
     sinks_.reconfigure();
     entry_->reconfigure();
-    prepared.view.cluster = notUsed(prepared.wanted, base_.coordinator.current());
+    prepared.view.cluster = notUsed(prepared.wanted, base_.coordinator);
     prepared.view.problems = std::move(problems);
     done(prepared.view);
   });

@@ -10,6 +10,10 @@ constexpr const char* kMaxVotersKey = "cluster.max_voters";
 
 }  // namespace
 
+bool hasEffect(std::string_view key, const Coordinator& coordinator) {
+  return key != kMaxVotersKey || !coordinator.membership()->quorumOutside;
+}
+
 SettingsCheck::SettingsCheck(EventLoop& loop, Coordinator& coordinator, Log& log, Configured configured)
     : loop_(loop), coordinator_(coordinator), log_(log), configured_(std::move(configured)) {
   coordinator.addObserver(*this);
@@ -30,10 +34,9 @@ void SettingsCheck::onState(const ClusterState& state, Events) {
 
 void SettingsCheck::compare(const ClusterState& state) {
   if (state.exists() && !std::exchange(factsCompared_, true)) {
-    const bool votes = !coordinator_.membership()->quorumOutside;
     for (const FixedFact& fact : differingFacts(configured_.facts, *state.facts))
-      if (configured_.given.contains(fact.key) && (votes || fact.key != kMaxVotersKey)) tell(fact);
-    if (!votes && configured_.given.contains(kMaxVotersKey))
+      if (configured_.given.contains(fact.key) && hasEffect(fact.key, coordinator_)) tell(fact);
+    if (!hasEffect(kMaxVotersKey, coordinator_) && configured_.given.contains(kMaxVotersKey))
       log_.warn("setting_has_no_effect",
                 {{"key", kMaxVotersKey}, {"reason", "the consensus has its quorum outside of the nodes"}});
     warnOfStrangers(state);

@@ -12,6 +12,9 @@
 
 namespace clusterkit {
 
+// Whether a key of the configuration means anything with this node's consensus.
+bool hasEffect(std::string_view key, const Coordinator& coordinator);
+
 // Logs when the node has come as far as the cluster is: what it reads of the past on the way there says nothing.
 class SettingsCheck final : public ClusterObserver {
  public:
