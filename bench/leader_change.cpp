@@ -130,7 +130,8 @@ Distribution transfer(TestCluster& cluster, int times, int& number) {
     HttpAnswer response;
     std::thread asks([&response, &leader = leader, &asked = asked] {
       const HttpRequest request{.method = "POST", .target = "/v1/consensus/transfer?to=" + asked.id()};
-      response = leader.send(request);
+      // With etcd, a restarted node is ready before the leader has connected to it again.
+      (void)eventually([&] { return (response = leader.send(request)).status != 409; }, 1s);
     });
     // The longest of the writes until it is done: the transfer begins some time after it was asked for.
     Milliseconds longest{};
