@@ -2,6 +2,7 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/data/routes.hpp"
+#include "api/groups/routes.hpp"
 #include "http/server/origin_check.hpp"
 
 namespace clusterkit::http {
@@ -36,6 +37,8 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addStoresRoutes(router_, backends);
   addEventsRoutes(router_, backends);
   addSessionsRoutes(router_, backends);
+  addGroupsRoutes(router_, backends);
+  addWorkersRoutes(router_, backends);
   addSnapshotRoutes(router_, backends);
   addUpgradeRoutes(router_, backends);
   addAccessRoutes(router_, backends);

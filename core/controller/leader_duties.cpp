@@ -174,6 +174,7 @@ void LeaderDuties::inOffice() {
   }
   controller_.onBecomeLeader(parts_.coordinator.current(), consensusView(status.value()), heardAt_, now());
   sessions_.takeOffice();
+  groups_ = std::make_unique<LeaderGroups>(parts_.loop, parts_.log, parts_.coordinator);
   wake();
 }
 
@@ -181,6 +182,7 @@ void LeaderDuties::leaveOffice() {
   controller_.onStepDown();
   news_.leaveOffice();
   sessions_.leaveOffice();
+  groups_.reset();
   lastVoterReason_.clear();
   earlierCommit_ = sampledCommit_ = std::nullopt;
   nextSample_ = {};
@@ -190,6 +192,7 @@ void LeaderDuties::leaveOffice() {
 
 void LeaderDuties::onState(const ClusterState& state, Events events) {
   sessions_.onState(state, events);
+  if (groups_) groups_->onState(state, events);
   if (controller_.onState(state, now())) wake();
 }
 
@@ -418,6 +421,10 @@ void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer a
     sessions_.renew(*renewal, deadline, std::move(answer));
   else if (const auto* lock = std::get_if<AcquireLockDuty>(&duty))
     sessions_.acquire(*lock, deadline, std::move(answer));
+  else if (const auto* worker = std::get_if<RenewWorkerDuty>(&duty))
+    groups_->renew(*worker, deadline, std::move(answer));
+  else if (const auto* loads = std::get_if<GroupLoadsDuty>(&duty))
+    groups_->tellLoads(*loads, std::move(answer));
   else
     preview(std::move(answer));
 }

@@ -10,6 +10,7 @@
 #include "controller/admission.hpp"
 #include "controller/controller.hpp"
 #include "controller/leader_gate.hpp"
+#include "controller/leader_groups.hpp"
 #include "controller/leader_sessions.hpp"
 #include "controller/probe_responder.hpp"
 
@@ -90,6 +91,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   Controller controller_;
   Admission admission_;
   LeaderSessions sessions_;
+  std::unique_ptr<LeaderGroups> groups_;  // in office
   ProbePayload news_;
   ProbeResponder probes_;
   Term term_;                             // in which this node leads; 0: it does not

@@ -2,6 +2,8 @@
 // (cluster/replication/peer_messages.hpp, proto/duty.proto).
 #pragma once
 
+#include <bit>
+
 #include "cluster/codec/record_tables.hpp"
 #include "cluster/fields/one_of.hpp"
 #include "cluster/model/command.hpp"
@@ -44,10 +46,29 @@ struct RenewSessionDuty {
 struct AcquireLockDuty {
   std::string command;  // a Command that takes locks, with its idempotency
 };
+struct PartitionLoad {
+  std::string partition;
+  std::uint64_t bits = 0;  // of a double
+
+  static PartitionLoad of(std::string partition, double load) {
+    return {std::move(partition), std::bit_cast<std::uint64_t>(load)};
+  }
+  double load() const { return std::bit_cast<double>(bits); }
+};
+// The leader counts the leases of workers, and knows their loads.
+struct RenewWorkerDuty {
+  ReportWorker report;
+  std::vector<PartitionLoad> loads = {};
+  std::string by = {};
+};
+struct GroupLoadsDuty {
+  std::string group;
+};
 
 // New kinds come at the end: an older leader answers that they are not supported.
-using Duty = std::variant<JoinDuty, AnnounceDuty, RemoveDuty, TransferDuty, RebalanceDuty, PreviewDuty,
-                          FinishUpgradeDuty, RenewSessionDuty, AcquireLockDuty>;
+using Duty =
+    std::variant<JoinDuty, AnnounceDuty, RemoveDuty, TransferDuty, RebalanceDuty, PreviewDuty,
+                 FinishUpgradeDuty, RenewSessionDuty, AcquireLockDuty, RenewWorkerDuty, GroupLoadsDuty>;
 
 // Of a duty that the leader carried out; why it did not is in the LeaderAnswer around it.
 struct DutyResult {
@@ -59,6 +80,7 @@ struct DutyResult {
   std::uint64_t outcomeVersion = 0;
   std::string outcomeMessage;
   std::vector<Move> moves;  // preview
+  std::vector<PartitionLoad> loads;  // of a group
 };
 
 namespace fields {
@@ -80,12 +102,19 @@ auto tableOf(Type<PreviewDuty>) -> Table<>;
 auto tableOf(Type<FinishUpgradeDuty>) -> Table<Data<1, &FinishUpgradeDuty::by>>;
 auto tableOf(Type<RenewSessionDuty>) -> Table<Data<1, &RenewSessionDuty::session>>;
 auto tableOf(Type<AcquireLockDuty>) -> Table<Data<1, &AcquireLockDuty::command>>;
+auto tableOf(Type<PartitionLoad>)
+    -> Table<Data<1, &PartitionLoad::partition>, Fixed64<2, &PartitionLoad::bits>>;
+auto tableOf(Type<RenewWorkerDuty>)
+    -> Table<Message<1, &RenewWorkerDuty::report>, Message<2, &RenewWorkerDuty::loads>,
+             Data<3, &RenewWorkerDuty::by>>;
+auto tableOf(Type<GroupLoadsDuty>) -> Table<Data<1, &GroupLoadsDuty::group>>;
 auto tableOf(Type<Move>) -> Table<Varint<1, &Move::partition>, Fixed64s<2, &Move::from>,
                                   Fixed64s<3, &Move::to>, Fixed64s<4, &Move::copyFrom>>;
 auto tableOf(Type<DutyResult>)
     -> Table<Varint<1, &DutyResult::index>, Fixed64<2, &DutyResult::cluster>, Fixed64<3, &DutyResult::leader>,
              Varint<4, &DutyResult::outcomeCode>, Varint<5, &DutyResult::outcomeVersion>,
-             Data<6, &DutyResult::outcomeMessage>, Message<7, &DutyResult::moves>>;
+             Data<6, &DutyResult::outcomeMessage>, Message<7, &DutyResult::moves>,
+             Message<8, &DutyResult::loads>>;
 
 }  // namespace fields
 

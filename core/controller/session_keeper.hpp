@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/deadlines.hpp"
 #include "cluster/model/state.hpp"
-#include "controller/deadlines.hpp"
 
 namespace clusterkit {
 

@@ -7,6 +7,8 @@
 
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
+#include "dns/group_names.hpp"
+#include "net/address.hpp"
 
 namespace clusterkit::dns {
 namespace {
@@ -61,7 +63,8 @@ std::string reversedAddress(const Name& name) {
 }
 
 // Has no records, but names below it. NXDOMAIN would deny them all (RFC 8020).
-bool isEmptyNonTerminal(const Name& path, std::string_view datacenter) {
+bool isEmptyNonTerminal(const ClusterState& state, const Name& path, std::string_view datacenter) {
+  if (equalsIgnoreCase(path.back(), "group")) return isAboveWorkers(state, {path.begin(), path.end() - 1});
   if (path.size() == 2) return path[0].starts_with('_') && equalsIgnoreCase(path[1], "service");
   const std::array<std::string_view, 6> kinds = {"service", "node", "partition", "key", "addr", datacenter};
   const auto isKind = [&path](std::string_view kind) { return equalsIgnoreCase(path[0], kind); };
@@ -90,7 +93,7 @@ Answer Zone::answer(const ClusterState& state, const Question& question) {
 }
 
 LogIndex Zone::changedAt(const ClusterState& state) {
-  return std::max(state.topologyIndex, state.serviceIndex.checkedAt);
+  return std::max({state.topologyIndex, state.serviceIndex.checkedAt, state.groupsChangedAt});
 }
 
 Answer Zone::answerHere(const ClusterState& state, const Question& question, const Place& place) {
@@ -105,7 +108,8 @@ Answer Zone::answerHere(const ClusterState& state, const Question& question, con
   }
   const auto endpoints = resolve(state, place.path, question.type);
   if (!endpoints || endpoints->empty())
-    return nothing(state, isEmptyNonTerminal(place.path, options_.datacenter) ? Code::Fine : Code::NoSuchName,
+    return nothing(state,
+                   isEmptyNonTerminal(state, place.path, options_.datacenter) ? Code::Fine : Code::NoSuchName,
                    domain);
   Answer answer = records(state, question, place, *endpoints);
   const bool ofNode = equalsIgnoreCase(place.path.back(), "node");
@@ -134,6 +138,7 @@ std::optional<std::vector<Zone::Endpoint>> Zone::resolve(const ClusterState& sta
     if (node == nullptr) return std::nullopt;
     return std::vector<Endpoint>{{hostOfNode(state, *node), *node}};
   }
+  if (equalsIgnoreCase(kind, "group")) return workers(state, {path.begin(), path.end() - 1});
   if (equalsIgnoreCase(kind, "partition") && rest > 0 && lowered(path[rest - 1]).starts_with('p')) {
     const auto number = numberIn(std::string_view(path[rest - 1]).substr(1), 10);
     if (!number || *number >= state.partitions->partitionCount()) return std::nullopt;
@@ -200,6 +205,16 @@ std::vector<Zone::Endpoint> Zone::instances(const ClusterState& state, std::stri
                        static_cast<std::uint16_t>(record.spec.port), !record.spec.address.empty()});
     }
   }
+  return found;
+}
+
+std::vector<Zone::Endpoint> Zone::workers(const ClusterState& state, const Name& path) {
+  std::vector<Endpoint> found;
+  for (const WorkerRecord* worker : workersCalled(state, path))
+    if (const std::optional<Address> address = parseAddress(worker->address)) {
+      const auto weight = static_cast<std::uint16_t>(std::min<std::uint32_t>(worker->weight, UINT16_MAX));
+      found.push_back({address->host, {}, 1, weight, address->port});
+    }
   return found;
 }
 

@@ -45,6 +45,7 @@ class Zone {
   std::vector<Endpoint> instances(const ClusterState& state, std::string_view service,
                                   const std::vector<std::string>& tags, std::string_view node = {});
   std::optional<std::vector<Endpoint>> owners(const ClusterState& state, Name path, PartitionId partition);
+  static std::vector<Endpoint> workers(const ClusterState& state, const Name& path);
   Answer records(const ClusterState& state, const Question& question, const Place& place,
                  const std::vector<Endpoint>& endpoints) const;
   Answer apex(const ClusterState& state, const Question& question) const;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/codec/command_codec.hpp"
+#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit::facade {
 namespace {
@@ -52,6 +53,19 @@ void renewSession(const Cluster& cluster, std::string session, MonotonicTime dea
                   Callback<LogIndex> done) {
   cluster.leader.ask(RenewSessionDuty{std::move(session)}, deadline,
                      converted(std::move(done), [](const DutyResult& result) { return result.index; }));
+}
+
+// An older leader would not know the request.
+void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime deadline,
+                 Callback<Outcome> done) {
+  if (auto refusal = notYet(*cluster.reader.state(), ReportWorker())) return done(*std::move(refusal));
+  cluster.leader.ask(std::move(duty), deadline, converted(std::move(done), outcomeOf));
+}
+
+void groupLoads(const Cluster& cluster, std::string group, MonotonicTime deadline,
+                Callback<std::vector<PartitionLoad>> done) {
+  cluster.leader.ask(GroupLoadsDuty{std::move(group)}, deadline,
+                     converted(std::move(done), [](DutyResult result) { return std::move(result.loads); }));
 }
 
 void join(const Cluster& cluster, JoinRequest request, MonotonicTime deadline, Callback<JoinAccepted> done) {

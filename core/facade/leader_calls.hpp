@@ -30,6 +30,13 @@ void acquireLocks(const Cluster& cluster, CommandBody wish, WriteOptions options
 void renewSession(const Cluster& cluster, std::string session, MonotonicTime deadline,
                   Callback<LogIndex> done);
 
+// Joins or reports if need be, and renews the lease. Outcome.index: the grants of a state from there on are the worker's.
+void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime deadline,
+                 Callback<Outcome> done);
+// Smoothed, of the partitions that have one.
+void groupLoads(const Cluster& cluster, std::string group, MonotonicTime deadline,
+                Callback<std::vector<PartitionLoad>> done);
+
 // Checked, committed and known to this node when the callback comes.
 void join(const Cluster& cluster, JoinRequest request, MonotonicTime deadline, Callback<JoinAccepted> done);
 // Out of consensus and out of the state; Refused below quorum, or for the last live copy without `consent`.

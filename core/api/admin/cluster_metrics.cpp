@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/common/backends.hpp"
+#include "api/groups/group_metrics.hpp"
 #include "facade/store_health.hpp"
 
 namespace clusterkit::http {
@@ -161,6 +162,7 @@ std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeVi
              static_cast<double>(state.values.weight()));
   gauges.add("clusterkit_value_quota_bytes", "What they may take at most: cluster.value_quota.",
              static_cast<double>(state.facts->valueQuotaBytes));
+  for (MetricFamily& family : groupMetrics(state)) gauges.add(std::move(family));
   return gauges.take();
 }
 

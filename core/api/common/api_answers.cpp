@@ -15,6 +15,7 @@ ErrorCode codeOf(OutcomeCode code) {
     case OutcomeCode::QuotaExceeded: return ErrorCode::quotaExceeded;
     case OutcomeCode::LockDelayed: return ErrorCode::lockDelayed;
     case OutcomeCode::NotFound: return ErrorCode::notFound;
+    case OutcomeCode::WorkerEnded: return ErrorCode::gone;
     case OutcomeCode::NoCluster: return ErrorCode::notReady;
     default: return ErrorCode::conflict;  // all others: refused because of the present state
   }

@@ -22,6 +22,9 @@ std::optional<AccessRule> RequiredAccess::ruleFor(const Request& head,
   AccessRule rule = rule_;
   if (kind_ == Kind::Key) rule.prefix = path.back();
   if (kind_ == Kind::Prefix) rule.prefix = parameterIn(head.query, "prefix").value_or("");
+  if (kind_ == Kind::Group) rule.prefix = path.front();
+  if (auto group = kind_ == Kind::Owners ? parameterIn(head.query, "group") : std::nullopt)
+    rule = {AccessArea::Groups, rule.right, *std::move(group)};
   return rule;
 }
 
@@ -33,6 +36,8 @@ std::string RequiredAccess::text() const {
     case Kind::Node: return "another node";
     case Kind::Key: rule.prefix = "{key}"; break;
     case Kind::Prefix: rule.prefix = "{prefix}"; break;
+    case Kind::Group: rule.prefix = "{group}"; break;
+    case Kind::Owners: return textOf(rule) + "; with group: groups:{group}=read";
     case Kind::Area: break;
   }
   return textOf(rule) + (nodes_ ? " or another node" : "");

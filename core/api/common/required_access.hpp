@@ -21,6 +21,12 @@ class RequiredAccess {
   static RequiredAccess writeKey() { return {Kind::Key, AccessArea::Values, AccessRight::Write}; }
   // Of all values whose keys begin with the parameter `prefix`.
   static RequiredAccess readKeys() { return {Kind::Prefix, AccessArea::Values, AccessRight::Read}; }
+  // Of the group whose name is the first part of the path; of all groups whose names begin with `prefix`.
+  static RequiredAccess readGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Read}; }
+  static RequiredAccess writeGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Write}; }
+  static RequiredAccess readGroups() { return {Kind::Prefix, AccessArea::Groups, AccessRight::Read}; }
+  // Of the group in the parameter `group`; without it, of the nodes.
+  static RequiredAccess readOwners() { return {Kind::Owners, AccessArea::Nodes, AccessRight::Read}; }
   static RequiredAccess anotherNode() { return RequiredAccess(Kind::Node); }
   RequiredAccess orAnotherNode() const;
   RequiredAccess withoutRateLimit() const;  // it needs the right to write, and writes nothing
@@ -35,10 +41,10 @@ class RequiredAccess {
   std::string text() const;  // "nodes=read or another node", "values:{key}=write"; for tables
 
  private:
-  enum class Kind : std::uint8_t { Nothing, Token, Area, Key, Prefix, Node };
+  enum class Kind : std::uint8_t { Nothing, Token, Area, Key, Prefix, Group, Owners, Node };
   explicit RequiredAccess(Kind kind) : kind_(kind) {}
   RequiredAccess(Kind kind, AccessArea area, AccessRight right) : kind_(kind), rule_{area, right} {}
-  bool hasRule() const { return kind_ == Kind::Area || kind_ == Kind::Key || kind_ == Kind::Prefix; }
+  bool hasRule() const { return kind_ != Kind::Nothing && kind_ != Kind::Token && kind_ != Kind::Node; }
 
   Kind kind_;
   AccessRule rule_ = {};

@@ -26,4 +26,10 @@ bool StreamAuthorization::holds(const ClusterState& state) const {
          !token->expired(std::chrono::system_clock::now()) && permits(token->rules, rule_);
 }
 
+void StreamAuthorization::require(const ClusterState& state) const {
+  if (!holds(state))
+    throw RequestError(ErrorCode::unauthorized,
+                       "this request may not go on: access was closed, or its token has ended");
+}
+
 }  // namespace clusterkit::http

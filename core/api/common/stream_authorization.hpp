@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "api/common/router.hpp"
 #include "cluster/model/state.hpp"
 
 namespace clusterkit::http {
@@ -15,7 +16,11 @@ class StreamAuthorization {
  public:
   // `by`: as in Call, of a request that was let in because of this rule.
   StreamAuthorization(std::string_view by, const ClusterState& state, AccessRule rule);
+  StreamAuthorization(const Call& call, const ClusterState& state)
+      : StreamAuthorization(call.by, state, call.rule.value_or(AccessRule())) {}
+
   bool holds(const ClusterState& state) const;
+  void require(const ClusterState& state) const;  // throws RequestError 401 unless it holds
 
  private:
   enum class Kind : std::uint8_t { Everybody, Token, Operator };

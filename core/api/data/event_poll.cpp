@@ -12,9 +12,7 @@ constexpr std::size_t kAnswerBytes = 256 * 1024;  // of events; one that is larg
 
 std::optional<Response> EventPoll::look() {
   const auto state = api_.state();
-  if (!permit_.holds(*state))
-    throw RequestError(ErrorCode::unauthorized,
-                       "this request may not go on: access was closed, or its token has ended");
+  permit_.require(*state);
   std::vector<Bytes> lines;
   std::size_t bytes = 0;
   const EventCursor::Stop stop = cursor_.advance(*state, [&](EventSeq seq) {

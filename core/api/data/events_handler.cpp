@@ -2,11 +2,11 @@
 #include <memory>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/request_fields.hpp"
 #include "api/data/event_cursor.hpp"
 #include "api/data/event_poll.hpp"
 #include "api/data/event_stream.hpp"
 #include "api/data/routes.hpp"
-#include "base/units.hpp"
 #include "cluster/codec/event_lines.hpp"
 #include "http/common/query.hpp"
 #include "http/server/accept.hpp"
@@ -16,19 +16,8 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::seconds kDefaultWait{30};
-constexpr std::chrono::minutes kLongestWait{5};
 constexpr std::uint64_t kDefaultLimit = 100;
 constexpr std::uint64_t kLargestLimit = 1000;
-
-Duration waitOf(const Query& query) {
-  const auto text = query.text("wait");
-  if (!text) return kDefaultWait;
-  const auto wait = parseDuration(*text);
-  if (!wait || *wait > kLongestWait)
-    throw RequestError(ErrorCode::invalid, "query parameter 'wait' must be a time from 0s to 5m, such as 30s",
-                       Applied::no);
-  return *wait;
-}
 
 // Where a browser was before it lost its stream; it counts more than `since`, which is still in the address
 // that it comes back to.
@@ -40,10 +29,6 @@ std::optional<std::uint64_t> lastEventId(const Request& request) {
     throw RequestError(ErrorCode::invalid, "Last-Event-ID must be given once, and be the number of an event",
                        Applied::no);
   return seq;
-}
-
-StreamAuthorization permitOf(const Call& call, const ClusterState& state) {
-  return {call.by, state, *call.rule};
 }
 
 class EventsHandler {
@@ -72,7 +57,7 @@ void EventsHandler::addTo(Router& router) {
 void EventsHandler::events(Call& call) {
   const Query query(call.request.query, {"since", "wait", "types", "limit"});
   auto since = query.number("since");
-  const Duration wait = waitOf(query);
+  const Duration wait = waitIn(query, kDefaultWait);
   const std::uint64_t limit = query.number("limit", kDefaultLimit, 1, kLargestLimit);
   const auto types = query.text("types");
   const EventTypes wanted = types ? EventTypes(*types) : EventTypes();
@@ -90,7 +75,7 @@ void EventsHandler::events(Call& call) {
   call.responder.poll(
       since ? now + wait : now,
       std::make_unique<EventPoll>(api_.reader, EventCursor(since ? EventSeq(*since) : newest, wanted),
-                                  static_cast<std::size_t>(limit), permitOf(call, *state)));
+                                  static_cast<std::size_t>(limit), StreamAuthorization(call, *state)));
 }
 
 void EventsHandler::stream(Call& call, const ClusterState& state, EventCursor cursor) {
@@ -102,8 +87,8 @@ void EventsHandler::stream(Call& call, const ClusterState& state, EventCursor cu
   head.with("Vary", "Accept");
   head.with("X-Accel-Buffering", "no");  // nginx would collect events before it passes them on
   head.position = positionOf(state);
-  call.responder.stream(std::move(head),
-                        std::make_unique<EventStream>(api_.reader, frames_, cursor, permitOf(call, state)));
+  call.responder.stream(std::move(head), std::make_unique<EventStream>(api_.reader, frames_, cursor,
+                                                                       StreamAuthorization(call, state)));
 }
 
 }  // namespace

@@ -23,6 +23,17 @@ void refuseConditions(const Request& request) {
       refuseRequest(std::string(name) + " is not understood here; ask with ?cas=VERSION, 0: must not exist");
 }
 
+std::optional<Fence> fenceIn(const Query& query) {
+  const auto group = query.text("group"), partition = query.text("partition"), lock = query.text("lock");
+  const auto epoch = query.number("epoch"), index = query.number("lock_index");
+  const bool byGrant = group || partition || epoch, byLock = lock || index;
+  if (!byGrant && !byLock) return std::nullopt;
+  if (group && !group->empty() && partition && epoch && !byLock)
+    return Fence{*group, *partition, LogIndex(*epoch)};
+  if (lock && index && !byGrant) return Fence{{}, *lock, LogIndex(*index)};
+  refuseRequest("a fenced write names either group, partition and epoch, or lock and lock_index");
+}
+
 Response valueResponse(const ClusterState& state, const std::string& key) {
   const StoredValue* value = state.findValue(key);
   if (value == nullptr) {
@@ -123,16 +134,19 @@ void KvHandler::get(Call& call) const {
 }
 
 void KvHandler::put(Call& call) const {
-  const Query query(call.request.query, {"cas", "acquire", "release"});
+  const Query query(call.request.query,
+                    {"cas", "acquire", "release", "group", "partition", "epoch", "lock", "lock_index"});
   refuseConditions(call.request);
   const std::string& key = checkedKey(call.path[0]);
   const auto taker = query.text("acquire"), holder = query.text("release");
   if (query.has("cas") + query.has("acquire") + query.has("release") > 1)
     refuseRequest("of cas, acquire and release only one is possible");
+  std::optional<Fence> fence = fenceIn(query);
+  if (fence && (taker || holder)) refuseRequest("a fenced write goes with neither acquire nor release");
   const auto answer = [key](const Outcome& outcome) { return written(key, outcome); };
   if (taker) return acquire(call, {key, call.request.body, *taker});
   if (holder) return proposeFor(api_, call, ReleaseLock{key, call.request.body, *holder}, answer);
-  proposeFor(api_, call, SetValue{key, call.request.body, query.number("cas")}, answer);
+  proposeFor(api_, call, SetValue{key, call.request.body, query.number("cas"), std::move(fence)}, answer);
 }
 
 void KvHandler::acquire(Call& call, AcquireLock wish) const {
@@ -143,10 +157,10 @@ void KvHandler::acquire(Call& call, AcquireLock wish) const {
 }
 
 void KvHandler::remove(Call& call) const {
-  const Query query(call.request.query, {"cas"});
+  const Query query(call.request.query, {"cas", "group", "partition", "epoch", "lock", "lock_index"});
   refuseConditions(call.request);
   const std::string& key = checkedKey(call.path[0]);
-  proposeFor(api_, call, DeleteValue{key, query.number("cas")},
+  proposeFor(api_, call, DeleteValue{key, query.number("cas"), fenceIn(query)},
              [key](const Outcome& outcome) { return written(key, outcome); });
 }
 

@@ -1,7 +1,8 @@
-// GET /v1/lookup?key=…: who owns a key.
+// GET /v1/lookup?key=…: who owns a key, among the nodes or in a group.
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
 #include "api/data/routes.hpp"
+#include "api/groups/group_json.hpp"
 #include "base/json_text.hpp"
 #include "http/common/query.hpp"
 
@@ -21,16 +22,21 @@ class LookupHandler {
 };
 
 void LookupHandler::addTo(Router& router) {
-  router.add({Method::get, "/v1/lookup", RequiredAccess::read(AccessArea::Nodes), 0,
-              [this](Call& call) { lookup(call); }});
+  router.add(
+      {Method::get, "/v1/lookup", RequiredAccess::readOwners(), 0, [this](Call& call) { lookup(call); }});
 }
 
 void LookupHandler::lookup(Call& call) const {
-  const Query query(call.request.query, {}, {"key"});
+  const Query query(call.request.query, {"group"}, {"key"});
   const std::vector<std::string> keys = query.all("key");
   if (keys.empty()) throw RequestError(ErrorCode::invalid, "query parameter 'key' is missing", Applied::no);
   const auto state = api_.reader.state();
   requireCluster(*state);
+  if (const auto group = query.text("group")) {
+    Response response = jsonResponse(groupLookupJson(*state, requireGroup(*state, *group), keys));
+    response.position = positionOf(*state);
+    return call.responder.respond(std::move(response));
+  }
   const TopologyView& view = topology_.of(*state);
   std::string text = "{\"keys\":[";
   for (const std::string& key : keys) {

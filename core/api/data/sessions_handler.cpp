@@ -1,5 +1,6 @@
 // POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; POST /v1/locks/resume.
 #include "api/common/api_answers.hpp"
+#include "api/common/request_fields.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/data/routes.hpp"
 #include "base/json_body.hpp"
@@ -12,21 +13,14 @@ namespace {
 constexpr std::size_t kBodyLimit = 4096;
 constexpr Duration kDefaultTtl = std::chrono::seconds(15);
 
-Duration timeIn(const JsonBody& body, std::string_view name, Duration otherwise) {
-  const auto text = body.text(name);
-  if (!text) return otherwise;
-  if (const auto time = parseDuration(*text)) return *time;
-  refuseRequest(std::string(name) + " must be a time such as 15s, it is '" + *text + "'");
-}
-
 SessionSpec specIn(const JsonBody& body) {
   body.allowOnly({"name", "node", "checks", "ttl", "lock_delay", "behavior"});
   SessionSpec spec;
   spec.name = body.text("name").value_or("");
   spec.node = body.text("node").value_or("");
   spec.checks = body.texts("checks");
-  spec.ttl = timeIn(body, "ttl", kDefaultTtl);
-  spec.lockDelay = timeIn(body, "lock_delay", spec.lockDelay);
+  spec.ttl = timeIn(body, "ttl").value_or(kDefaultTtl);
+  spec.lockDelay = timeIn(body, "lock_delay").value_or(spec.lockDelay);
   const std::string behavior = body.text("behavior").value_or("release");
   for (const auto one : {SessionBehavior::Release, SessionBehavior::Delete}) {
     spec.behavior = one;

@@ -61,7 +61,7 @@ std::string faultOf(std::string_view name, const AccessToken& token) {
   for (const AccessRule& rule : token.rules) {
     if (rule.prefix.size() > kMaxKeyBytes || !isUtf8(rule.prefix))
       return "the prefix of a rule must have 1 to 512 bytes of UTF-8";
-    if (!rule.prefix.empty() && rule.area != AccessArea::Values) return "only values have a prefix";
+    if (!rule.prefix.empty() && !hasPrefixes(rule.area)) return "only values and groups have a prefix";
   }
   return {};
 }

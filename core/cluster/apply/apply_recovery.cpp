@@ -28,6 +28,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   if (alone && !isSafe(state)) serveWhatIsWhole(step, alone);
   if (state.level >= 2) {
     doubtLocks(step, command.lockWait);
+    doubtGrants(step);
     for (const auto& node : others) parkServices(step, node->spec.id);
   }
   for (auto& node : others) takeOut(step, std::move(node), LeaveReason::RemovedByAdmin);

@@ -1,4 +1,5 @@
-// Small replicated values: compare-and-set by version, within a quota.
+// Small replicated values: compare-and-set by version, fenced, within a quota.
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/codec/collections.hpp"
@@ -12,6 +13,20 @@ std::optional<Outcome> conflict(const std::optional<std::uint64_t>& expected, st
       OutcomeCode::VersionConflict,
       "expected version " + std::to_string(*expected) + ", the value has " + std::to_string(present),
       present);
+}
+
+std::optional<Outcome> fenced(const ClusterState& state, const std::optional<Fence>& fence) {
+  if (!fence) return std::nullopt;
+  const std::string number = std::to_string(fence->number.value);
+  if (fence->group.empty()) {
+    const LockRecord* lock = state.findLock(LockSpace::Values, fence->name);
+    if (lock != nullptr && lock->index == fence->number) return std::nullopt;
+    return refused(OutcomeCode::Fenced,
+                   "the lock " + inQuotes(fence->name) + " is not held with index " + number);
+  }
+  if (state.findGrant(fence->group, fence->name, fence->number) != nullptr) return std::nullopt;
+  return refused(OutcomeCode::Fenced, inQuotes(fence->name) + " of group " + inQuotes(fence->group) +
+                                          " is not held with epoch " + number);
 }
 
 Outcome written(std::uint64_t version) {
@@ -53,6 +68,7 @@ Outcome applyBody(ApplyStep& step, const SetValue& command) {
     return refused(OutcomeCode::ValueTooLarge,
                    "a value may have 1048576 bytes, this one has " + std::to_string(command.bytes->size()));
   }
+  if (auto refusal = fenced(state, command.fence)) return *std::move(refusal);
   const auto* present = state.values.findEntry(command.key);
   const std::uint64_t presentVersion = present ? present->value.version : 0;
   if (auto other = conflict(command.expectedVersion, presentVersion)) return *std::move(other);
@@ -71,6 +87,7 @@ Outcome applyBody(ApplyStep& step, const SetValue& command) {
 Outcome applyBody(ApplyStep& step, const DeleteValue& command) {
   ClusterState& state = step.state;
   if (auto bad = badKey(command.key)) return *std::move(bad);
+  if (auto refusal = fenced(state, command.fence)) return *std::move(refusal);
   const StoredValue* present = state.values.find(command.key);
   const std::uint64_t presentVersion = present ? present->version : 0;
   if (auto other = conflict(command.expectedVersion, presentVersion)) return *std::move(other);

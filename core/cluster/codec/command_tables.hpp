@@ -61,10 +61,12 @@ auto tableOf(Type<ControlRebalance>)
     -> Table<Varint<1, &ControlRebalance::plan>, Word<2, &ControlRebalance::action>>;
 auto tableOf(Type<PromoteReplicas>)
     -> Table<Varint<1, &PromoteReplicas::mapEpoch>, Message<2, &PromoteReplicas::changes>>;
-auto tableOf(Type<SetValue>) -> Table<Data<1, &SetValue::key>, Data<2, &SetValue::bytes>,
-                                      OptionalVarint<3, &SetValue::expectedVersion>>;
+auto tableOf(Type<SetValue>)
+    -> Table<Data<1, &SetValue::key>, Data<2, &SetValue::bytes>,
+             OptionalVarint<3, &SetValue::expectedVersion>, Since<2, Message<4, &SetValue::fence>>>;
 auto tableOf(Type<DeleteValue>)
-    -> Table<Data<1, &DeleteValue::key>, OptionalVarint<2, &DeleteValue::expectedVersion>>;
+    -> Table<Data<1, &DeleteValue::key>, OptionalVarint<2, &DeleteValue::expectedVersion>,
+             Since<2, Message<3, &DeleteValue::fence>>>;
 auto tableOf(Type<NamedCursor>) -> Named<&NamedCursor::sink, &NamedCursor::cursor>;
 auto tableOf(Type<SetSinkCursor>) -> Table<Message<1, &SetSinkCursor::to>, Word<2, &SetSinkCursor::change>>;
 auto tableOf(Type<StartStore>)

@@ -125,6 +125,20 @@ class Fields {
     if (e.kind == Kind::Released) out_.field("lock_delay", formatDuration(e.lockDelay));
   }
 
+  void operator()(const GroupChange& e) {
+    out_.field("group", e.group).field("change", toString(e.kind));
+    if (!e.worker.empty()) out_.field("worker", e.worker).field("run", e.run);
+    if (!e.reason.empty()) out_.field("reason", e.reason);
+    out_.field("grants_changed", e.grantsChanged);
+    if (e.grants.size() != e.grantsChanged) return;
+    out_.key("grants").beginArray();
+    for (const GroupChange::Grant& grant : e.grants) {
+      out_.beginObject().field("partition", grant.partition).field("state", toString(grant.state));
+      out_.field("worker", grant.worker).field("epoch", grant.epoch.value).endObject();
+    }
+    out_.endArray();
+  }
+
   void operator()(const Gap& e) { out_.field("from_seq", e.from.value).field("to_seq", e.to.value); }
 
  private:

@@ -172,6 +172,17 @@ class SnapshotReader::Parser {
            state_.retiredOrder.set(BigEndianKey(sequence), fingerprint, 0);
   }
 
+  bool admit(const EntryOf<WorkerRecord>& worker) {
+    return state_.groups.find(worker.value.group) != nullptr;
+  }
+  bool admit(const EntryOf<GroupPartitionPointer>& entry) {
+    const GroupPartition& partition = *entry.value;
+    if (partition.state == GrantState::Free)
+      return partition.worker.empty() && state_.groups.find(partition.group);
+    return state_.findWorker(partition.group, partition.worker) &&
+           state_.partitionsByWorker.set(keyAtWorker(partition), entry.value, 0);
+  }
+
   bool areMembers(const Owners& members) const {
     return std::all_of(members.begin(), members.end(), [this](MemberId m) { return state_.findNode(m); });
   }
@@ -203,7 +214,7 @@ class SnapshotReader::Parser {
       if (!state_.consulValues.find(lock->value.key)) return "a lock has no value";
     countAsChanged(state_);
     countConsulAsChanged(state_);
-    state_.sessionsChangedAt = state_.appliedIndex;
+    state_.sessionsChangedAt = state_.groupsChangedAt = state_.appliedIndex;
     if (state_.exists()) state_.health = computeHealth(state_);
     const std::uint64_t hash = stateHash(state_);
     if (hash == trailer_.stateHash) return {};

@@ -41,12 +41,12 @@ AccessRule parseRule(std::string_view text) {
                   wordIn<AccessRight>(text, text.substr(equals + 1), "right"),
                   std::string(subject.substr(std::min(colon + 1, subject.size())))};
   if (colon == subject.size()) return rule;
-  if (rule.area != AccessArea::Values)
+  if (!hasPrefixes(rule.area))
     throw std::invalid_argument("rule " + inQuotes(text) +
-                                ": only values have a prefix, such as values:app/=write");
+                                ": only values and groups have a prefix, such as values:app/=write");
   if (rule.prefix.empty())
-    throw std::invalid_argument("rule " + inQuotes(text) + ": the prefix is empty; all values are values=" +
-                                std::string(toString(rule.right)));
+    throw std::invalid_argument("rule " + inQuotes(text) + ": the prefix is empty; all " +
+                                std::string(toString(rule.area)) + " are " + textOf(rule));
   return rule;
 }
 

@@ -10,16 +10,20 @@
 
 namespace clusterkit {
 
-enum class AccessArea : std::uint8_t { Nodes = 1, Values, Services, Events, Snapshots, Admin };
+enum class AccessArea : std::uint8_t { Nodes = 1, Values, Services, Events, Snapshots, Admin, Groups };
 enum class AccessRight : std::uint8_t { Read = 1, Write };  // Write includes Read
 std::string_view toString(AccessArea area);
 std::string_view toString(AccessRight right);
+constexpr FeatureLevel sinceLevel(AccessArea area) { return area == AccessArea::Groups ? 2 : 0; }
+constexpr bool hasPrefixes(AccessArea area) {
+  return area == AccessArea::Values || area == AccessArea::Groups;
+}
 
 // Also what a request needs: then the prefix is the key, or the prefix of all keys, that it is about.
 struct AccessRule {
   AccessArea area = AccessArea::Nodes;
   AccessRight right = AccessRight::Read;
-  std::string prefix = {};  // of values' keys; empty: all. Other areas have none.
+  std::string prefix = {};  // of values' keys, or of groups' names; empty: all. Other areas have none.
 
   friend bool operator==(const AccessRule&, const AccessRule&) = default;
 };

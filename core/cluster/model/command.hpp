@@ -16,6 +16,8 @@
 
 #include "base/shared_text.hpp"
 #include "cluster/fields/feature_level.hpp"
+#include "cluster/groups/fence.hpp"
+#include "cluster/groups/group_commands.hpp"
 #include "cluster/model/access.hpp"
 #include "cluster/model/cluster_facts.hpp"
 #include "cluster/model/cluster_settings.hpp"
@@ -217,12 +219,14 @@ struct SetValue {
   std::string key;
   SharedText bytes;                              // kept as it is by the state
   std::optional<std::uint64_t> expectedVersion;  // compare-and-set; 0: must not exist
+  std::optional<Fence> fence = {};               // since level 2
 };
 
 struct DeleteValue {
   static constexpr std::string_view name = "delete_value";
   std::string key;
   std::optional<std::uint64_t> expectedVersion;
+  std::optional<Fence> fence = {};  // since level 2
 };
 
 // --- Leadership ---
@@ -257,7 +261,8 @@ using CommandKinds =
                  RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
                  RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
                  SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
-                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks>;
+                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
+                 ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -21,6 +21,7 @@ struct Subject {
   std::string operator()(const LeaderChange& e) const { return e.leader; }
   std::string operator()(const AdminAction& e) const { return e.subject; }
   std::string operator()(const SessionChange& e) const { return e.key.empty() ? e.session : e.key; }
+  std::string operator()(const GroupChange& e) const { return e.group; }
   std::string operator()(const Gap&) const { return {}; }
 };
 

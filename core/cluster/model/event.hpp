@@ -16,6 +16,7 @@
 
 #include "base/term.hpp"
 #include "cluster/fields/feature_level.hpp"
+#include "cluster/groups/group_change.hpp"
 #include "cluster/model/health.hpp"
 #include "cluster/model/lock.hpp"
 #include "cluster/model/node.hpp"
@@ -185,9 +186,10 @@ struct Gap {
   EventSeq from, to;
 };
 
-using EventKinds = std::variant<NodeJoin, NodeRejoin, NodeLeave, RebalanceStart, PartitionChange,
-                                RebalanceComplete, ClusterHealthChange, PartitionReleased, PartitionReady,
-                                ServiceChange, ValueChange, LeaderChange, AdminAction, SessionChange, Gap>;
+using EventKinds =
+    std::variant<NodeJoin, NodeRejoin, NodeLeave, RebalanceStart, PartitionChange, RebalanceComplete,
+                 ClusterHealthChange, PartitionReleased, PartitionReady, ServiceChange, ValueChange,
+                 LeaderChange, AdminAction, SessionChange, GroupChange, Gap>;
 extern template struct CompiledOnce<EventKinds>;
 using EventBody = CompiledOnce<EventKinds>;
 

@@ -46,6 +46,12 @@ enum class OutcomeCode : std::uint8_t {
   NotWaiting = 30,           // no hand-over of this partition waits for this node
   IdempotencyConflict = 40,  // the key was used with another request
   IdempotencyExpired = 41,   // the key was used before, or may have been, and its result is forgotten
+  // Since feature level 2:
+  Fenced = 42,            // the grant or the lock that a write names is over
+  WorkerRuns = 43,        // another run has the worker's id
+  WorkerEnded = 44,       // its lease is not renewed
+  PartitionsDiffer = 45,  // from those of the worker's group
+  GroupInUse = 46,
 };
 
 std::string_view toString(OutcomeCode code);  // "version_conflict", ...

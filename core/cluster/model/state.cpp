@@ -25,7 +25,8 @@ void ClusterState::seedMaps(HashSeed seed) {
   });
   // These follow from the others.
   renew(nodesByMember, serviceIndex.byName, serviceIndex.byCheck, serviceIndex.changedAt, idempotencyOrder,
-        retiredOrder, sessionsByCheck, heldLocks, consulIndex.deletedAt, consulIndex.recent);
+        retiredOrder, sessionsByCheck, heldLocks, consulIndex.deletedAt, consulIndex.recent,
+        partitionsByWorker);
 }
 
 const NodeRecord* ClusterState::findNode(std::string_view id) const noexcept {

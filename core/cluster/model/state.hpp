@@ -17,6 +17,7 @@
 #include "base/term.hpp"
 #include "cluster/fields/big_endian_key.hpp"
 #include "cluster/fields/feature_level.hpp"
+#include "cluster/groups/group_state.hpp"
 #include "cluster/model/access.hpp"
 #include "cluster/model/cluster_facts.hpp"
 #include "cluster/model/consul_value.hpp"
@@ -105,7 +106,7 @@ struct StateHeader {
   Duration lockWait{};      // after a restore: each leader gives no lock for so long; 0: it does
 };
 
-struct ClusterState : StateHeader {
+struct ClusterState : StateHeader, GroupState {
   // One record under two keys. Nodes in the order of their ids: `nodes`.
   PersistentMap<std::shared_ptr<const NodeRecord>> nodes;          // by id
   PersistentMap<std::shared_ptr<const NodeRecord>> nodesByMember;  // by BigEndianKey(member)
@@ -218,7 +219,8 @@ using Collections =
                    Collection<18, &ClusterState::sessions>, Collection<19, &ClusterState::locks>,
                    Collection<20, &ClusterState::services>, Collection<21, &ClusterState::consulValues>,
                    Collection<22, &ClusterState::gatherings>, Collection<23, &ClusterState::stores>,
-                   Collection<24, &ClusterState::parkedServices>>;
+                   Collection<24, &ClusterState::parkedServices>, Collection<25, &ClusterState::groups>,
+                   Collection<26, &ClusterState::workers>, Collection<27, &ClusterState::groupPartitions>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

@@ -235,6 +235,11 @@ std::string_view toString(OutcomeCode code) {
     case OutcomeCode::NotWaiting: return "not_waiting";
     case OutcomeCode::IdempotencyConflict: return "idempotency_conflict";
     case OutcomeCode::IdempotencyExpired: return "idempotency_expired";
+    case OutcomeCode::Fenced: return "fenced";
+    case OutcomeCode::WorkerRuns: return "worker_runs";
+    case OutcomeCode::WorkerEnded: return "worker_ended";
+    case OutcomeCode::PartitionsDiffer: return "partitions_differ";
+    case OutcomeCode::GroupInUse: return "group_in_use";
   }
   return {};
 }
@@ -247,6 +252,7 @@ std::string_view toString(AccessArea area) {
     case AccessArea::Events: return "events";
     case AccessArea::Snapshots: return "snapshots";
     case AccessArea::Admin: return "admin";
+    case AccessArea::Groups: return "groups";
   }
   return {};
 }
@@ -299,6 +305,7 @@ std::span<const std::string_view> eventTypes() {
                                                 "leader_change",
                                                 "admin_action",
                                                 "session_change",
+                                                "group_change",
                                                 "gap"};
   static_assert(std::size(kNames) == std::variant_size_v<EventKinds>);
   return kNames;

@@ -252,6 +252,17 @@ Answer<DutyResult> FakeCluster::carryOut(const RenewSessionDuty& duty) const {
   return resultOf({OutcomeCode::Applied, state()->appliedIndex, 0, {}});
 }
 
+Answer<DutyResult> FakeCluster::carryOut(const RenewWorkerDuty& duty) {
+  loads = duty.loads;
+  return write(duty.report, {{}, {}, duty.by});
+}
+
+Answer<DutyResult> FakeCluster::carryOut(const GroupLoadsDuty&) const {
+  DutyResult result;
+  result.loads = loads;
+  return result;
+}
+
 Answer<DutyResult> FakeCluster::carryOut(const JoinDuty& duty) {
   const NodeSpec node = std::get<AddNode>(std::get<Command>(decodeCommand(duty.command)).body).node;
   {

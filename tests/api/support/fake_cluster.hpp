@@ -50,6 +50,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::vector<PluginView> loaded;
   std::vector<MetricFamily> families;
   RebalancePlan plan;
+  std::vector<PartitionLoad> loads;  // the last ones that a worker has reported
   std::optional<NodeId> transferredTo;
   EventLines lines;
 
@@ -87,6 +88,8 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   Answer<DutyResult> carryOut(const FinishUpgradeDuty& duty);
   Answer<DutyResult> carryOut(const RenewSessionDuty& duty) const;
   Answer<DutyResult> carryOut(const AcquireLockDuty& duty);
+  Answer<DutyResult> carryOut(const RenewWorkerDuty& duty);
+  Answer<DutyResult> carryOut(const GroupLoadsDuty& duty) const;
   DutyResult write(CommandBody body, const WriteOptions& options);
 
   const Cluster parts_{*this, *this, *this, *this};

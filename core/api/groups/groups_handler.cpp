@@ -1,0 +1,237 @@
+// GET /v1/groups; GET, PUT, DELETE /v1/groups/{group}; its loads, its pins, and the end of its wait.
+#include <map>
+
+#include "api/common/api_answers.hpp"
+#include "api/common/request_fields.hpp"
+#include "api/common/state_reads.hpp"
+#include "api/common/stream_authorization.hpp"
+#include "api/common/topology_view.hpp"
+#include "api/groups/group_json.hpp"
+#include "api/groups/routes.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLargestGroup =
+    3 * 1024 * 1024;  // all tasks that a group may have, with their longest names
+constexpr std::size_t kLargestPin = 4096;
+
+SetGroup settingsIn(const JsonBody& body, const std::string& group) {
+  body.allowOnly({"partitions", "tasks", "add_tasks", "remove_tasks", "grace", "delay", "max_ttl",
+                  "release_timeout", "tolerance"});
+  SetGroup command{group, countIn(body, "partitions")};
+  const auto tasks = [&body](std::string_view field) {
+    std::vector<std::string> names = body.texts(field);
+    if (names.size() > kMaxPartitionsOfGroup)
+      refuseRequest(std::string(field) + " may have 16384 names, it has " + std::to_string(names.size()));
+    return names;
+  };
+  if (body.has("tasks")) command.tasks = TaskList{tasks("tasks")};
+  command.addedTasks = tasks("add_tasks");
+  command.removedTasks = tasks("remove_tasks");
+  command.grace = timeIn(body, "grace");
+  command.delay = timeIn(body, "delay");
+  command.maxTtl = timeIn(body, "max_ttl");
+  command.releaseTimeout = timeIn(body, "release_timeout");
+  command.tolerance = countIn(body, "tolerance");
+  return command;
+}
+
+Response groupsPage(const ClusterState& state, const std::string& prefix, const std::string& after,
+                    std::uint64_t limit) {
+  auto group = after >= prefix ? state.groups.after(after) : state.groups.from(prefix);
+  const auto more = [&] { return group && group->key.starts_with(prefix); };
+  JsonText json;
+  json.beginObject().key("groups").beginArray();
+  std::string last;
+  for (; limit > 0 && more(); --limit, ++group) {
+    beginGroup(json, group->value);
+    json.endObject();
+    last = group->key;
+  }
+  json.endArray().flag("has_more", more());
+  if (more()) json.field("next_after", last);
+  Response response = jsonResponse(json.endObject().take());
+  response.position = positionOf(state);
+  return response;
+}
+
+// The maps of groups, each written once for all routers of one HTTP thread.
+class GroupMaps {
+ public:
+  // The same on every node. The cluster's id tells generations apart.
+  static std::string etagOf(const ClusterState& state, const Group& group) {
+    return "\"" + hex64(state.facts->id.value) + "-" + std::to_string(group.version.value) + "\"";
+  }
+
+  const Bytes& of(const ClusterState& state, const Group& group) {
+    std::string etag = etagOf(state, group);
+    if (const auto known = maps_.find(group.name); known != maps_.end() && known->second.etag == etag)
+      return known->second.bytes;
+    std::erase_if(maps_, [&state](const auto& one) { return state.groups.find(one.first) == nullptr; });
+    CachedBody& body = maps_[group.name];
+    body = {std::make_shared<const std::string>(groupMapJson(state, group)), std::move(etag)};
+    return body.bytes;
+  }
+
+ private:
+  std::map<std::string, CachedBody> maps_;
+};
+
+// Waits until the map is another one than the client has.
+class MapPoll final : public LongPoll {
+ public:
+  MapPoll(const Cluster& api, GroupMaps& maps, std::string group, std::string known,
+          StreamAuthorization permit)
+      : api_(api),
+        maps_(maps),
+        group_(std::move(group)),
+        known_(std::move(known)),
+        permit_(std::move(permit)) {}
+
+  std::optional<Response> look() override {
+    const auto state = api_.reader.state();
+    permit_.require(*state);
+    if (std::exchange(seen_, state->groupsChangedAt) == state->groupsChangedAt) return std::nullopt;
+    if (isKnown(*state)) return std::nullopt;
+    return response(*state);
+  }
+  Response giveUp() override { return response(*api_.reader.state()); }
+
+ private:
+  bool isKnown(const ClusterState& state) const {
+    return matchesEtag(known_, GroupMaps::etagOf(state, requireGroup(state, group_)));
+  }
+
+  Response response(const ClusterState& state) {
+    const Group& group = requireGroup(state, group_);
+    Response response;
+    response.cacheControl = kRevalidate;
+    response.with("ETag", GroupMaps::etagOf(state, group));
+    response.position = positionOf(state);
+    if (isKnown(state))
+      response.status = 304;
+    else
+      response.body = Body(maps_.of(state, group));
+    return response;
+  }
+
+  const Cluster& api_;
+  GroupMaps& maps_;
+  const std::string group_, known_;
+  const StreamAuthorization permit_;
+  std::optional<LogIndex> seen_;
+};
+
+class GroupsHandler {
+ public:
+  explicit GroupsHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void list(Call& call) const;
+  void show(Call& call);
+  void showLoads(Call& call) const;
+  void set(Call& call) const;
+  void remove(Call& call) const;
+  void pin(Call& call) const;
+  void change(Call& call, CommandBody command) const;
+
+  const Cluster& api_;
+  GroupMaps maps_;
+};
+
+void GroupsHandler::addTo(Router& router) {
+  const RequiredAccess reads = RequiredAccess::readGroup(), writes = RequiredAccess::writeGroup();
+  const std::string group = "/v1/groups/{group}", pinned = group + "/partitions/{partition}/pin";
+  router.add(
+      {Method::get, "/v1/groups", RequiredAccess::readGroups(), 0, [this](Call& call) { list(call); }});
+  router.add({Method::get, group, reads, 0, [this](Call& call) { show(call); }});
+  router.add({Method::put, group, writes, kLargestGroup, [this](Call& call) { set(call); }});
+  router.add({Method::del, group, writes, 0, [this](Call& call) { remove(call); }});
+  router.add({Method::get, group + "/load", reads, 0, [this](Call& call) { showLoads(call); }});
+  router.add({Method::post, group + "/resume", writes, 0,
+              [this](Call& call) { change(call, ResumeGrants{call.path[0]}); }});
+  router.add({Method::put, pinned, writes, kLargestPin, [this](Call& call) { pin(call); }});
+  router.add({Method::del, pinned, writes, 0, [this](Call& call) {
+                change(call, PinPartition{call.path[0], call.path[1]});
+              }});
+}
+
+void GroupsHandler::list(Call& call) const {
+  const Query query(call.request.query, {"prefix", "after", "limit", "consistency"});
+  answerFromState(api_, call, query,
+                  [prefix = query.text("prefix").value_or(""), after = query.text("after").value_or(""),
+                   limit = query.number("limit", kDefaultEntries, 1, kMostEntries)](
+                      const ClusterState& state) { return groupsPage(state, prefix, after, limit); });
+}
+
+// Always as a poll: a large map is written on the HTTP loop, and not on the node's.
+void GroupsHandler::show(Call& call) {
+  const Query query(call.request.query, {"wait", "consistency"});
+  const MonotonicTime until = std::chrono::steady_clock::now() + waitIn(query, Duration{});
+  const std::string* etag = call.request.headers.find("If-None-Match");
+  auto begin = [this, until, group = call.path[0], known = etag != nullptr ? *etag : std::string(),
+                permit = StreamAuthorization(call, *api_.reader.state())](Responder& to, LogIndex) {
+    to.poll(until, std::make_unique<MapPoll>(api_, maps_, group, known, permit));
+  };
+  if (query.choice("consistency", {"linearizable", "local"}) != 0) return begin(call.responder, {});
+  api_.proposer.readBarrier(clusterDeadline(), withAnswer<LogIndex>(call.responder, std::move(begin)));
+}
+
+void GroupsHandler::showLoads(Call& call) const {
+  const Query query(call.request.query, {});
+  requireGroup(*api_.reader.state(), call.path[0]);
+  auto done = answerTo<std::vector<PartitionLoad>>(
+      call.responder, [this, name = call.path[0]](const std::vector<PartitionLoad>& loads) {
+        const auto state = api_.reader.state();
+        return jsonResponse(groupLoadsJson(*state, requireGroup(*state, name), loads));
+      });
+  facade::groupLoads(api_, call.path[0], clusterDeadline(), std::move(done));
+}
+
+void GroupsHandler::set(Call& call) const {
+  const Query query(call.request.query, {});
+  const std::string& name = call.path[0];
+  proposeFor(
+      api_, call, settingsIn(JsonBody(jsonIn(call.request)), name), [this, name](const Outcome& outcome) {
+        const auto state = api_.reader.state();
+        JsonText json;
+        beginGroup(json, requireGroup(*state, name));
+        json.flag("created", outcome.version == outcome.index.value).field("index", outcome.index.value);
+        return jsonResponse(json.endObject().take());
+      });
+}
+
+void GroupsHandler::remove(Call& call) const {
+  const Query query(call.request.query, {"force"});
+  const std::string& name = call.path[0];
+  proposeFor(api_, call, DeleteGroup{name, query.flag("force")}, [this, name](const Outcome& outcome) {
+    const auto state = api_.reader.state();
+    const Group* group = state->groups.find(name);
+    JsonText json;
+    json.beginObject()
+        .field("name", name)
+        .field("state", group != nullptr && group->deleting ? "deleting" : "deleted");
+    return jsonResponse(json.field("index", outcome.index.value).endObject().take());
+  });
+}
+
+void GroupsHandler::pin(Call& call) const {
+  const JsonBody body(jsonIn(call.request));
+  body.allowOnly({"worker"});
+  change(call, PinPartition{call.path[0], call.path[1], body.requiredText("worker")});
+}
+
+void GroupsHandler::change(Call& call, CommandBody command) const {
+  const Query query(call.request.query, {});
+  proposeFor(api_, call, std::move(command), respondWithIndex);
+}
+
+}  // namespace
+
+void addGroupsRoutes(Router& router, const Backends& backends) {
+  router.mount<GroupsHandler>(backends.cluster);
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,12 @@
+// The routes of groups. What is given outlives the router.
+#pragma once
+
+#include "api/common/backends.hpp"
+#include "api/common/router.hpp"
+
+namespace clusterkit::http {
+
+void addGroupsRoutes(Router& router, const Backends& backends);
+void addWorkersRoutes(Router& router, const Backends& backends);
+
+}  // namespace clusterkit::http

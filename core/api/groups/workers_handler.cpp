@@ -1,0 +1,168 @@
+// POST, DELETE /v1/groups/{group}/workers/{worker}; POST …/drain, /undrain, /evict.
+#include <charconv>
+
+#include "api/common/api_answers.hpp"
+#include "api/common/request_fields.hpp"
+#include "api/common/stream_authorization.hpp"
+#include "api/groups/group_json.hpp"
+#include "api/groups/routes.hpp"
+#include "base/text.hpp"
+#include "cluster/apply/groups/worker_report.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kLargestReport = 3 * 1024 * 1024;  // a load for every partition that a group may have
+constexpr double kHighestLoad = 1e18;
+
+ReportWorker reportIn(const JsonBody& body, const std::vector<std::string>& path) {
+  ReportWorker report{path[0], path[1], body.requiredText("run")};
+  report.partitions = countIn(body, "partitions");
+  report.ttl = timeIn(body, "ttl");
+  report.address = body.text("address");
+  report.zone = body.text("zone");
+  report.weight = countIn(body, "weight");
+  report.leaving = body.flag("leaving").value_or(false);
+  for (const JsonBody& grant : body.objects("released")) {
+    grant.allowOnly({"partition", "epoch", "release"});  // a grant may be sent back as it came
+    report.released.push_back({grant.requiredText("partition"), LogIndex(grant.requiredNumber("epoch"))});
+  }
+  return report;
+}
+
+std::vector<PartitionLoad> loadsIn(const JsonBody& body) {
+  std::vector<PartitionLoad> loads;
+  const std::optional<JsonBody> all = body.object("load");
+  if (!all) return loads;
+  for (const auto& [partition, text] : all->scalars()) {
+    double load = -1;
+    const char* const end = text.data() + text.size();
+    if (std::from_chars(text.data(), end, load).ptr != end || !(load >= 0 && load <= kHighestLoad))
+      refuseRequest("the load of " + inQuotes(partition) + " must be a number from 0 to 1e18, it is " +
+                    inQuotes(text));
+    loads.push_back(PartitionLoad::of(partition, load));
+  }
+  return loads;
+}
+
+// Waits until the grants of a run are other ones than it has seen.
+class GrantsPoll final : public LongPoll {
+ public:
+  GrantsPoll(const StateReader& reader, ReportWorker run, LogIndex version, StreamAuthorization permit)
+      : reader_(reader), run_(std::move(run)), version_(version), permit_(std::move(permit)) {}
+
+  std::optional<Response> look() override {
+    const auto state = reader_.state();
+    permit_.require(*state);
+    if (std::exchange(seen_, state->groupsChangedAt) == state->groupsChangedAt) return std::nullopt;
+    if (workerIn(*state).version == version_) return std::nullopt;
+    return response(*state);
+  }
+  Response giveUp() override { return response(*reader_.state()); }
+
+ private:
+  const WorkerRecord& workerIn(const ClusterState& state) const {
+    const WorkerRecord* worker = findRun(state, run_);
+    if (worker == nullptr)
+      throw RequestError(
+          errorOf(Outcome{OutcomeCode::WorkerEnded,
+                          {},
+                          0,
+                          "worker " + inQuotes(run_.worker) + " has left, or has lost its lease"}));
+    if (worker->status == WorkerStatus::Evicted) throw RequestError(errorOf(evictedWorker(state, *worker)));
+    return *worker;
+  }
+
+  Response response(const ClusterState& state) const {
+    Response response = jsonResponse(grantsJson(state, workerIn(state)));
+    response.position = positionOf(state);
+    return response;
+  }
+
+  const StateReader& reader_;
+  const ReportWorker run_;
+  const LogIndex version_;
+  const StreamAuthorization permit_;
+  std::optional<LogIndex> seen_;
+};
+
+Response workerResponse(const std::string& id, std::string_view status, const Outcome& outcome) {
+  JsonText json;
+  json.beginObject().field("id", id).field("status", status).field("index", outcome.index.value);
+  return jsonResponse(json.endObject().take());
+}
+
+class WorkersHandler {
+ public:
+  explicit WorkersHandler(const Cluster& api) : api_(api) {}
+  void addTo(Router& router);
+
+ private:
+  void renew(Call& call) const;
+  void leave(Call& call) const;
+  void control(Call& call, ControlWorker::Action action) const;
+
+  const Cluster& api_;
+};
+
+// A worker's own requests do not count against the limit of writes: a refusal would cost its lease.
+void WorkersHandler::addTo(Router& router) {
+  const RequiredAccess writes = RequiredAccess::writeGroup();
+  const std::string worker = "/v1/groups/{group}/workers/{worker}";
+  router.add(
+      {Method::post, worker, writes.withoutRateLimit(), kLargestReport, [this](Call& call) { renew(call); }});
+  router.add({Method::del, worker, writes.withoutRateLimit(), 0, [this](Call& call) { leave(call); }});
+  using Action = ControlWorker::Action;
+  for (const Action action : {Action::Drain, Action::Undrain, Action::Evict})
+    router.add({Method::post, worker + "/" + std::string(toString(action)), writes, 0,
+                [this, action](Call& call) { control(call, action); }});
+}
+
+void WorkersHandler::renew(Call& call) const {
+  const MonotonicTime came = std::chrono::steady_clock::now();
+  const Duration wait = waitIn(Query(call.request.query, {"wait"}), Duration{});
+  const JsonBody body(jsonIn(call.request));
+  body.allowOnly(
+      {"run", "version", "released", "partitions", "ttl", "address", "zone", "weight", "load", "leaving"});
+  RenewWorkerDuty duty{reportIn(body, call.path), loadsIn(body), std::string(call.by)};
+  auto renewed = [this, came, wait, run = ReportWorker{call.path[0], call.path[1], duty.report.run},
+                  version = LogIndex(body.number("version").value_or(0)),
+                  permit = StreamAuthorization(call, *api_.reader.state())](Responder& to,
+                                                                            const Outcome& outcome) {
+    if (!outcome.applied()) throw RequestError(errorOf(outcome));
+    const auto state = api_.reader.state();
+    // An older state may have grants that are over.
+    if (state->appliedIndex < outcome.index)
+      throw RequestError(ErrorCode::unavailable, "this node is behind the leader: ask another one",
+                         Applied::unknown);
+    const WorkerRecord* worker = findRun(*state, run);
+    const Duration longest = worker != nullptr ? worker->ttl / 3 : Duration{};
+    to.poll(came + std::min(wait, longest), std::make_unique<GrantsPoll>(api_.reader, run, version, permit));
+  };
+  auto done = withAnswer<Outcome>(call.responder, std::move(renewed));
+  facade::renewWorker(api_, std::move(duty), clusterDeadline(), std::move(done));
+}
+
+// Without its run, the request may come from anybody while the worker still works.
+void WorkersHandler::leave(Call& call) const {
+  const Query query(call.request.query, {"run"});
+  const std::string &group = call.path[0], &id = call.path[1];
+  if (const auto run = query.text("run"))
+    return proposeFor(api_, call, EndWorker{group, id, *run},
+                      [id](const Outcome& outcome) { return workerResponse(id, "left", outcome); });
+  proposeFor(api_, call, ControlWorker{group, id, ControlWorker::Action::Evict},
+             [id](const Outcome& outcome) { return workerResponse(id, "evicted", outcome); });
+}
+
+void WorkersHandler::control(Call& call, ControlWorker::Action action) const {
+  const Query query(call.request.query, {});
+  proposeFor(api_, call, ControlWorker{call.path[0], call.path[1], action}, respondWithIndex);
+}
+
+}  // namespace
+
+void addWorkersRoutes(Router& router, const Backends& backends) {
+  router.mount<WorkersHandler>(backends.cluster);
+}
+
+}  // namespace clusterkit::http

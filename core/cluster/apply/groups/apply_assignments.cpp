@@ -1,0 +1,58 @@
+// Partitions get workers: by the leader's plan, which follows the operators' pins.
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "cluster/apply/groups/group_edit.hpp"
+
+namespace clusterkit {
+namespace {
+
+// The plan may be older than the state: what cannot be done any more is passed over, and planned again.
+void assign(GroupEdit& edit, GroupPartition partition, const std::string& to) {
+  const WorkerRecord* worker = edit.findWorker(to);
+  if (partition.removed || worker == nullptr || !worker->takesPartitions()) return;
+  if (partition.state == GrantState::Reserved && partition.pinnedTo != to && partition.worker != to) return;
+  if (!partition.isGranted()) return edit.grant(std::move(partition), to);  // rule Release
+  if (partition.state == GrantState::Held && partition.worker == to) return;
+  partition.state = GrantState::Releasing;  // rule Final
+  partition.next = to;
+  edit.putPartition(partition);
+}
+
+}  // namespace
+
+Outcome applyBody(ApplyStep& step, const AssignPartitions& command) {
+  const Group* group = step.state.groups.find(command.group);
+  if (group == nullptr) return noGroup(command.group);
+  if (group->waits)
+    return refused(OutcomeCode::IllegalTransition,
+                   "group " + inQuotes(command.group) + " waits after a restore");
+  GroupEdit edit(step, *group);
+  for (const Assignment& one : command.assignments)
+    if (const GroupPartition* partition = step.state.findPartition(command.group, one.partition))
+      assign(edit, *partition, one.worker);
+  edit.group().plannedAt = std::max(edit.group().plannedAt, command.plannedAt);
+  edit.group().byLoad = command.byLoad;
+  edit.finish(GroupChange::Kind::GrantsChanged);
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const PinPartition& command) {
+  const Group* group = step.state.groups.find(command.group);
+  if (group == nullptr) return noGroup(command.group);
+  const GroupPartition* known = step.state.findPartition(command.group, command.partition);
+  if (known == nullptr || known->removed)
+    return refused(OutcomeCode::NotFound,
+                   "group " + inQuotes(command.group) + " has no partition " + inQuotes(command.partition));
+  if (known->pinnedTo == command.worker) return {};
+  if (!command.worker.empty() && step.state.findWorker(command.group, command.worker) == nullptr)
+    return noWorker(command.group, command.worker);
+  GroupEdit edit(step, *group);
+  GroupPartition partition = *known;
+  partition.pinnedTo = command.worker;
+  edit.putPartition(partition);
+  edit.finish(GroupChange::Kind::Changed);
+  return {};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,186 @@
+// Groups are made, changed and deleted.
+#include <algorithm>
+#include <set>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cluster/apply/groups/group_edit.hpp"
+#include "placement/partition_id.hpp"
+
+namespace clusterkit {
+namespace {
+
+using PartitionNames = std::set<std::string>;
+
+bool namesTasks(const SetGroup& command) {
+  return command.tasks || !command.addedTasks.empty() || !command.removedTasks.empty();
+}
+
+GroupSettings settingsAfter(const Group* group, const SetGroup& command) {
+  const GroupSettings before = group != nullptr ? group->settings : GroupSettings();
+  return {command.grace.value_or(before.grace), command.delay.value_or(before.delay),
+          command.maxTtl.value_or(before.maxTtl), command.releaseTimeout.value_or(before.releaseTimeout),
+          command.tolerance.value_or(before.tolerance)};
+}
+
+// What the command adds to a group and removes from it; each name is a change.
+struct PartitionChanges {
+  PartitionNames added, removed;
+};
+
+PartitionChanges changesBy(const ClusterState& state, const SetGroup& command) {
+  PartitionChanges changes;
+  PartitionNames& added = changes.added;
+  for (std::uint32_t p = 0; p < command.partitions.value_or(0); ++p) added.insert(toString(PartitionId(p)));
+  if (command.tasks) added.insert(command.tasks->names.begin(), command.tasks->names.end());
+  added.insert(command.addedTasks.begin(), command.addedTasks.end());
+  changes.removed.insert(command.removedTasks.begin(), command.removedTasks.end());
+  if (command.partitions || command.tasks)
+    state.forEachPartition(command.group, [&](const GroupPartition& one) {
+      if (!added.contains(one.name)) changes.removed.insert(one.name);
+    });
+  const auto isThere = [&](const std::string& name) {
+    const GroupPartition* known = state.findPartition(command.group, name);
+    return known != nullptr && !known->removed;
+  };
+  std::erase_if(added, isThere);
+  std::erase_if(changes.removed, [&](const std::string& name) { return !isThere(name); });
+  return changes;
+}
+
+std::string faultOfTasks(const SetGroup& command) {
+  if (command.tasks && (!command.addedTasks.empty() || !command.removedTasks.empty()))
+    return "tasks replaces all tasks, and goes with neither add_tasks nor remove_tasks";
+  const PartitionNames removed(command.removedTasks.begin(), command.removedTasks.end());
+  for (const std::string& name : command.tasks ? command.tasks->names : command.addedTasks) {
+    if (std::string fault = faultOfTaskName(name); !fault.empty()) return fault;
+    if (removed.contains(name)) return "task " + inQuotes(name) + " is both added and removed";
+  }
+  return {};
+}
+
+std::string faultOfPartitions(const Group* group, const SetGroup& command) {
+  const std::string it = "group " + inQuotes(command.group);
+  if (command.partitions && namesTasks(command)) return "a group has either partitions or tasks";
+  if (group == nullptr && !command.partitions && !namesTasks(command))
+    return "there is no " + it + " yet: name its partitions or its tasks";
+  if (group != nullptr && group->kind == GroupKind::Tasks && command.partitions)
+    return it + " has tasks, and no numbered partitions";
+  if (group != nullptr && group->kind == GroupKind::Numbered && namesTasks(command))
+    return it + " has numbered partitions, and no tasks";
+  if (command.partitions && (*command.partitions < 1 || *command.partitions > kMaxPartitionsOfGroup))
+    return "partitions must be 1 to 16384, it is " + std::to_string(*command.partitions);
+  return faultOfTasks(command);
+}
+
+// The wait after a restore rests on it.
+std::string faultOfMaxTtl(const ClusterState& state, const SetGroup& command) {
+  std::string fault;
+  if (!command.maxTtl) return fault;
+  state.forEachWorker(command.group, [&](const WorkerRecord& worker) {
+    if (worker.status != WorkerStatus::Absent && worker.ttl > *command.maxTtl)
+      fault = "max_ttl must be at least the ttl of worker " + worker.id + ", " + formatDuration(worker.ttl);
+  });
+  return fault;
+}
+
+std::optional<Outcome> overGroupQuota(const ClusterState& state, const Group* group,
+                                      const SetGroup& command) {
+  if (group == nullptr && state.groups.size() >= kMaxGroups)
+    return refused(OutcomeCode::QuotaExceeded, "a cluster may have 1000 groups");
+  const auto [added, removed] = changesBy(state, command);
+  const std::size_t after = (group != nullptr ? group->partitions : 0) + added.size() - removed.size();
+  if (after > kMaxPartitionsOfGroup)
+    return refused(OutcomeCode::QuotaExceeded,
+                   "a group may have 16384 tasks, this one would have " + std::to_string(after));
+  // A partition that is removed counts until it is released.
+  if (state.groupPartitions.size() + added.size() > kMaxPartitionsOfAllGroups)
+    return refused(OutcomeCode::QuotaExceeded, "all groups together may have 100000 partitions and tasks, " +
+                                                   std::to_string(state.groupPartitions.size()) +
+                                                   " are there");
+  return std::nullopt;
+}
+
+// A backup knows nothing of later groups, whose workers may still run.
+Group newGroup(const ApplyStep& step, const SetGroup& command) {
+  Group group{command.group, command.partitions ? GroupKind::Numbered : GroupKind::Tasks};
+  group.created = step.index;
+  group.waits = step.state.lockWait > Duration{};
+  return group;
+}
+
+}  // namespace
+
+std::optional<Outcome> whyNotSet(const ClusterState& state, const SetGroup& command) {
+  const Group* group = state.groups.find(command.group);
+  if (group != nullptr && group->deleting) return beingDeleted(command.group);
+  std::string fault = faultOfGroupName(command.group);
+  if (fault.empty()) fault = faultOfPartitions(group, command);
+  if (fault.empty()) fault = faultOf(settingsAfter(group, command));
+  if (fault.empty()) fault = faultOfMaxTtl(state, command);
+  if (!fault.empty()) return refused(OutcomeCode::InvalidArgument, std::move(fault));
+  return overGroupQuota(state, group, command);
+}
+
+Outcome applyBody(ApplyStep& step, const SetGroup& command) {
+  if (auto refusal = whyNotSet(step.state, command)) return *std::move(refusal);
+  const Group* known = step.state.groups.find(command.group);
+  const GroupSettings settings = settingsAfter(known, command);
+  const auto [added, removed] = changesBy(step.state, command);
+  GroupEdit edit(step, known != nullptr ? *known : newGroup(step, command));
+  if (known == nullptr || known->settings != settings || !added.empty() || !removed.empty()) {
+    edit.group().settings = settings;
+    for (const std::string& name : added) edit.addPartition(name);
+    for (const std::string& name : removed)
+      edit.removePartition(*step.state.findPartition(command.group, name));
+    edit.finish(known != nullptr ? GroupChange::Kind::Changed : GroupChange::Kind::Created);
+  }
+  return {OutcomeCode::Applied, {}, edit.group().created.value, {}};
+}
+
+Outcome applyBody(ApplyStep& step, const DeleteGroup& command) {
+  const Group* group = step.state.groups.find(command.group);
+  if (group == nullptr) return noGroup(command.group);
+  if (group->deleting) return {};
+  GroupEdit edit(step, *group);
+  const std::vector<WorkerRecord> workers = edit.workers();
+  const auto running = std::ranges::count_if(
+      workers, [](const WorkerRecord& one) { return one.status != WorkerStatus::Absent; });
+  if (running > 0 && !command.force)
+    return refused(OutcomeCode::GroupInUse,
+                   "group " + inQuotes(command.group) + " has " + std::to_string(running) +
+                       (running == 1 ? " worker" : " workers") + ": stop them first, or force the deletion");
+  for (GroupPartition& partition : edit.partitions()) edit.removePartition(std::move(partition));
+  for (const WorkerRecord& worker : workers) edit.evict(*edit.findWorker(worker.id));
+  edit.group().deleting = true;
+  edit.finish(GroupChange::Kind::Changed);
+  return {};
+}
+
+// Whoever held a partition when the backup was made may hold it still, or somebody else may.
+void doubtGrants(ApplyStep& step) {
+  const PersistentMap<Group> groups = step.state.groups;
+  for (const auto& entry : groups) {
+    GroupEdit edit(step, entry.value);
+    edit.group().waits = true;
+    const std::vector<WorkerRecord> workers = edit.workers();
+    for (WorkerRecord worker : workers) {
+      worker.status = WorkerStatus::Absent;  // so that none gets what another one gives up
+      edit.putWorker(worker);
+    }
+    for (const WorkerRecord& worker : workers) edit.endWorker(worker, WorkerEnd::Restored);
+    if (workers.empty()) edit.finish(GroupChange::Kind::Changed);
+  }
+}
+
+Outcome applyBody(ApplyStep& step, const ResumeGrants& command) {
+  const Group* group = step.state.groups.find(command.group);
+  if (group == nullptr) return noGroup(command.group);
+  if (!group->waits) return {};
+  GroupEdit edit(step, *group);
+  edit.group().waits = false;
+  edit.finish(GroupChange::Kind::Changed);
+  return {};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,180 @@
+// Workers join, report and end.
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cluster/apply/groups/group_edit.hpp"
+#include "cluster/apply/groups/worker_report.hpp"
+
+namespace clusterkit {
+namespace {
+
+// The group that a worker makes allows its ttl.
+SetGroup creationBy(const ReportWorker& report) {
+  SetGroup creation{report.group, report.partitions};
+  creation.maxTtl = std::clamp(report.ttl.value_or(Duration{}), GroupSettings().maxTtl, kMaxWorkerTtl);
+  return creation;
+}
+
+// Its indexes are those from before.
+WorkerRecord workerAfter(const ClusterState& state, const ReportWorker& report,
+                         const GroupSettings& settings) {
+  const WorkerRecord* running = findRun(state, report);
+  WorkerRecord worker = running != nullptr ? *running : WorkerRecord{report.group, report.worker, report.run};
+  if (running == nullptr) worker.ttl = report.ttl.value_or(std::min(kDefaultWorkerTtl, settings.maxTtl));
+  if (report.address) worker.address = *report.address;
+  if (report.zone) worker.zone = *report.zone;
+  if (report.weight) worker.weight = *report.weight;
+  if (report.leaving) worker.status = WorkerStatus::Leaving;
+  return worker;
+}
+
+bool differs(const WorkerRecord& worker, const ReportWorker& report) {
+  return (report.address && *report.address != worker.address) ||
+         (report.zone && *report.zone != worker.zone) || (report.weight && *report.weight != worker.weight) ||
+         (report.leaving && worker.status != WorkerStatus::Leaving);
+}
+
+const GroupPartition* grantOf(const ClusterState& state, const ReportWorker& report,
+                              const ReleasedGrant& grant) {
+  const GroupPartition* partition = state.findGrant(report.group, grant.partition, grant.epoch);
+  return partition != nullptr && partition->worker == report.worker ? partition : nullptr;
+}
+
+std::optional<Outcome> whyNotInGroup(const ClusterState& state, const ReportWorker& report) {
+  const Group* group = state.groups.find(report.group);
+  if (group == nullptr && report.partitions) return whyNotSet(state, creationBy(report));
+  if (group == nullptr) {
+    Outcome refusal = noGroup(report.group);
+    refusal.message += "; a worker that names partitions makes it";
+    return refusal;
+  }
+  if (group->deleting) return beingDeleted(report.group);
+  if (!report.partitions || (group->kind == GroupKind::Numbered && *report.partitions == group->partitions))
+    return std::nullopt;
+  return refused(OutcomeCode::PartitionsDiffer,
+                 "group " + inQuotes(group->name) + " has " + std::to_string(group->partitions) + " " +
+                     std::string(toString(group->kind)) + ", the worker expects " +
+                     std::to_string(*report.partitions) + " partitions");
+}
+
+void join(ApplyStep& step, GroupEdit& edit, WorkerRecord worker) {
+  worker.incarnation = worker.newAt = worker.version = step.index;
+  const std::vector<GroupPartition> reserved = edit.partitionsOf(worker);
+  if (const WorkerRecord* absent = edit.findWorker(worker.id)) {
+    worker.drained = absent->drained;
+    if (!reserved.empty()) worker.newAt = absent->newAt;
+  }
+  edit.putWorker(worker);
+  if (worker.takesPartitions())
+    for (const GroupPartition& partition : reserved) edit.grant(partition, worker.id);
+  edit.finish(GroupChange::Kind::WorkerJoined, &worker);
+}
+
+void setDrained(ApplyStep& step, GroupEdit& edit, WorkerRecord worker, bool drained) {
+  if (worker.drained == drained) return;
+  worker.drained = drained;
+  if (!drained) worker.newAt = step.index;
+  edit.putWorker(worker);
+  for (const GroupPartition& partition : edit.partitionsOf(worker))
+    if (partition.state == GrantState::Reserved) edit.vacate(partition, false);
+  edit.finish(GroupChange::Kind::WorkerChanged, &worker);
+}
+
+}  // namespace
+
+const WorkerRecord* findRun(const ClusterState& state, const ReportWorker& report) {
+  const WorkerRecord* worker = state.findWorker(report.group, report.worker);
+  return worker != nullptr && worker->status != WorkerStatus::Absent && worker->run == report.run ? worker
+                                                                                                  : nullptr;
+}
+
+Outcome evictedWorker(const ClusterState& state, const WorkerRecord& worker) {
+  const bool deleting = state.groups.find(worker.group)->deleting;
+  return refused(OutcomeCode::WorkerEnded, (deleting ? "group " + inQuotes(worker.group) + " is being deleted"
+                                                     : "worker " + inQuotes(worker.id) + " was evicted") +
+                                               ": stop all work; this lease is not renewed");
+}
+
+std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorker& report) {
+  const WorkerRecord* known = state.findWorker(report.group, report.worker);
+  const WorkerRecord* running = findRun(state, report);
+  if (running != nullptr && running->status == WorkerStatus::Evicted) return evictedWorker(state, *running);
+  if (auto refusal = whyNotInGroup(state, report)) return refusal;
+  const Group* group = state.groups.find(report.group);
+  GroupSettings settings = group != nullptr ? group->settings : GroupSettings();
+  if (group == nullptr) settings.maxTtl = creationBy(report).maxTtl.value_or(settings.maxTtl);
+  if (std::string fault = faultOf(workerAfter(state, report, settings), settings); !fault.empty())
+    return refused(OutcomeCode::InvalidArgument, std::move(fault));
+  if (running != nullptr && report.ttl && *report.ttl != running->ttl)
+    return refused(OutcomeCode::InvalidArgument, "ttl must stay " + formatDuration(running->ttl) +
+                                                     " within this run, it is " +
+                                                     formatDuration(*report.ttl));
+  if (known != nullptr && running == nullptr && known->status != WorkerStatus::Absent)  // rule Run
+    return refused(
+        OutcomeCode::WorkerRuns,
+        "worker " + inQuotes(known->id) + " has another run; ask again until that one has left or expired");
+  if (known == nullptr && state.workers.size() >= kMaxWorkers)
+    return refused(OutcomeCode::QuotaExceeded, "all groups together may have 10000 workers");
+  return std::nullopt;
+}
+
+bool isNews(const ClusterState& state, const ReportWorker& report) {
+  const WorkerRecord* worker = findRun(state, report);
+  return worker == nullptr || differs(*worker, report) ||
+         std::ranges::any_of(report.released, [&](const ReleasedGrant& one) {
+           return grantOf(state, report, one) != nullptr;
+         });
+}
+
+Outcome applyBody(ApplyStep& step, const ReportWorker& command) {
+  ClusterState& state = step.state;
+  if (auto refusal = whyNotReport(state, command)) return *std::move(refusal);
+  if (!isNews(state, command)) return {};
+  if (state.groups.find(command.group) == nullptr) applyBody(step, creationBy(command));
+  GroupEdit edit(step, *state.groups.find(command.group));
+  const WorkerRecord* before = findRun(state, command);
+  const WorkerRecord worker = workerAfter(state, command, edit.group().settings);
+  if (before == nullptr) {
+    join(step, edit, worker);
+    return {};
+  }
+  const bool changes = differs(*before, command);
+  edit.putWorker(worker);
+  const bool returns =
+      worker.status == WorkerStatus::Leaving && !worker.drained && edit.group().settings.grace > Duration{};
+  for (const ReleasedGrant& released : command.released)
+    if (const GroupPartition* partition = grantOf(state, command, released)) edit.vacate(*partition, returns);
+  edit.finish(changes ? GroupChange::Kind::WorkerChanged : GroupChange::Kind::GrantsChanged, &worker);
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const EndWorker& command) {
+  const WorkerRecord* worker = step.state.findWorker(command.group, command.worker);
+  if (worker == nullptr) return noWorker(command.group, command.worker);
+  const bool absent = worker->status == WorkerStatus::Absent;
+  if (command.incarnation ? worker->incarnation != command.incarnation : worker->run != command.run)
+    return refused(OutcomeCode::WorkerRuns, "worker " + inQuotes(worker->id) + " has another run");
+  if (absent && !command.incarnation) return {};
+  WorkerEnd reason = WorkerEnd::Left;
+  if (command.incarnation) reason = absent ? WorkerEnd::GraceOver : WorkerEnd::Expired;
+  if (worker->status == WorkerStatus::Evicted) reason = WorkerEnd::Evicted;
+  GroupEdit(step, *step.state.groups.find(command.group)).endWorker(*worker, reason);
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const ControlWorker& command) {
+  const Group* group = step.state.groups.find(command.group);
+  if (group == nullptr) return noGroup(command.group);
+  const WorkerRecord* worker = step.state.findWorker(command.group, command.worker);
+  if (worker == nullptr || (command.incarnation && command.incarnation != worker->incarnation))
+    return noWorker(command.group, command.worker);
+  GroupEdit edit(step, *group);
+  if (command.action == ControlWorker::Action::Evict)
+    edit.evict(*worker);
+  else
+    setDrained(step, edit, *worker, command.action == ControlWorker::Action::Drain);
+  return {};
+}
+
+}  // namespace clusterkit

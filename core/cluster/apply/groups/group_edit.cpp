@@ -1,0 +1,173 @@
+#include "cluster/apply/groups/group_edit.hpp"
+
+#include <utility>
+
+#include "base/text.hpp"
+#include "cluster/codec/collections.hpp"
+
+namespace clusterkit {
+
+Outcome noGroup(std::string_view group) {
+  return refused(OutcomeCode::NotFound, "there is no group " + inQuotes(group));
+}
+
+Outcome noWorker(std::string_view group, std::string_view worker) {
+  return refused(OutcomeCode::NotFound, "group " + inQuotes(group) + " has no worker " + inQuotes(worker));
+}
+
+Outcome beingDeleted(std::string_view group) {
+  return refused(
+      OutcomeCode::GroupInUse,
+      "group " + inQuotes(group) + " is being deleted, and goes when the leases of its workers are over");
+}
+
+std::vector<WorkerRecord> GroupEdit::workers() const {
+  std::vector<WorkerRecord> all;
+  step_.state.forEachWorker(group_.name, [&all](const WorkerRecord& one) { all.push_back(one); });
+  return all;
+}
+
+std::vector<GroupPartition> GroupEdit::partitions() const {
+  std::vector<GroupPartition> all;
+  step_.state.forEachPartition(group_.name, [&all](const GroupPartition& one) { all.push_back(one); });
+  return all;
+}
+
+std::vector<GroupPartition> GroupEdit::partitionsOf(const WorkerRecord& worker) const {
+  std::vector<GroupPartition> all;
+  step_.state.forEachPartitionOf(worker, [&all](const GroupPartition& one) { all.push_back(one); });
+  return all;
+}
+
+void GroupEdit::putWorker(const WorkerRecord& worker) {
+  if (put(step_.state.workers, step_.seed(), worker)) ++group_.workers;
+}
+
+void GroupEdit::endWorker(WorkerRecord worker, WorkerEnd reason) {
+  const bool mayReturn = (reason == WorkerEnd::Left || reason == WorkerEnd::Expired) &&
+                         worker.status != WorkerStatus::Evicted && group_.settings.grace > Duration{};
+  // First, so that it gets none of its own partitions again.
+  worker.status = WorkerStatus::Absent;
+  worker.incarnation = step_.index;
+  putWorker(worker);
+  for (GroupPartition& partition : partitionsOf(worker))
+    vacate(std::move(partition), mayReturn && !worker.drained);
+  if (!mayReturn) {
+    step_.state.workers.erase(keyOf(worker));
+    --group_.workers;
+  }
+  finish(GroupChange::Kind::WorkerLeft, &worker, toString(reason));
+}
+
+void GroupEdit::evict(WorkerRecord worker) {
+  if (worker.status == WorkerStatus::Absent) return endWorker(std::move(worker), WorkerEnd::Evicted);
+  if (worker.status == WorkerStatus::Evicted) return;
+  worker.status = WorkerStatus::Evicted;  // rule Evict
+  putWorker(worker);
+  finish(GroupChange::Kind::WorkerChanged, &worker);
+}
+
+void GroupEdit::putPartition(const GroupPartition& partition) { replace(partition.name, &partition); }
+
+void GroupEdit::addPartition(const std::string& name) {
+  const GroupPartition* known = step_.state.findPartition(group_.name, name);
+  GroupPartition partition = known != nullptr ? *known : GroupPartition{group_.name, name};
+  partition.removed = false;
+  putPartition(partition);
+}
+
+void GroupEdit::removePartition(GroupPartition partition) {
+  if (!partition.isGranted()) return replace(partition.name, nullptr);
+  partition.removed = true;
+  partition.state = GrantState::Releasing;
+  partition.next.clear();
+  partition.pinnedTo.clear();
+  putPartition(partition);
+}
+
+void GroupEdit::grant(GroupPartition partition, const std::string& worker) {
+  partition.state = GrantState::Held;
+  partition.worker = worker;
+  partition.epoch = step_.index;
+  partition.next.clear();
+  putPartition(partition);
+}
+
+void GroupEdit::vacate(GroupPartition partition, bool reserve) {
+  const WorkerRecord* next = findWorker(partition.next);
+  if (next != nullptr && next->takesPartitions()) return grant(std::move(partition), next->id);
+  reserve = reserve && partition.state != GrantState::Releasing;
+  partition.state = reserve ? GrantState::Reserved : GrantState::Free;
+  if (!reserve) partition.worker.clear();
+  partition.next.clear();
+  putPartition(partition);
+  if (partition.removed) replace(partition.name, nullptr);
+}
+
+// `after` null: it goes.
+void GroupEdit::replace(const std::string& name, const GroupPartition* after) {
+  ClusterState& state = step_.state;
+  const std::string key = partitionKey(group_.name, name);
+  if (const GroupPartitionPointer* known = state.groupPartitions.find(key)) {
+    const GroupPartition& before = **known;
+    count(before, -1);
+    if (after != nullptr) noteGrant(before, *after);
+    if (!before.worker.empty()) state.partitionsByWorker.erase(keyAtWorker(before));
+  }
+  if (after == nullptr) {
+    state.groupPartitions.erase(key);
+    return;
+  }
+  count(*after, 1);
+  auto record = std::make_shared<const GroupPartition>(*after);
+  if (!after->worker.empty()) state.partitionsByWorker.set(keyAtWorker(*after), record, 0);
+  put(state.groupPartitions, step_.seed(), key, std::move(record));
+}
+
+void GroupEdit::count(const GroupPartition& partition, int change) {
+  if (partition.removed) return;
+  const auto add = [change](std::uint32_t& counter) { counter = change > 0 ? counter + 1 : counter - 1; };
+  add(group_.partitions);
+  if (partition.isGranted()) add(group_.granted);
+  if (partition.state == GrantState::Releasing) add(group_.releasing);
+  if (partition.state == GrantState::Reserved) add(group_.reserved);
+}
+
+void GroupEdit::noteGrant(const GroupPartition& before, const GroupPartition& after) {
+  if (before.state == after.state && before.epoch == after.epoch && before.worker == after.worker) return;
+  if (before.isGranted()) touched_.insert(before.worker);
+  if (after.isGranted()) touched_.insert(after.worker);
+  if (++change_.grantsChanged <= GroupChange::kMostListed)
+    change_.grants.push_back({after.name, after.state, after.worker, after.epoch});
+  else
+    change_.grants.clear();
+}
+
+void GroupEdit::finish(GroupChange::Kind kind, const WorkerRecord* worker, std::string_view reason) {
+  GroupChange change = std::exchange(change_, {});
+  change.kind = kind;
+  change.group = group_.name;
+  change.reason = reason;
+  if (worker != nullptr) {
+    change.worker = worker->id;
+    change.run = worker->run;
+  }
+  step_.emit(std::move(change));
+
+  for (const std::string& id : std::exchange(touched_, {})) {
+    const WorkerRecord* known = findWorker(id);
+    if (known == nullptr) continue;
+    WorkerRecord changed = *known;
+    changed.version = step_.index;
+    putWorker(changed);
+  }
+  group_.version = step_.state.groupsChangedAt = step_.index;
+  if (!group_.deleting || group_.workers > 0) {
+    put(step_.state.groups, step_.seed(), group_);
+    return;
+  }
+  step_.state.groups.erase(group_.name);
+  step_.emit(GroupChange{GroupChange::Kind::Deleted, group_.name});
+}
+
+}  // namespace clusterkit

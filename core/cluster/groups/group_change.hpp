@@ -1,0 +1,50 @@
+// The event of groups: one for each command that changes a group. Since feature level 2.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/groups/group.hpp"
+
+namespace clusterkit {
+
+struct GroupChange {
+  enum class Kind : std::uint8_t {
+    Created = 1,
+    Changed = 2,  // its settings, its partitions or a pin
+    Deleted = 3,
+    WorkerJoined = 4,
+    WorkerChanged = 5,
+    WorkerLeft = 6,
+    GrantsChanged = 7,  // and nothing else
+  };
+  struct Grant {
+    std::string partition;
+    GrantState state = GrantState::Free;
+    std::string worker;
+    LogIndex epoch;
+  };
+  // Of more grants an event has only the number: thousands of events are kept.
+  static constexpr std::size_t kMostListed = 64;
+
+  Kind kind = Kind::Changed;
+  std::string group;
+  std::string worker = {}, run = {};
+  std::string reason = {};  // WorkerLeft: a word of WorkerEnd
+  std::uint32_t grantsChanged = 0;
+  std::vector<Grant> grants = {};
+};
+std::string_view toString(GroupChange::Kind kind);
+
+auto tableOf(fields::Type<GroupChange::Grant>) -> fields::Table<
+    fields::Data<1, &GroupChange::Grant::partition>, fields::Word<2, &GroupChange::Grant::state>,
+    fields::Data<3, &GroupChange::Grant::worker>, fields::Varint<4, &GroupChange::Grant::epoch>>;
+auto tableOf(fields::Type<GroupChange>)
+    -> fields::Table<fields::Word<1, &GroupChange::kind>, fields::Data<2, &GroupChange::group>,
+                     fields::Data<3, &GroupChange::worker>, fields::Data<4, &GroupChange::run>,
+                     fields::Data<5, &GroupChange::reason>, fields::Varint<6, &GroupChange::grantsChanged>,
+                     fields::Message<7, &GroupChange::grants>>;
+
+}  // namespace clusterkit

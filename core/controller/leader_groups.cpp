@@ -1,0 +1,178 @@
+#include "controller/leader_groups.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
+#include "cluster/apply/groups/worker_report.hpp"
+#include "controller/admission.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kGroupCommandLimit = 10s;
+constexpr Duration kEndWorkerAgain = 200ms;
+constexpr Duration kLeastReportTime = 500ms;
+constexpr std::size_t kMostWorkersEnding = 256;  // at once; many expire together when their machine does
+
+Failure deposed() { return {Status::NotLeader, "leadership was lost meanwhile"}; }
+
+Outcome runIsOver(const ReportWorker& report, std::string_view why) {
+  return {OutcomeCode::WorkerEnded, {}, 0, "worker " + inQuotes(report.worker) + " " + std::string(why)};
+}
+
+}  // namespace
+
+LeaderGroups::LeaderGroups(EventLoop& loop, Log& log, Coordinator& coordinator)
+    : loop_(loop),
+      log_(log),
+      coordinator_(coordinator),
+      leases_(coordinator.current(), loop.now()),
+      planner_(coordinator.current(), loop.now()) {
+  for (const auto& group : coordinator_.current().groups)
+    if (group.value.waits)
+      log_.warn("grants_wait", {{"group", group.key}, {"for_ms", group.value.settings.maxTtl}});
+  wake();
+}
+
+LeaderGroups::~LeaderGroups() {
+  if (waking_) loop_.cancel(waking_);
+}
+
+void LeaderGroups::onState(const ClusterState& state, ClusterObserver::Events events) {
+  for (const auto& event : events) {
+    const auto* change = std::get_if<GroupChange>(&event->body);
+    if (change == nullptr) continue;
+    leases_.onChange(state, *change, loop_.now());
+    planner_.onChange(state, *change, loop_.now());
+    wake();
+  }
+}
+
+// Most requests only renew, and write nothing to the log.
+void LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
+  const ClusterState& state = coordinator_.current();
+  if (auto refusal = whyNotReport(state, duty.report)) return refuse(*std::move(refusal), std::move(answer));
+  if (const WorkerRecord* worker = findRun(state, duty.report)) {
+    for (const PartitionLoad& one : duty.loads)
+      planner_.onLoad(state, *worker, one.partition, one.load(), loop_.now());
+    wake();
+  } else if (leases_.hasJustLeft(duty.report, loop_.now())) {
+    return refuse(runIsOver(duty.report, "has left with this run: join with another one"), std::move(answer));
+  }
+  if (isNews(state, duty.report)) return report(duty, deadline, std::move(answer));
+  confirm(duty.report, deadline, std::move(answer));
+}
+
+// A worker that has a lease keeps it although the log takes nothing, as on full disks. It repeats its report.
+void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
+  const WorkerRecord* worker = findRun(coordinator_.current(), duty.report);
+  const bool hasLease = worker != nullptr && leases_.renew(*worker, loop_.now());
+  const MonotonicTime limit =
+      hasLease ? std::min(deadline, loop_.now() + std::max(kLeastReportTime, worker->ttl / 20)) : deadline;
+  coordinator_.propose(
+      duty.report, {{}, duty.by}, limit,
+      [this, alive = lifetime_.watch(), hasLease, deadline, a = std::move(answer),
+       run = ReportWorker{duty.report.group, duty.report.worker, duty.report.run}](
+          const WriteResult& result) mutable {
+        if (alive.expired()) return a(deposed());
+        const bool committed = result.fate == WriteResult::Fate::Applied;
+        if (committed ? !result.outcome.applied() : !hasLease) return a(dutyResultOf(result, {}));
+        if (!committed)
+          log_.debug("duty_refused", {{"command", ReportWorker::name}, {"reason", result.text}});
+        confirm(run, deadline, std::move(a));
+      },
+      Route::HereOnly);
+}
+
+// The lease counts from now, and a majority must say after now that this node still leads. A newer leader, if there is
+// one, then gives the worker its whole time later than now.
+void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer) {
+  const ClusterState& state = coordinator_.current();
+  const WorkerRecord* worker = findRun(state, report);
+  if (worker != nullptr && worker->status == WorkerStatus::Evicted)
+    return refuse(evictedWorker(state, *worker), std::move(answer));
+  if (worker == nullptr || !leases_.renew(*worker, loop_.now()))
+    return refuse(runIsOver(report, "has lost its lease: stop all work, and ask again"), std::move(answer));
+  auto confirmed = [alive = lifetime_.watch(), renewedAt = state.appliedIndex,
+                    a = std::move(answer)](const Result<LogIndex>& barrier) mutable {
+    if (alive.expired() || !barrier) return a(deposed());
+    a(dutyResultOf({WriteResult::Fate::Applied, {OutcomeCode::Applied, renewedAt, 0, {}}, {}, {}}, {}));
+  };
+  coordinator_.readBarrier(deadline, std::move(confirmed));  // rule Confirm
+}
+
+void LeaderGroups::refuse(Outcome refusal, DutyAnswer answer) {
+  loop_.post([a = std::move(answer), refusal = std::move(refusal)]() mutable {
+    a(dutyResultOf({WriteResult::Fate::Applied, std::move(refusal), {}, {}}, {}));
+  });
+}
+
+void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
+  const ClusterState& state = coordinator_.current();
+  DutyResult result;
+  result.index = state.appliedIndex;
+  if (const LoadMeter* loads = planner_.loadsOf(duty.group))
+    state.forEachPartition(duty.group, [&](const GroupPartition& one) {
+      if (const auto load = loads->find(one.name)) result.loads.push_back(PartitionLoad::of(one.name, *load));
+    });
+  loop_.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
+}
+
+void LeaderGroups::wake() {
+  const MonotonicTime expiry = ending_ < kMostWorkersEnding ? leases_.nextExpiry() : MonotonicTime::max();
+  const MonotonicTime next = std::min(expiry, planner_.nextWake());
+  if (next == MonotonicTime::max() || (waking_ && wakesAt_ <= next)) return;
+  if (waking_) loop_.cancel(waking_);
+  wakesAt_ = next;
+  waking_ = loop_.timerAt(next, [this] {
+    waking_ = {};
+    tick();
+  });
+}
+
+// One group at a time: the loop has other work between two plans.
+void LeaderGroups::tick() {
+  const ClusterState& state = coordinator_.current();
+  for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), kMostWorkersEnding - ending_)) end(one);
+  if (auto decision = planner_.decide(state, loop_.now())) propose(*std::move(decision));
+  wake();
+}
+
+void LeaderGroups::end(const EndWorker& command) {
+  ++ending_;
+  coordinator_.propose(
+      command, {}, loop_.now() + kGroupCommandLimit,
+      [this, alive = lifetime_.watch(), command](const WriteResult& result) {
+        if (alive.expired()) return;
+        --ending_;
+        if (result.fate != WriteResult::Fate::Applied)
+          leases_.stillThere(command, loop_.now() + kEndWorkerAgain);
+        else if (result.outcome.applied())
+          log_.info("worker_expired", {{"group", command.group}, {"worker", command.worker}});
+        wake();
+      },
+      Route::HereOnly);
+}
+
+void LeaderGroups::propose(GroupPlanner::Decision decision) {
+  const std::string& group = decision.group;
+  if (const auto* eviction = std::get_if<ControlWorker>(&decision.command))
+    log_.warn("worker_does_not_release", {{"group", group}, {"worker", eviction->worker}});
+  if (std::holds_alternative<ResumeGrants>(decision.command)) log_.info("grants_resumed", {{"group", group}});
+  if (decision.movesByLoad > 0)
+    log_.info("moves_by_load", {{"group", group}, {"partitions", decision.movesByLoad}});
+  coordinator_.propose(
+      std::move(decision.command), {}, loop_.now() + kGroupCommandLimit,
+      [this, alive = lifetime_.watch(), group](const WriteResult& result) {
+        if (alive.expired()) return;
+        planner_.done(group, result.fate == WriteResult::Fate::Applied && result.outcome.applied(),
+                      loop_.now());
+        wake();
+      },
+      Route::HereOnly);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,43 @@
+// The leader's part in groups: it renews leases, ends what has expired, and proposes what the planner decides.
+// It exists for one term in office, from when everything of earlier terms is applied. Everything [loop].
+#pragma once
+
+#include "cluster/replication/coordinator.hpp"
+#include "controller/leader_gate.hpp"
+#include "groups/group_planner.hpp"
+#include "groups/worker_leases.hpp"
+
+namespace clusterkit {
+
+class LeaderGroups {
+ public:
+  LeaderGroups(EventLoop& loop, Log& log, Coordinator& coordinator);
+  ~LeaderGroups();
+  LeaderGroups(const LeaderGroups&) = delete;
+  LeaderGroups& operator=(const LeaderGroups&) = delete;
+
+  void onState(const ClusterState& state, ClusterObserver::Events events);
+  void renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);
+  void tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer);
+
+ private:
+  void report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);
+  void confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer);
+  void refuse(Outcome refusal, DutyAnswer answer);
+  void wake();
+  void tick();
+  void end(const EndWorker& command);
+  void propose(GroupPlanner::Decision decision);
+
+  EventLoop& loop_;
+  Log& log_;
+  Coordinator& coordinator_;
+  WorkerLeases leases_;
+  GroupPlanner planner_;
+  std::size_t ending_ = 0;  // ends under way
+  TimerId waking_;
+  MonotonicTime wakesAt_{};
+  Lifetime lifetime_;
+};
+
+}  // namespace clusterkit

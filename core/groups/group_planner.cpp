@@ -1,0 +1,169 @@
+#include "groups/group_planner.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "groups/even_shares.hpp"
+#include "groups/load_shares.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kPlanAgain = 200ms;  // after a command that failed
+// A plan looks at every partition. With this pause for each, planning takes a small part of the leader's time.
+constexpr Duration kPausePerPartition = 4us;
+constexpr Duration kBetweenLooks = 5s;
+constexpr int kLongestDelay = 5;  // times `delay`: joins that never end put no plan off for ever
+constexpr std::size_t kMostAssignments = 2048;
+
+}  // namespace
+
+GroupPlanner::GroupPlanner(const ClusterState& state, MonotonicTime now) : since_(now) {
+  for (const auto& group : state.groups) {
+    memories_.try_emplace(group.key);
+    wakeBy(group.key, now);
+  }
+}
+
+void GroupPlanner::wakeBy(const std::string& group, MonotonicTime when) {
+  if (when < wakes_.find(group).value_or(MonotonicTime::max())) wakes_.set(group, when);
+}
+
+void GroupPlanner::onChange(const ClusterState& state, const GroupChange& change, MonotonicTime now) {
+  const Group* group = state.groups.find(change.group);
+  if (group == nullptr || change.kind == GroupChange::Kind::Deleted) memories_.erase(change.group);
+  if (group == nullptr) return wakes_.erase(change.group);
+  Memory& memory = memories_[change.group];
+  if (change.kind == GroupChange::Kind::WorkerJoined) {
+    if (now >= memory.joinsUntil) memory.firstJoin = now;
+    const Duration delay = group->settings.delay;
+    memory.joinsUntil = std::min(now + delay, memory.firstJoin + kLongestDelay * delay);
+  }
+  wakeBy(change.group, std::max(now, memory.notBefore));
+}
+
+void GroupPlanner::onLoad(const ClusterState& state, const WorkerRecord& worker, const std::string& partition,
+                          double load, MonotonicTime now) {
+  const GroupPartition* held = state.findPartition(worker.group, partition);
+  if (held == nullptr || !held->isGranted() || held->worker != worker.id) return;
+  LoadMeter& loads = memories_[worker.group].loads;
+  if (loads.empty()) wakeBy(worker.group, now + LoadMeter::kWarmUp);
+  loads.report(partition, load, now);
+}
+
+const LoadMeter* GroupPlanner::loadsOf(const std::string& group) const {
+  const auto known = memories_.find(group);
+  return known != memories_.end() ? &known->second.loads : nullptr;
+}
+
+void GroupPlanner::done(const std::string& group, bool applied, MonotonicTime now) {
+  const auto known = memories_.find(group);
+  if (known == memories_.end()) return;
+  Memory& memory = known->second;
+  memory.busy = false;
+  if (!applied) memory.notBefore = now + kPlanAgain;
+  wakeBy(group, std::max(now, memory.notBefore));
+}
+
+std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& state, MonotonicTime now) {
+  const std::optional<std::string> name = wakes_.takeDue(now);
+  const Group* group = name ? state.groups.find(*name) : nullptr;
+  if (group == nullptr) return std::nullopt;
+  Memory& memory = memories_[group->name];
+  if (memory.busy) return std::nullopt;
+  memory.notBefore = now + kPausePerPartition * group->partitions;
+  std::optional<Decision> decision = decide(state, *group, memory, now);
+  memory.busy = decision.has_value();
+  return decision;
+}
+
+// Without a decision, each step says when it wants to look again.
+std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& state, const Group& group,
+                                                           Memory& memory, MonotonicTime now) {
+  if (group.waits) {
+    const MonotonicTime over = since_ + group.settings.maxTtl;
+    if (now >= over) return Decision{group.name, ResumeGrants{group.name}};
+    wakeBy(group.name, over);
+    return std::nullopt;
+  }
+  if (auto eviction = overdueWorker(state, group, memory, now))
+    return Decision{group.name, *std::move(eviction)};
+  GroupView view(state, group);
+  if (view.problem().workers.empty()) return std::nullopt;
+  if (auto assignment = share(view, group, memory, now)) return Decision{group.name, *std::move(assignment)};
+  if (now < memory.joinsUntil) return std::nullopt;
+  return lookAtLoads(view, group, memory, now);
+}
+
+std::optional<ControlWorker> GroupPlanner::overdueWorker(const ClusterState& state, const Group& group,
+                                                         Memory& memory, MonotonicTime now) {
+  const std::map<std::string, Order> before = std::exchange(memory.orders, {});
+  std::optional<ControlWorker> eviction;
+  state.forEachPartition(group.name, [&](const GroupPartition& one) {
+    if (one.state != GrantState::Releasing) return;
+    const auto known = before.find(one.name);
+    const Order order =
+        known != before.end() && known->second.epoch == one.epoch ? known->second : Order{one.epoch, now};
+    memory.orders.emplace(one.name, order);
+    const MonotonicTime due = order.since + group.settings.releaseTimeout;
+    if (now < due) return wakeBy(group.name, due);
+    const WorkerRecord* worker = state.findWorker(group.name, one.worker);
+    if (worker->status != WorkerStatus::Evicted)
+      eviction = ControlWorker{group.name, worker->id, ControlWorker::Action::Evict, worker->incarnation};
+  });
+  return eviction;
+}
+
+// While workers join, nothing that works is moved. Neither does the first worker get all partitions.
+std::optional<AssignPartitions> GroupPlanner::share(GroupView& view, const Group& group, Memory& memory,
+                                                    MonotonicTime now) {
+  const bool joining = now < memory.joinsUntil;
+  if (joining) wakeBy(group.name, memory.joinsUntil);
+  if (joining && group.granted == 0) return std::nullopt;
+  if (group.byLoad) {
+    view.weigh(memory.loads);
+    shareByLoad(view.problem());
+  } else {
+    shareEvenly(view.problem());
+  }
+  AssignPartitions command{group.name, view.grants(), {}, group.byLoad};
+  std::vector<Assignment>& assignments = command.assignments;
+  if (!joining) std::ranges::move(view.moves(), std::back_inserter(assignments));
+  if (!joining && assignments.size() <= kMostAssignments) command.plannedAt = group.version;
+  assignments.resize(std::min(assignments.size(), kMostAssignments));
+  // A new worker that has got all that it needs must not take more later, beside the pace of loads.
+  const bool endsNews =
+      group.byLoad && !joining && std::ranges::any_of(view.problem().workers, &ShareProblem::Worker::isNew);
+  return assignments.empty() && !endsNews ? std::nullopt : std::optional(std::move(command));
+}
+
+// The moves go on to half the tolerance, so that the next small change of a load does not start them again.
+std::optional<GroupPlanner::Decision> GroupPlanner::lookAtLoads(GroupView& view, const Group& group,
+                                                                Memory& memory, MonotonicTime now) {
+  if (memory.loads.empty() && !group.byLoad) return std::nullopt;
+  const bool due = now >= memory.nextLook;
+  if (due) memory.nextLook = now + kBetweenLooks;
+  wakeBy(group.name, memory.nextLook);
+  if (!due) return std::nullopt;
+  memory.loads.forgetOld(now);
+  memory.pace.forgetOld(now);
+  if (group.byLoad && memory.loads.empty() && now - since_ >= LoadMeter::kRemembered)
+    return Decision{group.name, AssignPartitions{group.name}};  // by number again
+  if (!memory.loads.isWarm(now)) return std::nullopt;
+
+  view.weigh(memory.loads);
+  view.rest(memory.pace);
+  const double tolerance = group.settings.tolerance / 100.0, margin = tolerance / 2;
+  memory.relieving = excessOf(view.problem()) > (memory.relieving ? margin : tolerance);
+  const std::size_t most = memory.pace.movesLeft(group.partitions, now);
+  if (!memory.relieving || most == 0) return std::nullopt;
+  const std::vector<std::size_t> moved = relieveBusiest(view.problem(), margin, most);
+  memory.relieving = !moved.empty();
+  if (moved.empty()) return std::nullopt;
+  for (const std::size_t partition : moved) memory.pace.moved(view.nameOf(partition), now);
+  return Decision{group.name, AssignPartitions{group.name, view.moves(), group.version, true}, moved.size()};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,66 @@
+#include "groups/group_view.hpp"
+
+#include <string_view>
+#include <unordered_map>
+#include <unordered_set>
+
+namespace clusterkit {
+namespace {
+
+// Of the mean load: also a partition that is idle costs something, and may wake up.
+constexpr double kLeastLoad = 0.001;
+
+}  // namespace
+
+GroupView::GroupView(const GroupState& state, const Group& group) {
+  std::unordered_map<std::string_view, std::size_t> numbers;
+  std::unordered_set<std::string_view> returning;
+  state.forEachWorker(group.name, [&](const WorkerRecord& worker) {
+    if (worker.status == WorkerStatus::Leaving && !worker.drained && group.settings.grace > Duration{})
+      returning.insert(worker.id);
+    if (!worker.takesPartitions()) return;
+    numbers.emplace(worker.id, workers_.size());
+    workers_.push_back(&worker);
+    problem_.workers.push_back({worker.weight, worker.newAt > group.plannedAt});
+  });
+  const auto numberOf = [&numbers](const std::string& id) {
+    const auto found = id.empty() ? numbers.end() : numbers.find(id);
+    return found != numbers.end() ? found->second : kNoWorker;
+  };
+  state.forEachPartition(group.name, [&](const GroupPartition& one) {
+    const std::size_t pin = numberOf(one.pinnedTo);
+    const bool waits = one.state == GrantState::Reserved ||
+                       (one.state == GrantState::Held && returning.contains(one.worker));
+    if (one.removed || (waits && pin == kNoWorker)) return;
+    const bool underWay = one.state == GrantState::Releasing;
+    before_.push_back(numberOf(underWay ? one.next : one.worker));
+    partitions_.push_back(&one);
+    problem_.partitions.push_back({.worker = pin != kNoWorker ? pin : before_.back(),
+                                   .pinned = pin != kNoWorker,
+                                   .underWay = underWay});
+  });
+}
+
+void GroupView::weigh(const LoadMeter& loads) {
+  const double mean = loads.mean();
+  if (mean <= 0) return;
+  for (std::size_t p = 0; p < partitions_.size(); ++p)
+    problem_.partitions[p].load = loads.find(nameOf(p)).value_or(mean) / mean + kLeastLoad;
+}
+
+void GroupView::rest(const LoadPace& pace) {
+  for (std::size_t p = 0; p < partitions_.size(); ++p)
+    problem_.partitions[p].rests = problem_.partitions[p].underWay || pace.rests(nameOf(p));
+}
+
+std::vector<Assignment> GroupView::changes(bool ofFree) const {
+  std::vector<Assignment> some;
+  for (std::size_t p = 0; p < partitions_.size(); ++p) {
+    const std::size_t worker = problem_.partitions[p].worker;
+    if (worker != before_[p] && (before_[p] == kNoWorker) == ofFree)
+      some.push_back({nameOf(p), workers_[worker]->id});
+  }
+  return some;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,66 @@
+#include "groups/worker_leases.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr Duration kLateRequests = std::chrono::seconds(10);
+
+std::string runKey(const auto& of) { return workerKey(of.group, of.worker) + '\0' + of.run; }
+
+}  // namespace
+
+WorkerLeases::WorkerLeases(const GroupState& state, MonotonicTime now) {
+  for (const auto& worker : state.workers) countFrom(state, worker.value, now);  // rule Inherit
+}
+
+void WorkerLeases::countFrom(const GroupState& state, const WorkerRecord& worker, MonotonicTime now) {
+  const bool absent = worker.status == WorkerStatus::Absent;
+  ends_.set(keyOf(worker), now + (absent ? state.groups.find(worker.group)->settings.grace : worker.ttl));
+}
+
+// The state may be further on than the event.
+void WorkerLeases::onChange(const GroupState& state, const GroupChange& change, MonotonicTime now) {
+  if (change.kind != GroupChange::Kind::WorkerJoined && change.kind != GroupChange::Kind::WorkerLeft) return;
+  while (left_.takeDue(now)) {
+  }
+  if (change.reason == toString(WorkerEnd::Left)) left_.set(runKey(change), now + kLateRequests);
+  const std::string key = workerKey(change.group, change.worker);
+  ending_.erase(key);
+  if (const WorkerRecord* worker = state.workers.find(key))
+    countFrom(state, *worker, now);
+  else
+    ends_.erase(key);
+}
+
+bool WorkerLeases::renew(const WorkerRecord& worker, MonotonicTime now) {
+  const std::string key = keyOf(worker);
+  if (ending_.contains(key)) return false;  // rule Ending
+  ends_.set(key, now + worker.ttl);
+  return true;
+}
+
+bool WorkerLeases::hasJustLeft(const ReportWorker& report, MonotonicTime now) const {
+  return left_.find(runKey(report)).value_or(now) > now;
+}
+
+std::vector<EndWorker> WorkerLeases::takeExpired(const GroupState& state, MonotonicTime now,
+                                                 std::size_t most) {
+  std::vector<EndWorker> expired;
+  while (expired.size() < most) {
+    const auto key = ends_.takeDue(now);
+    if (!key) break;
+    const WorkerRecord* worker = state.workers.find(*key);
+    if (worker == nullptr) continue;
+    ending_.insert(*key);
+    expired.push_back({worker->group, worker->id, {}, worker->incarnation});
+  }
+  return expired;
+}
+
+// Unless it was applied after all, and the id has a new lease.
+void WorkerLeases::stillThere(const EndWorker& end, MonotonicTime again) {
+  const std::string key = workerKey(end.group, end.worker);
+  if (ending_.contains(key)) ends_.set(key, again);
+}
+
+}  // namespace clusterkit
