@@ -129,7 +129,7 @@ std::optional<AssignPartitions> GroupPlanner::share(GroupView& view, const Group
     shareEvenly(view.problem());
   }
   AssignPartitions command{group.name, view.grants(), {}, group.byLoad};
-  std::vector<Assignment>& assignments = command.assignments;
+  std::vector<PartitionAssignment>& assignments = command.assignments;
   if (!joining) std::ranges::move(view.moves(), std::back_inserter(assignments));
   if (!joining && assignments.size() <= kMostAssignments) command.plannedAt = group.version;
   assignments.resize(std::min(assignments.size(), kMostAssignments));

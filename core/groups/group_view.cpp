@@ -53,8 +53,8 @@ void GroupView::rest(const LoadPace& pace) {
     problem_.partitions[p].rests = problem_.partitions[p].underWay || pace.rests(nameOf(p));
 }
 
-std::vector<Assignment> GroupView::changes(bool ofFree) const {
-  std::vector<Assignment> some;
+std::vector<PartitionAssignment> GroupView::changes(bool ofFree) const {
+  std::vector<PartitionAssignment> some;
   for (std::size_t p = 0; p < partitions_.size(); ++p) {
     const std::size_t worker = problem_.partitions[p].worker;
     if (worker != before_[p] && (before_[p] == kNoWorker) == ofFree)

@@ -24,11 +24,11 @@ class GroupView {
   void rest(const LoadPace& pace);
 
   // Of partitions that had no worker in the problem, and of all others.
-  std::vector<Assignment> grants() const { return changes(true); }
-  std::vector<Assignment> moves() const { return changes(false); }
+  std::vector<PartitionAssignment> grants() const { return changes(true); }
+  std::vector<PartitionAssignment> moves() const { return changes(false); }
 
  private:
-  std::vector<Assignment> changes(bool ofFree) const;
+  std::vector<PartitionAssignment> changes(bool ofFree) const;
 
   ShareProblem problem_;
   std::vector<const WorkerRecord*> workers_;

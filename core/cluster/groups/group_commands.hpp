@@ -106,10 +106,10 @@ struct EndWorker {
 
 // --- What the leader decides ---
 
-struct Assignment {
+struct PartitionAssignment {
   std::string partition, worker;
 
-  friend bool operator==(const Assignment&, const Assignment&) = default;
+  friend bool operator==(const PartitionAssignment&, const PartitionAssignment&) = default;
 };
 
 // A partition that nobody holds is granted. The holder of any other is told to release it, and then it is granted.
@@ -117,7 +117,7 @@ struct AssignPartitions {
   static constexpr std::string_view name = "assign_partitions";
   static constexpr std::uint32_t since = 2;
   std::string group;
-  std::vector<Assignment> assignments = {};
+  std::vector<PartitionAssignment> assignments = {};
   LogIndex plannedAt = {};  // see Group; 0: this is only a part of a plan
   bool byLoad = false;
 };
@@ -166,8 +166,9 @@ auto tableOf(fields::Type<ReportWorker>) -> fields::Table<
 auto tableOf(fields::Type<EndWorker>)
     -> fields::Table<fields::Data<1, &EndWorker::group>, fields::Data<2, &EndWorker::worker>,
                      fields::Data<3, &EndWorker::run>, fields::Varint<4, &EndWorker::incarnation>>;
-auto tableOf(fields::Type<Assignment>)
-    -> fields::Table<fields::Data<1, &Assignment::partition>, fields::Data<2, &Assignment::worker>>;
+auto tableOf(fields::Type<PartitionAssignment>)
+    -> fields::Table<fields::Data<1, &PartitionAssignment::partition>,
+                     fields::Data<2, &PartitionAssignment::worker>>;
 auto tableOf(fields::Type<AssignPartitions>) -> fields::Table<
     fields::Data<1, &AssignPartitions::group>, fields::Message<2, &AssignPartitions::assignments>,
     fields::Varint<3, &AssignPartitions::plannedAt>, fields::Varint<4, &AssignPartitions::byLoad>>;

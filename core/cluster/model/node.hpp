@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "clusterkit/types.hpp"
+#include "placement/fair_shares.hpp"
 #include "placement/partition_id.hpp"
 #include "services/spec/service.hpp"
 
@@ -20,7 +21,6 @@ inline constexpr std::size_t kMaxAddressBytes = 256;
 inline constexpr std::size_t kMaxTransportKeyBytes = 1024;
 inline constexpr std::size_t kMaxNodeSpecBytes = 64 * 1024;  // encoded, services included
 inline constexpr std::size_t kMaxNodes = 10'000;
-inline constexpr std::uint32_t kMaxNodeWeight = 1'000'000;
 
 enum class NodeStatus : std::uint8_t {
   Joining = 1,   // in the cluster, its log still catching up; owns nothing yet

@@ -28,7 +28,7 @@ Outcome applyBody(ApplyStep& step, const AssignPartitions& command) {
     return refused(OutcomeCode::IllegalTransition,
                    "group " + inQuotes(command.group) + " waits after a restore");
   GroupEdit edit(step, *group);
-  for (const Assignment& one : command.assignments)
+  for (const PartitionAssignment& one : command.assignments)
     if (const GroupPartition* partition = step.state.findPartition(command.group, one.partition))
       assign(edit, *partition, one.worker);
   edit.group().plannedAt = std::max(edit.group().plannedAt, command.plannedAt);
