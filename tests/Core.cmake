@@ -22,6 +22,7 @@ clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
   LINK clusterkit_services_checks simulated_loop clusterkit_test_support test_authority)
 
 clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply LINK clusterkit_state replicated_proto)
+clusterkit_test(groups_test LABEL unit FOLDERS groups LINK clusterkit_groups)
 clusterkit_test(replication_test LABEL unit FOLDERS cluster/replication LINK scripted_cluster)
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)
 clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)
@@ -38,7 +39,7 @@ if(CLUSTERKIT_SANITIZE)
   set_tests_properties(sharding_test PROPERTIES ENVIRONMENT CLUSTERKIT_STORE_SEEDS=5)  # 100 would take longer than its limit
 endif()
 
-clusterkit_test(api_test LABEL unit FOLDERS api api/common api/data api/admin
+clusterkit_test(api_test LABEL unit FOLDERS api api/common api/groups api/data api/admin
   LINK clusterkit_http_test_support clusterkit_test_support name_service)
 clusterkit_test(consul_test LABEL unit FOLDERS consul LINK clusterkit_consul clusterkit_http_test_support clusterkit_test_support)
 

@@ -27,6 +27,7 @@ class EveryCommand {
     lock();
     attachACheck();
     trackStores();
+    runGroups();
   }
   History take() { return std::move(history_); }
 
@@ -324,6 +325,28 @@ class EveryCommand {
     run(StartStore{b, StoredData::Complete, start.run, {}, {}, marks});
     const ClusterId second = *nextGeneration(from, 0xdcba);
     run(RecoverCluster{second, *nextGeneration(second, 0xbeef), b, 6'000'000, 90s, true});
+  }
+
+  void runGroups() {
+    run(ResumeLocks{});
+    runThrice(SetGroup{"jobs", {}, TaskList{{"a", "task \xc3\xbc"}}, {}, {}, 30s, 1s, 2min, 3min, 15});
+    runThrice(SetGroup{"jobs", {}, {}, {"b", "c"}, {"a"}});
+    runThrice(SetGroup{"mail", 3});
+    runThrice(ResumeGrants{"mail"});
+    runThrice(ReportWorker{"mail", "pod-1", "7f3a", 3, 20s, "10.0.0.7:9000", "zone-a", 2});
+    for (const char* id : {"pod-1", "pod-2", "pod-3"}) run(ReportWorker{"jobs", id, "1"});
+    const LogIndex epoch =
+        runThrice(AssignPartitions{"jobs", {{"b", "pod-1"}, {"c", "pod-2"}}, LogIndex(7), true});
+    runThrice(SetValue{"offset", "1", {}, Fence{"jobs", "b", epoch}});
+    runThrice(DeleteValue{"offset", {}, Fence{"jobs", "b", epoch}});
+    runThrice(ReportWorker{"jobs", "pod-1", "1", {}, {}, {}, {}, {}, true, {{"b", epoch}}});
+    runThrice(EndWorker{"jobs", "pod-1", "1", state().findWorker("jobs", "pod-1")->incarnation});
+    runThrice(PinPartition{"jobs", "c", "pod-3"});
+    run(AssignPartitions{"jobs", {{"c", "pod-3"}}, {}, true});
+    runThrice(ControlWorker{"jobs", "pod-2", ControlWorker::Action::Drain,
+                            state().findWorker("jobs", "pod-2")->incarnation});
+    run(AssignPartitions{"mail", {{"partition-2", "pod-1"}}});
+    runThrice(DeleteGroup{"mail", true});
   }
 
   History history_;

@@ -51,6 +51,13 @@ std::vector<EventBody> bodies() {
       ServiceChange{{fullSpec(5).services[1], "node-5", Passing::No}, ServiceChange::Kind::Warning, true},
       SessionChange{SessionChange::Kind::Released, "session", "worker", LockSpace::Values, "key \xc3\xbc",
                     LogIndex(70'007), 15s, "expired"},
+      GroupChange{GroupChange::Kind::WorkerLeft,
+                  "mail",
+                  "pod-3",
+                  "7f3a",
+                  "expired",
+                  1,
+                  {{"task \xc3\xbc", GrantState::Reserved, "pod-3", LogIndex(70'008)}}},
   };
 }
 

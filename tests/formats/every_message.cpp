@@ -68,7 +68,10 @@ std::vector<std::string> everyDuty() {
 std::vector<std::string> everyNewDuty() {
   const auto bytes = [](const Duty& duty) { return DutyRecord::encode({}, duty); };
   return {bytes(FinishUpgradeDuty{"token deploy"}), bytes(RenewSessionDuty{"session"}),
-          bytes(AcquireLockDuty{raw("command")})};
+          bytes(AcquireLockDuty{raw("command")}),
+          bytes(RenewWorkerDuty{
+              {"mail", "pod-3", "7f3a"}, {PartitionLoad::of("partition-2", 0.5)}, "token mail"}),
+          bytes(GroupLoadsDuty{"mail"})};
 }
 
 std::vector<std::string> everyDutyResult() {

@@ -27,7 +27,7 @@ const std::map<std::string, std::string> kRules = {
     {"GET /metrics", "nodes=read"},
     {"GET /consensus/leader", "nodes=read"},
     {"GET /consensus/stats", "nodes=read"},
-    {"GET /v1/lookup", "nodes=read"},
+    {"GET /v1/lookup", "nodes=read; with group: groups:{group}=read"},
     {"GET /v1/nodes/{id}", "nodes=read"},
     {"GET /v1/nodes/{id}/partitions", "nodes=read"},
     {"GET /v1/partitions/{id}", "nodes=read"},
@@ -50,6 +50,20 @@ const std::map<std::string, std::string> kRules = {
     {"GET /v1/kv/{key...}", "values:{key}=read"},
     {"PUT /v1/kv/{key...}", "values:{key}=write"},
     {"DELETE /v1/kv/{key...}", "values:{key}=write"},
+
+    {"GET /v1/groups", "groups:{prefix}=read"},
+    {"GET /v1/groups/{group}", "groups:{group}=read"},
+    {"GET /v1/groups/{group}/load", "groups:{group}=read"},
+    {"PUT /v1/groups/{group}", "groups:{group}=write"},
+    {"DELETE /v1/groups/{group}", "groups:{group}=write"},
+    {"POST /v1/groups/{group}/resume", "groups:{group}=write"},
+    {"PUT /v1/groups/{group}/partitions/{partition}/pin", "groups:{group}=write"},
+    {"DELETE /v1/groups/{group}/partitions/{partition}/pin", "groups:{group}=write"},
+    {"POST /v1/groups/{group}/workers/{worker}", "groups:{group}=write"},
+    {"DELETE /v1/groups/{group}/workers/{worker}", "groups:{group}=write"},
+    {"POST /v1/groups/{group}/workers/{worker}/drain", "groups:{group}=write"},
+    {"POST /v1/groups/{group}/workers/{worker}/undrain", "groups:{group}=write"},
+    {"POST /v1/groups/{group}/workers/{worker}/evict", "groups:{group}=write"},
 
     {"GET /v1/services", "services=read"},
     {"GET /v1/services/{name}", "services=read"},
@@ -124,7 +138,7 @@ class RouteRules : public testing::Test {
     head.path = route.pattern;
     if (const std::size_t part = head.path.find('{'); part != std::string::npos)
       head.path.replace(part, head.path.find('}') - part + 1, "app");
-    if (route.pattern == "/v1/kv") head.query = "limit=5&prefix=%61pp";
+    if (route.pattern == "/v1/kv" || route.pattern == "/v1/groups") head.query = "limit=5&prefix=%61pp";
     if (!shown.empty()) head.headers.add("authorization", "bearer " + shown);
     try {
       EveryRoute node(cluster_);
@@ -189,7 +203,7 @@ TEST_F(RouteRules, KeepOutTokensThatLackExactlyTheNeededOne) {
     std::vector<AccessRule> others = everyRule();
     std::erase_if(others, [area = needed.area](const AccessRule& rule) { return rule.area == area; });
     if (needed.right == AccessRight::Write) others.push_back({needed.area, AccessRight::Read, {}});
-    if (needed.area == AccessArea::Values) others.push_back({needed.area, AccessRight::Write, "apps/"});
+    if (hasPrefixes(needed.area)) others.push_back({needed.area, AccessRight::Write, "apps/"});
     token("others", others);
     token("exact", {needed});
     EXPECT_EQ(answer(*route, credentials("others")), "403 token 'others' lacks the rule " + textOf(needed))

@@ -5,13 +5,14 @@
 #include <random>
 
 #include "base/cluster_generation.hpp"
+#include "cluster/apply/random_group_commands.hpp"
 #include "cluster/apply/state_fixture.hpp"
 
 namespace clusterkit {
 
 class RandomCommands {
  public:
-  explicit RandomCommands(unsigned seed) : random_(seed) {}
+  explicit RandomCommands(unsigned seed) : random_(seed), groups_(seed) {}
 
   // The next command for a cluster in this state.
   Command next(const ClusterState& state) {
@@ -33,6 +34,7 @@ class RandomCommands {
  private:
   CommandBody body(const ClusterState& state) {
     if (!state.exists()) return below(2) == 0 ? CommandBody(DeleteValue{key(), {}}) : create();
+    if (state.level >= 2 && below(3) == 0) return groups_.next(state);
     if (below(80) == 0) return create();
     if (below(60) == 0) return recovery(state);
     if (below(40) == 0) return RaiseLevel{below(kNewestLevel + 1)};
@@ -285,6 +287,7 @@ class RandomCommands {
   }
 
   std::mt19937 random_;
+  RandomGroupCommands groups_;
   std::uint64_t sequence_ = 0;
   WallTime stamp_{std::chrono::seconds(1'700'000'000)};
 };

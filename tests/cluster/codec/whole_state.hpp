@@ -20,6 +20,43 @@ inline bool isIndexed(const ClusterState& state) {
          index.changedAt.size() == listServices(state).size();
 }
 
+inline std::string faultOfGroup(const ClusterState& state, const Group& group) {
+  Group counted{group.name};
+  std::string fault;
+  state.forEachWorker(group.name, [&counted](const WorkerRecord&) { ++counted.workers; });
+  state.forEachPartition(group.name, [&](const GroupPartition& one) {
+    const WorkerRecord* worker = state.findWorker(group.name, one.worker);
+    if ((worker == nullptr) != (one.state == GrantState::Free)) fault = "a partition has the wrong worker";
+    if (worker != nullptr && one.isGranted() && worker->status == WorkerStatus::Absent)
+      fault = "a grant has no run";
+    if (worker != nullptr && !one.isGranted() && worker->takesPartitions())
+      fault = "a partition waits in vain";
+    if (worker != nullptr && !state.partitionsByWorker.find(keyAtWorker(one)))
+      fault = "a grant is not indexed";
+    if (one.removed && one.state != GrantState::Releasing) fault = "a removed partition stays";
+    if (one.removed) return;
+    ++counted.partitions;
+    counted.granted += one.isGranted() ? 1 : 0;
+    counted.releasing += one.state == GrantState::Releasing ? 1 : 0;
+    counted.reserved += one.state == GrantState::Reserved ? 1 : 0;
+  });
+  const auto counts = [](const Group& of) {
+    return std::array{of.workers, of.partitions, of.granted, of.releasing, of.reserved};
+  };
+  return counts(counted) == counts(group) ? fault : "the counts of a group are wrong";
+}
+
+inline std::string faultOfGroups(const ClusterState& state) {
+  for (const auto& group : state.groups)
+    if (std::string fault = faultOfGroup(state, group.value); !fault.empty()) return fault;
+  for (const auto& entry : state.groupPartitions)
+    if (!state.groups.find(entry.value->group)) return "a partition has no group";
+  for (const auto& entry : state.partitionsByWorker)
+    if (state.findPartition(entry.value->group, entry.value->name) != entry.value.get())
+      return "an old grant is indexed";
+  return {};
+}
+
 // Empty, or the first thing that does not hold.
 inline std::string faultOf(const ClusterState& state) {
   const auto& map = *state.partitions;
@@ -50,7 +87,7 @@ inline std::string faultOf(const ClusterState& state) {
     if (state.findNode(member) != entry.value.get()) return "a member id leads to another node";
     if (state.tombstones.find(BigEndianKey(member))) return "a member is a tombstone too";
   }
-  return {};
+  return faultOfGroups(state);
 }
 
 }  // namespace clusterkit

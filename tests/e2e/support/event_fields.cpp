@@ -64,6 +64,7 @@ const std::map<std::string, Fields>& fieldsOfTypes() {
       {"service_change", {{"service", Kind::name}, {"node", Kind::name}, {"change", Kind::name}}},
       {"admin_action", {{"action", Kind::name}, {"subject", Kind::text}}},
       {"session_change", {{"session", Kind::name}, {"name", Kind::text}, {"change", Kind::name}}},
+      {"group_change", {{"group", Kind::name}, {"change", Kind::name}, {"grants_changed", Kind::number}}},
       {"gap", {{"from_seq", Kind::number}, {"to_seq", Kind::number}}},
   };
   return fields;
