@@ -115,6 +115,8 @@ class Controller {
 
   void nameWitnesses();
   void watchNodes(const ClusterState& before, MonotonicTime now);
+  void declareDowns(Now now, Actions& actions);
+  bool awaitsDown() const;
   std::optional<CommandBody> nextStatusChange(Now now) const;
   std::optional<CommandBody> statusChangeFor(const NodeRecord& node, Now now) const;
   SetNodeStatus declareDown(const NodeRecord& node, Now now) const;
@@ -146,7 +148,8 @@ class Controller {
   LogIndex plan_;               // the rebalance that runs
   MonotonicTime planSeenAt_{};  // when this leader first saw it
   Lane statusLane_, rebalanceLane_, policyLane_, levelLane_, voterLane_;
-  bool votersAtRest_ = false;  // nothing to change in them, as the state and the consensus are
+  std::map<MemberId, Lane> downLanes_;  // one for each dead node that the state has as live
+  bool votersAtRest_ = false;           // nothing to change in them, as the state and the consensus are
   ProposalId lastProposal_;
   std::string voterReason_;
 };

@@ -2,12 +2,12 @@
 //
 // The leader probes every node; after all but one of `threshold` failures in a row it suspects the node and
 // asks others to probe it too (Das, Gupta, Motivala, "SWIM", DSN 2002, section 3). Down needs `threshold`
-// failures in a row and nobody else who reaches the node. With the defaults a dead node is Down 2.1 s after
-// it died, at most 2.3 s.
+// failures in a row and nobody else who reaches the node. With the defaults a dead node is Down 1.25 to
+// 1.8 s after it died.
 //
 // Pure: time comes in as an argument and only has to rise. One thread. tick() is to be called at nextWake()
-// or more often; a tick that comes much too late means that this process stood still, and then nobody is
-// blamed.
+// or more often; a tick that comes much too late means that this process stood still, and then answers that
+// wait unread get time to be read.
 #pragma once
 
 #include <chrono>
@@ -104,6 +104,8 @@ class FailureDetector {
   Verdict verdictOf(MemberId node) const;
   // The last direct answer or reachable report; none since the start.
   std::optional<MonotonicTime> lastSeen(MemberId node) const;
+  // Others are being asked about a node that may be dead.
+  bool awaitsVerdict() const;
   // The next time at which tick() has something to do; far away when nobody is watched.
   MonotonicTime nextWake() const;
 
@@ -112,12 +114,14 @@ class FailureDetector {
     std::uint64_t firstSeq, lastSeq;  // it was sent again while nothing had ever been heard of the node
     MonotonicTime sentAt;             // the first time: repeating it buys the node no time
     MonotonicTime repeatAt;
+    bool forgiven = false;  // it has got more time after a standstill
   };
   struct Inquiry {
     std::uint64_t seq;
     MonotonicTime askedAt;
     std::vector<MemberId> unanswered;
     std::uint32_t denials = 0;  // helpers that did not reach the node either
+    bool forgiven = false;
   };
   enum class Confirmation : std::uint8_t { None, Lost };
   struct Watch {
@@ -130,11 +134,16 @@ class FailureDetector {
     bool linkBroken = false;
     MonotonicTime nextProbeAt{};
     std::optional<Probe> probe;
+    std::optional<Probe>
+        overtaken;  // the next probe did not wait for it; its answer counts until its timeout
     std::optional<Inquiry> inquiry;
     std::optional<MonotonicTime> seenAt;
   };
 
   std::uint32_t suspectAt() const { return options_.threshold > 1 ? options_.threshold - 1 : 1; }
+  Duration headStart(const Watch& watch) const;
+  MonotonicTime endOfProbe(const Watch& watch) const;
+  MonotonicTime endOf(const Inquiry& inquiry) const;
   void forgiveStandstill(MonotonicTime now);
   void expireProbe(Watch& watch, MonotonicTime now);
   void sendProbe(MemberId node, Watch& watch, MonotonicTime now);

@@ -10,7 +10,9 @@ std::optional<SetRebalancePolicy> firstPolicy(const ClusterState& state, const R
   if (!lacksPolicy(state)) return std::nullopt;
   // Begun below feature level 1, perhaps by another leader. The handoff mode cannot change under it.
   if (state.rebalance && state.rebalance->handoff != own.handoff) return std::nullopt;
-  return SetRebalancePolicy{own, {}, 0};
+  SetRebalancePolicy first{own, {}, 0};
+  first.policy.evenAfter = {};  // the cluster is older than this setting: its operator has to agree
+  return first;
 }
 
 }  // namespace clusterkit

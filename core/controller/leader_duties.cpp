@@ -137,6 +137,7 @@ void LeaderDuties::found() {
   if (!founding_.facts.id) founding_.facts.id = parts_.coordinator.peers().cluster();
   CreateCluster creation{founding_.facts, founding_.self, levelOf(founding_.self.version)};
   if (creation.level >= SetRebalancePolicy::since) creation.policy = controller_.ownPolicy();
+  if (creation.policy && creation.level < 2) creation.policy->evenAfter = {};
   parts_.coordinator.propose(
       std::move(creation), {}, parts_.loop.now() + kProposalLimit,
       [this, alive = lifetime_.watch(), term = term_](WriteResult result) {

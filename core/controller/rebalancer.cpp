@@ -172,15 +172,6 @@ Rebalancer::Basis Rebalancer::servingOf(const ClusterState& state, Basis basis) 
   return basis;
 }
 
-bool Rebalancer::Basis::operator==(const Basis& other) const {
-  return copies == other.copies &&
-         std::equal(nodes.begin(), nodes.end(), other.nodes.begin(), other.nodes.end(),
-                    [](const PlacementNode& a, const PlacementNode& b) {
-                      return a.member == b.member && a.id == b.id && a.zone == b.zone &&
-                             a.weight == b.weight && a.standing == b.standing;
-                    });
-}
-
 // Without a policy in the state there may be nodes that do not know the word "safe".
 Rebalancer::Rebalancer(const RebalancePolicy& own) : own_(own), policy_(own) {
   if (own_.handoff == HandoffMode::Safe) policy_.handoff = HandoffMode::Acknowledged;

@@ -15,6 +15,7 @@
 #include "cluster/model/state.hpp"
 #include "controller/flap_damping.hpp"
 #include "controller/placement_view.hpp"
+#include "controller/primaries/primary_return.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {
@@ -36,6 +37,9 @@ class Rebalancer {
   void requestManual() { manualRequested_ = true; }
   void withdrawManual() { manualRequested_ = false; }
   std::optional<CommandBody> next(const ClusterState& state, const FlapDamping& damping, MonotonicTime now);
+  // Like next(), but only what cannot wait: a promotion.
+  std::optional<CommandBody> nextUrgent(const ClusterState& state, const FlapDamping& damping,
+                                        MonotonicTime now);
   // The last command was refused or its fate is unknown.
   void failed(MonotonicTime now);
   // What a manual rebalance would do now; changes nothing. For dry runs and explanations.
@@ -48,7 +52,8 @@ class Rebalancer {
   struct Basis {
     std::vector<PlacementNode> nodes;
     std::uint32_t copies = 0;  // the replication factor
-    bool operator==(const Basis& other) const;
+    LogIndex lastPin = {};     // a pin that is set again asks again
+    bool operator==(const Basis& other) const = default;
   };
   struct RunningHandoff {
     LogIndex id;
@@ -77,6 +82,8 @@ class Rebalancer {
   LogIndex abandonedPlan_;                 // cancelled by this object, to plan again
   std::optional<LogIndex> cancelledPlan_;  // an operator stopped it, and nothing has changed since
   std::map<PartitionId, RunningHandoff> handoffs_;
+  PrimaryReturn primaries_;
+  bool nothingToBegin_ = false;  // in the newest state
   bool manualRequested_ = false;
   MonotonicTime notBefore_{};
 };

@@ -1,6 +1,7 @@
 #include "placement/copies.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "placement/exchange.hpp"
 #include "placement/fair_shares.hpp"
@@ -63,7 +64,7 @@ class CopyModel : public ExchangeModel {
 
   void offersFrom(std::size_t from, std::span<const char> wanted, std::span<Offer> offers) const override {
     for (std::size_t p = 0; p < partitions_; ++p) {
-      if (from == unplaced() ? missing_[p] == 0 : !holds(from, p)) continue;
+      if (!mayGive(from, p)) continue;
       const std::int64_t giving = costOfGiving(p, from);
       for (NodeNumber to = 0; to < nodes_; ++to) {
         if (!wanted[to] || !problem_.available(to) || holds(to, p)) continue;
@@ -74,7 +75,7 @@ class CopyModel : public ExchangeModel {
   }
 
   std::int64_t price(std::uint32_t p, std::size_t from, std::size_t to) const override {
-    if (from == unplaced() ? missing_[p] == 0 : !holds(from, p)) return Offer::kNone;
+    if (!mayGive(from, p)) return Offer::kNone;
     if (to == unplaced() || !problem_.available(to) || holds(to, p)) return Offer::kNone;
     return costOfGiving(p, from) + costOfTaking(p, from, to);
   }
@@ -92,6 +93,10 @@ class CopyModel : public ExchangeModel {
   }
 
  private:
+  bool mayGive(NodeNumber from, std::size_t p) const {
+    return from == unplaced() ? missing_[p] > 0 : holds(from, p) && problem_.pinOf[p] != from;
+  }
+
   std::int64_t costOfGiving(std::size_t p, NodeNumber from) const {
     if (from == unplaced()) return 0;
     const auto others = static_cast<std::int64_t>(inZoneOf(from, p)) - 1;
@@ -139,12 +144,15 @@ class CopyModel : public ExchangeModel {
 std::vector<Load> copyLoads(const PlacementProblem& problem, std::span<const std::int64_t> copies,
                             std::int64_t total) {
   std::vector<ShareRequest> requests(problem.nodeCount());
+  std::vector<std::int64_t> pins(problem.nodeCount(), 0);
+  for (const NodeNumber n : problem.pinOf)
+    if (n != kNobody) ++pins[n];
   for (NodeNumber n = 0; n < problem.nodeCount(); ++n) {
     const std::int64_t cap = problem.available(n) ? static_cast<std::int64_t>(problem.partitionCount())
                              : problem.absent(n)  ? copies[n]
                                                   : 0;
-    const bool pinned = problem.absent(n) && problem.availableCount < problem.replicationFactor;
-    requests[n] = {problem.nodes[n].weight, pinned ? cap : 0, cap};
+    const bool keepsAll = problem.absent(n) && problem.availableCount < problem.replicationFactor;
+    requests[n] = {problem.nodes[n].weight, keepsAll ? cap : std::min(pins[n], cap), cap};
   }
   const std::vector<Share> shares = fairShares(total, requests);
   std::vector<Load> loads(problem.nodeCount() + 1);
@@ -195,6 +203,22 @@ void placeMissing(const PlacementProblem& problem, CopyModel& model, std::vector
   }
 }
 
+// A pinned node that has no copy takes one that nobody holds, or else the cheapest one.
+void placePinned(const PlacementProblem& problem, CopyModel& model, std::vector<Load>& loads) {
+  for (std::uint32_t p = 0; p < problem.partitionCount(); ++p) {
+    const NodeNumber pin = problem.pinnedPrimary(p);
+    if (pin == kNobody || model.holds(pin, p)) continue;
+    const auto cost = [&](NodeNumber n) {
+      return std::pair(model.price(p, n, pin), loads[n].low - loads[n].now);
+    };
+    const NodeNumber giver =
+        model.missing(p) > 0 ? model.unplaced() : std::ranges::min(model.owners(p), {}, cost);
+    model.handOver(p, giver, pin);
+    --loads[giver].now;
+    ++loads[pin].now;
+  }
+}
+
 // As many owners as the replication factor asks for, or as there are nodes for.
 std::size_t wantedCopies(const PlacementProblem& problem, std::size_t p) {
   const auto& present = problem.present[p];
@@ -220,6 +244,7 @@ NumberedAssignment placeCopies(const PlacementProblem& problem) {
   }
   std::vector<Load> loads = copyLoads(problem, copies, total);
   loads.back().now = missing;
+  placePinned(problem, model, loads);
   placeMissing(problem, model, loads);
   settleLoads(model, loads);
 

@@ -29,6 +29,13 @@ PlacementProblem::PlacementProblem(const PlacementRequest& request)
       if (available(found->second) || absent(found->second)) present[p].push_back(found->second);
     }
   }
+  pinOf.assign(present.size(), kNobody);
+  for (NodeNumber n = 0; n < nodes.size(); ++n) {
+    for (const PartitionId partition : nodes[n].pinned) {
+      const std::size_t p = partition.value;
+      if (p < present.size() && (available(n) || std::ranges::count(present[p], n) > 0)) pinOf[p] = n;
+    }
+  }
 }
 
 Assignment PlacementProblem::withMembers(const NumberedAssignment& numbered) const {

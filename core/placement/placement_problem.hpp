@@ -26,6 +26,10 @@ struct PlacementProblem {
     return nodes[n].standing == NodeStanding::Available && nodes[n].weight > 0;
   }
   bool absent(NodeNumber n) const { return nodes[n].standing == NodeStanding::Absent; }
+  // The node that has to be the primary; kNobody: any.
+  NodeNumber pinnedPrimary(std::size_t p) const {
+    return pinOf[p] != kNobody && available(pinOf[p]) ? pinOf[p] : kNobody;
+  }
   Assignment withMembers(const NumberedAssignment& numbered) const;
 
   std::vector<PlacementNode> nodes;  // by id
@@ -33,7 +37,8 @@ struct PlacementProblem {
   std::size_t zoneCount = 0;
   std::size_t availableCount = 0;
   std::size_t replicationFactor = 1;
-  NumberedAssignment present;  // owners that may keep what they have; all others are left out
+  NumberedAssignment present;     // owners that may keep what they have; all others are left out
+  std::vector<NodeNumber> pinOf;  // by partition: an available node, an absent owner, or kNobody
 };
 
 }  // namespace clusterkit

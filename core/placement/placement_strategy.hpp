@@ -27,6 +27,10 @@ struct PlacementNode {
   std::string zone;          // nodes without a zone share the zone ""
   std::uint32_t weight = 1;  // 0: owns nothing
   NodeStanding standing = NodeStanding::Available;
+  // It is the primary of these while it may own partitions, and keeps their copies while it is absent.
+  std::vector<PartitionId> pinned = {};
+
+  friend bool operator==(const PlacementNode&, const PlacementNode&) = default;
 };
 
 struct PlacementRequest {

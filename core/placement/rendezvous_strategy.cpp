@@ -41,6 +41,11 @@ Assignment RendezvousStrategy::assign(const PlacementRequest& request) const {
     std::stable_partition(candidates.begin(), end,
                           [&](const Candidate& c) { return problem.available(c.node); });
     for (auto c = candidates.begin(); c != end; ++c) owners[p].push_back(c->node);
+    if (const NodeNumber pin = problem.pinnedPrimary(p); pin != kNobody) {
+      std::erase(owners[p], pin);
+      owners[p].insert(owners[p].begin(), pin);
+      owners[p].resize(wanted);
+    }
   }
   return problem.withMembers(owners);
 }

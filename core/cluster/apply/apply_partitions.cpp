@@ -1,5 +1,6 @@
 // Owners change: the map, the health that follows from it, and what is told.
 #include <algorithm>
+#include <map>
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_step.hpp"
@@ -58,6 +59,7 @@ void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, EpochRise rise
     if (auto* counter = counterOf(state, change.partition)) ++*counter;
   }
   state.topologyIndex = step.index;
+  notePinsReached(step, changes);
 }
 
 void stripOwner(ApplyStep& step, MemberId member, const NodeId& id) {
@@ -156,6 +158,26 @@ void promote(ApplyStep& step, const std::vector<OwnerChange>& changes) {
   }
   setOwners(step, changes);
   for (const auto& [partition, old] : flipped) emitNewPrimary(step, partition, old, ChangeReason::Failover);
+}
+
+std::vector<OwnerChange> fittingPromotions(const ClusterState& state,
+                                           const std::vector<OwnerChange>& wished) {
+  std::map<PartitionId, const Owners*> wishes;
+  for (const OwnerChange& wish : wished) wishes.emplace(wish.partition, &wish.owners);
+  std::vector<OwnerChange> changes;
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    const PartitionId partition(p);
+    const auto present = state.partitions->ownersOf(partition);
+    if (present.empty() || state.isLiveMember(present.front())) continue;
+    const auto wish = wishes.find(partition);
+    const bool fits = wish != wishes.end() && std::ranges::is_permutation(present, *wish->second) &&
+                      state.isLiveMember(wish->second->front());
+    Owners owners = fits ? *wish->second : ownersWithout(state, present, present.front());
+    if (owners.empty() || !state.isLiveMember(owners.front())) continue;
+    if (!fits) owners.push_back(present.front());
+    changes.push_back({partition, std::move(owners)});
+  }
+  return changes;
 }
 
 std::vector<PartitionId> lastCopiesAt(const ClusterState& state, MemberId member) {

@@ -72,10 +72,12 @@ void goAbsent(ApplyStep& step, const NodeRecord& old, const SetNodeStatus& comma
   emitLeave(step, record, down ? LeaveReason::HealthCheckFailure : LeaveReason::GracefulShutdown,
             std::move(owned));
   putNode(step, record);
+  const auto promotions =
+      command.onAnyMap ? fittingPromotions(step.state, command.promotions) : command.promotions;
   if (isSafe(step.state))
-    nodeWentAway(step, member, command.promotions);
+    nodeWentAway(step, member, promotions);
   else
-    promote(step, command.promotions);
+    promote(step, promotions);
   dropMovesTo(step, member);
   completeIfDone(step);
   failedCheck(step, record->spec.id, kNodeCheck);
@@ -99,6 +101,7 @@ std::optional<Outcome> checkStatusChange(const ClusterState& state, const NodeRe
   if (isLive(command.status)) {
     return refused(OutcomeCode::InvalidArgument, "promotions belong to a node that goes down or leaves");
   }
+  if (command.onAnyMap) return std::nullopt;
   if (command.mapEpoch != state.mapEpoch()) {
     return refused(OutcomeCode::StaleMapEpoch,
                    "computed on map epoch " + std::to_string(command.mapEpoch.value) + ", the map is at " +
@@ -138,6 +141,7 @@ void takeOut(ApplyStep& step, std::shared_ptr<const NodeRecord> node, LeaveReaso
   put(step.state.tombstones, step.seed(), {member, step.index});
   dropNode(step, *node);
   endSessionsOf(step, node->spec.id);
+  dropPinsTo(step, node->spec.id);
   stripOwner(step, member, node->spec.id);
   dropMovesTo(step, member);
   completeIfDone(step);

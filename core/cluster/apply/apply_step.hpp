@@ -112,12 +112,20 @@ void emitOwners(ApplyStep& step, PartitionId partition, NodeId oldPrimary, Chang
 std::string checkPromotions(const ClusterState& state, const std::vector<OwnerChange>& changes,
                             MemberId gone);
 void promote(ApplyStep& step, const std::vector<OwnerChange>& changes);
+// A promotion for each partition whose primary is not live while another owner is: the wished one where it fits the map.
+std::vector<OwnerChange> fittingPromotions(const ClusterState& state, const std::vector<OwnerChange>& wished);
 // The partitions that this member owns and no other live node holds; ascending.
 std::vector<PartitionId> lastCopiesAt(const ClusterState& state, MemberId member);
 // Live holders, in the order of `owners`; without `copyTo` unless only that is left.
 std::vector<NodeId> copySources(const ClusterState& state, const Owners& owners, MemberId copyTo);
 std::string listPartitions(
     const std::vector<PartitionId>& partitions);  // "partition-1, partition-2 and 5 more"
+
+// --- Pins (apply_pins.cpp) ---
+
+// After these partitions have got their new owners.
+void notePinsReached(ApplyStep& step, const std::vector<OwnerChange>& changes);
+void dropPinsTo(ApplyStep& step, const NodeId& node);
 
 // --- Rebalance (apply_moves.cpp) ---
 

@@ -41,7 +41,8 @@ auto tableOf(Type<UpdateNode>) -> Table<Message<1, &UpdateNode::node>>;
 auto tableOf(Type<SetNodeStatus>)
     -> Table<Fixed64<1, &SetNodeStatus::member>, Varint<2, &SetNodeStatus::incarnation>,
              Word<3, &SetNodeStatus::status>, Varint<4, &SetNodeStatus::lastSeenAt>,
-             Message<5, &SetNodeStatus::promotions>, Varint<6, &SetNodeStatus::mapEpoch>>;
+             Message<5, &SetNodeStatus::promotions>, Varint<6, &SetNodeStatus::mapEpoch>,
+             Since<2, Varint<7, &SetNodeStatus::onAnyMap>>>;
 auto tableOf(Type<DrainNode>) -> Table<Fixed64<1, &DrainNode::member>, Varint<2, &DrainNode::leaving>>;
 auto tableOf(Type<UndrainNode>) -> Table<Fixed64<1, &UndrainNode::member>>;
 auto tableOf(Type<RemoveNode>)

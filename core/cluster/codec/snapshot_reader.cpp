@@ -144,6 +144,9 @@ class SnapshotReader::Parser {
   bool admit(const EntryOf<StoreRecord>& store) {
     return std::ranges::all_of(store.value.lastCopies, [this](PartitionId id) { return areOwners(id, {}); });
   }
+  bool admit(const EntryOf<PrimaryPin>& pin) {
+    return pin.value.partition.value < partitions_.size() && state_.findNode(pin.value.node) != nullptr;
+  }
   bool admit(const EntryOf<Session>& session) {
     indexChecks(state_, session.key, session.value.spec);
     return !session.key.empty();

@@ -25,6 +25,7 @@
 #include "cluster/model/lock.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/model/partition_copies.hpp"
+#include "cluster/model/primary_pin.hpp"
 #include "cluster/model/rebalance.hpp"
 #include "cluster/model/rebalance_policy.hpp"
 #include "cluster/model/service_registry.hpp"
@@ -92,6 +93,9 @@ struct SetNodeStatus {
   // mapEpoch when not empty.
   std::vector<OwnerChange> promotions;
   Epoch mapEpoch;
+  // Since level 2: a map that has changed refuses nothing. A promotion that still fits counts, and every other partition
+  // of this primary goes to its first live owner.
+  bool onAnyMap = false;
 };
 
 // An operator wants the node empty, or no longer so. Once it owns nothing and has no vote, the leader lets it
@@ -254,15 +258,14 @@ struct SetSinkCursor {
   CursorChange change = CursorChange::Progress;
 };
 
-using CommandKinds =
-    std::variant<CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode,
-                 RemoveNode, AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady,
-                 ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
-                 RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
-                 RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
-                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
-                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
-                 ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions>;
+using CommandKinds = std::variant<
+    CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode, RemoveNode,
+    AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady, ControlRebalance,
+    PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster, RaiseLevel, SetRebalancePolicy,
+    StartStore, GiveUpWaiting, SetClusterSettings, CreateToken, RevokeToken, SetAccess, TransferLeadership,
+    RegisterService, DeregisterService, SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock,
+    ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
+    ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -13,8 +13,12 @@
 
 namespace clusterkit {
 
-enum class RebalanceTrigger : std::uint8_t { NodeJoin = 1, NodeLeave = 2, Manual = 3 };
+// Since feature level 2: Uneven, when primaries go back to nodes that have been up for a while, and Pin.
+enum class RebalanceTrigger : std::uint8_t { NodeJoin = 1, NodeLeave = 2, Manual = 3, Uneven = 4, Pin = 5 };
 std::string_view toString(RebalanceTrigger trigger);  // "node_join", ...
+constexpr FeatureLevel sinceLevel(RebalanceTrigger trigger) {
+  return trigger > RebalanceTrigger::Manual ? 2 : 0;
+}
 
 // Immediate: new owners count from the commit on. Acknowledged: the old ones serve until the new ones hold
 // the data. Safe, since feature level 1: like Acknowledged, and only an owner that is whole becomes primary.
@@ -33,7 +37,7 @@ std::string_view toString(RebalanceOutcome outcome);
 struct Rebalance {
   LogIndex plan;
   RebalanceTrigger trigger = RebalanceTrigger::Manual;
-  NodeId triggerNode;  // empty for Manual
+  NodeId triggerNode;  // empty for Manual and Uneven
   HandoffMode handoff = HandoffMode::Immediate;
   RebalancePhase phase = RebalancePhase::Running;
   WallTime startedAt{};

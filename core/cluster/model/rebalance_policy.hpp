@@ -2,6 +2,7 @@
 // is one, below feature level 1, each leader goes by its own configuration file.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -22,7 +23,11 @@ struct Outcome;
 enum class NoWholeOwner : std::uint8_t { Wait = 1, Promote = 2 };
 std::string_view toString(NoWholeOwner choice);
 
-// The defaults are those of the configuration (policy_options.hpp).
+// The default of the configuration, and so of a new cluster.
+inline constexpr Duration kDefaultEvenAfter = std::chrono::minutes(1);
+inline constexpr std::uint32_t kEvenAfterOption = 8;  // where a command names it
+
+// The defaults are those of the configuration (policy_options.hpp), except `evenAfter`: older versions had none.
 struct RebalancePolicy {
   Duration delay = std::chrono::milliseconds(200);  // changes that come together are one rebalance
   Duration grace = std::chrono::seconds(10);        // an absent node keeps its copies so long
@@ -33,6 +38,8 @@ struct RebalancePolicy {
   std::uint64_t version = 0;  // log index of the last change; only apply sets it
   std::string follow =
       {};  // a service: nodes where it fails are no primaries, and after `grace` no owners; empty: none
+  // A node that has been up and whole for so long gets its share of primaries back; 0: never. Since feature level 2.
+  Duration evenAfter{};
 
   friend bool operator==(const RebalancePolicy&, const RebalancePolicy&) = default;
 };
@@ -51,10 +58,16 @@ auto tableOf(fields::Type<RebalancePolicy>) -> fields::Table<
     fields::Varint<1, &RebalancePolicy::delay>, fields::Varint<2, &RebalancePolicy::grace>,
     fields::Varint<3, &RebalancePolicy::maxMoves>, fields::Word<4, &RebalancePolicy::handoff>,
     fields::Varint<5, &RebalancePolicy::handoffTimeout>, fields::Word<6, &RebalancePolicy::noWholeOwner>,
-    fields::Varint<7, &RebalancePolicy::version>, fields::Data<8, &RebalancePolicy::follow>>;
+    fields::Varint<7, &RebalancePolicy::version>, fields::Data<8, &RebalancePolicy::follow>,
+    fields::Since<2, fields::Varint<9, &RebalancePolicy::evenAfter>>>;
+// An older version would refuse an option that it does not know, also where the value is 0.
+struct NamedPolicyOptions : fields::Varints<2, &SetRebalancePolicy::only> {
+  static FeatureLevel level(const SetRebalancePolicy& command) {
+    return std::ranges::count(command.only, kEvenAfterOption) > 0 ? 2 : 0;
+  }
+};
 auto tableOf(fields::Type<SetRebalancePolicy>)
-    -> fields::Table<fields::Message<1, &SetRebalancePolicy::policy>,
-                     fields::Varints<2, &SetRebalancePolicy::only>,
+    -> fields::Table<fields::Message<1, &SetRebalancePolicy::policy>, NamedPolicyOptions,
                      fields::OptionalVarint<3, &SetRebalancePolicy::expectedVersion>>;
 
 }  // namespace clusterkit

@@ -29,6 +29,7 @@
 #include "cluster/model/node.hpp"
 #include "cluster/model/outcome.hpp"
 #include "cluster/model/partition_copies.hpp"
+#include "cluster/model/primary_pin.hpp"
 #include "cluster/model/rebalance.hpp"
 #include "cluster/model/rebalance_policy.hpp"
 #include "cluster/model/service_registry.hpp"
@@ -93,7 +94,7 @@ struct StateHeader {
   std::optional<LeaderRecord> leader;
   std::optional<Rebalance> rebalance;
   std::optional<FinishedRebalance> lastRebalance;
-  // Of the last command that changed what GET /cluster shows: nodes, owners, hand-overs.
+  // Of the last command that changed what GET /cluster shows: nodes, owners, hand-overs, pins.
   LogIndex topologyIndex;
   std::uint64_t nextIdempotencySequence = 1;
   LogIndex idempotencyHorizon;  // a key not remembered may have been used at or before this index
@@ -122,6 +123,7 @@ struct ClusterState : StateHeader, GroupState {
   PersistentMap<CopiesRecord> copies;
   PersistentMap<GatheringRecord> gatherings;  // likewise: where stores offer or have offered data
   PersistentMap<StoreRecord> stores;          // by node id, where tracksStores()
+  PersistentMap<PrimaryPin> pins;             // by BigEndianKey(partition); none below feature level 2
   ClusterHealth health;
 
   PersistentMap<ServicePointer> services;  // none below feature level 1
@@ -177,6 +179,9 @@ struct ClusterState : StateHeader, GroupState {
   const Handoff* findHandoff(PartitionId partition) const noexcept {
     return handoffs.find(BigEndianKey(partition));
   }
+  const PrimaryPin* findPin(PartitionId partition) const noexcept {
+    return pins.find(BigEndianKey(partition));
+  }
   // The number of the oldest event kept; equal to nextEvent when none is.
   EventSeq oldestEvent() const noexcept;
   Epoch mapEpoch() const noexcept { return partitions->epoch(); }
@@ -220,7 +225,8 @@ using Collections =
                    Collection<20, &ClusterState::services>, Collection<21, &ClusterState::consulValues>,
                    Collection<22, &ClusterState::gatherings>, Collection<23, &ClusterState::stores>,
                    Collection<24, &ClusterState::parkedServices>, Collection<25, &ClusterState::groups>,
-                   Collection<26, &ClusterState::workers>, Collection<27, &ClusterState::groupPartitions>>;
+                   Collection<26, &ClusterState::workers>, Collection<27, &ClusterState::groupPartitions>,
+                   Collection<28, &ClusterState::pins>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

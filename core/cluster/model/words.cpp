@@ -37,6 +37,8 @@ std::string_view toString(RebalanceTrigger trigger) {
     case RebalanceTrigger::NodeJoin: return "node_join";
     case RebalanceTrigger::NodeLeave: return "node_leave";
     case RebalanceTrigger::Manual: return "manual";
+    case RebalanceTrigger::Uneven: return "uneven";
+    case RebalanceTrigger::Pin: return "pin";
   }
   return {};
 }

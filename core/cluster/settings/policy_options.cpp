@@ -28,11 +28,14 @@ constexpr ck_option kOptions[kPolicyOptions] = {
     option(
         "follow", CK_TYPE_STRING, "",
         "A service that runs beside the nodes: where it fails its check, the node is no primary, and after "
-        "'grace' no owner; none: only the nodes themselves count")};
+        "'grace' no owner; none: only the nodes themselves count"),
+    option("even_after", CK_TYPE_DURATION, "1m",
+           "How long a node is up and whole before it gets its share of primaries back; 0: never", 0,
+           24 * kHour)};
 
 constexpr OptionMembers<&RebalancePolicy::delay, &RebalancePolicy::grace, &RebalancePolicy::maxMoves,
                         &RebalancePolicy::handoff, &RebalancePolicy::handoffTimeout,
-                        &RebalancePolicy::noWholeOwner, &RebalancePolicy::follow>
+                        &RebalancePolicy::noWholeOwner, &RebalancePolicy::follow, &RebalancePolicy::evenAfter>
     kPolicyMembers{kOptions};
 
 }  // namespace

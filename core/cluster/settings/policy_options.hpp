@@ -16,7 +16,7 @@
 
 namespace clusterkit {
 
-inline constexpr std::size_t kPolicyOptions = 7;
+inline constexpr std::size_t kPolicyOptions = 8;
 inline constexpr std::uint32_t kFollowOption = 7;  // where a command names it
 // Name, range, default and help of each. Apply checks by these ranges, so
 // another range needs a new feature level.

@@ -1,0 +1,83 @@
+#include "controller/primaries/primary_return.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+const PrimaryPin* pinFulfilledBy(const ClusterState& state, const Move& move) {
+  const PrimaryPin* pin = state.findPin(move.partition);
+  const bool fulfils = pin != nullptr && !move.to.empty() && move.changesPrimary() &&
+                       pin->node == state.nodeIdOf(move.to.front());
+  return fulfils ? pin : nullptr;
+}
+
+// With handoff = safe a move ends only when all owners are whole, and would hold later plans up until then.
+bool hasTheData(const ClusterState& state, const Move& move) {
+  const auto isWhole = [&](MemberId owner) { return state.holdsLiveCopy(owner, move.partition); };
+  if (isSafe(state)) return std::ranges::all_of(move.to, isWhole);
+  const OwnerChange* unproven = state.unproven.find(BigEndianKey(move.partition));
+  return movesAtOnce(state) || unproven == nullptr ||
+         std::ranges::count(unproven->owners, move.to.front()) == 0;
+}
+
+// The other owners keep their order: with handoff = immediate it says who has most of the data.
+OwnerChange withNewPrimary(const Move& move) {
+  Owners owners = move.from;
+  const auto primary = std::ranges::find(owners, move.to.front());
+  std::rotate(owners.begin(), primary, primary + 1);
+  return {move.partition, std::move(owners)};
+}
+
+}  // namespace
+
+bool isForNewPin(const ClusterState& state, const Move& move) {
+  const PrimaryPin* pin = pinFulfilledBy(state, move);
+  return pin != nullptr && !pin->reached;
+}
+
+void PrimaryReturn::observe(const ClusterState& state, std::span<const PlacementNode> nodes,
+                            MonotonicTime now) {
+  steady_.observe(state, nodes, now);
+  if (!wanted_.empty()) lookAt_ = now;
+}
+
+void PrimaryReturn::want(RebalancePlan plan) {
+  wanted_ = std::move(plan.moves);
+  std::erase_if(wanted_, [](const Move& move) { return !move.changesPrimary(); });
+  lookAt_ = wanted_.empty() ? MonotonicTime::max() : MonotonicTime::min();
+}
+
+// MonotonicTime::max(): not in this state.
+MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) const {
+  const NodeRecord* node = state.findNode(move.to.front());
+  if (node == nullptr || !isPlaceable(node->status) || !hasTheData(state, move)) return MonotonicTime::max();
+  if (isForNewPin(state, move)) return MonotonicTime::min();
+  Duration wait = state.rebalancePolicy->evenAfter;
+  if (wait == Duration{} && pinFulfilledBy(state, move) != nullptr) wait = kDefaultEvenAfter;
+  const std::optional<MonotonicTime> since = steady_.since(move.to.front());
+  return since && wait > Duration{} ? *since + wait : MonotonicTime::max();
+}
+
+std::optional<StartRebalance> PrimaryReturn::next(const ClusterState& state, MonotonicTime now) {
+  if (now < lookAt_ || !state.rebalancePolicy) return std::nullopt;
+  lookAt_ = MonotonicTime::max();
+  StartRebalance start{state.mapEpoch(), RebalanceTrigger::Uneven, {}, state.rebalancePolicy->handoff, {}};
+  for (const Move& move : wanted_) {
+    if (const MonotonicTime due = dueAt(state, move); due > now) {
+      lookAt_ = std::min(lookAt_, due);
+      continue;
+    }
+    start.moves.push_back(withNewPrimary(move));
+    if (const PrimaryPin* pin = pinFulfilledBy(state, move)) {
+      start.trigger = RebalanceTrigger::Pin;
+      start.triggerNode = pin->node;
+    }
+  }
+  if (start.moves.empty()) return std::nullopt;
+  want({});
+  return start;
+}
+
+}  // namespace clusterkit
