@@ -186,7 +186,7 @@ class Relief {
     return false;
   }
 
-  // Tries it, and leaves all as it was. The move of `heavy` is the last one: a part of the moves raises no level too far.
+  // Tries it, and leaves all as it was. The pace may allow only the first moves, so `from` gets nothing before it has given.
   Moves roomFor(std::size_t heavy, std::size_t from, std::size_t to) {
     const double ceiling = levels_.of(from) * (1 - margin_);
     std::vector<std::size_t> light = movableOf(to);
@@ -203,7 +203,9 @@ class Relief {
     for (const auto& move : moves) levels_.move(move.first, to);
     levels_.move(heavy, from);
     if (!helps) return {};
-    moves.emplace_back(heavy, to);
+    const auto back =
+        std::ranges::stable_partition(moves, [from](const auto& one) { return one.second != from; });
+    moves.emplace(back.begin(), heavy, to);
     return moves;
   }
 

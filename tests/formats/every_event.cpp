@@ -68,8 +68,8 @@ std::vector<ClusterEvent> everyEvent() {
   for (EventBody& body : bodies()) {
     const std::uint64_t seq = 5'000'000'000 + events.size();
     events.push_back({{EventSeq(seq), LogIndex(seq + 100), Epoch(seq + 200), kNow}, {}, std::move(body)});
+    if (std::holds_alternative<SessionChange>(events.back().body)) events.back().by = "token deploy";
   }
-  events.back().by = "token deploy";
   return events;
 }
 

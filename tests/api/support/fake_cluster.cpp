@@ -21,7 +21,7 @@ ClusterFacts facts() {
 
 DutyResult resultOf(const Outcome& outcome) {
   return {outcome.index,   {}, {}, static_cast<std::uint32_t>(outcome.code), outcome.version,
-          outcome.message, {}};
+          outcome.message, {}, {}};
 }
 
 template <class AnyDuty>

@@ -126,10 +126,10 @@ TEST(AccessRules, SayInOneLineWhatIsWrong) {
             "rule 'nodes' must be AREA=read or AREA=write, such as nodes=read or values:app/=write");
   EXPECT_EQ(faultIn("node=read"),
             "rule 'node=read': 'node' is no area, did you mean 'nodes'?; allowed: nodes, values, "
-            "services, events, snapshots, admin");
+            "services, events, snapshots, admin, groups");
   EXPECT_EQ(faultIn("nodes=all"), "rule 'nodes=all': 'all' is no right; allowed: read, write");
   EXPECT_EQ(faultIn("nodes:a=read"),
-            "rule 'nodes:a=read': only values have a prefix, such as values:app/=write");
+            "rule 'nodes:a=read': only values and groups have a prefix, such as values:app/=write");
   EXPECT_EQ(faultIn("values:=read"), "rule 'values:=read': the prefix is empty; all values are values=read");
 }
 

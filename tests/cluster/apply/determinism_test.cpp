@@ -175,7 +175,7 @@ TEST(Determinism, S116_TheSameLogGivesTheSameStateUnderAnyLocale) {
 TEST(Determinism, TheRandomCommandsReachEveryKindOfOutcomeAndEvent) {
   std::set<OutcomeCode> codes;
   std::set<std::string> types;
-  for (unsigned seed = 1; seed <= 25; ++seed) {
+  for (unsigned seed = 1; seed <= 80; ++seed) {
     const Log log = record(seed, 400);
     codes.insert(log.codes.begin(), log.codes.end());
     types.insert(log.types.begin(), log.types.end());
