@@ -80,7 +80,7 @@ TEST_F(AccessApi, SaysWhoAsksAndWhatHeMay) {
   EXPECT_EQ(
       get("/v1/access/self").body,
       R"({"by":"","rules":["nodes=write","values=write","services=write","events=write","snapshots=write",)"
-      R"("admin=write"],"expires_at":null})");
+      R"("admin=write","groups=write"],"expires_at":null})");
   const std::string token = newToken("deploy", R"("nodes=read")");
   EXPECT_EQ(get("/v1/access/self", "authorization: bearer  " + token + "\r\n").body,
             R"({"by":"token deploy","rules":["nodes=read"],"expires_at":null})");

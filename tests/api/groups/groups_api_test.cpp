@@ -141,7 +141,7 @@ TEST_F(GroupsApi, AFencedWriteNamesItsWholeFence) {
   expectError(request("DELETE", "/v1/kv/offset?lock=job&lock_index=1"), 409, "fenced", "not_applied");
   for (const std::string& target :
        {grant, grant + "&epoch=1&lock=job&lock_index=1", grant + "&epoch=1&acquire=s"})
-    expectError(put(target, "2"), 400, "invalid_argument", "not_applied");
+    expectError(put(target, "2"), 400, "invalid", "not_applied");
   EXPECT_EQ(get("/v1/kv/offset").body, "1");
 }
 
