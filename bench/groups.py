@@ -43,12 +43,13 @@ class Connection:
         """None: it has failed."""
         try:
             text = b"" if body is None else json.dumps(body).encode()
-            status, response = await asyncio.wait_for(self.exchange(method, target, text), patience)
+            async with asyncio.timeout(patience):  # wait_for() can swallow a cancellation
+                status, response = await self.exchange(method, target, text)
             if status == 200:
                 return response
             if status < 500 and status != 410:
                 raise SystemExit(f"{method} {target}: {response}")
-        except (OSError, EOFError, asyncio.TimeoutError):
+        except (OSError, EOFError):
             pass
         self.close()
         self.next += 1
