@@ -2,9 +2,13 @@
 """What a cluster costs by its number of nodes: all start at once on this machine, then do nothing.
 
 python3 bench/cluster_size.py [--build build/release] [--idle SECONDS] [--keep] [--keys] [--tls] [--etcd] N...
+python3 bench/cluster_size.py --deaths COUNT N...
+
+With --deaths it measures something else: while all of 1,024 partitions move, a node gets SIGKILL. How long until it is down?
 """
 
 import argparse
+import concurrent.futures
 import json
 import os
 import shutil
@@ -12,11 +16,14 @@ import signal
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 import urllib.request
+from collections.abc import Iterator
 from typing import Any
 
 TICKS = os.sysconf("SC_CLK_TCK")
+PARTITIONS = 1024  # with --deaths
 
 
 def free_ports(count: int) -> list[int]:
@@ -37,6 +44,13 @@ def free_ports(count: int) -> list[int]:
 def ask(port: int, path: str) -> Any:
     with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as answer:
         return json.load(answer)
+
+
+def set_copies(port: int, copies: int) -> None:
+    body = json.dumps({"replication_factor": copies}).encode()
+    url, headers = f"http://127.0.0.1:{port}/v1/cluster/settings", {"Content-Type": "application/json"}
+    with urllib.request.urlopen(urllib.request.Request(url, body, headers, method="PATCH"), timeout=15):
+        pass
 
 
 def ticks_of(process: subprocess.Popen[bytes]) -> int:
@@ -71,7 +85,7 @@ class Etcd:
 
 
 class Nodes:
-    def __init__(self, count: int, build: str, keys: bool, tls: bool, etcd: bool) -> None:
+    def __init__(self, count: int, build: str, keys: bool, tls: bool, etcd: bool, more: dict[str, str]) -> None:
         self.folder = tempfile.mkdtemp(prefix="clusterkit-size-")
         ports = free_ports(2 * count + 1)
         self.etcd = Etcd(self.folder, ports.pop()) if etcd else None
@@ -93,6 +107,7 @@ class Nodes:
                 "http.listen": f"127.0.0.1:{http}",
                 "transport.listen": f"127.0.0.1:{peers}",
                 "cluster.seeds": seeds,
+                **more,
             }
             if keys:
                 settings["cluster.secret_file"] = f"{self.folder}/secret"
@@ -157,7 +172,7 @@ def together(nodes: Nodes, started: float, patience: float) -> float | None:
 
 def measure(count: int, options: argparse.Namespace) -> list[object]:
     started = time.monotonic()
-    nodes = Nodes(count, options.build, options.keys, options.tls, options.etcd)
+    nodes = Nodes(count, options.build, options.keys, options.tls, options.etcd, {})
     try:
         seconds = together(nodes, started, options.patience)
         if seconds is None:
@@ -179,6 +194,61 @@ def measure(count: int, options: argparse.Namespace) -> list[object]:
         nodes.stop(options.keep)
 
 
+def keep_moving(port: int, stop: threading.Event) -> None:
+    """Every partition gets a fourth copy, loses it, and so on."""
+    while not stop.is_set():
+        copies = ask(port, "/v1/cluster/settings")["replication_factor"]
+        last = ask(port, "/v1/rebalance")["last"]["plan"]
+        set_copies(port, 7 - copies)
+        while not stop.wait(0.05):
+            now = ask(port, "/v1/rebalance")
+            if now["state"] == "idle" and now["last"]["plan"] != last:
+                break
+
+
+def time_a_death(nodes: Nodes, patience: float) -> list[object]:
+    """Kills the last node that runs and does not lead, at a moment when a rebalance has most of its moves before it."""
+    led = ask(nodes.http[0], "/consensus/leader")
+    leader = int(led["leader_id"].removeprefix("node-")) - 1
+    port = nodes.http[leader]
+    victim = max(i for i, process in enumerate(nodes.processes) if i not in (0, leader) and process.poll() is None)
+    stop, deadline = threading.Event(), time.monotonic() + patience
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        mover = pool.submit(keep_moving, port, stop)
+        try:
+            while (pending := (ask(port, "/v1/rebalance")["rebalance"] or {}).get("pending", 0)) < PARTITIONS // 2:
+                if mover.done() or time.monotonic() > deadline:
+                    mover.result(0)
+                    raise SystemExit("no rebalance began")
+                time.sleep(0.01)
+            nodes.processes[victim].kill()
+            killed = time.monotonic()
+            while ask(port, f"/v1/nodes/node-{victim + 1}")["status"] != "down" and time.monotonic() < deadline:
+                time.sleep(0.01)
+            seconds = time.monotonic() - killed
+        finally:
+            stop.set()
+        mover.result()
+    nodes.processes[victim].wait()
+    down = sum(node["status"] == "down" for node in ask(port, "/nodes?limit=1000")["nodes"])
+    return [pending, f"{seconds:.2f} s", down, ask(port, "/consensus/leader")["term"] - led["term"]]
+
+
+def measure_deaths(count: int, options: argparse.Namespace) -> Iterator[list[object]]:
+    if count < options.deaths + 4:
+        raise SystemExit(f"--deaths {options.deaths} needs {options.deaths + 4} nodes or more")
+    more = {"cluster.partition_count": str(PARTITIONS), "rebalance.max_moves": "1", "rebalance.delay": "0s"}
+    nodes = Nodes(count, options.build, options.keys, options.tls, options.etcd, more)
+    try:
+        if together(nodes, time.monotonic(), options.patience) is None:
+            raise SystemExit(f"{count} nodes were not one cluster within {options.patience:.0f} s")
+        for _ in range(options.deaths):
+            time.sleep(options.settle)
+            yield [count, *time_a_death(nodes, options.patience)]
+    finally:
+        nodes.stop(options.keep)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", default="build/release")
@@ -189,14 +259,18 @@ def main() -> None:
     parser.add_argument("--keys", action="store_true", help="encrypted, by cluster.secret_file")
     parser.add_argument("--tls", action="store_true", help="with the transport tls")
     parser.add_argument("--etcd", action="store_true", help="with the consensus etcd, on one member")
+    parser.add_argument("--deaths", type=int, default=0, help="kill so many nodes, one at a time, while partitions move")
     parser.add_argument("nodes", type=int, nargs="+")
     options = parser.parse_args()
     columns = "nodes", "one cluster after", "term", "leader, of a core", "all, of a core", "descriptors of the leader"
     head = [*columns, "of another", "memory of the leader", *(Etcd.COLUMNS if options.etcd else ())]
+    if options.deaths:
+        head = ["nodes", "moves to come at the kill", "down after", "nodes that are down", "elections"]
     print("|", " | ".join(head), "|")
     print("|", " | ".join(["---"] * len(head)), "|")
     for count in options.nodes:
-        print("|", " | ".join(str(value) for value in measure(count, options)), "|", flush=True)
+        for row in measure_deaths(count, options) if options.deaths else [measure(count, options)]:
+            print("|", " | ".join(str(value) for value in row), "|", flush=True)
 
 
 if __name__ == "__main__":

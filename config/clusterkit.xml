@@ -228,6 +228,8 @@
     <!-- <no_whole_owner>wait</no_whole_owner> -->
     <!-- A service that runs beside the nodes: where it fails its check, the node is no primary, and after 'grace' no owner; none: only the nodes themselves count. -->
     <!-- <follow></follow> -->
+    <!-- How long a node is up and whole before it gets its share of primaries back; 0: never (0s to 24h). -->
+    <!-- <even_after>1m</even_after> -->
   </rebalance>
 
   <!-- The event journal. A new cluster begins with this; from then on 'clusterkit settings' changes it. -->

@@ -223,6 +223,34 @@ paths:
         '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: the partition does not wait for this report.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/partitions/{id}/pin:
+    parameters: [{$ref: '#/components/parameters/PartitionId'}]
+    put:
+      tags: [owners]
+      operationId: pinPrimary
+      summary: Makes a node the primary of the partition, and keeps it so. The move follows the answer
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [node], properties: {node: {$ref: '#/components/schemas/NodeId'}}}
+      responses:
+        '200': *changedPartition
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`node_unavailable`: the node is not active, or has the weight 0.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    delete:
+      tags: [owners]
+      operationId: unpinPrimary
+      summary: Lets the cluster choose the primary again
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
+      responses:
+        '200': *changedPartition
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/partitions/{id}/promote:
     parameters: [{$ref: '#/components/parameters/PartitionId'}]
     post:
@@ -1932,6 +1960,7 @@ components:
         state:
           description: '`under_replicated`: fewer live owners than wanted. `offline`: no live owner.'
           enum: [active, moving, under_replicated, offline, unassigned]
+        pinned_to: {$ref: '#/components/schemas/NodeId', description: The node that an operator has chosen as the primary}
         whole: &whole {$ref: '#/components/schemas/NodeIds', description: 'Only with `handoff = safe`: the owners that have all data'}
         filling: &filling
           type: array
@@ -2181,7 +2210,7 @@ components:
                     outcome: {$ref: '#/components/schemas/RebalanceOutcome'}
                     finished_at: {$ref: '#/components/schemas/Time'}
     RebalanceOutcome: {enum: [completed, cancelled]}
-    RebalanceTrigger: {enum: [node_join, node_leave, manual]}
+    RebalanceTrigger: {enum: [node_join, node_leave, manual, uneven, pin]}
     RebalanceFacts:
       type: object
       required:
@@ -2197,7 +2226,7 @@ components:
       properties:
         plan: {$ref: '#/components/schemas/Plan'}
         trigger: {$ref: '#/components/schemas/RebalanceTrigger'}
-        trigger_node_id: {$ref: '#/components/schemas/NodeId', description: 'Empty with `manual`'}
+        trigger_node_id: {$ref: '#/components/schemas/NodeId', description: 'Empty with `manual` and `uneven`'}
         handoff: {$ref: '#/components/schemas/Handoff'}
         started_at: {$ref: '#/components/schemas/Time'}
         partitions_to_move: {$ref: '#/components/schemas/Count'}
@@ -2239,11 +2268,12 @@ components:
           description: A service whose health decides which nodes own partitions; empty for none
           type: string
           maxLength: 1024
+        even_after: {$ref: '#/components/schemas/Duration', description: 'How long a node is up and whole before it gets primaries back; 0s (never) to 24h'}
     RebalanceSettings:
       allOf:
         - $ref: '#/components/schemas/RebalanceSettingsChange'
         - type: object
-          required: [delay, grace, max_moves, handoff, handoff_timeout, no_whole_owner, follow, version]
+          required: [delay, grace, max_moves, handoff, handoff_timeout, no_whole_owner, follow, even_after, version]
           properties: {version: {$ref: '#/components/schemas/Version'}}
     ClusterSettingsChange:
       type: object
@@ -2653,7 +2683,7 @@ components:
       required: [trigger, trigger_node_id, partitions_to_move, nodes_affected, plan]
       properties:
         trigger: {$ref: '#/components/schemas/RebalanceTrigger'}
-        trigger_node_id: {$ref: '#/components/schemas/NodeId', description: 'Empty with `manual`'}
+        trigger_node_id: {$ref: '#/components/schemas/NodeId', description: 'Empty with `manual` and `uneven`'}
         partitions_to_move: {$ref: '#/components/schemas/Count'}
         nodes_affected: {$ref: '#/components/schemas/NodeIds'}
         plan: {$ref: '#/components/schemas/Plan'}

@@ -8,6 +8,7 @@ CommandBody adopt, changeClusterSettings, changeRebalanceSettings, check, closeA
     login, logout, lookup, newToken, nodes, openAccess, partitions, plugins, promote, rebalance,
     registerService, reload, removeNode, resumeLocks, revokeToken, sessions, showAccess, status, transfer,
     undrain, upgrade, waitUntilReady;
+CommandBody movePrimary, unpinPrimary;
 // In cli/local
 CommandBody checkPlugin, newCertificates, newSecret, newSink, newStore, recover, snapshotInspect,
     snapshotRestore, snapshotSave, storeDump, storeInspect, storeVerify;
@@ -53,6 +54,8 @@ constexpr Command kCommands[] = {
      changeRebalanceSettings},
     {"rebalance", "[start|plan|show|pause|resume|cancel]", "moves partitions until each node has its share",
      rebalance},
+    {"move", "PARTITION NODE", "makes a node the primary of a partition, and pins it there", movePrimary},
+    {"unpin", "PARTITION", "lets the cluster choose the primary again", unpinPrimary},
     {"drain", "NODE [--dry-run]", "moves everything away from a node; --dry-run: what will be left then",
      drain},
     {"undrain", "NODE", "takes a drain back", undrain},

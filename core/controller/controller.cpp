@@ -51,6 +51,8 @@ ClusterState topologyOf(const ClusterState& state) {
   out.departed = state.departed;
   out.pendingMoves = state.pendingMoves;
   out.handoffs = state.handoffs;
+  out.unproven = state.unproven;
+  out.pins = state.pins;
   out.copies = state.copies;
   out.stores = state.stores;
   out.rebalance = state.rebalance;
@@ -66,8 +68,9 @@ bool sameTopology(const ClusterState& a, const ClusterState& b) {
   return a.facts == b.facts && a.level == b.level && a.partitions == b.partitions &&
          a.nodes.hash() == b.nodes.hash() && a.pendingMoves.hash() == b.pendingMoves.hash() &&
          a.handoffs.hash() == b.handoffs.hash() && a.copies.hash() == b.copies.hash() &&
-         a.stores.hash() == b.stores.hash() && a.rebalance == b.rebalance &&
-         a.lastRebalance == b.lastRebalance && a.rebalancePolicy == b.rebalancePolicy &&
+         a.stores.hash() == b.stores.hash() && a.unproven.hash() == b.unproven.hash() &&
+         a.pins.hash() == b.pins.hash() && a.rebalance == b.rebalance && a.lastRebalance == b.lastRebalance &&
+         a.rebalancePolicy == b.rebalancePolicy &&
          (followed(a).empty() || changedAt(a, followed(a)) == changedAt(b, followed(b)));
 }
 
@@ -118,6 +121,7 @@ void Controller::onStepDown() {
   leads_ = false;
   // Answers to proposals of this term may still come; they name ids that no lane waits for.
   statusLane_ = rebalanceLane_ = policyLane_ = levelLane_ = voterLane_ = Lane{};
+  downLanes_.clear();
 }
 
 bool Controller::onState(const ClusterState& state, Now now) {
@@ -188,6 +192,8 @@ void Controller::onProposalDone(ProposalId id, ProposalResult result, Now now) {
   }
   for (Lane* lane : {&policyLane_, &levelLane_})
     if (lane->busy && lane->id == id) lane->done(result, now.steady);
+  for (auto& [member, lane] : downLanes_)
+    if (lane.busy && lane.id == id) lane.done(result, now.steady);
 }
 
 void Controller::onVoterChangeDone(ProposalResult result, Now now) {
@@ -205,10 +211,11 @@ Actions Controller::onTick(Now now) {
   }
   if (state_.exists()) {
     // Who lives is settled before anything moves: a plan made on stale news would only be refused.
+    declareDowns(now, actions);
     if (statusLane_.ready(now.steady)) {
       if (auto command = nextStatusChange(now)) propose(statusLane_, *std::move(command), actions);
     }
-    if (rebalanceLane_.ready(now.steady) && !statusLane_.busy) {
+    if (rebalanceLane_.ready(now.steady) && !statusLane_.busy && !awaitsDown()) {
       if (auto command = nextOfRebalance(now)) propose(rebalanceLane_, *std::move(command), actions);
     }
     if (policyLane_.ready(now.steady)) {
@@ -231,16 +238,21 @@ Actions Controller::onTick(Now now) {
   }
   actions.nextWake = std::min(detector_.nextWake(), rebalancer_.nextWake(damping_, now.steady));
   if (levelLane_.ready(now.steady)) actions.nextWake = std::min(actions.nextWake, levelRise_.nextWake());
-  for (const Lane* lane : {&statusLane_, &rebalanceLane_, &policyLane_, &levelLane_, &voterLane_}) {
-    if (!lane->busy && lane->notBefore > now.steady)
-      actions.nextWake = std::min(actions.nextWake, lane->notBefore);
-  }
+  const auto wakeFor = [&](const Lane& lane) {
+    if (!lane.busy && lane.notBefore > now.steady)
+      actions.nextWake = std::min(actions.nextWake, lane.notBefore);
+  };
+  for (const Lane* lane : {&statusLane_, &rebalanceLane_, &policyLane_, &levelLane_, &voterLane_})
+    wakeFor(*lane);
+  for (const auto& [member, lane] : downLanes_) wakeFor(lane);
   return actions;
 }
 
 // A copy that nobody else takes over is taken from a live node when another holder has answered since the plan was
 // made. One that had just died would have the only one, and nobody would know for a second or two.
 std::optional<CommandBody> Controller::nextOfRebalance(Now now) {
+  // The verdict is half a second away. It should find the loop free of plans, and the log free of moves.
+  if (detector_.awaitsVerdict()) return rebalancer_.nextUrgent(state_, damping_, now.steady);
   auto command = rebalancer_.next(state_, damping_, now.steady);
   auto* begin = command ? std::get_if<BeginMoves>(&*command) : nullptr;
   if (begin == nullptr || healthChecks_ == HealthChecks::Disabled) return command;
@@ -279,17 +291,51 @@ void Controller::propose(Lane& lane, CommandBody body, Actions& actions) {
   actions.proposals.push_back({lane.id, std::move(body)});
 }
 
-// Bad news first: partitions without a primary wait for it.
-std::optional<CommandBody> Controller::nextStatusChange(Now now) const {
-  std::optional<CommandBody> first;
+// Partitions without a primary wait for these commands, so they wait for no other one. Below feature level 2 each is
+// guarded by the map's epoch, and they go one at a time.
+void Controller::declareDowns(Now now, Actions& actions) {
+  const auto isDead = [this](const NodeRecord* node) {
+    return node != nullptr && isLive(node->status) && seen(*node) == Verdict::Down &&
+           !(node->status == NodeStatus::Draining && hasLeft(*node));
+  };
+  std::erase_if(downLanes_,
+                [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
+  const bool onAnyMap = state_.level >= 2;
+  const auto isBusy = [](const auto& item) { return item.second.busy; };
+  std::optional<SetNodeStatus> planned;  // has the promotions for all dead nodes
   for (const auto& entry : state_.nodes) {
-    std::optional<CommandBody> change = statusChangeFor(*entry.value, now);
-    if (!change) continue;
-    const auto* status = std::get_if<SetNodeStatus>(&*change);
-    if (status && status->status == NodeStatus::Down) return change;
-    if (!first) first = std::move(change);
+    const NodeRecord& node = *entry.value;
+    if (!isDead(&node)) continue;
+    const MemberId member = node.spec.member;
+    Lane& lane = downLanes_[member];
+    if (!lane.ready(now.steady) || (!onAnyMap && std::ranges::any_of(downLanes_, isBusy))) continue;
+    if (!planned) planned = declareDown(node, now);
+    SetNodeStatus down{member,
+                       node.incarnation,
+                       NodeStatus::Down,
+                       lastSeenAt(member, now),
+                       planned->promotions,
+                       planned->mapEpoch,
+                       onAnyMap};
+    const auto isOfAnother = [&](const OwnerChange& change) {
+      return state_.partitions->primaryOf(change.partition) != member;
+    };
+    if (onAnyMap) std::erase_if(down.promotions, isOfAnother);
+    // Reports of hand-overs would refuse it again. Without promotions it has no guard; the rebalancer makes up for them.
+    const bool wasRefused = lane.notBefore != MonotonicTime();
+    if (!onAnyMap && wasRefused && state_.rebalance) down.promotions.clear();
+    propose(lane, std::move(down), actions);
   }
-  return first;
+}
+
+bool Controller::awaitsDown() const { return !downLanes_.empty(); }
+
+std::optional<CommandBody> Controller::nextStatusChange(Now now) const {
+  for (const auto& entry : state_.nodes) {
+    if (downLanes_.contains(entry.value->spec.member)) continue;
+    if (auto change = statusChangeFor(*entry.value, now)) return change;
+  }
+  return std::nullopt;
 }
 
 std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, Now now) const {
@@ -300,18 +346,15 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
   const Verdict verdict = seen(node);
   switch (node.status) {
     case NodeStatus::Joining:
-      if (verdict == Verdict::Down) return declareDown(node, now);
       if (verdict == Verdict::Alive && mayBecomeActive(node)) return become(NodeStatus::Active);
       return std::nullopt;
     case NodeStatus::Draining:
       if (hasLeft(node)) return become(NodeStatus::Left);
       [[fallthrough]];
     case NodeStatus::Active:
-      if (verdict == Verdict::Down) return declareDown(node, now);
       if (verdict == Verdict::Suspect) return become(NodeStatus::Suspect);
       return std::nullopt;
     case NodeStatus::Suspect:
-      if (verdict == Verdict::Down) return declareDown(node, now);
       if (verdict == Verdict::Alive) return become(NodeStatus::Active);
       return std::nullopt;
     case NodeStatus::Down:

@@ -13,6 +13,11 @@ constexpr std::uint32_t kMaxSilentInquiries = 2;
 // until one is answered.
 constexpr Duration kFirstContact = std::chrono::milliseconds(40);
 
+// After a probe without an answer the next one goes out this much earlier. Not where one failure makes a suspect.
+Duration hurryOf(const FailureDetectorOptions& options) {
+  return options.threshold >= 3 ? options.timeout / 2 : Duration{};
+}
+
 }  // namespace
 
 void FailureDetector::reset(MonotonicTime now) {
@@ -70,17 +75,38 @@ std::vector<DetectorOutput> FailureDetector::tick(MonotonicTime now) {
   return std::exchange(outputs_, {});
 }
 
-// When this process did not run, answers may wait unread: what is under way gets its time again.
+// The first contact may need a new connection, and is not hurried.
+Duration FailureDetector::headStart(const Watch& watch) const {
+  return watch.failures == 0 && watch.verdict == Verdict::Alive ? hurryOf(options_) : Duration{};
+}
+
+MonotonicTime FailureDetector::endOfProbe(const Watch& watch) const {
+  return watch.probe->sentAt + options_.timeout - headStart(watch);
+}
+
+// A helper denies only after its timeout. By then another one that reaches the node has had its time, too.
+MonotonicTime FailureDetector::endOf(const Inquiry& inquiry) const {
+  return inquiry.askedAt + options_.timeout + options_.helperMargin / (inquiry.denials > 0 ? 4 : 1);
+}
+
+// When this process did not run, answers may wait unread. Each request gets more time only once: a leader whose turns
+// are long again and again must still come to a verdict.
 void FailureDetector::forgiveStandstill(MonotonicTime now) {
   if (!plannedWake_ || now - *plannedWake_ <= options_.interval / 2) return;
+  const MonotonicTime until = now + std::min<Duration>(options_.timeout, (now - *plannedWake_) / 2);
   for (auto& [node, watch] : watches_) {
-    if (watch.probe) watch.probe->sentAt = now;
-    if (watch.inquiry) watch.inquiry->askedAt = now;
+    if (watch.probe && endOfProbe(watch) < until && !std::exchange(watch.probe->forgiven, true))
+      watch.probe->sentAt += until - endOfProbe(watch);
+    if (watch.inquiry && endOf(*watch.inquiry) < until && !std::exchange(watch.inquiry->forgiven, true))
+      watch.inquiry->askedAt += until - endOf(*watch.inquiry);
   }
 }
 
 void FailureDetector::expireProbe(Watch& watch, MonotonicTime now) {
-  if (!watch.probe || now < watch.probe->sentAt + options_.timeout) return;
+  if (!watch.probe || now < endOfProbe(watch)) return;
+  const Duration early = headStart(watch);
+  watch.overtaken = early > Duration{} ? watch.probe : std::nullopt;
+  watch.nextProbeAt -= early;
   watch.probe.reset();
   ++watch.failures;
 }
@@ -102,7 +128,7 @@ void FailureDetector::sendProbe(MemberId node, Watch& watch, MonotonicTime now) 
 
 void FailureDetector::closeInquiry(Watch& watch, MonotonicTime now) {
   if (!watch.inquiry) return;
-  const bool over = now >= watch.inquiry->askedAt + options_.timeout + options_.helperMargin;
+  const bool over = now >= endOf(*watch.inquiry);
   if (!over && !watch.inquiry->unanswered.empty()) return;
   if (watch.inquiry->denials > 0) {
     watch.confirmation = Confirmation::Lost;
@@ -144,10 +170,15 @@ void FailureDetector::judge(MemberId node, Watch& watch) {
 
 void FailureDetector::probeAnswered(MemberId node, std::uint64_t seq, MonotonicTime now) {
   const auto found = watches_.find(node);
-  if (found == watches_.end() || !found->second.probe) return;
+  if (found == watches_.end()) return;
   Watch& watch = found->second;
-  if (seq < watch.probe->firstSeq || seq > watch.probe->lastSeq) return;
+  const auto isOf = [seq](const std::optional<Probe>& probe) {
+    return probe && seq >= probe->firstSeq && seq <= probe->lastSeq;
+  };
+  if (!isOf(watch.probe) && !(isOf(watch.overtaken) && now <= watch.overtaken->sentAt + options_.timeout))
+    return;
   watch.probe.reset();
+  watch.overtaken.reset();
   signOfLife(node, watch, now);
   if (!watch.linkBroken) return;
   watch.linkBroken = false;
@@ -197,7 +228,7 @@ std::size_t FailureDetector::answeringOf(const std::vector<MemberId>& members, M
     const auto found = watches_.find(member);
     // One lost probe is forgiven; a cut of the leader's network is older than this when it could condemn
     // anybody.
-    const Duration patience = options_.interval + options_.timeout + options_.timeout / 2;
+    const Duration patience = options_.interval + options_.timeout + options_.timeout / 2 - hurryOf(options_);
     const bool here = member == self_ || (found != watches_.end() && found->second.seenAt &&
                                           now - *found->second.seenAt <= patience);
     answering += here ? 1 : 0;
@@ -233,13 +264,17 @@ std::optional<MonotonicTime> FailureDetector::lastSeen(MemberId node) const {
   return found == watches_.end() ? std::nullopt : found->second.seenAt;
 }
 
+bool FailureDetector::awaitsVerdict() const {
+  return std::ranges::any_of(watches_,
+                             [](const auto& item) { return item.second.inquiry && !item.second.linkBroken; });
+}
+
 MonotonicTime FailureDetector::nextWake() const {
   MonotonicTime wake = MonotonicTime::max();
   for (const auto& [node, watch] : watches_) {
-    wake = std::min(wake, watch.probe ? watch.probe->sentAt + options_.timeout : watch.nextProbeAt);
+    wake = std::min(wake, watch.probe ? endOfProbe(watch) : watch.nextProbeAt);
     if (watch.probe && watch.verdict == Verdict::Unknown) wake = std::min(wake, watch.probe->repeatAt);
-    if (watch.inquiry)
-      wake = std::min(wake, watch.inquiry->askedAt + options_.timeout + options_.helperMargin);
+    if (watch.inquiry) wake = std::min(wake, endOf(*watch.inquiry));
   }
   return wake;
 }

@@ -12,8 +12,7 @@ namespace {
 // many delays.
 constexpr int kMaxDelays = 5;
 
-// Only movements of copies start by themselves: a node that comes back in time moves nothing, not even
-// primaries.
+// Such a plan starts at once. One that only changes primaries waits for their nodes (primary_return.hpp).
 bool movesCopies(const RebalancePlan& plan) {
   return std::any_of(plan.moves.begin(), plan.moves.end(),
                      [](const Move& move) { return !move.added().empty() || !move.removed().empty(); });
@@ -56,6 +55,8 @@ Cause causeOf(const ClusterState& state, const RebalancePlan& plan, std::span<co
       }
     }
   }
+  for (const Move& move : plan.moves)
+    if (isForNewPin(state, move)) return {RebalanceTrigger::Pin, NodeId(state.nodeIdOf(move.to.front()))};
   // Whoever was taken out since the last plan is in no owner list any more.
   const DepartedNode* gone = nullptr;
   for (const auto& entry : state.departed)
@@ -64,9 +65,11 @@ Cause causeOf(const ClusterState& state, const RebalancePlan& plan, std::span<co
   if (gone != nullptr && gone->removedAt > last) return {RebalanceTrigger::NodeLeave, gone->id};
   if (state.facts->settingsVersion > last.value) return {};  // an operator wants more copies, or fewer
   // The same nodes as before: this one completes what the last one could not do at once.
-  if (state.lastRebalance)
-    return {state.lastRebalance->rebalance.trigger, state.lastRebalance->rebalance.triggerNode};
-  return {};
+  if (!state.lastRebalance) return {};
+  const Rebalance& before = state.lastRebalance->rebalance;
+  const bool leftNoCopies = before.trigger == RebalanceTrigger::Uneven ||
+                            (before.trigger == RebalanceTrigger::Pin && plan.copiesMoved() > 0);
+  return leftNoCopies ? Cause{} : Cause{before.trigger, before.triggerNode};
 }
 
 bool isNewOwner(const ClusterState& state, PartitionId partition, MemberId member) {
@@ -138,13 +141,19 @@ std::vector<MemberId> participantsOf(const ClusterState& state, PartitionId part
   return participants;
 }
 
+LogIndex lastPinOf(const ClusterState& state) {
+  LogIndex last;
+  for (const auto& entry : state.pins) last = std::max(last, entry.value.pinnedAt);
+  return last;
+}
+
 // For a leader that was not there when a rebalance was cancelled: is there something to do that the operator
-// did not mean? The cluster's settings have changed since it began. Or a node went away since, came and has
+// did not mean? Settings or pins have changed since it began. Or a node went away since, came and has
 // nothing yet, or is drained by another plan than that one: then the leader before may have given the plan up
 // itself.
 bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last) {
   const Rebalance& plan = last.rebalance;
-  if (state.facts->settingsVersion > plan.plan.value) return true;
+  if (state.facts->settingsVersion > plan.plan.value || lastPinOf(state) > plan.plan) return true;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
     const MemberId member = node.spec.member;
@@ -183,7 +192,10 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   if (state.rebalancePolicy) policy_ = *state.rebalancePolicy;
   absences_.observe(state, policy_.follow, now);
   noteCancellation(state);
-  Basis basis{placementNodes(state, absences_, damping, policy_.grace, now), state.facts->replicationFactor};
+  Basis basis{placementNodes(state, absences_, damping, policy_.grace, now), state.facts->replicationFactor,
+              lastPinOf(state)};
+  primaries_.observe(state, basis.nodes, now);
+  nothingToBegin_ = false;
   serving_ = servingOf(state, basis);
   Basis heirs = serving_;
   for (PlacementNode& node : heirs.nodes)
@@ -223,9 +235,15 @@ void Rebalancer::noteCancellation(const ClusterState& state) {
 std::optional<CommandBody> Rebalancer::next(const ClusterState& state, const FlapDamping& damping,
                                             MonotonicTime now) {
   if (!state.exists() || now < notBefore_) return std::nullopt;
-  if (now >= staleAt_) observe(state, damping, now);
-  if (auto command = promote(state)) return command;
+  if (auto command = nextUrgent(state, damping, now)) return command;
   return state.rebalance ? advance(state, now) : start(state, now);
+}
+
+std::optional<CommandBody> Rebalancer::nextUrgent(const ClusterState& state, const FlapDamping& damping,
+                                                  MonotonicTime now) {
+  if (!state.exists() || now < notBefore_) return std::nullopt;
+  if (now >= staleAt_) observe(state, damping, now);
+  return promote(state);
 }
 
 void Rebalancer::failed(MonotonicTime now) {
@@ -256,13 +274,14 @@ std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, Monoto
     if (inTheWay && now - handoff.since >= policy_.handoffTimeout) overdue.push_back(partition);
   }
   if (!overdue.empty()) return FinishHandoffs{running.plan, std::move(overdue)};
-  if (running.phase == RebalancePhase::Paused) return std::nullopt;
+  if (running.phase == RebalancePhase::Paused || nothingToBegin_) return std::nullopt;
   if (planIsObsolete(state)) {
     abandonedPlan_ = running.plan;
     return ControlRebalance{running.plan, ControlRebalance::Action::Cancel};
   }
   std::vector<PartitionId> moves = movesToBegin(state);
-  if (moves.empty()) return std::nullopt;
+  nothingToBegin_ = moves.empty();
+  if (nothingToBegin_) return std::nullopt;
   return BeginMoves{running.plan, std::move(moves)};
 }
 
@@ -287,7 +306,8 @@ std::optional<CommandBody> Rebalancer::start(const ClusterState& state, Monotoni
   if (lacksPolicy(state)) return std::nullopt;  // it is under way and says how
   const bool manual = manualRequested_;
   if (!manual) {
-    if (doneAtEpoch_ == state.mapEpoch() || cancelledPlan_ || !settled(state, now)) return std::nullopt;
+    if (cancelledPlan_ || !settled(state, now)) return std::nullopt;
+    if (doneAtEpoch_ == state.mapEpoch()) return primaries_.next(state, now);
   }
   const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
   if (!strategy) return std::nullopt;
@@ -297,7 +317,10 @@ std::optional<CommandBody> Rebalancer::start(const ClusterState& state, Monotoni
   const RebalancePlan plan =
       withoutWaiting(state, planRebalance(*state.partitions, basis_->nodes, *strategy,
                                           state.facts->replicationFactor, serving_.nodes));
-  if (manual ? plan.empty() : !movesCopies(plan)) return std::nullopt;
+  const bool waits = !manual && !movesCopies(plan);
+  primaries_.want(waits ? plan : RebalancePlan());
+  if (waits) return primaries_.next(state, now);
+  if (plan.empty()) return std::nullopt;
   const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes);
   return StartRebalance{state.mapEpoch(), cause.trigger, cause.node, policy_.handoff, plan.ownerChanges()};
 }
@@ -326,6 +349,7 @@ MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now
     if (at > now) wake = std::min(wake, at);
   };
   later(notBefore_);
+  later(primaries_.nextWake());
   later(lastChangeAt_ + policy_.delay);
   later(firstChangeAt_ + policy_.delay * kMaxDelays);
   for (const auto& [partition, handoff] : handoffs_) later(handoff.since + policy_.handoffTimeout);

@@ -105,14 +105,16 @@ RebalancePlan planRebalance(const PartitionMap& present, std::span<const Placeme
 }
 
 RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const PlacementNode> nodes, Heir heir) {
-  const Assignment now = present.assignment();
   const std::set<MemberId> live = liveMembers(nodes);
-  const PlacementProblem problem({nodes, static_cast<std::uint32_t>(nodes.size()), now});
   std::vector<std::size_t> headless;
-  for (std::size_t p = 0; p < now.size(); ++p) {
-    if (!now[p].empty() && !live.contains(now[p].front()) && !liveOf(now[p], live).empty())
+  for (std::uint32_t p = 0; p < present.partitionCount(); ++p) {
+    const auto owners = present.ownersOf(PartitionId(p));
+    if (!owners.empty() && !live.contains(owners.front()) && !liveOf(owners, live).empty())
       headless.push_back(p);
   }
+  if (headless.empty()) return {};  // the leader asks after every change of the map
+  const Assignment now = present.assignment();
+  const PlacementProblem problem({nodes, static_cast<std::uint32_t>(nodes.size()), now});
   NumberedAssignment heirs = problem.present;
   if (heir == Heir::Even) choosePrimaries(problem, headless, heirs);
 

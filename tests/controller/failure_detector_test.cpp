@@ -29,8 +29,8 @@ TEST(FailureDetector, NodesThatAnswerAreAliveAndNobodyElseIsBothered) {
   EXPECT_EQ(sim.detector.verdictOf(kLeader), Verdict::Unknown) << "the leader does not watch itself";
 }
 
-// The budget of the design is 3 s from death to the commit. Whenever the node dies between two probes.
-TEST(FailureDetector, ADeadNodeIsSuspectedAndThenDownWithin2300Milliseconds) {
+// The budget is 2 s from death to the commit. Whenever the node dies between two probes.
+TEST(FailureDetector, ADeadNodeIsSuspectedAndThenDownWithin1800Milliseconds) {
   for (Duration offset{}; offset < milliseconds(500); offset += milliseconds(70)) {
     for (const std::uint64_t size : {2u, 3u, 5u, 9u}) {
       DetectorSim sim(size);
@@ -39,8 +39,8 @@ TEST(FailureDetector, ADeadNodeIsSuspectedAndThenDownWithin2300Milliseconds) {
       sim.dead.insert(kTwo);
       const auto took = sim.runUntil(kTwo, Verdict::Down, seconds(10));
       ASSERT_TRUE(took) << size << " nodes";
-      EXPECT_LE(*took, milliseconds(2300)) << size << " nodes";
-      EXPECT_GE(*took, milliseconds(1500)) << "three probes were given their time";
+      EXPECT_LE(*took, milliseconds(1800)) << size << " nodes";
+      EXPECT_GE(*took, milliseconds(1250)) << "three probes were given their time";
       EXPECT_TRUE(sim.everSaid(kTwo, Verdict::Suspect));
       EXPECT_FALSE(sim.everSaid(kThree, Verdict::Suspect));
     }
@@ -51,8 +51,9 @@ TEST(FailureDetector, TwoDeadNodesOfFiveAreBothDownInTime) {
   DetectorSim sim(5);
   sim.run(seconds(5));
   sim.dead = {kTwo, kThree};
-  EXPECT_TRUE(sim.runUntil(kTwo, Verdict::Down, milliseconds(2400)));
-  EXPECT_TRUE(sim.runUntil(kThree, Verdict::Down, milliseconds(200)));
+  sim.run(milliseconds(1850));
+  EXPECT_EQ(sim.detector.verdictOf(kTwo), Verdict::Down);
+  EXPECT_EQ(sim.detector.verdictOf(kThree), Verdict::Down);
   EXPECT_EQ(sim.detector.verdictOf(kFour), Verdict::Alive);
 }
 
@@ -159,6 +160,38 @@ TEST(FailureDetector, ALeaderThatStoodStillBlamesNobody) {
   }
   EXPECT_FALSE(sim.everSaid(kTwo, Verdict::Suspect));
   EXPECT_FALSE(sim.everSaidDown());
+}
+
+TEST(FailureDetector, ALeaderWhoseTurnsAreAllLongStillFindsTheDeadAndOnlyThem) {
+  DetectorSim sim(20);
+  sim.run(seconds(5));
+  sim.dead.insert(kTwo);
+  for (int turn = 0; turn < 10; ++turn) {
+    sim.now += milliseconds(400);
+    sim.run(milliseconds(20));
+  }
+  EXPECT_EQ(sim.detector.verdictOf(kTwo), Verdict::Down);
+  for (const VerdictChange& change : sim.verdicts)
+    EXPECT_TRUE(change.node == kTwo || change.verdict == Verdict::Alive) << change.node.value;
+}
+
+TEST(FailureDetector, ANodeThatNeedsMostOfTheTimeoutIsNeverSuspected) {
+  DetectorSim sim(3);
+  sim.latency = milliseconds(230);
+  sim.run(seconds(30));
+  EXPECT_EQ(sim.detector.verdictOf(kTwo), Verdict::Alive);
+  EXPECT_FALSE(sim.everSaid(kTwo, Verdict::Suspect));
+}
+
+TEST(FailureDetector, AHelperThatIsSilentDoesNotHoldTheVerdictUp) {
+  for (Duration offset{}; offset < milliseconds(500); offset += milliseconds(50)) {
+    DetectorSim sim(5);
+    sim.run(seconds(5) + offset);
+    sim.dead.insert(kTwo);
+    sim.run(milliseconds(740));
+    sim.dead.insert(kThree);
+    EXPECT_TRUE(sim.runUntil(kTwo, Verdict::Down, milliseconds(1110)));
+  }
 }
 
 TEST(FailureDetector, AFreshLeaderGivesEveryNodeAFullPeriod) {

@@ -139,6 +139,7 @@ void Plan::drawDuties(Dice& dice) {
   options.rebalance.maxMoves = static_cast<std::uint32_t>(dice.between(1, 8));
   if (dice.oneIn(2)) options.rebalance.handoff = HandoffMode::Acknowledged;
   options.rebalance.handoffTimeout = dice.between(Duration(1s), Duration(3s));
+  if (seed % 2 == 0) options.rebalance.evenAfter = options.rebalance.grace;
   // A node that loses its disk is taken out with what its store has, which the rules do not cover.
   if (dice.oneIn(3)) {
     stores = true;

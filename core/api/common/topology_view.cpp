@@ -143,6 +143,7 @@ std::string partitionJson(const ClusterState& state, PartitionId partition) {
   for (const MemberId replica : state.partitions->replicasOf(partition)) json.string(state.nodeIdOf(replica));
   json.endArray().field("epoch", state.partitions->epochOf(partition).value);
   json.field("state", toString(conditionOf(state, partition)));
+  if (const PrimaryPin* pin = state.findPin(partition)) json.field("pinned_to", pin->node);
   if (isSafe(state)) writeCopies(json, state, partition);
   json.endObject();
   return json.take();

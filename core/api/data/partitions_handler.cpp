@@ -1,4 +1,4 @@
-// /v1/partitions/{id}: the partition, reports of its owners, a promotion without the newest writes.
+// /v1/partitions/{id}: the partition, reports of its owners, its pin, a promotion without the newest writes.
 #include "api/common/api_answers.hpp"
 #include "api/common/topology_view.hpp"
 #include "api/data/routes.hpp"
@@ -35,6 +35,8 @@ class PartitionsHandler {
   void show(Call& call) const;
   void ready(Call& call) const;
   void promote(Call& call) const;
+  void pin(Call& call) const;
+  void unpin(Call& call) const;
   void change(Call& call, CommandBody command, PartitionId partition) const;
 
   const Cluster& api_;
@@ -49,6 +51,10 @@ void PartitionsHandler::addTo(Router& router) {
               [this](Call& call) { promote(call); }});
   router.add({Method::post, "/v1/partitions/promote", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { promote(call); }});
+  router.add({Method::put, "/v1/partitions/{id}/pin", RequiredAccess::write(AccessArea::Nodes),
+              kLargestReport, [this](Call& call) { pin(call); }});
+  router.add({Method::del, "/v1/partitions/{id}/pin", RequiredAccess::write(AccessArea::Nodes), 0,
+              [this](Call& call) { unpin(call); }});
 }
 
 void PartitionsHandler::show(Call& call) const {
@@ -101,6 +107,21 @@ void PartitionsHandler::promote(Call& call) const {
   if (call.path.empty()) return proposeFor(api_, call, GiveUpWaiting{{}, true}, respondWithIndex);
   const PartitionId partition = partitionOf(*api_.reader.state(), call.path[0]);
   change(call, GiveUpWaiting{partition}, partition);
+}
+
+void PartitionsHandler::pin(Call& call) const {
+  const Query none(call.request.query, {});
+  const JsonBody body(jsonIn(call.request));
+  body.allowOnly({"node"});
+  const NodeId node = body.requiredText("node");
+  const PartitionId partition = partitionOf(*api_.reader.state(), call.path[0]);
+  change(call, PinPrimary{partition, node}, partition);
+}
+
+void PartitionsHandler::unpin(Call& call) const {
+  const Query none(call.request.query, {});
+  const PartitionId partition = partitionOf(*api_.reader.state(), call.path[0]);
+  change(call, PinPrimary{partition}, partition);
 }
 
 // Answers with the partition as it is then.

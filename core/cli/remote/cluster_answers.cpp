@@ -170,6 +170,16 @@ void readCluster(http::HttpClient& client, ClusterAnswer& cluster) {
   readVersions(client, cluster);
 }
 
+// The leader makes the plan, so a request without a leader would only wait.
+void askLeaderForEvenness(NodeAnswer& leader, const Access& access, ClusterAnswer& cluster) {
+  if (!leader.silence.empty()) return;
+  try {
+    cluster.evenness = askEvenness(*clientFor(leader.address, access, kNodePatience));
+  } catch (const std::exception& error) {
+    leader.silence = error.what();
+  }
+}
+
 // False when there is no good answer; askAll() will say so.
 bool tryCluster(const std::string& address, const Access& access, ClusterAnswer& cluster) {
   ClusterAnswer told = cluster;
@@ -203,10 +213,13 @@ ClusterAnswer askCluster(http::HttpClient& client) {
   // The leader knows best, and its index comes before those of the others: who has less is behind.
   const auto leader = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
                                    [&](const NodeAnswer& node) { return node.id == cluster.leader; });
+  const auto leaderAt = static_cast<std::size_t>(leader - cluster.nodes.begin());
   if (leader == cluster.nodes.end() || !tryCluster(leader->address, client.access(), cluster))
     readCluster(client, cluster);
   askAll(cluster.nodes, [access = client.access()](NodeAnswer& node) { askNode(node, access); });
   askForCommonHash(cluster.nodes, client.access());
+  if (leaderAt < cluster.nodes.size())
+    askLeaderForEvenness(cluster.nodes[leaderAt], client.access(), cluster);
   return cluster;
 }
 

@@ -300,6 +300,7 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
   if (!failing.empty())
     subject.findings.push_back("service " + cluster.followed + ", which partitions follow, fails at " +
                                allOf(failing) + ": see clusterkit service list " + cluster.followed);
+  for (std::string& finding : findingsOn(cluster.evenness)) subject.findings.push_back(std::move(finding));
   return subject;
 }
 

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "cli/remote/evenness.hpp"
+
 namespace clusterkit::cli {
 
 struct DiskAnswer {
@@ -63,8 +65,9 @@ struct ClusterAnswer {
   std::size_t withoutWhole = 0;            // offline partitions that these problems explain
   std::uint64_t replicationFactor = 0;     // 0: not known
   std::string rebalance;                   // "idle", "running", "paused"
-  std::string followed;                    // the service of rebalance.follow
-  std::set<std::string> failingAt;         // nodes at which it is critical
+  EvennessAnswer evenness;
+  std::string followed;             // the service of rebalance.follow
+  std::set<std::string> failingAt;  // nodes at which it is critical
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
 };

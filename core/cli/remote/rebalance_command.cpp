@@ -1,18 +1,43 @@
-// Where partitions are, and how they move: `partitions`, `lookup`, `rebalance`.
+// Where partitions are, and how they move: `partitions`, `lookup`, `rebalance`, `move`, `unpin`.
+#include <algorithm>
 #include <ostream>
 
+#include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
+namespace {
+
+std::string pinTarget(const Arguments& arguments) {
+  return "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/pin";
+}
+
+}  // namespace
 
 void partitions(const Session& session, const Arguments&) {
-  if (const auto answer = shown(session, checked(session.client.get("/partitions"))))
-    session.out << tableOf(listIn(*answer, "partitions"), {{"PARTITION", "id"},
-                                                           {"PRIMARY", "primary_node"},
-                                                           {"REPLICAS", "replica_nodes"},
-                                                           {"EPOCH", "epoch"},
-                                                           {"STATE", "state"}});
+  const auto answer = shown(session, checked(session.client.get("/partitions")));
+  if (!answer) return;
+  const std::vector<JsonBody> rows = listIn(*answer, "partitions");
+  std::vector<Column> columns{{"PARTITION", "id"},
+                              {"PRIMARY", "primary_node"},
+                              {"REPLICAS", "replica_nodes"},
+                              {"EPOCH", "epoch"},
+                              {"STATE", "state"}};
+  if (std::ranges::any_of(rows, [](const JsonBody& row) { return row.has("pinned_to"); }))
+    columns.push_back({"PINNED TO", "pinned_to"});
+  session.out << tableOf(rows, columns);
+}
+
+void movePrimary(const Session& session, const Arguments& arguments) {
+  JsonText body;
+  body.beginObject().field("node", arguments.word(1)).endObject();
+  print(session,
+        session.client.put(pinTarget(arguments), body.take(), {{"Content-Type", std::string(http::kJson)}}));
+}
+
+void unpinPrimary(const Session& session, const Arguments& arguments) {
+  print(session, session.client.del(pinTarget(arguments)));
 }
 
 void lookup(const Session& session, const Arguments& arguments) {

@@ -1,5 +1,6 @@
 // Nodes are suspected, lost, drained and removed; leaders announce themselves.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "cluster/apply/apply_copies.hpp"
@@ -56,6 +57,17 @@ OwnedPartitions beforeDrain(const NodeRecord& node) {
   return owned;
 }
 
+// On the map that the leader saw, a partition without a promotion has no heir that the leader wanted.
+std::vector<OwnerChange> promotionsOf(const ClusterState& state, const SetNodeStatus& command) {
+  if (!command.onAnyMap) return command.promotions;
+  std::vector<OwnerChange> fitting = fittingPromotions(state, command.promotions);
+  if (command.mapEpoch != state.mapEpoch()) return fitting;
+  std::set<PartitionId> named;
+  for (const OwnerChange& change : command.promotions) named.insert(change.partition);
+  std::erase_if(fitting, [&named](const OwnerChange& change) { return !named.contains(change.partition); });
+  return fitting;
+}
+
 void goAbsent(ApplyStep& step, const NodeRecord& old, const SetNodeStatus& command) {
   const MemberId member = old.spec.member;
   OwnedPartitions owned = ownedBy(step.state, member);
@@ -72,8 +84,7 @@ void goAbsent(ApplyStep& step, const NodeRecord& old, const SetNodeStatus& comma
   emitLeave(step, record, down ? LeaveReason::HealthCheckFailure : LeaveReason::GracefulShutdown,
             std::move(owned));
   putNode(step, record);
-  const auto promotions =
-      command.onAnyMap ? fittingPromotions(step.state, command.promotions) : command.promotions;
+  const std::vector<OwnerChange> promotions = promotionsOf(step.state, command);
   if (isSafe(step.state))
     nodeWentAway(step, member, promotions);
   else

@@ -30,7 +30,8 @@ TEST_F(SettingsCommand, ShowsAndChangesThem) {
       "handoff          safe\n"
       "handoff_timeout  5m\n"
       "no_whole_owner   wait\n"
-      "follow\n";
+      "follow\n"
+      "even_after       0s\n";
   EXPECT_EQ(run({"grace=30s", "handoff=safe", "max_moves=2"}), changed);
   EXPECT_EQ(run({}), changed);
   EXPECT_THAT(run({}, Output::Json), HasSubstr(R"("grace":"30s","max_moves":2,)"));

@@ -234,6 +234,12 @@ TEST_F(SnapshotFile, RestoredOnEveryNodeItKeepsTheOwnersOfAllPartitions) {
   ASSERT_TRUE(eventually([&] { return cluster_.allActive(3) && cluster_.allVote(3); }));
   EXPECT_EQ(owners(), before);
   EXPECT_TRUE(eventually([&] { return cluster_.node(3).get("/v1/kv/key").body == "value"; }));
+  ASSERT_EQ(asked.send({"PATCH", "/v1/rebalance/settings", R"({"even_after":"1s"})"}).status, 200);
+  EXPECT_TRUE(eventually([&] {
+    const auto primaries = asked.json("/partitions/stats")->getObject("partitions_per_node");
+    return primaries && primaries->optValue<int>("node-3", 0) >= 21;
+  })) << "the late node gets its primaries back";
+  EXPECT_EQ(owners(), before);
 }
 
 TEST_F(SnapshotFile, ADryRunShowsTheDifferencesAndRefusesAsTheRestoreDoes) {

@@ -50,6 +50,11 @@ void Requests::tidy() {
 void Requests::ask(SimNode& node) {
   if (changesSettings_ && settingsDice_.oneIn(6)) return changeSettings(node);
   const ClusterState& state = node.coordinator().current();
+  if (changesSettings_ && settingsDice_.oneIn(6)) {
+    const PartitionId partition(static_cast<std::uint32_t>(settingsDice_.below(state.facts->partitionCount)));
+    const NodeId to(settingsDice_.oneIn(3) ? std::string_view() : state.nodeIdOf(someNode(state)));
+    return propose(node, PinPrimary{partition, to});
+  }
   switch (dice_.below(8)) {
     case 0: return addNode();
     case 1: return removeNode(node);

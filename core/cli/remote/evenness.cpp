@@ -1,0 +1,108 @@
+#include "cli/remote/evenness.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "cli/common/answers.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using Shares = std::map<std::string, EvennessAnswer::Share>;
+
+constexpr std::size_t kNamedAtMost = 5;  // nodes or pins in one finding
+
+// Empty where the node does not have it: an older version, or a leader that was just elected.
+JsonBody optionalAnswer(http::HttpClient& client, const std::string& target) {
+  const http::ClientAnswer answer = client.get(target);
+  return answerIn(answer.status == 200 ? answer.body : "{}");
+}
+
+std::vector<std::string> ownersIn(const JsonBody& partition) {
+  std::vector<std::string> owners = partition.texts("replica_nodes");
+  if (const std::string primary = partition.text("primary_node").value_or(""); !primary.empty())
+    owners.insert(owners.begin(), primary);
+  return owners;
+}
+
+void countOwners(EvennessAnswer& map, const std::vector<std::string>& owners,
+                 std::int64_t EvennessAnswer::Share::*number) {
+  if (!owners.empty()) ++(map.primaries[owners.front()].*number);
+  for (const std::string& owner : owners) ++(map.copies[owner].*number);
+}
+
+std::string firstOf(const std::vector<std::string>& parts) {
+  std::string text;
+  for (std::size_t i = 0; i < std::min(parts.size(), kNamedAtMost); ++i)
+    text += (i == 0 ? "" : ", ") + parts[i];
+  return parts.size() > kNamedAtMost ? text + " and " + std::to_string(parts.size() - kNamedAtMost) + " more"
+                                     : text;
+}
+
+// "node-1 has 64 instead of 22, ...", the largest difference first. Empty: each node has its share.
+std::string differencesIn(const Shares& shares) {
+  std::vector<std::pair<std::string, EvennessAnswer::Share>> nodes(shares.begin(), shares.end());
+  std::ranges::stable_sort(nodes, {},
+                           [](const auto& node) { return -std::abs(node.second.has - node.second.wanted); });
+  std::vector<std::string> parts;
+  for (const auto& [node, share] : nodes)
+    if (share.has != share.wanted)
+      parts.push_back(node + " has " + std::to_string(share.has) + " instead of " +
+                      std::to_string(share.wanted));
+  return firstOf(parts);
+}
+
+std::string helpForPrimaries(const EvennessAnswer& map) {
+  if (map.cancelled) return "the last rebalance was cancelled, and clusterkit rebalance starts another one";
+  if (map.evenAfter.empty())
+    return "clusterkit rebalance spreads them now, and with clusterkit rebalance settings even_after=1m the "
+           "cluster does it by itself";
+  return "they go back to a node that has been up and whole for " + map.evenAfter +
+         ", or now with clusterkit rebalance";
+}
+
+}  // namespace
+
+EvennessAnswer askEvenness(http::HttpClient& client) {
+  const JsonBody rebalance = optionalAnswer(client, "/v1/rebalance");
+  if (rebalance.text("state") != "idle") return {};
+  std::map<std::string, JsonBody> moves;
+  for (const JsonBody& move : optionalAnswer(client, "/v1/rebalance?dry_run=true").objects("moves"))
+    moves.emplace(move.requiredText("partition"), move);
+  EvennessAnswer map;
+  for (const JsonBody& partition : optionalAnswer(client, "/partitions").objects("partitions")) {
+    const std::string id = partition.requiredText("id");
+    const std::vector<std::string> owners = ownersIn(partition);
+    const auto move = moves.find(id);
+    if (move != moves.end() && move->second.texts("from") != owners) return {};
+    countOwners(map, owners, &EvennessAnswer::Share::has);
+    countOwners(map, move != moves.end() ? move->second.texts("to") : owners, &EvennessAnswer::Share::wanted);
+    const std::string primary = owners.empty() ? "nobody" : owners.front();
+    if (const auto pin = partition.text("pinned_to"); pin && *pin != primary)
+      map.missedPins.push_back({id, *pin, primary});
+  }
+  map.evenAfter = optionalAnswer(client, "/v1/rebalance/settings").text("even_after").value_or("");
+  if (map.evenAfter == "0s") map.evenAfter.clear();
+  const auto last = rebalance.object("last");
+  map.cancelled = last && last->text("outcome") == "cancelled";
+  return map;
+}
+
+std::vector<std::string> findingsOn(const EvennessAnswer& map) {
+  std::vector<std::string> findings;
+  if (const std::string copies = differencesIn(map.copies); !copies.empty())
+    findings.push_back("the copies are uneven (" + copies + "): clusterkit rebalance spreads them");
+  if (const std::string primaries = differencesIn(map.primaries); !primaries.empty())
+    findings.push_back("the primaries are uneven (" + primaries + "): " + helpForPrimaries(map));
+  std::vector<std::string> pins;
+  pins.reserve(map.missedPins.size());
+  for (const auto& pin : map.missedPins)
+    pins.push_back(pin.partition + " is at " + pin.primary + " instead of " + pin.node);
+  if (!pins.empty())
+    findings.push_back("pinned primaries are elsewhere (" + firstOf(pins) +
+                       "): they go back when their node is active and whole; clusterkit unpin lifts a pin");
+  return findings;
+}
+
+}  // namespace clusterkit::cli
