@@ -51,6 +51,13 @@ std::vector<EventBody> bodies() {
       ServiceChange{{fullSpec(5).services[1], "node-5", Passing::No}, ServiceChange::Kind::Warning, true},
       SessionChange{SessionChange::Kind::Released, "session", "worker", LockSpace::Values, "key \xc3\xbc",
                     LogIndex(70'007), 15s, "expired"},
+      GroupChange{GroupChange::Kind::WorkerLeft,
+                  "mail",
+                  "pod-3",
+                  "7f3a",
+                  "expired",
+                  1,
+                  {{"task \xc3\xbc", GrantState::Reserved, "pod-3", LogIndex(70'008)}}},
   };
 }
 
@@ -61,8 +68,8 @@ std::vector<ClusterEvent> everyEvent() {
   for (EventBody& body : bodies()) {
     const std::uint64_t seq = 5'000'000'000 + events.size();
     events.push_back({{EventSeq(seq), LogIndex(seq + 100), Epoch(seq + 200), kNow}, {}, std::move(body)});
+    if (std::holds_alternative<SessionChange>(events.back().body)) events.back().by = "token deploy";
   }
-  events.back().by = "token deploy";
   return events;
 }
 
