@@ -68,7 +68,7 @@ TEST(Controller, ANodeThatIsDrainedWhileItGetsItsShareGivesEverythingBack) {
 
 // For a second or two nobody knows that it is dead, and it would have the only copies.
 TEST(Controller, ADrainGivesNoPartitionToANodeThatHasJustDied) {
-  for (const Duration between : {Duration(0), Duration(milliseconds(400)), Duration(milliseconds(800))}) {
+  for (const Duration between : {Duration(0), Duration(milliseconds(400)), Duration(milliseconds(700))}) {
     ClusterSim sim({}, 2);
     ASSERT_EQ(sim.copiesOf(2), 32u);
     sim.kill(2);

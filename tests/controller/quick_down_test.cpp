@@ -55,7 +55,7 @@ TEST(QuickDown, BelowLevel2TheMapRefusesItOnlyOnce) {
 }
 
 TEST(QuickDown, SeveralDeadNodesDoNotWaitForEachOther) {
-  ClusterSim sim({.level = kNewestLevel}, 12);
+  ClusterSim sim({.rebalance = {}, .level = kNewestLevel}, 12);
   sim.options_.commitDelay = milliseconds(150);
   std::vector<std::uint64_t> learners;
   for (const ConsensusMember& m : sim.consensus.members)
@@ -66,7 +66,7 @@ TEST(QuickDown, SeveralDeadNodesDoNotWaitForEachOther) {
 }
 
 TEST(QuickDown, ItDoesNotWaitForTheSuspicionInASlowLog) {
-  ClusterSim sim({.level = kNewestLevel}, 5);
+  ClusterSim sim({.rebalance = {}, .level = kNewestLevel}, 5);
   sim.options_.commitDelay = seconds(1);
   sim.kill(2);
   ASSERT_TRUE(sim.runUntil([&] { return sim.node(2).status == NodeStatus::Suspect; }, seconds(3)));

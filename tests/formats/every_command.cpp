@@ -28,6 +28,7 @@ class EveryCommand {
     attachACheck();
     trackStores();
     runGroups();
+    pinPrimaries();
   }
   History take() { return std::move(history_); }
 
@@ -347,6 +348,24 @@ class EveryCommand {
                             state().findWorker("jobs", "pod-2")->incarnation});
     run(AssignPartitions{"mail", {{"partition-2", "pod-1"}}});
     runThrice(DeleteGroup{"mail", true});
+  }
+
+  // One pin stays.
+  void pinPrimaries() {
+    runThrice(SetRebalancePolicy{{.evenAfter = 90s}, {kEvenAfterOption}});
+    NodeSpec spec = fullSpec(6);
+    spec.version = versionWithLevel("1.1.0", 2);
+    run(AddNode{spec, now_ - 5s});
+    activate(spec.member);
+    runThrice(PinPrimary{PartitionId(2), spec.id});
+    run(PinPrimary{PartitionId(3), spec.id});
+    runThrice(PinPrimary{PartitionId(3)});
+    run(StartRebalance{state().mapEpoch(),
+                       RebalanceTrigger::Pin,
+                       spec.id,
+                       HandoffMode::Safe,
+                       {{PartitionId(2), {spec.member}}}});
+    runThrice(SetNodeStatus{spec.member, 1, NodeStatus::Down, now_ - 1s, {}, Epoch(1), true});
   }
 
   History history_;
