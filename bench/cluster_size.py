@@ -196,14 +196,12 @@ def measure(count: int, options: argparse.Namespace) -> list[object]:
 
 def keep_moving(port: int, stop: threading.Event) -> None:
     """Every partition gets a fourth copy, loses it, and so on."""
-    while not stop.is_set():
-        copies = ask(port, "/v1/cluster/settings")["replication_factor"]
-        last = ask(port, "/v1/rebalance")["last"]["plan"]
-        set_copies(port, 7 - copies)
-        while not stop.wait(0.05):
-            now = ask(port, "/v1/rebalance")
-            if now["state"] == "idle" and now["last"]["plan"] != last:
-                break
+    changed_after = None
+    while not stop.wait(0.05):
+        now = ask(port, "/v1/rebalance")
+        if now["state"] == "idle" and now["last"] and now["last"]["plan"] != changed_after:
+            changed_after = now["last"]["plan"]
+            set_copies(port, 7 - ask(port, "/v1/cluster/settings")["replication_factor"])
 
 
 def time_a_death(nodes: Nodes, patience: float) -> list[object]:
@@ -217,8 +215,9 @@ def time_a_death(nodes: Nodes, patience: float) -> list[object]:
         mover = pool.submit(keep_moving, port, stop)
         try:
             while (pending := (ask(port, "/v1/rebalance")["rebalance"] or {}).get("pending", 0)) < PARTITIONS // 2:
-                if mover.done() or time.monotonic() > deadline:
-                    mover.result(0)
+                if mover.done():
+                    mover.result()
+                if time.monotonic() > deadline:
                     raise SystemExit("no rebalance began")
                 time.sleep(0.01)
             nodes.processes[victim].kill()

@@ -26,6 +26,7 @@ TEST_F(UnevenMap, IsWhatTheLeaderWouldChange) {
   EXPECT_THAT(findings(),
               testing::ElementsAre(testing::StartsWith("the copies are uneven (node-1 has "),
                                    testing::HasSubstr("node-2 has 0 instead of 1): clusterkit rebalance")));
+  cluster_.apply(SetRebalancePolicy{{.handoff = HandoffMode::Acknowledged}});
   ASSERT_EQ(post("/v1/rebalance").status, 202);
   EXPECT_THAT(findings(), testing::IsEmpty()) << "a rebalance is under way";
 }
