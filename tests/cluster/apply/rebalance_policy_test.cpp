@@ -91,7 +91,7 @@ TEST_F(RebalancePolicyStory, ValuesOutOfRangeAreRefusedByName) {
   EXPECT_THAT(refusal({.handoffTimeout = 0s}), HasSubstr("handoff_timeout is out of range"));
   EXPECT_FALSE(state().rebalancePolicy);
   run(SetRebalancePolicy{});
-  for (const std::uint32_t field : {0u, 8u})
+  for (const std::uint32_t field : {0u, 9u})
     EXPECT_EQ(run(only(field, {})).code, OutcomeCode::InvalidArgument) << field;
 }
 
@@ -159,7 +159,8 @@ TEST(PolicyOptions, AreReadAsTheyAreWritten) {
   EXPECT_EQ(copy, policy);
   RebalancePolicy defaults = policy;
   for (std::size_t i = 0; i < kPolicyOptions; ++i) setPolicyText(defaults, i, policyOptions()[i].fallback);
-  EXPECT_EQ(defaults, RebalancePolicy()) << "the struct begins with the defaults of the configuration";
+  EXPECT_EQ(defaults, RebalancePolicy{.evenAfter = kDefaultEvenAfter})
+      << "the struct begins with the defaults of the configuration, but for what older versions lack";
 }
 
 }  // namespace
