@@ -22,7 +22,14 @@ class Calls:
         self.addresses = tuple(addresses)
         self.connections = Connections(access)
         self.preferred = 0  # the place of the address that answered last
-        self._timeout = timeout
+        self.timeout = timeout
+        self._access = access
+
+    def apart(self) -> Calls:
+        """To the same nodes, over connections that are closed by themselves."""
+        other = Calls(self.addresses, self.timeout, self._access)
+        other.preferred = self.preferred
+        return other
 
     def read(self, target: str, at_least: int = 0, headers: Mapping[str, str] = NO_HEADERS) -> Answer:
         """From a node that has applied the log up to `at_least`."""
@@ -53,7 +60,7 @@ class Calls:
 
     def _send(self, request: Request, at_least: int = 0, timeout: float | None = None) -> Answer:
         failures = Failures(request.changes)
-        for place, limit in self._attempts(failures, self._timeout if timeout is None else timeout):
+        for place, limit in self._attempts(failures, self.timeout if timeout is None else timeout):
             if self.connections.closed:
                 raise Closed(failures.outcome())
             try:

@@ -36,6 +36,12 @@ def partition_number(key: str, partitions: int) -> int:
     return int.from_bytes(digest[:4], "big") % partitions
 
 
+def may_follow(cluster: int, known: int) -> bool:
+    """False: the id `cluster` is an earlier generation of `known`."""
+    is_recovered = cluster >> 32 == known >> 32  # the lower half begins with the generation
+    return not is_recovered or cluster >> 16 >= known >> 16
+
+
 class ClusterMap:
     """The partition map as of the log's entry `index`."""
 
@@ -50,8 +56,7 @@ class ClusterMap:
         """A node may lag behind, or be left behind by a recovery of the cluster."""
         if self.cluster == known.cluster:
             return self.index > known.index
-        is_recovered = self.cluster >> 32 == known.cluster >> 32  # the lower half begins with the generation
-        return not is_recovered or self.cluster >> 16 >= known.cluster >> 16
+        return may_follow(self.cluster, known.cluster)
 
     def owners(self, key: str) -> Owners:
         partition = self._partitions[f"partition-{partition_number(key, self._count)}"]

@@ -29,6 +29,13 @@ class VersionConflict(ClusterKitError):
         self.version = version
 
 
+class Fenced(ClusterKitError):
+    """The grant or the lock that a write names is not held any more."""
+
+    def __init__(self, message: str, outcome: Outcome) -> None:
+        super().__init__("fenced", message, outcome)
+
+
 class LockDelayed(ClusterKitError):
     """The session of the lock's last holder has just ended: nobody gets the lock for so many `seconds`."""
 

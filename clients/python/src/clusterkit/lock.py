@@ -63,6 +63,12 @@ class Lock:
         finally:
             self._end_session()
 
+    def fence(self) -> dict[str, str]:
+        """The parameters of a fenced write."""
+        if self.index == 0:
+            raise ValueError(f"the lock '{self._key}' was never acquired, so it cannot fence a write")
+        return {"lock": self._key, "lock_index": str(self.index)}
+
     def __enter__(self) -> Lock:
         self.acquire()
         return self

@@ -6,7 +6,15 @@ import json
 from typing import Any
 
 from clusterkit.connections import Answer, NoAnswer
-from clusterkit.errors import ClusterKitError, HistoryCut, LockDelayed, Outcome, Unreachable, VersionConflict
+from clusterkit.errors import (
+    ClusterKitError,
+    Fenced,
+    HistoryCut,
+    LockDelayed,
+    Outcome,
+    Unreachable,
+    VersionConflict,
+)
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 1.0
@@ -41,6 +49,8 @@ def refusal_of(answer: Answer, changes: bool) -> Refused:
         return not_from_a_node(answer, changes)
     if code == "version_conflict":
         return Refused(answer.status, VersionConflict(message, outcome, int(told.get("version", 0))))
+    if code == "fenced":
+        return Refused(answer.status, Fenced(message, outcome))
     if code == "lock_delayed":
         return Refused(answer.status, LockDelayed(message, outcome, answer.number("retry-after")))
     if code == "history_cut":

@@ -1,0 +1,98 @@
+"""The requests of one run of a worker: what they say, and how long they may take."""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+import secrets
+import socket
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from urllib.parse import quote
+
+from clusterkit.connections import Answer, Request
+from clusterkit.groups.worker_state import Granted, Report, Response
+from clusterkit.retrying import not_from_a_node
+
+JSON = {"Content-Type": "application/json"}
+LONGEST_WAIT = 30.0  # seconds; proxies end requests that are silent for long
+
+
+def group_path(group: str) -> str:
+    if not group:  # there would be no such path
+        raise ValueError("a group needs a name")
+    return f"/v1/groups/{quote(group, safe='')}"
+
+
+def duration_text(name: str, seconds: float) -> str:
+    if not isinstance(seconds, int | float):
+        raise TypeError(f"{name} {seconds!r}: allowed is a number of seconds")
+    if not 0 <= seconds < math.inf:
+        raise ValueError(f"{name} {seconds!r}: allowed is a number of seconds, 0 or more")
+    return f"{round(seconds * 1000)}ms"
+
+
+def new_id() -> str:
+    return f"{re.sub(r'[^A-Za-z0-9._-]', '-', socket.gethostname())[:100]}-{secrets.token_hex(4)}"
+
+
+@dataclass(frozen=True)
+class Run:
+    group: str
+    id: str
+    partitions: int | None
+    ttl: float
+    weight: int
+    address: str
+    zone: str
+    name: str = field(default_factory=lambda: secrets.token_hex(16))
+
+    def __post_init__(self) -> None:
+        group_path(self.group)
+        duration_text("ttl", self.ttl)
+        if not 1 <= self.ttl <= 24 * 3600:
+            raise ValueError(f"ttl {self.ttl!r}: allowed are 1 to 86400 seconds")
+        if not self.id:
+            raise ValueError("the id of a worker cannot be empty")
+
+    @property
+    def path(self) -> str:
+        return f"{group_path(self.group)}/workers/{quote(self.id, safe='')}"
+
+    @property
+    def patience(self) -> float:
+        """Seconds that a node gets beyond the wait. A leader may try for 0.5 s to write a release."""
+        return min(max(self.ttl / 10, min(self.ttl / 4, 0.6)), 10.0)
+
+    def request(self, report: Report, wait: float, makes_group: bool, loads: Mapping[str, float]) -> Request:
+        """Each request says who the worker is: the cluster may have forgotten the run meanwhile."""
+        body = {
+            "run": self.name,
+            "version": report.version,
+            "ttl": duration_text("ttl", self.ttl),
+            "weight": self.weight,
+        }
+        optional = {
+            "address": self.address,
+            "zone": self.zone,
+            "released": [{"partition": one.partition, "epoch": one.epoch} for one in report.released],
+            "load": loads,
+            "leaving": report.leaving,
+        }
+        body |= {name: value for name, value in optional.items() if value}
+        if makes_group and self.partitions is not None:
+            body["partitions"] = self.partitions
+        return Request("POST", f"{self.path}?wait={int(wait * 1000)}ms", json.dumps(body).encode(), JSON)
+
+
+def response_in(answer: Answer) -> Response:
+    """Raises Refused."""
+    try:
+        told = answer.json()
+        grants = [
+            Granted(one["partition"], one["epoch"], one.get("release", False)) for one in told["grants"]
+        ]
+        return Response(int(told["version"]), told["lease_ms"] / 1000, grants)
+    except (ValueError, KeyError, TypeError):
+        raise not_from_a_node(answer, True) from None

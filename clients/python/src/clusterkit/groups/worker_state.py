@@ -1,0 +1,135 @@
+"""What a worker may work on, and what it has to tell the cluster. Pure; one thread.
+
+The twin of core/client/worker_state.cpp. core/groups/README.md has the rules that the comments name.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Literal, NamedTuple
+
+
+class Granted(NamedTuple):
+    partition: str
+    epoch: int
+    release: bool = False
+
+
+class Step(NamedTuple):
+    kind: Literal["start", "stop"]
+    partition: str
+    epoch: int
+
+
+@dataclass(frozen=True)
+class Report:
+    """The part of a request that the rules decide."""
+
+    number: int
+    sent: float
+    version: int
+    released: Sequence[Granted]
+    leaving: bool
+    wait: float  # how long the cluster may hold the response back
+
+
+@dataclass(frozen=True)
+class Response:
+    version: int
+    lease: float
+    grants: Sequence[Granted]
+
+
+class WorkerState:
+    """Times are seconds of a clock that goes on during a suspend."""
+
+    def __init__(self, stop_time: float) -> None:
+        """Work is told to stop `stop_time` before the lease ends."""
+        self.lease_end = -math.inf  # no work may run beyond it
+        self._stop_time = stop_time
+        self._grants: dict[str, Granted] = {}  # as last heard
+        self._work: dict[str, int] = {}  # the epoch of each partition's work
+        self._stopping: set[str] = set()
+        self._told: set[Granted] = set()  # the releases of the last request
+        self._version = self._last_request = self._last_ignored = 0
+        self._lease = 0.0
+        self._has_lease = self._leaving = self._told_leaving = False
+
+    def request(self, now: float) -> Report:
+        """Requests may overlap: a release must not wait behind a request that waits."""
+        self._last_request += 1
+        self._told, self._told_leaving = self._released(), self._leaving
+        # Two waits pass from one request to the response of the next. Half the lease is left for other nodes.
+        spare = self.lease_end - now - self._lease / 2
+        wait = min(max(spare, 0.0), self._lease / 4) if self._has_lease else 0.0
+        return Report(self._last_request, now, self._version, sorted(self._told), self._leaving, wait)
+
+    def has_news(self) -> bool:
+        """Whether a request would tell something that the last one did not."""
+        return self._leaving != self._told_leaving or not self._released() <= self._told
+
+    def heard(self, request: Report, response: Response, now: float) -> bool:
+        """False: the response is ignored."""
+        end = request.sent + response.lease  # rule Sent
+        if request.number <= self._last_ignored or (not self._has_lease and now >= end - self._stop_time):
+            return False
+        if response.version < self._version:  # rule Order
+            return False
+        self._version, self._lease, self._has_lease = response.version, response.lease, True
+        self.lease_end = max(self.lease_end, end)
+        self._grants = {grant.partition: grant for grant in response.grants}
+        return True
+
+    def ended(self, request: Report) -> None:
+        """The cluster has said that it renews the lease no more."""
+        if request.number > self._last_ignored:
+            self._lapse()
+
+    def advance(self, now: float) -> list[Step]:
+        """What to begin now, and what to end. stopped() follows each stop when that work has ended."""
+        if now >= self.stops_at:
+            self._lapse()
+        steps = []
+        for partition, epoch in self._work.items():
+            goes_on = not self._leaving and self._grants.get(partition) == Granted(partition, epoch)
+            if not goes_on and partition not in self._stopping:
+                self._stopping.add(partition)
+                steps.append(Step("stop", partition, epoch))
+        for partition, epoch, release in self._grants.values():
+            if not self._leaving and not release and partition not in self._work:
+                self._work[partition] = epoch
+                steps.append(Step("start", partition, epoch))
+        return steps
+
+    def stopped(self, partition: str) -> None:
+        del self._work[partition]
+        self._stopping.discard(partition)
+
+    def leave(self) -> None:
+        """Everything is stopped, and nothing is begun any more."""
+        self._leaving = True
+
+    @property
+    def is_done(self) -> bool:
+        """It leaves, and all work has ended."""
+        return self._leaving and not self._work
+
+    @property
+    def stops_at(self) -> float:
+        """When advance() stops all work unless a response comes. Infinite without a lease."""
+        return self.lease_end - self._stop_time if self._has_lease else math.inf
+
+    def _released(self) -> set[Granted]:
+        """Rules Stop and Unseen."""
+        return {
+            Granted(partition, epoch)
+            for partition, epoch, release in self._grants.values()
+            if (release or self._leaving) and partition not in self._work
+        }
+
+    def _lapse(self) -> None:
+        """Forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void."""
+        self._has_lease, self._grants, self._version = False, {}, 0
+        self._last_ignored = self._last_request
