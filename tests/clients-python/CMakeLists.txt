@@ -5,4 +5,5 @@ set_tests_properties(clients_python PROPERTIES LABELS unit TIMEOUT 480 ENVIRONME
 
 add_test(NAME clients_python_stores COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_stores ${CMAKE_BINARY_DIR})
 add_test(NAME clients_python_disasters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_disasters ${CMAKE_BINARY_DIR})
-set_tests_properties(clients_python_stores clients_python_disasters PROPERTIES LABELS e2e TIMEOUT 480)
+add_test(NAME clients_python_groups COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_groups ${CMAKE_BINARY_DIR})
+set_tests_properties(clients_python_stores clients_python_disasters clients_python_groups PROPERTIES LABELS e2e TIMEOUT 480)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import ssl
 import threading
+import time
 import unittest
 from collections.abc import Callable
 from typing import Any
@@ -32,6 +33,12 @@ class Story(unittest.TestCase):
         self.addCleanup(taken.close)
         taken.bind(("127.0.0.1", 0))
         return f"127.0.0.1:{taken.getsockname()[1]}"
+
+    def eventually(self, is_so: Callable[[], object]) -> None:
+        deadline = time.monotonic() + PATIENCE
+        while not is_so():
+            self.assertLess(time.monotonic(), deadline, "it has not come true")
+            time.sleep(0.005)
 
     def refused(self, call: Callable[[], object]) -> clusterkit.ClusterKitError:
         with self.assertRaises(clusterkit.ClusterKitError) as raised:

@@ -41,6 +41,18 @@ class LockTest(Story):
         self.assertEqual(released.query, {"release": "s1"})
         self.assertEqual((ended.method, ended.path), ("DELETE", "/v1/sessions/s1"))
 
+    def test_fences_a_write_once_it_was_acquired(self) -> None:
+        cluster = Cluster()
+        cluster.free.open()
+        node = self.node(cluster)
+        client = self.client(node.address)
+        lock = client.lock("a/job")
+        with self.assertRaisesRegex(ValueError, "never acquired"):
+            client.set("k", "v", fence=lock)
+        with lock:
+            client.delete("k", cas=3, fence=lock)
+            self.assertEqual(node.asked[-1].query, {"cas": "3", "lock": "a/job", "lock_index": "52"})
+
     def test_names_a_ttl_that_is_no_number(self) -> None:
         with self.assertRaisesRegex(TypeError, "ttl '15s': allowed is a number of seconds"):
             self.client(self.node(Cluster()).address).lock("job", ttl="15s")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Literal
 
 from clusterkit.errors import ClusterKitError
@@ -90,11 +91,12 @@ class Callbacks:
     def _call(self, function: Callback | None, work: _Work, returned: Callable[[_Work, bool], None]) -> None:
         if function is None:
             return returned(work, False)
+        call = partial(function, work.grant)
         place = f"{self._name}: {work.phase}({work.grant.partition})"
 
-        def job(call: Callback = function) -> None:
+        def job() -> None:
             try:
-                call(work.grant)
+                call()
             except BaseException as error:  # also SystemExit, which would end only this thread
                 self._post(lambda: returned(work, True))
                 self._tell(error, place)

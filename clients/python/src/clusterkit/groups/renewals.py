@@ -65,7 +65,7 @@ class Renewals:
         self._overrun = -math.inf  # the last end of a lease that the user was told
 
     def start(self) -> None:
-        for target in (self._waiting.serve, self._urgent.serve, self._live):
+        for target in (self._waiting.serve, self._urgent.serve, self.callbacks.threads.serve, self._live):
             threading.Thread(target=target, name="clusterkit-worker", daemon=True).start()
 
     def leave(self) -> None:
@@ -85,7 +85,7 @@ class Renewals:
             self._calls.connections.close()
             self._waiting.jobs.put(None)
             self._urgent.jobs.put(None)
-            self.callbacks.threads.join(self._run.patience)  # the last errors are told
+            self.callbacks.threads.close(self._run.patience)  # the last errors are told
             self.decided.set()
             self.left.set()
 

@@ -4,20 +4,24 @@ from __future__ import annotations
 
 import logging
 import threading
+import time
 from collections import deque
 from collections.abc import Callable
+
+_PAUSE = 1.0  # seconds, after the system has refused a thread
 
 _log = logging.getLogger("clusterkit")
 
 
 class Threads:
-    """Thread-safe. Each thread starts the next one, so run() is quick also for thousands of jobs."""
+    """Thread-safe. serve() starts threads while jobs wait; each thread takes jobs until none is left."""
 
     def __init__(self) -> None:
-        self._changed = threading.Condition()  # guards the next three
+        lock = threading.Lock()  # guards all below
+        self._wanted, self._finished = threading.Condition(lock), threading.Condition(lock)
         self._jobs: deque[Callable[[], None]] = deque()
         self._unfinished = 0
-        self._is_starting = False  # a thread is about to take a job
+        self._is_closed = False
         self._here = threading.local()
 
     @property
@@ -26,40 +30,40 @@ class Threads:
         return hasattr(self._here, "runs_jobs")
 
     def run(self, job: Callable[[], None]) -> None:
-        """`job` raises nothing."""
-        with self._changed:
+        """Never waits. `job` raises nothing."""
+        with self._wanted:
             self._jobs.append(job)
             self._unfinished += 1
-        self._start_one()
+            self._wanted.notify()
 
-    def join(self, timeout: float) -> None:
-        with self._changed:
-            self._changed.wait_for(lambda: self._unfinished == 0, timeout)
+    def serve(self) -> None:
+        """Needs a thread of its own, until close()."""
+        while True:
+            with self._wanted:
+                self._wanted.wait_for(lambda: self._jobs or self._is_closed)
+                if not self._jobs:
+                    return
+            try:
+                threading.Thread(target=self._work, name="clusterkit-callback", daemon=True).start()
+            except RuntimeError as error:
+                _log.error("a callback of a worker has to wait for a thread: %s", error)
+                time.sleep(_PAUSE)
 
-    def _start_one(self) -> None:
-        with self._changed:
-            if self._is_starting or not self._jobs:
-                return
-            self._is_starting = True
-        try:
-            threading.Thread(target=self._work, name="clusterkit-callback", daemon=True).start()
-        except RuntimeError as error:
-            with self._changed:
-                self._is_starting = False
-            _log.error("a callback of a worker has to wait for a thread: %s", error)
+    def close(self, timeout: float) -> None:
+        """Waits for the jobs that are left, for `timeout` seconds at most."""
+        with self._wanted:
+            self._is_closed = True
+            self._wanted.notify()
+            self._finished.wait_for(lambda: self._unfinished == 0, timeout)
 
     def _work(self) -> None:
         self._here.runs_jobs = True
-        with self._changed:
-            self._is_starting = False
-            job = self._next()
-        while job is not None:
-            self._start_one()
+        while job := self._next():
             job()
-            with self._changed:
+            with self._finished:
                 self._unfinished -= 1
-                self._changed.notify_all()
-                job = self._next()
+                self._finished.notify_all()
 
     def _next(self) -> Callable[[], None] | None:
-        return self._jobs.popleft() if self._jobs else None
+        with self._wanted:
+            return self._jobs.popleft() if self._jobs else None
