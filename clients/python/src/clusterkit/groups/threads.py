@@ -1,0 +1,69 @@
+"""Threads for the user's functions: as many as run at once, so that none waits for another."""
+
+from __future__ import annotations
+
+import logging
+import threading
+import time
+from collections import deque
+from collections.abc import Callable
+
+_PAUSE = 1.0  # seconds, after the system has refused a thread
+
+_log = logging.getLogger("clusterkit")
+
+
+class Threads:
+    """Thread-safe. serve() starts threads while jobs wait; each thread takes jobs until none is left."""
+
+    def __init__(self) -> None:
+        lock = threading.Lock()  # guards all below
+        self._wanted, self._finished = threading.Condition(lock), threading.Condition(lock)
+        self._jobs: deque[Callable[[], None]] = deque()
+        self._unfinished = 0
+        self._is_closed = False
+        self._here = threading.local()
+
+    @property
+    def is_current(self) -> bool:
+        """Whether the caller is a job."""
+        return hasattr(self._here, "runs_jobs")
+
+    def run(self, job: Callable[[], None]) -> None:
+        """Never waits. `job` raises nothing."""
+        with self._wanted:
+            self._jobs.append(job)
+            self._unfinished += 1
+            self._wanted.notify()
+
+    def serve(self) -> None:
+        """Needs a thread of its own, until close()."""
+        while True:
+            with self._wanted:
+                self._wanted.wait_for(lambda: self._jobs or self._is_closed)
+                if not self._jobs:
+                    return
+            try:
+                threading.Thread(target=self._work, name="clusterkit-callback", daemon=True).start()
+            except RuntimeError as error:
+                _log.error("a callback of a worker has to wait for a thread: %s", error)
+                time.sleep(_PAUSE)
+
+    def close(self, timeout: float) -> None:
+        """Waits for the jobs that are left, for `timeout` seconds at most."""
+        with self._wanted:
+            self._is_closed = True
+            self._wanted.notify()
+            self._finished.wait_for(lambda: self._unfinished == 0, timeout)
+
+    def _work(self) -> None:
+        self._here.runs_jobs = True
+        while job := self._next():
+            job()
+            with self._finished:
+                self._unfinished -= 1
+                self._finished.notify_all()
+
+    def _next(self) -> Callable[[], None] | None:
+        with self._wanted:
+            return self._jobs.popleft() if self._jobs else None
