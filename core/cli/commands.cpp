@@ -8,6 +8,9 @@ CommandBody adopt, changeClusterSettings, changeRebalanceSettings, check, closeA
     login, logout, lookup, newToken, nodes, openAccess, partitions, plugins, promote, rebalance,
     registerService, reload, removeNode, resumeLocks, revokeToken, sessions, showAccess, status, transfer,
     undrain, upgrade, waitUntilReady;
+// In cli/groups
+CommandBody addTasks, deleteGroup, drainWorker, evictWorker, listGroups, pinToWorker, removeTasks,
+    resumeGroup, setGroup, showGroup, undrainWorker, unpinFromWorker;
 // In cli/local
 CommandBody checkPlugin, newCertificates, newSecret, newSink, newStore, recover, snapshotInspect,
     snapshotRestore, snapshotSave, storeDump, storeInspect, storeVerify;
@@ -23,7 +26,8 @@ constexpr Command kCommands[] = {
      waitUntilReady},
     {"nodes", "", "all nodes", nodes},
     {"partitions", "", "all partitions and their owners", partitions},
-    {"lookup", "KEY", "the partition of a key and its owners", lookup},
+    {"lookup", "KEY [--group GROUP]", "the partition of a key and its owners, or its worker in a group",
+     lookup, Words::OneKey},
     {"login", "", "keeps a token for the asked node, read from standard input, for the commands that follow",
      login},
     {"logout", "", "forgets that token", logout},
@@ -46,6 +50,27 @@ constexpr Command kCommands[] = {
     {"session end", "ID", "ends a session, and releases its locks", endSession},
     {"locks resume", "", "after a restore: gives locks again, because no holder from before runs",
      resumeLocks},
+    {"group list", "[PREFIX]", "groups of workers, and how many partitions have none", listGroups,
+     Words::NoFlags},
+    {"group show", "GROUP [--all]", "its settings, workers and partitions; --all: long tables whole",
+     showGroup, Words::NoFlags},
+    {"group set", "GROUP {[--partitions N] [--tasks TASK,...] [--file FILE]} [NAME=VALUE...]",
+     "makes or changes a group; --partitions N, or all its tasks by --tasks A,B or --file FILE", setGroup,
+     Words::NoFlags},
+    {"group add", "GROUP [TASK...] [--file FILE]",
+     "adds tasks; without any, one from each line of standard input", addTasks, Words::NoFlags},
+    {"group remove", "GROUP [TASK...] [--file FILE]", "removes tasks, which are given in the same way",
+     removeTasks, Words::NoFlags},
+    {"group delete", "GROUP [--force]", "deletes a group; --force evicts its workers", deleteGroup,
+     Words::NoFlags},
+    {"group drain", "GROUP WORKER", "moves all partitions away from a worker", drainWorker, Words::NoFlags},
+    {"group undrain", "GROUP WORKER", "takes that back", undrainWorker, Words::NoFlags},
+    {"group evict", "GROUP WORKER", "renews its lease no more", evictWorker, Words::NoFlags},
+    {"group pin", "GROUP PARTITION WORKER", "keeps a partition or a task with one worker", pinToWorker,
+     Words::Any},
+    {"group unpin", "GROUP PARTITION", "takes that back", unpinFromWorker, Words::Any},
+    {"group resume", "GROUP", "after a restore: grants again, because no worker from before runs",
+     resumeGroup, Words::NoFlags},
     {"settings", "[NAME=VALUE...]", "shows or changes the limits and copies of the running cluster",
      changeClusterSettings},
     // Before "rebalance", which takes every other word.
@@ -67,7 +92,8 @@ constexpr Command kCommands[] = {
     {"access open", "", "who shows no token may do everything again", openAccess},
     {"access", "", "whether a token is needed, and how long somebody can change that", showAccess},
     {"token new", "NAME RULE... [--expires TIME] [--certificate] [--replace]",
-     "makes a token and writes it to the output, once; rules are such as nodes=read and values:app/=write",
+     "makes a token and writes it to the output, once; rules are such as nodes=read, values:app/=write and "
+     "groups:mail=write",
      newToken, Words::Names},
     {"token list", "", "all tokens and their rules", listTokens},
     {"token revoke", "NAME", "the token ends at once", revokeToken},

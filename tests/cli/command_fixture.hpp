@@ -19,7 +19,7 @@ class CommandTest : public http::test::ApiTest {
     words.insert(words.end(), arguments.begin(), arguments.end());
     const cli::Invocation call = cli::invocationOf(words);
     http::HttpClient client(address_);
-    std::istringstream in("from standard input");
+    std::istringstream in(input_);
     std::ostringstream out;
     call.command.run({client, output, in, out}, call.arguments);
     return out.str();
@@ -33,6 +33,7 @@ class CommandTest : public http::test::ApiTest {
     }
   }
 
+  std::string input_ = "from standard input";
   const std::string address_ = "127.0.0.1:" + std::to_string(server_.port());
 };
 

@@ -66,15 +66,19 @@ std::string tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>
   return table.text();
 }
 
-void printPages(const Session& session, const std::string& target, const char* list,
-                const std::vector<Column>& columns, const char* forEmpty) {
+std::vector<JsonBody> pagesOf(http::HttpClient& client, const std::string& target, const char* list) {
   std::vector<JsonBody> all;
   for (std::string after;;) {
-    const JsonBody page = answerIn(checked(session.client.get(target + after)));
+    const JsonBody page = answerIn(checked(client.get(target + after)));
     for (JsonBody& one : listIn(page, list)) all.push_back(std::move(one));
-    if (page.flag("has_more") != true) break;
+    if (page.flag("has_more") != true) return all;
     after = "&after=" + http::percentEncode(page.requiredText("next_after"));
   }
+}
+
+void printPages(const Session& session, const std::string& target, const char* list,
+                const std::vector<Column>& columns, const char* forEmpty) {
+  const std::vector<JsonBody> all = pagesOf(session.client, target, list);
   if (session.output == Output::Table) {
     session.out << tableOf(all, columns, forEmpty);
     return;

@@ -30,7 +30,9 @@ struct Column {
 };
 std::string tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns,
                     const char* forEmpty = "");
-// Asks page after page, and prints the array `list` of all pages. What changes meanwhile may or may not be in it.
+// Asks page after page for the array `list`. What changes meanwhile may or may not be in it.
+std::vector<JsonBody> pagesOf(http::HttpClient& client, const std::string& target, const char* list);
+// Prints that array.
 void printPages(const Session& session, const std::string& target, const char* list,
                 const std::vector<Column>& columns, const char* forEmpty = "");
 

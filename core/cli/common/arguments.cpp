@@ -62,8 +62,8 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
 void Arguments::read(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
   for (std::size_t at = 0; at < typed.size(); ++at) {
     const std::string& word = typed[at];
-    const bool isWord =
-        (kind == Words::First && at == 0) || (kind == Words::Keys && (at == 0 || at + 2 != typed.size()));
+    const bool isWord = (kind == Words::First && at == 0) || (kind == Words::OneKey && typed.size() == 1) ||
+                        (kind == Words::Keys && (at == 0 || at + 2 != typed.size()));
     if (const auto flag = declared.flags.find(word); !isWord && flag != declared.flags.end()) {
       if (flag->second && ++at == typed.size()) refuse(word + " has no value");
       given_.push_back({word, flag->second ? typed[at] : ""});

@@ -21,6 +21,7 @@ enum class Words : std::uint8_t {
   Any,      // a declared flag counts anywhere; all else is a word, also "--help"
   First,    // as Any, but the first argument is always a word
   Keys,     // as First, and a flag counts only at the end, with its value
+  OneKey,   // as Any, but an argument that stands alone is always a word
   NoFlags,  // as Any, but no word begins with "--"
   Names,  // as NoFlags; empty words before the first name are skipped, and errors say what is missing or too much
 };

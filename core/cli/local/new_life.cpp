@@ -48,6 +48,19 @@ std::string ofServices(const ClusterState& copy, const ClusterState& restored) {
          " of the other nodes come back when these join, and are critical until their checks pass";
 }
 
+std::string ofGroups(const ClusterState& copy, const ClusterState& restored) {
+  std::vector<std::string> names;
+  Duration longest{};
+  for (const auto& group : restored.groups) {
+    names.push_back(group.key);
+    longest = std::max(longest, group.value.settings.maxTtl);
+  }
+  return "all workers of " + someOf(names) + " join anew, and get nothing for their group's max_ttl (up to " +
+         formatDuration(longest) + ") after the start, because a worker from before may still run. " +
+         "If none does: clusterkit group resume GROUP. Groups and tasks made since " +
+         rfc3339Seconds(copy.lastStamp) + " are unknown";
+}
+
 // They have no marks, and do not stop when the cluster forgets them.
 std::string ofOldStores(const ClusterState& copy) {
   std::vector<std::string> nodes;
@@ -94,6 +107,7 @@ std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterSta
                               {"locks", ofLocks(copy, restored)},
                               {"services", ofServices(copy, restored)},
                               {"partitions", ofPartitions(copy, restored)}};
+  if (!restored.groups.empty()) all.push_back({"groups", ofGroups(copy, restored)});
   if (restored.level > copy.level)
     all.push_back({"versions", "the feature level rises from " + std::to_string(copy.level) + " to " +
                                    std::to_string(restored.level) +

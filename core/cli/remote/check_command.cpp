@@ -4,6 +4,7 @@
 
 #include "base/json_text.hpp"
 #include "cli/common/commands.hpp"
+#include "cli/groups/group_check.hpp"
 #include "cli/remote/cluster_answers.hpp"
 
 namespace clusterkit::cli {
@@ -47,6 +48,8 @@ void check(const Session& session, const Arguments&) {
   std::vector<Subject> subjects;
   try {
     subjects = diagnose(askCluster(session.client));
+    if (const auto groups = checkGroups(session.client))
+      subjects.push_back({"groups", groups->summary, groups->findings});
   } catch (const std::exception& error) {
     throw CommandFailed(kNotAsked, error.what());
   }

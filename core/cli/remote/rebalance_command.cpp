@@ -2,6 +2,7 @@
 #include <ostream>
 
 #include "cli/common/answers.hpp"
+#include "cli/groups/group_responses.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -16,7 +17,9 @@ void partitions(const Session& session, const Arguments&) {
 }
 
 void lookup(const Session& session, const Arguments& arguments) {
-  print(session, session.client.get("/v1/lookup?key=" + http::percentEncode(arguments.word(0))));
+  std::string target = "/v1/lookup?key=" + http::percentEncode(arguments.word(0));
+  if (const auto group = arguments.value("--group")) target += "&group=" + http::percentEncode(*group);
+  session.out << printable(checked(session.client.get(target))) << "\n";
 }
 
 void rebalance(const Session& session, const Arguments& arguments) {

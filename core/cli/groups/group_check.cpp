@@ -1,0 +1,188 @@
+#include "cli/groups/group_check.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cli/common/answers.hpp"
+#include "cli/groups/group_responses.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kBetweenLooks{200}, kHandOver{2000};
+constexpr std::size_t kMostPartitionsNamed = 3, kMostGroupsNamed = 20;
+
+// A partition that was granted between two looks has another epoch.
+using FreePartition = std::pair<std::string, std::uint64_t>;
+
+// A group with partitions that are neither granted nor reserved.
+struct IdleGroup {
+  std::uint64_t count = 0;
+  std::vector<FreePartition> partitions = {};  // empty where only the count is known
+  std::string unit = "partition";
+  std::string reason = {};  // with the remedy
+  bool mayPass = false;     // by itself, in a moment
+};
+
+struct GroupsLook {
+  std::uint64_t groups = 0, partitions = 0, workers = 0, reserved = 0;
+  std::map<std::string, IdleGroup> idle;
+};
+
+std::string numberOf(std::uint64_t number, const std::string& what) {
+  return std::to_string(number) + " " + what + (number == 1 ? "" : "s");
+}
+
+void explain(const JsonBody& map, IdleGroup& idle) {
+  const std::string name = cell(map, "name");
+  std::string drained;
+  bool takes = false;
+  for (const JsonBody& worker : listIn(map, "workers")) {
+    if (worker.text("status") != "active") continue;
+    if (worker.flag("drained") != true)
+      takes = true;
+    else if (drained.empty())
+      drained = cell(worker, "id");
+  }
+  const bool waits = map.text("state") == "waiting";
+  idle.mayPass = takes && !waits;
+  if (waits)
+    idle.reason = "after a restore nothing is granted for " + cell(map, "max_ttl") +
+                  "; if no worker from before runs, clusterkit group resume " + name;
+  else if (!takes && !drained.empty())
+    idle.reason =
+        "all its workers are drained; start another one, or clusterkit group undrain " + name + " " + drained;
+  else if (!takes)
+    idle.reason = "no worker runs; start one (docs/workers.md), or clusterkit group delete " + name;
+  else if (map.number("without_worker") == map.number("partition_count") &&
+           parseDuration(cell(map, "delay")) >= kHandOver)
+    idle.reason = "the first plan waits for more workers; wait, or lower delay=" + cell(map, "delay") +
+                  " by clusterkit group set " + name;
+  else
+    idle.reason = "it has workers, but the leader grants nothing; see the lines above, and the leader's log";
+}
+
+IdleGroup idleIn(const JsonBody& map) {
+  IdleGroup idle;
+  for (const JsonBody& one : listIn(map, "partitions"))
+    if (one.text("state") == "free")
+      idle.partitions.emplace_back(cell(one, "partition"), one.requiredNumber("epoch"));
+  idle.count = idle.partitions.size();
+  if (map.text("kind") == "tasks") idle.unit = "task";
+  explain(map, idle);
+  return idle;
+}
+
+GroupsLook lookAtMaps(http::HttpClient& client) {
+  GroupsLook look;
+  for (const JsonBody& group : pagesOf(client, "/v1/groups?limit=1000&consistency=local", "groups")) {
+    ++look.groups;
+    look.partitions += group.requiredNumber("partition_count");
+    look.workers += group.requiredNumber("worker_count");
+    look.reserved += group.requiredNumber("reserved");
+    if (group.number("without_worker") == group.number("reserved")) continue;
+    const std::string name = group.requiredText("name");
+    const http::ClientAnswer map = client.get(groupTarget(name) + "?consistency=local");
+    if (map.status == 404) continue;  // deleted meanwhile
+    if (IdleGroup idle = idleIn(answerIn(checked(map))); idle.count > 0)
+      look.idle.emplace(name, std::move(idle));
+  }
+  return look;
+}
+
+// Reads lines such as: clusterkit_group_workers{group="mail"} 2
+GroupsLook lookAtMetrics(http::HttpClient& client) {
+  using ByGroup = std::map<std::string, std::uint64_t>;
+  std::map<std::string, ByGroup> gauges;
+  for (const std::string& line : splitTrimmed(checked(client.get("/metrics")), '\n'))
+    if (const auto parts = splitTrimmed(line, '"');
+        line.starts_with("clusterkit_group_") && parts.size() == 3)
+      gauges[line.substr(0, line.find('{'))][parts[1]] =
+          http::parseDecimal(line.substr(line.rfind(' ') + 1)).value_or(0);
+  GroupsLook look;
+  for (const auto& [name, partitions] : gauges["clusterkit_group_partitions"]) {
+    const std::uint64_t reserved = gauges["clusterkit_group_partitions_reserved"][name],
+                        without = gauges["clusterkit_group_partitions_without_worker"][name];
+    ++look.groups;
+    look.partitions += partitions;
+    look.workers += gauges["clusterkit_group_workers"][name];
+    look.reserved += reserved;
+    if (without > reserved)
+      look.idle[name] = {.count = without - reserved,
+                         .reason = "this token lacks the rule groups=read, which would show why",
+                         .mayPass = true};
+  }
+  return look;
+}
+
+// Leaves in `later` what had no worker all the time.
+void keepLasting(const GroupsLook& earlier, GroupsLook& later) {
+  for (auto at = later.idle.begin(); at != later.idle.end();) {
+    IdleGroup& idle = at->second;
+    const auto before = earlier.idle.find(at->first);
+    if (before != earlier.idle.end() && !idle.partitions.empty()) {
+      const std::set<FreePartition> free(before->second.partitions.begin(), before->second.partitions.end());
+      std::erase_if(idle.partitions, [&free](const FreePartition& one) { return !free.contains(one); });
+      idle.count = idle.partitions.size();
+    }
+    at = before == earlier.idle.end() || idle.count == 0 ? later.idle.erase(at) : std::next(at);
+  }
+}
+
+std::string findingOf(const std::string& group, const IdleGroup& idle) {
+  std::vector<std::string> names;
+  for (const FreePartition& one : idle.partitions)
+    if (names.size() < kMostPartitionsNamed) names.push_back(printable(one.first));
+  const std::string named =
+      names.empty() ? "" : " (" + joined(names) + (idle.count > names.size() ? ", ...)" : ")");
+  return group + " has " + numberOf(idle.count, idle.unit) + " without a worker" + named + ": " + idle.reason;
+}
+
+GroupsReport reportOf(const GroupsLook& look) {
+  GroupsReport report{std::to_string(look.groups) + " with " + numberOf(look.partitions, "partition") +
+                          " and " + numberOf(look.workers, "worker"),
+                      {}};
+  if (look.reserved > 0)
+    report.summary += ", " + std::to_string(look.reserved) + " reserved for a worker's return";
+  for (const auto& [name, idle] : look.idle)
+    if (report.findings.size() < kMostGroupsNamed) report.findings.push_back(findingOf(name, idle));
+  if (look.idle.size() > kMostGroupsNamed)
+    report.findings.push_back("and " + numberOf(look.idle.size() - kMostGroupsNamed, "more group") +
+                              ": see clusterkit group list");
+  return report;
+}
+
+}  // namespace
+
+NextLook forAHandOver() {
+  return [end = std::optional<std::chrono::steady_clock::time_point>()]() mutable {
+    const auto now = std::chrono::steady_clock::now();
+    if (!end) end = now + kHandOver;
+    if (now >= *end) return false;
+    std::this_thread::sleep_for(kBetweenLooks);
+    return true;
+  };
+}
+
+std::optional<GroupsReport> checkGroups(http::HttpClient& client, const NextLook& nextLook) {
+  const int status = client.get("/v1/groups?limit=1&consistency=local").status;
+  if (status == 404 || status == 503) return std::nullopt;  // an older version; a node without a cluster
+  const auto lookAt = status == 403 ? lookAtMetrics : lookAtMaps;
+  GroupsLook look = lookAt(client);
+  const auto mayPass = [](const auto& group) { return group.second.mayPass; };
+  while (std::ranges::any_of(look.idle, mayPass) && nextLook()) {
+    GroupsLook later = lookAt(client);
+    keepLasting(look, later);
+    look = std::move(later);
+  }
+  return look.groups == 0 ? std::nullopt : std::optional(reportOf(look));
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,26 @@
+// The line `groups` of `clusterkit check`: which partitions have no worker, why, and what helps.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "http/client/http_client.hpp"
+
+namespace clusterkit::cli {
+
+struct GroupsReport {
+  std::string summary;
+  std::vector<std::string> findings;
+};
+
+// Waits before the next look. False: there is no next one.
+using NextLook = std::function<bool()>;
+NextLook forAHandOver();  // two seconds in all
+
+// From the state of the asked node. Nothing: the cluster has no group, or the node's version knows none.
+// Throws what the client throws.
+std::optional<GroupsReport> checkGroups(http::HttpClient& client, const NextLook& nextLook = forAHandOver());
+
+}  // namespace clusterkit::cli

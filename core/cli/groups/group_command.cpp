@@ -1,0 +1,207 @@
+// `clusterkit group`: groups are listed, shown, changed and deleted; their workers drained and evicted; partitions pinned.
+#include <algorithm>
+#include <ostream>
+#include <set>
+
+#include "base/json_text.hpp"
+#include "base/text.hpp"
+#include "cli/groups/group_responses.hpp"
+#include "cli/groups/group_screen.hpp"
+#include "cli/groups/task_names.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+// With --json it prints the response, and otherwise what `forPeople` makes of it.
+void tell(const Session& session, const http::ClientAnswer& response, const auto& forPeople) {
+  const std::string body = groupResponse(response);
+  session.out << (session.output == Output::Json ? printable(body) + "\n" : forPeople(answerIn(body)));
+}
+
+void tellDone(const Session& session, const http::ClientAnswer& response, const std::string& sentence) {
+  tell(session, response, [&sentence](const JsonBody&) { return printable(sentence) + "\n"; });
+}
+
+http::ClientAnswer putJson(const Session& session, const std::string& target, JsonText& open) {
+  return session.client.put(target, open.endObject().take(), {{"Content-Type", std::string(http::kJson)}});
+}
+
+JsonBody mapOf(const Session& session, const std::string& group) {
+  return answerIn(groupResponse(session.client.get(groupTarget(group))));
+}
+
+void writeTasks(JsonText& json, const char* field, const TaskNames& tasks) {
+  json.key(field).beginArray();
+  for (const std::string& task : tasks) json.string(task);
+  json.endArray();
+}
+
+std::uint64_t wholeNumber(const std::string& what, const std::string& text) {
+  const auto number = http::parseDecimal(text);
+  if (!number) throw UsageError(what + " must be a whole number, it is " + inQuotes(text));
+  return *number;
+}
+
+// Whether a value is in its range, the node says.
+void writeSettings(JsonText& json, const Arguments& arguments) {
+  const std::vector<std::string> known{"grace", "delay", "max_ttl", "release_timeout", "tolerance"};
+  std::set<std::string> seen;
+  for (std::size_t i = 1; i < arguments.words().size(); ++i) {
+    const std::string& word = arguments.word(i);
+    const std::size_t equals = word.find('=');
+    const std::string name = word.substr(0, equals), value = word.substr(equals + 1);
+    if (name == "partitions" || name == "tasks") throw UsageError(inQuotes(word) + ": write --" + name);
+    if (equals == std::string::npos || std::ranges::find(known, name) == known.end())
+      throw UsageError(inQuotes(word) + ": allowed is NAME=VALUE, such as grace=30s, with one of " +
+                       joined(known));
+    if (!seen.insert(name).second) throw UsageError(inQuotes(name) + " is there twice");
+    if (name == "tolerance")
+      json.field(name, wholeNumber(name, value));
+    else
+      json.field(name, value);
+  }
+}
+
+// Of `add` and `remove`.
+TaskNames tasksIn(const Session& session, const Arguments& arguments) {
+  TaskNames tasks = tasksOfWords({arguments.words().begin() + 1, arguments.words().end()});
+  const auto file = arguments.value("--file");
+  if (file || tasks.empty()) tasks.merge(tasksOfFile(file.value_or("-"), session.in));
+  return tasks;
+}
+
+void changeTasks(const Session& session, const std::string& group, const char* field,
+                 const TaskNames& tasks) {
+  JsonText json;
+  writeTasks(json.beginObject(), field, tasks);
+  tell(session, putJson(session, groupTarget(group), json), [&group](const JsonBody& changed) {
+    const std::uint64_t count = changed.requiredNumber("partition_count");
+    return (changed.flag("created") == true ? "the new group " : "group ") + group + " has " +
+           std::to_string(count) + (count == 1 ? " task\n" : " tasks\n");
+  });
+}
+
+void controlWorker(const Session& session, const Arguments& arguments, const char* action,
+                   const char* result) {
+  const std::string target =
+      groupTarget(arguments.word(0)) + "/workers/" + http::percentEncode(arguments.word(1));
+  tellDone(session, session.client.post(target + "/" + action, ""),
+           "worker " + arguments.word(1) + " " + result);
+}
+
+// "7" is partition-7, unless the group has tasks.
+std::string partitionIn(const Session& session, const Arguments& arguments) {
+  const std::string& name = arguments.word(1);
+  const bool numbered = http::parseDecimal(name) && mapOf(session, arguments.word(0)).text("kind") != "tasks";
+  return numbered ? "partition-" + name : name;
+}
+
+std::string pinTarget(const std::string& group, const std::string& partition) {
+  return groupTarget(group) + "/partitions/" + http::percentEncode(partition) + "/pin";
+}
+
+// An empty word, as from a variable that is not set, would lead to another route.
+const Arguments& withNames(const Arguments& arguments) {
+  if (std::ranges::any_of(arguments.words(), &std::string::empty)) arguments.refuse("a name is empty");
+  return arguments;
+}
+
+}  // namespace
+
+void listGroups(const Session& session, const Arguments& arguments) {
+  const std::string target = "/v1/groups?prefix=" + http::percentEncode(arguments.word(0, ""));
+  groupResponse(session.client.get(target + "&limit=1&consistency=local"));  // the node may be too old
+  printPages(session, target + "&limit=1000", "groups", groupColumns());
+}
+
+void showGroup(const Session& session, const Arguments& arguments) {
+  const std::string target = groupTarget(withNames(arguments).word(0));
+  const std::string map = groupResponse(session.client.get(target));
+  const std::string loads = groupResponse(session.client.get(target + "/load"));
+  if (session.output == Output::Json)
+    session.out << printable(map.substr(0, map.rfind('}')) + ",\"load\":" + loads + "}") << "\n";
+  else
+    session.out << groupScreen(answerIn(map), answerIn(loads),
+                               arguments.has("--all") ? Rows::All : Rows::Some);
+}
+
+void setGroup(const Session& session, const Arguments& arguments) {
+  const auto partitions = arguments.value("--partitions"), tasks = arguments.value("--tasks"),
+             file = arguments.value("--file");
+  if (partitions.has_value() + tasks.has_value() + file.has_value() > 1)
+    arguments.refuse("only one of --partitions, --tasks and --file is possible");
+  if (withNames(arguments).inOrder().size() == 1) arguments.refuse("there is nothing to set");
+  JsonText json;
+  writeSettings(json.beginObject(), arguments);
+  if (partitions) json.field("partitions", wholeNumber("--partitions", *partitions));
+  if (tasks)
+    writeTasks(json, "tasks", tasks->empty() ? TaskNames() : tasksOfWords(splitTrimmed(*tasks, ',')));
+  if (file) writeTasks(json, "tasks", tasksOfFile(*file, session.in));
+  tell(session, putJson(session, groupTarget(arguments.word(0)), json), groupHead);
+}
+
+void addTasks(const Session& session, const Arguments& arguments) {
+  changeTasks(session, withNames(arguments).word(0), "add_tasks", tasksIn(session, arguments));
+}
+
+// As rm(1) does, it removes what is there, and fails for the rest.
+void removeTasks(const Session& session, const Arguments& arguments) {
+  const std::string& group = withNames(arguments).word(0);
+  const TaskNames tasks = tasksIn(session, arguments);
+  TaskNames unknown = tasks;
+  for (const JsonBody& task : listIn(mapOf(session, group), "partitions"))
+    unknown.erase(cell(task, "partition"));
+  changeTasks(session, group, "remove_tasks", tasks);
+  if (unknown.empty()) return;
+  const std::string more =
+      unknown.size() > 1 ? ", nor " + std::to_string(unknown.size() - 1) + " more of these" : "";
+  throw CommandFailed(
+      1, printable("group " + inQuotes(group) + " had no task " + inQuotes(*unknown.begin()) + more));
+}
+
+void deleteGroup(const Session& session, const Arguments& arguments) {
+  const std::string& group = withNames(arguments).word(0);
+  const auto response =
+      session.client.del(groupTarget(group) + (arguments.has("--force") ? "?force=true" : ""));
+  tell(session, response, [&group](const JsonBody& deleted) {
+    const bool gone = deleted.text("state") == "deleted";
+    return "group " + group + (gone ? " is deleted\n" : " goes when the leases of its workers are over\n");
+  });
+}
+
+void drainWorker(const Session& session, const Arguments& arguments) {
+  controlWorker(session, withNames(arguments), "drain",
+                "is drained: its partitions go to other workers, if there are any");
+}
+
+void undrainWorker(const Session& session, const Arguments& arguments) {
+  controlWorker(session, withNames(arguments), "undrain", "takes partitions again");
+}
+
+void evictWorker(const Session& session, const Arguments& arguments) {
+  controlWorker(session, withNames(arguments), "evict",
+                "is evicted: its partitions move when its lease is over");
+}
+
+void pinToWorker(const Session& session, const Arguments& arguments) {
+  const std::string partition = partitionIn(session, withNames(arguments));
+  JsonText json;
+  json.beginObject().field("worker", arguments.word(2));
+  tellDone(session, putJson(session, pinTarget(arguments.word(0), partition), json),
+           partition + " is pinned to " + arguments.word(2));
+}
+
+void unpinFromWorker(const Session& session, const Arguments& arguments) {
+  const std::string partition = partitionIn(session, withNames(arguments));
+  tellDone(session, session.client.del(pinTarget(arguments.word(0), partition)),
+           partition + " is not pinned");
+}
+
+void resumeGroup(const Session& session, const Arguments& arguments) {
+  const std::string& group = withNames(arguments).word(0);
+  tellDone(session, session.client.post(groupTarget(group) + "/resume", ""),
+           "group " + group + " grants its partitions");
+}
+
+}  // namespace clusterkit::cli

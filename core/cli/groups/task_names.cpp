@@ -1,0 +1,66 @@
+#include "cli/groups/task_names.hpp"
+
+#include <fcntl.h>
+
+#include <cerrno>
+#include <istream>
+#include <iterator>
+
+#include "base/text.hpp"
+#include "base/text_encoding.hpp"
+#include "cli/common/arguments.hpp"
+#include "cli/common/descriptor_stream.hpp"
+#include "cluster/groups/group.hpp"
+#include "os/owned_descriptor.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::size_t kLargestTaskFile = 8 * 1024 * 1024;  // all tasks with their longest names, in UTF-16
+
+std::string taskTextOf(std::istream& in, const std::string& source) {
+  std::string bytes;
+  for (std::istreambuf_iterator<char> at(in), end; at != end; ++at) {
+    if (bytes.size() == kLargestTaskFile) throw UsageError(source + ": a list of tasks may have 8 MiB");
+    bytes += *at;
+  }
+  try {
+    return hasUtf16Mark(bytes) ? utf8From("UTF-16", bytes) : withoutUtf8Mark(bytes);
+  } catch (const EncodingError& error) {
+    throw UsageError(source + ":" + std::to_string(error.line) + ": " + error.what());
+  }
+}
+
+TaskNames tasksOfLines(std::istream& in, const std::string& source) {
+  const std::string text = taskTextOf(in, source);
+  TaskNames tasks;
+  std::size_t number = 0;
+  for (const std::string& line : splitTrimmed(text, text.find('\n') != std::string::npos ? '\n' : '\r')) {
+    ++number;
+    if (line.empty()) continue;
+    if (const std::string fault = faultOfTaskName(line); !fault.empty())
+      throw UsageError(source + ":" + std::to_string(number) + ": " + fault);
+    tasks.insert(line);
+  }
+  if (tasks.empty()) throw UsageError(source + " names no task; write one name on each line");
+  return tasks;
+}
+
+}  // namespace
+
+TaskNames tasksOfWords(const std::vector<std::string>& words) {
+  for (const std::string& word : words)
+    if (const std::string fault = faultOfTaskName(word); !fault.empty()) throw UsageError(fault);
+  return {words.begin(), words.end()};
+}
+
+TaskNames tasksOfFile(const std::string& path, std::istream& standardInput) {
+  if (path == "-") return tasksOfLines(standardInput, "standard input");
+  const std::string source = oneLine(path);
+  const OwnedDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.get() < 0) throw StreamError(errno, std::generic_category(), source);
+  DescriptorStream in(file.get(), source);
+  return tasksOfLines(in, source);
+}
+
+}  // namespace clusterkit::cli
