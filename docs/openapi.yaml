@@ -25,6 +25,7 @@ tags:
   - {name: values, description: Replicated values with compare-and-set}
   - {name: services, description: 'Services that applications find by name, and their checks'}
   - {name: locks, description: 'Sessions, and the locks that they hold'}
+  - {name: groups, description: 'Partitions and tasks for workers that have no node'}
   - {name: events, description: 'Every change of the cluster, and the hook sinks that are told of it'}
   - {name: rebalance, description: Moves of partitions between nodes}
   - {name: access, description: 'Tokens, their rules, and whether a token is needed'}
@@ -115,11 +116,15 @@ paths:
           description: The key. Repeat the parameter to ask for several keys.
           schema: {type: array, minItems: 1, items: {type: string}}
           example: ['user:123']
+        - {name: group, in: query, description: 'The workers of this group in place of the nodes. In a group of tasks a key is a task.', schema: {type: string}}
       responses:
         '200':
           description: The owners of each key, in the order of the request.
           headers: *position
-          content: {application/json: {schema: {$ref: '#/components/schemas/KeyOwners'}}}
+          content:
+            application/json:
+              schema: {oneOf: [{$ref: '#/components/schemas/KeyOwners'}, {$ref: '#/components/schemas/KeyWorkers'}]}
+        '404': {$ref: '#/components/responses/NotFound', description: There is no such group or task.}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /cluster:
@@ -583,6 +588,11 @@ paths:
           description: 'The session that takes the lock. With an empty body a value stays as it is.'
           schema: {$ref: '#/components/schemas/SessionId'}
         - {name: release, in: query, description: The session that gives its lock back, schema: {$ref: '#/components/schemas/SessionId'}}
+        - $ref: '#/components/parameters/FenceGroup'
+        - $ref: '#/components/parameters/FencePartition'
+        - $ref: '#/components/parameters/FenceEpoch'
+        - $ref: '#/components/parameters/FenceLock'
+        - $ref: '#/components/parameters/FenceLockIndex'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       requestBody:
@@ -602,21 +612,26 @@ paths:
         '409':
           $ref: '#/components/responses/Conflict'
           description: >-
-            `version_conflict`; `quota_exceeded`: all values together are too large; `locked`, `lock_delayed`, `not_locked`, `no_session`.
+            `version_conflict`; `quota_exceeded`: all values together are too large; `locked`, `lock_delayed`, `not_locked`, `no_session`, `fenced`.
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
       tags: [values]
       operationId: deleteValue
       summary: Deletes a value, with its lock
-      parameters: &change
+      parameters:
         - $ref: '#/components/parameters/ExpectedVersion'
+        - $ref: '#/components/parameters/FenceGroup'
+        - $ref: '#/components/parameters/FencePartition'
+        - $ref: '#/components/parameters/FenceEpoch'
+        - $ref: '#/components/parameters/FenceLock'
+        - $ref: '#/components/parameters/FenceLockIndex'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       responses:
         '200': *writtenValue
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': {$ref: '#/components/responses/Conflict', description: '`version_conflict`'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`version_conflict`, `fenced`'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -708,6 +723,190 @@ paths:
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+
+  /v1/groups:
+    get:
+      tags: [groups]
+      operationId: listGroups
+      summary: Groups without their workers and partitions, page by page
+      parameters:
+        - {name: prefix, in: query, description: Only groups whose names begin with it, schema: {type: string}}
+        - {name: after, in: query, description: '`next_after` of the page before', schema: {type: string}}
+        - {name: limit, in: query, description: Groups in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - $ref: '#/components/parameters/Consistency'
+      responses:
+        '200':
+          description: One page of groups, in the order of their names.
+          headers: *readPosition
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupPage'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/groups/{group}:
+    parameters: [{$ref: '#/components/parameters/GroupName'}]
+    get:
+      tags: [groups]
+      operationId: getGroup
+      summary: The map of a group, for routers and operators
+      parameters:
+        - {name: wait, in: query, description: 'With `If-None-Match`: how long to wait for another map, up to 5m', schema: {$ref: '#/components/schemas/Duration'}}
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/IfNoneMatch'
+      responses:
+        '200':
+          description: The group with all its workers and partitions.
+          headers: *cached
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupMap'}}}
+        '304': {description: The client has the present map., headers: *cached}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    put:
+      tags: [groups]
+      operationId: setGroup
+      summary: Makes a group, or changes what the body names
+      parameters: *repeatable
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/GroupChangeRequest'}}}
+      responses:
+        '200':
+          description: The group as it is now.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChangedGroup'}}}
+        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it is being deleted; `quota_exceeded`; `upgrade_needed`.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    delete:
+      tags: [groups]
+      operationId: deleteGroup
+      summary: Deletes a group
+      parameters:
+        - {name: force, in: query, description: Evicts its workers, schema: {type: boolean, default: false}}
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
+      responses:
+        '200':
+          description: It is deleted, or goes with the last lease.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/DeletedGroup'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it has workers.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/groups/{group}/load:
+    parameters: [{$ref: '#/components/parameters/GroupName'}]
+    get:
+      tags: [groups]
+      operationId: getGroupLoads
+      summary: The smoothed loads that the leader knows
+      responses:
+        '200':
+          description: The loads.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupLoads'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/groups/{group}/resume:
+    parameters: [{$ref: '#/components/parameters/GroupName'}]
+    post:
+      tags: [groups]
+      operationId: resumeGroup
+      summary: After a restore, grants again, because no worker from before runs
+      parameters: *repeatable
+      responses: &groupControl
+        '200': *done
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/groups/{group}/partitions/{partition}/pin:
+    parameters:
+      - $ref: '#/components/parameters/GroupName'
+      - {name: partition, in: path, required: true, description: '`partition-7`, or the name of a task', schema: {type: string}, example: partition-0}
+    put:
+      tags: [groups]
+      operationId: pinGroupPartition
+      summary: Keeps a partition with one worker
+      parameters: *repeatable
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [worker], properties: {worker: {$ref: '#/components/schemas/WorkerName'}}}}}
+      responses: *groupControl
+    delete:
+      tags: [groups]
+      operationId: unpinGroupPartition
+      summary: Takes a pin back
+      parameters: *repeatable
+      responses: *groupControl
+  /v1/groups/{group}/workers/{worker}:
+    parameters: &worker
+      - $ref: '#/components/parameters/GroupName'
+      - {name: worker, in: path, required: true, description: The id of a worker, schema: {$ref: '#/components/schemas/WorkerName'}, example: pod-1}
+    post:
+      tags: [groups]
+      operationId: renewWorker
+      summary: Joins, renews the lease, reports, and waits for other grants
+      description: '`docs/groups.md` has the rules that a worker keeps.'
+      parameters:
+        - name: wait
+          in: query
+          description: 'How long to wait for grants that differ from `version`: up to 5m, and a third of `ttl` at most'
+          schema: {$ref: '#/components/schemas/Duration'}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/WorkerReport'}}}
+      responses:
+        '200':
+          description: The lease is renewed.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/WorkerGrants'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`worker_runs`, `partitions_differ`, `group_in_use`, `quota_exceeded`, `upgrade_needed`'}
+        '410': {$ref: '#/components/responses/WorkerEnded'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    delete:
+      tags: [groups]
+      operationId: endWorker
+      summary: A graceful leave; without `run`, an eviction
+      parameters:
+        - {name: run, in: query, description: The run whose work has ended, schema: {$ref: '#/components/schemas/WorkerName'}}
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
+      responses:
+        '200':
+          description: The worker has left, or is evicted.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/EndedWorker'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`worker_runs`: another run has the id.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/groups/{group}/workers/{worker}/drain:
+    parameters: *worker
+    post:
+      tags: [groups]
+      operationId: drainWorker
+      summary: Moves its partitions to other workers
+      parameters: *repeatable
+      responses: *groupControl
+  /v1/groups/{group}/workers/{worker}/undrain:
+    parameters: *worker
+    post:
+      tags: [groups]
+      operationId: undrainWorker
+      summary: Takes a drain back
+      parameters: *repeatable
+      responses: *groupControl
+  /v1/groups/{group}/workers/{worker}/evict:
+    parameters: *worker
+    post:
+      tags: [groups]
+      operationId: evictWorker
+      summary: Renews its lease no more
+      parameters: *repeatable
+      responses: *groupControl
 
   /v1/events:
     get:
@@ -1078,7 +1277,10 @@ paths:
       tags: [rebalance]
       operationId: changeRebalanceSettings
       summary: Changes the settings that the body names
-      parameters: *change
+      parameters: &change
+        - $ref: '#/components/parameters/ExpectedVersion'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/RebalanceSettingsChange'}}}
@@ -1385,7 +1587,7 @@ components:
       description: '`no-store`; with an `ETag`, `no-cache`: a cache may keep the answer and asks anew each time.'
       required: true
       schema: {enum: [no-store, no-cache]}
-    ETag: {description: 'Changes with nodes and partitions, not with values', required: true, schema: {type: string}}
+    ETag: {description: 'Changes with the map, not with values', required: true, schema: {type: string}}
     Vary: {description: 'The answer depends on `Accept`.', required: true, schema: {const: Accept}}
     Version:
       description: The version of the value that was read, written or deleted
@@ -1426,6 +1628,7 @@ components:
       description: The id of a session
       schema: {$ref: '#/components/schemas/SessionId'}
       example: 0a7c4e15-20b1-8d3f-8a66-5e0d9c72b4f1
+    GroupName: {name: group, in: path, required: true, description: The name of a group, schema: {type: string, pattern: '^[a-z0-9_-]{1,63}$'}, example: mail}
     SinkName: {name: name, in: path, required: true, description: The name of a hook sink, schema: {type: string}, example: log}
     TokenName:
       name: name
@@ -1445,6 +1648,19 @@ components:
       in: query
       description: 'The version that must be the present one, otherwise 409 `version_conflict`. 0: there must be none.'
       schema: {$ref: '#/components/schemas/Version'}
+    FenceGroup:
+      name: group
+      in: query
+      description: 'With `partition` and `epoch`: the change is applied only while this grant is held, otherwise 409 `fenced`.'
+      schema: {type: string}
+    FencePartition: {name: partition, in: query, description: The partition or task of that grant, schema: {type: string}}
+    FenceEpoch: {name: epoch, in: query, description: The epoch of that grant, schema: {$ref: '#/components/schemas/LogIndex'}}
+    FenceLock:
+      name: lock
+      in: query
+      description: 'With `lock_index`: the change is applied only while the lock on this key is held, otherwise 409 `fenced`.'
+      schema: {type: string}
+    FenceLockIndex: {name: lock_index, in: query, description: The fencing number of that lock, schema: {$ref: '#/components/schemas/LogIndex'}}
     IdempotencyKey:
       name: Idempotency-Key
       in: header
@@ -1494,6 +1710,10 @@ components:
                           - not_locked
                           - check_fails  # a session cannot depend on it now
                           - no_session  # it has ended, or never was
+                          - fenced  # the grant or the lock that the write names is over
+                          - worker_runs  # another run has the worker's id
+                          - partitions_differ  # from those of the group
+                          - group_in_use  # it has workers, or is being deleted
                           - upgrade_needed  # some nodes are too old for it; the message names them
                           - idempotency_conflict  # the key came with another request before
                           - idempotency_expired  # the key was used, and its result is forgotten; outcome unknown
@@ -1524,6 +1744,15 @@ components:
             allOf:
               - $ref: '#/components/schemas/Error'
               - properties: {error: {properties: {code: {enum: [gone]}}}}
+    WorkerEnded:
+      description: The worker was evicted, or its lease is over. It stops all work, and asks again.
+      headers: *position
+      content:
+        application/json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Error'
+              - properties: {error: {properties: {code: {enum: [worker_ended]}}}}
     HistoryCut:
       description: The events after `since` are not kept any more. Ask for the place, then read the state, then go on from the place.
       headers:
@@ -2146,6 +2375,157 @@ components:
         has_more: {type: boolean}
         next_after: {type: string, description: 'Only if there are more: `after` of the next page'}
 
+    WorkerName: {type: string, pattern: '^[A-Za-z0-9._:@-]{1,128}$'}
+    GrantState:
+      enum: [free, held, releasing, reserved]
+      description: '`releasing`: still held, and its worker is told to release it. `reserved`: it waits for the return of its worker.'
+    GroupSettings:
+      type: object
+      properties:
+        grace: {$ref: '#/components/schemas/Duration', description: 'An id that returns within it gets its partitions back.'}
+        delay: {$ref: '#/components/schemas/Duration', description: 'Joins within it make one plan.'}
+        max_ttl: {$ref: '#/components/schemas/Duration', description: 'The longest `ttl` of a worker'}
+        release_timeout: {$ref: '#/components/schemas/Duration', description: 'A worker that does not release in this time is evicted.'}
+        tolerance: {type: integer, minimum: 1, maximum: 1000, description: Percent that the busiest worker may be above the best possible}
+    GroupChangeRequest:
+      allOf:
+        - $ref: '#/components/schemas/GroupSettings'
+        - properties:
+            partitions: {type: integer, minimum: 1, maximum: 16384, description: 'A group has either partitions or tasks.'}
+            tasks: {$ref: '#/components/schemas/Tasks', description: In place of all that the group has}
+            add_tasks: {$ref: '#/components/schemas/Tasks'}
+            remove_tasks: {$ref: '#/components/schemas/Tasks'}
+    Tasks: {type: array, maxItems: 16384, items: {type: string, minLength: 1, maxLength: 128}}
+    Group:
+      allOf:
+        - $ref: '#/components/schemas/GroupSettings'
+        - required: [name, kind, state, version, partition_count, worker_count, without_worker, reserved, releasing, by_load,
+                     grace, delay, max_ttl, release_timeout, tolerance]
+          properties:
+            name: {type: string}
+            kind: {enum: [partitions, tasks]}
+            state: {enum: [active, waiting, deleting], description: '`waiting`: nothing is granted after a restore.'}
+            version: {$ref: '#/components/schemas/LogIndex', description: 'Of the last change of the group, its workers or its partitions'}
+            partition_count: {$ref: '#/components/schemas/Count'}
+            worker_count: {$ref: '#/components/schemas/Count', description: 'Also those that are `absent`'}
+            without_worker: {$ref: '#/components/schemas/Count', description: 'Partitions that are `free` or `reserved`'}
+            reserved: {$ref: '#/components/schemas/Count'}
+            releasing: {$ref: '#/components/schemas/Count'}
+            by_load: {type: boolean, description: 'Shares follow loads, and not numbers of partitions.'}
+    ChangedGroup:
+      allOf:
+        - $ref: '#/components/schemas/Group'
+        - required: [created, index]
+          properties: {created: {type: boolean}, index: {$ref: '#/components/schemas/LogIndex'}}
+    DeletedGroup:
+      type: object
+      required: [name, state, index]
+      properties: {name: {type: string}, state: {enum: [deleted, deleting]}, index: {$ref: '#/components/schemas/LogIndex'}}
+    GroupPage:
+      type: object
+      required: [groups, has_more]
+      properties:
+        groups: {type: array, items: {$ref: '#/components/schemas/Group'}}
+        has_more: {type: boolean}
+        next_after: {type: string, description: 'Only if there are more: `after` of the next page'}
+    GroupMap:
+      allOf:
+        - $ref: '#/components/schemas/Group'
+        - required: [workers, partitions]
+          properties:
+            workers: {type: array, items: {$ref: '#/components/schemas/Worker'}}
+            partitions: {type: array, items: {$ref: '#/components/schemas/GroupPartition'}}
+    WorkerAddress:
+      type: object
+      required: [id, address, zone]
+      properties:
+        id: {$ref: '#/components/schemas/WorkerName'}
+        address: {type: string, description: '`HOST:PORT`, or empty'}
+        zone: {type: string}
+    Worker:
+      allOf:
+        - $ref: '#/components/schemas/WorkerAddress'
+        - required: [run, status, drained, weight, ttl, grants]
+          properties:
+            run: {$ref: '#/components/schemas/WorkerName'}
+            status: {enum: [active, leaving, evicted, absent], description: '`absent`: gone, and within its `grace`'}
+            drained: {type: boolean}
+            weight: {type: integer, minimum: 1}
+            ttl: {$ref: '#/components/schemas/Duration'}
+            grants: {$ref: '#/components/schemas/Count'}
+    Grant:
+      type: object
+      required: [partition, state, worker, epoch]
+      properties:
+        partition: {type: string, description: '`partition-7`, or the name of a task'}
+        state: {$ref: '#/components/schemas/GrantState'}
+        worker: {type: string, description: 'Empty while it is `free`'}
+        epoch: {$ref: '#/components/schemas/LogIndex', description: 'Of the last grant; 0 before the first'}
+    GroupPartition:
+      allOf:
+        - $ref: '#/components/schemas/Grant'
+        - properties:
+            next_worker: {$ref: '#/components/schemas/WorkerName', description: 'Gets it when it is released'}
+            pinned_to: {$ref: '#/components/schemas/WorkerName'}
+            removed: {const: true, description: It goes when it is released.}
+    GroupLoads:
+      type: object
+      required: [name, partitions, workers]
+      properties:
+        name: {type: string}
+        partitions: {type: object, additionalProperties: {type: number}}
+        workers: {type: object, additionalProperties: {type: number}, description: The sum of the partitions that each holds}
+    KeyWorkers:
+      type: object
+      required: [group, version, keys]
+      properties:
+        group: {type: string}
+        version: {$ref: '#/components/schemas/LogIndex'}
+        keys:
+          type: array
+          items:
+            type: object
+            required: [key, partition, state, epoch, worker]
+            properties:
+              key: {type: string}
+              hash: {type: integer, format: int64, minimum: 0, description: Not in a group of tasks}
+              partition: {type: string}
+              state: {$ref: '#/components/schemas/GrantState'}
+              epoch: {$ref: '#/components/schemas/LogIndex'}
+              worker: {oneOf: [{$ref: '#/components/schemas/WorkerAddress'}, {type: 'null'}]}
+    WorkerGrant:
+      type: object
+      required: [partition, epoch]
+      properties:
+        partition: {type: string}
+        epoch: {$ref: '#/components/schemas/LogIndex'}
+        release: {const: true, description: 'End its work, then name it in `released`.'}
+    WorkerReport:
+      type: object
+      required: [run]
+      properties:
+        run: {$ref: '#/components/schemas/WorkerName', description: 'Names this process: a new one at every start, and after a leave'}
+        version: {$ref: '#/components/schemas/LogIndex', description: 'Of the last response'}
+        released: {type: array, items: {$ref: '#/components/schemas/WorkerGrant'}, description: Grants whose work has ended}
+        partitions: {type: integer, minimum: 1, maximum: 16384, description: Makes the group if there is none}
+        ttl: {$ref: '#/components/schemas/Duration', description: '1s to `max_ttl`, default 10s; the same for the whole run'}
+        weight: {type: integer, minimum: 1, default: 1}
+        address: {type: string, description: '`HOST:PORT`, for routers'}
+        zone: {type: string}
+        load: {type: object, additionalProperties: {type: number, minimum: 0, maximum: 1.0e+18}, description: By partition}
+        leaving: {type: boolean, default: false, description: 'The worker gets nothing new, and releases all it has.'}
+    WorkerGrants:
+      type: object
+      required: [version, lease_ms, grants]
+      properties:
+        version: {$ref: '#/components/schemas/LogIndex', description: 'Ignore a response with a lower one than you have seen.'}
+        lease_ms: {type: integer, description: Counted from when the request was sent}
+        grants: {type: array, items: {$ref: '#/components/schemas/WorkerGrant'}}
+    EndedWorker:
+      type: object
+      required: [id, status, index]
+      properties: {id: {type: string}, status: {enum: [left, evicted]}, index: {$ref: '#/components/schemas/LogIndex'}}
+
     Rebalance:
       type: object
       required: [state, rebalance, last]
@@ -2262,8 +2642,8 @@ components:
           properties: {version: {$ref: '#/components/schemas/Version'}}
     AccessRule:
       type: string
-      description: '`AREA=read` or `AREA=write`, which includes `read`. Values may have a prefix: `values:app/=write`.'
-      pattern: '^(nodes|values(:.+)?|services|events|snapshots|admin)=(read|write)$'
+      description: '`AREA=read` or `AREA=write`, which includes `read`. Values and groups may have a prefix: `values:app/=write`.'
+      pattern: '^(nodes|values(:.+)?|services|events|snapshots|admin|groups(:.+)?)=(read|write)$'
     AccessRules: {type: array, items: {$ref: '#/components/schemas/AccessRule'}}
     Access:
       type: object
@@ -2548,6 +2928,7 @@ components:
         - leader_change
         - admin_action
         - session_change
+        - group_change
         - gap
     Event:
       oneOf:
@@ -2564,6 +2945,7 @@ components:
         - $ref: '#/components/schemas/LeaderChange'
         - $ref: '#/components/schemas/AdminAction'
         - $ref: '#/components/schemas/SessionChange'
+        - $ref: '#/components/schemas/GroupChange'
         - $ref: '#/components/schemas/Gap'
       discriminator:
         propertyName: type
@@ -2582,6 +2964,7 @@ components:
           leader_change: '#/components/schemas/LeaderChange'
           admin_action: '#/components/schemas/AdminAction'
           session_change: '#/components/schemas/SessionChange'
+          group_change: '#/components/schemas/GroupChange'
           gap: '#/components/schemas/Gap'
     EventHead:
       type: object
@@ -2809,6 +3192,21 @@ components:
             lock_delay: {$ref: '#/components/schemas/Duration', description: 'With `released`: nobody gets the lock for so long'}
             space: {const: consul, description: 'Of a key that a client of Consul has locked'}
             reason: {enum: [expired, check_failed, deleted, node_removed, restored], description: 'With `ended`'}
+    GroupChange:
+      description: A group, one of its workers or some of its grants have changed.
+      allOf:
+        - $ref: '#/components/schemas/EventHead'
+        - type: object
+          required: [group, change, grants_changed]
+          properties:
+            type: {const: group_change}
+            group: {type: string}
+            change: {enum: [created, changed, deleted, worker_joined, worker_changed, worker_left, grants_changed]}
+            worker: {$ref: '#/components/schemas/WorkerName', description: 'If the change is that of one worker'}
+            run: {$ref: '#/components/schemas/WorkerName'}
+            reason: {enum: [left, expired, evicted, grace_over, restored], description: 'With `worker_left`'}
+            grants_changed: {$ref: '#/components/schemas/Count'}
+            grants: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Grant'}, description: 'Absent if there are more than 64: read the map.'}
     Gap:
       description: Only for hook sinks, which missed events that are not kept any more. It stands for those events.
       allOf:

@@ -53,6 +53,16 @@ groups:
           summary: '{{ $value }} partitions have no live owner, says the leader {{ $labels.instance }}'
           runbook: docs/monitoring.md#clusterkitpartitionsoffline
 
+      - alert: ClusterKitGroupWithoutWorker
+        expr: >-
+          clusterkit_group_partitions_without_worker - clusterkit_group_partitions_reserved > 0
+          and ignoring (group) clusterkit_is_leader == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} partitions of the group {{ $labels.group }} have no worker, says the leader {{ $labels.instance }}'
+          runbook: docs/monitoring.md#clusterkitgroupwithoutworker
+
       - alert: ClusterKitDiskFull
         expr: clusterkit_store_full == 1
         for: 1m

@@ -41,6 +41,27 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x10'}
+      - {series: 'clusterkit_group_partitions_without_worker{instance="bad", group="mail"}', values: '4x10'}
+      - {series: 'clusterkit_group_partitions_reserved{instance="bad", group="mail"}', values: '1x10'}
+      - {series: 'clusterkit_group_partitions_without_worker{instance="bad", group="within-grace"}', values: '2x10'}
+      - {series: 'clusterkit_group_partitions_reserved{instance="bad", group="within-grace"}', values: '2x10'}
+      - {series: 'clusterkit_group_partitions_without_worker{instance="bad", group="handed-over"}', values: '0x3 2 2 0x5'}
+      - {series: 'clusterkit_group_partitions_reserved{instance="bad", group="handed-over"}', values: '0x10'}
+      - {series: 'clusterkit_is_leader{instance="follower"}', values: '0x10'}
+      - {series: 'clusterkit_group_partitions_without_worker{instance="follower", group="mail"}', values: '4x10'}
+      - {series: 'clusterkit_group_partitions_reserved{instance="follower", group="mail"}', values: '1x10'}
+    alert_rule_test:
+      - alertname: ClusterKitGroupWithoutWorker
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, group: mail}
+            exp_annotations:
+              summary: 3 partitions of the group mail have no worker, says the leader bad
+              runbook: docs/monitoring.md#clusterkitgroupwithoutworker
+
+  - interval: 1m
+    input_series:
       - {series: 'clusterkit_partitions_offline{instance="bad"}', values: '7x10'}
       - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x60'}
       - {series: 'clusterkit_partitions_offline{instance="good"}', values: '0x10'}

@@ -108,6 +108,7 @@ class RealNodes(unittest.TestCase):
         self.close_and_open_access()
         self.offer_services()
         self.hold_locks()
+        self.work_in_a_group()
         self.read_everything()
         self.ask("GET /metrics", headers={"Accept": "application/json"})
         self.ask("GET /v1/events", query={"since": 0, "limit": 1000})
@@ -164,9 +165,38 @@ class RealNodes(unittest.TestCase):
         self.ask("DELETE /v1/sessions/{id}", path={"id": first})
         self.ask("PUT /v1/kv/{key}", 409, path={"key": "locked"}, query={"acquire": second})
         self.ask("PUT /v1/kv/{key}", path={"key": "mine"}, query={"acquire": second})
+        self.ask("DELETE /v1/kv/{key}", 409, query={"lock": "mine", "lock_index": 1})
         self.ask("POST /v1/sessions/{id}/renew", path={"id": second})
         self.ask("GET /v1/sessions/{id}", 404, path={"id": first})
         self.ask("POST /v1/locks/resume")
+
+    def work_in_a_group(self):
+        group, worker = "/v1/groups/{group}", "/v1/groups/{group}/workers/{worker}"
+        pin, other, jobs = group + "/partitions/{partition}/pin", {"worker": "pod-2"}, {"group": "jobs"}
+        self.ask("PUT " + group, body={"partitions": 2, "delay": "0s", "max_ttl": "1h", "release_timeout": "1h"})
+        self.ask("GET /v1/lookup", query={"group": "mail", "key": "nobody holds it"})
+        report = {"run": "1", "ttl": "1h", "address": "127.0.0.1:9000", "load": {"partition-0": 0.5}}
+        grant = eventually("a grant", lambda: self.ask("POST " + worker, body=report).json()["grants"])[0]
+        self.ask("GET /v1/lookup", query={"group": "mail", "key": "user:123"})
+        self.ask("PUT /v1/kv/{key}", body=b"hello", query=grant | {"group": "mail"})
+        self.ask("PUT /v1/kv/{key}", 409, body=b"hello", query=grant | {"group": "mail", "epoch": 1})
+        self.ask("POST " + worker, 409, body={"run": "2"})
+        self.ask("POST " + worker, 409, body={"run": "1", "partitions": 3})
+        self.ask("POST " + worker, path=other, body=report)
+        self.ask("PUT " + pin, body=other)
+        eventually("an order to release", lambda: "release" in self.ask("POST " + worker, body=report).text())
+        self.ask("GET " + group)
+        self.ask("GET " + group, 304, headers={"If-None-Match": "*"})
+        self.ask("DELETE " + pin)
+        for name in ("drain", "undrain", "evict"):
+            self.ask(f"POST {worker}/{name}", path=other)
+        self.ask("POST " + worker, 410, path=other, body=report)
+        self.ask("DELETE " + worker, path=other, query={"run": "1"})
+        self.ask(f"POST {group}/resume")
+        self.ask("DELETE " + group, 409)
+        self.ask("PUT " + group, path=jobs, body={"tasks": ["a"]})
+        self.ask("GET /v1/groups", query={"limit": 1, "consistency": "local"})
+        self.ask("DELETE " + group, path=jobs)
 
     def control_the_sink(self):
         for name in ("pause", "resume", "reload"):
