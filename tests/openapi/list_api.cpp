@@ -18,7 +18,7 @@ std::string refusalOf(const Route& route) {
   Request request;
   request.method = route.method;
   request.query = "no_such_parameter=1";
-  const std::vector<std::string> path{"1"};
+  const std::vector<std::string> path{"1", "1"};
   const auto nobody = std::make_shared<Mailbox>(-1);
   nobody->close();
   Responder responder(nobody, {}, route.method);

@@ -218,6 +218,7 @@ void GroupsHandler::remove(Call& call) const {
 }
 
 void GroupsHandler::pin(Call& call) const {
+  const Query query(call.request.query, {});  // as at every route, before the body
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"worker"});
   change(call, PinPartition{call.path[0], call.path[1], body.requiredText("worker")});
