@@ -214,6 +214,7 @@ TEST_F(Groups, KeepNumberedPartitionsInTheirOrder) {
 TEST_F(Groups, RefuseWhatIsNotAllowedByName) {
   EXPECT_THAT(refusalOf(SetGroup{"Mail", 4}), HasSubstr("1 to 63 of a-z, 0-9, '_' and '-', not 'Mail'"));
   EXPECT_THAT(refusalOf(SetGroup{"mail"}), HasSubstr("name its partitions or its tasks"));
+  EXPECT_THAT(refusalOf(SetGroup{.group = "mail", .removedTasks = {"a"}}), HasSubstr("there is no group"));
   EXPECT_THAT(refusalOf(SetGroup{"mail", 16385}), HasSubstr("partitions must be 1 to 16384, it is 16385"));
   EXPECT_THAT(refusalOf(SetGroup{.group = "mail", .addedTasks = {"a\nb"}}),
               HasSubstr("without control characters"));

@@ -62,7 +62,7 @@ std::string faultOfTasks(const SetGroup& command) {
 std::string faultOfPartitions(const Group* group, const SetGroup& command) {
   const std::string it = "group " + inQuotes(command.group);
   if (command.partitions && namesTasks(command)) return "a group has either partitions or tasks";
-  if (group == nullptr && !command.partitions && !namesTasks(command))
+  if (group == nullptr && !command.partitions && !command.tasks && command.addedTasks.empty())
     return "there is no " + it + " yet: name its partitions or its tasks";
   if (group != nullptr && group->kind == GroupKind::Tasks && command.partitions)
     return it + " has tasks, and no numbered partitions";
