@@ -67,6 +67,8 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
             return controller_.whyNotRemove(member, consent);
           },
           [this](MemberId to) {
+            if (news_.hasFullDisk(to))
+              return "the disk of " + std::string(parts_.coordinator.current().nodeIdOf(to)) + " is full";
             lookAtConsensus();
             return controller_.whyNotTransfer(to);
           }),

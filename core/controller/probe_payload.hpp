@@ -32,6 +32,7 @@ class ProbePayload {
   // waited for no longer than kClockWait.
   void agreeOnTime(Task then);
   void leaveOffice();
+  bool hasFullDisk(MemberId member) const { return fullDisks_.contains(member); }
   // Puts together what there is to tell, now and then; called often.
   void lookAround();
 

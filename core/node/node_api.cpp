@@ -104,6 +104,9 @@ void NodeApi::readBarrier(MonotonicTime deadline, facade::Callback<LogIndex> don
       observe(readSeconds_, asked);
       if (result)
         done(result.value());
+      else if (result.failure().status == Status::Timeout && coordinator_.storeIsFull())
+        done(facade::Failure{FailureKind::NoLeader,
+                             result.failure().text + "; the disk of this node is full, so ask another node"});
       else
         done(readFailureOf(result.failure(), coordinator_.current()));
     });

@@ -62,6 +62,8 @@ void JoinHandler::join(Call& call) const {
                        "join refused: plugins.transport: the node names no certificate, and this cluster's "
                        "transport needs one",
                        Applied::no);
+  // It would wait for a leader in vain, and keep the candidate from asking the next seed.
+  if (api_.local.node().role == ConsensusRole::NotStarted) requireCluster(*api_.reader.state());
   request.by = call.by;
   facade::join(api_, std::move(request), clusterDeadline(),
                answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {

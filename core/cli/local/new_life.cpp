@@ -45,7 +45,7 @@ std::string ofServices(const ClusterState& copy, const ClusterState& restored) {
   if (restored.nodes.size() > 1) return since;
   if (restored.level < 2) return since + "; those of the other nodes are dropped";
   return since + "; " + std::to_string(restored.parkedServices.size()) +
-         " of the other nodes come back when these join, and are critical until their checks pass";
+         " services of the other nodes come back when these join, and are critical until their checks pass";
 }
 
 std::string ofGroups(const ClusterState& copy, const ClusterState& restored) {

@@ -94,8 +94,9 @@ Subject leaderOf(const ClusterAnswer& cluster) {
   if (cluster.engine && cluster.engine->quorumOutside)
     return {"leader",
             "none",
-            {"no leader is known, so nothing can be written: one node must reach " + cluster.engine->name +
-             ", and half of the nodes that hold a lease there"}};
+            {"no leader is known, so nothing can be written: a leader needs " + cluster.engine->name +
+             ", room on its disk, and contact with half of the nodes that hold a lease in " +
+             cluster.engine->name}};
   return {"leader",
           "none",
           {"no leader is known, so nothing can be written: a majority of the voters must run and reach each "
