@@ -175,6 +175,7 @@ void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   state.copies = PersistentMap<CopiesRecord>(step.seed());
   state.gatherings = PersistentMap<GatheringRecord>(step.seed());
   state.stores = PersistentMap<StoreRecord>(step.seed());
+  if (state.level >= 2) step.nodesChanged = true;  // every live owner counts again
   if (after != HandoffMode::Safe) return;
   CopyChanges changes(step, ChangeReason::HandoffMode);
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
