@@ -54,13 +54,15 @@ void LeaderGroups::onState(const ClusterState& state, ClusterObserver::Events ev
 // Most requests only renew, and write nothing to the log.
 void LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
   const ClusterState& state = coordinator_.current();
-  if (auto refusal = whyNotReport(state, duty.report)) return refuse(*std::move(refusal), std::move(answer));
+  if (auto refusal = whyNotReport(state, duty.report))
+    return refuse(*std::move(refusal), deadline, std::move(answer));
   if (const WorkerRecord* worker = findRun(state, duty.report)) {
     for (const PartitionLoad& one : duty.loads)
       planner_.onLoad(state, *worker, one.partition, one.load(), loop_.now());
     wake();
   } else if (leases_.hasJustLeft(duty.report, loop_.now())) {
-    return refuse(runIsOver(duty.report, "has left with this run: join with another one"), std::move(answer));
+    return refuse(runIsOver(duty.report, "has left with this run: join with another one"), deadline,
+                  std::move(answer));
   }
   if (isNews(state, duty.report)) return report(duty, deadline, std::move(answer));
   confirm(duty.report, deadline, std::move(answer));
@@ -72,8 +74,10 @@ void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, D
   const bool hasLease = worker != nullptr && leases_.renew(*worker, loop_.now());
   const MonotonicTime limit =
       hasLease ? std::min(deadline, loop_.now() + std::max(kLeastReportTime, worker->ttl / 20)) : deadline;
+  ReportWorker command = forTheLog(coordinator_.current(), duty.report);
+  planner_.onReport(command, loop_.now());
   coordinator_.propose(
-      duty.report, {{}, duty.by}, limit,
+      std::move(command), {{}, duty.by}, limit,
       [this, alive = lifetime_.watch(), hasLease, deadline, a = std::move(answer),
        run = ReportWorker{duty.report.group, duty.report.worker, duty.report.run}](
           const WriteResult& result) mutable {
@@ -93,21 +97,26 @@ void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, D
   const ClusterState& state = coordinator_.current();
   const WorkerRecord* worker = findRun(state, report);
   if (worker != nullptr && worker->status == WorkerStatus::Evicted)
-    return refuse(evictedWorker(state, *worker), std::move(answer));
+    return refuse(evictedWorker(state, *worker), deadline, std::move(answer));
   if (worker == nullptr || !leases_.renew(*worker, loop_.now()))
-    return refuse(runIsOver(report, "has lost its lease: stop all work, and ask again"), std::move(answer));
-  auto confirmed = [alive = lifetime_.watch(), renewedAt = state.appliedIndex,
-                    a = std::move(answer)](const Result<LogIndex>& barrier) mutable {
-    if (alive.expired() || !barrier) return a(deposed());
-    a(dutyResultOf({WriteResult::Fate::Applied, {OutcomeCode::Applied, renewedAt, 0, {}}, {}, {}}, {}));
-  };
+    return refuse(runIsOver(report, "has lost its lease: stop all work, and ask again"), deadline,
+                  std::move(answer));
+  ReadHandler confirmed =
+      ifStillLeading({OutcomeCode::Applied, state.appliedIndex, 0, {}}, std::move(answer));
   coordinator_.readBarrier(deadline, std::move(confirmed));  // rule Confirm
 }
 
-void LeaderGroups::refuse(Outcome refusal, DutyAnswer answer) {
-  loop_.post([a = std::move(answer), refusal = std::move(refusal)]() mutable {
-    a(dutyResultOf({WriteResult::Fate::Applied, std::move(refusal), {}, {}}, {}));
-  });
+// A leader that stood still must not stop a worker whose lease its successor keeps.
+void LeaderGroups::refuse(Outcome refusal, MonotonicTime deadline, DutyAnswer answer) {
+  coordinator_.readBarrier(deadline, ifStillLeading(std::move(refusal), std::move(answer)));
+}
+
+ReadHandler LeaderGroups::ifStillLeading(Outcome outcome, DutyAnswer answer) const {
+  return [alive = lifetime_.watch(), outcome = std::move(outcome),
+          a = std::move(answer)](const Result<LogIndex>& barrier) mutable {
+    if (alive.expired() || !barrier) return a(deposed());
+    a(dutyResultOf({WriteResult::Fate::Applied, std::move(outcome), {}, {}}, {}));
+  };
 }
 
 void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
@@ -158,21 +167,31 @@ void LeaderGroups::end(const EndWorker& command) {
 }
 
 void LeaderGroups::propose(GroupPlanner::Decision decision) {
+  CommandBody command = decision.command;
+  coordinator_.propose(
+      std::move(command), {}, loop_.now() + kGroupCommandLimit,
+      [this, alive = lifetime_.watch(), decision = std::move(decision)](const WriteResult& result) {
+        if (alive.expired()) return;
+        const bool applied = result.fate == WriteResult::Fate::Applied && result.outcome.applied();
+        if (applied)
+          tell(decision);
+        else if (const std::string reason = result.text + result.outcome.message;
+                 std::exchange(lastRefusal_, reason) != reason)
+          log_.info("duty_refused", {{"command", commandName(decision.command)}, {"reason", reason}});
+        planner_.done(decision.group, applied, loop_.now());
+        wake();
+      },
+      Route::HereOnly);
+}
+
+void LeaderGroups::tell(const GroupPlanner::Decision& decision) {
   const std::string& group = decision.group;
+  lastRefusal_.clear();
   if (const auto* eviction = std::get_if<ControlWorker>(&decision.command))
     log_.warn("worker_does_not_release", {{"group", group}, {"worker", eviction->worker}});
   if (std::holds_alternative<ResumeGrants>(decision.command)) log_.info("grants_resumed", {{"group", group}});
   if (decision.movesByLoad > 0)
     log_.info("moves_by_load", {{"group", group}, {"partitions", decision.movesByLoad}});
-  coordinator_.propose(
-      std::move(decision.command), {}, loop_.now() + kGroupCommandLimit,
-      [this, alive = lifetime_.watch(), group](const WriteResult& result) {
-        if (alive.expired()) return;
-        planner_.done(group, result.fate == WriteResult::Fate::Applied && result.outcome.applied(),
-                      loop_.now());
-        wake();
-      },
-      Route::HereOnly);
 }
 
 }  // namespace clusterkit

@@ -23,11 +23,13 @@ class LeaderGroups {
  private:
   void report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);
   void confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer);
-  void refuse(Outcome refusal, DutyAnswer answer);
+  void refuse(Outcome refusal, MonotonicTime deadline, DutyAnswer answer);
+  ReadHandler ifStillLeading(Outcome outcome, DutyAnswer answer) const;
   void wake();
   void tick();
   void end(const EndWorker& command);
   void propose(GroupPlanner::Decision decision);
+  void tell(const GroupPlanner::Decision& decision);
 
   EventLoop& loop_;
   Log& log_;
@@ -35,6 +37,7 @@ class LeaderGroups {
   WorkerLeases leases_;
   GroupPlanner planner_;
   std::size_t ending_ = 0;  // ends under way
+  std::string lastRefusal_;  // logged once, although the planner tries again and again
   TimerId waking_;
   MonotonicTime wakesAt_{};
   Lifetime lifetime_;

@@ -12,11 +12,22 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kPlanAgain = 200ms;  // after a command that failed
-// A plan looks at every partition. With this pause for each, planning takes a small part of the leader's time.
+// A plan looks at every partition and worker. With this pause for each, planning takes a small part of the leader's time.
 constexpr Duration kPausePerPartition = 4us;
 constexpr Duration kBetweenLooks = 5s;
 constexpr int kLongestDelay = 5;  // times `delay`: joins that never end put no plan off for ever
-constexpr std::size_t kMostAssignments = 2048;
+constexpr std::size_t kMostMovesOfALook = 200;  // they fit one command, whatever their names
+
+// False: some were cut off.
+bool cutToFit(std::vector<PartitionAssignment>& assignments) {
+  std::size_t bytes = 0;
+  const auto end = std::ranges::find_if(assignments, [&bytes](const PartitionAssignment& one) {
+    return (bytes += one.partition.size() + one.worker.size() + kBytesBesideNames) > kMostListBytes;
+  });
+  const bool fits = end == assignments.end();
+  assignments.erase(end, assignments.end());
+  return fits;
+}
 
 }  // namespace
 
@@ -53,6 +64,15 @@ void GroupPlanner::onLoad(const ClusterState& state, const WorkerRecord& worker,
   loads.report(partition, load, now);
 }
 
+void GroupPlanner::onReport(const ReportWorker& report, MonotonicTime now) {
+  const auto memory = memories_.find(report.group);
+  if (memory == memories_.end()) return;
+  for (const ReleasedGrant& one : report.released)
+    if (const auto order = memory->second.orders.find(partitionKey({}, one.partition));
+        order != memory->second.orders.end())
+      order->second.since = now;
+}
+
 const LoadMeter* GroupPlanner::loadsOf(const std::string& group) const {
   const auto known = memories_.find(group);
   return known != memories_.end() ? &known->second.loads : nullptr;
@@ -73,7 +93,7 @@ std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& s
   if (group == nullptr) return std::nullopt;
   Memory& memory = memories_[group->name];
   if (memory.busy) return std::nullopt;
-  memory.notBefore = now + kPausePerPartition * group->partitions;
+  memory.notBefore = now + kPausePerPartition * (group->partitions + group->workers);
   std::optional<Decision> decision = decide(state, *group, memory, now);
   memory.busy = decision.has_value();
   return decision;
@@ -101,17 +121,22 @@ std::optional<ControlWorker> GroupPlanner::overdueWorker(const ClusterState& sta
                                                          Memory& memory, MonotonicTime now) {
   const std::map<std::string, Order> before = std::exchange(memory.orders, {});
   std::optional<ControlWorker> eviction;
-  state.forEachPartition(group.name, [&](const GroupPartition& one) {
-    if (one.state != GrantState::Releasing) return;
-    const auto known = before.find(one.name);
+  const auto await = [&](const std::string& what, LogIndex epoch, const WorkerRecord& worker) {
+    const auto known = before.find(what);
     const Order order =
-        known != before.end() && known->second.epoch == one.epoch ? known->second : Order{one.epoch, now};
-    memory.orders.emplace(one.name, order);
+        known != before.end() && known->second.epoch == epoch ? known->second : Order{epoch, now};
+    memory.orders.emplace(what, order);
     const MonotonicTime due = order.since + group.settings.releaseTimeout;
     if (now < due) return wakeBy(group.name, due);
-    const WorkerRecord* worker = state.findWorker(group.name, one.worker);
-    if (worker->status != WorkerStatus::Evicted)
-      eviction = ControlWorker{group.name, worker->id, ControlWorker::Action::Evict, worker->incarnation};
+    if (worker.status != WorkerStatus::Evicted)
+      eviction = ControlWorker{group.name, worker.id, ControlWorker::Action::Evict, worker.incarnation};
+  };
+  state.forEachPartition(group.name, [&](const GroupPartition& one) {
+    if (one.state == GrantState::Releasing)
+      await(partitionKey({}, one.name), one.epoch, *state.findWorker(group.name, one.worker));
+  });
+  state.forEachWorker(group.name, [&](const WorkerRecord& one) {
+    if (one.status == WorkerStatus::Leaving) await(one.id, one.incarnation, one);
   });
   return eviction;
 }
@@ -122,20 +147,21 @@ std::optional<AssignPartitions> GroupPlanner::share(GroupView& view, const Group
   const bool joining = now < memory.joinsUntil;
   if (joining) wakeBy(group.name, memory.joinsUntil);
   if (joining && group.granted == 0) return std::nullopt;
+  bool whole = !joining;
   if (group.byLoad) {
     view.weigh(memory.loads);
     shareByLoad(view.problem());
+    whole = whole && fillNewWorkers(view.problem());
   } else {
     shareEvenly(view.problem());
   }
   AssignPartitions command{group.name, view.grants(), {}, group.byLoad};
   std::vector<PartitionAssignment>& assignments = command.assignments;
   if (!joining) std::ranges::move(view.moves(), std::back_inserter(assignments));
-  if (!joining && assignments.size() <= kMostAssignments) command.plannedAt = group.version;
-  assignments.resize(std::min(assignments.size(), kMostAssignments));
+  if (cutToFit(assignments) && whole) command.plannedAt = group.version;
   // A new worker that has got all that it needs must not take more later, beside the pace of loads.
   const bool endsNews =
-      group.byLoad && !joining && std::ranges::any_of(view.problem().workers, &ShareProblem::Worker::isNew);
+      group.byLoad && whole && std::ranges::any_of(view.problem().workers, &ShareProblem::Worker::isNew);
   return assignments.empty() && !endsNews ? std::nullopt : std::optional(std::move(command));
 }
 
@@ -157,7 +183,7 @@ std::optional<GroupPlanner::Decision> GroupPlanner::lookAtLoads(GroupView& view,
   view.rest(memory.pace);
   const double tolerance = group.settings.tolerance / 100.0, margin = tolerance / 2;
   memory.relieving = excessOf(view.problem()) > (memory.relieving ? margin : tolerance);
-  const std::size_t most = memory.pace.movesLeft(group.partitions, now);
+  const std::size_t most = std::min(kMostMovesOfALook, memory.pace.movesLeft(group.partitions, now));
   if (!memory.relieving || most == 0) return std::nullopt;
   const std::vector<std::size_t> moved = relieveBusiest(view.problem(), margin, most);
   memory.relieving = !moved.empty();

@@ -1,5 +1,5 @@
 // When the leader plans a group, and the command that follows: an assignment, the eviction of a worker that does not
-// release, or the end of the wait after a restore. Each group has at most one command under way.
+// release or leave, or the end of the wait after a restore. Each group has at most one command under way.
 #pragma once
 
 #include <map>
@@ -29,6 +29,8 @@ class GroupPlanner {
   // Counts only while the worker holds the partition.
   void onLoad(const ClusterState& state, const WorkerRecord& worker, const std::string& partition,
               double load, MonotonicTime now);
+  // A worker that has reported a release is not overdue, also while the log takes nothing.
+  void onReport(const ReportWorker& report, MonotonicTime now);
   const LoadMeter* loadsOf(const std::string& group) const;  // null: there is no such group
 
   MonotonicTime nextWake() const { return wakes_.next(); }
@@ -37,15 +39,15 @@ class GroupPlanner {
   void done(const std::string& group, bool applied, MonotonicTime now);
 
  private:
-  struct Order {  // to release
-    LogIndex epoch;
+  struct Order {     // to release, or to end a leave
+    LogIndex epoch;  // or the incarnation of the worker that leaves
     MonotonicTime since;
   };
   struct Memory {
     bool busy = false;
     MonotonicTime notBefore = {};
     MonotonicTime firstJoin = {}, joinsUntil = {};
-    std::map<std::string, Order> orders;  // by partition
+    std::map<std::string, Order> orders;  // by partitionKey(), or by the id of the worker
     LoadMeter loads;
     LoadPace pace;
     MonotonicTime nextLook = {};  // at the loads

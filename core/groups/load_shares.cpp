@@ -11,6 +11,8 @@ namespace {
 constexpr double kDoubt = 1.5;
 // Bounds of the search for room: heavy partitions of a worker, receivers for each, workers that nothing helps.
 constexpr std::size_t kHeavyTried = 4, kReceiversTried = 8, kMostStuck = 16;
+// Partitions that one plan may look at, some milliseconds. The next plan goes on.
+constexpr std::size_t kMostSteps = 2'000'000;
 
 // The workers in the order of their levels, while partitions move.
 class Levels {
@@ -30,6 +32,7 @@ class Levels {
   double load(std::size_t p) const { return problem_.partitions[p].load; }
   double cost(std::size_t p, std::size_t w) const { return load(p) / problem_.workers[w].weight; }
   const std::set<std::pair<double, std::size_t>>& ascending() const { return order_; }
+  bool isExhausted() const { return steps_ > kMostSteps; }
   std::size_t idlest() const { return order_.begin()->second; }
   std::size_t countOf(std::size_t w) const { return partitions_[w].size(); }
   const std::vector<std::size_t>& partitionsOf(std::size_t w) const { return partitions_[w]; }
@@ -39,6 +42,7 @@ class Levels {
 
   void move(std::size_t p, std::size_t to) {
     if (const std::size_t from = problem_.partitions[p].worker; from != kNoWorker) {
+      steps_ += partitions_[from].size();
       std::erase(partitions_[from], p);
       add(from, -cost(p, from));
     }
@@ -48,10 +52,10 @@ class Levels {
   }
 
   // The partition of `from` whose move leaves the higher of the two levels lowest. `except`: moved already.
-  std::optional<std::size_t> bestMove(std::size_t from, std::size_t to,
-                                      const std::set<std::size_t>& except) const {
+  std::optional<std::size_t> bestMove(std::size_t from, std::size_t to, const std::set<std::size_t>& except) {
     std::optional<std::size_t> best;
     double lowest = of(from);
+    steps_ += partitions_[from].size();
     for (const std::size_t p : partitions_[from]) {
       const double higher = std::max(of(from) - cost(p, from), of(to) + cost(p, to));
       if (higher >= lowest || !mayMove(p) || of(to) + kDoubt * cost(p, to) > of(from) || except.contains(p))
@@ -73,6 +77,7 @@ class Levels {
   std::vector<double> levels_;
   std::vector<std::vector<std::size_t>> partitions_;
   std::set<std::pair<double, std::size_t>> order_;
+  std::size_t steps_ = 0;
 };
 
 double weightOfAll(const ShareProblem& problem) {
@@ -98,28 +103,6 @@ double bestLevel(const ShareProblem& problem) {
   return best;
 }
 
-// The idlest of the new workers takes next, so that they rise together.
-void fillNewWorkers(const ShareProblem& problem, Levels& levels) {
-  const double mean = meanLevel(problem);
-  const double perWeight = static_cast<double>(problem.partitions.size()) / weightOfAll(problem);
-  std::set<std::pair<double, std::size_t>> wanting;
-  for (std::size_t w = 0; w < problem.workers.size(); ++w)
-    if (problem.workers[w].isNew) wanting.emplace(levels.of(w), w);
-  while (!wanting.empty()) {
-    const std::size_t to = wanting.extract(wanting.begin()).value().second;
-    const double share = std::max(1.0, perWeight * problem.workers[to].weight);
-    if (levels.of(to) >= mean || static_cast<double>(levels.countOf(to) + 1) > share) continue;
-    std::optional<std::size_t> taken;
-    std::size_t asked = 0;
-    for (auto from = levels.ascending().rbegin(); from->second != to && !taken && ++asked <= kMostStuck;
-         ++from)
-      if (!problem.workers[from->second].isNew) taken = levels.bestMove(from->second, to, {});
-    if (!taken) continue;
-    levels.move(*taken, to);
-    wanting.emplace(levels.of(to), to);
-  }
-}
-
 // The moves of one look at the loads.
 class Relief {
  public:
@@ -128,7 +111,7 @@ class Relief {
 
   std::vector<std::size_t> run() {
     std::set<std::size_t> stuck;
-    while (moved_.size() < most_ && stuck.size() < kMostStuck) {
+    while (moved_.size() < most_ && stuck.size() < kMostStuck && !levels_.isExhausted()) {
       const auto busiest = std::find_if(levels_.ascending().rbegin(), levels_.ascending().rend(),
                                         [&stuck](const auto& one) { return !stuck.contains(one.second); });
       if (busiest == levels_.ascending().rend() || busiest->first <= limit_) break;
@@ -193,7 +176,8 @@ class Relief {
     std::erase_if(light, [&](std::size_t p) { return 2 * levels_.load(p) > levels_.load(heavy); });
     Moves moves;
     levels_.move(heavy, to);
-    for (auto p = light.rbegin(); p != light.rend() && levels_.of(to) > ceiling; ++p) {
+    for (auto p = light.rbegin(); p != light.rend() && levels_.of(to) > ceiling && !levels_.isExhausted();
+         ++p) {
       const std::size_t next = levels_.idlest();
       if (next == to || levels_.of(next) + levels_.cost(*p, next) > ceiling) continue;
       levels_.move(*p, next);
@@ -224,7 +208,30 @@ void shareByLoad(ShareProblem& problem) {
   Levels levels(problem);
   std::ranges::stable_sort(free, std::greater(), [&levels](std::size_t p) { return levels.load(p); });
   for (const std::size_t p : free) levels.move(p, levels.idlest());
-  fillNewWorkers(problem, levels);
+}
+
+// The idlest of the new workers takes next, so that they rise together.
+bool fillNewWorkers(ShareProblem& problem) {
+  Levels levels(problem);
+  const double mean = meanLevel(problem);
+  const double perWeight = static_cast<double>(problem.partitions.size()) / weightOfAll(problem);
+  std::set<std::pair<double, std::size_t>> wanting;
+  for (std::size_t w = 0; w < problem.workers.size(); ++w)
+    if (problem.workers[w].isNew) wanting.emplace(levels.of(w), w);
+  while (!wanting.empty() && !levels.isExhausted()) {
+    const std::size_t to = wanting.extract(wanting.begin()).value().second;
+    const double share = std::max(1.0, perWeight * problem.workers[to].weight);
+    if (levels.of(to) >= mean || static_cast<double>(levels.countOf(to) + 1) > share) continue;
+    std::optional<std::size_t> taken;
+    std::size_t asked = 0;
+    for (auto from = levels.ascending().rbegin(); from->second != to && !taken && ++asked <= kMostStuck;
+         ++from)
+      if (!problem.workers[from->second].isNew) taken = levels.bestMove(from->second, to, {});
+    if (!taken) continue;
+    levels.move(*taken, to);
+    wanting.emplace(levels.of(to), to);
+  }
+  return wanting.empty();
 }
 
 double excessOf(const ShareProblem& problem) {

@@ -5,8 +5,11 @@
 
 namespace clusterkit {
 
-// Every partition gets a worker, the heaviest first. New workers take from the busiest, at most their share by number.
+// Every partition gets a worker, the heaviest first.
 void shareByLoad(ShareProblem& problem);
+
+// New workers take from the busiest, at most their share by number. False: that is too much work for one plan.
+bool fillNewWorkers(ShareProblem& problem);
 
 // How far the highest level is above the best possible: 0.1 is 10 %. The best is the mean, unless one partition or the
 // pins of one worker are heavier. Every partition has a worker.

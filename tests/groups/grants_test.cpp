@@ -68,6 +68,13 @@ TEST_F(Grants, StayWithTheFirstRunOfAnId) {
   EXPECT_EQ(stateOf("a"), "free");
 }
 
+TEST_F(Grants, DoNotComeBackByAReportThatALeaveHasOvertaken) {
+  ReportWorker late = release("ann", "a", epoch_);
+  late.leaving = true;
+  must(EndWorker{"mail", "ann", "1"});
+  EXPECT_THAT(refusalOf(late), StartsWith("worker_ended"));
+}
+
 TEST_F(Grants, SurviveARepeatedExpiryOfAnEarlierLease) {
   const EndWorker end = expiry("ann");
   must(end);
@@ -124,6 +131,7 @@ TEST_F(Grants, OfARemovedTaskLastUntilTheyAreReleased) {
 TEST_F(Grants, KeepTheirGroupUntilTheLastLeaseIsOver) {
   EXPECT_THAT(refusalOf(DeleteGroup{"mail"}), StartsWith("group_in_use: group 'mail' has 2 workers"));
   must(DeleteGroup{"mail", true});
+  EXPECT_EQ(eventsOf<GroupChange>().size(), 1U) << "not one for each of thousands of workers";
   EXPECT_THAT(refusalOf(SetGroup{"mail", 4}), HasSubstr("is being deleted"));
   EXPECT_THAT(refusalOf(report("cy")), HasSubstr("is being deleted"));
   must(expiry("bob"));
@@ -168,6 +176,12 @@ TEST_F(Grants, AreAllOverAfterARestoreAndNoneIsGivenAtOnce) {
 
   must(SetGroup{"later", 4});
   EXPECT_TRUE(state().groups.find("later")->waits) << "it may have had workers since the backup";
+  must(ResumeLocks{});
+  now_ += 2min;
+  must(ReportWorker{"short", "ann", "1", 4});
+  must(ReportWorker{"long", "ann", "1", 4, 10min});
+  EXPECT_FALSE(state().groups.find("short")->waits);
+  EXPECT_TRUE(state().groups.find("long")->waits);
 }
 
 TEST_F(Grants, AreListedInTheirEventUnlessTheyAreMany) {

@@ -163,6 +163,33 @@ TEST_F(Planner, EvictsAWorkerThatDoesNotRelease) {
   EXPECT_THAT(shares(), ElementsAre(2));
 }
 
+TEST_F(Planner, SparesAWorkerWhoseReleaseTheLogDoesNotTake) {
+  begin(2, 1);
+  obeys_ = false;
+  apply(report("new"));
+  for (int round = 0; round < 5; ++round) {
+    pass(30s);
+    planner_->onReport(release("worker-0", "partition-1", partition("partition-1").epoch), time_);
+  }
+  EXPECT_EQ(worker("worker-0").status, WorkerStatus::Active);
+}
+
+TEST_F(Planner, EvictsAWorkerThatNeverEndsItsLeave) {
+  begin(2, 2);
+  apply(SetGroup{.group = "mail", .grace = 1h});
+  ReportWorker leaving = release("worker-0", "partition-0", partition("partition-0").epoch);
+  leaving.leaving = true;
+  apply(leaving);
+  pass(61s);
+  EXPECT_EQ(worker("worker-0").status, WorkerStatus::Evicted);
+}
+
+TEST_F(Planner, GrantsAllOfALargeGroupInCommandsThatFitTheLog) {
+  begin(5000, 3);
+  EXPECT_EQ(group().withoutWorker(), 0U);
+  EXPECT_GT(partition("partition-4999").epoch, partition("partition-0").epoch);
+}
+
 TEST_F(Planner, GrantsNothingForTheLongestTtlAfterARestore) {
   begin(4, 1);
   restore(ClusterState(state()));

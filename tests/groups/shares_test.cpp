@@ -103,10 +103,19 @@ TEST(LoadShares, GiveANewWorkerAtMostItsShareAndNobodyElseAnything) {
   for (std::size_t p = 0; p < 100; ++p) before.partitions[p].load = 1 + static_cast<double>(p % 7);
   ShareProblem after = before;
   after.workers.push_back({1, true});
-  shareByLoad(after);
+  EXPECT_TRUE(fillNewWorkers(after));
   EXPECT_THAT(receiversBetween(before, after),
               testing::AllOf(testing::SizeIs(testing::Le(20U)), testing::Each(4U)));
   EXPECT_LT(excessOf(after), 0.1);
+}
+
+TEST(LoadShares, FillANewWorkerOfALargeGroupInSeveralPlans) {
+  ShareProblem problem = problemOf(1, 8000);
+  problem.workers.push_back({1, true});
+  int plans = 1;
+  while (!fillNewWorkers(problem) && plans < 100) ++plans;
+  EXPECT_GT(plans, 1);
+  EXPECT_THAT(countsOf(problem), testing::ElementsAre(4000, 4000));
 }
 
 }  // namespace

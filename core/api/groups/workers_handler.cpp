@@ -15,6 +15,11 @@ namespace {
 constexpr std::size_t kLargestReport = 3 * 1024 * 1024;  // a load for every partition that a group may have
 constexpr double kHighestLoad = 1e18;
 
+void limitEntries(std::string_view field, std::size_t entries) {
+  if (entries > kMaxPartitionsOfGroup)
+    refuseRequest(std::string(field) + " may name 16384 partitions, it names " + std::to_string(entries));
+}
+
 ReportWorker reportIn(const JsonBody& body, const std::vector<std::string>& path) {
   ReportWorker report{path[0], path[1], body.requiredText("run")};
   report.partitions = countIn(body, "partitions");
@@ -27,6 +32,7 @@ ReportWorker reportIn(const JsonBody& body, const std::vector<std::string>& path
     grant.allowOnly({"partition", "epoch", "release"});  // a grant may be sent back as it came
     report.released.push_back({grant.requiredText("partition"), LogIndex(grant.requiredNumber("epoch"))});
   }
+  limitEntries("released", report.released.size());
   return report;
 }
 
@@ -42,6 +48,7 @@ std::vector<PartitionLoad> loadsIn(const JsonBody& body) {
                     inQuotes(text));
     loads.push_back(PartitionLoad::of(partition, load));
   }
+  limitEntries("load", loads.size());
   return loads;
 }
 
@@ -105,13 +112,13 @@ class WorkersHandler {
   const Cluster& api_;
 };
 
-// A worker's own requests do not count against the limit of writes: a refusal would cost its lease.
+// Renewals do not count against the limit of writes: a refusal would cost the lease.
 void WorkersHandler::addTo(Router& router) {
   const RequiredAccess writes = RequiredAccess::writeGroup();
   const std::string worker = "/v1/groups/{group}/workers/{worker}";
   router.add(
       {Method::post, worker, writes.withoutRateLimit(), kLargestReport, [this](Call& call) { renew(call); }});
-  router.add({Method::del, worker, writes.withoutRateLimit(), 0, [this](Call& call) { leave(call); }});
+  router.add({Method::del, worker, writes, 0, [this](Call& call) { leave(call); }});
   using Action = ControlWorker::Action;
   for (const Action action : {Action::Drain, Action::Undrain, Action::Evict})
     router.add({Method::post, worker + "/" + std::string(toString(action)), writes, 0,

@@ -42,7 +42,8 @@ auto tableOf(Type<SnapshotHeader>)
              Varint<11, &StateHeader::nextIdempotencySequence>, Varint<12, &StateHeader::idempotencyHorizon>,
              Varint<13, &StateHeader::nextEvent>, Varint<14, &StateHeader::level>,
              Message<15, &StateHeader::rebalancePolicy>, Varint<16, &StateHeader::accessClosed>,
-             Varint<17, &StateHeader::longestLease>, Varint<18, &StateHeader::lockWait>>;
+             Varint<17, &StateHeader::longestLease>, Varint<18, &StateHeader::lockWait>,
+             Varint<19, &StateHeader::restoredAt>>;
 auto tableOf(Type<SnapshotTrailer>)
     -> Table<Varint<1, &SnapshotTrailer::records>, Fixed64<2, &SnapshotTrailer::stateHash>>;
 auto tableOf(Type<PartitionRecord>)

@@ -94,6 +94,7 @@ std::uint64_t headerHash(const ClusterState& state) {
   if (state.rebalancePolicy) add(chain, *state.rebalancePolicy);
   if (state.accessClosed) chain.add(state.accessClosed);
   if (state.longestLease + state.lockWait > Duration{}) chain.add(state.longestLease, state.lockWait);
+  if (state.restoredAt != WallTime{}) chain.add(state.restoredAt);
   return chain.value();
 }
 

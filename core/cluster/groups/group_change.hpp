@@ -1,4 +1,4 @@
-// The event of groups: one for each command that changes a group. Since feature level 2.
+// The event of groups: every command that changes a group has at least one. Since feature level 2.
 #pragma once
 
 #include <cstdint>

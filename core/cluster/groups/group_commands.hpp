@@ -16,6 +16,9 @@ struct AuditView;
 struct ClusterState;
 struct Outcome;
 
+// The leader cuts its lists of partitions here, so that a command fits the smallest `max_entry`.
+inline constexpr std::size_t kMostListBytes = 60 * 1024, kBytesBesideNames = 16;
+
 // --- What operators ask for ---
 
 struct TaskList {

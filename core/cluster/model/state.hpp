@@ -105,6 +105,7 @@ struct StateHeader {
   // Since feature level 2:
   Duration longestLease{};  // the highest sum of ttl and lock delay that a session has had
   Duration lockWait{};      // after a restore: each leader gives no lock for so long; 0: it does
+  WallTime restoredAt{};    // of the last restore or recovery
 };
 
 struct ClusterState : StateHeader, GroupState {

@@ -46,7 +46,7 @@ struct NodeLeftEvent : NodeEvent {
 };
 
 struct RebalanceStartedEvent : NodeEvent {
-  std::string trigger;  // node_join, node_leave, manual
+  std::string trigger;  // node_join, node_leave, manual, uneven, pin
   std::string triggerNode;
   std::uint32_t partitionsToMove = 0;
   std::vector<std::string> nodesAffected;

@@ -88,13 +88,16 @@ std::optional<Outcome> overGroupQuota(const ClusterState& state, const Group* gr
                                       const SetGroup& command) {
   if (group == nullptr && state.groups.size() >= kMaxGroups)
     return refused(OutcomeCode::QuotaExceeded, "a cluster may have 1000 groups");
-  const auto [added, removed] = changesBy(state, command);
-  const std::size_t after = (group != nullptr ? group->partitions : 0) + added.size() - removed.size();
+  // Without the names where possible: every worker that finds no group asks.
+  const bool isNew = group == nullptr && command.partitions;
+  const PartitionChanges changes = isNew ? PartitionChanges() : changesBy(state, command);
+  const std::size_t added = isNew ? command.partitions.value_or(0) : changes.added.size();
+  const std::size_t after = (group != nullptr ? group->partitions : 0) + added - changes.removed.size();
   if (after > kMaxPartitionsOfGroup)
     return refused(OutcomeCode::QuotaExceeded,
                    "a group may have 16384 tasks, this one would have " + std::to_string(after));
   // A partition that is removed counts until it is released.
-  if (state.groupPartitions.size() + added.size() > kMaxPartitionsOfAllGroups)
+  if (state.groupPartitions.size() + added > kMaxPartitionsOfAllGroups)
     return refused(OutcomeCode::QuotaExceeded, "all groups together may have 100000 partitions and tasks, " +
                                                    std::to_string(state.groupPartitions.size()) +
                                                    " are there");
@@ -105,7 +108,8 @@ std::optional<Outcome> overGroupQuota(const ClusterState& state, const Group* gr
 Group newGroup(const ApplyStep& step, const SetGroup& command) {
   Group group{command.group, command.partitions ? GroupKind::Numbered : GroupKind::Tasks};
   group.created = step.index;
-  group.waits = step.state.lockWait > Duration{};
+  const WallTime restored = step.state.restoredAt;
+  group.waits = restored != WallTime{} && step.now - restored < settingsAfter(nullptr, command).maxTtl;
   return group;
 }
 
@@ -151,7 +155,7 @@ Outcome applyBody(ApplyStep& step, const DeleteGroup& command) {
                    "group " + inQuotes(command.group) + " has " + std::to_string(running) +
                        (running == 1 ? " worker" : " workers") + ": stop them first, or force the deletion");
   for (GroupPartition& partition : edit.partitions()) edit.removePartition(std::move(partition));
-  for (const WorkerRecord& worker : workers) edit.evict(*edit.findWorker(worker.id));
+  edit.evictAll();
   edit.group().deleting = true;
   edit.finish(GroupChange::Kind::Changed);
   return {};
@@ -159,6 +163,7 @@ Outcome applyBody(ApplyStep& step, const DeleteGroup& command) {
 
 // Whoever held a partition when the backup was made may hold it still, or somebody else may.
 void doubtGrants(ApplyStep& step) {
+  step.state.restoredAt = step.now;
   const PersistentMap<Group> groups = step.state.groups;
   for (const auto& entry : groups) {
     GroupEdit edit(step, entry.value);

@@ -1,5 +1,6 @@
 // Workers join, report and end.
 #include <algorithm>
+#include <utility>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -100,6 +101,9 @@ std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorke
   const WorkerRecord* known = state.findWorker(report.group, report.worker);
   const WorkerRecord* running = findRun(state, report);
   if (running != nullptr && running->status == WorkerStatus::Evicted) return evictedWorker(state, *running);
+  if (running == nullptr && report.leaving)
+    return refused(OutcomeCode::WorkerEnded,
+                   "worker " + inQuotes(report.worker) + " has left, or has lost its lease");
   if (auto refusal = whyNotInGroup(state, report)) return refusal;
   const Group* group = state.groups.find(report.group);
   GroupSettings settings = group != nullptr ? group->settings : GroupSettings();
@@ -125,6 +129,15 @@ bool isNews(const ClusterState& state, const ReportWorker& report) {
          std::ranges::any_of(report.released, [&](const ReleasedGrant& one) {
            return grantOf(state, report, one) != nullptr;
          });
+}
+
+ReportWorker forTheLog(const ClusterState& state, ReportWorker report) {
+  std::size_t bytes = 0;
+  for (ReleasedGrant& one : std::exchange(report.released, {}))
+    if (grantOf(state, report, one) != nullptr &&
+        (bytes += one.partition.size() + kBytesBesideNames) <= kMostListBytes)
+      report.released.push_back(std::move(one));
+  return report;
 }
 
 Outcome applyBody(ApplyStep& step, const ReportWorker& command) {

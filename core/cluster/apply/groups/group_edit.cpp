@@ -52,10 +52,7 @@ void GroupEdit::endWorker(WorkerRecord worker, WorkerEnd reason) {
   putWorker(worker);
   for (GroupPartition& partition : partitionsOf(worker))
     vacate(std::move(partition), mayReturn && !worker.drained);
-  if (!mayReturn) {
-    step_.state.workers.erase(keyOf(worker));
-    --group_.workers;
-  }
+  if (!mayReturn) forget(worker);
   finish(GroupChange::Kind::WorkerLeft, &worker, toString(reason));
 }
 
@@ -65,6 +62,22 @@ void GroupEdit::evict(WorkerRecord worker) {
   worker.status = WorkerStatus::Evicted;  // rule Evict
   putWorker(worker);
   finish(GroupChange::Kind::WorkerChanged, &worker);
+}
+
+void GroupEdit::evictAll() {
+  for (WorkerRecord& worker : workers()) {
+    if (worker.status == WorkerStatus::Absent) {
+      forget(worker);
+      continue;
+    }
+    worker.status = WorkerStatus::Evicted;
+    putWorker(worker);
+  }
+}
+
+void GroupEdit::forget(const WorkerRecord& worker) {
+  step_.state.workers.erase(keyOf(worker));
+  --group_.workers;
 }
 
 void GroupEdit::putPartition(const GroupPartition& partition) { replace(partition.name, &partition); }

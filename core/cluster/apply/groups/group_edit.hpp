@@ -27,6 +27,8 @@ class GroupEdit {
   void endWorker(WorkerRecord worker, WorkerEnd reason);
   // Its partitions stay until its lease is over.
   void evict(WorkerRecord worker);
+  // The same without an event for each, after all partitions were removed.
+  void evictAll();
 
   void putPartition(const GroupPartition& partition);
   void addPartition(const std::string& name);
@@ -41,6 +43,7 @@ class GroupEdit {
   void finish(GroupChange::Kind kind, const WorkerRecord* worker = nullptr, std::string_view reason = {});
 
  private:
+  void forget(const WorkerRecord& worker);
   void replace(const std::string& name, const GroupPartition* after);
   void count(const GroupPartition& partition, int change);
   void noteGrant(const GroupPartition& before, const GroupPartition& after);

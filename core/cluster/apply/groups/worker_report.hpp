@@ -14,6 +14,8 @@ std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorke
 const WorkerRecord* findRun(const ClusterState& state, const ReportWorker& report);
 // Whether it joins, changes its worker or releases a grant.
 bool isNews(const ClusterState& state, const ReportWorker& report);
+// Only with releases that count, and that fit one command. The worker repeats the rest.
+ReportWorker forTheLog(const ClusterState& state, ReportWorker report);
 // The worker is told to stop its work.
 Outcome evictedWorker(const ClusterState& state, const WorkerRecord& worker);
 
