@@ -5,6 +5,7 @@
 
 #include "api/api.hpp"
 #include "api/support/fake_backends.hpp"
+#include "http/client/http_client.hpp"
 #include "http/server/http_server.hpp"
 #include "http/support/test_server.hpp"
 
@@ -36,6 +37,17 @@ TEST(Client, KnowsWholeAddressesWhereTheMapHasOnlyPorts) {
   const Node node(http::IpFormat::Port);
   const Client client({node.address()});
   EXPECT_EQ(client.getNodes().front().ip, "127.0.0.1:8001");
+}
+
+// A second wait would double the time until the next node is asked.
+TEST(Client, DoesNotAskASilentNodeAgainWhenItsConnectionWasKept) {
+  http::test::TestServer node;
+  http::HttpClient client("127.0.0.1:" + std::to_string(node.port()));
+  ASSERT_EQ(client.get("/hello").status, 200);
+  client.setTimeouts({.answer = std::chrono::milliseconds(100)});
+  EXPECT_THROW(client.get("/keep"), http::ClientError);
+  node.handler().takeKept();
+  EXPECT_EQ(node.handler().seen(), (std::vector<std::string>{"GET /hello", "GET /keep"}));
 }
 
 }  // namespace

@@ -194,7 +194,8 @@ ClientAnswer HttpClient::send(Method method, const std::string& target, const st
     try {
       return session_->exchange(std::move(connection), request, into, limits);
     } catch (const ExchangeError& error) {
-      if (!mayRepeat) throw clientErrorOf(error, address_, ClientError::Reached::Possibly);
+      if (!mayRepeat || error.cause() == ExchangeError::Cause::TimedOut)
+        throw clientErrorOf(error, address_, ClientError::Reached::Possibly);
     }
   }
 }
