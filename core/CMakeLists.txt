@@ -53,6 +53,7 @@ clusterkit_folder(isolation USES host/loader events)
 clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp)
 clusterkit_folder(dns USES runtime cluster/model LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(client USES os placement http/client)
+clusterkit_folder(client/groups IN client USES client)
 clusterkit_folder(sharding USES runtime cluster/model client LINK Poco::Foundation)
 
 # Front ends
@@ -78,8 +79,9 @@ clusterkit_folder(library IN node USES sharding node)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
 clusterkit_folder(cli/common IN cli_parts USES os http/client)
 clusterkit_folder(cli/remote IN cli_parts USES client cluster/settings cli/common)
+clusterkit_folder(cli/run IN cli_parts USES client/groups cli/common)
 clusterkit_folder(cli/local IN cli_parts USES config cli/common)
-clusterkit_folder(cli IN cli_parts USES cli/remote cli/local EXCEPT main.cpp)
+clusterkit_folder(cli IN cli_parts USES cli/remote cli/run cli/local EXCEPT main.cpp)
 
 # The kit for authors of plugins
 clusterkit_folder(kit/harness IN kit_parts USES runtime host/loader LINK ${CMAKE_DL_LIBS})

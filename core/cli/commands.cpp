@@ -4,11 +4,13 @@ namespace clusterkit::cli {
 
 // In cli/remote
 CommandBody adopt, changeClusterSettings, changeRebalanceSettings, check, closeAccess, deregisterService,
-    drain, endSession, events, kvDelete, kvGet, kvList, kvPut, listServices, listStores, listTokens, lock,
-    login, logout, lookup, newToken, nodes, openAccess, partitions, plugins, promote, rebalance,
-    registerService, reload, removeNode, resumeLocks, revokeToken, sessions, showAccess, status, transfer,
-    undrain, upgrade, waitUntilReady;
+    drain, endSession, events, kvDelete, kvGet, kvList, kvPut, listServices, listStores, listTokens, login,
+    logout, lookup, newToken, nodes, openAccess, partitions, plugins, promote, rebalance, registerService,
+    reload, removeNode, resumeLocks, revokeToken, sessions, showAccess, status, transfer, undrain, upgrade,
+    waitUntilReady;
 CommandBody movePrimary, unpinPrimary;
+// In cli/run
+CommandBody lock, work;
 // In cli/local
 CommandBody checkPlugin, newCertificates, newSecret, newSink, newStore, recover, snapshotInspect,
     snapshotRestore, snapshotSave, storeDump, storeInspect, storeVerify;
@@ -29,9 +31,13 @@ constexpr Command kCommands[] = {
      login},
     {"logout", "", "forgets that token", logout},
     {"kv get", "KEY", "a replicated value, linearizable", kvGet},
-    {"kv put", "KEY [VALUE] [--cas VERSION]", "sets a value; without VALUE, from standard input", kvPut,
-     Words::Keys},
-    {"kv delete", "KEY [--cas VERSION]", "deletes a value", kvDelete, Words::Keys},
+    {"kv put",
+     "KEY [VALUE] [--cas VERSION] {[--epoch N] [--group GROUP] [--partition NAME] [--lock KEY] [--lock-index "
+     "N]}",
+     "sets a value; without VALUE, from standard input", kvPut, Words::Keys},
+    {"kv delete",
+     "KEY [--cas VERSION] {[--epoch N] [--group GROUP] [--partition NAME] [--lock KEY] [--lock-index N]}",
+     "deletes a value", kvDelete, Words::Keys},
     {"kv list", "[PREFIX]", "keys with versions and sizes", kvList},
     {"service list", "[NAME]", "all services, or the instances of one", listServices},
     {"service register",
@@ -42,6 +48,11 @@ constexpr Command kCommands[] = {
     {"service deregister", "NAME [--id ID] [--node NODE]", "removes a service", deregisterService,
      Words::Names},
     {"lock", "KEY [--ttl 15s] [--wait TIME] -- COMMAND...", "runs a command while it holds a lock", lock,
+     Words::Names},
+    {"work",
+     "GROUP [--partitions N] [--id ID] [--ttl 10s] {[--weight 1] [--advertise HOST:PORT] [--zone ZONE] "
+     "[--stop-timeout 30s] [--node HOST:PORT]...} -- COMMAND...",
+     "runs a command for each partition that it gets; without GROUP it names all options", work,
      Words::Names},
     {"sessions", "", "who may hold locks, and for how long without a sign of life", sessions},
     {"session end", "ID", "ends a session, and releases its locks", endSession},

@@ -40,6 +40,8 @@ std::string usage() {
   return out +
          ", and CLUSTERKIT_TOKEN, which has the token itself.\n"
          "With --cas, a value changes only if it has this version; 0: only if there is none.\n"
+         "With --epoch N --group GROUP --partition NAME, or --lock KEY --lock-index N, it changes only while "
+         "that grant or lock is held.\n"
          "Exit codes: 0 done, 1 the node refused or did not answer, or the output could not be written, "
          "2 wrong arguments. Of check: 0 all is well, 1 something is to be done, 2 nobody could be asked.\n";
 }

@@ -21,6 +21,14 @@ std::string withVersion(const std::string& key, std::uint64_t expected) {
   return valueTarget(key) + "?cas=" + std::to_string(expected);
 }
 
+std::string withFence(const std::string& key, const WriteFence& fence,
+                      std::optional<std::uint64_t> expected) {
+  const std::string target = expected ? withVersion(key, *expected) + "&" : valueTarget(key) + "?";
+  const std::string name = http::percentEncode(fence.name), number = std::to_string(fence.number);
+  if (fence.group.empty()) return target + "lock=" + name + "&lock_index=" + number;
+  return target + "group=" + http::percentEncode(fence.group) + "&partition=" + name + "&epoch=" + number;
+}
+
 std::uint64_t versionOf(const http::ClientAnswer& answer) {
   if (const auto version = answer.number(http::kVersionHeader)) return *version;
   throw ClientError("bad_answer", "the answer has no version", Applied::Unknown);
@@ -149,6 +157,17 @@ DataChange Client::setDataIf(const std::string& key, const std::string& bytes,
 
 DataChange Client::deleteDataIf(const std::string& key, std::uint64_t expectedVersion) {
   return parts_->changeIf({.method = http::Method::del, .target = withVersion(key, expectedVersion)});
+}
+
+DataChange Client::setDataFenced(const std::string& key, const std::string& bytes, const WriteFence& fence,
+                                 std::optional<std::uint64_t> expectedVersion) {
+  return parts_->changeIf(
+      {.method = http::Method::put, .target = withFence(key, fence, expectedVersion), .body = bytes});
+}
+
+DataChange Client::deleteDataFenced(const std::string& key, const WriteFence& fence,
+                                    std::optional<std::uint64_t> expectedVersion) {
+  return parts_->changeIf({.method = http::Method::del, .target = withFence(key, fence, expectedVersion)});
 }
 
 }  // namespace clusterkit

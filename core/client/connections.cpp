@@ -78,7 +78,7 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
     return answer;
   } catch (const http::ClientError&) {
     const std::lock_guard lock(mutex_);
-    rotation_.silent(node, Clock::now());
+    if (!aborted()) rotation_.silent(node, Clock::now());
     throw;
   }
 }
@@ -86,6 +86,12 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
 void Connections::moveOn() {
   const std::lock_guard lock(mutex_);
   rotation_.moveOn(rotation_.choose(Clock::now()));
+}
+
+void Connections::resume() {
+  if (!aborted()) return;
+  abort_ = std::make_shared<http::AbortSwitch>();
+  for (Node& node : nodes_) node.idle.clear();  // they have the old switch
 }
 
 void Connections::pause(Duration time) const {

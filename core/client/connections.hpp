@@ -37,6 +37,8 @@ class Connections {
 
   void abort() { abort_->abort(); }  // ends what is under way and all that comes
   bool aborted() const { return abort_->aborted(); }
+  // Requests work again after abort(). No other thread may use the object meanwhile. Throws std::system_error.
+  void resume();
 
  private:
   struct Idle {
@@ -50,7 +52,7 @@ class Connections {
   std::unique_ptr<http::HttpClient> take(std::size_t node);
 
   const Access access_;
-  const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
+  std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   std::mutex mutex_;
   std::vector<Node> nodes_;  // what is idle is guarded by mutex_
   Rotation rotation_;        // guarded by mutex_

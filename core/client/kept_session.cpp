@@ -1,7 +1,5 @@
 #include "client/kept_session.hpp"
 
-#include <signal.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -10,6 +8,7 @@
 #include "base/units.hpp"
 #include "client/event_feed.hpp"
 #include "client/requests.hpp"
+#include "client/thread_without_signals.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit {
@@ -32,17 +31,6 @@ bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
     return std::any_of(locks.begin(), locks.end(),
                        [lock](const JsonBody& one) { return one.number("index") == lock.value; });
   });
-}
-
-// Signals are for the threads of the program.
-template <class Work>
-std::thread threadWithoutSignals(Work work) {
-  sigset_t all, before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);
-  std::thread thread(std::move(work));
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return thread;
 }
 
 }  // namespace

@@ -169,6 +169,8 @@ LogIndex Lock::index() const {
   return parts_->index;
 }
 
+WriteFence Lock::fence() const { return {{}, parts_->key, index().value}; }
+
 MonotonicTime Lock::heldUntil() const {
   const std::lock_guard guard(parts_->mutex);
   return parts_->session ? parts_->session->livesUntil() : MonotonicTime{};

@@ -8,6 +8,7 @@
 #include <map>
 #include <sstream>
 #include <string>
+#include <system_error>
 
 namespace clusterkit {
 namespace {
@@ -34,10 +35,26 @@ std::vector<pid_t> allProcesses() {
   return processes;
 }
 
+// Not every kernel does. Without the lists all processes must be read, which takes long when hundreds of supervisors do it.
+bool listsChildren() { return ::access("/proc/thread-self/children", R_OK) == 0; }
+
+void addListedChildren(pid_t parent, std::vector<pid_t>& found) {
+  std::error_code gone;
+  std::filesystem::directory_iterator thread("/proc/" + std::to_string(parent) + "/task", gone);
+  for (; !gone && thread != std::filesystem::directory_iterator(); thread.increment(gone)) {
+    std::ifstream list(thread->path() / "children");
+    for (pid_t child = 0; list >> child;) found.push_back(child);
+  }
+}
+
 }  // namespace
 
 std::vector<pid_t> children(const std::set<pid_t>& sessions) {
-  std::vector<pid_t> found = allProcesses();
+  std::vector<pid_t> found;
+  if (listsChildren())
+    addListedChildren(::getpid(), found);
+  else
+    found = allProcesses();
   std::erase_if(found, [&sessions, self = ::getpid()](pid_t process) {
     return (!sessions.empty() && !sessions.contains(::getsid(process))) || parentOf(process) != self;
   });
@@ -45,6 +62,10 @@ std::vector<pid_t> children(const std::set<pid_t>& sessions) {
 }
 
 std::vector<pid_t> withDescendants(std::vector<pid_t> roots) {
+  if (listsChildren()) {
+    for (std::size_t i = 0; i < roots.size(); ++i) addListedChildren(roots[i], roots);
+    return roots;
+  }
   std::multimap<pid_t, pid_t> byParent;
   for (const pid_t process : allProcesses()) byParent.emplace(parentOf(process), process);
   for (std::size_t i = 0; i < roots.size(); ++i)

@@ -22,6 +22,12 @@ add_library(docs_plugin_snippets OBJECT ${snippets})
 target_link_libraries(docs_plugin_snippets PRIVATE ClusterKit::headers clusterkit_warnings)
 set_target_properties(docs_plugin_snippets PROPERTIES UNITY_BUILD OFF)
 
+set(page ${CMAKE_SOURCE_DIR}/docs/workers.md)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
+execute_process(COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/code_blocks ${page} ${CMAKE_CURRENT_BINARY_DIR}/workers COMMAND_ERROR_IS_FATAL ANY)
+add_library(docs_worker OBJECT ${CMAKE_CURRENT_BINARY_DIR}/workers/mail_worker.cpp)
+target_link_libraries(docs_worker PRIVATE ClusterKit::headers clusterkit_warnings)
+
 add_test(NAME docs_ownership COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_ownership ${CMAKE_CURRENT_BINARY_DIR}/sharded-stores)
 set_tests_properties(docs_ownership PROPERTIES LABELS e2e TIMEOUT 120)
 

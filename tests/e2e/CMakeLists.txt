@@ -15,11 +15,12 @@ set_target_properties(faulty_disk_preload PROPERTIES
   LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests POSITION_INDEPENDENT_CODE ON)
 
 find_package(SQLite3 REQUIRED)
-foreach(folder api hooks membership operation storage)
+foreach(folder api groups hooks membership operation storage)
   clusterkit_test(e2e_${folder}_test LABEL e2e TIMEOUT 300 BY_FILE FOLDERS ${folder} LINK clusterkit_e2e_support)
   add_dependencies(e2e_${folder}_test clusterkitd clusterkit_cli plugins)
 endforeach()
 target_link_libraries(e2e_api_test PRIVATE clusterkit_http_test_support)
+target_link_libraries(e2e_groups_test PRIVATE clusterkit_client test_authority)
 target_link_libraries(e2e_hooks_test PRIVATE webhook_receiver)
 target_link_libraries(e2e_membership_test PRIVATE clusterkit_base)
 target_link_libraries(e2e_operation_test PRIVATE clusterkit_config test_authority)

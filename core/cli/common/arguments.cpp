@@ -60,10 +60,11 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
 }
 
 void Arguments::read(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
+  std::size_t lastFlags = typed.size();  // where the pairs of flag and value at the end begin
+  while (lastFlags > 2 && declared.flags.contains(typed[lastFlags - 2])) lastFlags -= 2;
   for (std::size_t at = 0; at < typed.size(); ++at) {
     const std::string& word = typed[at];
-    const bool isWord =
-        (kind == Words::First && at == 0) || (kind == Words::Keys && (at == 0 || at + 2 != typed.size()));
+    const bool isWord = (kind == Words::First && at == 0) || (kind == Words::Keys && at < lastFlags);
     if (const auto flag = declared.flags.find(word); !isWord && flag != declared.flags.end()) {
       if (flag->second && ++at == typed.size()) refuse(word + " has no value");
       given_.push_back({word, flag->second ? typed[at] : ""});

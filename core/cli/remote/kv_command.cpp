@@ -1,17 +1,38 @@
 // `clusterkit kv`: replicated values.
 #include <iostream>
 #include <iterator>
+#include <optional>
 
 #include "cli/common/answers.hpp"
+#include "cli/common/command_line.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
+// A command of `clusterkit work` need name only its epoch.
+std::string fencePart(const Arguments& arguments, const std::string& flag, const char* variable) {
+  std::string value = arguments.value(flag).value_or(variableOfProcess(variable));
+  if (value.empty()) arguments.refuse("a write with --epoch needs " + flag + " or " + variable);
+  return value;
+}
+
 std::string valueTarget(const Arguments& arguments) {
-  const auto version = arguments.value("--cas");
-  return "/v1/kv/" + http::percentEncode(arguments.word(0)) +
-         (version ? "?cas=" + http::percentEncode(*version) : "");
+  std::string query;
+  const auto add = [&query](const std::string& name, const std::optional<std::string>& value) {
+    if (value) query += (query.empty() ? "?" : "&") + name + "=" + http::percentEncode(*value);
+  };
+  add("cas", arguments.value("--cas"));
+  if (arguments.has("--epoch")) {
+    add("group", fencePart(arguments, "--group", "CLUSTERKIT_GROUP"));
+    add("partition", fencePart(arguments, "--partition", "CLUSTERKIT_PARTITION"));
+    add("epoch", arguments.value("--epoch"));
+  } else if (arguments.has("--group") || arguments.has("--partition")) {
+    arguments.refuse("--epoch is missing");
+  }
+  add("lock", arguments.value("--lock"));
+  add("lock_index", arguments.value("--lock-index"));
+  return "/v1/kv/" + http::percentEncode(arguments.word(0)) + query;
 }
 
 }  // namespace

@@ -46,6 +46,13 @@ struct ClientOptions {
   std::string certificate = {}, key = {};  // the client's own, for nodes that want one
 };
 
+// What a fenced write names: Grant::fence() of worker.hpp, or Lock::fence() of lock.hpp.
+struct WriteFence {
+  std::string group;         // empty for a lock
+  std::string name;          // of the partition, or the key of the lock
+  std::uint64_t number = 0;  // the epoch of the grant, or the index of the lock
+};
+
 class Client {
  public:
   // "host:port" or "https://host:port" of the HTTP API of one node or more. Asks nobody yet. Throws ClientError for what is
@@ -76,6 +83,12 @@ class Client {
   // Compare-and-set: changes the value only while it has `expectedVersion`; 0: only while there is none.
   DataChange setDataIf(const std::string& key, const std::string& bytes, std::uint64_t expectedVersion);
   DataChange deleteDataIf(const std::string& key, std::uint64_t expectedVersion);
+  // Changes the value only while the grant or the lock is held, and throws ClientError with the code "fenced" otherwise.
+  // With `expectedVersion` it is a compare-and-set, too. A delete is not applied when there is no value.
+  DataChange setDataFenced(const std::string& key, const std::string& bytes, const WriteFence& fence,
+                           std::optional<std::uint64_t> expectedVersion = {});
+  DataChange deleteDataFenced(const std::string& key, const WriteFence& fence,
+                              std::optional<std::uint64_t> expectedVersion = {});
   // What the asked node has: without a majority, too, and maybe older than what getData gives.
   std::optional<DataValue> getLocalData(const std::string& key) const;
 

@@ -22,7 +22,7 @@ struct LockOptions {
   Duration ttl = std::chrono::seconds(15);
   std::string name = {};  // of the holder, for people
   // The lock cannot be kept: stop what needs it before heldUntil(). Called once for each acquisition, on another thread;
-  // it must not call the lock's functions but heldUntil(), held() and index().
+  // it must not call the lock's functions but those that are tagged [any].
   std::function<void()> onLost = {};
 };
 
@@ -42,8 +42,9 @@ class Lock {
   // after twice the ttl.
   bool release();
 
-  bool held() const;       // [any] false as soon as it cannot be kept any more
-  LogIndex index() const;  // [any] the fencing number: rises with each acquisition
+  bool held() const;         // [any] false as soon as it cannot be kept any more
+  LogIndex index() const;    // [any] the fencing number: rises with each acquisition
+  WriteFence fence() const;  // [any] for Client::setDataFenced
   // [any] Nobody else has the lock before, unless its key is deleted. Later after each renewal.
   MonotonicTime heldUntil() const;
 

@@ -34,10 +34,20 @@ TEST_F(KvCommand, WithoutAValueStandardInputIsTheValue) {
 }
 
 TEST_F(KvCommand, SaysWhatItTakes) {
-  EXPECT_EQ(refusalOf<UsageError>("kv put", {"lock", "me", "now"}),
-            "usage: clusterkit kv put KEY [VALUE] [--cas VERSION]");
-  EXPECT_EQ(refusalOf<UsageError>("kv delete", {"lock", "now"}),
-            "usage: clusterkit kv delete KEY [--cas VERSION]");
+  EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "me", "now"}),
+              testing::StartsWith("usage: clusterkit kv put KEY [VALUE] [--cas VERSION] [--epoch N]"));
+  EXPECT_THAT(refusalOf<UsageError>("kv delete", {"lock", "now"}),
+              testing::StartsWith("usage: clusterkit kv delete KEY [--cas VERSION] [--epoch N]"));
+}
+
+TEST_F(KvCommand, RefusesAFenceThatIsIncompleteOrTooNewForTheCluster) {
+  run("kv put", {"lock", "me"});
+  EXPECT_THAT(refusalOf<RequestRefused>("kv delete", {"lock", "--lock", "job", "--lock-index", "7"}),
+              HasSubstr("(upgrade_needed, "));
+  EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "you", "--epoch", "7"}), HasSubstr("needs --group"));
+  EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "you", "--group", "mail"}),
+              HasSubstr("--epoch is missing"));
+  EXPECT_EQ(value(), "me");
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "cli/remote/supervisor.hpp"
+#include "cli/run/supervisor.hpp"
 
 #include <poll.h>
 #include <signal.h>
@@ -11,9 +11,12 @@
 #include <cerrno>
 #include <chrono>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "os/alarm.hpp"
 #include "os/process_tree.hpp"
 
 namespace clusterkit::cli {
@@ -24,30 +27,24 @@ using Clock = std::chrono::steady_clock;
 constexpr int kLookAgainMillis = 50;            // no signal tells that a process has left its session
 constexpr std::chrono::seconds kLooksStuck(1);  // to a person who waits for the prompt
 
-// A reader of standard error that stands still must not hold the supervisor up.
-void sayIfHeard(const std::string& text) {
-  pollfd error{STDERR_FILENO, POLLOUT, 0};
-  const std::string line = "clusterkit: " + text + "\n";
-  if (::poll(&error, 1, 0) == 1) [[maybe_unused]]
-    const auto written = ::write(error.fd, line.data(), line.size());
-}
-
 class CommandProcesses {
  public:
-  explicit CommandProcesses(pid_t first) : first_(first) {}
+  CommandProcesses(pid_t first, bool apart) : first_(first), apart_(apart) {}
 
-  bool firstRuns() const { return first_ != 0; }
+  bool mayEndSilently() const { return !firstRuns() && !apart_; }
 
   // The exit code of the first process, once all have ended.
   std::optional<int> reap() {
     int status = 0;
-    for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+    pid_t ended = 0;
+    while ((ended = ::waitpid(-1, &status, WNOHANG)) > 0) {
       if (ended != first_) continue;
       exitCode_ = exitCodeOf(status);
       first_ = 0;
       firstEndedAt_ = Clock::now();
     }
-    if (firstRuns()) return std::nullopt;
+    if (ended < 0 && errno == ECHILD) return exitCode_;
+    if (!mayEndSilently()) return std::nullopt;
     const std::vector<pid_t> left = children(sessions_);
     if (left.empty()) return exitCode_;
     if (Clock::now() > firstEndedAt_ + kLooksStuck && !std::exchange(toldOfRest_, true) &&
@@ -58,7 +55,10 @@ class CommandProcesses {
   }
 
   void signal(int number, pid_t sparedGroup = 0) {
-    for (const pid_t process : findAll()) {
+    const std::vector<pid_t> all = apart_ ? withDescendants(children()) : findAll();
+    // A signal to the group also reaches a process that was forked just now.
+    if (apart_ && firstRuns() && ::kill(-first_, number) == 0 && number != SIGKILL) sparedGroup = first_;
+    for (const pid_t process : all) {
       if ((sparedGroup != 0 && ::getpgid(process) == sparedGroup) || ::kill(process, number) == 0) continue;
       if (errno == EPERM && !std::exchange(toldOfRefusal_, true))
         sayIfHeard("process " + std::to_string(process) +
@@ -67,6 +67,8 @@ class CommandProcesses {
   }
 
  private:
+  bool firstRuns() const { return first_ != 0; }
+
   // `su -c` begins a session for its child. The session is remembered, so that the child is no daemon when a signal has
   // ended su.
   std::vector<pid_t> findAll() {
@@ -82,6 +84,7 @@ class CommandProcesses {
   }
 
   pid_t first_;  // 0: it has ended
+  const bool apart_;
   int exitCode_ = 0;
   std::set<pid_t> sessions_{::getsid(0)};
   MonotonicTime firstEndedAt_{};
@@ -90,23 +93,26 @@ class CommandProcesses {
 
 }  // namespace
 
-void supervise(pid_t command, int signals, int orders, MonotonicTime killAt) noexcept {
-  CommandProcesses processes(command);  // remembers the caller's session
+void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
+               const Supervision& supervision) noexcept {
+  CommandProcesses processes(command, supervision.apart);  // remembers the caller's session
   // Out of reach of what is sent to the caller's group, or by `pkill clusterkit`. A new group alone would not do:
   // the command's end would then orphan the caller's group, and the kernel hangs up on an orphaned group with a
   // stopped process.
   ::setsid();
   ::prctl(PR_SET_NAME, "ck-supervisor");
   ::signal(SIGPIPE, SIG_IGN);
+  const Alarm alarm(supervision.clock);  // all other descriptors were closed, so one is free
   for (bool killing = false;;) {
     if (const auto exitCode = processes.reap()) ::_exit(*exitCode);
-    pollfd ready[] = {{signals, POLLIN, 0}, {killing ? -1 : orders, POLLIN, 0}};
-    const int left = killing ? kLookAgainMillis : millisUntil(killAt);
-    ::poll(ready, std::size(ready), processes.firstRuns() ? left : std::min(left, kLookAgainMillis));
+    alarm.setTo(killing ? MonotonicTime::max() : killAt);
+    pollfd ready[] = {
+        {signals, POLLIN, 0}, {killing ? -1 : orders, POLLIN, 0}, {alarm.descriptor(), POLLIN, 0}};
+    ::poll(ready, std::size(ready), killing || processes.mayEndSilently() ? kLookAgainMillis : -1);
     for (signalfd_siginfo seen; ::read(signals, &seen, sizeof seen) > 0;) {
     }
     // Orders first: one that waits may have a later time.
-    const bool late = ready[1].revents == 0 && !killing && Clock::now() >= killAt;
+    const bool late = ready[1].revents == 0 && !killing && timeOfClock(supervision.clock) >= killAt;
     if (SupervisorOrder order; ready[1].revents != 0) {
       killing = ::read(orders, &order, sizeof order) != sizeof order;
       killAt = order.killAt;
@@ -114,7 +120,7 @@ void supervise(pid_t command, int signals, int orders, MonotonicTime killAt) noe
     }
     killing |= late;
     if (killing) processes.signal(SIGKILL);  // again and again: a process may have forked meanwhile
-    if (late) sayIfHeard("the time of the lock is over; the command is killed");
+    if (late) sayIfHeard(supervision.whenLate);
   }
 }
 
@@ -122,9 +128,11 @@ int exitCodeOf(int waitStatus) {
   return WIFSIGNALED(waitStatus) ? 128 + WTERMSIG(waitStatus) : WEXITSTATUS(waitStatus);
 }
 
-int millisUntil(MonotonicTime until) {
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
-  return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, 3'600'000));
+void sayIfHeard(const std::string& text) {
+  pollfd error{STDERR_FILENO, POLLOUT, 0};
+  const std::string line = "clusterkit: " + text + "\n";
+  if (::poll(&error, 1, 0) == 1) [[maybe_unused]]
+    const auto written = ::write(error.fd, line.data(), line.size());
 }
 
 }  // namespace clusterkit::cli

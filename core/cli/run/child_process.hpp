@@ -4,16 +4,13 @@
 // terminal and the shell's job control work as usual.
 #pragma once
 
-#include <sys/types.h>
-
 #include <clusterkit/types.hpp>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "cli/remote/supervisor.hpp"
-#include "os/owned_descriptor.hpp"
+#include "cli/run/command_parent.hpp"
+#include "cli/run/supervised_command.hpp"
 
 namespace clusterkit::cli {
 
@@ -29,23 +26,18 @@ class ChildProcess {
   // Its exit code, or 128 and the signal that ended it, once all its processes have ended. Nothing: some process still runs,
   // and `until` has come, or `stop` (a descriptor; -1: none) can be read.
   std::optional<int> wait(MonotonicTime until, int stop = -1);
-  void signal(int number) const;
+  void signal(int number) const { command_.signal(number); }
   // All its processes get SIGKILL at this time instead of the one before, whatever this process does then.
-  void killAt(MonotonicTime time);
+  void killAt(MonotonicTime time) { command_.killAt(time); }
   // After Ctrl-C has ended the program: ends this process by SIGINT, too, so that a calling script stops.
   void shareInterrupt(int exitCode) const;
 
  private:
   void passOn();
-  void order(const SupervisorOrder& order) const;
-  void killOrphans() const;
 
-  pid_t supervisor_ = 0;
-  std::vector<pid_t> inherited_;  // children from before this program took the place of another
-  MonotonicTime killAt_;
+  const CommandParent parent_;
+  SupervisedCommand command_;
   bool interrupted_ = false;
-  OwnedDescriptor signals_;
-  std::unique_ptr<OwnedDescriptor> orders_;  // to the supervisor
 };
 
 }  // namespace clusterkit::cli

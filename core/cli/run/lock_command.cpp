@@ -10,8 +10,9 @@
 #include <utility>
 
 #include "base/units.hpp"
-#include "cli/common/answers.hpp"
-#include "cli/remote/child_process.hpp"
+#include "cli/run/child_process.hpp"
+#include "cli/run/run_options.hpp"
+#include "os/owned_descriptor.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -22,15 +23,6 @@ struct LockWish {
   std::string key;
   Duration ttl, wait;
 };
-
-Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time) {
-  for (const std::string& text : arguments.values(flag)) {
-    const auto given = parseDuration(text);
-    if (!given) throw UsageError(flag + " '" + text + "': allowed is a time such as 30s or 2m");
-    time = *given;
-  }
-  return time;
-}
 
 LockWish lockWishOf(const Arguments& arguments) {
   LockWish wish{arguments.word(0), timeIn(arguments, "--ttl", std::chrono::seconds(15)),
@@ -47,19 +39,6 @@ ClientOptions optionsOf(const http::ClientAccess* access) {
           .authorities = access->authorities,
           .certificate = access->certificate,
           .key = access->key};
-}
-
-// The asked node first; the others when it fails. Whoever may not see them has only this one.
-std::vector<std::string> nodesOf(http::HttpClient& client) {
-  std::vector<std::string> addresses{client.address()};
-  const http::ClientAnswer answer = client.get("/nodes?limit=1000");
-  if (answer.status != 200) return addresses;
-  const std::string scheme = client.address().starts_with("https://") ? "https://" : "";
-  for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) {
-    const std::string address = scheme + cell(node, "ip");
-    if (address != client.address() && http::isAddress(address)) addresses.push_back(address);
-  }
-  return addresses;
 }
 
 std::string holderName() {
@@ -124,7 +103,8 @@ void lock(const Session& session, const Arguments& arguments) {
   const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   LockOptions options{.ttl = wish.ttl, .name = holderName()};
   options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };
-  Lock held(nodesOf(session.client), wish.key, std::move(options), optionsOf(session.client.access().get()));
+  Lock held(nodesOf(session.client).value_or(std::vector{session.client.address()}), wish.key,
+            std::move(options), optionsOf(session.client.access().get()));
   if (!acquireInTime(held, wish))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");

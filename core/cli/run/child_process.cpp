@@ -1,0 +1,66 @@
+#include "cli/run/child_process.hpp"
+
+#include <poll.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <iostream>
+
+namespace clusterkit::cli {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+// For poll(), at most an hour.
+int millisUntil(MonotonicTime until) {
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
+  return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, 3'600'000));
+}
+
+}  // namespace
+
+ChildProcess::ChildProcess(const std::vector<std::string>& command, const std::string& variable,
+                           MonotonicTime killAt)
+    : command_(parent_, command, {variable}, killAt,
+               {.clock = CLOCK_MONOTONIC,
+                .apart = false,
+                .whenLate = "the time of the lock is over; the command is killed"}) {}
+
+std::optional<int> ChildProcess::wait(MonotonicTime until, int stop) {
+  for (;;) {
+    passOn();
+    int status = 0;
+    for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+      if (ended != command_.supervisor()) continue;
+      if (WIFSIGNALED(status)) {
+        parent_.killOrphans({});
+        std::cerr << "clusterkit: its process ck-supervisor was killed, so the command was killed, too\n";
+      }
+      return exitCodeOf(status);
+    }
+    if (Clock::now() >= until) return std::nullopt;
+    pollfd ready[] = {{parent_.signals(), POLLIN, 0}, {stop, POLLIN, 0}};
+    ::poll(ready, std::size(ready), millisUntil(until));
+    if (ready[1].revents != 0) return std::nullopt;
+  }
+}
+
+void ChildProcess::shareInterrupt(int exitCode) const {
+  if (!interrupted_ || exitCode != 128 + SIGINT) return;
+  const sigset_t set = CommandParent::heldBack();
+  ::signal(SIGINT, SIG_DFL);
+  pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
+  ::raise(SIGINT);
+}
+
+void ChildProcess::passOn() {
+  for (const auto [number, typed] : parent_.takeSignals()) {
+    interrupted_ |= typed && number == SIGINT;
+    command_.signal(number, typed ? ::getpgrp() : 0);
+  }
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,29 @@
+#include "cli/run/run_options.hpp"
+
+#include "base/units.hpp"
+#include "cli/common/answers.hpp"
+
+namespace clusterkit::cli {
+
+Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time) {
+  for (const std::string& text : arguments.values(flag)) {
+    const auto given = parseDuration(text);
+    if (!given) throw UsageError(flag + " '" + text + "': allowed is a time such as 30s or 2m");
+    time = *given;
+  }
+  return time;
+}
+
+std::optional<std::vector<std::string>> nodesOf(http::HttpClient& client) {
+  const http::ClientAnswer answer = client.get("/nodes?limit=1000");
+  if (answer.status != 200) return std::nullopt;
+  std::vector<std::string> addresses{client.address()};
+  const std::string scheme = client.address().starts_with("https://") ? "https://" : "";
+  for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) {
+    const std::string address = scheme + cell(node, "ip");
+    if (address != client.address() && http::isAddress(address)) addresses.push_back(address);
+  }
+  return addresses;
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,137 @@
+#include "cli/run/supervised_command.hpp"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "base/text.hpp"
+#include "cli/common/commands.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+[[noreturn]] void failToStart(const std::string& program, int error) {
+  throw CommandFailed(error == ENOENT ? kNotFound : kNotStarted,
+                      "'" + program + "' cannot be started: " + std::generic_category().message(error));
+}
+
+std::vector<char*> pointersTo(std::vector<std::string>& texts) {
+  std::vector<char*> out;
+  for (std::string& text : texts) out.push_back(text.data());
+  out.push_back(nullptr);
+  return out;
+}
+
+void addOwnEnvironment(std::vector<std::string>& variables) {
+  const std::vector<std::string> given = variables;
+  for (char** one = environ; *one != nullptr; ++one) {
+    const auto replaces = [own = std::string_view(*one)](const std::string& variable) {
+      return own.starts_with(variable.substr(0, variable.find('=') + 1));
+    };
+    if (std::ranges::none_of(given, replaces)) variables.emplace_back(*one);
+  }
+}
+
+[[noreturn]] void reportErrno(int report) {
+  const int error = errno;
+  ::_exit(::write(report, &error, sizeof error) == sizeof error ? kNotFound : kNotStarted);
+}
+
+// [in the supervisor]
+pid_t start(char* const* command, char* const* environment, int report, bool apart) {
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  const pid_t parent = ::getpid(), child = ::fork();
+  if (child < 0) reportErrno(report);
+  if (child > 0) return child;
+  if (apart) {
+    ::setsid();
+    ::close(STDIN_FILENO);
+    if (::open("/dev/null", O_RDONLY) != STDIN_FILENO) reportErrno(report);
+  }
+  sigset_t none;
+  sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+  ::signal(SIGPIPE, SIG_DFL);
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (::getppid() == parent) ::execvpe(command[0], command, environment);
+  reportErrno(report);
+}
+
+// [in the supervisor] Its copies would keep the parent's connections open, and the sockets to other supervisors.
+void keepOnly(int& one, int& other) {
+  int next = STDERR_FILENO + 1;
+  for (int* kept : {one < other ? &one : &other, one < other ? &other : &one}) *kept = ::dup2(*kept, next++);
+  ::closefrom(next);
+}
+
+}  // namespace
+
+// Without PATH, the C library has a list of its own.
+void requireProgram(const std::string& name) {
+  const char* const path = std::getenv("PATH");
+  std::vector<std::string> files;
+  if (name.find('/') != std::string::npos)
+    files.push_back(name);
+  else if (path == nullptr)
+    return;
+  else
+    for (const std::string& folder : splitTrimmed(path, ':'))
+      files.push_back((folder.empty() ? "." : folder) + "/" + name);
+  int error = ENOENT;
+  for (const std::string& file : files) {
+    if (::access(file.c_str(), X_OK) == 0) return;
+    if (errno == EACCES) error = EACCES;
+  }
+  failToStart(name, error);
+}
+
+SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<std::string> command,
+                                     std::vector<std::string> variables, MonotonicTime killAt,
+                                     const Supervision& supervision)
+    : killAt_(killAt) {
+  addOwnEnvironment(variables);
+  const std::vector<char*> arguments = pointersTo(command), environment = pointersTo(variables);
+  int reportEnds[2], orderEnds[2];
+  if (::pipe2(reportEnds, O_CLOEXEC) != 0) failToStart(command[0], errno);
+  const OwnedDescriptor reports(reportEnds[0]);
+  OwnedDescriptor report(reportEnds[1]);
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, orderEnds) != 0) failToStart(command[0], errno);
+  const OwnedDescriptor theirOrders(orderEnds[0]);
+  orders_ = OwnedDescriptor(orderEnds[1]);
+  supervisor_ = ::fork();
+  if (supervisor_ == 0) {
+    const pid_t started = start(arguments.data(), environment.data(), report.get(), supervision.apart);
+    int signals = parent.signals(), orders = theirOrders.get();
+    keepOnly(signals, orders);
+    supervise(started, signals, orders, killAt, supervision);
+  }
+  int error = supervisor_ < 0 ? errno : 0;
+  report.close();
+  // Nothing comes once the command runs: exec() closes the pipe.
+  while (supervisor_ > 0 && ::read(reports.get(), &error, sizeof error) < 0 && errno == EINTR) {
+  }
+  if (error == 0) return;
+  if (supervisor_ > 0) ::waitpid(supervisor_, nullptr, 0);
+  failToStart(command[0], error);
+}
+
+void SupervisedCommand::killAt(MonotonicTime time) {
+  if (std::exchange(killAt_, time) != time) order({time});
+}
+
+// It fails only when the supervisor has ended, which the parent hears of, or has stood still for hundreds of orders.
+void SupervisedCommand::order(const SupervisorOrder& order) const {
+  ::send(orders_.get(), &order, sizeof order, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+}  // namespace clusterkit::cli

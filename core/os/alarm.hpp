@@ -1,0 +1,48 @@
+// The clocks of Linux by their ids, and an alarm that poll can wait for. CLOCK_BOOTTIME goes on during a suspend; a timeout of poll
+// does not. Times of two clocks have the same type, and must not be compared.
+#pragma once
+
+#include <sys/timerfd.h>
+#include <time.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <system_error>
+
+#include "os/owned_descriptor.hpp"
+
+namespace clusterkit {
+
+inline std::chrono::steady_clock::time_point timeOfClock(clockid_t clock) {
+  timespec now{};
+  ::clock_gettime(clock, &now);
+  return std::chrono::steady_clock::time_point(std::chrono::seconds(now.tv_sec) +
+                                               std::chrono::nanoseconds(now.tv_nsec));
+}
+
+inline std::chrono::steady_clock::time_point bootNow() { return timeOfClock(CLOCK_BOOTTIME); }
+
+class Alarm {
+ public:
+  // Throws std::system_error.
+  explicit Alarm(clockid_t clock) : timer_(::timerfd_create(clock, TFD_CLOEXEC | TFD_NONBLOCK)) {
+    if (!timer_.open()) throw std::system_error(errno, std::generic_category(), "timerfd_create");
+  }
+
+  // In place of the time before.
+  void setTo(std::chrono::steady_clock::time_point time) const {
+    using namespace std::chrono;
+    const nanoseconds since = std::max<nanoseconds>(time.time_since_epoch(), 1ns);  // 0 would switch it off
+    itimerspec when{};
+    when.it_value.tv_sec = floor<seconds>(since).count();
+    when.it_value.tv_nsec = (since % 1s).count();
+    ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &when, nullptr);
+  }
+  int descriptor() const { return timer_.get(); }  // readable from that time on
+
+ private:
+  OwnedDescriptor timer_;
+};
+
+}  // namespace clusterkit
