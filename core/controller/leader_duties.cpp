@@ -13,14 +13,12 @@ using namespace std::chrono_literals;
 Duration betweenTicks(const FailureDetectorOptions& health) {
   return std::min<Duration>(20ms, health.interval / 8);
 }
-constexpr Duration kProposalLimit = 10s;
 constexpr Duration kRetry = 200ms;
 // How often a learner's progress is looked at: a new node gets its share no later than it has caught up.
 constexpr Duration kCatchUpPoll = 10ms;
 constexpr Duration kProgressPoll = 500ms;
 constexpr Duration kProgressSlack = 100ms;  // the heartbeats of consensus turn the loop more often than that
 constexpr Duration kMoment = 300ms;  // in which a follower that keeps up gets what was committed before it
-constexpr std::size_t kMaxWaiting = 64;  // for one rebalance by hand
 
 ProposalResult resultOf(const WriteResult& result) {
   switch (result.fate) {
@@ -30,25 +28,6 @@ ProposalResult resultOf(const WriteResult& result) {
     case WriteResult::Fate::Unknown: break;
   }
   return ProposalResult::Unknown;
-}
-
-ProposalResult resultOf(const CallOutcome& outcome) {
-  if (outcome.ok()) return ProposalResult::Applied;
-  return outcome.possiblyDone() ? ProposalResult::Unknown : ProposalResult::Refused;
-}
-
-// A consensus may refuse with a status alone, and Raft does.
-std::string whyNoVoterChange(const CallOutcome& outcome) {
-  if (!outcome.text.empty()) return outcome.text;
-  switch (outcome.status) {
-    case Status::Conflict: return "another change is under way, or the members are not ready for this one";
-    case Status::NotLeader: return "this node leads no longer";
-    case Status::Unavailable: return "there is no leader or no quorum";
-    case Status::NoSpace: return "the disk is full";
-    case Status::Timeout: return "it was not done in time";
-    case Status::Unknown: return "nobody knows yet whether it was done";
-    default: return "the consensus names no reason";
-  }
 }
 
 }  // namespace
@@ -362,120 +341,6 @@ void LeaderDuties::propose(Proposal proposal) {
         wake();
       },
       Route::HereOnly);
-}
-
-void LeaderDuties::change(const VoterChange& change) {
-  const ClusterState& state = parts_.coordinator.current();
-  const bool votes = !parts_.consensus.quorumOutside();
-  if (votes)
-    parts_.log.info("voter_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
-  else
-    parts_.log.info("member_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
-  const auto done = [this, alive = lifetime_.watch(), term = term_, votes](CallOutcome outcome) {
-    if (alive.expired() || term_ != term) return;
-    if (!outcome.ok() && !votes)
-      parts_.log.info("member_change_refused",
-                      {{"status", name(outcome.status)}, {"reason", whyNoVoterChange(outcome)}});
-    else if (!outcome.ok())
-      parts_.log.info("voter_change_refused",
-                      {{"status", name(outcome.status)}, {"reason", whyNoVoterChange(outcome)}});
-    controller_.onVoterChangeDone(resultOf(outcome), now());
-    wake();
-  };
-  MemberChange out{ChangeKind::AddLearner, {change.member, {}, {}}};
-  switch (change.kind) {
-    case VoterChange::Kind::None: return;
-    case VoterChange::Kind::TransferLeadership: return parts_.consensus.stepDown(change.member, done);
-    case VoterChange::Kind::AddLearner:
-      if (auto why = admission_.whyNoNewMember())
-        return parts_.loop.post([done, why = *std::move(why)] {
-          done({Status::Unavailable, 0, 0, {}, why});
-        });
-      if (const NodeRecord* node = state.findNode(change.member))
-        out.peer = {change.member, node->spec.transportAddress, node->spec.transportKey};
-      break;
-    case VoterChange::Kind::Promote: out.kind = ChangeKind::Promote; break;
-    case VoterChange::Kind::Demote: out.kind = ChangeKind::Demote; break;
-    case VoterChange::Kind::Remove: out.kind = ChangeKind::Remove; break;
-  }
-  parts_.consensus.changeMembers(out, done);
-}
-
-void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer answer) {
-  if (!controller_.leads()) {
-    parts_.loop.post([a = std::move(answer)]() mutable {
-      a(Failure{Status::Unavailable, "the leader has just been elected"});
-    });
-    return;
-  }
-  if (const auto* join = std::get_if<JoinDuty>(&duty))
-    admission_.join(*join, deadline, std::move(answer));
-  else if (const auto* announcement = std::get_if<AnnounceDuty>(&duty))
-    admission_.announce(*announcement, deadline, std::move(answer));
-  else if (const auto* removal = std::get_if<RemoveDuty>(&duty))
-    admission_.remove(*removal, deadline, std::move(answer));
-  else if (const auto* transfer = std::get_if<TransferDuty>(&duty))
-    admission_.transfer(*transfer, std::move(answer));
-  else if (const auto* rebalance = std::get_if<RebalanceDuty>(&duty))
-    startRebalance(*rebalance, std::move(answer));
-  else if (const auto* finish = std::get_if<FinishUpgradeDuty>(&duty))
-    admission_.finishUpgrade(*finish, deadline, std::move(answer));
-  else if (const auto* renewal = std::get_if<RenewSessionDuty>(&duty))
-    sessions_.renew(*renewal, deadline, std::move(answer));
-  else if (const auto* lock = std::get_if<AcquireLockDuty>(&duty))
-    sessions_.acquire(*lock, deadline, std::move(answer));
-  else if (const auto* worker = std::get_if<RenewWorkerDuty>(&duty))
-    groups_->renew(*worker, deadline, std::move(answer));
-  else if (const auto* loads = std::get_if<GroupLoadsDuty>(&duty))
-    groups_->tellLoads(*loads, std::move(answer));
-  else
-    preview(std::move(answer));
-}
-
-void LeaderDuties::noLeaderFor(const Duty& duty) {
-  if (const auto* join = std::get_if<JoinDuty>(&duty)) admission_.tryMoved(*join);
-}
-
-void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer answer) {
-  const ClusterState& state = parts_.coordinator.current();
-  std::optional<Idempotency> key = idempotencyOf(duty, "rebalance");
-  const bool sameAsPlanned =
-      manual_ && key && manual_->request.idempotency && manual_->request.idempotency->key == key->key;
-  std::optional<Result<DutyResult>> known;
-  if (auto outcome = key ? outcomeOfRepeated(state, *key) : std::nullopt)
-    known = dutyResultOf(WriteResult{WriteResult::Fate::Applied, *outcome, {}, {}}, state.facts->id);
-  else if (sameAsPlanned && manual_->waiting.size() >= kMaxWaiting)
-    known = Failure{Status::Unavailable, "too many wait for this rebalance"};
-  else if (manual_ && !sameAsPlanned)
-    known = Failure{Status::Conflict, "a rebalance by hand is being planned"};
-  else if (!manual_ && state.rebalance)
-    known = Failure{Status::Conflict, "a rebalance is under way"};
-  else if (!manual_ && controller_.dryRun(now()).empty())
-    known = Failure{Status::Conflict, "nothing to move"};
-  if (known) {
-    parts_.loop.post([a = std::move(answer), r = *std::move(known)]() mutable { a(std::move(r)); });
-    return;
-  }
-  if (!manual_) {
-    manual_.emplace(ManualRebalance{{std::move(key), duty.by}, parts_.loop.now() + kProposalLimit, {}, {}});
-    controller_.requestRebalance();
-    wake();
-  }
-  manual_->waiting.push_back(std::move(answer));
-}
-
-void LeaderDuties::endManual(const Result<DutyResult>& result) {
-  if (!manual_) return;
-  std::vector<DutyAnswer> waiting = std::move(manual_->waiting);
-  manual_.reset();
-  for (DutyAnswer& answer : waiting) answer(result);
-}
-
-void LeaderDuties::preview(DutyAnswer answer) {
-  const RebalancePlan plan = controller_.dryRun(now());
-  DutyResult result;
-  result.moves = plan.moves;
-  parts_.loop.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
 }
 
 }  // namespace clusterkit

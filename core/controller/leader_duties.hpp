@@ -48,6 +48,8 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void noLeaderFor(const Duty& duty) override;
 
  private:
+  static constexpr Duration kProposalLimit = std::chrono::seconds(10);
+
   // A rebalance by hand that is not committed yet, and who asked for it.
   struct ManualRebalance {
     enum class Stage : std::uint8_t { Planned, Proposed };
