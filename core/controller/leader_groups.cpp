@@ -101,8 +101,7 @@ void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, D
   if (worker == nullptr || !leases_.renew(*worker, loop_.now()))
     return refuse(runIsOver(report, "has lost its lease: stop all work, and ask again"), deadline,
                   std::move(answer));
-  ReadHandler confirmed =
-      ifStillLeading({OutcomeCode::Applied, state.appliedIndex, 0, {}}, std::move(answer));
+  ReadHandler confirmed = ifStillLeading({}, std::move(answer));
   coordinator_.readBarrier(deadline, std::move(confirmed));  // rule Confirm
 }
 
@@ -112,9 +111,11 @@ void LeaderGroups::refuse(Outcome refusal, MonotonicTime deadline, DutyAnswer an
 }
 
 ReadHandler LeaderGroups::ifStillLeading(Outcome outcome, DutyAnswer answer) const {
-  return [alive = lifetime_.watch(), outcome = std::move(outcome),
+  return [this, alive = lifetime_.watch(), outcome = std::move(outcome),
           a = std::move(answer)](const Result<LogIndex>& barrier) mutable {
     if (alive.expired() || !barrier) return a(deposed());
+    // Only behind the barrier has this node applied all that a follower may have told the worker.
+    if (outcome.applied()) outcome.index = coordinator_.current().appliedIndex;
     a(dutyResultOf({WriteResult::Fate::Applied, std::move(outcome), {}, {}}, {}));
   };
 }

@@ -1,0 +1,45 @@
+// A leader applies only what its own disk has, so its followers can be ahead of it. Whole nodes on simulated time.
+#include <gtest/gtest.h>
+
+#include <optional>
+
+#include "simulation/cluster.hpp"
+#include "simulation/duties_plan.hpp"
+
+namespace clusterkit::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+// A worker whose lease has lapsed takes any version. A state from before an order to release would let it begin again.
+TEST(SlowLeaderDisk, RenewalNamesNoOlderStateThanAFollowerHasShown) {
+  const Plan plan = withDuties(3);
+  Cluster cluster(plan, Trace::Echo::Silent);
+  cluster.found();
+  ASSERT_TRUE(cluster.verdict().holds());
+  SimNode& leader = *cluster.leader();
+  SimNode& follower = *cluster.node(MemberId(leader.member().value % 3 + 1));
+  std::optional<Result<DutyResult>> renewal;
+  const auto renew = [&] {
+    renewal.reset();
+    leader.gate().ask(RenewWorkerDuty{{"mail", "ann", "1", 1}}, cluster.scheduler().now() + 5s,
+                      [&](const Result<DutyResult>& result) { renewal = result; });
+    return cluster.runUntil([&] { return renewal.has_value(); }, 5s) && renewal.value().ok();
+  };
+  ASSERT_TRUE(renew());
+  cluster.runFor(1s);
+
+  DiskFaults& disk = cluster.disk(leader.member()).faults;
+  disk.syncMin = disk.syncMax = 500ms;
+  leader.coordinator().propose(SetGroup{"mail", 2}, {}, cluster.scheduler().now() + 5s,
+                               [](const WriteResult&) {});
+  const auto appliedAt = [](const SimNode& node) { return node.coordinator().current().appliedIndex; };
+  ASSERT_TRUE(cluster.runUntil([&] { return appliedAt(follower) > appliedAt(leader); }, 400ms));
+  const LogIndex shown = appliedAt(follower);
+
+  ASSERT_TRUE(renew());
+  EXPECT_GE(renewal.value().value().index.value, shown.value);
+}
+
+}  // namespace
+}  // namespace clusterkit::sim
