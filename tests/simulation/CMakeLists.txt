@@ -1,10 +1,10 @@
 # Whole clusters in one thread from a seed: README.md.
 clusterkit_test_library(linearizability SOURCES invariants/linearizability.cpp)
 
-clusterkit_glob(parts engine world workloads invariants)
+clusterkit_glob(parts engine groups world workloads invariants)
 list(FILTER parts EXCLUDE REGEX "/linearizability(_test)?.cpp$")
 clusterkit_test_library(simulation_parts
-  LINK linearizability simulated_loop simulated_stores clusterkit_controller clusterkit_events raft_core etcd_log)
+  LINK linearizability simulated_loop simulated_stores clusterkit_client clusterkit_controller clusterkit_events raft_core etcd_log)
 clusterkit_sources(simulation_parts cluster.cpp plan.cpp simulation.cpp ${parts})
 target_compile_definitions(simulation_parts PRIVATE
   CLUSTERKIT_CONSENSUS_PLUGIN="${CLUSTERKIT_PLUGIN_DIR}/consensus-raft.so")
@@ -14,8 +14,8 @@ add_dependencies(simulation_parts consensus-raft)
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT CLUSTERKIT_SANITIZE)
   set_target_properties(sharding_test PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
   foreach(target clusterkit_base clusterkit_placement clusterkit_runtime clusterkit_host clusterkit_services_spec clusterkit_state
-                 clusterkit_replication clusterkit_sharding clusterkit_controller clusterkit_events raft_core consensus-raft
-                 etcd_log linearizability simulated_loop simulated_stores simulation_parts sharding_test)
+                 clusterkit_replication clusterkit_sharding clusterkit_groups clusterkit_controller clusterkit_events raft_core
+                 consensus-raft etcd_log linearizability simulated_loop simulated_stores simulation_parts sharding_test)
     target_compile_options(${target} PRIVATE -O2 -g1)
   endforeach()
 endif()

@@ -74,6 +74,8 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
   print("transfers", static_cast<double>(sum.transfers));
   print("requests", static_cast<double>(sum.requests));
   print("locks", static_cast<double>(sum.locks));
+  print("grants", static_cast<double>(sum.grants));
+  print("fenced_writes", static_cast<double>(sum.fenced));
   print("sink_deliveries", static_cast<double>(sum.deliveries));
   print("sink_orders", static_cast<double>(sum.orders));
   print("histories", static_cast<double>(sum.histories));

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <functional>
 #include <ostream>
+#include <utility>
 
 #include "simulation/engine/rewind.hpp"
+#include "simulation/groups/worker_fleet.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/clients.hpp"
 #include "simulation/workloads/lockers.hpp"
@@ -36,6 +38,7 @@ class Run {
         stores_(cluster_),
         nemesis_(cluster_) {
     if (plan.engine) engineNemesis_.emplace(cluster_, *plan.engine);
+    if (auto group = GroupPlan::of(plan)) workers_.emplace(cluster_, *std::move(group));
   }
 
   void run() {
@@ -44,6 +47,7 @@ class Run {
     if (cluster_.verdict().holds()) liveness();
     tooHard_ = clients_.judge(cluster_.verdict());
     stores_.judge(cluster_.verdict());
+    if (workers_) workers_->holders().judge();
     if (cluster_.verdict().holds() && plan_.engine && plan_.engine->rewinds)
       stoppedByRewind_ = rewind(cluster_, *plan_.engine);
   }
@@ -62,6 +66,8 @@ class Run {
     r.transfers = operator_.transfers();
     r.requests = requests_.taken();
     r.locks = lockers_.acquired();
+    r.grants = workers_ ? workers_->holders().begun() : 0;
+    r.fenced = workers_ ? workers_->holders().fenced() : 0;
     r.orders = sinkOrders_.taken();
     r.deliveries = cluster_.oracle().deliveries();
     r.told = cluster_.oracle().told();
@@ -84,6 +90,7 @@ class Run {
     lockers_.begin();
     sinkOrders_.begin();
     stores_.begin();
+    if (workers_) workers_->begin();
     nemesis_.begin();
     if (engineNemesis_) engineNemesis_->begin();
     cluster_.runFor(plan_.safety);
@@ -93,6 +100,7 @@ class Run {
     lockers_.stop();
     sinkOrders_.stop();
     stores_.stop();
+    if (workers_) workers_->calmDown();
   }
 
   void liveness() {
@@ -103,6 +111,7 @@ class Run {
            "a leader is elected");
     if (!cluster_.verdict().holds()) return;
     cluster_.replaceUnreadable();
+    if (workers_) workers_->finish();
     expect([this] { return isAtRest(); }, "all members reach the same state");
     if (!cluster_.verdict().holds()) return;
     // A transfer that was still under way may refuse the first round.
@@ -142,6 +151,7 @@ class Run {
   Lockers lockers_;
   SinkOrders sinkOrders_;
   Stores stores_;
+  std::optional<WorkerFleet> workers_;
   Nemesis nemesis_;
   std::optional<EngineNemesis> engineNemesis_;
   std::optional<std::size_t> stoppedByRewind_;
@@ -165,6 +175,8 @@ void SeedResult::add(const SeedResult& other) {
   transfers += other.transfers;
   requests += other.requests;
   locks += other.locks;
+  grants += other.grants;
+  fenced += other.fenced;
   orders += other.orders;
   deliveries += other.deliveries;
   addTo(told, other.told);

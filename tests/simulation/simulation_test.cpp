@@ -58,6 +58,7 @@ TEST(SimulationOnEtcd, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   if (seeds < 100) return;
   EXPECT_GT(sum.answered, 50 * seeds);
   EXPECT_GT(sum.terms, 2 * seeds);
+  EXPECT_GT(sum.grants, seeds);
   EXPECT_GT(sum.stoppedByRewinds, seeds / 10);
   for (std::size_t fault = 0; fault < kEngineFaults; ++fault)
     EXPECT_GT(sum.injectedInEngine[fault], seeds / 10) << name(static_cast<EngineFault>(fault));
@@ -81,6 +82,8 @@ TEST_P(SimulatedSeeds, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   EXPECT_GT(sum.deliveries, 10 * seeds);
   EXPECT_GT(sum.orders, seeds / 10);
   EXPECT_GT(sum.locks, seeds / 10);
+  EXPECT_GT(sum.grants, seeds);
+  EXPECT_GT(sum.fenced, seeds / 20);
   if (seeds < 1000) return;
   for (std::size_t fault = 0; fault < kFaults; ++fault)
     EXPECT_GT(sum.injected[fault], seeds / 10) << name(static_cast<Fault>(fault));

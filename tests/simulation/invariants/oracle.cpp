@@ -84,6 +84,7 @@ void Oracle::state(MemberId member, const ClusterState& state, std::uint64_t has
   events_.state(member, state, events, verdict_);
   epochs_.state(member, state, verdict_);
   if (watchesSinks) sinks_.state(member, state, events, verdict_);
+  if (onState) onState(member, events);
 }
 
 void Oracle::sinkTold(MemberId member, const SinkRules& sink, const ClusterEvent& event) {

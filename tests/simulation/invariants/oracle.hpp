@@ -42,6 +42,8 @@ class Oracle final : public Witness {
   void stillLeads(MemberId member, Term term, MonotonicTime awake, Duration patience);
   // How the consensus of a running member stands; asked between events only.
   std::function<std::optional<ConsensusStatus>(MemberId)> statusOf;
+  // A member has a new state, by these events or by a snapshot. May be empty.
+  std::function<void(MemberId, std::span<const std::shared_ptr<const ClusterEvent>>)> onState;
   bool readsMessages = false;
   bool watchesSinks = false;
   std::optional<EngineInvariants> engine;  // they stand for those about votes and majorities

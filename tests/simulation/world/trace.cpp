@@ -40,6 +40,13 @@ std::string_view name(Step step) {
     case Step::SinkTold: return "sink told";
     case Step::SinkDone: return "sink done";
     case Step::SinkOrdered: return "sink ordered";
+    case Step::WorkerStarted: return "worker started";
+    case Step::WorkerFault: return "worker fault";
+    case Step::WorkerAsked: return "worker asked";
+    case Step::WorkerHeard: return "worker heard";
+    case Step::WorkBegun: return "work begun";
+    case Step::WorkEnded: return "work ended";
+    case Step::GroupOrdered: return "group ordered";
   }
   return "?";
 }

@@ -1,0 +1,31 @@
+// What people ask of a group, at any node: they drain and evict workers, pin partitions, remove tasks and delete the
+// group. Often they change their mind a moment later.
+#pragma once
+
+#include "simulation/groups/worker_process.hpp"
+
+namespace clusterkit::sim {
+
+class GroupOperator {
+ public:
+  explicit GroupOperator(const WorkerParts& parts) : parts_(parts), dice_(parts.dice) {}
+  GroupOperator(const GroupOperator&) = delete;
+  GroupOperator& operator=(const GroupOperator&) = delete;
+
+  // Once it is calm, the operator only brings the group back to its plan, without pins and drains.
+  void begin() { turn(); }
+  void halt() { halted_ = true; }
+
+ private:
+  void turn();
+  void order(GroupOrder kind, const ClusterState& state);
+  void tidy(const ClusterState& state);
+  void propose(CommandBody body);
+  void proposeSoon(CommandBody body);
+
+  const WorkerParts& parts_;
+  Dice& dice_;
+  bool halted_ = false;
+};
+
+}  // namespace clusterkit::sim

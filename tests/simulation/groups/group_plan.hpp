@@ -1,0 +1,55 @@
+// What a seed draws about its group, from a random stream of its own: the seeds without workers stay as they are.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cluster/groups/group_commands.hpp"
+#include "simulation/plan.hpp"
+
+namespace clusterkit::sim {
+
+inline constexpr const char* kGroup = "mail";
+
+enum class WorkerFault : std::uint8_t {
+  Start,           // one more process, whose id another one may have
+  Crash,           // and often a restart
+  Leave,           // gracefully
+  Pause,           // the process stands still, and its work with it
+  Cut,             // its requests and responses are lost
+  Stall,           // its requests arrive together, just when its lease ends at the leader
+  PartWithLeader,  // it reaches only the leader, which is cut off from the other nodes
+};
+
+enum class GroupOrder : std::uint8_t { Drain, Evict, Pin, RemoveTask, Delete };
+
+struct GroupPlan {
+  // Empty in the seeds without workers.
+  static std::optional<GroupPlan> of(const Plan& plan);
+
+  std::string nameOf(std::size_t partition) const;
+  // Makes the group as it is planned, or brings it back to that.
+  SetGroup definition() const;
+
+  bool hasTasks = false;
+  std::uint32_t partitions = 4;
+  std::size_t ids = 3;
+  GroupSettings settings;
+
+  // What befalls requests and responses:
+  std::uint32_t lossPercent = 0, doubledPercent = 0, latePercent = 0;
+  Duration lateMax{};
+
+  Duration stopMax{};  // how long work takes to stop
+  std::vector<WorkerFault> faults;
+  std::vector<GroupOrder> orders;
+  Duration betweenFaultsMax{}, betweenOrdersMax{};
+};
+
+// For the trace: the last character of a partition's name, or of a worker's id.
+inline std::uint64_t digitOf(const std::string& name) {
+  return static_cast<std::uint64_t>(name.back() - '0');
+}
+
+}  // namespace clusterkit::sim

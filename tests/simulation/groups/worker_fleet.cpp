@@ -1,0 +1,150 @@
+#include "simulation/groups/worker_fleet.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace clusterkit::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Below the default release_timeout, which a group has that its workers have made.
+constexpr Duration kGroupRestLimit = 30s;
+
+}  // namespace
+
+WorkerFleet::WorkerFleet(Cluster& cluster, GroupPlan plan)
+    : cluster_(cluster),
+      plan_(std::move(plan)),
+      dice_(cluster.plan().seed ^ 0x776f726bu),
+      route_(cluster),
+      holders_(cluster.scheduler(), cluster.verdict()),
+      parts_{cluster, plan_, dice_, route_, holders_},
+      operator_(parts_) {
+  cluster_.oracle().onState = [this](MemberId member, ClusterObserver::Events events) {
+    holders_.applied(events);
+    route_.onState(member);
+  };
+}
+
+WorkerFleet::~WorkerFleet() { cluster_.oracle().onState = {}; }
+
+void WorkerFleet::begin() {
+  operator_.begin();
+  for (std::uint64_t id = 0; id < plan_.ids; ++id) start(id);
+  turn();
+}
+
+void WorkerFleet::calmDown() {
+  parts_.calm = true;
+  if (staying().empty()) start(0);
+}
+
+void WorkerFleet::start(std::uint64_t id) {
+  cluster_.trace().note(Step::WorkerStarted, processes_.size() + 1, id);
+  processes_.emplace_back(parts_, processes_.size() + 1, "worker-" + text(id), id == 2 ? 2 : 1);
+}
+
+std::vector<WorkerProcess*> WorkerFleet::staying() {
+  std::vector<WorkerProcess*> all;
+  for (WorkerProcess& process : processes_)
+    if (process.stays()) all.push_back(&process);
+  return all;
+}
+
+// A fault shows most at a process that works, so it mostly waits for one.
+void WorkerFleet::turn() {
+  if (parts_.calm) return;
+  const std::vector<WorkerProcess*> all = staying();
+  WorkerProcess* const some = all.empty() ? nullptr : dice_.pick(all);
+  if (some != nullptr && !some->works() && !dice_.oneIn(20))
+    return cluster_.scheduler().after(50ms, [this] { turn(); });
+  const WorkerFault fault = dice_.pick(plan_.faults);
+  if (some != nullptr && fault != WorkerFault::Start)
+    harm(fault, *some);
+  else if (all.size() <= plan_.ids)
+    start(dice_.below(plan_.ids));
+  cluster_.scheduler().after(dice_.between(Duration(1ms), plan_.betweenFaultsMax), [this] { turn(); });
+}
+
+void WorkerFleet::harm(WorkerFault fault, WorkerProcess& process) {
+  cluster_.trace().note(Step::WorkerFault, static_cast<std::uint64_t>(fault), process.number());
+  const Duration span = dice_.between(Duration(100ms), Duration(2500ms));
+  switch (fault) {
+    case WorkerFault::Start: return;
+    case WorkerFault::Pause: return process.pauseFor(span);
+    case WorkerFault::Cut: return process.cutFor(span);
+    case WorkerFault::Stall: return process.stall();
+    case WorkerFault::PartWithLeader: return partWithLeader(process);
+    case WorkerFault::Crash: process.crash(); break;
+    case WorkerFault::Leave: process.leave(); break;
+  }
+  if (dice_.oneIn(4)) return;
+  cluster_.scheduler().after(span / 4, [this, id = digitOf(process.id())] {
+    if (!parts_.calm) start(id);
+  });
+}
+
+// A leader that hands over and then hears nobody takes itself for the leader beside its successor.
+void WorkerFleet::partWithLeader(WorkerProcess& process) {
+  SimNode* const leader = cluster_.leader();
+  if (leader == nullptr || cluster_.scheduler().now() < partedUntil_) return;
+  const MemberId member = leader->member();
+  const Duration span = dice_.between(Duration(1600ms), Duration(2200ms));
+  partedUntil_ = cluster_.scheduler().now() + span;
+  process.reachOnly(member, span);
+  leader->coordinator().consensus().stepDown(MemberId(), [](const CallOutcome&) {});
+  for (const MemberId other : cluster_.members()) cluster_.network().cut(other, member);
+  cluster_.scheduler().after(span, [this, member] {
+    for (const MemberId other : cluster_.members()) cluster_.network().mend(other, member);
+  });
+}
+
+// Each new leader starts all leases anew. Under faults few lead long enough to end a lease that the one before renewed.
+void WorkerFleet::finish() {
+  expectRest();
+  if (cluster_.verdict().holds() && dice_.oneIn(3)) {
+    partWithLeader(*dice_.pick(staying()));
+    cluster_.runFor(std::max(partedUntil_ - cluster_.scheduler().now(), Duration()));
+    expectRest();
+  }
+  operator_.halt();
+  for (WorkerProcess& process : processes_) process.crash();
+}
+
+void WorkerFleet::expectRest() {
+  if (cluster_.runUntil([this] { return !whatIsLeft(); }, kGroupRestLimit)) return;
+  if (const auto left = whatIsLeft()) cluster_.verdict().broken(left->invariant, left->detail);
+}
+
+// Two processes with one id have one share.
+std::optional<Violation> WorkerFleet::whatIsLeft() {
+  SimNode* const leader = cluster_.leader();
+  if (leader == nullptr) return Violation{"Converges", "nobody leads"};
+  const std::vector<WorkerProcess*> all = staying();
+  std::map<std::string, std::uint32_t> weights, held;
+  std::uint32_t allWeights = 0;
+  for (const WorkerProcess* process : all)
+    if (weights.emplace(process->id(), process->weight()).second) allWeights += process->weight();
+  for (std::size_t number = 0; number < plan_.partitions; ++number) {
+    const std::string name = plan_.nameOf(number);
+    const GroupPartition* partition = leader->coordinator().current().findPartition(kGroup, name);
+    if (partition == nullptr) return Violation{"EveryPartitionIsHeld", "there is no " + name};
+    const auto works = [&](const WorkerProcess* one) { return one->worksOn(name, partition->epoch); };
+    if (partition->state != GrantState::Held || std::ranges::none_of(all, works))
+      return Violation{"EveryPartitionIsHeld",
+                       "nobody works on " + name + ", which is " + std::string(toString(partition->state))};
+    ++held[partition->worker];
+  }
+  for (const auto& [id, weight] : weights) {
+    const std::uint32_t share = plan_.partitions * weight, has = held[id] * allWeights;
+    if (std::max(share, has) - std::min(share, has) >= allWeights)
+      return Violation{"SharesAreEven", id + " has " + text(held[id]) + " of " + text(plan_.partitions) +
+                                            " partitions, with weight " + text(weight) + " of " +
+                                            text(allWeights)};
+  }
+  return std::nullopt;
+}
+
+}  // namespace clusterkit::sim

@@ -1,0 +1,48 @@
+// A group with its workers and its operator, where the leader has its real duties, and what befalls the workers.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <vector>
+
+#include "simulation/groups/group_operator.hpp"
+
+namespace clusterkit::sim {
+
+class WorkerFleet {
+ public:
+  WorkerFleet(Cluster& cluster, GroupPlan plan);
+  ~WorkerFleet();
+  WorkerFleet(const WorkerFleet&) = delete;
+  WorkerFleet& operator=(const WorkerFleet&) = delete;
+
+  void begin();
+  // Nothing befalls the workers any more, and at least one of them stays.
+  void calmDown();
+  // In a healed cluster: runs until every partition is worked on and the shares are even, sometimes again after one more
+  // fault. Then all processes end.
+  void finish();
+
+  const Holders& holders() const { return holders_; }
+
+ private:
+  void turn();
+  void harm(WorkerFault fault, WorkerProcess& process);
+  void start(std::uint64_t id);
+  void partWithLeader(WorkerProcess& process);
+  std::vector<WorkerProcess*> staying();
+  void expectRest();
+  std::optional<Violation> whatIsLeft();
+
+  Cluster& cluster_;
+  const GroupPlan plan_;
+  Dice dice_;
+  WorkerRoute route_;
+  Holders holders_;
+  WorkerParts parts_;
+  GroupOperator operator_;
+  std::deque<WorkerProcess> processes_;  // all that ever ran
+  MonotonicTime partedUntil_{};
+};
+
+}  // namespace clusterkit::sim

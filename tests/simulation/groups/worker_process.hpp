@@ -1,0 +1,80 @@
+// One run of a worker: the product's WorkerState with work that takes time to stop, and a way to the nodes on which
+// requests and responses are lost, late and doubled.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+
+#include "simulation/groups/group_plan.hpp"
+#include "simulation/groups/holders.hpp"
+#include "simulation/groups/worker_route.hpp"
+
+namespace clusterkit::sim {
+
+// What all processes share; outlives them.
+struct WorkerParts {
+  Cluster& cluster;
+  const GroupPlan& plan;
+  Dice& dice;
+  WorkerRoute& route;
+  Holders& holders;
+  bool calm = false;  // nothing is lost, late or doubled any more, and nobody makes fenced writes
+};
+
+class WorkerProcess {
+ public:
+  // It starts at once. `number` names its run, and is not 0.
+  WorkerProcess(const WorkerParts& parts, std::uint64_t number, std::string id, std::uint32_t weight);
+  WorkerProcess(const WorkerProcess&) = delete;
+  WorkerProcess& operator=(const WorkerProcess&) = delete;
+
+  void crash();
+  void leave();
+  void pauseFor(Duration span);
+  void cutFor(Duration span);
+  void stall();
+  void reachOnly(MemberId member, Duration span);
+
+  std::uint64_t number() const { return number_; }
+  const std::string& id() const { return id_; }
+  std::uint32_t weight() const { return weight_; }
+  bool stays() const { return !ended_ && !leaving_; }
+  bool works() const { return !work_.empty() && now() < state_.stopsAt(); }
+  // Within its lease, and not told to stop.
+  bool worksOn(const std::string& partition, LogIndex epoch) const;
+
+ private:
+  struct Work {
+    LogIndex epoch;
+    MonotonicTime endsAt = MonotonicTime::max();  // once it is told to stop
+  };
+
+  MonotonicTime now() const { return parts_.cluster.scheduler().now(); }
+  void wakeAt(MonotonicTime when);
+  void turn();
+  void work();
+  void take(const WorkerState::Step& step);
+  void ask();
+  void hear(const WorkerState::Request& request, const WorkerRoute::Reply& reply);
+  void checkpoint();
+  void chooseNode();
+  void send(const std::function<void()>& arrive, MonotonicTime notBefore = {});
+
+  const WorkerParts& parts_;
+  Dice& dice_;
+  const std::uint64_t number_;
+  const std::string id_;
+  const std::uint32_t weight_;
+  const Duration ttl_;
+  WorkerState state_;
+  std::map<std::string, Work> work_;
+  MemberId node_;
+  std::uint64_t awaited_ = 0;  // the last request, until its response has come
+  MonotonicTime asksAt_{}, wakesAt_ = MonotonicTime::max();
+  MonotonicTime lastArrival_{};  // of a request at a node
+  MonotonicTime pausedUntil_{}, cutUntil_{}, stalledUntil_{}, keepsNodeUntil_{};
+  bool leaving_ = false, ended_ = false;
+};
+
+}  // namespace clusterkit::sim
