@@ -1,6 +1,6 @@
 # Real processes, partitions and kills, judged by the simulation's checker: README.md.
-add_library(torture_parts STATIC clients.cpp etcd_nemesis.cpp followers.cpp guest.cpp mixed_cluster.cpp nemesis.cpp own_network.cpp
-  verdict.cpp)
+add_library(torture_parts STATIC clients.cpp etcd_nemesis.cpp followers.cpp group_workers.cpp guest.cpp mixed_cluster.cpp nemesis.cpp
+  own_network.cpp verdict.cpp worker_journal.cpp)
 target_include_directories(torture_parts PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(torture_parts PUBLIC clusterkit_e2e_support linearizability raft_core PRIVATE clusterkit_warnings)
 
@@ -8,3 +8,4 @@ foreach(story torture partition upgrade)
   clusterkit_test(${story}_test LABEL e2e TIMEOUT 300 SOURCES ${story}_test.cpp LINK torture_parts)
   add_dependencies(${story}_test clusterkitd plugins)
 endforeach()
+clusterkit_test(worker_journal_test LABEL unit SOURCES worker_journal_test.cpp LINK torture_parts)

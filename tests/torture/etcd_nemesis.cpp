@@ -19,8 +19,8 @@ EtcdServers::Wish onLastHosts(const OwnNetwork& network) {
 
 }  // namespace
 
-EtcdNemesis::EtcdNemesis(OwnNetwork& network, std::uint64_t seed)
-    : network_(network), servers_(onLastHosts(network)), dice_(~seed) {}
+EtcdNemesis::EtcdNemesis(OwnNetwork& network, std::size_t nodes, std::uint64_t seed)
+    : network_(network), nodes_(nodes), servers_(onLastHosts(network)), dice_(~seed) {}
 
 Settings EtcdNemesis::nodeSettings(Settings more) const {
   more.insert({{"consensus.lease", "1s"}, {"consensus.timeout", "500ms"}, {"consensus.compact", "true"}});
@@ -55,14 +55,12 @@ std::string EtcdNemesis::strikeOnce() {
       forThem([&](std::size_t member) {
         for (std::size_t other = 1; other <= kMembers; ++other) {
           if (other == member) continue;
-          network_.cut(nodes() + member, nodes() + other);
-          network_.cut(nodes() + other, nodes() + member);
+          network_.cut(hostOf(member), hostOf(other));
+          network_.cut(hostOf(other), hostOf(member));
         }
       });
       return whom + " cut off from the other members";
-    case 3:
-      forThem([&](std::size_t member) { network_.isolate(nodes() + member); });
-      return whom + " cut off";
+    case 3: forThem([&](std::size_t member) { network_.isolate(hostOf(member)); }); return whom + " cut off";
     default: return cutNode(!all);
   }
 }
@@ -75,12 +73,12 @@ std::size_t EtcdNemesis::leaderOrAny() {
 
 // With only the responses lost, a node's writes arrive and it cannot know.
 std::string EtcdNemesis::cutNode(bool fromAll) {
-  const std::size_t node = dice_.between(std::uint64_t(1), nodes()), one = any();
+  const std::size_t node = dice_.between(std::uint64_t(1), nodes_), one = any();
   const bool onlyResponses = dice_.oneIn(2);
   for (std::size_t member = 1; member <= kMembers; ++member) {
     if (!fromAll && member != one) continue;
-    network_.cut(nodes() + member, node);
-    if (!onlyResponses) network_.cut(node, nodes() + member);
+    network_.cut(hostOf(member), node);
+    if (!onlyResponses) network_.cut(node, hostOf(member));
   }
   return "node-" + std::to_string(node) + (onlyResponses ? " does not hear " : " cut off from ") +
          (fromAll ? "etcd" : "etcd's member " + std::to_string(one));

@@ -14,8 +14,8 @@ class EtcdNemesis {
  public:
   static constexpr std::size_t kMembers = 3;
 
-  // Starts the members on the last hosts of `network`. The nodes run on the hosts before them.
-  EtcdNemesis(OwnNetwork& network, std::uint64_t seed);
+  // Starts the members on the last hosts of `network`. The nodes run on the first `nodes` hosts.
+  EtcdNemesis(OwnNetwork& network, std::size_t nodes, std::uint64_t seed);
 
   Settings nodeSettings(Settings more) const;
   void strike();  // or not: most of the time etcd is well
@@ -23,13 +23,14 @@ class EtcdNemesis {
   std::size_t strikes() const { return strikes_; }
 
  private:
-  std::size_t nodes() const { return network_.size() - kMembers; }
+  std::size_t hostOf(std::size_t member) const { return network_.size() - kMembers + member; }
   std::size_t any() { return dice_.between(std::uint64_t(1), kMembers); }
   std::size_t leaderOrAny();
   std::string strikeOnce();
   std::string cutNode(bool fromAll);
 
   OwnNetwork& network_;
+  const std::size_t nodes_;
   EtcdServers servers_;
   sim::Dice dice_;
   std::set<std::size_t> killed_;

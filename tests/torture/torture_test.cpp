@@ -1,4 +1,4 @@
-// Everything at once on real processes: clients that keep their histories, and a nemesis.
+// Everything at once on real processes: clients that keep their histories, the workers of a group, and a nemesis.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "torture/etcd_nemesis.hpp"
+#include "torture/group_workers.hpp"
 #include "torture/guest.hpp"
 #include "torture/nemesis.hpp"
 #include "torture/verdict.hpp"
@@ -52,14 +53,14 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   std::cout << "seed " << seed << ", " << nodes << " nodes, " << length.count() << " s" << std::endl;
 
   const bool onEtcd = fromEnvironment("CLUSTERKIT_TORTURE_ETCD", 0) != 0;
-  OwnNetwork network(nodes + 1 + (onEtcd ? EtcdNemesis::kMembers : 0));
+  OwnNetwork network(nodes + 1 + GroupWorkers::kOwnHosts + (onEtcd ? EtcdNemesis::kMembers : 0));
   if (!network.works()) {
     ASSERT_EQ(std::getenv("CLUSTERKIT_TORTURE_SECONDS"), nullptr)
         << OwnNetwork::kNeeds;  // somebody wants to see it
     GTEST_SKIP() << OwnNetwork::kNeeds;
   }
   std::optional<EtcdNemesis> etcd;
-  if (onEtcd) etcd.emplace(network, seed);
+  if (onEtcd) etcd.emplace(network, nodes + 1, seed);
   const Settings settings = withChosen(restless());
   TestCluster cluster(etcd ? etcd->nodeSettings(settings) : onRaft(settings));
   std::vector<HttpServer> servers;
@@ -71,15 +72,20 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   Clients clients(servers, kClients, seed);
   Followers followers(servers, kFollowers, seed);
   Guest guest(cluster.add({}, Format::ini, network.host(nodes + 1)), servers, seed);
+  GroupWorkers workers(network, nodes + 2, servers, seed);
   Nemesis nemesis(cluster, network, nodes, seed);
   for (const auto end = std::chrono::steady_clock::now() + length; std::chrono::steady_clock::now() < end;) {
     nemesis.strike();
     if (etcd) etcd->strike();
     std::this_thread::sleep_for(nemesis.aWhile());
     if (etcd) etcd->heal();
+    workers.heal();
     nemesis.heal();
+    workers.strike();  // while the nodes are well, and can give its partitions to others
     std::this_thread::sleep_for(nemesis.aWhile());
   }
+  workers.heal();
+  network.mend();
   clients.stop();
   guest.stop();
   EXPECT_THAT(nemesis.died(), testing::IsEmpty());
@@ -88,8 +94,9 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   EXPECT_TRUE(guest.visits() > 0 || length < 1min);
 
   const std::string figures = expectNothingWrong(cluster, nodes, clients, followers);
-  std::cout << figures << "; " << nemesis.strikes() + (etcd ? etcd->strikes() : 0) << " strikes; "
-            << guest.visits() << " visits" << std::endl;
+  const std::string work = workers.expectNothingWrong();
+  std::cout << figures << "; " << nemesis.strikes() + workers.strikes() + (etcd ? etcd->strikes() : 0)
+            << " strikes; " << guest.visits() << " visits; " << work << std::endl;
   // A sanitizer tells by the exit code what it has seen.
   for (std::size_t number = 1; number <= nodes; ++number) EXPECT_EQ(cluster.node(number).stop(), 0);
 }

@@ -1,0 +1,54 @@
+// The workers of one group as processes (worker.py), and what befalls them: they are killed, ended, frozen and parted.
+#pragma once
+
+#include <ios>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "simulation/world/dice.hpp"
+#include "torture/own_network.hpp"
+#include "torture/worker_journal.hpp"
+
+namespace clusterkit::test {
+
+class GroupWorkers {
+ public:
+  static constexpr std::size_t kOwnHosts = 2;
+
+  // Two run beside the first two nodes, and are parted with them. The others have the hosts from `firstOwnHost` on.
+  GroupWorkers(OwnNetwork& network, std::size_t firstOwnHost, std::vector<HttpServer> servers,
+               std::uint64_t seed);
+
+  void strike();
+  void heal();  // processes go on or are started again; the caller mends the network
+  std::size_t strikes() const { return strikes_; }
+
+  // In a healed cluster all partitions must be held, the workers must leave, and their journal must be right.
+  // Returns a line of figures.
+  std::string expectNothingWrong();
+
+ private:
+  struct Worker {
+    std::string id;
+    std::size_t host = 0;
+    std::optional<Process> process = {};
+    bool wasEnded = false;
+  };
+
+  void start(Worker& worker);
+  std::string part();
+  void readJournal();
+  std::filesystem::path logOf(const Worker& worker) const { return folder_.path() / (worker.id + ".log"); }
+
+  OwnNetwork& network_;
+  const std::vector<HttpServer> servers_;  // server N - 1 is on host N
+  sim::Dice dice_;
+  TempDir folder_;
+  std::vector<Worker> workers_;
+  WorkerJournal journal_;
+  std::streamoff read_ = 0;  // of the journal's file
+  std::size_t strikes_ = 0;
+};
+
+}  // namespace clusterkit::test
