@@ -83,6 +83,17 @@ class WorkerTest(Story):
         left = [(asked.path, asked.query) for asked in node.asked if asked.method == "DELETE"]
         self.assertEqual(left, [("/v1/groups/mail/workers/w", {"run": run})])
 
+    def test_begins_anew_when_a_late_renewal_follows_the_end_that_the_work_has_seen(self) -> None:
+        leader, gained = Leader("a"), queue.SimpleQueue()
+        with self.worker(self.node(leader).address, gained=gained.put):
+            first = gained.get(timeout=PATIENCE)
+            with mock.patch("clusterkit.groups.grant.lease_clock", return_value=math.inf):
+                self.assertFalse(first.held)
+            self.assertFalse(first.held)
+            self.assertTrue(first.stopping.wait(PATIENCE))
+            leader.refuse()  # ends the request that waits
+            self.assertTrue(gained.get(timeout=PATIENCE).held)
+
     def test_releases_when_lost_has_returned_beside_the_one_request_that_waits(self) -> None:
         names = [str(number) for number in range(10)]
         leader, gates = Leader(*names), {name: Gate() for name in names}

@@ -22,13 +22,16 @@ class Grant:
     def __init__(self, group: str, partition: str, epoch: int, stops_at: Callable[[], float]) -> None:
         self.group, self.partition, self.epoch = group, partition, epoch
         self.stopping = threading.Event()  # set when the work has to end; never cleared
+        self.ran_out = False  # `held` has said so; a late renewal does not undo that
         self._stops_at = stops_at
         self._load: float | None = None
 
     @property
     def held(self) -> bool:
         """Whether the work may go on. It reads the clock, so it is right also just after a standstill."""
-        return lease_clock() < self._stops_at() and not self.stopping.is_set()
+        if lease_clock() >= self._stops_at():
+            self.ran_out = True
+        return not self.ran_out and not self.stopping.is_set()
 
     @property
     def load(self) -> float | None:

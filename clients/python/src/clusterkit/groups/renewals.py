@@ -95,6 +95,8 @@ class Renewals:
         if now >= self._state.stops_at:
             why = f": {self.problem}" if self.problem else ""
             self.callbacks.report(ClusterKitError("lease_lost", f"the lease was not renewed in time{why}"))
+        if any(one.ran_out and not one.stopping.is_set() for one in self.callbacks.grants()):
+            self._state.lapse()  # its work may have ended, and begins again only by a new grant
         self._take_steps(now)
         while ended := self.callbacks.take_ended(now):
             for partition in ended:

@@ -85,12 +85,12 @@ class WorkerState:
     def ended(self, request: Report) -> None:
         """The cluster has said that it renews the lease no more."""
         if request.number > self._last_ignored:
-            self._lapse()
+            self.lapse()
 
     def advance(self, now: float) -> list[Step]:
         """What to begin now, and what to end. stopped() follows each stop when that work has ended."""
         if now >= self.stops_at:
-            self._lapse()
+            self.lapse()
         steps = []
         for partition, epoch in self._work.items():
             goes_on = not self._leaving and self._grants.get(partition) == Granted(partition, epoch)
@@ -129,7 +129,7 @@ class WorkerState:
             if (release or self._leaving) and partition not in self._work
         }
 
-    def _lapse(self) -> None:
+    def lapse(self) -> None:
         """Forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void."""
         self._has_lease, self._grants, self._version = False, {}, 0
         self._last_ignored = self._last_request
