@@ -218,7 +218,9 @@ void FailureDetector::setVerdict(MemberId node, Watch& watch, Verdict verdict) {
 }
 
 bool FailureDetector::answers(const Watch& watch, MonotonicTime now) const {
-  return watch.failures == 0 && !watch.linkBroken && watch.seenAt &&
+  const bool mayStillAnswer =
+      watch.failures == 1 && watch.overtaken && now <= watch.overtaken->sentAt + options_.timeout;
+  return (watch.failures == 0 || mayStillAnswer) && !watch.linkBroken && watch.seenAt &&
          now - *watch.seenAt <= options_.interval + options_.timeout;
 }
 

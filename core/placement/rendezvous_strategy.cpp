@@ -45,6 +45,8 @@ Assignment RendezvousStrategy::assign(const PlacementRequest& request) const {
       std::erase(owners[p], pin);
       owners[p].insert(owners[p].begin(), pin);
       owners[p].resize(wanted);
+    } else if (problem.pinOf[p] != kNobody && std::ranges::count(owners[p], problem.pinOf[p]) == 0) {
+      owners[p].back() = problem.pinOf[p];  // it is absent, and keeps its copy
     }
   }
   return problem.withMembers(owners);

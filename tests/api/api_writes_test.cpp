@@ -313,6 +313,14 @@ TEST_F(ApiTest, AClientOfTheOriginalLibraryMayNameServicesByAddress) {
   EXPECT_EQ(services[1].address, "10.0.0.1");
 }
 
+TEST_F(LonelyApiTest, ANodeThatHasNotJoinedItselfRefusesAJoinAtOnce) {
+  cluster_.view.role = ConsensusRole::NotStarted;
+  JoinRequest request;
+  request.node = specOf(4);
+  expectError(post("/join", joinRequestBody(request)), 503, "not_ready", "not_applied");
+  EXPECT_TRUE(cluster_.joins().empty());
+}
+
 TEST_F(ApiTest, JoinsThatAreRefusedSayWhy) {
   cluster_.fail(Failure{FailureKind::Refused, "partition_count is 4 here and 16 there"});
   JoinRequest request;

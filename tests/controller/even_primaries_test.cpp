@@ -98,6 +98,27 @@ TEST(EvenPrimaries, EachNodeWaitsForItselfAndGetsNoMoreThanItsShare) {
   EXPECT_THAT(sim.primaries(), ElementsAre(8, 8, 8));
 }
 
+TEST(EvenPrimaries, StayWhereAFailoverHasPutThemWhileTheNodeMayReturn) {
+  EvenSim sim(4);
+  sim.run(minutes(2));
+  sim.proposals.clear();
+  sim.kill(4);
+  sim.run(seconds(8));
+  EXPECT_THAT(sim.triggers(), ElementsAre());
+}
+
+TEST(EvenPrimaries, WaitForACopyThatNobodyReports) {
+  EvenSim sim(4);
+  sim.run(minutes(2));
+  SteadyNodes steady;
+  const std::vector<PlacementNode> fourth{{sim.member(4), "node-4", {}, 1, NodeStanding::Available}};
+  steady.observe(sim.state(), fourth, MonotonicTime(minutes(1)));
+  sim.kill(3);
+  sim.run(seconds(20));  // the others get its copies
+  steady.observe(sim.state(), fourth, MonotonicTime(minutes(9)));
+  EXPECT_EQ(steady.since(sim.member(4)), MonotonicTime(minutes(9)));
+}
+
 TEST(EvenPrimaries, FollowTheWeightsAndMoveNoCopy) {
   EvenSim sim(4);
   NodeSpec heavy = sim.node(2).spec;

@@ -183,6 +183,17 @@ TEST(FailureDetector, ANodeThatNeedsMostOfTheTimeoutIsNeverSuspected) {
   EXPECT_FALSE(sim.everSaid(kTwo, Verdict::Suspect));
 }
 
+TEST(FailureDetector, AHelperThatNeedsMostOfTheTimeoutStillVouchesForANode) {
+  for (Duration offset{}; offset < milliseconds(500); offset += milliseconds(50)) {
+    DetectorSim sim(3);
+    sim.latency = milliseconds(160);
+    sim.run(seconds(5) + offset);
+    sim.cutLink(kLeader, kTwo);
+    sim.run(seconds(30));
+    EXPECT_FALSE(sim.everSaidDown());
+  }
+}
+
 TEST(FailureDetector, AHelperThatIsSilentDoesNotHoldTheVerdictUp) {
   for (Duration offset{}; offset < milliseconds(500); offset += milliseconds(50)) {
     DetectorSim sim(5);

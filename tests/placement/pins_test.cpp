@@ -43,6 +43,17 @@ TEST(Pins, APinToANodeWithoutACopyBringsOneThere) {
   }
 }
 
+TEST(Pins, AnAbsentNodeKeepsTheCopyOfItsPin) {
+  for (const char* strategy : {"balanced", "rendezvous-md5"}) {
+    test::PlacedCluster cluster = settledOn(5, 2, strategy);
+    PlacementNode& node = cluster.member(4);
+    node.pinned = {partitionWithout(cluster, node.member)};
+    cluster.settle();
+    node.standing = NodeStanding::Absent;
+    EXPECT_EQ(cluster.rebalance().copiesMoved(), 0u) << strategy;
+  }
+}
+
 TEST(Pins, MorePinsThanItsShareLeaveTheOthersEvenAmongThemselves) {
   test::PlacedCluster cluster = settledOn(4, 1);
   for (std::uint32_t p = 0; p < 30; ++p) cluster.member(1).pinned.emplace_back(p);

@@ -6,6 +6,7 @@
 #include "api/common/api_answers.hpp"
 #include "base/json_body.hpp"
 #include "base/text.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/settings/settings_group.hpp"
 #include "http/common/query.hpp"
 
@@ -49,6 +50,15 @@ SettingsGroup::Values valuesIn(const SettingsGroup& group, const Membership& mem
     refuseRequest("name a setting and its new value, such as {\"" + std::string(example.name) + "\":\"" +
                   example.fallback + "\"}");
   return values;
+}
+
+// A program may write back all that it has read, also a setting that the feature level does not allow yet.
+void dropUnchangedNewSettings(const SettingsGroup& group, const ClusterState& state,
+                              SettingsGroup::Values& values) {
+  if (values.size() < 2 || !state.exists() || group.whyNone(state)) return;
+  std::erase_if(values, [&](const auto& one) {
+    return one.second == group.text(state, one.first) && notYet(state, group.change({one}, {}));
+  });
 }
 
 class SettingsHandler {
@@ -100,10 +110,10 @@ void SettingsHandler::show(Call& call) const {
 
 void SettingsHandler::change(Call& call) const {
   const Query query(call.request.query, {"cas"});
-  const SettingsGroup::Values values =
-      valuesIn(group_, *api_.reader.membership(), JsonBody(jsonIn(call.request)));
+  SettingsGroup::Values values = valuesIn(group_, *api_.reader.membership(), JsonBody(jsonIn(call.request)));
   CommandBody command;
   try {
+    dropUnchangedNewSettings(group_, *api_.reader.state(), values);
     command = group_.change(values, query.number("cas"));
   } catch (const std::invalid_argument& fault) {
     refuseRequest(fault.what());

@@ -60,6 +60,8 @@ OwnedPartitions beforeDrain(const NodeRecord& node) {
 // On the map that the leader saw, a partition without a promotion has no heir that the leader wanted.
 std::vector<OwnerChange> promotionsOf(const ClusterState& state, const SetNodeStatus& command) {
   if (!command.onAnyMap) return command.promotions;
+  // With handoff = immediate the present order says who has most of the data: a wish may name a node that has restarted since.
+  if (command.mapEpoch != state.mapEpoch() && movesAtOnce(state)) return fittingPromotions(state, {});
   std::vector<OwnerChange> fitting = fittingPromotions(state, command.promotions);
   if (command.mapEpoch != state.mapEpoch()) return fitting;
   std::set<PartitionId> named;

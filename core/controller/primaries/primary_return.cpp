@@ -40,6 +40,9 @@ bool isForNewPin(const ClusterState& state, const Move& move) {
 void PrimaryReturn::observe(const ClusterState& state, std::span<const PlacementNode> nodes,
                             MonotonicTime now) {
   steady_.observe(state, nodes, now);
+  someoneMayReturn_ = std::ranges::any_of(nodes, [&state](const PlacementNode& node) {
+    return node.standing == NodeStanding::Absent && !state.isLiveMember(node.member);
+  });
   if (!wanted_.empty()) lookAt_ = now;
 }
 
@@ -54,6 +57,7 @@ MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) 
   const NodeRecord* node = state.findNode(move.to.front());
   if (node == nullptr || !isPlaceable(node->status) || !hasTheData(state, move)) return MonotonicTime::max();
   if (isForNewPin(state, move)) return MonotonicTime::min();
+  if (someoneMayReturn_ && pinFulfilledBy(state, move) == nullptr) return MonotonicTime::max();
   Duration wait = state.rebalancePolicy->evenAfter;
   if (wait == Duration{} && pinFulfilledBy(state, move) != nullptr) wait = kDefaultEvenAfter;
   const std::optional<MonotonicTime> since = steady_.since(move.to.front());

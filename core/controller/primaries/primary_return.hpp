@@ -30,6 +30,7 @@ class PrimaryReturn {
   MonotonicTime dueAt(const ClusterState& state, const Move& move) const;
 
   SteadyNodes steady_;
+  bool someoneMayReturn_ = false;  // a node is down within its grace time
   std::vector<Move> wanted_;
   MonotonicTime lookAt_ = MonotonicTime::max();
 };

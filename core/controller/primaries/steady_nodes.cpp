@@ -19,11 +19,23 @@ std::set<MemberId> ownersThatLackData(const ClusterState& state) {
   return lacking;
 }
 
+std::set<MemberId> newOwners(const PartitionMap& before, const PartitionMap& after) {
+  std::set<MemberId> found;
+  for (std::uint32_t p = 0; p < std::min(before.partitionCount(), after.partitionCount()); ++p)
+    for (const MemberId owner : after.ownersOf(PartitionId(p)))
+      if (!before.owns(owner, PartitionId(p))) found.insert(owner);
+  return found;
+}
+
 }  // namespace
 
 void SteadyNodes::observe(const ClusterState& state, std::span<const PlacementNode> nodes,
                           MonotonicTime now) {
   const std::set<MemberId> lacking = ownersThatLackData(state);
+  // With handoff = immediate nobody reports a copy, so each new one is given the whole time.
+  if (const auto before = std::exchange(map_, state.partitions);
+      before && before != map_ && movesAtOnce(state))
+    for (const MemberId copier : newOwners(*before, *map_)) spells_.erase(copier);
   std::map<MemberId, Spell> next;
   for (const PlacementNode& placed : nodes) {
     const NodeRecord* node = state.findNode(placed.member);

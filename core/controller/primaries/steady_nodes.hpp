@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 
@@ -26,6 +27,7 @@ class SteadyNodes {
     MonotonicTime since;
   };
   std::map<MemberId, Spell> spells_;
+  std::shared_ptr<const PartitionMap> map_;  // as last seen
 };
 
 }  // namespace clusterkit

@@ -41,6 +41,20 @@ TEST_F(RebalanceSettingsApi, AreShownAndChangedByTheirNamesInTheConfiguration) {
   EXPECT_EQ(get(kPath).body, changed.body);
 }
 
+TEST_F(ApiTest, SettingsCanBeWrittenBackAsTheyWereReadDuringAnUpgrade) {
+  for (const std::uint64_t number : {1U, 2U, 3U}) {
+    NodeSpec spec = specOf(number);
+    spec.version = versionWithLevel("0.2.0", 1);
+    cluster_.apply(UpdateNode{spec});
+  }
+  cluster_.apply(RaiseLevel{1});
+  cluster_.apply(SetRebalancePolicy{});
+  EXPECT_THAT(request("PATCH", kPath, R"({"grace":"30s","even_after":"0s"})").body,
+              HasSubstr(R"("grace":"30s")"));
+  expectError(request("PATCH", kPath, R"({"grace":"30s","even_after":"1m"})"), 409, "upgrade_needed",
+              "not_applied");
+}
+
 TEST_F(RebalanceSettingsApi, WhatIsWrongIsNamedWithWhatIsAllowed) {
   expectRefusal(R"({"gracee":"5s"})",
                 "gracee = '5s' is no setting, did you mean 'grace'?; allowed: delay, grace");

@@ -94,15 +94,28 @@ TEST_F(PrimariesStory, BelowLevel2NeitherAPinNorEvenAfterIsApplied) {
 
 TEST_F(PrimariesStory, ADownOnAnyMapKeepsThePromotionsThatFitAndMakesUpTheOthers) {
   foundAt(2);
+  ASSERT_TRUE(run(SetRebalancePolicy{{.handoff = HandoffMode::Acknowledged}}).applied());
   SetNodeStatus down = status(2, NodeStatus::Down);
   down.promotions = {{kFirst, owners({3, 1, 2})}, {kSecond, owners({3, 1, 2})}};
   down.mapEpoch = state().mapEpoch();
-  assign({{kSecond, owners({2, 1})}, {PartitionId(2), owners({2, 3})}});
+  const LogIndex begun = run(plan({{kSecond, owners({2, 1})}}, HandoffMode::Acknowledged)).index;
+  ASSERT_TRUE(run(BeginMoves{begun, {kSecond}}).applied());
   EXPECT_EQ(run(down).code, OutcomeCode::StaleMapEpoch);
   down.onAnyMap = true;
   ASSERT_TRUE(run(down).applied());
   EXPECT_EQ(ownersOf(0), owners({3, 1, 2}));
   EXPECT_EQ(ownersOf(1), owners({1, 2}));
+}
+
+TEST_F(PrimariesStory, ADownOnAnotherMapPromotesTheFirstReplicaWhereOrderMeansData) {
+  foundAt(2);
+  SetNodeStatus down = status(2, NodeStatus::Down);
+  down.promotions = {{kFirst, owners({3, 1, 2})}};
+  down.mapEpoch = state().mapEpoch();
+  down.onAnyMap = true;
+  assign({{PartitionId(2), owners({2, 3})}});
+  ASSERT_TRUE(run(down).applied());
+  EXPECT_EQ(ownersOf(0), owners({1, 3, 2}));
   EXPECT_EQ(ownersOf(2), owners({3, 2}));
 }
 

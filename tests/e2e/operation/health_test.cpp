@@ -50,6 +50,9 @@ TEST(Health, AFullDiskOfOneNodeHoldsNoClientUpAndIsNamedByTheOthers) {
   ASSERT_TRUE(named());
   EXPECT_EQ(full.put("meanwhile", "v").status, 200);
   EXPECT_EQ(cluster.node(1).value("meanwhile"), "v");
+  EXPECT_THAT(
+      cluster.node(1).send({.method = "POST", .target = "/v1/consensus/transfer?to=" + full.id()}).body,
+      testing::HasSubstr("the disk of " + full.id() + " is full"));
 }
 
 }  // namespace
