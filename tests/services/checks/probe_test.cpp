@@ -133,9 +133,12 @@ TEST_F(Checks, AScriptThatHangsIsKilledWithItsChildren) {
       std::filesystem::temp_directory_path() / ("check-" + std::to_string(::getpid()));
   CheckSpec script = check(CheckKind::Script, "/bin/sh", 1000ms);
   script.arguments = {"-c", "sleep 1000 & echo $! > " + file.string() + "; wait"};
-  EXPECT_THAT(run(script).output, StartsWith("still running after 1000 ms"));
   pid_t child = 0;
-  std::ifstream(file) >> child;
+  for (int attempt = 0; attempt < 10 && child == 0;
+       ++attempt) {  // a busy disk can hold the script up for its whole time
+    EXPECT_THAT(run(script).output, StartsWith("still running after 1000 ms"));
+    std::ifstream(file) >> child;
+  }
   std::filesystem::remove(file);
   ASSERT_GT(child, 0);
   EXPECT_TRUE(test::eventually([child] {
