@@ -46,8 +46,9 @@ clusterkit_folder(cluster/replication IN replication USES host/ports cluster/app
 
 # What is built on it
 clusterkit_folder(groups PURE USES cluster/apply/groups)
+clusterkit_folder(controller/liveness PURE USES cluster/model)
 clusterkit_folder(controller/primaries PURE USES cluster/model)
-clusterkit_folder(controller USES cluster/replication groups controller/primaries)
+clusterkit_folder(controller USES cluster/replication groups controller/liveness controller/primaries)
 clusterkit_folder(events USES cluster/replication)
 clusterkit_folder(isolation USES host/loader events)
 clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp)

@@ -23,9 +23,9 @@
 #include "cluster/replication/cluster_clock.hpp"
 #include "cluster/replication/node_conditions.hpp"
 #include "clusterkit/types.hpp"
-#include "controller/failure_detector.hpp"
-#include "controller/flap_damping.hpp"
 #include "controller/level_rise.hpp"
+#include "controller/liveness/failure_detector.hpp"
+#include "controller/liveness/flap_damping.hpp"
 #include "controller/rebalancer.hpp"
 #include "controller/voter_balance.hpp"
 

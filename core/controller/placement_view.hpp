@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cluster/model/state.hpp"
-#include "controller/flap_damping.hpp"
+#include "controller/liveness/flap_damping.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {

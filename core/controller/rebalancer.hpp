@@ -13,7 +13,7 @@
 #include "cluster/model/command.hpp"
 #include "cluster/model/rebalance_policy.hpp"
 #include "cluster/model/state.hpp"
-#include "controller/flap_damping.hpp"
+#include "controller/liveness/flap_damping.hpp"
 #include "controller/placement_view.hpp"
 #include "controller/primaries/primary_return.hpp"
 #include "placement/plan_rebalance.hpp"

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "controller/failure_detector.hpp"
+#include "controller/liveness/failure_detector.hpp"
 
 namespace clusterkit::test {
 

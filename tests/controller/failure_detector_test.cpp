@@ -1,4 +1,4 @@
-#include "controller/failure_detector.hpp"
+#include "controller/liveness/failure_detector.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

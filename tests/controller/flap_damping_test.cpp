@@ -1,4 +1,4 @@
-#include "controller/flap_damping.hpp"
+#include "controller/liveness/flap_damping.hpp"
 
 #include <gtest/gtest.h>
 

@@ -329,7 +329,7 @@ class EveryCommand {
   }
 
   void runGroups() {
-    run(ResumeLocks{});
+    now_ += 1h;  // since the recovery
     runThrice(SetGroup{"jobs", {}, TaskList{{"a", "task \xc3\xbc"}}, {}, {}, 30s, 1s, 2min, 3min, 15});
     runThrice(SetGroup{"jobs", {}, {}, {"b", "c"}, {"a"}});
     runThrice(SetGroup{"mail", 3});

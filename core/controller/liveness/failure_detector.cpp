@@ -1,4 +1,4 @@
-#include "controller/failure_detector.hpp"
+#include "controller/liveness/failure_detector.hpp"
 
 #include <algorithm>
 #include <utility>
