@@ -15,6 +15,7 @@ from typing import Any
 from cluster_size import TICKS, Nodes, ask, together
 
 TTL = 10.0
+ONE_ADDRESS = {"http.max_connections": "12000", "http.max_connections_per_source": "12000"}  # of all workers
 now = time.monotonic
 
 
@@ -103,6 +104,7 @@ class Worker:
         self.group, self.path, self.run = group, f"/v1/groups/{group.name}/workers/w{number}", uuid.uuid4().hex
         self.connection = Connection(group.ports, number)
         self.grants: dict[str, int] = {}
+        self.until = 0.0
         self.task = asyncio.create_task(self.work())
 
     def hold(self, grants: dict[str, int]) -> None:
@@ -111,8 +113,11 @@ class Worker:
             del self.grants[partition], group.holders[partition]
             group.dropped[partition] = now()
         for partition in grants.keys() - self.grants.keys():
-            if group.holders.setdefault(partition, self) is not self:
-                raise SystemExit(f"two workers hold {partition}")
+            if other := group.holders.get(partition):
+                if now() < other.until:
+                    raise SystemExit(f"two workers hold {partition}")
+                other.hold({})  # its lease is over, and its request has not ended yet
+            group.holders[partition] = self
             if partition in group.dropped:
                 group.gaps.append(now() - group.dropped.pop(partition))
                 group.receivers.append(self)
@@ -120,17 +125,16 @@ class Worker:
 
     async def work(self) -> None:
         request = {"run": self.run, "partitions": self.group.partitions, "ttl": f"{TTL:.0f}s", "released": []}
-        until = 0.0
         while True:
             sent = now()
-            wait = min(max(0.0, until - sent - TTL / 2), TTL / 4)
+            wait = min(max(0.0, self.until - sent - TTL / 2), TTL / 4)
             response = await self.connection.ask("POST", f"{self.path}?wait={wait:.3f}s", request, wait + TTL / 4)
             if response is None:
-                if now() >= until:
+                if now() >= self.until:
                     self.hold({})
                 await asyncio.sleep(0.05)
                 continue
-            until = sent + TTL
+            self.until = sent + TTL
             self.hold({one["partition"]: one["epoch"] for one in response["grants"] if "release" not in one})
             request["version"] = response["version"]
             request["released"] = [one for one in response["grants"] if "release" in one]
@@ -237,7 +241,7 @@ def main() -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     print("| | |\n| --- | --- |")
     for name in [options.only] if options.only else PARTS:
-        nodes = Nodes(3, options.build, False, False, options.etcd)
+        nodes = Nodes(3, options.build, False, False, options.etcd, ONE_ADDRESS)
         try:
             if together(nodes, now(), 60) is None:
                 raise SystemExit("the nodes are no cluster within a minute")
