@@ -4,7 +4,8 @@
 python3 bench/cluster_size.py [--build build/release] [--idle SECONDS] [--keep] [--keys] [--tls] [--etcd] N...
 python3 bench/cluster_size.py --deaths COUNT N...
 
-With --deaths it measures something else: while all of 1,024 partitions move, a node gets SIGKILL. How long until it is down?
+With --deaths it measures something else: while all of 1,024 partitions move, a node gets SIGKILL.
+How long until it is down?
 """
 
 import argparse
@@ -258,7 +259,7 @@ def main() -> None:
     parser.add_argument("--keys", action="store_true", help="encrypted, by cluster.secret_file")
     parser.add_argument("--tls", action="store_true", help="with the transport tls")
     parser.add_argument("--etcd", action="store_true", help="with the consensus etcd, on one member")
-    parser.add_argument("--deaths", type=int, default=0, help="kill so many nodes, one at a time, while partitions move")
+    parser.add_argument("--deaths", type=int, default=0, help="kill so many nodes, one by one, while partitions move")
     parser.add_argument("nodes", type=int, nargs="+")
     options = parser.parse_args()
     columns = "nodes", "one cluster after", "term", "leader, of a core", "all, of a core", "descriptors of the leader"

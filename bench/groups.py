@@ -35,7 +35,8 @@ class Connection:
         if not self.streams:
             self.streams = await asyncio.open_connection("127.0.0.1", self.ports[self.next % len(self.ports)])
         reader, writer = self.streams
-        writer.write(f"{method} {target} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body)
+        request = f"{method} {target} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: {len(body)}\r\n\r\n"
+        writer.write(request.encode() + body)
         head = (await reader.readuntil(b"\r\n\r\n")).lower()
         length = int(head.partition(b"content-length:")[2].partition(b"\r\n")[0])
         return int(head.split()[1]), json.loads(await reader.readexactly(length))
@@ -220,7 +221,8 @@ async def many(nodes: Nodes, options: argparse.Namespace) -> None:
     used = 100 * (nodes.ticks()[leader] - ticks) / TICKS / options.idle
     entries = ask(nodes.http[leader], "/v1/status")["applied_index"] - index
     row(f"they are idle for {options.idle:.0f} s: entries in the log", str(entries))
-    row("the leader meanwhile", f"{used:.1f} % of a core, {nodes.mebibytes()[leader] - memory:.0f} MiB more than without")
+    more = nodes.mebibytes()[leader] - memory
+    row("the leader meanwhile", f"{used:.1f} % of a core, {more:.0f} MiB more than without")
     for worker in list(group.workers):
         worker.die()
 

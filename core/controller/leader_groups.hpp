@@ -36,7 +36,7 @@ class LeaderGroups {
   Coordinator& coordinator_;
   WorkerLeases leases_;
   GroupPlanner planner_;
-  std::size_t ending_ = 0;  // ends under way
+  std::size_t ending_ = 0;   // ends under way
   std::string lastRefusal_;  // logged once, although the planner tries again and again
   TimerId waking_;
   MonotonicTime wakesAt_{};

@@ -79,7 +79,7 @@ struct DutyResult {
   std::uint32_t outcomeCode = 0;
   std::uint64_t outcomeVersion = 0;
   std::string outcomeMessage;
-  std::vector<Move> moves;  // preview
+  std::vector<Move> moves;           // preview
   std::vector<PartitionLoad> loads;  // of a group
 };
 

@@ -43,7 +43,7 @@ class ProbePayload {
   Now now() const { return {loop_.now(), loop_.wall()}; }
 
  private:
-  static constexpr Duration kClockWait = std::chrono::milliseconds(300);
+  static constexpr Duration kClockWait = std::chrono::milliseconds(200);
 
   void goOn();
   void refresh();

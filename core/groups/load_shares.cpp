@@ -187,9 +187,9 @@ class Relief {
     for (const auto& move : moves) levels_.move(move.first, to);
     levels_.move(heavy, from);
     if (!helps) return {};
-    const auto back =
-        std::ranges::stable_partition(moves, [from](const auto& one) { return one.second != from; });
-    moves.emplace(back.begin(), heavy, to);
+    const auto back = std::stable_partition(moves.begin(), moves.end(),
+                                            [from](const auto& one) { return one.second != from; });
+    moves.emplace(back, heavy, to);
     return moves;
   }
 

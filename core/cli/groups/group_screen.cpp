@@ -64,7 +64,7 @@ std::string sectionText(const Section& section, const JsonBody& map, const JsonB
   std::vector<JsonBody> all = listIn(map, section.field);
   if (all.empty()) return {};
   const std::size_t count = rows == Rows::All ? all.size() : std::min(all.size(), kMostRows);
-  if (count < all.size()) std::ranges::stable_partition(all, section.isUnusual);
+  if (count < all.size()) std::stable_partition(all.begin(), all.end(), section.isUnusual);
   const LoadTexts known = loads.requiredObject(section.field).scalars();
   Table table(section.heading);
   for (std::size_t i = 0; i < count; ++i) table.add(section.cellsOf(all[i], known));

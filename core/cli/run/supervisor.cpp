@@ -94,7 +94,7 @@ class CommandProcesses {
 }  // namespace
 
 void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
-               const Supervision& supervision) noexcept {
+               const Supervision& supervision) noexcept try {
   CommandProcesses processes(command, supervision.apart);  // remembers the caller's session
   // Out of reach of what is sent to the caller's group, or by `pkill clusterkit`. A new group alone would not do:
   // the command's end would then orphan the caller's group, and the kernel hangs up on an orphaned group with a
@@ -122,6 +122,9 @@ void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
     if (killing) processes.signal(SIGKILL);  // again and again: a process may have forked meanwhile
     if (late) sayIfHeard(supervision.whenLate);
   }
+} catch (const std::exception& error) {
+  sayIfHeard(std::string("the command cannot be supervised, and is killed: ") + error.what());
+  ::_exit(exitCodeOf(SIGKILL));  // the kernel kills it at the end of its parent
 }
 
 int exitCodeOf(int waitStatus) {

@@ -76,9 +76,11 @@ void ClusterClock::arrange() {
   latest_ = above < clocks.size() ? std::optional(clocks[above]) : std::nullopt;
 }
 
+// Beside a single other clock, this node's is in the middle whatever that one says.
 bool ClusterClock::isKnown() const {
-  return told_ || std::all_of(others_.begin(), others_.end(),
-                              [](const auto& other) { return other.second.distance.has_value(); });
+  return told_ || others_.size() == 1 || std::all_of(others_.begin(), others_.end(), [](const auto& other) {
+           return other.second.distance.has_value();
+         });
 }
 
 Duration ClusterClock::ahead(Now now) const {

@@ -76,6 +76,12 @@ TEST_F(Clocks, OnceMostClocksAgreeNobodyWaitsForTheRest) {
   EXPECT_EQ(errorOfStamp(), 0s);
 }
 
+TEST_F(Clocks, OfTwoNodesNoneWaitsForTheOtherClock) {
+  others({kSecond});
+  EXPECT_TRUE(clock_.isKnown());
+  EXPECT_EQ(errorOfStamp(), 0s);
+}
+
 TEST_F(Clocks, TheNextLeaderGoesOnWithTheTimeOfTheLast) {
   others({kSecond, kThird});
   ownError_ = 2h;
