@@ -10,6 +10,8 @@ install(DIRECTORY include/clusterkit DESTINATION include COMPONENT development F
 find_package(Boost 1.74 REQUIRED)
 find_package(prometheus-cpp REQUIRED)
 find_path(LDNS_INCLUDE_DIR ldns/ldns.h REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(RE2 REQUIRED re2)
 include(Folders)
 
 # Foundations
@@ -20,6 +22,7 @@ clusterkit_folder(tls USES os EXPOSES Threads::Threads LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(placement PURE LINK OpenSSL::Crypto)
 clusterkit_folder(runtime USES base os EXPOSES Threads::Threads)
 clusterkit_folder(options USES base)
+clusterkit_folder(pattern PURE USES base LINK ${RE2_LINK_LIBRARIES})
 
 # The plugin host
 clusterkit_folder(host/loader IN host USES os options LINK Boost::headers Poco::Foundation ${CMAKE_DL_LIBS})
@@ -37,11 +40,13 @@ clusterkit_folder(services/checks USES tls runtime http/common services/spec)
 # The replicated state. One library: the model declares functions that codec and apply define.
 clusterkit_folder(cluster/fields PURE IN state USES placement)
 clusterkit_folder(cluster/groups PURE IN state USES base net cluster/fields)
-clusterkit_folder(cluster/model PURE IN state USES services/spec cluster/groups)
+clusterkit_folder(cluster/consul PURE IN state USES base cluster/fields)
+clusterkit_folder(cluster/model PURE IN state USES services/spec cluster/groups cluster/consul)
 clusterkit_folder(cluster/codec PURE IN state USES cluster/model)
 clusterkit_folder(cluster/settings PURE IN state USES options cluster/codec)
 clusterkit_folder(cluster/apply PURE IN state USES cluster/settings)
 clusterkit_folder(cluster/apply/groups PURE IN state USES cluster/apply)
+clusterkit_folder(cluster/apply/consul PURE IN state USES cluster/apply)
 clusterkit_folder(cluster/replication IN replication USES host/ports cluster/apply)
 
 # What is built on it
@@ -66,7 +71,7 @@ clusterkit_folder(api/groups IN api USES api/common)
 clusterkit_folder(api/data IN api USES api/groups)
 clusterkit_folder(api/admin IN api USES join api/groups LINK prometheus-cpp::core)
 clusterkit_folder(api USES api/data api/admin)
-clusterkit_folder(consul/wire IN consul USES api/common)
+clusterkit_folder(consul/wire IN consul USES pattern api/common)
 clusterkit_folder(consul USES consul/wire)
 
 # A node, and the programs
@@ -97,6 +102,7 @@ clusterkit_folder(kit IN kit_parts USES kit/common EXCEPT main.cpp)
 # Only their headers: these two libraries are loaded at run time.
 target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
+target_include_directories(clusterkit_pattern SYSTEM PRIVATE ${RE2_INCLUDE_DIRS})
 target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_VERSION="${PROJECT_VERSION}">)
 # An object file of its own: a plugin that links base and reads no JSON does not load Poco's JSON library.
 set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -29,6 +29,7 @@ class EveryCommand {
     trackStores();
     runGroups();
     pinPrimaries();
+    serveConsulsClients();
   }
   History take() { return std::move(history_); }
 
@@ -366,6 +367,49 @@ class EveryCommand {
                        HandoffMode::Safe,
                        {{PartitionId(2), {spec.member}}}});
     runThrice(SetNodeStatus{spec.member, 1, NodeStatus::Down, now_ - 1s, {}, Epoch(1), true});
+  }
+
+  // A query, an event and services with all that level 2 has added stay.
+  void serveConsulsClients() {
+    const std::string session = sessionId(state().facts->seed, run(CreateSession{}));
+    const PreparedQuery query{.id = "query-1",
+                              .name = "geo-",
+                              .session = session,
+                              .isTemplate = true,
+                              .regexp = "^geo-(.*)$",
+                              .removeEmptyTags = true,
+                              .service = "${match(1)}",
+                              .tags = {"eu", "!old"},
+                              .nodeMeta = {{"zone", "a"}},
+                              .serviceMeta = {{"shard", "1"}},
+                              .ignoredChecks = {"disk"},
+                              .onlyPassing = true,
+                              .near = "_agent",
+                              .dnsTtl = "10s",
+                              .nearestDatacenters = 2,
+                              .datacenters = {"dc2"}};
+    runThrice(SetQuery{query});
+    run(SetQuery{query, true});
+    run(SetQuery{{.id = "query-2", .service = "web"}});
+    runThrice(DeleteQuery{"query-2"});
+    runThrice(FireUserEvent{{"event-1", "deploy", "now", "^node", "^web$", "eu"}});
+
+    ServiceRecord node{.node = "outside", .spec = {}, .external = true, .nodeUuid = "a-uuid"};
+    ServiceRecord service{.node = "outside",
+                          .spec = {"rpc", "rpc-1", "", 9000, {std::string(1025, 't')}, {}},
+                          .external = true,
+                          .taggedAddresses = {{"wan", "192.0.2.1", 443}}};
+    CheckSpec check;
+    check.id = "serving";
+    check.kind = CheckKind::Grpc;
+    check.target = "10.0.0.9:9000/rpc";
+    check.interval = check.timeout = 5s;
+    check.tls = check.noRedirects = true;
+    check.successesBeforePassing = check.failuresBeforeWarning = 2;
+    check.failuresBeforeCritical = 3;
+    check.outputBytes = 100;
+    service.checks.push_back({check});
+    runThrice(RegisterService{service, {}, node});
   }
 
   History history_;

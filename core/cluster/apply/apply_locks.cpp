@@ -111,6 +111,7 @@ void endSession(ApplyStep& step, const std::string& id, SessionEnd reason) {
   step.emit(std::move(change));
   for (const std::string& check : session.spec.checks)
     state.sessionsByCheck.erase(checkPrefix(session.spec.node, check) + id);
+  dropQueriesOf(step, id);
   state.sessions.erase(id);
   state.sessionsChangedAt = step.index;
 }

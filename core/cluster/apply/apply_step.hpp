@@ -90,11 +90,12 @@ std::optional<Outcome> badKey(std::string_view key);
 // Why a value that had one weight cannot have the other; none: it can.
 std::optional<Outcome> overQuota(const ClusterState& state, std::uint64_t before, std::uint64_t weight);
 
-// --- Values of Consul's clients (apply_consul_values.cpp) ---
+// --- What clients of Consul keep (consul/) ---
 
 void eraseConsulValue(ApplyStep& step, const std::string& key);
 // Another session holds it, or none: who waits for a change of it is to look.
 void touchConsulValue(ApplyStep& step, const std::string& key);
+void dropQueriesOf(ApplyStep& step, const std::string& session);
 
 // --- Partitions (apply_partitions.cpp) ---
 

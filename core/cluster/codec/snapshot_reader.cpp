@@ -164,6 +164,11 @@ class SnapshotReader::Parser {
                                          : state_.findNode(record.node) != nullptr;
     return fits(service) && hasNode && addToIndex(state_.serviceIndex, service.value);
   }
+  bool admit(const EntryOf<QueryPointer>& query) {
+    const std::string& session = query.value->session;
+    return fits(query) && (session.empty() || state_.sessions.find(session)) &&
+           addToIndex(state_.queryIndex, query.value);
+  }
   bool admit(const EntryOf<IdempotencyRecord>& result) {
     const std::uint64_t sequence = result.value.sequence;
     return sequence < state_.nextIdempotencySequence &&
@@ -217,7 +222,7 @@ class SnapshotReader::Parser {
       if (!state_.consulValues.find(lock->value.key)) return "a lock has no value";
     countAsChanged(state_);
     countConsulAsChanged(state_);
-    state_.sessionsChangedAt = state_.groupsChangedAt = state_.appliedIndex;
+    state_.sessionsChangedAt = state_.groupsChangedAt = state_.queryIndex.changedAt = state_.appliedIndex;
     if (state_.exists()) state_.health = computeHealth(state_);
     const std::uint64_t hash = stateHash(state_);
     if (hash == trailer_.stateHash) return {};

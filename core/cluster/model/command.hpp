@@ -15,13 +15,15 @@
 #include <vector>
 
 #include "base/shared_text.hpp"
+#include "cluster/consul/consul_value.hpp"
+#include "cluster/consul/prepared_query.hpp"
+#include "cluster/consul/user_event.hpp"
 #include "cluster/fields/feature_level.hpp"
 #include "cluster/groups/fence.hpp"
 #include "cluster/groups/group_commands.hpp"
 #include "cluster/model/access.hpp"
 #include "cluster/model/cluster_facts.hpp"
 #include "cluster/model/cluster_settings.hpp"
-#include "cluster/model/consul_value.hpp"
 #include "cluster/model/lock.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/model/partition_copies.hpp"
@@ -258,14 +260,16 @@ struct SetSinkCursor {
   CursorChange change = CursorChange::Progress;
 };
 
-using CommandKinds = std::variant<
-    CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode, RemoveNode,
-    AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady, ControlRebalance,
-    PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster, RaiseLevel, SetRebalancePolicy,
-    StartStore, GiveUpWaiting, SetClusterSettings, CreateToken, RevokeToken, SetAccess, TransferLeadership,
-    RegisterService, DeregisterService, SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock,
-    ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
-    ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary>;
+using CommandKinds =
+    std::variant<CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode,
+                 RemoveNode, AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady,
+                 ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
+                 RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
+                 RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
+                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
+                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
+                 ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions,
+                 PinPrimary, SetQuery, DeleteQuery, FireUserEvent>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -1,4 +1,4 @@
-// How the values of Consul's clients are read, and their index kept (consul_value.hpp).
+// How the values of Consul's clients are read, and their index kept (cluster/consul/consul_value.hpp).
 #pragma once
 
 #include <string>

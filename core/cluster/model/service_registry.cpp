@@ -21,6 +21,17 @@ std::string faultOfSpec(const ServiceRecord& service) {
                                                                 : "an external node needs a name";
 }
 
+std::string faultOfAddresses(const std::vector<TaggedAddress>& addresses) {
+  std::string_view before;
+  for (const TaggedAddress& one : addresses) {
+    if (!isServiceName(one.tag) || !isServiceText(one.address) || one.port > 65'535)
+      return "a tagged address has a tag of 1 to 128 bytes, one line of up to 1024, and a port up to 65535";
+    if (one.tag <= before) return "tagged addresses are ordered by their tags, each once";
+    before = one.tag;
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string checkService(const ServiceRecord& service) {
@@ -28,6 +39,8 @@ std::string checkService(const ServiceRecord& service) {
   const std::string where = service.ofNode() ? "" : "service " + service.spec.id + ": ";
   if (std::max(service.passingWeight, service.warningWeight) > kMaxServiceWeight)
     return where + "a weight may be 65535 at most";
+  if (std::string fault = faultOfAddresses(service.taggedAddresses); !fault.empty()) return where + fault;
+  if (!isServiceText(service.nodeUuid)) return "the id of a node is one line of up to 1024 bytes";
   if (service.checks.size() > kMaxChecks) return where + "more than 32 checks";
   std::set<std::string_view> ids;
   for (const ServiceCheck& check : service.checks) {

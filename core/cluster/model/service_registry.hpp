@@ -31,6 +31,15 @@ struct ServiceCheck {
   friend bool operator==(const ServiceCheck&, const ServiceCheck&) = default;
 };
 
+// Another way to a service or an external node, by a name such as "wan".
+struct TaggedAddress {
+  std::string tag;
+  std::string address;
+  std::uint32_t port = 0;
+
+  friend bool operator==(const TaggedAddress&, const TaggedAddress&) = default;
+};
+
 struct ServiceRecord {
   NodeId node;
   // Its `id` is unique on the node. Without id and name it is no service: it has the checks of the node itself.
@@ -43,6 +52,9 @@ struct ServiceRecord {
   std::uint32_t passingWeight = 1, warningWeight = 1;
   std::vector<ServiceCheck> checks = {};
   LogIndex createdAt = {}, changedAt = {};
+  // Since feature level 2, for clients of Consul:
+  std::vector<TaggedAddress> taggedAddresses = {};  // by tag, ascending
+  std::string nodeUuid = {};                        // of an external node
 
   bool ofNode() const { return spec.service.empty(); }
   // The check stands in the configuration of the node.
@@ -117,6 +129,8 @@ inline bool fits(const PersistentMap<ParkedService>::Entry& parked) {
 struct ServiceIndex {
   PersistentMap<ServicePointer> byName;  // by serviceKey(name, key on the node)
   PersistentMap<std::string> byCheck;    // by keyOnNode(node, check): the id of the service that has it
+  // The names that are in use, by serviceKey(name in lower case, name): clients of Consul ask in any case.
+  PersistentMap<std::string> spellings;
   // The last change of instances, statuses or nodes of a service, by its name. Known since this node's last snapshot:
   // what was before counts as changed there.
   PersistentMap<LogIndex> changedAt;
@@ -127,16 +141,24 @@ struct ServiceIndex {
 
 namespace fields {
 
+struct ServiceTags : Message<5, &ServiceSpec::tags> {
+  static FeatureLevel level(const ServiceSpec& spec) { return hasWideTags(spec) ? 2 : 0; }
+};
 auto tableOf(Type<ServiceSpec>)
     -> Table<Data<1, &ServiceSpec::service>, Data<2, &ServiceSpec::id>, Data<3, &ServiceSpec::address>,
-             Varint<4, &ServiceSpec::port>, Message<5, &ServiceSpec::tags>, Message<6, &ServiceSpec::meta>>;
-auto tableOf(Type<CheckSpec>)
-    -> Table<Data<1, &CheckSpec::id>, Data<2, &CheckSpec::name>, Data<3, &CheckSpec::notes>,
-             Word<4, &CheckSpec::kind>, Data<5, &CheckSpec::target>, Message<6, &CheckSpec::arguments>,
-             Data<7, &CheckSpec::method>, Message<8, &CheckSpec::headers>, Data<9, &CheckSpec::body>,
-             Varint<10, &CheckSpec::anyCertificate>, Varint<11, &CheckSpec::interval>,
-             Varint<12, &CheckSpec::timeout>, Varint<13, &CheckSpec::deregisterAfter>,
-             Data<14, &CheckSpec::serverName>, Varint<15, &CheckSpec::attached>>;
+             Varint<4, &ServiceSpec::port>, ServiceTags, Message<6, &ServiceSpec::meta>>;
+auto tableOf(Type<CheckSpec>) -> Table<
+    Data<1, &CheckSpec::id>, Data<2, &CheckSpec::name>, Data<3, &CheckSpec::notes>, Word<4, &CheckSpec::kind>,
+    Data<5, &CheckSpec::target>, Message<6, &CheckSpec::arguments>, Data<7, &CheckSpec::method>,
+    Message<8, &CheckSpec::headers>, Data<9, &CheckSpec::body>, Varint<10, &CheckSpec::anyCertificate>,
+    Varint<11, &CheckSpec::interval>, Varint<12, &CheckSpec::timeout>,
+    Varint<13, &CheckSpec::deregisterAfter>, Data<14, &CheckSpec::serverName>,
+    Varint<15, &CheckSpec::attached>, Since<2, Varint<16, &CheckSpec::tls>>,
+    Since<2, Varint<17, &CheckSpec::noRedirects>>, Since<2, Varint<18, &CheckSpec::successesBeforePassing>>,
+    Since<2, Varint<19, &CheckSpec::failuresBeforeWarning>>,
+    Since<2, Varint<20, &CheckSpec::failuresBeforeCritical>>, Since<2, Varint<21, &CheckSpec::outputBytes>>>;
+auto tableOf(Type<TaggedAddress>)
+    -> Table<Data<1, &TaggedAddress::tag>, Data<2, &TaggedAddress::address>, Varint<3, &TaggedAddress::port>>;
 auto tableOf(Type<ServiceCheck>)
     -> Table<Message<1, &ServiceCheck::spec>, Word<2, &ServiceCheck::status>, Data<3, &ServiceCheck::output>,
              Varint<4, &ServiceCheck::changedAt>>;
@@ -145,7 +167,9 @@ auto tableOf(Type<ServiceRecord>)
              Varint<3, &ServiceRecord::fixed>, Varint<4, &ServiceRecord::enableTagOverride>,
              Varint<5, &ServiceRecord::passingWeight>, Varint<6, &ServiceRecord::warningWeight>,
              Message<7, &ServiceRecord::checks>, Varint<8, &ServiceRecord::createdAt>,
-             Varint<9, &ServiceRecord::changedAt>, Varint<10, &ServiceRecord::external>>;
+             Varint<9, &ServiceRecord::changedAt>, Varint<10, &ServiceRecord::external>,
+             Since<2, Message<11, &ServiceRecord::taggedAddresses>>,
+             Since<2, Data<12, &ServiceRecord::nodeUuid>>>;
 auto tableOf(Type<ParkedService>) -> Table<Message<1, &ParkedService::service>>;
 auto tableOf(Type<RegisterService>)
     -> Table<Message<1, &RegisterService::service>, OptionalVarint<2, &RegisterService::expected>,

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -21,6 +23,8 @@ std::string withPort(std::string host, std::uint32_t port) {
 std::string nameKey(const ServiceRecord& service) {
   return serviceKey(service.spec.service, keyOnNode(service.node, service.spec.id));
 }
+
+std::string spellingKey(const std::string& service) { return serviceKey(lowered(service), service); }
 
 bool hasTags(const ServiceSpec& spec, const std::vector<std::string>& wanted) {
   return std::all_of(wanted.begin(), wanted.end(), [&spec](const std::string& tag) {
@@ -88,7 +92,8 @@ const ServiceCheck* findCheck(const ClusterState& state, std::string_view node, 
 }
 
 bool looksOther(const ServiceRecord& a, const ServiceRecord& b) {
-  return a.spec != b.spec || a.passingWeight != b.passingWeight || a.warningWeight != b.warningWeight;
+  return a.spec != b.spec || a.passingWeight != b.passingWeight || a.warningWeight != b.warningWeight ||
+         a.taggedAddresses != b.taggedAddresses || a.nodeUuid != b.nodeUuid;
 }
 
 bool sameDefinition(const ServiceRecord& a, const ServiceRecord& b) {
@@ -133,6 +138,14 @@ std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQ
   return found;
 }
 
+std::vector<std::string> spellingsOf(const ClusterState& state, std::string_view service) {
+  std::vector<std::string> names;
+  const std::string prefix = serviceKey(lowered(service), "");
+  for (auto at = state.serviceIndex.spellings.from(prefix); at && at->key.starts_with(prefix); ++at)
+    names.push_back(at->value);
+  return names;
+}
+
 std::vector<ServiceSummary> listServices(const ClusterState& state) {
   std::vector<ServiceSummary> services;
   Conditions conditions(state);
@@ -156,7 +169,10 @@ LogIndex changedAt(const ClusterState& state, std::string_view service) {
 }
 
 bool addToIndex(ServiceIndex& index, const ServicePointer& service) {
-  if (!service->ofNode()) index.byName.set(nameKey(*service), service, 0);
+  if (!service->ofNode()) {
+    index.byName.set(nameKey(*service), service, 0);
+    index.spellings.set(spellingKey(service->spec.service), service->spec.service, 0);
+  }
   bool allNew = true;
   for (const ServiceCheck& check : service->checks)
     allNew &= index.byCheck.set(keyOnNode(service->node, check.spec.id), service->spec.id, 0);
@@ -165,6 +181,9 @@ bool addToIndex(ServiceIndex& index, const ServicePointer& service) {
 
 void dropFromIndex(ServiceIndex& index, const ServiceRecord& service) {
   index.byName.erase(nameKey(service));
+  const std::string prefix = serviceKey(service.spec.service, "");
+  if (const auto other = index.byName.from(prefix); !other || !other->key.starts_with(prefix))
+    index.spellings.erase(spellingKey(service.spec.service));
   for (const ServiceCheck& check : service.checks)
     index.byCheck.erase(keyOnNode(service.node, check.spec.id));
 }

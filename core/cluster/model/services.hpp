@@ -53,6 +53,9 @@ struct ServiceQuery {
 // By node, then by id.
 std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQuery& query);
 
+// The names of services that differ from this one in case at most; ascending.
+std::vector<std::string> spellingsOf(const ClusterState& state, std::string_view service);
+
 // Every service that has an instance, by name.
 struct ServiceSummary {
   std::string service;

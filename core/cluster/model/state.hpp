@@ -15,12 +15,14 @@
 #include "base/persistent_map.hpp"
 #include "base/shared_text.hpp"
 #include "base/term.hpp"
+#include "cluster/consul/consul_value.hpp"
+#include "cluster/consul/prepared_query.hpp"
+#include "cluster/consul/user_event.hpp"
 #include "cluster/fields/big_endian_key.hpp"
 #include "cluster/fields/feature_level.hpp"
 #include "cluster/groups/group_state.hpp"
 #include "cluster/model/access.hpp"
 #include "cluster/model/cluster_facts.hpp"
-#include "cluster/model/consul_value.hpp"
 #include "cluster/model/event.hpp"
 #include "cluster/model/event_window.hpp"
 #include "cluster/model/gathering.hpp"
@@ -134,6 +136,9 @@ struct ClusterState : StateHeader, GroupState {
   PersistentMap<StoredValue> values;        // weight: valueWeight()
   PersistentMap<ConsulValue> consulValues;  // likewise
   ConsulIndex consulIndex;
+  PersistentMap<QueryPointer> queries;  // by id; none below feature level 2
+  QueryIndex queryIndex;
+  PersistentMap<UserEvent> userEvents;  // by BigEndianKey(firedAt); none below feature level 2
 
   PersistentMap<IdempotencyRecord> idempotency;  // by the client's key
   PersistentMap<std::string> idempotencyOrder;   // BigEndianKey(sequence) -> key
@@ -227,7 +232,8 @@ using Collections =
                    Collection<22, &ClusterState::gatherings>, Collection<23, &ClusterState::stores>,
                    Collection<24, &ClusterState::parkedServices>, Collection<25, &ClusterState::groups>,
                    Collection<26, &ClusterState::workers>, Collection<27, &ClusterState::groupPartitions>,
-                   Collection<28, &ClusterState::pins>>;
+                   Collection<28, &ClusterState::pins>, Collection<29, &ClusterState::queries>,
+                   Collection<30, &ClusterState::userEvents>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

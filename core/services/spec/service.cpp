@@ -6,6 +6,13 @@ namespace clusterkit {
 namespace {
 
 constexpr std::size_t kMaxTextBytes = 1024;
+constexpr std::size_t kMaxTagBytes = 64 * 1024;  // of all together
+
+std::size_t bytesOf(const std::vector<std::string>& tags) {
+  std::size_t bytes = 0;
+  for (const std::string& tag : tags) bytes += tag.size() + 2;  // as it is stored
+  return bytes;
+}
 
 bool isPlain(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](unsigned char c) { return c >= 0x20 && c != 0x7f; });
@@ -28,11 +35,10 @@ std::string checkServiceSpec(const ServiceSpec& spec) {
   }
   if (!isServiceText(spec.address)) return where + "the address is too long or has control characters";
   if (spec.port > 65535) return where + "port " + std::to_string(spec.port) + " is above 65535";
-  if (spec.tags.size() > kMaxServiceTags) return where + "more than 64 tags";
+  if (hasWideTags(spec) && bytesOf(spec.tags) > kMaxTagBytes) return where + "the tags have more than 64 KiB";
   if (spec.meta.size() > kMaxServiceMeta) return where + "more than 64 meta entries";
-  if (!std::all_of(spec.tags.begin(), spec.tags.end(), isServiceText)) {
-    return where + "a tag is too long or has control characters";
-  }
+  if (!std::all_of(spec.tags.begin(), spec.tags.end(), isPlain))
+    return where + "a tag has control characters";
   const auto isMeta = [](const auto& entry) {
     return isServiceName(entry.first) && isServiceText(entry.second);
   };
@@ -40,6 +46,11 @@ std::string checkServiceSpec(const ServiceSpec& spec) {
     return where + "a meta entry has no name, is too long or has control characters";
   }
   return {};
+}
+
+bool hasWideTags(const ServiceSpec& spec) {
+  return spec.tags.size() > kMaxServiceTags ||
+         std::ranges::any_of(spec.tags, [](const std::string& tag) { return tag.size() > kMaxTextBytes; });
 }
 
 ServiceInstance instanceOn(std::string_view nodeId, const ServiceSpec& spec, Passing passing) {

@@ -11,7 +11,7 @@ namespace clusterkit {
 
 inline constexpr std::size_t kMaxServiceNameBytes = 128;
 inline constexpr std::size_t kMaxServicesPerNode = 256;
-inline constexpr std::size_t kMaxServiceTags = 64;
+inline constexpr std::size_t kMaxServiceTags = 64;  // in a configuration, and below feature level 2
 inline constexpr std::size_t kMaxServiceMeta = 64;
 
 // A service as its node's configuration names it, or as somebody registers it at run time.
@@ -39,6 +39,9 @@ struct ServiceInstance {
 
 // Empty when the specification may be stored, else one line that says what is wrong.
 std::string checkServiceSpec(const ServiceSpec& spec);
+
+// More than 64, or one of more than 1024 bytes: that needs feature level 2.
+bool hasWideTags(const ServiceSpec& spec);
 
 // The instance of `spec` on node `nodeId`.
 ServiceInstance instanceOn(std::string_view nodeId, const ServiceSpec& spec, Passing passing);

@@ -63,6 +63,7 @@ std::string_view toString(CheckKind kind) {
     case CheckKind::Http: return "http";
     case CheckKind::Tcp: return "tcp";
     case CheckKind::Script: return "script";
+    case CheckKind::Grpc: return "grpc";
   }
   return {};
 }

@@ -16,11 +16,20 @@ Refusal otherIndex(const ConsulChange& change, LogIndex present) {
                                                    std::to_string(*change.expected));
 }
 
+// The value keeps its index then, so that its watchers do not wake. Below feature level 2 it got a new one.
+bool changesNothing(const ClusterState& state, const ConsulValue& present, const ConsulChange& change) {
+  const bool keepsHolder = change.kind == Kind::Set ||
+                           (change.kind == Kind::Lock && state.findLock(LockSpace::Consul, change.key));
+  return state.level >= 2 && keepsHolder && present.flags == change.flags &&
+         std::string_view(present.bytes) == std::string_view(change.bytes);
+}
+
 Refusal write(ApplyStep& step, const ConsulChange& change) {
   ClusterState& state = step.state;
   if (change.bytes.size() > kMaxConsulValueBytes)
     return refused(OutcomeCode::ValueTooLarge, "a value may have 524288 bytes");
   const auto* present = state.consulValues.findEntry(change.key);
+  if (present && changesNothing(state, present->value, change)) return std::nullopt;
   const std::uint64_t weight = valueWeight(change.key, change.bytes);
   if (auto refusal = overQuota(state, present ? present->weight : 0, weight)) return refusal;
   ConsulValue value = present ? present->value : ConsulValue{};

@@ -1,0 +1,30 @@
+// A regular expression of a client. It is compiled once, and any thread may match it.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace re2 {
+class RE2;
+}
+
+namespace clusterkit {
+
+class Pattern {
+ public:
+  static constexpr std::size_t kMaxBytes = 1024;
+
+  // Throws std::invalid_argument with one line: it is malformed, or too large.
+  explicit Pattern(std::string_view expression);
+
+  bool foundIn(std::string_view text) const;
+  // The first match, then each of its groups; empty without a match.
+  std::vector<std::string> partsIn(std::string_view text) const;
+
+ private:
+  std::shared_ptr<const re2::RE2> compiled_;
+};
+
+}  // namespace clusterkit
