@@ -18,9 +18,13 @@ std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, cons
   const ClusterState& state = coordinator.current();
   std::vector<facade::ReloadView::ClusterKey> out;
   if (!state.exists()) return out;
-  for (const FixedFact& fact : differingFacts(clusterFacts(wanted), *state.facts))
-    if (wanted.given.contains(fact.key) && hasEffect(fact.key, coordinator))
+  for (const FixedFact& fact : differingFacts(clusterFacts(wanted), *state.facts)) {
+    if (!wanted.given.contains(fact.key)) continue;
+    if (hasEffect(fact.key, coordinator))
       out.push_back({fact.key, fact.configured, fact.cluster, fact.reason});
+    else
+      out.push_back({fact.key, fact.configured, "", std::string("it has no effect: ") + kWhyNoEffect});
+  }
   if (!state.rebalancePolicy) return out;
   for (const FixedFact& setting : differingSettings(wanted.rebalance, *state.rebalancePolicy))
     out.push_back({setting.key, setting.configured, setting.cluster, setting.reason});

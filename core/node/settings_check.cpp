@@ -37,8 +37,7 @@ void SettingsCheck::compare(const ClusterState& state) {
     for (const FixedFact& fact : differingFacts(configured_.facts, *state.facts))
       if (configured_.given.contains(fact.key) && hasEffect(fact.key, coordinator_)) tell(fact);
     if (!hasEffect(kMaxVotersKey, coordinator_) && configured_.given.contains(kMaxVotersKey))
-      log_.warn("setting_has_no_effect",
-                {{"key", kMaxVotersKey}, {"reason", "the consensus has its quorum outside of the nodes"}});
+      log_.warn("setting_has_no_effect", {{"key", kMaxVotersKey}, {"reason", kWhyNoEffect}});
     warnOfStrangers(state);
     warnOfQuota(state);
   }

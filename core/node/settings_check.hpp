@@ -14,6 +14,7 @@ namespace clusterkit {
 
 // Whether a key of the configuration means anything with this node's consensus.
 bool hasEffect(std::string_view key, const Coordinator& coordinator);
+inline constexpr const char* kWhyNoEffect = "the consensus has its quorum outside of the nodes";
 
 // Logs when the node has come as far as the cluster is: what it reads of the past on the way there says nothing.
 class SettingsCheck final : public ClusterObserver {
