@@ -1,26 +1,59 @@
 #include "consul/agent_handler.hpp"
 
+#include <vector>
+
 #include "api/common/api_answers.hpp"
+#include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
 #include "consul/status_handler.hpp"
+#include "consul/wire/agent_self.hpp"
 #include "consul/wire/catalog.hpp"
 #include "consul/wire/checks.hpp"
+#include "consul/wire/errors.hpp"
+#include "http/common/query.hpp"
 
 namespace clusterkit::consul {
 namespace {
 
+bool isInMaintenance(const ClusterState& state, const ServiceView& instance) {
+  const ServiceRecord& service = *instance.service;
+  return hasCheck(service, maintenanceCheckId(service.spec.id)) ||
+         findCheck(state, service.node, maintenanceCheckId("")) != nullptr;
+}
+
+std::string_view aggregatedStatus(CheckStatus status, bool maintenance) {
+  return maintenance ? "maintenance" : toString(status);
+}
+
 // As load balancers ask for it: the status code says how the service is.
-http::Response healthAs(CheckStatus status, std::string json, bool asText) {
+http::Response healthAs(const http::Request& request, CheckStatus status, bool maintenance,
+                        std::string json) {
+  const std::string* accepted = request.headers.find("Accept");
+  const bool asText = Parameters(request.query).text("format") == "text" ||
+                      (accepted != nullptr && accepted->starts_with("text/plain"));
   http::Response response =
-      asText ? http::jsonResponse(std::string(toString(status))) : http::jsonResponse(std::move(json));
+      http::jsonResponse(asText ? std::string(aggregatedStatus(status, maintenance)) : std::move(json));
   if (asText) response.contentType = http::kPlainText;
   response.status = status == CheckStatus::Passing ? 200 : status == CheckStatus::Warning ? 429 : 503;
   return response;
 }
 
+// The hash is the index of the last change.
+http::Response serviceWithHash(const ServiceRecord* service, const std::string& id) {
+  if (service == nullptr) return errorResponse({http::ErrorCode::notFound, "unknown service ID: " + id});
+  const std::string hash = hex64(service->changedAt.value);
+  JsonText json;
+  writeService(json, *service);
+  std::string text = json.take();
+  text.insert(text.size() - 1, ",\"ContentHash\":\"" + hash + '"');
+  return http::jsonResponse(std::move(text)).with("X-Consul-ContentHash", hash);
+}
+
 void writeAgentHealth(JsonText& json, const ClusterState& state, const ServiceView& instance) {
-  json.beginObject().field("AggregatedStatus", toString(instance.status)).key("Service");
+  json.beginObject().field("AggregatedStatus",
+                           aggregatedStatus(instance.status, isInMaintenance(state, instance)));
+  json.key("Service");
   writeService(json, *instance.service);
   json.key("Checks").beginArray();
   const auto use = [&json](const CheckView& check) { writeCheck(json, check); };
@@ -45,53 +78,19 @@ void AgentHandler::addTo(http::Router& router) {
   addRead("/v1/agent/service/{id...}", &AgentHandler::showService);
 }
 
-// Every value at the top is an object: clients decode a map of maps.
 void AgentHandler::self(http::Call& call) const {
   const auto state = api_.reader.state();
   http::requireCluster(*state);
-  const facade::NodeView view = api_.local.node();
-  const CatalogNode node = findCatalogNode(*state, view.id).value_or(CatalogNode{"", view.id, "", {}});
-  constexpr std::uint64_t kShortestTtl = 10'000'000'000;
-  JsonText json;
-  json.beginObject().key("Config").beginObject();
-  json.field("Datacenter", options_.datacenter).field("NodeName", node.name).field("NodeID", node.id);
-  json.flag("Server", true)
-      .field("Version", options_.version)
-      .field("SessionTTLMin", kShortestTtl)
-      .endObject();
-  json.key("Coord").beginObject().endObject().key("DebugConfig").beginObject().endObject();
-  json.key("Member");
-  writeMember(json, node, node.name, NodeStatus::Active);
-  json.key("Meta").beginObject();
-  for (const auto& [name, value] : node.meta) json.field(name, value);
-  json.endObject().key("Stats").beginObject().key("consul").beginObject();
-  json.field("leader_addr", leaderAddress(api_, *state)).endObject().endObject().endObject();
-  call.responder.respond(http::jsonResponse(json.take()));
-}
-
-void AgentHandler::writeMember(JsonText& json, const CatalogNode& node, const std::string& name,
-                               NodeStatus status) const {
-  constexpr std::uint64_t kAlive = 1, kLeft = 3, kFailed = 4;
-  json.beginObject().field("Name", name).field("Addr", node.address).field("Port", std::uint64_t{node.port});
-  json.key("Tags")
-      .beginObject()
-      .field("role", "consul")
-      .field("dc", options_.datacenter)
-      .field("id", node.id)
-      .endObject();
-  json.field("Status", isLive(status) ? kAlive : status == NodeStatus::Left ? kLeft : kFailed).endObject();
+  call.responder.respond(
+      http::jsonResponse(selfJson(*state, api_.local.node(), leaderAddress(api_, *state), options_)));
 }
 
 void AgentHandler::members(http::Call& call) const {
-  const bool wide = Parameters(call.request.query).has("wan");
-  const auto state = api_.reader.state();
-  JsonText json;
-  json.beginArray();
-  for (const auto& node : state->nodes) {
-    const CatalogNode view = *findCatalogNode(*state, node.key);
-    writeMember(json, view, wide ? view.name + "." + options_.datacenter : view.name, node.value->status);
-  }
-  call.responder.respond(http::jsonResponse(json.endArray().take()));
+  const Parameters parameters(call.request.query);
+  if (const std::string segment = parameters.text("segment"); !segment.empty() && segment != "_all")
+    http::refuseRequest("Network segments are not supported; allowed is segment=_all");
+  call.responder.respond(
+      http::jsonResponse(membersJson(*api_.reader.state(), options_, parameters.has("wan"))));
 }
 
 void AgentHandler::listServices(http::Call& call) const {
@@ -106,14 +105,26 @@ void AgentHandler::listServices(http::Call& call) const {
   call.responder.respond(http::jsonResponse(json.endObject().take()));
 }
 
+// With the present hash it is a blocking query on this node's own state.
 void AgentHandler::showService(http::Call& call) const {
-  const auto state = api_.reader.state();
-  const ServiceRecord* service = findService(*state, api_.local.node().id, call.path[0]);
-  if (service == nullptr)
-    throw http::RequestError(http::ErrorCode::notFound, "unknown service ID: " + call.path[0]);
-  JsonText json;
-  writeService(json, *service);
-  call.responder.respond(http::jsonResponse(json.take()));
+  const Parameters parameters(call.request.query);
+  const auto find = [node = api_.local.node().id, id = call.path[0]](const ClusterState& state) {
+    return findService(state, node, id);
+  };
+  const auto answer = [find, id = call.path[0]](const ClusterState& state) {
+    return serviceWithHash(find(state), id);
+  };
+  const auto now = api_.reader.state();
+  const ServiceRecord* present = find(*now);
+  if (present == nullptr || parameters.text("hash") != hex64(present->changedAt.value))
+    return call.responder.respond(answer(*now));
+  const auto index = [find](const ClusterState& state) {
+    const ServiceRecord* service = find(state);
+    return service != nullptr ? service->changedAt : state.appliedIndex;
+  };
+  const Parameters waiting("stale&index=" + std::to_string(present->changedAt.value) +
+                           "&wait=" + http::percentEncode(parameters.text("wait")));
+  answerRead(api_, call, waiting, {index, answer});
 }
 
 void AgentHandler::listChecks(http::Call& call) const {
@@ -134,18 +145,22 @@ void AgentHandler::listChecks(http::Call& call) const {
 void AgentHandler::healthByName(http::Call& call) const {
   const auto state = api_.reader.state();
   const std::string node = api_.local.node().id;
-  const auto instances = findInstances(*state, {call.path[0], {}, node});
+  std::vector<ServiceView> instances;
+  for (const std::string& name : spellingsOf(*state, call.path[0]))
+    for (ServiceView& instance : findInstances(*state, {name, {}, node}))
+      instances.push_back(std::move(instance));
   if (instances.empty())
-    throw http::RequestError(http::ErrorCode::notFound, "ServiceName " + call.path[0] + " not found");
+    throw http::RequestError(http::ErrorCode::notFound, "ServiceName " + call.path[0] + " Not Found");
   CheckStatus status = CheckStatus::Passing;
+  bool maintenance = false;
   JsonText json;
   json.beginArray();
   for (const ServiceView& instance : instances) {
     status = worst(status, instance.status);
+    maintenance |= isInMaintenance(*state, instance);
     writeAgentHealth(json, *state, instance);
   }
-  const bool asText = Parameters(call.request.query).text("format") == "text";
-  call.responder.respond(healthAs(status, json.endArray().take(), asText));
+  call.responder.respond(healthAs(call.request, status, maintenance, json.endArray().take()));
 }
 
 void AgentHandler::healthById(http::Call& call) const {
@@ -154,11 +169,11 @@ void AgentHandler::healthById(http::Call& call) const {
   const ServicePointer* service = state->services.find(keyOnNode(node, call.path[0]));
   if (service == nullptr || (*service)->ofNode())
     throw http::RequestError(http::ErrorCode::notFound, "ServiceId " + call.path[0] + " not found");
-  const CheckStatus status = worst(conditionOf(*state, node), checkedStatus(**service));
+  const ServiceView instance{*service, worst(conditionOf(*state, node), checkedStatus(**service))};
   JsonText json;
-  writeAgentHealth(json, *state, {*service, status});
-  const bool asText = Parameters(call.request.query).text("format") == "text";
-  call.responder.respond(healthAs(status, json.take(), asText));
+  writeAgentHealth(json, *state, instance);
+  call.responder.respond(
+      healthAs(call.request, instance.status, isInMaintenance(*state, instance), json.take()));
 }
 
 }  // namespace clusterkit::consul

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "api/common/router.hpp"
-#include "consul/wire/catalog.hpp"
 #include "consul/wire/options.hpp"
 #include "facade/leader_calls.hpp"
 #include "facade/service_api.hpp"
@@ -18,7 +17,6 @@ class AgentHandler {
   void addTo(http::Router& router);
 
  private:
-  void writeMember(JsonText& json, const CatalogNode& node, const std::string& name, NodeStatus status) const;
   void self(http::Call& call) const;
   void members(http::Call& call) const;
   void listServices(http::Call& call) const;

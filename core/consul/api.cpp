@@ -1,6 +1,7 @@
 #include "consul/api.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "base/json_body.hpp"
 #include "consul/agent_handler.hpp"
 #include "consul/catalog_handler.hpp"
 #include "consul/external_nodes.hpp"
@@ -23,6 +24,24 @@ http::Response noSuchMethod(http::Method method, const std::string& allow) {
   return errorResponse({http::ErrorCode::methodNotAllowed, text}).with("Allow", allow);
 }
 
+// All names are in one space here. What is meant for another one would meet the keys and services of everybody else.
+void requireOwnTenant(const http::Request& request) {
+  const auto require = [](const std::string& name, const std::string& value, const char* what) {
+    if (!value.empty() && value != "default")
+      http::refuseRequest("Bad request: Invalid query parameter: \"" + name + "\" - ClusterKit has no " +
+                          what);
+  };
+  for (const auto& [name, value] : http::parametersIn(request.query)) {
+    if (name == "ns") require(name, value, "namespaces");
+    if (name == "partition") require(name, value, "admin partitions");
+    if (name == "peer" || name == "sameness-group") require(name, value, "peers");
+  }
+  if (const std::string* value = request.headers.find("X-Consul-Namespace"))
+    require("ns", *value, "namespaces");
+  if (const std::string* value = request.headers.find("X-Consul-Partition"))
+    require("partition", *value, "admin partitions");
+}
+
 }  // namespace
 
 Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options options,
@@ -31,11 +50,11 @@ Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options o
       cluster_(cluster),
       allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
       gate_(cluster.reader, std::move(access)) {
-  router_.mount<RegistrationHandler>(cluster,
-                                     services);  // first: the agent's service/{id...} matches its paths, too
+  // First: the agent's service/{id...} matches its paths, too.
+  router_.mount<RegistrationHandler>(cluster, services, options);
   router_.mount<AgentHandler>(cluster, services, options);
   router_.mount<CatalogHandler>(cluster, datacenter_);
-  router_.mount<ExternalNodes>(cluster, datacenter_);
+  router_.mount<ExternalNodes>(cluster, options);
   router_.mount<KvHandler>(cluster);
   router_.mount<SessionHandler>(cluster);
   router_.mount<StatusHandler>(cluster);
@@ -54,13 +73,20 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
   const auto* route = std::get_if<const http::Route*>(&found);
   if (route == nullptr && head.path.ends_with('/') &&
       std::holds_alternative<const http::Route*>(router_.match(head.method, head.path + "name")))
-    http::refuseRequest("Missing name or ID behind " + head.path);
+    refuseWithoutName(head.path);
   if (const auto* other = std::get_if<http::Router::NoMethod>(&found))
     return noSuchMethod(head.method, other->allow);
   // Not 404, which clients take for "nothing there".
   if (route == nullptr)
     throw http::RequestError(http::ErrorCode::notImplemented, "ClusterKit does not serve " + head.path);
-  gate_.check(**route, withToken(head, cluster_.reader.state()->accessClosed));
+  const http::Request shown = withToken(head, cluster_.reader.state()->accessClosed);
+  try {
+    gate_.check(**route, shown);
+  } catch (const http::RequestError& refusal) {
+    if (refusal.error().code != http::ErrorCode::unauthorized || !shown.headers.find("Authorization")) throw;
+    // By these words clients know that they need another token, not another rule.
+    throw http::RequestError(http::ErrorCode::unauthorized, "ACL not found: " + refusal.error().message);
+  }
   return http::BodyLimit{(*route)->bodyLimit};
 }
 
@@ -70,11 +96,16 @@ void Api::handle(const http::Request& request, http::Responder& responder) {
   if (!http::parameterIn(request.query, "filter").value_or("").empty())
     http::refuseRequest("filter expressions are not supported; use tag, node-meta and passing");
   if (const auto other = http::parameterIn(request.query, "dc")) requireDatacenter(*other, datacenter_);
+  requireOwnTenant(request);
   const std::vector<std::string> path = http::Router::parameters(route, request.path);
   const std::string by =
       http::AccessGate::callerOf(route, withToken(request, cluster_.reader.state()->accessClosed));
   http::Call call{request, path, responder, by, route.need.ruleFor(request, path)};
-  route.endpoint(call);
+  try {
+    route.endpoint(call);
+  } catch (const JsonError& fault) {
+    http::refuseRequest(std::string("Request decode failed: ") + fault.what());
+  }
 }
 
 http::Position Api::position() const { return http::positionOf(*cluster_.reader.state()); }

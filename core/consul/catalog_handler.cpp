@@ -133,6 +133,8 @@ void CatalogHandler::writeInstance(JsonText& json, const ClusterState& state,
   const CatalogNode node =
       findCatalogNode(state, service.node).value_or(CatalogNode{"", service.node, "", {}});
   json.beginObject().field("ID", node.id).field("Node", node.name).field("Address", node.address);
+  writeTaggedAddresses(json.key("TaggedAddresses"), node);
+  if (!service.taggedAddresses.empty()) writeTaggedAddresses(json.key("ServiceTaggedAddresses"), service);
   json.field("Datacenter", datacenter_).key("NodeMeta").beginObject();
   for (const auto& [name, value] : node.meta) json.field(name, value);
   json.endObject().field("ServiceID", service.spec.id).field("ServiceName", service.spec.service);

@@ -1,7 +1,13 @@
 #include "consul/external_nodes.hpp"
 
+#include <algorithm>
+#include <cctype>
+
+#include "base/text.hpp"
 #include "cluster/model/services.hpp"
+#include "consul/wire/check_fields.hpp"
 #include "consul/wire/errors.hpp"
+#include "consul/wire/node_names.hpp"
 #include "consul/wire/registration.hpp"
 #include "consul/writes.hpp"
 
@@ -10,55 +16,98 @@ namespace {
 
 constexpr std::size_t kCatalogBytes = 128 * 1024;
 
-// None: it is a member of the cluster.
-std::optional<ServiceRecord> externalNodeIn(const JsonBody& body, const ClusterState& state,
-                                            const std::string& name) {
+// The token of the request counts, not one in its body.
+constexpr const char* kCatalogFields = "Node Address Datacenter Token WriteRequest ";
+
+bool isNodeUuid(std::string text) {
+  std::ranges::replace_if(
+      text, [](unsigned char c) { return std::isxdigit(c) != 0; }, '0');
+  return text == "00000000-0000-0000-0000-000000000000";
+}
+
+// Consul would give the other node this name, and drop its services.
+void requireOwnUuid(const ClusterState& state, const ServiceRecord& node) {
+  if (!isNodeUuid(node.nodeUuid))
+    http::refuseRequest("Bad node ID: " + inQuotes(node.nodeUuid) + " is no UUID");
+  // The record of a node comes before those of its services.
+  for (auto at = state.services.begin(); at; at = state.services.from(at->value->node + '\1'))
+    if (at->value->node != node.node && equalsIgnoreCase(at->value->nodeUuid, node.nodeUuid))
+      http::refuseRequest("Bad node ID: node " + at->value->node + " has it; deregister that node first");
+}
+
+// None: it is a member of the cluster, which describes itself.
+std::optional<ServiceRecord> externalNodeIn(const RequestFields& fields, const ClusterState& state,
+                                            const std::string& name, IgnoredFields& ignored) {
   if (state.findNode(name) != nullptr) return std::nullopt;
   const ServiceRecord* present = findService(state, name, "");
-  const bool skipped = present != nullptr && body.flag("SkipNodeUpdate").value_or(false);
-  if (!skipped && body.text("Address").value_or("").empty()) http::refuseRequest("Must provide address");
+  if (present != nullptr && fields.flag("SkipNodeUpdate")) {
+    ServiceRecord node = *present;
+    node.checks.clear();  // apply adds them as they are by then
+    return node;
+  }
   ServiceRecord node;
   node.node = name;
   node.external = true;
-  node.spec.address = body.text("Address").value_or("");
-  if (const auto meta = body.object("NodeMeta")) node.spec.meta = meta->textMap();
-  if (skipped) node.spec = present->spec;
+  node.spec.address = fields.text("Address");
+  if (node.spec.address.empty() && !fields.flag("SkipNodeUpdate"))
+    http::refuseRequest("Must provide address if SkipNodeUpdate is not set");
+  if (node.spec.address.empty())
+    http::refuseRequest("Must provide address: there is no node " + name + " yet");
+  node.spec.meta = fields.map("NodeMeta").textMap();
+  if (ignored.takes(fields, "TaggedAddresses"))
+    for (const auto& [tag, address] : fields.map("TaggedAddresses").textMap())
+      node.taggedAddresses.push_back({tag, address});
+  if (ignored.takes(fields, "ID")) node.nodeUuid = fields.text("ID");
+  if (!node.nodeUuid.empty() && (present == nullptr || present->nodeUuid != node.nodeUuid))
+    requireOwnUuid(state, node);
   return node;
 }
 
 // For a request that has only checks. Apply adds the attached checks as they are by then.
 ServiceRecord presentService(const ClusterState& state, const std::string& node, const std::string& id) {
   const ServiceRecord* present = findService(state, node, id);
-  if (present == nullptr) fail("node " + node + " has no service \"" + id + "\"");
+  if (present == nullptr)
+    fail("failed inserting check: Missing service registration on node \"" + node + "\" for \"" + id + '"');
   ServiceRecord service = *present;
   std::erase_if(service.checks, [](const ServiceCheck& check) { return check.spec.attached; });
   return service;
 }
 
-RegisterService commandIn(const JsonBody& body, const ClusterState& state) {
-  const std::string name = body.text("Node").value_or("");
+ServiceRecord catalogServiceIn(const RequestFields& fields, const ClusterState& state,
+                               const std::string& node, IgnoredFields& ignored) {
+  ServiceRecord service = serviceIn(fields, node, ignored);
+  if (!service.checks.empty())
+    http::refuseRequest(
+        "Service has checks; allowed are Check and Checks beside it, or /v1/agent/service/register");
+  if (!fields.isSet("Weights"))
+    service.passingWeight = service.warningWeight = 1;  // Go writes zeros for none
+  service.external = state.findNode(node) == nullptr;
+  if (findService(state, node, service.spec.id) != nullptr)
+    service.checks = presentService(state, node, service.spec.id).checks;
+  return service;
+}
+
+RegisterService commandIn(const RequestFields& fields, const ClusterState& state, IgnoredFields& ignored) {
+  ignored.refuseOthers(fields, std::string(kCatalogFields) +
+                                   "ID TaggedAddresses NodeMeta SkipNodeUpdate Service Check Checks");
+  const std::string name = spellingOfNode(state, fields.text("Node"));
   if (name.empty()) http::refuseRequest("Must provide node");
-  std::optional<ServiceRecord> node = externalNodeIn(body, state, name), service;
-  if (const auto described = body.object("Service")) {
-    service = serviceIn(*described, name);
-    if (!service->checks.empty())
-      http::refuseRequest(
-          "Service has checks; allowed are Check and Checks beside it, or /v1/agent/service/register");
-    service->external = node.has_value();
-    if (findService(state, name, service->spec.id) != nullptr)
-      service->checks = presentService(state, name, service->spec.id).checks;
-  }
-  std::vector<JsonBody> checks = body.objects("Checks");
-  if (auto one = body.object("Check")) checks.push_back(*std::move(one));
-  for (const JsonBody& check : checks) {
+  std::optional<ServiceRecord> node = externalNodeIn(fields, state, name, ignored), service;
+  if (const auto described = fields.object("Service"))
+    service = catalogServiceIn(*described, state, name, ignored);
+  std::vector<RequestFields> checks = fields.objects("Checks");
+  if (auto one = fields.object("Check")) checks.push_back(*std::move(one));
+  for (const RequestFields& check : checks) {
     // A member runs its checks itself, and would not take over the status that is told here.
     if (!node) http::refuseRequest("node " + name + " is a member of the cluster; register its checks there");
-    const std::string of = check.text("ServiceID").value_or("");
+    if (const std::string on = check.text("Node"); !on.empty() && !equalsIgnoreCase(on, name))
+      ignored.refuse("Check.Node", "check node \"" + on + "\" does not match node \"" + name + '"');
+    const std::string of = check.text("ServiceID");
     if (!of.empty() && !service) service = presentService(state, name, of);
     if (!of.empty() && service->spec.id != of)
       http::refuseRequest("checks of the services \"" + service->spec.id + "\" and \"" + of +
                           "\"; allowed is one service in a request");
-    attachCheck(of.empty() ? *node : *service, reportedCheckIn(check));
+    attachCheck(of.empty() ? *node : *service, reportedCheckIn(check, ignored));
   }
   if (!node && !service)
     http::refuseRequest("node " + name + " is a member of the cluster, and there is no Service");
@@ -77,27 +126,36 @@ void ExternalNodes::addTo(http::Router& router) {
 }
 
 void ExternalNodes::add(http::Call& call) const {
-  const JsonBody body(call.request.body, JsonBody::Names::AnyCase);
-  requireDatacenter(body.text("Datacenter").value_or(""), datacenter_);
-  propose(api_, call, commandIn(body, *api_.reader.state()), [](const Outcome& outcome) {
+  const RequestFields fields(call.request.body);
+  requireDatacenter(fields.text("Datacenter"), datacenter_);
+  const auto state = api_.reader.state();
+  IgnoredFields ignored(state->level);
+  RegisterService command = commandIn(fields, *state, ignored);
+  log_.tell("node " + inQuotes(command.service.node), ignored);
+  propose(api_, call, std::move(command), [](const Outcome& outcome) {
     requireApplied(outcome);
     return sayTrue();
   });
 }
 
 void ExternalNodes::remove(http::Call& call) const {
-  const JsonBody body(call.request.body, JsonBody::Names::AnyCase);
-  requireDatacenter(body.text("Datacenter").value_or(""), datacenter_);
-  const std::string node = body.text("Node").value_or(""), service = body.text("ServiceID").value_or("");
-  const std::string check = body.text("CheckID").value_or("");
-  if (node.empty()) http::refuseRequest("Must provide node");
+  const RequestFields fields(call.request.body);
+  // With a misspelled ServiceID the whole node would go.
+  fields.allowOnly(std::string(kCatalogFields) + "ServiceID CheckID");
+  requireDatacenter(fields.text("Datacenter"), datacenter_);
   const auto state = api_.reader.state();
+  const std::string node = spellingOfNode(*state, fields.text("Node"));
+  const std::string service = fields.text("ServiceID"), check = fields.text("CheckID");
+  if (node.empty()) http::refuseRequest("Must provide node");
   const auto answer = [](const Outcome& outcome) {
     if (!outcome.applied() && outcome.code != OutcomeCode::NotFound) fail(outcome.message);
     return sayTrue();
   };
-  if (!check.empty()) {
-    const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(node, check));
+  const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(node, check));
+  if (!service.empty() && owner != nullptr && *owner != service)
+    http::refuseRequest("check " + check + " is not of service " + service +
+                        "; deregister one after the other");
+  if (service.empty() && !check.empty()) {
     if (owner == nullptr) return call.responder.respond(sayTrue());
     ServiceRecord record = *findService(*state, node, *owner);
     requireChangeable(record, check);

@@ -4,14 +4,16 @@
 #include <string>
 
 #include "api/common/router.hpp"
+#include "consul/wire/ignored_fields.hpp"
+#include "consul/wire/options.hpp"
 #include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
 class ExternalNodes {
  public:
-  ExternalNodes(const facade::Cluster& api, std::string datacenter)
-      : api_(api), datacenter_(std::move(datacenter)) {}
+  ExternalNodes(const facade::Cluster& api, const Options& options)
+      : api_(api), datacenter_(options.datacenter), log_(options.onIgnoredFields) {}
   void addTo(http::Router& router);
 
  private:
@@ -20,6 +22,7 @@ class ExternalNodes {
 
   const facade::Cluster& api_;
   const std::string datacenter_;
+  mutable IgnoredFieldsLog log_;
 };
 
 }  // namespace clusterkit::consul

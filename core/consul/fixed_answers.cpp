@@ -24,6 +24,7 @@ http::Response raftServers(const facade::Cluster& api) {
     if (node == nullptr) continue;
     json.beginObject().field("ID", hex64(member.peer.member.value)).field("Node", node->spec.id);
     json.field("Address", node->spec.httpAddress).flag("Leader", member.peer.member == membership->leader);
+    json.field("ProtocolVersion", "3");  // without it, Consul's command takes the server for a very old one
     json.flag("Voter", membership->quorumOutside || member.kind == MemberKind::Voter).endObject();
   }
   return http::jsonResponse(json.endArray().field("Index", std::uint64_t{1}).endObject().take());

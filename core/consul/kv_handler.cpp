@@ -65,7 +65,8 @@ Subject treeBelow(const std::string& prefix, std::function<http::Response(const 
 
 Respond answerFor(std::string session) {
   return [session = std::move(session)](const Outcome& outcome) {
-    if (outcome.code == OutcomeCode::NoSession) fail("invalid session \"" + session + "\"");
+    if (outcome.code == OutcomeCode::NoSession)
+      fail(session.empty() ? "missing session" : "invalid session \"" + session + "\"");
     return trueOrFalse(outcome);
   };
 }
@@ -93,7 +94,9 @@ void KvHandler::get(http::Call& call) const {
   const Parameters parameters(call.request.query);
   const std::string key = keyOf(call);
   if (parameters.has("keys")) {
-    const auto list = [key, separator = parameters.text("separator")](const ClusterState& state) {
+    // Consul takes the misspelled name, too, and old clients send it.
+    const std::string separator = parameters.text(parameters.has("separator") ? "separator" : "seperator");
+    const auto list = [key, separator](const ClusterState& state) {
       return listResponse(keysBelow(state, key, separator), key.empty());
     };
     return answerRead(api_, call, parameters, treeBelow(key, list));

@@ -65,7 +65,8 @@ void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& 
   std::optional<http::StreamAuthorization> permit;
   if (call.rule) permit.emplace(call.by, *state, *call.rule);
   auto query = std::make_unique<BlockingQuery>(api, behind, std::move(subject), std::move(permit));
-  if (parameters.consistency() == Parameters::Consistency::Local) {
+  const auto age = parameters.has("max_stale") ? api.local.node().age() : std::nullopt;
+  if (parameters.consistency(age) == Parameters::Consistency::Local) {
     http::requireCluster(*state);
     return call.responder.poll(end, std::move(query));
   }

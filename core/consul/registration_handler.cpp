@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "cluster/model/services.hpp"
+#include "consul/wire/check_fields.hpp"
 #include "consul/wire/errors.hpp"
 #include "consul/wire/parameters.hpp"
 #include "consul/wire/registration.hpp"
@@ -47,7 +49,12 @@ http::Response doneOrError(const Outcome& outcome) {
   throw http::RequestError(http::ErrorCode::notFound, "Unknown " + what + " ID \"" + id + "\"");
 }
 
-JsonBody bodyOf(const http::Call& call) { return JsonBody(call.request.body, JsonBody::Names::AnyCase); }
+// Clients register again when they read one of these two: the first is of newer versions of Consul.
+std::string withoutTtl(const ClusterState& state, const NodeId& node, const std::string& check) {
+  const std::string gone =
+      findCheck(state, node, check) == nullptr ? "Unknown check ID \"" + check + "\": " : "";
+  return gone + "CheckID \"" + check + "\" does not have associated TTL";
+}
 
 }  // namespace
 
@@ -79,8 +86,10 @@ void RegistrationHandler::requireRunnable(const ServiceRecord& service) const {
 }
 
 void RegistrationHandler::registerService(http::Call& call) const {
-  const ServiceRecord service = serviceIn(bodyOf(call), api_.local.node().id);
+  IgnoredFields ignored(api_.reader.state()->level);
+  const ServiceRecord service = serviceIn(RequestFields(call.request.body), api_.local.node().id, ignored);
   requireRunnable(service);
+  log_.tell("service " + inQuotes(service.spec.id), ignored);
   if (Parameters(call.request.query).flag("replace-existing-checks") &&
       findService(*api_.reader.state(), service.node, service.spec.id) != nullptr)
     return edit(call.responder, optionsFor(call), service.spec.id,
@@ -101,13 +110,15 @@ void RegistrationHandler::deregisterService(http::Call& call) const {
 }
 
 void RegistrationHandler::registerCheck(http::Call& call) const {
-  const JsonBody body = bodyOf(call);
-  const std::string name = body.text("Name").value_or("");
+  const RequestFields fields(call.request.body);
+  const std::string name = fields.text("Name");
   if (name.empty()) http::refuseRequest("Missing check name");
-  const ServiceCheck check = checkIn(body, name);
-  const std::string service = body.text("ServiceID").value_or("");
+  IgnoredFields ignored(api_.reader.state()->level);
+  const ServiceCheck check = checkIn(fields, name, ignored);
+  const std::string service = fields.text("ServiceID");
   if (!service.empty() && findService(*api_.reader.state(), api_.local.node().id, service) == nullptr)
     fail("ServiceID \"" + service + "\" does not exist");
+  log_.tell("check " + inQuotes(check.spec.id), ignored);
   edit(call.responder, optionsFor(call), service, [this, check](ServiceRecord& record) {
     requireChangeable(record, check.spec.id);
     attachCheck(record, check);
@@ -127,15 +138,19 @@ void RegistrationHandler::deregisterCheck(http::Call& call) const {
 }
 
 void RegistrationHandler::updateCheck(http::Call& call) const {
-  const JsonBody body = bodyOf(call);
-  const auto status = statusIn(body);
+  const RequestFields fields(call.request.body);
+  fields.allowOnly("Status Output");
+  const auto status = statusIn(fields);
   if (!status) http::refuseRequest("Invalid check status: ''");
-  report(call, *status, body.text("Output").value_or(""));
+  report(call, *status, fields.text("Output"));
 }
 
 void RegistrationHandler::report(http::Call& call, CheckStatus status, std::string output) const {
-  services_.reportCheck({call.path[0], status, std::move(output)}, answerDeadline(),
-                        http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); }));
+  const std::string id = call.path[0];
+  auto respond = http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); });
+  const auto words = [this, id] { return withoutTtl(*api_.reader.state(), api_.local.node().id, id); };
+  services_.reportCheck({id, status, std::move(output)}, answerDeadline(),
+                        whenNotFound(std::move(respond), words));
 }
 
 // A check that fails until somebody removes it.

@@ -5,6 +5,8 @@
 #include <string>
 
 #include "api/common/router.hpp"
+#include "consul/wire/ignored_fields.hpp"
+#include "consul/wire/options.hpp"
 #include "facade/leader_calls.hpp"
 #include "facade/service_api.hpp"
 
@@ -12,8 +14,8 @@ namespace clusterkit::consul {
 
 class RegistrationHandler {
  public:
-  RegistrationHandler(const facade::Cluster& api, facade::ServiceApi& services)
-      : api_(api), services_(services) {}
+  RegistrationHandler(const facade::Cluster& api, facade::ServiceApi& services, const Options& options)
+      : api_(api), services_(services), log_(options.onIgnoredFields) {}
   void addTo(http::Router& router);
 
  private:
@@ -33,6 +35,7 @@ class RegistrationHandler {
 
   const facade::Cluster& api_;
   facade::ServiceApi& services_;
+  mutable IgnoredFieldsLog log_;
 };
 
 }  // namespace clusterkit::consul

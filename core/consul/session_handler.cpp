@@ -2,13 +2,15 @@
 
 #include <algorithm>
 
-#include "base/json_body.hpp"
+#include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
 #include "consul/wire/checks.hpp"
 #include "consul/wire/errors.hpp"
 #include "consul/wire/go_duration.hpp"
+#include "consul/wire/node_names.hpp"
+#include "consul/wire/request_fields.hpp"
 #include "consul/writes.hpp"
 
 namespace clusterkit::consul {
@@ -18,11 +20,11 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kSessionBytes = 16 * 1024;
 constexpr Duration kLockDelay = 15s, kLongestLockDelay = 60s, kShortestTtl = 10s, kLongestTtl = 24h;
-constexpr std::uint64_t kFirstNanoseconds = 1000;  // a lower number is one of seconds
+constexpr Duration kFirstNanoseconds{1000};  // a lower number is one of seconds
 
 // The session lives twice as long, for clients halve what they need.
-void readTtl(const JsonBody& body, SessionSpec& spec) {
-  const std::string text = body.text("TTL").value_or("");
+void readTtl(const RequestFields& fields, SessionSpec& spec) {
+  const std::string text = fields.text("TTL");
   if (text.empty()) return;
   const auto ttl = parseGoDuration(text);
   if (ttl == Duration::zero()) return;
@@ -32,44 +34,52 @@ void readTtl(const JsonBody& body, SessionSpec& spec) {
   spec.consulTtl = text;
 }
 
-Duration lockDelayIn(const JsonBody& body) {
-  if (!body.has("LockDelay")) return kLockDelay;
-  if (!body.isText("LockDelay")) {
-    const std::uint64_t number = body.number("LockDelay").value_or(0);
-    const auto delay = number < kFirstNanoseconds
-                           ? Duration(std::chrono::seconds(number))
-                           : Duration(std::min<std::uint64_t>(number, kLongestLockDelay.count()));
-    return std::min(delay, kLongestLockDelay);
-  }
-  const std::string text = *body.text("LockDelay");
-  const auto delay = text.empty() ? std::optional(kLockDelay) : parseGoDuration(text);
-  if (!delay) http::refuseRequest("Request decode failed: LockDelay is no time: '" + text + "'");
-  return std::min(*delay, kLongestLockDelay);
+Duration lockDelayIn(const RequestFields& fields) {
+  const bool isText = fields.isText("LockDelay");
+  if (isText ? fields.text("LockDelay").empty() : !fields.has("LockDelay")) return kLockDelay;
+  const Duration delay = fields.time("LockDelay");
+  const bool inSeconds = !isText && delay < kFirstNanoseconds;
+  return std::min(inSeconds ? std::chrono::seconds(delay.count()) : delay, kLongestLockDelay);
 }
 
-std::vector<std::string> checksIn(const JsonBody& body) {
-  if (!body.has("Checks") && !body.has("NodeChecks") && !body.has("ServiceChecks"))
-    return {std::string(kNodeCheck)};
+// Checks of services come on top of the node's health, unless the checks of the node are named.
+std::vector<std::string> checksIn(const RequestFields& fields) {
   std::vector<std::string> checks;
+  if (!fields.has("Checks") && !fields.has("NodeChecks")) checks.emplace_back(kNodeCheck);
   for (const char* field : {"Checks", "NodeChecks"})
-    for (const std::string& check : body.texts(field)) checks.push_back(ownCheckId(check));
-  for (const JsonBody& check : body.objects("ServiceChecks")) checks.push_back(check.requiredText("ID"));
+    for (const std::string& check : fields.texts(field)) checks.push_back(ownCheckId(check));
+  for (const RequestFields& check : fields.objects("ServiceChecks")) {
+    check.refuseMisspelled("ID");
+    checks.push_back(check.text("ID"));
+  }
   return checks;
 }
 
-SessionSpec specIn(const JsonBody& body, const NodeId& self) {
+SessionSpec specIn(const RequestFields& fields, const ClusterState& state, const NodeId& self) {
+  fields.refuseMisspelled("Name Node Checks NodeChecks ServiceChecks LockDelay TTL Behavior");
   SessionSpec spec;
-  spec.name = body.text("Name").value_or("");
-  spec.node = body.text("Node").value_or("");
-  if (spec.node.empty()) spec.node = self;
-  spec.checks = checksIn(body);
-  spec.lockDelay = lockDelayIn(body);
-  readTtl(body, spec);
-  const std::string behavior = body.text("Behavior").value_or("");
+  spec.name = fields.text("Name");
+  spec.node = fields.isSet("Node") ? spellingOfNode(state, fields.text("Node")) : self;
+  spec.checks = checksIn(fields);
+  spec.lockDelay = lockDelayIn(fields);
+  readTtl(fields, spec);
+  const std::string behavior = fields.text("Behavior");
   if (behavior == "delete") spec.behavior = SessionBehavior::Delete;
   if (!behavior.empty() && behavior != "delete" && behavior != "release")
     fail("Invalid Behavior setting '" + behavior + "'");
   return spec;
+}
+
+// Throws in Consul's words if the node or a check is why there is no session.
+void requireHealthy(const ClusterState& state, const SessionSpec& spec) {
+  const NodeRecord* node = state.findNode(spec.node);
+  if (node == nullptr) fail("Missing node registration: " + spec.node + " is no member of the cluster");
+  for (const std::string& id : spec.checks) {
+    const ServiceCheck* check = findCheck(state, spec.node, id);
+    if (check == nullptr && id != kNodeCheck) fail("Missing check '" + id + "' registration");
+    if (check != nullptr ? check->status == CheckStatus::Critical : !isLive(node->status))
+      fail("Check '" + std::string(consulCheckId(id)) + "' is in critical state");
+  }
 }
 
 void writeSession(JsonText& json, const ClusterState& state, const std::string& id, const Session& session) {
@@ -111,7 +121,8 @@ http::Response listSessions(const ClusterState& state, const std::string& node) 
   JsonText json;
   json.beginArray();
   for (const auto& entry : state.sessions)
-    if (node.empty() || entry.value.spec.node == node) writeSession(json, state, entry.key, entry.value);
+    if (node.empty() || equalsIgnoreCase(entry.value.spec.node, node))
+      writeSession(json, state, entry.key, entry.value);
   return http::jsonResponse(json.endArray().take());
 }
 
@@ -143,8 +154,11 @@ void SessionHandler::addTo(http::Router& router) {
 }
 
 void SessionHandler::create(http::Call& call) const {
-  const JsonBody body(call.request.body, JsonBody::Names::AnyCase);
-  propose(api_, call, CreateSession{specIn(body, api_.local.node().id)}, [this](const Outcome& outcome) {
+  const SessionSpec spec =
+      specIn(RequestFields(call.request.body), *api_.reader.state(), api_.local.node().id);
+  propose(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
+    if (outcome.code == OutcomeCode::NotFound || outcome.code == OutcomeCode::CheckFails)
+      requireHealthy(*api_.reader.state(), spec);
     requireApplied(outcome);
     JsonText json;
     json.beginObject().field("ID", sessionId(api_.reader.state()->facts->seed, outcome.index)).endObject();
@@ -153,9 +167,11 @@ void SessionHandler::create(http::Call& call) const {
 }
 
 void SessionHandler::renew(http::Call& call) const {
-  facade::renewSession(api_, call.path[0], answerDeadline(),
-                       http::answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
-                         return oneSession(*api_.reader.state(), id);
+  const std::string id = call.path[0];
+  auto respond = http::answerTo<LogIndex>(
+      call.responder, [this, id](LogIndex) { return oneSession(*api_.reader.state(), id); });
+  facade::renewSession(api_, id, answerDeadline(), whenNotFound(std::move(respond), [id] {
+                         return "Session id '" + id + "' not found";
                        }));
 }
 

@@ -2,6 +2,7 @@
 
 #include "api/common/api_answers.hpp"
 #include "consul/wire/errors.hpp"
+#include "consul/wire/parameters.hpp"
 #include "consul/wire/transaction.hpp"
 #include "consul/writes.hpp"
 
@@ -16,10 +17,10 @@ void answerRolledBack(http::Responder& responder, const RolledBack& failure) {
   responder.respond(std::move(response));
 }
 
-void answerResults(http::Responder& responder, const std::shared_ptr<const Rehearsal>& rehearsal,
-                   LogIndex appliedAt) {
-  responder.resume([rehearsal, appliedAt](http::Responder& resumed) {
-    resumed.respond(http::jsonResponse(resultsJson(*rehearsal, appliedAt)));
+void answerResults(const facade::Cluster& api, http::Responder& responder,
+                   const std::shared_ptr<const Rehearsal>& rehearsal, LogIndex appliedAt) {
+  responder.resume([&api, rehearsal, appliedAt](http::Responder& resumed) {
+    resumed.respond(http::jsonResponse(resultsJson(*rehearsal, appliedAt, *api.reader.state())));
   });
 }
 
@@ -32,10 +33,16 @@ struct TransactionHandler::Transaction {
 
 void TransactionHandler::addTo(http::Router& router) {
   router.add({http::Method::put, "/v1/txn", http::RequiredAccess::write(AccessArea::Values),
-              kTransactionBytes, [this](http::Call& call) {
-                Transaction transaction{operationsIn(call.request.body), optionsFor(call)};
-                begin(call.responder, std::make_shared<const Transaction>(std::move(transaction)));
-              }});
+              kTransactionBytes, [this](http::Call& call) { run(call); }});
+}
+
+void TransactionHandler::run(http::Call& call) const {
+  const bool stale = Parameters(call.request.query).consistency() == Parameters::Consistency::Local;
+  const auto transaction =
+      std::make_shared<const Transaction>(Transaction{operationsIn(call.request.body), optionsFor(call)});
+  if (!stale || !onlyReads(transaction->operations)) return begin(call.responder, transaction);
+  http::requireCluster(*api_.reader.state());
+  attempt(call.responder, transaction);
 }
 
 void TransactionHandler::begin(http::Responder& responder,
@@ -54,14 +61,16 @@ void TransactionHandler::attempt(http::Responder& responder,
   auto tried = rehearse(transaction->operations, *api_.reader.state());
   if (const auto* failure = std::get_if<RolledBack>(&tried)) return answerRolledBack(responder, *failure);
   const auto rehearsal = std::make_shared<const Rehearsal>(std::get<Rehearsal>(std::move(tried)));
-  if (!rehearsal->writes) return answerResults(responder, rehearsal, {});
+  if (!rehearsal->writes) return answerResults(api_, responder, rehearsal, {});
 
   const auto finish = [this, transaction, rehearsal](http::Responder& kept, const Outcome& outcome) {
-    if (outcome.applied()) return answerResults(kept, rehearsal, outcome.index);
+    if (outcome.applied()) return answerResults(api_, kept, rehearsal, outcome.index);
     // The next rehearsal shows whether a condition of the client has failed, or one that guards a read.
     if (outcome.code == OutcomeCode::VersionConflict) return begin(kept, transaction);
     if (outcome.code == OutcomeCode::UpgradeNeeded) fail(outcome.message);
-    answerRolledBack(kept, {rehearsal->operationOf.at(outcome.version), outcome.message});
+    const ConsulChange& refused = rehearsal->command.changes.at(outcome.version);
+    answerRolledBack(
+        kept, {rehearsal->operationOf.at(outcome.version), reasonOf(refused, outcome, *api_.reader.state())});
   };
   if (rehearsal->locks)
     facade::acquireLocks(api_, rehearsal->command, transaction->options,

@@ -15,6 +15,7 @@ class TransactionHandler {
 
  private:
   struct Transaction;
+  void run(http::Call& call) const;
   void begin(http::Responder& responder, const std::shared_ptr<const Transaction>& transaction) const;
   void attempt(http::Responder& responder, const std::shared_ptr<const Transaction>& transaction) const;
 

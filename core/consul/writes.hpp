@@ -3,6 +3,9 @@
 
 #include <chrono>
 #include <functional>
+#include <string>
+#include <utility>
+#include <variant>
 
 #include "api/common/api_answers.hpp"
 
@@ -20,6 +23,16 @@ using Respond = std::function<http::Response(const Outcome&)>;
 void propose(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond);
 // For commands that take locks.
 void proposeLocks(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond);
+
+// As `done`, but a failure NotFound has the text that `words` makes: clients compare it.
+template <class T>
+facade::Callback<T> whenNotFound(facade::Callback<T> done, std::function<std::string()> words) {
+  return [done = std::move(done), words = std::move(words)](facade::Answer<T> answer) {
+    auto* failure = std::get_if<facade::Failure>(&answer);
+    if (failure != nullptr && failure->kind == facade::FailureKind::NotFound) failure->message = words();
+    done(std::move(answer));
+  };
+}
 
 // "true" for what was done, "false" when another change or another holder was faster. Everything else is an error.
 http::Response trueOrFalse(const Outcome& outcome);

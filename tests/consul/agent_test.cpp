@@ -59,7 +59,7 @@ TEST_F(ConsulAgent, ChecksComeAndGoBesideTheirService) {
   EXPECT_EQ(put("agent/check/deregister/disk").status, 200);
   EXPECT_EQ(bodyOf("health/checks/web"), "[]");
   EXPECT_EQ(put("agent/check/register", R"({"Name":"x","TTL":"1s","ServiceID":"none"})").status, 500);
-  EXPECT_EQ(put("agent/check/register", R"({"Name":"x","GRPC":"h:1","Interval":"1s"})").status, 400);
+  EXPECT_EQ(put("agent/check/register", R"({"Name":"x","UDP":"h:1","Interval":"1s"})").status, 400);
 }
 
 // Sessions that name it would end with this check.

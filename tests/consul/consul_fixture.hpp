@@ -4,7 +4,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <functional>
+#include <mutex>
 #include <string>
+#include <vector>
 
 #include "api/support/fake_cluster.hpp"
 #include "api/support/fake_services.hpp"
@@ -23,8 +26,13 @@ using testing::StartsWith;
 
 class ConsulTest : public testing::Test {
  protected:
-  ConsulTest() : server_(http::test::onFreePort(options()), api_) {
-    cluster_.upgrade();
+  explicit ConsulTest(FeatureLevel level = kNewestLevel) : server_(http::test::onFreePort(options()), api_) {
+    for (const std::uint64_t number : {1U, 2U, 3U}) {
+      NodeSpec node = http::test::specOf(number);
+      node.version = versionWithLevel("0.2.0", level);
+      cluster_.apply(UpdateNode{node});
+    }
+    cluster_.apply(RaiseLevel{level});
     cluster_.view.id = "node-1";
     api_.attach(server_);
     server_.start();
@@ -59,11 +67,22 @@ class ConsulTest : public testing::Test {
   std::string newSession(const std::string& body = R"({"Checks":[]})") const {
     return fieldIn(put("session/create", body).body, "ID");
   }
+  // What the port has told the log of ignored fields.
+  std::vector<std::string> ignored() const {
+    const std::lock_guard guard(ignoring_);
+    return ignored_;
+  }
+  void ignore(const std::string& registration, const std::string& fields) {
+    const std::lock_guard guard(ignoring_);
+    ignored_.push_back(registration + ": " + fields);
+  }
 
+  mutable std::mutex ignoring_;
+  std::vector<std::string> ignored_;
   http::test::FakeCluster cluster_;
   http::test::FakeServices services_{cluster_};
   const std::shared_ptr<http::AccessControl> access_ = std::make_shared<http::AccessControl>();
-  Api api_{cluster_, services_, {"dc1", "1.0"}, access_};
+  Api api_{cluster_, services_, {"dc1", "1.0", std::bind_front(&ConsulTest::ignore, this)}, access_};
   http::HttpServer server_;
 
  private:

@@ -34,6 +34,13 @@ TEST_F(ConsulRules, AClosedClusterWantsATokenInAnyOfItsThreePlaces) {
   EXPECT_EQ(get("agent/services?token=" + token_).status, 403);
 }
 
+TEST_F(ConsulRules, ClientsCanTellAWrongTokenFromAMissingRule) {
+  close();
+  EXPECT_THAT(get("kv/app/a?token=wrong").body, StartsWith("ACL not found"));
+  EXPECT_THAT(get("kv/app/a").body, StartsWith("Permission denied"));
+  EXPECT_THAT(get("kv/other?token=" + token_).body, StartsWith("Permission denied"));
+}
+
 TEST_F(ConsulRules, EveryRouteHasARule) {
   for (const http::Route* route : api_.router().routes())
     EXPECT_EQ(route->need.isNothing(), route->pattern == "/v1/acl/{what...}" || route->pattern == "/")
@@ -44,7 +51,7 @@ TEST_F(ConsulRules, TemporaryFailuresAre500InPlainText) {
   cluster_.fail(facade::Failure{facade::FailureKind::NoLeader, "no leader was found in time"});
   const RawResponse answer = get("kv/a");
   EXPECT_EQ(answer.status, 500);
-  EXPECT_EQ(answer.body, "no leader was found in time");
+  EXPECT_EQ(answer.body, "No cluster leader: no leader was found in time");
   EXPECT_THAT(answer.header("Content-Type"), StartsWith("text/plain"));
 }
 

@@ -57,7 +57,7 @@ TEST_F(ConsulTransactions, ReadsWhatItHasJustWritten) {
 
 TEST_F(ConsulTransactions, WhatIsNoTransactionIsRefused) {
   EXPECT_EQ(put("txn", "{}").status, 400);
-  EXPECT_EQ(run(std::vector(129, op(R"("Verb":"set","Key":"a")"))).status, 400);
+  EXPECT_EQ(run(std::vector(129, op(R"("Verb":"set","Key":"a")"))).status, 413);
   EXPECT_EQ(run({op(R"("Verb":"paint","Key":"a")")}).body, "unknown KV verb \"paint\"");
   EXPECT_EQ(run({op(R"("Verb":"set","Key":"a","Value":"???")")}).status, 400);
   EXPECT_EQ(run({R"({"Node":{}})"}).status, 400);
@@ -126,7 +126,7 @@ TEST_F(ConsulTransactions, ItsCommandFailsWhenWhatItHasReadHasChanged) {
   for (const std::string read : {R"("Verb":"get-or-empty","Key":"t/a")", R"("Verb":"get-tree","Key":"t/")"}) {
     const auto operations = operationsIn("[" + op(R"("Verb":"set","Key":"t/b")") + "," + op(read) + "]");
     const Rehearsal rehearsal = std::get<Rehearsal>(rehearse(operations, *cluster_.state()));
-    put("kv/t/a", "meanwhile");
+    put("kv/t/a", "before " + read);
     EXPECT_EQ(cluster_.apply(rehearsal.command).code, OutcomeCode::VersionConflict) << read;
   }
 }

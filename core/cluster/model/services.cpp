@@ -13,6 +13,20 @@ std::string hostOf(const ServiceSpec& service, const NodeSpec& node) {
   return service.address.empty() ? hostOf(node.httpAddress) : service.address;
 }
 
+// Consul's clients register addresses such as "http://host:80/path". What has no host stays as it is.
+std::string bareHost(const std::string& address) {
+  std::string_view host = address;
+  if (const std::size_t scheme = host.find("://"); scheme != std::string_view::npos)
+    host.remove_prefix(scheme + 3);
+  host = host.substr(0, host.find_first_of("/?#"));
+  if (const std::size_t user = host.rfind('@'); user != std::string_view::npos) host.remove_prefix(user + 1);
+  if (host.starts_with('['))
+    host = host.substr(1, host.find(']') - 1);
+  else if (host.find(':') == host.rfind(':'))  // else it is IPv6
+    host = host.substr(0, host.find(':'));
+  return host.empty() ? address : std::string(host);
+}
+
 std::string withPort(std::string host, std::uint32_t port) {
   if (port == 0) return host;
   const bool bareIpv6 = host.find(':') != std::string::npos && host.front() != '[';
@@ -112,12 +126,10 @@ CheckStatus checkedStatus(const ServiceRecord& service) {
 }
 
 std::string hostOf(const ClusterState& state, const ServiceRecord& service) {
-  if (const NodeRecord* node = state.findNode(service.node)) {
-    const std::string host = hostOf(service.spec, node->spec);
-    return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
-  }
+  if (const NodeRecord* node = state.findNode(service.node))
+    return bareHost(hostOf(service.spec, node->spec));
   const ServiceRecord* own = findService(state, service.node, "");
-  return service.spec.address.empty() && own != nullptr ? own->spec.address : service.spec.address;
+  return bareHost(service.spec.address.empty() && own != nullptr ? own->spec.address : service.spec.address);
 }
 
 std::string addressOf(const ClusterState& state, const ServiceRecord& service) {

@@ -23,7 +23,8 @@ CatalogNode memberNode(const NodeRecord& node) {
 }
 
 CatalogNode externalNode(const ServiceRecord& record) {
-  return {"", record.node, record.spec.address, record.spec.meta, record.createdAt, record.changedAt};
+  return {record.nodeUuid,  record.node, record.spec.address,   record.spec.meta, record.createdAt,
+          record.changedAt, 0,           record.taggedAddresses};
 }
 
 }  // namespace
@@ -56,10 +57,29 @@ LogIndex nodesChangedAt(const ClusterState& state) {
   return std::max(state.topologyIndex, state.serviceIndex.checkedAt);
 }
 
+void writeTaggedAddresses(JsonText& json, const CatalogNode& node) {
+  json.beginObject();
+  if (node.taggedAddresses.empty()) json.field("lan", node.address);
+  for (const TaggedAddress& one : node.taggedAddresses) json.field(one.tag, one.address);
+  json.endObject();
+}
+
+void writeTaggedAddresses(JsonText& json, const ServiceRecord& service) {
+  json.beginObject();
+  for (const TaggedAddress& one : service.taggedAddresses)
+    json.key(one.tag)
+        .beginObject()
+        .field("Address", one.address)
+        .field("Port", std::uint64_t{one.port})
+        .endObject();
+  json.endObject();
+}
+
 void writeNode(JsonText& json, const CatalogNode& node, std::string_view datacenter) {
   json.beginObject().field("ID", node.id).field("Node", node.name).field("Address", node.address);
   json.field("Datacenter", datacenter);
-  json.key("TaggedAddresses").beginObject().field("lan", node.address).endObject().key("Meta").beginObject();
+  writeTaggedAddresses(json.key("TaggedAddresses"), node);
+  json.key("Meta").beginObject();
   for (const auto& [name, value] : node.meta) json.field(name, value);
   json.endObject().field("CreateIndex", node.createdAt.value).field("ModifyIndex", node.changedAt.value);
   json.endObject();
@@ -70,6 +90,7 @@ void writeService(JsonText& json, const ServiceRecord& service) {
   json.beginObject().field("ID", spec.id).field("Service", spec.service).key("Tags").beginArray();
   for (const std::string& tag : spec.tags) json.string(tag);
   json.endArray().field("Address", spec.address).field("Port", std::uint64_t{spec.port});
+  if (!service.taggedAddresses.empty()) writeTaggedAddresses(json.key("TaggedAddresses"), service);
   json.key("Meta").beginObject();
   for (const auto& [name, value] : spec.meta) json.field(name, value);
   json.endObject().key("Weights").beginObject();

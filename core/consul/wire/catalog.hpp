@@ -15,11 +15,12 @@ namespace clusterkit::consul {
 
 // A member of the cluster, or a node that somebody has registered and that has no daemon.
 struct CatalogNode {
-  std::string id;  // a UUID; empty for one without a daemon
+  std::string id;  // a UUID; one without a daemon may have none
   std::string name, address;
   std::map<std::string, std::string> meta;
   LogIndex createdAt{1}, changedAt{1};
   std::uint16_t port = 0;  // of a member's HTTP API
+  std::vector<TaggedAddress> taggedAddresses = {};
 };
 std::optional<CatalogNode> findCatalogNode(const ClusterState& state, std::string_view name);
 std::vector<CatalogNode> catalogNodes(const ClusterState& state);  // by name
@@ -27,6 +28,9 @@ LogIndex nodesChangedAt(const ClusterState& state);
 
 void writeNode(JsonText& json, const CatalogNode& node, std::string_view datacenter);
 void writeService(JsonText& json, const ServiceRecord& service);
+// The objects that are the values of their TaggedAddresses.
+void writeTaggedAddresses(JsonText& json, const CatalogNode& node);
+void writeTaggedAddresses(JsonText& json, const ServiceRecord& service);
 
 // The cluster itself is a service, too: every member has an instance with the port of its API.
 inline constexpr std::string_view kOwnService = "consul";

@@ -1,11 +1,20 @@
 #include "consul/wire/checks.hpp"
 
 #include "cluster/model/services.hpp"
+#include "consul/wire/check_definition.hpp"
 
 namespace clusterkit::consul {
 namespace {
 
 constexpr std::string_view kNodeHealth = "serfHealth";
+
+// Whoever registers an external check may say how it is run.
+bool isDefined(const CheckSpec& spec) { return spec.interval != Duration{}; }
+
+std::string_view typeOf(const ServiceRecord& service, const CheckSpec& spec) {
+  if (isMaintenance(spec.id)) return "maintenance";
+  return service.external && !isDefined(spec) ? "" : toString(spec.kind);
+}
 
 }  // namespace
 
@@ -21,6 +30,7 @@ void writeCheck(JsonText& json, const CheckView& check) {
   if (check.service)
     for (const std::string& tag : check.service->spec.tags) json.string(tag);
   json.endArray().field("Type", check.type);
+  if (check.definition != nullptr) writeDefinition(json, *check.definition);
   json.field("CreateIndex", check.createdAt.value).field("ModifyIndex", check.changedAt.value).endObject();
 }
 
@@ -28,8 +38,8 @@ void forChecksOf(const ServiceRecord& service, const UseCheck& use) {
   for (const ServiceCheck& check : service.checks) {
     const CheckSpec& spec = check.spec;
     use({service.node, spec.id, spec.name.empty() ? spec.id : spec.name, spec.notes, check.output,
-         toString(spec.kind), check.status, service.ofNode() ? nullptr : &service, service.createdAt,
-         check.changedAt});
+         typeOf(service, spec), check.status, service.ofNode() ? nullptr : &service, service.createdAt,
+         check.changedAt, service.external && isDefined(spec) ? &spec : nullptr});
   }
 }
 

@@ -20,6 +20,7 @@ struct CheckView {
   CheckStatus status = CheckStatus::Critical;
   const ServiceRecord* service = nullptr;  // null: of the node
   LogIndex createdAt, changedAt;
+  const CheckSpec* definition = nullptr;  // of an external check, for the program that runs it
 };
 void writeCheck(JsonText& json, const CheckView& check);
 

@@ -1,5 +1,8 @@
 #include "consul/wire/errors.hpp"
 
+#include <string_view>
+#include <utility>
+
 namespace clusterkit::consul {
 namespace {
 
@@ -10,18 +13,44 @@ int statusHere(http::ErrorCode code) {
   return passes ? 500 : status;
 }
 
+// Clients look for these words, to try again or to give up.
+std::string textHere(const http::Error& error) {
+  switch (error.code) {
+    case http::ErrorCode::noLeader: return "No cluster leader: " + error.message;
+    case http::ErrorCode::unauthorized:
+    case http::ErrorCode::forbidden:
+      if (error.message.starts_with("Permission denied") || error.message.starts_with("ACL not found")) break;
+      return "Permission denied: " + error.message;
+    default: break;
+  }
+  return error.message;
+}
+
+// By a part of the path; the first that fits.
+constexpr std::pair<std::string_view, std::string_view> kMissingNames[] = {
+    {"/node/", "node name"},       {"/session/", "session"},           {"/state/", "check state"},
+    {"/agent/check/", "check ID"}, {"/service/name/", "service name"}, {"/agent/", "service ID"},
+    {"/service/", "service name"}, {"/checks/", "service name"}};
+
 }  // namespace
 
 http::Response errorResponse(const http::Error& error) {
   http::Response response;
   response.status = statusHere(error.code);
   response.contentType = http::kPlainText;
-  response.body = http::Body(error.message);
+  response.body = http::Body(textHere(error));
   return response;
 }
 
 void requireDatacenter(const std::string& asked, const std::string& here) {
   if (!asked.empty() && asked != here) fail("No path to datacenter");
+}
+
+void refuseWithoutName(const std::string& path) {
+  for (const auto& [part, name] : kMissingNames)
+    if (path.find(part) != std::string::npos)
+      http::refuseRequest("Missing " + std::string(name) + " behind " + path);
+  http::refuseRequest("Missing name behind " + path);
 }
 
 void fail(std::string text) {

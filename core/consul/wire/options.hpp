@@ -1,6 +1,7 @@
 // What the port for Consul's clients says of this cluster.
 #pragma once
 
+#include <functional>
 #include <string>
 
 namespace clusterkit::consul {
@@ -8,6 +9,8 @@ namespace clusterkit::consul {
 struct Options {
   std::string datacenter = "dc1";
   std::string version = {};  // of this node
+  // Below feature level 2: see IgnoredFields. [any thread]
+  std::function<void(const std::string& registration, const std::string& fields)> onIgnoredFields = {};
 };
 
 }  // namespace clusterkit::consul

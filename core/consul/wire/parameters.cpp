@@ -51,13 +51,20 @@ bool Parameters::flag(std::string_view name) const {
     if (*value == yes) return true;
   for (const char* no : {"0", "f", "F", "false", "False", "FALSE"})
     if (*value == no) return false;
-  http::refuseRequest("Invalid " + std::string(name) + ": it must be true or false, not '" + *value + "'");
+  http::refuseRequest("Invalid value for " + std::string(name) + ": \"" + *value + "\" is not true or false");
 }
 
-Parameters::Consistency Parameters::consistency() const {
-  if (has("stale") && has("consistent"))
-    http::refuseRequest("Cannot specify ?stale with ?consistent, conflicting semantics.");
-  return has("stale") ? Consistency::Local : Consistency::Linearizable;
+Parameters::Consistency Parameters::consistency(std::optional<Duration> age) const {
+  for (const char* other : {"stale", "cached"})
+    if (has(other) && has("consistent"))
+      http::refuseRequest("Cannot specify ?" + std::string(other) +
+                          " with ?consistent, conflicting semantics.");
+  const std::string value = text("max_stale");
+  const auto oldest = value.empty() ? Duration::zero() : parseGoDuration(value);
+  if (!oldest) http::refuseRequest("Invalid max_stale value \"" + value + "\": it must be a time such as 5s");
+  const bool local =
+      *oldest == Duration::zero() ? has("stale") : !has("consistent") && age && *age <= *oldest;
+  return local ? Consistency::Local : Consistency::Linearizable;
 }
 
 LogIndex Parameters::waitBehind() const {

@@ -25,7 +25,8 @@ class Parameters {
 
   // Whose state answers. Local: this node's own, which may be behind.
   enum class Consistency : std::uint8_t { Linearizable, Local };
-  Consistency consistency() const;
+  // `age`: of this node's state, for max_stale; none: not known.
+  Consistency consistency(std::optional<Duration> age = {}) const;
   // A blocking query: the answer waits until the index of what it reads is higher than this one. 0: no wait.
   LogIndex waitBehind() const;
   Duration wait() const;

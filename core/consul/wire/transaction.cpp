@@ -6,9 +6,9 @@
 #include <span>
 
 #include "base/base64.hpp"
-#include "base/json_body.hpp"
 #include "cluster/model/consul_values.hpp"
 #include "consul/wire/entries.hpp"
+#include "consul/wire/request_fields.hpp"
 #include "http/common/errors.hpp"
 
 namespace clusterkit::consul {
@@ -45,21 +45,34 @@ constexpr std::array<Verb, 13> kVerbs = {{{"set", Kind::Set, Condition::None, Gi
                                           {"delete-tree", Kind::DeleteTree},
                                           {"delete-cas", Kind::Delete, Condition::Index}}};
 
-Operation operationIn(const JsonBody& body) {
-  const auto kv = body.object("KV");
-  if (!kv) http::refuseRequest("only operations on keys (KV) are supported in a transaction");
-  const std::string name = kv->text("Verb").value_or("");
+[[noreturn]] void refuseAsTooLarge(std::string why) {
+  throw http::RequestError(http::ErrorCode::tooLarge, std::move(why), http::Applied::no);
+}
+
+Operation operationIn(const RequestFields& fields) {
+  const auto kv = fields.object("KV");
+  if (!kv || fields.isSet("Node") || fields.isSet("Service") || fields.isSet("Check"))
+    http::refuseRequest("only operations on keys (KV) are supported in a transaction");
+  fields.allowOnly("KV");
+  // The last three come back from programs that have read an entry.
+  kv->allowOnly("Verb Key Value Flags Index Session LockIndex CreateIndex ModifyIndex");
+  const std::string name = kv->text("Verb");
   const auto* verb =
       std::find_if(kVerbs.begin(), kVerbs.end(), [&](const Verb& one) { return one.name == name; });
   if (verb == kVerbs.end()) http::refuseRequest("unknown KV verb \"" + name + "\"");
-  ConsulChange change{verb->kind, kv->text("Key").value_or("")};
+  ConsulChange change{verb->kind, kv->text("Key")};
   if (change.key.empty() && verb->kind != Kind::DeleteTree && verb->kind != Kind::CheckTree)
-    http::refuseRequest("Missing key name");
-  const auto value = fromBase64(kv->text("Value").value_or(""));
-  if (!value) http::refuseRequest("the value of " + change.key + " is no base64");
+    http::refuseRequest("Must provide key");
+  const auto value = fromBase64(kv->text("Value"));
+  if (!value) throw JsonError("the value of " + change.key + " is no base64");
+  // By "too large" OpenTofu knows that it must write its state in pieces.
+  if (value->size() > kMaxConsulValueBytes)
+    refuseAsTooLarge("Value for key \"" + change.key + "\" is too large (" + std::to_string(value->size()) +
+                     " > 524288 bytes)");
   change.bytes = *value;
   change.flags = kv->number("Flags").value_or(0);
-  if (verb->condition == Condition::Session) change.session = kv->requiredText("Session");
+  if (verb->condition == Condition::Session) change.session = kv->text("Session");
+  if (verb->condition == Condition::Session && change.session.empty()) http::refuseRequest("missing session");
   if (verb->condition == Condition::Index) change.expected = kv->number("Index").value_or(0);
   if (verb->condition == Condition::Absent) change.expected = 0;
   return {std::move(change), verb->gives};
@@ -110,6 +123,22 @@ void addCommand(Rehearsal& rehearsal, std::span<const Operation> operations, con
   }
 }
 
+std::string reasonOfCheck(const ConsulChange& change, const ClusterState& state) {
+  const std::string key = "key \"" + change.key + '"';
+  const ConsulValue* value = state.consulValues.find(change.key);
+  if (!change.session.empty())
+    return value == nullptr
+               ? "failed to check session, " + key + " doesn't exist"
+               : "failed session check for " + key + ", current session \"" +
+                     std::string(holderOf(state, change.key)) + "\" != \"" + change.session + '"';
+  if (value == nullptr) return "failed to check index, " + key + " doesn't exist";
+  if (change.expected == 0U) return key + " exists";
+  const std::string index =
+      value->changedAt == kOwnIndex ? "of this transaction" : std::to_string(value->changedAt.value);
+  return "failed index check for " + key + ", current modify index " + index +
+         " != " + std::to_string(change.expected.value_or(0));
+}
+
 class Results {
  public:
   // False: the operation needs a key that is not there.
@@ -143,15 +172,39 @@ class Results {
 
 }  // namespace
 
-std::vector<Operation> operationsIn(const std::string& body) {
-  const std::vector<JsonBody> list =
-      JsonBody("{\"list\":" + body + "}", JsonBody::Names::AnyCase).objects("list");
+std::vector<Operation> operationsIn(const std::string& body) try {
+  const RequestFields wrapped("{\"body\":" + body + "}");
+  wrapped.allowOnly("body");
+  const std::vector<RequestFields> list = wrapped.objects("body");
   if (list.size() > kMaxConsulChanges)
-    http::refuseRequest("a transaction may have 128 operations, this one has " + std::to_string(list.size()));
+    refuseAsTooLarge("Transaction contains too many operations (" + std::to_string(list.size()) + " > 128)");
   std::vector<Operation> operations;
   operations.reserve(list.size());
-  for (const JsonBody& one : list) operations.push_back(operationIn(one));
+  for (const RequestFields& one : list) operations.push_back(operationIn(one));
   return operations;
+} catch (const JsonError& fault) {
+  http::refuseRequest(std::string("Failed to parse body: ") + fault.what());
+}
+
+bool onlyReads(const std::vector<Operation>& operations) {
+  return std::ranges::none_of(operations, isWrite, &Operation::change);
+}
+
+std::string reasonOf(const ConsulChange& change, const Outcome& refusal, const ClusterState& state) {
+  const std::string key = " key \"" + change.key + "\", ";
+  switch (refusal.code) {
+    case OutcomeCode::NoSession: return "invalid session \"" + change.session + '"';
+    case OutcomeCode::LockDelayed: return "failed to lock" + key + "due to lock delay: " + refusal.message;
+    case OutcomeCode::VersionConflict:
+    case OutcomeCode::Locked:
+    case OutcomeCode::NotLocked: break;
+    default: return refusal.message;
+  }
+  if (change.kind == Kind::Check) return reasonOfCheck(change, state);
+  if (change.kind == Kind::Lock) return "failed to lock" + key + "lock is already held";
+  if (change.kind == Kind::Unlock)
+    return "failed to unlock" + key + "lock isn't held, or is held by another session";
+  return (change.kind == Kind::Set ? "failed to set" : "failed to delete") + key + "index is stale";
 }
 
 std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& operations,
@@ -162,23 +215,35 @@ std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& opera
   for (std::size_t i = 0; i < operations.size(); ++i) {
     const ConsulChange& change = operations[i].change;
     if (change.kind != Kind::CheckTree)
-      if (Outcome outcome = clusterkit::rehearse(copy, kOwnIndex, change); !outcome.applied())
-        return RolledBack{i, std::move(outcome.message)};
+      if (const Outcome outcome = clusterkit::rehearse(copy, kOwnIndex, change); !outcome.applied())
+        return RolledBack{i, reasonOf(change, outcome, copy)};
     if (!results.addOf(operations[i], copy)) return RolledBack{i, "key \"" + change.key + "\" doesn't exist"};
   }
   Rehearsal rehearsal;
   rehearsal.results = results.take();
+  for (Rehearsal::Result& result : rehearsal.results) {
+    const ConsulValue* left = copy.consulValues.find(result.key);
+    result.asWritten =
+        left != nullptr && left->changedAt == result.value.changedAt && isWrittenBy(operations, result.key);
+  }
   addCommand(rehearsal, operations, state);
   return rehearsal;
 }
 
-std::string resultsJson(const Rehearsal& rehearsal, LogIndex appliedAt) {
+std::string resultsJson(const Rehearsal& rehearsal, LogIndex appliedAt, const ClusterState& state) {
   JsonText json;
   json.beginObject().key("Results").beginArray();
   for (const Rehearsal::Result& result : rehearsal.results) {
     ConsulValue value = result.value;
     if (value.createdAt == kOwnIndex) value.createdAt = appliedAt;
     if (value.changedAt == kOwnIndex) value.changedAt = appliedAt;
+    // The same value keeps its index, and another client may have written since the rehearsal. So only the state
+    // knows whether the write has changed the key.
+    const ConsulValue* now = result.asWritten ? state.consulValues.find(result.key) : nullptr;
+    if (now != nullptr && now->changedAt <= appliedAt && appliedAt <= state.appliedIndex) {
+      value.createdAt = now->createdAt;
+      value.changedAt = now->changedAt;
+    }
     writeEntry(json.beginObject().key("KV"), result.key, value, result.holder);
     json.endObject();
   }

@@ -20,12 +20,14 @@ struct Operation {
 };
 // Throws RequestError.
 std::vector<Operation> operationsIn(const std::string& body);
+bool onlyReads(const std::vector<Operation>& operations);
 
 struct Rehearsal {
   struct Result {
     std::string key;
     ConsulValue value;
     std::string holder;
+    bool asWritten = false;  // the transaction writes the key, and leaves it so
   };
   std::vector<Result> results;
   ChangeConsulValues command;
@@ -40,8 +42,10 @@ struct RolledBack {
 std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& operations,
                                              const ClusterState& state);
 
-// `appliedAt`: the index of the command.
-std::string resultsJson(const Rehearsal& rehearsal, LogIndex appliedAt);
+// `appliedAt`: the index of the command. `state`: from then or later.
+std::string resultsJson(const Rehearsal& rehearsal, LogIndex appliedAt, const ClusterState& state);
+// In Consul's words, why apply has refused a change; `state` is what the change has found.
+std::string reasonOf(const ConsulChange& change, const Outcome& refusal, const ClusterState& state);
 std::string errorsJson(const RolledBack& failure);
 
 }  // namespace clusterkit::consul

@@ -24,9 +24,12 @@ void Frontends::start(const Parts& parts) {
   const auto tls = std::exchange(tls_, nullptr);
   server_ = listenFor(serverOptions(settings_.http, tls), handlers);
   if (settings_.consul.listen) {
-    consulApi_ = std::make_unique<consul::Api>(parts.backends.cluster, parts.backends.services,
-                                               consul::Options{settings_.consul.datacenter, kVersion},
-                                               access_, allowedHosts());
+    const auto ignored = [this](const std::string& registration, const std::string& fields) {
+      log_.warn("consul_fields_ignored", {{"registration", registration}, {"fields", fields}});
+    };
+    consulApi_ = std::make_unique<consul::Api>(
+        parts.backends.cluster, parts.backends.services,
+        consul::Options{settings_.consul.datacenter, kVersion, ignored}, access_, allowedHosts());
     consul_ = listenFor(consulServerOptions(settings_, tls), {consulApi_.get()}, "[consul] listen: ");
     consulApi_->attach(*consul_);
   }

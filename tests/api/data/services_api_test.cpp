@@ -42,6 +42,13 @@ TEST_F(ServicesOverHttp, AreRegisteredReportedFoundAndRemoved) {
   EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
 }
 
+TEST_F(ServicesOverHttp, HaveAsManyTagsAsFitTheirSize) {
+  std::string tags = R"("tags":[")" + std::string(2000, 't') + '"';
+  for (int i = 0; i < 1000; ++i) tags += ",\"" + std::to_string(i) + '"';
+  EXPECT_EQ(put("/v1/services/web/a", "{" + tags + "]}").status, 200);
+  EXPECT_THAT(get("/v1/services/web?tag=999").body, HasSubstr(tags));
+}
+
 TEST_F(ServicesOverHttp, SayWhyTheyAreNotPassing) {
   const auto has = [](const std::string& problem) { return HasSubstr(R"("problem":")" + problem + R"(")"); };
   put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})");

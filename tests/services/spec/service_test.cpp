@@ -35,8 +35,10 @@ TEST(Service, LimitsAreToldByName) {
   port.port = 65536;
   EXPECT_EQ(checkServiceSpec(port), "service kv: port 65536 is above 65535");
   ServiceSpec tags = spec("kv");
-  tags.tags.assign(65, "t");
-  EXPECT_FALSE(checkServiceSpec(tags).empty());
+  tags.tags.assign(65, std::string(1000, 't'));
+  EXPECT_EQ(checkServiceSpec(tags), "");
+  tags.tags.push_back(tags.tags.front());
+  EXPECT_EQ(checkServiceSpec(tags), "service kv: the tags have more than 64 KiB");
   ServiceSpec meta = spec("kv");
   meta.meta[""] = "x";
   EXPECT_FALSE(checkServiceSpec(meta).empty());

@@ -1,0 +1,180 @@
+#include "consul/wire/check_fields.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+#include <vector>
+
+#include "base/utf8.hpp"
+#include "consul/wire/errors.hpp"
+
+namespace clusterkit::consul {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kShortestRemoval = 1min, kShortestInterval = 10ms;
+
+// How a check is run. As in Consul, a field of another kind of check has no effect, such as Method beside TCP.
+constexpr const char* kProbeFields =
+    "TTL HTTP TCP GRPC Args ScriptArgs Script Interval Timeout Method Header Body TLSSkipVerify "
+    "TLSServerName "
+    "TCPUseTLS GRPCUseTLS DisableRedirects SuccessBeforePassing FailuresBeforeWarning FailuresBeforeCritical "
+    "OutputMaxSize DeregisterCriticalServiceAfter Shell H2PingUseTLS";
+// Programs send back what they have read; the catalog derives these by itself.
+constexpr const char* kDerivedFields =
+    " ServiceName ServiceTags Type Interval Timeout CreateIndex ModifyIndex";
+
+[[noreturn]] void refuseCheck(const std::string& why) { http::refuseRequest("Invalid check: " + why); }
+
+std::uint32_t countIn(const RequestFields& fields, std::string_view name, IgnoredFields& ignored) {
+  if (!ignored.takes(fields, name)) return 0;
+  return static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(fields.number(name).value_or(0), std::numeric_limits<std::uint32_t>::max()));
+}
+
+void readCertificate(const RequestFields& fields, CheckSpec& spec) {
+  spec.anyCertificate = fields.flag("TLSSkipVerify");
+  spec.serverName = fields.text("TLSServerName");
+}
+
+void readHttp(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
+  spec.kind = CheckKind::Http;
+  spec.target = fields.text("HTTP");
+  spec.method = fields.text("Method");
+  spec.body = fields.text("Body");
+  spec.noRedirects = ignored.takes(fields, "DisableRedirects") && fields.flag("DisableRedirects");
+  readCertificate(fields, spec);
+  const JsonBody headers = fields.map("Header");
+  for (const std::string& name : headers.names()) {
+    std::string list;
+    for (const std::string& value : headers.texts(name)) list += (list.empty() ? "" : ", ") + value;
+    spec.headers.emplace(name, std::move(list));
+  }
+}
+
+// `name`: TCP or GRPC.
+void readConnection(const RequestFields& fields, const std::string& name, CheckSpec& spec,
+                    IgnoredFields& ignored) {
+  spec.target = fields.text(name);
+  spec.tls = ignored.takes(fields, name + "UseTLS") && fields.flag(name + "UseTLS");
+  if (spec.tls) readCertificate(fields, spec);
+}
+
+// Empty: the check runs none.
+std::vector<std::string> programIn(const RequestFields& fields) {
+  std::vector<std::string> words = fields.texts("Args");
+  if (words.empty()) words = fields.texts("ScriptArgs");
+  if (words.empty() && fields.isSet("Script")) words = {"/bin/sh", "-c", fields.text("Script")};
+  return words;
+}
+
+void takeProgram(std::vector<std::string> words, CheckSpec& spec) {
+  if (words.front().find('/') == std::string::npos)
+    words.insert(words.begin(), "/usr/bin/env");  // found by its name
+  spec.kind = CheckKind::Script;
+  spec.target = words.front();
+  spec.arguments.assign(words.begin() + 1, words.end());
+}
+
+// False: it names nothing to probe.
+bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
+  for (const char* kind : {"UDP", "DockerContainerID", "AliasNode", "AliasService", "H2PING", "OSService"})
+    if (fields.isSet(kind))
+      refuseCheck(std::string(kind) + " is not supported; use TTL, HTTP, TCP, GRPC or Args");
+  std::vector<std::string> program = programIn(fields);
+  const int targets = fields.isSet("HTTP") + fields.isSet("TCP") + fields.isSet("GRPC") + !program.empty();
+  if (targets > 1) refuseCheck("it may have only one of HTTP, TCP, GRPC and Args");
+  if (fields.isSet("HTTP")) {
+    readHttp(fields, spec, ignored);
+  } else if (fields.isSet("TCP")) {
+    spec.kind = CheckKind::Tcp;
+    readConnection(fields, "TCP", spec, ignored);
+  } else if (fields.isSet("GRPC")) {
+    ignored.requireUpgrade("a gRPC check");
+    spec.kind = CheckKind::Grpc;
+    readConnection(fields, "GRPC", spec, ignored);
+  } else if (!program.empty()) {
+    takeProgram(std::move(program), spec);
+  }
+  return targets == 1;
+}
+
+// A report changes the status at once, as in Consul: only probes are counted.
+void readCounts(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
+  spec.successesBeforePassing = countIn(fields, "SuccessBeforePassing", ignored);
+  spec.failuresBeforeWarning = countIn(fields, "FailuresBeforeWarning", ignored);
+  spec.failuresBeforeCritical = countIn(fields, "FailuresBeforeCritical", ignored);
+  if (spec.failuresBeforeWarning > std::max(spec.failuresBeforeCritical, 1U))
+    refuseCheck("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
+}
+
+// Clients write zero for a time that they do not give.
+Duration timeOr(const RequestFields& fields, std::string_view name, Duration fallback, Duration least) {
+  const Duration time = fields.time(name);
+  return time == Duration{} ? fallback : std::max(time, least);
+}
+
+// Without a target and without TTL, the interval stays zero. So it does for a probe without Interval.
+void readProbe(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
+  spec.interval = timeOr(fields, "TTL", {}, kShortestInterval);
+  if (readTarget(fields, spec, ignored)) {
+    if (spec.interval != Duration{}) refuseCheck("Interval and TTL cannot both be specified");
+    spec.interval = timeOr(fields, "Interval", {}, kShortestInterval);
+    spec.timeout = timeOr(fields, "Timeout", kCheckTimeout, kShortestInterval);
+    readCounts(fields, spec, ignored);
+  }
+  spec.deregisterAfter = timeOr(fields, "DeregisterCriticalServiceAfter", {}, kShortestRemoval);
+  const std::uint32_t outputBytes = countIn(fields, "OutputMaxSize", ignored);
+  spec.outputBytes = outputBytes < kMaxCheckOutput ? outputBytes : 0;  // it can only lower the limit
+}
+
+ServiceCheck namedCheckIn(const RequestFields& fields, const std::string& defaultId) {
+  ServiceCheck check;
+  check.spec.id = fields.text("CheckID");
+  if (check.spec.id.empty()) check.spec.id = fields.text("ID");
+  if (check.spec.id.empty()) check.spec.id = defaultId;
+  check.spec.name = fields.text("Name");
+  check.spec.notes = fields.text("Notes");
+  check.status = statusIn(fields).value_or(CheckStatus::Critical);
+  return check;
+}
+
+}  // namespace
+
+std::optional<CheckStatus> statusIn(const RequestFields& fields) {
+  const std::string text = fields.text("Status");
+  for (const CheckStatus status : {CheckStatus::Passing, CheckStatus::Warning, CheckStatus::Critical})
+    if (text == toString(status)) return status;
+  if (!text.empty()) http::refuseRequest("Invalid check status: '" + text + "'");
+  return std::nullopt;
+}
+
+ServiceCheck checkIn(const RequestFields& fields, const std::string& defaultId, IgnoredFields& ignored) {
+  ServiceCheck check = namedCheckIn(fields, defaultId);
+  readProbe(fields, check.spec, ignored);
+  ignored.refuseOthers(fields, std::string(kProbeFields) + " CheckID ID Name Notes Status ServiceID Token");
+  if (check.spec.interval != Duration{}) return check;
+  refuseCheck(check.spec.kind == CheckKind::Ttl
+                  ? "TTL must be > 0 for TTL checks; others have HTTP, TCP, GRPC or Args"
+                  : "Interval must be > 0 for Script, HTTP, or TCP checks, and for GRPC");
+}
+
+ServiceCheck reportedCheckIn(const RequestFields& fields, IgnoredFields& ignored) {
+  ignored.refuseOthers(
+      fields, std::string("Node CheckID ID Name Notes Status Output ServiceID Definition") + kDerivedFields);
+  ServiceCheck check = namedCheckIn(fields, fields.text("Name"));
+  CheckSpec& spec = check.spec;
+  if (const auto definition =
+          ignored.takes(fields, "Definition") ? fields.object("Definition") : std::nullopt) {
+    // Older clients in Go write each time twice.
+    definition->allowOnly(std::string(kProbeFields) +
+                          " IntervalDuration TimeoutDuration DeregisterCriticalServiceAfterDuration");
+    readProbe(*definition, spec, ignored);
+    if (spec.kind != CheckKind::Ttl && spec.interval == Duration{}) spec.interval = kCheckInterval;
+  }
+  check.output = cutUtf8(fields.text("Output"), spec.outputBytes != 0 ? spec.outputBytes : kMaxCheckOutput);
+  return check;
+}
+
+}  // namespace clusterkit::consul
