@@ -35,6 +35,8 @@ def eventually(condition, seconds=20, what=None):
             fault = None
         except Exception as error:
             fault = error
+            if isinstance(error, urllib.error.HTTPError):
+                error.close()
         time.sleep(0.02)
     because = f" ({fault})" if fault else ""
     raise AssertionError(f"not within {seconds} s: {what or 'a condition'}{because}")
@@ -64,14 +66,13 @@ class Program:
 
 
 class Cluster:
-    """Nodes have the numbers 1 to 3."""
+    """Nodes have the numbers 1 to `size`."""
 
-    def __init__(self):
+    def __init__(self, size=3):
         self.folder = tempfile.mkdtemp(prefix="clusterkit-clients-")
         os.chmod(self.folder, 0o755)
-        ports = free_ports(12)
-        threes = ({number: ports[3 * i + number - 1] for number in (1, 2, 3)} for i in range(4))
-        self.http, self.transport, self.consul, self.dns = threes
+        ports = free_ports(4 * size)
+        self.http, self.transport, self.consul, self.dns = (dict(enumerate(ports[i::4], 1)) for i in range(4))
         self.nodes, self.programs = {}, []
         for number in self.http:
             self.start(number)
