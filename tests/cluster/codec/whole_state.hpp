@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "base/text.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit {
@@ -57,6 +58,22 @@ inline std::string faultOfGroups(const ClusterState& state) {
   return {};
 }
 
+inline std::string faultOfQueries(const ClusterState& state) {
+  std::size_t named = 0, bound = 0;
+  for (const auto& entry : state.queries) {
+    const PreparedQuery& query = *entry.value;
+    if (!query.session.empty() && !state.sessions.find(query.session))
+      return "a query has outlived its session";
+    bound += query.session.empty() ? 0 : 1;
+    if (query.name.empty() && !query.isTemplate) continue;
+    const QueryPointer* indexed = state.queryIndex.byName.find(lowered(query.name));
+    if (indexed == nullptr || indexed->get() != &query) return "a name leads to another query";
+    ++named;
+  }
+  const bool same = state.queryIndex.byName.size() == named && state.queryIndex.bySession.size() == bound;
+  return same ? "" : "an old query is indexed";
+}
+
 // Empty, or the first thing that does not hold.
 inline std::string faultOf(const ClusterState& state) {
   const auto& map = *state.partitions;
@@ -87,6 +104,7 @@ inline std::string faultOf(const ClusterState& state) {
     if (state.findNode(member) != entry.value.get()) return "a member id leads to another node";
     if (state.tombstones.find(BigEndianKey(member))) return "a member is a tombstone too";
   }
+  if (std::string fault = faultOfQueries(state); !fault.empty()) return fault;
   return faultOfGroups(state);
 }
 
