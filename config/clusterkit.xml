@@ -196,6 +196,8 @@
     <!-- <domain>consul</domain> -->
     <!-- How long others may keep an answer (0s to 24h). -->
     <!-- <ttl>0s</ttl> -->
+    <!-- Resolvers (IP or IP:port) to ask for the addresses of host names that services and nodes have; none: nobody is asked (comma-separated). -->
+    <!-- <recursors></recursors> -->
   </dns>
 
   <!-- Failure detection. -->

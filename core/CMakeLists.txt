@@ -57,7 +57,8 @@ clusterkit_folder(controller USES cluster/replication groups controller/liveness
 clusterkit_folder(events USES cluster/replication)
 clusterkit_folder(isolation USES host/loader events)
 clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp)
-clusterkit_folder(dns USES runtime cluster/model LINK ${CMAKE_DL_LIBS})
+clusterkit_folder(discovery PURE USES pattern cluster/model)
+clusterkit_folder(dns USES runtime discovery LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(client USES os placement http/client)
 clusterkit_folder(client/groups IN client USES client)
 clusterkit_folder(sharding USES runtime cluster/model client LINK Poco::Foundation)
@@ -72,7 +73,7 @@ clusterkit_folder(api/data IN api USES api/groups)
 clusterkit_folder(api/admin IN api USES join api/groups LINK prometheus-cpp::core)
 clusterkit_folder(api USES api/data api/admin)
 clusterkit_folder(consul/wire IN consul USES pattern api/common)
-clusterkit_folder(consul USES consul/wire)
+clusterkit_folder(consul USES discovery consul/wire)
 
 # A node, and the programs
 clusterkit_folder(datadir USES host/loader host/ports)

@@ -28,7 +28,7 @@ clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK c
 clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)
 set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
 clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation simulated_loop)
-clusterkit_test(dns_test LABEL unit FOLDERS dns LINK clusterkit_dns)
+clusterkit_test(dns_test LABEL unit FOLDERS discovery dns LINK clusterkit_dns)
 clusterkit_test(client_test LABEL unit FOLDERS client client/groups LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
 
 clusterkit_test_library(simulated_stores SOURCES sharding/simulated_store.cpp sharding/store_clients.cpp

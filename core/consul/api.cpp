@@ -3,9 +3,11 @@
 #include "api/common/api_answers.hpp"
 #include "consul/agent_handler.hpp"
 #include "consul/catalog_handler.hpp"
+#include "consul/event_handler.hpp"
 #include "consul/external_nodes.hpp"
 #include "consul/fixed_answers.hpp"
 #include "consul/kv_handler.hpp"
+#include "consul/query_handler.hpp"
 #include "consul/registration_handler.hpp"
 #include "consul/session_handler.hpp"
 #include "consul/status_handler.hpp"
@@ -37,6 +39,8 @@ Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options o
   router_.mount<CatalogHandler>(cluster, datacenter_);
   router_.mount<ExternalNodes>(cluster, datacenter_);
   router_.mount<KvHandler>(cluster);
+  router_.mount<EventHandler>(cluster);
+  router_.mount<QueryHandler>(cluster, datacenter_);
   router_.mount<SessionHandler>(cluster);
   router_.mount<StatusHandler>(cluster);
   router_.mount<TransactionHandler>(cluster);

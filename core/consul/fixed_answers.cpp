@@ -59,7 +59,6 @@ void addFixedAnswers(http::Router& router, const facade::Cluster& api, const std
                 }});
   };
   addFixed("/v1/coordinate/nodes", "[]");
-  addFixed("/v1/event/list", "[]");
   addFixed("/v1/coordinate/datacenters", coordinates(datacenter));
   router.add({Method::get, "/v1/operator/raft/configuration", reads, 0,
               [&api](http::Call& call) { call.responder.respond(raftServers(api)); }});

@@ -3,8 +3,6 @@
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kFarthestOffset = 0x3fff, kPointer = 0xc000;
-
 std::size_t nextLabel(std::string_view name, std::size_t at) {
   return at + 1 + static_cast<unsigned char>(name[at]);
 }
@@ -22,7 +20,7 @@ std::string Compression::shortened(std::string_view name) const {
   for (std::size_t at = 0; name[at] != '\0'; at = nextLabel(name, at)) {
     const auto known = offsets_.find(name.substr(at));
     if (known == offsets_.end()) continue;
-    const std::size_t pointer = kPointer | known->second;
+    const std::size_t pointer = kPointerMark | known->second;
     return std::string(name.substr(0, at)) + static_cast<char>(pointer >> 8) + static_cast<char>(pointer);
   }
   return std::string(name);

@@ -8,6 +8,8 @@
 
 namespace clusterkit::dns {
 
+inline constexpr std::size_t kFarthestOffset = 0x3fff, kPointerMark = 0xc000;
+
 // Names are those of wireName().
 class Compression {
  public:

@@ -22,4 +22,16 @@ const Ldns& ldns() {
   return functions;
 }
 
+Owned<ldns_pkt> parsePacket(std::string_view bytes) {
+  ldns_pkt* parsed = nullptr;
+  const auto* data = reinterpret_cast<const std::uint8_t*>(bytes.data());
+  return Owned<ldns_pkt>(ldns().ldns_wire2pkt(&parsed, data, bytes.size()) == LDNS_STATUS_OK ? parsed
+                                                                                             : nullptr);
+}
+
+std::string bytesOfField(const ldns_rdf* field) {
+  if (field == nullptr) return {};
+  return {reinterpret_cast<const char*>(ldns().ldns_rdf_data(field)), ldns().ldns_rdf_size(field)};
+}
+
 }  // namespace clusterkit::dns

@@ -1,4 +1,4 @@
-// The library ldns, which parses requests. It is loaded when the DNS server starts: other nodes have neither its code
+// The library ldns, which parses packets. It is loaded when the DNS server starts: other nodes have neither its code
 // nor that of OpenSSL behind it.
 // A function that this folder needs is one more word in the list.
 #pragma once
@@ -8,14 +8,17 @@
 
 #include <memory>
 #include <stdexcept>
+#include <string>
+#include <string_view>
 
 namespace clusterkit::dns {
 
 // clang-format off
 #define CLUSTERKIT_LDNS_FUNCTIONS(F) \
-  F(ldns_pkt_edns) F(ldns_pkt_edns_udp_size) F(ldns_pkt_free) F(ldns_pkt_get_opcode) F(ldns_pkt_qdcount) \
-  F(ldns_pkt_question) F(ldns_pkt_rd) F(ldns_rdf_data) F(ldns_rdf_size) F(ldns_rr_get_class) \
-  F(ldns_rr_get_type) F(ldns_rr_list_rr) F(ldns_rr_owner) F(ldns_wire2pkt)
+  F(ldns_pkt_answer) F(ldns_pkt_edns) F(ldns_pkt_edns_do) F(ldns_pkt_edns_udp_size) F(ldns_pkt_edns_version) \
+  F(ldns_pkt_free) F(ldns_pkt_get_rcode) F(ldns_pkt_id) F(ldns_pkt_qdcount) F(ldns_pkt_qr) F(ldns_pkt_question) \
+  F(ldns_pkt_tc) F(ldns_rdf_data) F(ldns_rdf_size) F(ldns_rr_get_class) F(ldns_rr_get_type) F(ldns_rr_list_rr) \
+  F(ldns_rr_owner) F(ldns_rr_rdf) F(ldns_rr_ttl) F(ldns_wire2pkt)
 // clang-format on
 
 struct Ldns {
@@ -32,5 +35,8 @@ struct Release {
 };
 template <class T>
 using Owned = std::unique_ptr<T, Release>;
+
+Owned<ldns_pkt> parsePacket(std::string_view bytes);  // null: it is malformed
+std::string bytesOfField(const ldns_rdf* field);      // empty for null
 
 }  // namespace clusterkit::dns

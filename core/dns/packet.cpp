@@ -9,45 +9,44 @@ namespace clusterkit::dns {
 namespace {
 
 constexpr std::size_t kShortestRecord = 16;
+constexpr std::size_t kBytesWithoutEdns = 512, kMostUdpBytes = 65'507, kMostTcpBytes = 65'535;
 
-Asked readHead(std::string_view packet) {
-  Asked asked;
-  asked.id = static_cast<std::uint16_t>(static_cast<unsigned char>(packet[0]) << 8 |
-                                        static_cast<unsigned char>(packet[1]));
-  return asked;
+// False: it has not exactly one question.
+bool readQuestion(const ldns_pkt* packet, Asked& asked) {
+  const Ldns& l = ldns();
+  if (l.ldns_pkt_qdcount(packet) != 1) return false;
+  const ldns_rr* question = l.ldns_rr_list_rr(l.ldns_pkt_question(packet), 0);
+  asked.owner = bytesOfField(l.ldns_rr_owner(question));
+  asked.type = static_cast<std::uint16_t>(l.ldns_rr_get_type(question));
+  asked.recordClass = static_cast<std::uint16_t>(l.ldns_rr_get_class(question));
+  return true;
 }
 
 }  // namespace
 
-std::optional<std::string> answerPacket(std::string_view bytes, const PacketOptions& options,
-                                        const std::function<Answer(const Question&)>& ask) {
-  constexpr unsigned char kIsAnswer = 0x80;
-  if (bytes.size() < kHeaderBytes || (static_cast<unsigned char>(bytes[2]) & kIsAnswer) != 0)
-    return std::nullopt;
+std::optional<Reply> answerPacket(std::string_view bytes, bool udp,
+                                  const std::function<Answer(Question)>& ask) {
+  constexpr unsigned kIsAnswer = 0x8000, kNoQuery = 0x7800;
+  if (bytes.size() < kHeaderBytes) return std::nullopt;
+  Asked asked;
+  asked.flags = static_cast<std::uint16_t>(static_cast<unsigned char>(bytes[2]) << 8 |
+                                           static_cast<unsigned char>(bytes[3]));
+  if ((asked.flags & kIsAnswer) != 0) return std::nullopt;
+  const bool isQuery = (asked.flags & kNoQuery) == 0;
+  const Owned<ldns_pkt> packet = parsePacket(bytes);
+  if (!packet) return writeReply(asked, {isQuery ? Code::Malformed : Code::Unsupported});
   const Ldns& l = ldns();
-  Asked asked = readHead(bytes);
-  ldns_pkt* parsed = nullptr;
-  const auto* data = reinterpret_cast<const std::uint8_t*>(bytes.data());
-  if (l.ldns_wire2pkt(&parsed, data, bytes.size()) != LDNS_STATUS_OK)
-    return writePacket(asked, {Code::Malformed, {}, {}, {}});
-  const Owned<ldns_pkt> packet(parsed);
-  asked.wantsRecursion = l.ldns_pkt_rd(parsed);
-  asked.edns = l.ldns_pkt_edns(parsed);
-  const std::size_t offered = asked.edns ? l.ldns_pkt_edns_udp_size(parsed) : 0;
-  asked.most = options.udp ? std::min(options.most, std::max(kUdpBytes, offered)) : options.most;
-  if (l.ldns_pkt_get_opcode(parsed) != LDNS_PACKET_QUERY)
-    return writePacket(asked, {Code::Unsupported, {}, {}, {}});
-  if (l.ldns_pkt_qdcount(parsed) != 1) return writePacket(asked, {Code::Malformed, {}, {}, {}});
-  const ldns_rr* question = l.ldns_rr_list_rr(l.ldns_pkt_question(parsed), 0);
-  const ldns_rdf* owner = l.ldns_rr_owner(question);
-  asked.owner.assign(reinterpret_cast<const char*>(l.ldns_rdf_data(owner)), l.ldns_rdf_size(owner));
-  asked.type = static_cast<std::uint16_t>(l.ldns_rr_get_type(question));
-  const auto name = readWireName(asked.owner);
-  if (!name || l.ldns_rr_get_class(question) != LDNS_RR_CLASS_IN)
-    return writePacket(asked, {Code::Refused, {}, {}, {}});
-  const auto type = static_cast<Type>(asked.type);
-  const std::size_t enough = asked.most / kShortestRecord + 1;
-  return writePacket(asked, ask({*name, type, enough}), options.ttl);
+  asked.edns = l.ldns_pkt_edns(packet.get());
+  asked.wantsDnssec = l.ldns_pkt_edns_do(packet.get());
+  const std::size_t offered = l.ldns_pkt_edns_udp_size(packet.get());
+  asked.most = udp ? std::clamp(offered, kBytesWithoutEdns, kMostUdpBytes) : kMostTcpBytes;
+  const bool hasQuestion = readQuestion(packet.get(), asked);
+  if (l.ldns_pkt_edns_version(packet.get()) != 0) return writeReply(asked, {Code::BadVersion});
+  if (!isQuery) return writeReply(asked, {Code::Unsupported});
+  if (!hasQuestion) return writeReply(asked, {Code::Malformed});
+  auto name = readWireName(asked.owner);
+  if (!name || asked.recordClass != kClassInternet) return writeReply(asked, {Code::Refused});
+  return writeReply(asked, ask({*std::move(name), Type{asked.type}, asked.most / kShortestRecord + 1}));
 }
 
 }  // namespace clusterkit::dns

@@ -1,33 +1,41 @@
 #include "dns/packet_cache.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kIdBytes = 2;       // at the beginning of a packet
-constexpr std::size_t kEntryBytes = 128;  // what the map needs beside key and value
+constexpr std::size_t kEntryBytes = 256;  // what the map needs beside the bytes of key and reply
+
+std::string cacheKey(std::string_view question, bool udp) {
+  return std::string(question.substr(std::min(kIdBytes, question.size()))) + (udp ? 'u' : 't');
+}
 
 }  // namespace
 
-std::optional<std::string> PacketCache::answer(std::string_view question, bool udp, LogIndex changedAt,
-                                               const std::function<std::optional<std::string>()>& make) {
-  if (question.size() < kIdBytes) return make();
-  if (std::exchange(changedAt_, changedAt) != changedAt) clear();
-  std::string key = std::string(question.substr(kIdBytes)) + (udp ? 'u' : 't');
-  if (const auto kept = answers_.find(key); kept != answers_.end())
-    return kept->second.replace(0, kIdBytes, question.substr(0, kIdBytes));
-  std::optional<std::string> made = make();
-  if (!made || made->size() < kIdBytes) return made;
-  const std::size_t bytes = kEntryBytes + key.size() + made->size();
+void PacketCache::follow(LogIndex zoneChangedAt) {
+  if (std::exchange(changedAt_, zoneChangedAt) != zoneChangedAt) clear();
+}
+
+const Reply* PacketCache::find(std::string_view question, bool udp, MonotonicTime now) const {
+  const auto kept = replies_.find(cacheKey(question, udp));
+  return kept != replies_.end() && now < kept->second.until ? &kept->second.reply : nullptr;
+}
+
+void PacketCache::keep(std::string_view question, bool udp, Reply reply, MonotonicTime until) {
+  const std::size_t bytes = kEntryBytes + question.size() + memoryOf(reply);
   if (bytes_ + bytes > kCapacity) clear();
   bytes_ += bytes;
-  answers_.emplace(std::move(key), *made);
-  return made;
+  reply.bytes.shrink_to_fit();
+  reply.pieces.shrink_to_fit();
+  reply.standings.shrink_to_fit();
+  reply.pointers.shrink_to_fit();
+  replies_.insert_or_assign(cacheKey(question, udp), Kept{std::move(reply), until});
 }
 
 void PacketCache::clear() {
-  answers_ = decltype(answers_)();
+  replies_ = decltype(replies_)();
   bytes_ = 0;
 }
 

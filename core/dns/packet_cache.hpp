@@ -1,14 +1,14 @@
-// Answers that were sent, for the next client with the same question. Most clients ask again and again, and the answer
-// for a large service takes far longer to make than to send. Pure; one thread.
+// Replies that were made, for the next client with the same question. Most clients ask again and again, and the reply
+// for a large service takes far longer to make than to reorder and send. Pure; one thread.
 #pragma once
 
 #include <clusterkit/types.hpp>
 #include <cstddef>
-#include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+
+#include "dns/reply.hpp"
 
 namespace clusterkit::dns {
 
@@ -16,15 +16,20 @@ class PacketCache {
  public:
   static constexpr std::size_t kCapacity = std::size_t{4} * 1024 * 1024;  // then it begins anew
 
-  // What `make` gives, or gave for the same bytes by the same protocol, with the id of this question. `changedAt`: of the
-  // zone, read before `make` reads the zone.
-  std::optional<std::string> answer(std::string_view question, bool udp, LogIndex changedAt,
-                                    const std::function<std::optional<std::string>()>& make);
+  // Forgets all when the zone has changed. Call it before the zone is read for a reply that is to be kept.
+  void follow(LogIndex zoneChangedAt);
+  // For the same bytes, but for the id, by the same protocol. Null: there is none. Valid until the next change.
+  const Reply* find(std::string_view question, bool udp, MonotonicTime now) const;
+  void keep(std::string_view question, bool udp, Reply reply, MonotonicTime until);
 
  private:
+  struct Kept {
+    Reply reply;
+    MonotonicTime until;
+  };
   void clear();
 
-  std::unordered_map<std::string, std::string> answers_;
+  std::unordered_map<std::string, Kept> replies_;
   std::size_t bytes_ = 0;
   LogIndex changedAt_;
 };

@@ -1,14 +1,18 @@
 #include "dns/packet_writer.hpp"
 
+#include <span>
+#include <utility>
+
 #include "dns/compression.hpp"
 
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::uint16_t kIsResponse = 0x8000, kAuthoritative = 0x0400, kTruncated = 0x0200,
-                        kRecursionDesired = 0x0100;
-constexpr std::uint16_t kClassInternet = 1, kTypeOpt = 41;
-constexpr std::uint16_t kOwnUdpBytes = 4096;  // that we take, for EDNS
+constexpr unsigned kIsResponse = 0x8000, kOpcode = 0x7800, kAuthoritative = 0x0400, kTruncated = 0x0200,
+                   kRecursionDesired = 0x0100, kCheckingDisabled = 0x0010, kDnssecOk = 0x8000;
+constexpr std::uint16_t kTypeOpt = 41;
+constexpr std::uint16_t kOwnUdpBytes = 4096;        // that we take, for EDNS
+constexpr std::uint16_t kUnfragmentedBytes = 1232;  // that we take from a recursor
 constexpr std::uint32_t kRefresh = 3600, kRetry = 600, kExpire = 86'400;
 
 std::string bigEndian(std::size_t number, int bytes) {
@@ -17,69 +21,120 @@ std::string bigEndian(std::size_t number, int bytes) {
   return out;
 }
 
-// RFC 1035, 4.1.3.
-std::string recordBytes(const std::string& owner, std::uint16_t type, std::uint16_t recordClass,
-                        std::uint32_t ttl, const std::string& data) {
-  return owner + bigEndian(type, 2) + bigEndian(recordClass, 2) + bigEndian(ttl, 4) +
-         bigEndian(data.size(), 2) + data;
+// RFC 1035, 4.1.1.
+std::string headerBytes(std::uint16_t id, unsigned flags, std::size_t questions, std::size_t answers,
+                        std::size_t authority, std::size_t additional) {
+  return bigEndian(id, 2) + bigEndian(flags, 2) + bigEndian(questions, 2) + bigEndian(answers, 2) +
+         bigEndian(authority, 2) + bigEndian(additional, 2);
 }
 
-struct PacketSection {
-  std::string bytes;
-  std::size_t records = 0;
+// RFC 1035, 4.1.3.
+std::string recordBytes(const std::string& owner, Type type, std::uint16_t recordClass, std::uint32_t ttl,
+                        const std::string& data) {
+  return owner + bigEndian(static_cast<std::uint16_t>(type), 2) + bigEndian(recordClass, 2) +
+         bigEndian(ttl, 4) + bigEndian(data.size(), 2) + data;
+}
 
-  void add(const std::string& record) {
-    bytes += record;
-    if (!record.empty()) ++records;
-  }
-};
+// RFC 6891, 6.1.2.
+std::string ednsBytes(std::uint16_t udpBytes, std::uint32_t codeAndFlags) {
+  return recordBytes(wireName({}), Type{kTypeOpt}, udpBytes, codeAndFlags, "");
+}
 
 class Writer {
  public:
-  Writer(const Asked& asked, Code code, std::uint32_t ttl)
-      : id_(asked.id), ttl_(ttl), most_(asked.most), flags_(kIsResponse | static_cast<unsigned>(code)) {
+  Writer(const Asked& asked, Code code) : most_(asked.most), hasQuestion_(!asked.owner.empty()) {
+    const auto number = static_cast<unsigned>(code);
+    flags_ = kIsResponse | (asked.flags & (kOpcode | kRecursionDesired | kCheckingDisabled)) | (number & 15);
     if (code == Code::Fine || code == Code::NoSuchName) flags_ |= kAuthoritative;
-    if (asked.wantsRecursion) flags_ |= kRecursionDesired;
-    if (asked.edns) edns_.add(recordBytes(wireName({}), kTypeOpt, kOwnUdpBytes, 0, ""));  // RFC 6891, 6.1.2
-    if (asked.owner.empty()) return;
+    if (asked.edns)
+      edns_ = ednsBytes(kOwnUdpBytes, (number >> 4 << 24) | (asked.wantsDnssec ? kDnssecOk : 0));
+    if (!hasQuestion_) return;
     names_.note(asked.owner, kHeaderBytes);
-    question_.add(asked.owner + bigEndian(asked.type, 2) + bigEndian(kClassInternet, 2));
+    reply_.bytes += asked.owner + bigEndian(asked.type, 2) + bigEndian(asked.recordClass, 2);
   }
 
-  void addAuthority(const Record& record) { authority_.add(encoded(record)); }
-
-  // Both or neither. False: the packet is full, and takes nothing more.
-  bool addAnswer(const Record& record, const Record* ofTarget) {
-    const std::string answer = encoded(record);
-    const std::size_t end = kHeaderBytes + question_.bytes.size() + answers_.bytes.size() + answer.size();
-    if (record.type == Type::Srv) {
-      const std::string target = wireName(record.target);
-      names_.note(target, end - target.size());
+  void addAnswers(std::span<const Record> records) {
+    const auto isAlias = [&records] { return !records.empty() && records[0].type == Type::Cname; };
+    for (; isAlias() && (records.size() == 1 || records[1].name != records[0].name);
+         records = records.subspan(1))
+      if (!addAlias(records[0])) return;
+    reply_.alternatives = isAlias();
+    const std::size_t begin = reply_.bytes.size();
+    for (const Record& record : records) {
+      const std::string bytes = encoded(record);
+      if (!fitsOrCuts(reply_.alternatives ? begin : reply_.bytes.size(), bytes)) break;
+      reply_.pieces.push_back({reply_.bytes.size(), bytes.size()});
+      reply_.standings.push_back(record.standing);
+      reply_.bytes += bytes;
     }
-    const std::string additional = ofTarget != nullptr ? encoded(*ofTarget) : "";
-    const std::size_t behind = authority_.bytes.size() + additional_.bytes.size() + edns_.bytes.size();
-    if (end + behind + additional.size() > most_) {
-      flags_ |= kTruncated;
-      return false;
-    }
-    answers_.add(answer);
-    additional_.add(additional);
-    return true;
+    pieces_ = records.first(reply_.pieces.size());
+    answers_ += reply_.alternatives && !pieces_.empty() ? 1 : pieces_.size();
   }
 
-  std::string bytes() const {
-    return bigEndian(id_, 2) + bigEndian(flags_, 2) + bigEndian(question_.records, 2) +
-           bigEndian(answers_.records, 2) + bigEndian(authority_.records, 2) +
-           bigEndian(additional_.records + edns_.records, 2) + question_.bytes + answers_.bytes +
-           authority_.bytes + additional_.bytes + edns_.bytes;
+  void addAuthority(const Record& record) {
+    const std::string bytes = encoded(record);
+    if (!fitsOrCuts(reply_.bytes.size(), bytes)) return;
+    reply_.bytes += bytes;
+    ++authority_;
+  }
+
+  // The name of glue points to the target of its SRV record, if a pointer reaches every place that the record can get.
+  void addGlue() {
+    const bool inReach = reply_.bytes.size() <= kFarthestOffset;
+    for (std::size_t number = 0; number < pieces_.size(); ++number) {
+      const Record& record = pieces_[number];
+      const Reply::Piece piece = reply_.pieces[number];
+      if (record.glue.empty()) continue;
+      const bool points = inReach && record.type == Type::Srv;
+      const std::size_t offset = points ? piece.size - wireName(record.target).size() : 0;
+      const std::string owner =
+          points ? bigEndian(kPointerMark | (piece.at + offset), 2) : shortened(record.target);
+      std::string bytes;
+      std::vector<Reply::Pointer> pointers;
+      for (const std::string& address : record.glue) {
+        if (points) pointers.push_back({reply_.bytes.size() + bytes.size(), number, offset});
+        bytes += recordBytes(owner, typeOf(address), kClassInternet, record.ttl, address);
+      }
+      if (!fits(reply_.bytes.size(), bytes)) return;
+      reply_.bytes += bytes;
+      reply_.pointers.insert(reply_.pointers.end(), pointers.begin(), pointers.end());
+      additional_ += record.glue.size();
+    }
+  }
+
+  Reply finish() && {
+    const std::size_t additional = additional_ + (edns_.empty() ? 0 : 1);
+    reply_.bytes.replace(0, kHeaderBytes,
+                         headerBytes(0, flags_, hasQuestion_ ? 1 : 0, answers_, authority_, additional));
+    reply_.bytes += edns_;
+    return std::move(reply_);
   }
 
  private:
+  bool fits(std::size_t at, const std::string& bytes) const {
+    return at + bytes.size() + edns_.size() <= most_;
+  }
+  bool fitsOrCuts(std::size_t at, const std::string& bytes) {
+    if (!fits(at, bytes)) flags_ |= kTruncated;
+    return fits(at, bytes);
+  }
+
+  // Its target stands whole, so that the records behind it can point there.
+  bool addAlias(const Record& record) {
+    const std::string target = wireName(record.target);
+    const std::string bytes =
+        recordBytes(shortened(record.name), Type::Cname, kClassInternet, record.ttl, target);
+    if (!fitsOrCuts(reply_.bytes.size(), bytes)) return false;
+    reply_.bytes += bytes;
+    names_.note(target, reply_.bytes.size() - target.size());
+    ++answers_;
+    return true;
+  }
+
   std::string shortened(const Name& name) const { return names_.shortened(wireName(name)); }
 
   std::string encoded(const Record& record) const {
-    return recordBytes(shortened(record.name), static_cast<std::uint16_t>(record.type), kClassInternet, ttl_,
-                       dataOf(record));
+    return recordBytes(shortened(record.name), record.type, kClassInternet, record.ttl, dataOf(record));
   }
 
   std::string dataOf(const Record& record) const {
@@ -102,25 +157,30 @@ class Writer {
     return {};
   }
 
-  const std::uint16_t id_;
-  const std::uint32_t ttl_;
   const std::size_t most_;
-  unsigned flags_;
-  PacketSection question_, answers_, authority_, additional_, edns_;
-  Compression names_;
+  const bool hasQuestion_;
+  unsigned flags_ = 0;
+  std::string edns_;
+  Reply reply_{std::string(kHeaderBytes, '\0')};
+  std::span<const Record> pieces_;  // the records of reply_.pieces
+  std::size_t answers_ = 0, authority_ = 0, additional_ = 0;
+  Compression names_;  // only those that keep their place
 };
 
 }  // namespace
 
-std::string writePacket(const Asked& asked, const Answer& answer, std::uint32_t ttl) {
-  Writer writer(asked, answer.code, ttl);
+Reply writeReply(const Asked& asked, const Answer& answer) {
+  Writer writer(asked, answer.code);
+  writer.addAnswers(answer.answers);
   for (const Record& record : answer.authority) writer.addAuthority(record);
-  auto additional = answer.additional.begin();
-  for (const Record& record : answer.answers) {
-    const bool hasOne = additional != answer.additional.end() && additional->name == record.target;
-    if (!writer.addAnswer(record, hasOne ? &*additional++ : nullptr)) break;
-  }
-  return writer.bytes();
+  writer.addGlue();
+  return std::move(writer).finish();
+}
+
+std::string writeQuestion(std::uint16_t id, const Name& name, Type type) {
+  return headerBytes(id, kRecursionDesired, 1, 0, 0, 1) + wireName(name) +
+         bigEndian(static_cast<std::uint16_t>(type), 2) + bigEndian(kClassInternet, 2) +
+         ednsBytes(kUnfragmentedBytes, 0);
 }
 
 }  // namespace clusterkit::dns

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
+#include "discovery/order.hpp"
 #include "dns/name.hpp"
 
 namespace clusterkit::dns {
@@ -27,13 +29,27 @@ enum class Code : std::uint8_t {
   Broken = 2,
   NoSuchName = 3,
   Unsupported = 4,
-  Refused = 5
+  Refused = 5,
+  BadVersion = 16  // of EDNS
 };
+
+inline constexpr std::size_t kIpv4Bytes = 4, kIpv6Bytes = 16;
+inline Type typeOf(const std::string& address) { return address.size() == kIpv4Bytes ? Type::A : Type::Aaaa; }
+inline bool wants(Type asked, Type has) { return asked == has || asked == Type::Any; }
+
+// What a recursor has said about a host name outside the domain.
+struct HostAddresses {
+  std::vector<std::string> addresses;  // 4 or 16 bytes each, ascending
+  std::uint32_t ttl = 0;
+};
+// By the name in lower case. Null: nothing is known.
+using OutsideHosts = std::function<const HostAddresses*(const std::string& host)>;
 
 struct Question {
   Name name;  // as it came
   Type type = Type::A;
   std::size_t enough = SIZE_MAX;  // so many answers overflow the packet: more need not be made
+  OutsideHosts outside = {};      // empty: there are no recursors
 };
 
 struct Record {
@@ -44,14 +60,18 @@ struct Record {
   std::uint16_t priority = 0, weight = 0, port = 0;  // SRV
   std::string text = {};                             // TXT, up to 255 bytes
   std::uint32_t serial = 0;                          // SOA
+  std::uint32_t ttl = 0;                             // seconds
+  std::vector<std::string> glue = {};                // addresses of the target, for the additional section
+  discovery::Standing standing = {};
 
   friend bool operator==(const Record&, const Record&) = default;
 };
 
+// `answers` has a chain of aliases first. The records behind it are in a stable order that discovery::drawOrder() takes.
+// Several aliases of one name are alternatives: each packet has one of them.
 struct Answer {
   Code code = Code::Fine;
-  std::vector<Record> answers, authority;
-  std::vector<Record> additional;  // addresses of the answers' targets, in their order; one at most for each
+  std::vector<Record> answers = {}, authority = {};
 };
 
 }  // namespace clusterkit::dns

@@ -6,7 +6,9 @@
 #include <cerrno>
 #include <system_error>
 
+#include "dns/answers.hpp"
 #include "dns/ldns.hpp"
+#include "dns/tcp_clients.hpp"
 
 namespace clusterkit::dns {
 namespace {
@@ -39,13 +41,33 @@ net::Socket udpBeside(const net::Socket& tcp) {
   return socket;
 }
 
+// The way back to the sender of a packet.
+struct UdpClient {
+  int descriptor = -1;
+  sockaddr_storage address{};
+  // The address that was asked. Sent back, it is that of the sender.
+  alignas(cmsghdr) std::array<char, 128> control{};
+  socklen_t addressBytes = sizeof address;
+  std::size_t controlBytes = sizeof control;
+
+  msghdr messageOf(iovec& bytes) {
+    return {&address, addressBytes, &bytes, 1, control.data(), controlBytes, 0};
+  }
+
+  // Lost like any packet when the kernel does not take it: the client asks again.
+  void operator()(std::string_view packet) {
+    iovec bytes{const_cast<char*>(packet.data()), packet.size()};
+    const msghdr message = messageOf(bytes);
+    ::sendmsg(descriptor, &message, MSG_NOSIGNAL);
+  }
+};
+
 }  // namespace
 
 Server::Server(ServerOptions options, Ask ask, ChangedAt changedAt)
     : options_(std::move(options)),
       ask_(std::move(ask)),
       changedAt_(std::move(changedAt)),
-      zone_(options_.zone),
       tcp_((ldns(), net::listenOn(options_.listen, kBacklog))),
       buffer_(kLongestQuestion, '\0') {
   for (const net::Socket& socket : tcp_.sockets) udp_.push_back(udpBeside(socket));
@@ -57,6 +79,7 @@ Server::~Server() {
     DescriptorWatch& descriptors = *thread_->loop().descriptors();
     for (const net::Socket& socket : udp_) descriptors.unwatch(socket.descriptor());
     for (const net::Socket& socket : tcp_.sockets) descriptors.unwatch(socket.descriptor());
+    answers_.reset();
     clients_.reset();
   });
   thread_.reset();
@@ -66,8 +89,10 @@ void Server::start() {
   thread_ = std::make_unique<RunningLoop>(ThreadLoopOptions{.name = "ck-dns"});
   thread_->call([this] {
     ThreadLoop& loop = thread_->loop();
-    clients_ =
-        std::make_unique<TcpClients>(loop, [this](std::string_view packet) { return answer(packet, false); });
+    answers_ = std::make_unique<Answers>(loop, options_, ask_, changedAt_);
+    clients_ = std::make_unique<TcpClients>(loop, [this](std::string_view packet, const Send& send) {
+      return answers_->answer(packet, false, send);
+    });
     for (const net::Socket& socket : udp_)
       loop.descriptors()->watch(socket.descriptor(), [this, &socket] { readFrom(socket); });
     for (const net::Socket& socket : tcp_.sockets)
@@ -75,28 +100,16 @@ void Server::start() {
   });
 }
 
-std::optional<std::string> Server::answer(std::string_view packet, bool udp) {
-  return cache_.answer(packet, udp, changedAt_(), [&] {
-    return answerPacket(packet, {options_.ttl, kMostBytes, udp},
-                        [this](const Question& question) { return ask_(zone_, question); });
-  });
-}
-
 void Server::readFrom(const net::Socket& socket) {
   for (int i = 0; i < kQuestionsPerTurn; ++i) {
-    sockaddr_storage client{};
-    alignas(cmsghdr) std::array<char, 128>
-        control{};  // the address that was asked; sent back, it is that of the sender
+    UdpClient client{socket.descriptor()};
     iovec bytes{buffer_.data(), buffer_.size()};
-    msghdr message{&client, sizeof client, &bytes, 1, control.data(), control.size(), 0};
+    msghdr message = client.messageOf(bytes);
     const ssize_t got = ::recvmsg(socket.descriptor(), &message, 0);
     if (got < 0) return;
-    const auto reply = answer({buffer_.data(), static_cast<std::size_t>(got)}, true);
-    if (!reply) continue;
-    bytes = {const_cast<char*>(reply->data()), reply->size()};
-    message.msg_flags = 0;
-    // Lost like any packet when the kernel does not take it: the client asks again.
-    if (::sendmsg(socket.descriptor(), &message, MSG_NOSIGNAL) < 0 && errno == EAGAIN) return;
+    client.addressBytes = message.msg_namelen;
+    client.controlBytes = message.msg_controllen;
+    answers_->answer({buffer_.data(), static_cast<std::size_t>(got)}, true, client);
   }
 }
 

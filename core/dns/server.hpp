@@ -2,24 +2,29 @@
 // dropped, and a connection that is slow is closed.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "dns/packet.hpp"
-#include "dns/packet_cache.hpp"
-#include "dns/tcp_clients.hpp"
 #include "dns/zone.hpp"
 #include "net/listening.hpp"
 #include "runtime/thread_loop.hpp"
 
 namespace clusterkit::dns {
 
+class Answers;
+class TcpClients;
+
 struct ServerOptions {
   Address listen;
-  std::uint32_t ttl = 0;  // seconds that others may keep an answer
   ZoneOptions zone = {};
+  std::vector<Address> recursors = {};  // IP addresses; they are asked for host names of services and nodes
+  // On the server's thread, when the recursors begin to fail for a host.
+  std::function<void(const std::string& host, const std::string& problem)> onLookupFailure = {};
+  // A question waits for three of them. glibc gives up after 5 s.
+  Duration recursorTimeout = std::chrono::seconds(1);
 };
 
 class Server {
@@ -38,17 +43,15 @@ class Server {
   std::uint16_t port() const { return tcp_.port; }
 
  private:
-  std::optional<std::string> answer(std::string_view packet, bool udp);
   void readFrom(const net::Socket& socket);
 
   const ServerOptions options_;
   const Ask ask_;
   const ChangedAt changedAt_;
-  Zone zone_;
-  PacketCache cache_;
   net::Listening tcp_;
   std::vector<net::Socket> udp_;
   std::string buffer_;
+  std::unique_ptr<Answers> answers_;
   std::unique_ptr<TcpClients> clients_;
   std::unique_ptr<RunningLoop> thread_;
 };

@@ -36,7 +36,7 @@ void TcpClients::accept(const net::Socket& listening) {
           })->first);
   const int descriptor = socket->descriptor();
   ::setsockopt(descriptor, SOL_SOCKET, SO_SNDBUF, &kSendBuffer, sizeof kSendBuffer);
-  clients_.emplace(descriptor, Client{std::move(*socket), {}, loop_.now()});
+  clients_.emplace(descriptor, Client{std::move(*socket), {}, loop_.now(), ++accepted_});
   if (!loop_.descriptors()->watch(descriptor, [this, descriptor] { read(descriptor); }))
     clients_.erase(descriptor);
 }
@@ -51,23 +51,30 @@ void TcpClients::read(int descriptor) {
 }
 
 bool TcpClients::serve(Client& client) {
+  const Send reply = [this, descriptor = client.socket.descriptor(),
+                      serial = client.serial](std::string_view packet) { send(descriptor, serial, packet); };
   std::string_view rest = client.input;
   while (rest.size() >= kLengthBytes) {
     const std::size_t length = static_cast<std::size_t>(static_cast<unsigned char>(rest[0])) << 8 |
                                static_cast<unsigned char>(rest[1]);
     if (length > kMostInput) return false;
     if (rest.size() < kLengthBytes + length) break;
-    const auto reply = answer_(rest.substr(kLengthBytes, length));
+    if (!answer_(rest.substr(kLengthBytes, length), reply) || client.tooSlow) return false;
     rest.remove_prefix(kLengthBytes + length);
-    if (!reply) return false;
-    std::string out{static_cast<char>(reply->size() >> 8), static_cast<char>(reply->size())};
-    out += *reply;
-    const ssize_t sent = ::send(client.socket.descriptor(), out.data(), out.size(), MSG_NOSIGNAL);
-    if (sent != static_cast<ssize_t>(out.size())) return false;  // it reads too slowly
-    client.lastAnswer = loop_.now();
   }
   client.input.erase(0, client.input.size() - rest.size());
   return true;
+}
+
+void TcpClients::send(int descriptor, std::uint64_t serial, std::string_view packet) {
+  const auto found = clients_.find(descriptor);
+  if (found == clients_.end() || found->second.serial != serial) return;
+  std::string out{static_cast<char>(packet.size() >> 8), static_cast<char>(packet.size())};
+  out += packet;
+  found->second.lastAnswer = loop_.now();
+  if (::send(descriptor, out.data(), out.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(out.size())) return;
+  found->second.tooSlow = true;
+  ::shutdown(descriptor, SHUT_RDWR);  // the next read closes it
 }
 
 void TcpClients::close(int descriptor) {

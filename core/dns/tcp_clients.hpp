@@ -1,13 +1,13 @@
-// Clients of DNS over TCP: questions behind their lengths, answered in order. One loop.
+// Clients of DNS over TCP: questions behind their lengths, answered in order unless one waits for a recursor. One loop.
 #pragma once
 
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/lifetime.hpp"
+#include "dns/reply.hpp"
 #include "net/listening.hpp"
 #include "runtime/event_loop.hpp"
 
@@ -15,7 +15,8 @@ namespace clusterkit::dns {
 
 class TcpClients {
  public:
-  using Answer = std::function<std::optional<std::string>(std::string_view packet)>;
+  // False: the packet is no question. `send` may be called later, as long as this object lives.
+  using Answer = std::function<bool(std::string_view packet, const Send& send)>;
 
   TcpClients(EventLoop& loop, Answer answer);
   ~TcpClients();
@@ -29,15 +30,19 @@ class TcpClients {
     net::Socket socket;
     std::string input;
     MonotonicTime lastAnswer;
+    std::uint64_t serial = 0;  // a later client may get the same descriptor
+    bool tooSlow = false;
   };
   void read(int descriptor);
   bool serve(Client& client);  // false: it is to be closed
+  void send(int descriptor, std::uint64_t serial, std::string_view packet);
   void close(int descriptor);
   void closeIdle();
 
   EventLoop& loop_;
   const Answer answer_;
   std::map<int, Client> clients_;
+  std::uint64_t accepted_ = 0;
   Lifetime lifetime_;
 };
 

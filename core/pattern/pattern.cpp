@@ -15,10 +15,11 @@ re2::StringPiece pieceOf(std::string_view text) { return {text.data(), text.size
 
 }  // namespace
 
-Pattern::Pattern(std::string_view expression) {
+Pattern::Pattern(std::string_view expression, Case letters) {
   if (expression.size() > kMaxBytes) throw std::invalid_argument("a regular expression may have 1024 bytes");
   RE2::Options options;
   options.set_log_errors(false);
+  options.set_case_sensitive(letters == Case::Exact);
   options.set_max_mem(kMaxCompiledBytes);
   compiled_ = std::make_shared<const RE2>(pieceOf(expression), options);
   if (!compiled_->ok()) throw std::invalid_argument(oneLine(compiled_->error()));

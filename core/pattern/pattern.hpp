@@ -16,8 +16,9 @@ class Pattern {
  public:
   static constexpr std::size_t kMaxBytes = 1024;
 
+  enum class Case : bool { Exact, Any };
   // Throws std::invalid_argument with one line: it is malformed, or too large.
-  explicit Pattern(std::string_view expression);
+  explicit Pattern(std::string_view expression, Case letters = Case::Exact);
 
   bool foundIn(std::string_view text) const;
   // The first match, then each of its groups; empty without a match.

@@ -325,5 +325,13 @@ TEST(Settings, ASinksOwnOptionsAreCheckedBesideThoseOfTheHost) {
   }
 }
 
+TEST(Settings, RecursorsAreIpAddressesWithPort53UnlessAnotherIsGiven) {
+  EXPECT_TRUE(settingsOf(kBase).dns.recursors.empty());
+  EXPECT_THAT(settingsOf(kBase + "[dns]\nrecursors = 10.0.0.53, fd00::53, [fd00::1]:5353\n").dns.recursors,
+              ElementsAre(Address{"10.0.0.53", 53}, Address{"fd00::53", 53}, Address{"fd00::1", 5353}));
+  for (const char* bad : {"resolver.example", "0.0.0.0", "10.0.0.53:0"})
+    EXPECT_THAT(errorOf(kBase + "[dns]\nrecursors = " + bad + "\n"), HasSubstr("is no resolver"));
+}
+
 }  // namespace
 }  // namespace clusterkit

@@ -50,7 +50,7 @@ TEST_F(ConsulRules, TemporaryFailuresAre500InPlainText) {
 
 TEST_F(ConsulRules, WhatIsNotServedSaysSo) {
   EXPECT_EQ(get("acl/list").status, 401);
-  EXPECT_EQ(get("query").status, 501);
+  EXPECT_EQ(get("snapshot").status, 501);
   EXPECT_EQ(get("connect/ca/roots").status, 501);
   const RawResponse wrong = request("DELETE", "session/list");
   EXPECT_EQ(wrong.status, 405);

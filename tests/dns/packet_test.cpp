@@ -1,119 +1,138 @@
 #include "dns/packet.hpp"
 
-#include <gtest/gtest.h>
+#include <set>
 
-#include "dns/ldns.hpp"
+#include "packets.hpp"
 
 namespace clusterkit::dns {
 namespace {
 
-std::string header(unsigned char flags, int questions, int additional = 0) {
-  return {'\x12', '\x34', static_cast<char>(flags),     0, 0, static_cast<char>(questions), 0, 0, 0,
-          0,      0,      static_cast<char>(additional)};
-}
-std::string question(const std::string& name, Type type = Type::A) {
-  return wireName(labelsOf(name)) + std::string{0, static_cast<char>(type), 0, 1};
-}
-std::string edns(std::uint16_t bytes) {
-  return std::string{0, 0, 41, static_cast<char>(bytes >> 8), static_cast<char>(bytes), 0, 0, 0, 0, 0, 0};
+const Name kWeb = labelsOf("web.service.consul");
+
+std::string packetFor(const std::string& asked, const Answer& answer, bool udp = true,
+                      std::uint64_t seed = 1) {
+  const auto reply = answerPacket(asked, udp, [&answer](const Question&) { return answer; });
+  return reply ? drawPacket(*reply, asked, seed) : "";
 }
 
-Answer thirtyAddresses(const Question& asked) {
+Answer addresses(char count) {
   Answer answer;
-  for (char i = 0; i < 30; ++i) answer.answers.push_back({asked.name, Type::A, std::string{10, 0, 0, i}});
+  for (char i = 0; i < count; ++i) answer.answers.push_back({kWeb, Type::A, std::string{10, 0, 0, i}});
   return answer;
 }
 
-Answer thousandServers(const Question& asked) {
+// Their names differ in length. Every third one has no glue; that of the others holds its number.
+Answer servers(int count) {
   Answer answer;
-  for (int i = 0; i < 1000; ++i) {
-    const bool ownName = i % 3 == 0;  // whose address the zone does not know
-    const Name target = labelsOf("host-" + std::to_string(i) + (ownName ? ".example" : ".node.dc1.consul"));
-    answer.answers.push_back({asked.name, Type::Srv, {}, target});
-    if (!ownName) answer.additional.push_back({target, Type::A, std::string{10, 0, 0, 1}});
+  for (int i = 0; i < count; ++i) {
+    Record record{kWeb, Type::Srv, {}, labelsOf("host-" + std::to_string(i) + ".node.dc1.consul")};
+    if (i % 3 != 0)
+      record.glue = {std::string{10, 0, static_cast<char>(i / 100), static_cast<char>(i % 100)}};
+    answer.answers.push_back(record);
   }
   return answer;
 }
-
-// As a client reads them, with pointers followed.
-std::vector<Name> ownersIn(const ldns_rr_list* section) {
-  std::vector<Name> owners;
-  for (std::size_t i = 0; const ldns_rr* record = ldns().ldns_rr_list_rr(section, i); ++i) {
-    const ldns_rdf* owner = ldns().ldns_rr_owner(record);
-    const auto* bytes = reinterpret_cast<const char*>(ldns().ldns_rdf_data(owner));
-    owners.push_back(readWireName({bytes, ldns().ldns_rdf_size(owner)}).value());
-  }
-  return owners;
-}
-
-int count(const std::string& packet, int section) {
-  return static_cast<unsigned char>(packet[static_cast<std::size_t>(5 + 2 * section)]);
-}
-int codeIn(const std::string& packet) { return packet[3] & 15; }
-bool isCut(const std::string& packet) { return (packet[2] & 2) != 0; }
 
 TEST(DnsPacket, AnAnswerRepeatsTheQuestionAndCompressesNames) {
-  const auto packet =
-      answerPacket(header(1, 1) + question("WEB.service.consul"), {}, [](const Question& asked) {
-        EXPECT_EQ(asked.name, labelsOf("WEB.service.consul"));
-        return Answer{Code::Fine, {{asked.name, Type::A, std::string{10, 0, 0, 7}}}, {}, {}};
-      });
-  ASSERT_TRUE(packet);
-  EXPECT_EQ(packet->substr(0, 2), "\x12\x34");
-  EXPECT_EQ(count(*packet, 0), 1);
-  EXPECT_EQ(count(*packet, 1), 1);
-  EXPECT_EQ(packet->substr(12, 20), wireName(labelsOf("WEB.service.consul")));
-  EXPECT_EQ(packet->size(), 12U + 24 + 16) << "the name of the record is two bytes";
+  const std::string packet = packetFor(header(1, 1) + question("web.service.consul"), addresses(1));
+  EXPECT_EQ(packet.substr(0, 2), "\x12\x34");
+  EXPECT_EQ(packet.substr(12, 24), question("web.service.consul"));
+  EXPECT_EQ(packet.size(), 12U + 24 + 16) << "the name of the record is two bytes";
 }
 
 TEST(DnsPacket, WhatDoesNotFitIsCutAfterWholeRecords) {
   const std::string asked = header(1, 1) + question("web.service.consul");
-  const auto cut = answerPacket(asked, {}, thirtyAddresses);
-  EXPECT_TRUE(isCut(*cut));
-  EXPECT_LE(cut->size(), 512U);
-  EXPECT_EQ(count(*cut, 1), 29);
-  const auto tcp = answerPacket(asked, {0, kMostBytes, false}, thirtyAddresses);
-  EXPECT_FALSE(isCut(*tcp));
-  EXPECT_EQ(count(*tcp, 1), 30);
-  const auto large = answerPacket(header(1, 1, 1) + question("web.service.consul") + edns(1232),
-                                  {0, kMostBytes, true}, thirtyAddresses);
-  EXPECT_FALSE(isCut(*large));
-  EXPECT_EQ(count(*large, 3), 1) << "EDNS";
+  const std::string cut = packetFor(asked, addresses(30));
+  EXPECT_TRUE(isCut(cut));
+  EXPECT_LE(cut.size(), 512U);
+  EXPECT_EQ(recordsIn(cut).size(), 29U);
+  const std::string large =
+      packetFor(header(1, 1, 1) + question("web.service.consul") + edns(1232), addresses(30));
+  for (const std::string& whole : {packetFor(asked, addresses(30), false), large}) {
+    EXPECT_FALSE(isCut(whole));
+    EXPECT_EQ(recordsIn(whole).size(), 30U);
+  }
+  EXPECT_TRUE(large.ends_with(edns(4096)));
+}
+
+TEST(DnsPacket, ACutAnswerHasTheSameServersInAnotherOrderEachTime) {
+  std::set<std::vector<ReadRecord>> orders;
+  std::set<std::set<ReadRecord>> sets;
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    const auto records = recordsIn(
+        packetFor(header(1, 1) + question("web.service.consul", Type::Srv), servers(50), true, seed));
+    orders.insert(records);
+    sets.emplace(records.begin(), records.end());
+  }
+  EXPECT_EQ(orders.size(), 20U);
+  EXPECT_EQ(sets.size(), 1U);
+}
+
+TEST(DnsPacket, GlueThatDoesNotFitIsLeftOutWithoutCuttingTheAnswer) {
+  const std::string packet = packetFor(header(1, 1) + question("web.service.consul", Type::Srv), servers(10));
+  EXPECT_FALSE(isCut(packet));
+  EXPECT_EQ(recordsIn(packet).size(), 10U);
+  EXPECT_EQ(recordsIn(packet, &ldns_pkt::_additional).size(), 3U);
 }
 
 // The largest sizes lie beyond the 16 KiB that a pointer reaches.
-TEST(DnsPacket, EachServerThatFitsComesWithItsAddress) {
-  const Name name = labelsOf("web.service.consul");
-  const Answer all = thousandServers({name});
-  const std::string asked = header(1, 1, 1) + question("web.service.consul", Type::Srv) + edns(512);
-  for (std::size_t most = 512; most <= 50'000; most += most < 600 ? 1 : 2'999) {
-    const std::string packet = *answerPacket(asked, {0, most, false}, [&](const Question&) { return all; });
-    EXPECT_TRUE(isCut(packet));
-    EXPECT_LE(packet.size(), most);
-    EXPECT_GT(packet.size() + 70, most) << "no room for one more";
-    ldns_pkt* read = nullptr;
-    const auto* bytes = reinterpret_cast<const std::uint8_t*>(packet.data());
-    ASSERT_EQ(ldns().ldns_wire2pkt(&read, bytes, packet.size()), LDNS_STATUS_OK) << most;
-    const Owned<ldns_pkt> owned(read);
-    const std::vector<Name> servers = ownersIn(read->_answer);
-    EXPECT_EQ(servers, std::vector(servers.size(), name));
-    std::vector<Name> withAddress;
-    for (std::size_t i = 0; i < servers.size(); ++i)
-      if (i % 3 != 0) withAddress.push_back(all.answers[i].target);
-    EXPECT_EQ(ownersIn(read->_additional), withAddress) << most;
+TEST(DnsPacket, GlueKeepsItsNameWhenTheServersChangePlaces) {
+  for (const int count : {2, 50, 370, 380, 900}) {
+    const std::string packet =
+        packetFor(header(1, 1) + question("web.service.consul", Type::Srv), servers(count), false);
+    EXPECT_EQ(recordsIn(packet).size(), static_cast<std::size_t>(count));
+    const auto glue = recordsIn(packet, &ldns_pkt::_additional);
+    EXPECT_EQ(glue.size(), static_cast<std::size_t>(2 * count / 3));
+    for (const ReadRecord& one : glue)
+      EXPECT_EQ(one.owner,
+                labelsOf("host-" + std::to_string(100 * one.data[2] + one.data[3]) + ".node.dc1.consul"));
   }
 }
 
+TEST(DnsPacket, AnAliasStaysBeforeItsAddressesAndAlternativesComeOneAtATime) {
+  const Name alias = labelsOf("alias.service.consul");
+  const std::string asked = header(1, 1, 1) + question("alias.service.consul") + edns(512);
+  Answer chain = addresses(5);
+  chain.answers.insert(chain.answers.begin(), {alias, Type::Cname, {}, kWeb});
+  Answer choice;
+  for (int i = 0; i < 100; ++i)
+    choice.answers.push_back({alias, Type::Cname, {}, {std::to_string(i), "example"}});
+  std::set<ReadRecord> chosen;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    const auto records = recordsIn(packetFor(asked, chain, true, seed));
+    EXPECT_EQ(records.at(0), (ReadRecord{alias, wireName(kWeb)}));
+    EXPECT_EQ(records.at(5).owner, kWeb);
+    const std::string one = packetFor(asked, choice, true, seed);
+    ASSERT_EQ(recordsIn(one).size(), 1U);
+    EXPECT_FALSE(isCut(one));
+    chosen.insert(recordsIn(one)[0]);
+  }
+  EXPECT_GT(chosen.size(), 50U);
+}
+
 TEST(DnsPacket, WhatIsNoQuestionGetsAnErrorOrNothing) {
-  const auto never = [](const Question&) {
-    ADD_FAILURE();
-    return Answer();
-  };
-  EXPECT_FALSE(answerPacket("short", {}, never));
-  EXPECT_FALSE(answerPacket(header(0x80, 1) + question("a.consul"), {}, never)) << "an answer";
-  EXPECT_EQ(codeIn(*answerPacket(header(1, 1) + "\x3fgarbage", {}, never)), 1);
-  EXPECT_EQ(codeIn(*answerPacket(header(1, 0), {}, never)), 1);
-  EXPECT_EQ(codeIn(*answerPacket(header(5 << 3, 1) + question("a.consul"), {}, never)), 4) << "an update";
+  EXPECT_EQ(packetFor("short", {}), "");
+  EXPECT_EQ(packetFor(header(0x80, 1) + question("a.consul"), {}), "") << "an answer";
+  EXPECT_EQ(codeIn(packetFor(header(1, 1) + "\x3fgarbage", {})), 1);
+  EXPECT_EQ(codeIn(packetFor(header(1, 0), {})), 1);
+}
+
+TEST(DnsPacket, ARefusalRepeatsOpcodeAndClassSoThatTheClientTakesIt) {
+  const std::string update = packetFor(header(5 << 3, 1) + question("a.consul"), {});
+  EXPECT_EQ(codeIn(update), 4);
+  EXPECT_EQ(update[2] >> 3 & 15, 5);
+  const std::string chaos = question("version.bind", Type::Txt, 3),
+                    refusal = packetFor(header(1, 1) + chaos, {});
+  EXPECT_EQ(codeIn(refusal), 5);
+  EXPECT_EQ(refusal.substr(12), chaos);
+}
+
+TEST(DnsPacket, ALaterVersionOfEdnsGetsBadvers) {
+  const std::string packet = packetFor(header(1, 1, 1) + question("a.consul") + edns(512, 1), addresses(1));
+  EXPECT_EQ(codeIn(packet), 0);
+  EXPECT_EQ(packet.substr(packet.size() - 6, 2), (std::string{1, 0}))
+      << "the upper bits of 16, and version 0";
+  EXPECT_TRUE(recordsIn(packet).empty());
 }
 
 }  // namespace

@@ -40,7 +40,8 @@ inline std::string textOf(const Record& record) {
 class ZoneTest : public StateFixture {
  protected:
   void SetUp() override {
-    NodeSpec one = upgraded(1), two = upgraded(2);
+    NodeSpec one = nodeSpec(1), two = nodeSpec(2);
+    one.version = two.version = versionWithLevel("0.3.0", 2);
     one.httpAddress = "10.0.0.1:8080";
     one.zone = "rack-7";
     two.httpAddress = "10.0.0.2:8080";
@@ -50,8 +51,8 @@ class ZoneTest : public StateFixture {
     assign({{PartitionId(3), owners({2, 1})}});
   }
 
-  void add(const std::string& node, ServiceSpec spec, CheckStatus status = CheckStatus::Passing) {
-    ServiceRecord service;
+  void add(const std::string& node, ServiceSpec spec, CheckStatus status = CheckStatus::Passing,
+           ServiceRecord service = {}) {
     service.node = node;
     service.spec = std::move(spec);
     ServiceCheck& check = service.checks.emplace_back();
@@ -61,8 +62,15 @@ class ZoneTest : public StateFixture {
     ASSERT_TRUE(outcome.applied()) << outcome.message;
   }
 
+  // The name is the id, up to a "-".
+  void addAt(const std::string& id, const std::string& address, std::uint32_t weight = 1) {
+    ServiceRecord weighted;
+    weighted.passingWeight = weight;
+    add("node-1", {id.substr(0, id.find('-')), id, address, 80, {}, {}}, CheckStatus::Passing, weighted);
+  }
+
   Answer ask(const std::string& name, Type type = Type::A) {
-    return zone_.answer(state(), {labelsOf(name), type});
+    return zone_.answer(state(), {labelsOf(name), type, SIZE_MAX, outside_});
   }
   std::vector<std::string> answers(const std::string& name, Type type = Type::A) {
     std::vector<std::string> out;
@@ -70,6 +78,7 @@ class ZoneTest : public StateFixture {
     return out;
   }
 
+  OutsideHosts outside_;
   Zone zone_{{{"consul"}, "dc1", "node-1"}};
 };
 

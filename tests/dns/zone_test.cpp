@@ -17,15 +17,14 @@ TEST_F(ZoneTest, AServiceHasAddressesAndPorts) {
   ASSERT_EQ(srv.answers.size(), 2U);
   EXPECT_EQ(textOf(srv.answers[0]), "web.service.dc1.consul SRV 1 1 8080 0a000007.addr.dc1.consul");
   EXPECT_EQ(textOf(srv.answers[1]), "web.service.dc1.consul SRV 1 1 8081 node-2.node.dc1.consul");
-  EXPECT_EQ(textOf(srv.additional[0]), "0a000007.addr.dc1.consul A 10.0.0.7");
-  EXPECT_EQ(textOf(srv.additional[1]), "node-2.node.dc1.consul A 10.0.0.2");
+  EXPECT_THAT(srv.answers[0].glue, ElementsAre(std::string{10, 0, 0, 7}));
+  EXPECT_THAT(srv.answers[1].glue, ElementsAre(std::string{10, 0, 0, 2}));
 }
 
 TEST_F(ZoneTest, NamesMatchInAnyCaseAndComeBackAsTheyCame) {
   add("node-1", {"Web", "web-1", "10.0.0.7", 8080, {}, {}});
   const Answer srv = ask("wEB.Service.CONSUL", Type::Srv);
   EXPECT_EQ(textOf(srv.answers.at(0)), "wEB.Service.CONSUL SRV 1 1 8080 0a000007.addr.dc1.CONSUL");
-  EXPECT_EQ(srv.answers[0].target, srv.additional.at(0).name) << "byte for byte";
 }
 
 TEST_F(ZoneTest, TagsChooseInstances) {
@@ -70,9 +69,16 @@ TEST_F(ZoneTest, NodesHaveNamesAddressesAndTheirZone) {
               ElementsAre("node-1.node.dc1.consul TXT zone=rack-7"));
   EXPECT_THAT(answers("2.0.0.10.in-addr.arpa", Type::Ptr),
               ElementsAre("2.0.0.10.in-addr.arpa PTR node-2.node.dc1.consul"));
-  EXPECT_EQ(ask("9.0.0.10.in-addr.arpa", Type::Ptr).code, Code::NoSuchName);
   EXPECT_THAT(answers("0a000007.addr.dc1.consul"), ElementsAre("0a000007.addr.dc1.consul A 10.0.0.7"));
   EXPECT_EQ(ask("0a00007.addr.consul").code, Code::NoSuchName);
+}
+
+TEST_F(ZoneTest, OwnsNoReverseNamesButThoseOfItsNodes) {
+  for (const char* name : {"9.0.0.10.in-addr.arpa", "0.0.10.in-addr.arpa", "ip6.arpa"})
+    EXPECT_EQ(ask(name, Type::Ptr).code, Code::Refused) << name;
+  const Answer other = ask("2.0.0.10.in-addr.arpa", Type::Txt);
+  EXPECT_EQ(other.code, Code::Fine);
+  EXPECT_EQ(textOf(other.authority.at(0)), "2.0.0.10.in-addr.arpa SOA");
 }
 
 TEST_F(ZoneTest, OwnersOfAPartitionAndOfAKeyHaveNames) {
@@ -154,7 +160,8 @@ TEST_F(ZoneTest, AServiceMayHaveDotsInItsName) {
 }
 
 TEST_F(ZoneTest, AServiceHasTheIpv6AddressOfItsNode) {
-  NodeSpec three = upgraded(3);
+  NodeSpec three = nodeSpec(3);
+  three.version = node(1).spec.version;
   three.httpAddress = "[fd00::3]:8080";
   ASSERT_TRUE(run(AddNode{three, {}}).applied());
   add("node-3", {"web", "web", "", 80, {}, {}});

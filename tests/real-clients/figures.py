@@ -139,11 +139,13 @@ def dns(cluster):
         cluster.register("web", f"web-{number}", 8000 + number, 1 + number % 3, Address=f"10.0.0.{number + 1}")
     for number in range(1000):
         cluster.register("many", f"many-{number}", 80, 1 + number % 3, Address=f"10.1.{number // 250}.{number % 250}")
+        cluster.register("weighted", f"weighted-{number}", 80, 1 + number % 3, Weights={"Passing": 1 + number},
+                         Address=f"10.2.{number // 250}.{number % 250}")
     pid = pid_of(cluster, 1)
     for thread in os.listdir(f"/proc/{pid}/task"):
         os.sched_setaffinity(int(thread), {0})
     names = "web.service.consul SRV", "web.service.consul A", "primary.p7.partition.consul A"
-    for question in *names, "many.service.consul SRV", "many.service.consul A":
+    for question in *names, "many.service.consul SRV", "many.service.consul A", "weighted.service.consul A":
         name, kind = question.split()
         # A node keeps its answers. Each spelling is a new question, and there are more of them than it keeps.
         spellings = itertools.islice(itertools.product(*({c, c.upper()} for c in name)), 50_000)

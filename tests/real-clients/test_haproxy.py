@@ -1,6 +1,8 @@
 """HAProxy fills its servers from SRV records."""
 
 import socket
+import subprocess
+import time
 import unittest
 
 from nodes import Cluster, eventually, free_ports
@@ -23,7 +25,7 @@ resolvers cluster
   timeout resolve 500ms
   timeout retry 500ms
 backend web
-  server-template web 30 _web._tcp.service.consul resolvers cluster init-addr none
+  server-template web 300 _web._tcp.service.consul resolvers cluster init-addr none
 frontend in
   bind 127.0.0.1:{port}
   default_backend web
@@ -60,6 +62,19 @@ class Haproxy(unittest.TestCase):
         self.cluster.kill(3)
         self.cluster.register("web", "new", 9030, 1, Address="127.0.0.1")
         eventually(lambda: self.servers() == {*range(9011, 9021), 9030}, 30, "a new one, by the other name server")
+
+    def test_servers_stay_when_the_answer_is_cut(self):
+        for port in range(9001, 9251):
+            self.cluster.register("web", f"web-{port}", port, 1 + port % 2, Address=f"127.0.1.{port - 9000}")
+        # Only the first instances fit into 8192 bytes, and their addresses do not.
+        dig = ["dig", "@127.0.0.1", "-p", str(self.cluster.dns[1]), "+short", "+ignore", "+nocookie", "+bufsize=8192"]
+        said = subprocess.run([*dig, "_web._tcp.service.consul", "SRV"], check=True, capture_output=True, text=True)
+        wanted = {int(line.split()[2]) for line in said.stdout.splitlines()}
+        self.assertLess(len(wanted), 250)
+        eventually(lambda: self.servers() == wanted, 30, "the servers of the cut answer")
+        end = time.monotonic() + 3  # HAProxy asks six times meanwhile
+        while time.monotonic() < end:
+            self.assertEqual(self.servers(), wanted)
 
 
 if __name__ == "__main__":

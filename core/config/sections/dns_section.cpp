@@ -1,6 +1,8 @@
 #include "config/sections/dns_section.hpp"
 
+#include "base/text.hpp"
 #include "config/sections/keys.hpp"
+#include "net/lookup.hpp"
 
 namespace clusterkit {
 namespace {
@@ -12,7 +14,18 @@ constexpr SectionKey<DnsSettings> kDnsKeys[] = {
         withoutBlanks(option("domain", CK_TYPE_STRING, "consul", "The domain that all names end with"))),
     into<&DnsSettings::ttl>(
         option("ttl", CK_TYPE_DURATION, "0s", "How long others may keep an answer", 0, 24 * kHour)),
+    withoutBlanks(option("recursors", CK_TYPE_LIST, "",
+                         "Resolvers (IP or IP:port) to ask for the addresses of host names that services and "
+                         "nodes have; none: nobody is asked")),
 };
+
+Address readRecursor(const CheckedOptions& options, const std::string& text) {
+  for (const std::string& withPort : {text, text + ":53", "[" + text + "]:53"})
+    if (const auto address = parseAddress(withPort))
+      if (net::isIpAddress(address->host) && !address->isWildcard() && address->port != 0) return *address;
+  throw options.fault(
+      "recursors", inQuotes(text) + " is no resolver; allowed: IP, IP:port or [IPv6]:port, comma-separated");
+}
 
 }  // namespace
 
@@ -24,6 +37,8 @@ SectionSchema dnsSection() {
 DnsSettings readDns(const CheckedOptions& options) {
   auto dns = readKeys(kDnsKeys, options);
   if (options.has("listen")) dns.listen = readAddress(options, "listen");
+  for (const std::string& text : options.list("recursors"))
+    dns.recursors.push_back(readRecursor(options, text));
   const bool hasEmptyPart = ("." + dns.domain + ".").find("..") != std::string::npos;
   if (!parseAddress(dns.domain + ":0") || hasEmptyPart)
     throw options.fault(

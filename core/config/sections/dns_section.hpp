@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "config/sections/section_schema.hpp"
 #include "net/address.hpp"
@@ -13,6 +14,7 @@ struct DnsSettings {
   std::optional<Address> listen;  // not given: there is no such port
   std::string domain;
   Duration ttl{};
+  std::vector<Address> recursors;
 };
 
 SectionSchema dnsSection();

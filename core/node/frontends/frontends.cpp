@@ -30,7 +30,7 @@ void Frontends::start(const Parts& parts) {
     consul_ = listenFor(consulServerOptions(settings_, tls), {consulApi_.get()}, "[consul] listen: ");
     consulApi_->attach(*consul_);
   }
-  if (settings_.dns.listen) dns_ = dnsServer(settings_, parts.coordinator);
+  if (settings_.dns.listen) dns_ = dnsServer(settings_, parts.coordinator, log_);
   for (http::Api& api : apis_) api.attach(*server_);
   if (consul_) log_.info("consul_listening", {{"address", toString(*settings_.consul.listen)}});
   if (dns_) log_.info("dns_listening", {{"address", toString(*settings_.dns.listen)}});

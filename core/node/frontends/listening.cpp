@@ -8,11 +8,15 @@ namespace {
 
 std::chrono::milliseconds ms(Duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d); }
 
-dns::ServerOptions dnsServerOptions(const Settings& settings) {
+dns::ServerOptions dnsServerOptions(const Settings& settings, Log& log) {
   const auto ttl = std::chrono::duration_cast<std::chrono::seconds>(settings.dns.ttl).count();
   return {settings.dns.listen.value_or(Address{"localhost"}),
-          static_cast<std::uint32_t>(ttl),
-          {dns::labelsOf(settings.dns.domain), settings.consul.datacenter, settings.node.id}};
+          {dns::labelsOf(settings.dns.domain), settings.consul.datacenter, settings.node.id,
+           static_cast<std::uint32_t>(ttl)},
+          settings.dns.recursors,
+          [&log](const std::string& host, const std::string& problem) {
+            log.warn("dns_lookup_failed", {{"host", host}, {"reason", problem}});
+          }};
 }
 
 }  // namespace
@@ -57,11 +61,11 @@ std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
   }
 }
 
-std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator) {
+std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator, Log& log) {
   const std::string where = "[dns] listen = " + toString(*settings.dns.listen) + ": ";
   try {
     return std::make_unique<dns::Server>(
-        dnsServerOptions(settings),
+        dnsServerOptions(settings, log),
         [&coordinator](dns::Zone& zone, const dns::Question& question) {
           return zone.answer(*coordinator.state(), question);
         },

@@ -8,6 +8,7 @@
 #include "config/settings.hpp"
 #include "dns/server.hpp"
 #include "http/server/http_server.hpp"
+#include "runtime/log.hpp"
 
 namespace clusterkit {
 
@@ -21,6 +22,6 @@ std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
                                             const std::vector<http::RequestHandler*>& handlers,
                                             const std::string& where = {});
 
-std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator);
+std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator, Log& log);
 
 }  // namespace clusterkit

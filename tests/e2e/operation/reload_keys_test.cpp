@@ -45,6 +45,7 @@ const std::map<std::string, std::string> kValues = {
     {"consul.datacenter", "dc2"},
     {"dns.listen", "127.0.0.1:1"},
     {"dns.domain", "ck.example"},
+    {"dns.recursors", "127.0.0.1:1"},
 };
 // There is no other value with which this node would start.
 const std::set<std::string> kWithoutChoice = {"plugins.consensus", "plugins.allow", "sink.audit.plugin",

@@ -1,4 +1,4 @@
-#include "consul/wire/go_duration.hpp"
+#include "base/go_duration.hpp"
 
 #include <array>
 #include <cmath>
