@@ -1,9 +1,11 @@
 // The services that applications find by name. GET /v1/services, GET /v1/services/{name}, PUT and DELETE
 // /v1/services/{name}/{id}, POST …/{id}/pass, warn and fail; GET /v1/prometheus-targets.
 #include <algorithm>
+#include <functional>
 
 #include "api/common/api_answers.hpp"
 #include "api/common/service_message.hpp"
+#include "api/common/shared_answers.hpp"
 #include "api/data/prometheus_targets.hpp"
 #include "api/data/routes.hpp"
 #include "cluster/codec/upgrade.hpp"
@@ -16,12 +18,6 @@ namespace {
 void requireServices(const ClusterState& state) {
   requireCluster(state);
   if (const auto refusal = notYet(state, RegisterService{})) throw RequestError(errorOf(*refusal));
-}
-
-Response answer(JsonText json, const ClusterState& state) {
-  Response response = jsonResponse(json.take());
-  response.position = positionOf(state);
-  return response;
 }
 
 ServiceQuery queryOf(const Query& query, std::string_view service, std::string_view node) {
@@ -82,9 +78,13 @@ class ServicesHandler {
   void report(Call& call, CheckStatus status) const;
   void prometheusTargets(Call& call) const;
   NodeId nodeIn(const std::optional<std::string>& asked) const;
+  // Clients that watch the events ask all at once after a change.
+  void answerShared(Call& call, const ClusterState& state, LogIndex changed,
+                    const std::function<std::string()>& write) const;
 
   const Cluster& cluster_;
   ServiceApi& services_;
+  mutable SharedAnswers answers_;
 };
 
 void ServicesHandler::addTo(Router& router) {
@@ -110,21 +110,29 @@ NodeId ServicesHandler::nodeIn(const std::optional<std::string>& asked) const {
   return asked ? *asked : cluster_.local.node().id;
 }
 
+void ServicesHandler::answerShared(Call& call, const ClusterState& state, LogIndex changed,
+                                   const std::function<std::string()>& write) const {
+  Response response = answers_.respond(state, {call.request.path + "?" + call.request.query, changed}, write);
+  response.position = positionOf(state);
+  call.responder.respond(std::move(response));
+}
+
 void ServicesHandler::list(Call& call) const {
   const Query none(call.request.query, {});
   const auto state = cluster_.reader.state();
   requireServices(*state);
-  JsonText json;
-  json.beginObject().key("services").beginArray();
-  for (const ServiceSummary& service : listServices(*state)) {
-    json.beginObject().field("service", service.service).field("instances", service.instances);
-    json.field("passing", service.passing).field("warning", service.warning);
-    json.field("critical", service.instances - service.passing - service.warning).key("tags").beginArray();
-    for (const std::string& tag : service.tags) json.string(tag);
-    json.endArray().endObject();
-  }
-  json.endArray().endObject();
-  call.responder.respond(answer(std::move(json), *state));
+  answerShared(call, *state, state->serviceIndex.checkedAt, [&state] {
+    JsonText json;
+    json.beginObject().key("services").beginArray();
+    for (const ServiceSummary& service : listServices(*state)) {
+      json.beginObject().field("service", service.service).field("instances", service.instances);
+      json.field("passing", service.passing).field("warning", service.warning);
+      json.field("critical", service.instances - service.passing - service.warning).key("tags").beginArray();
+      for (const std::string& tag : service.tags) json.string(tag);
+      json.endArray().endObject();
+    }
+    return json.endArray().endObject().take();
+  });
 }
 
 void ServicesHandler::show(Call& call) const {
@@ -133,13 +141,15 @@ void ServicesHandler::show(Call& call) const {
   requireServices(*state);
   const std::string& name = call.path[0];
   const std::string node = query.text("node").value_or("");
-  JsonText json;
-  json.beginObject().field("service", name).field("changed_at", changedAt(*state, name).value);
-  json.key("instances").beginArray();
-  for (const ServiceView& instance : findInstances(*state, queryOf(query, name, node)))
-    writeService(json, *state, instance);
-  json.endArray().endObject();
-  call.responder.respond(answer(std::move(json), *state));
+  const LogIndex changed = changedAt(*state, name);
+  answerShared(call, *state, changed, [&] {
+    JsonText json;
+    json.beginObject().field("service", name).field("changed_at", changed.value);
+    json.key("instances").beginArray();
+    for (const ServiceView& instance : findInstances(*state, queryOf(query, name, node)))
+      writeService(json, *state, instance);
+    return json.endArray().endObject().take();
+  });
 }
 
 void ServicesHandler::put(Call& call) const {
@@ -203,16 +213,17 @@ void ServicesHandler::prometheusTargets(Call& call) const {
   const Query query(call.request.query, {"passing"}, {"service", "tag"});
   const auto state = cluster_.reader.state();
   requireServices(*state);
-  std::vector<std::string> services = query.all("service");
-  if (services.empty())
-    for (const ServiceSummary& service : listServices(*state)) services.push_back(service.service);
-  JsonText json;
-  json.beginArray();
-  for (const std::string& service : services)
-    for (const ServiceView& instance : findInstances(*state, queryOf(query, service, "")))
-      writePrometheusTarget(json, *state, instance);
-  json.endArray();
-  call.responder.respond(answer(std::move(json), *state));
+  answerShared(call, *state, state->serviceIndex.checkedAt, [&] {
+    std::vector<std::string> services = query.all("service");
+    if (services.empty())
+      for (const ServiceSummary& service : listServices(*state)) services.push_back(service.service);
+    JsonText json;
+    json.beginArray();
+    for (const std::string& service : services)
+      for (const ServiceView& instance : findInstances(*state, queryOf(query, service, "")))
+        writePrometheusTarget(json, *state, instance);
+    return json.endArray().take();
+  });
 }
 
 }  // namespace

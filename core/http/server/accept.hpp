@@ -8,5 +8,7 @@ namespace clusterkit::http {
 // True when an Accept header names the media type itself, and not with the weight 0 (RFC 9110, section
 // 12.5.1). Ranges such as */* do not: who takes anything gets what the route gives by default.
 bool asksFor(const Request& request, std::string_view mediaType);
+// Likewise for gzip in Accept-Encoding (section 12.5.3).
+bool acceptsGzip(const Request& request);
 
 }  // namespace clusterkit::http

@@ -16,6 +16,7 @@ constexpr std::size_t kReadAhead = 16 * 1024;  // beyond the request being handl
 constexpr std::size_t kOutputBacklog =
     256 * 1024;  // no further request is handled until the client has taken some
 constexpr std::size_t kDrainBytes = 4 * 1024 * 1024;  // read and thrown away after the last answer
+constexpr std::size_t kLargeOutput = 16 * 1024;
 constexpr int kRequestsPerTurn = 64;
 constexpr int kReadsPerTurn = 4;
 constexpr std::chrono::seconds kTimeToAsk{1};  // for a client that will be turned away
@@ -294,6 +295,8 @@ void Connection::onDeadline(MonotonicTime now) {
       if (stream_ && output_.empty()) stream_->beat(output_);
       break;
     case Phase::draining:
+      if (heldBack_) break;
+      [[fallthrough]];
     case Phase::closed: phase_ = Phase::closed; return;
   }
   flush(now);
@@ -317,8 +320,16 @@ void Connection::answer(Response response, MonotonicTime now) {
   if (output_.empty()) writeDeadline_ = now + environment_.options.writeTimeout;
   writeHead(response, Framing::length);
   const bool bodiless = request_.method == Method::head || response.status == 204 || response.status == 304;
-  if (!bodiless) output_.append(std::move(response.body));
+  if (!bodiless) writeBody(std::move(response.body));
   endRequest(now);
+}
+
+void Connection::writeBody(Body body) {
+  if (environment_.pages == nullptr || socket_.secured() || !SharedPages::suits(body.view().size()))
+    return output_.append(std::move(body));
+  Bytes bytes = std::move(body).share();
+  environment_.pages->note(bytes);
+  output_.share(std::move(bytes));
 }
 
 void Connection::writeHead(const Response& response, Framing framing) {
@@ -367,8 +378,10 @@ void Connection::onEndOfInput(MonotonicTime now) {
 
 void Connection::flush(MonotonicTime now) {
   if (finished()) return;
+  // The client's time to take its last response begins when the response may leave.
+  if (heldBack_ && phase_ == Phase::draining) phaseDeadline_ = now + environment_.options.drainTimeout;
   if (socket_.unsent()) socket_.flush();
-  switch (output_.flush(socket_)) {
+  switch (sendOutput()) {
     case OutputQueue::Flush::failed: phase_ = Phase::closed; return;
     case OutputQueue::Flush::blocked:
       if (output_.sent() != sentBefore_ || writeDeadline_ == MonotonicTime::max()) {
@@ -387,6 +400,19 @@ void Connection::flush(MonotonicTime now) {
     return;
   }
   if (!sendEnded_) sendEnded_ = socket_.endSending();
+}
+
+// A megabyte for each of a thousand clients would stop the loop for up to half a second.
+// A stream limits its own pieces.
+OutputQueue::Flush Connection::sendOutput() {
+  const bool large = output_.size() >= kLargeOutput && !stream_;
+  std::size_t& left = environment_.largeBytesLeft;
+  heldBack_ = large && left == 0;
+  if (heldBack_) return OutputQueue::Flush::blocked;
+  const std::size_t before = output_.size();
+  const OutputQueue::Flush result = output_.flush(socket_, environment_.pages);
+  if (large) left -= std::min(left, before - output_.size());
+  return result;
 }
 
 void Connection::beginDrain(MonotonicTime now) {

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <ctime>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@
 #include "http/server/request_parser.hpp"
 #include "http/server/server_load.hpp"
 #include "http/server/server_options.hpp"
+#include "http/server/shared_pages.hpp"
 #include "http/server/waiters.hpp"
 
 namespace clusterkit::http {
@@ -33,6 +35,9 @@ struct ConnectionEnvironment {
   std::shared_ptr<Mailbox> mailbox;
   std::time_t (*clock)(std::time_t*) = std::time;
   HttpDate date = {};
+  // What all connections together may still send of large responses in this turn.
+  std::size_t largeBytesLeft = std::numeric_limits<std::size_t>::max();
+  SharedPages* pages = nullptr;  // only for a thread that blocks SIGPIPE
 };
 
 class Connection {
@@ -56,7 +61,9 @@ class Connection {
 
   bool finished() const { return phase_ == Phase::closed; }
   bool wantsRead() const;
-  bool wantsWrite() const { return !output_.empty() || socket_.unsent(); }
+  bool wantsWrite() const { return (!output_.empty() && !heldBack_) || socket_.unsent(); }
+  // A large response waits for onWritable() in a turn that has bytes left for it.
+  bool heldBack() const { return heldBack_; }
   // The next onReadable() may compute for milliseconds.
   bool shakesHands() const { return socket_.shakesHands() && !finished(); }
   bool wantsResume() const;  // complete requests may be waiting in our own buffer, or a stream has more
@@ -76,6 +83,7 @@ class Connection {
   Deadlines::Entry deadlineEntry;
   WaiterSlot waiterSlot;
   bool awaitsHandshake = false;  // its turn for the next part of it
+  bool awaitsSending = false;    // its turn while it is held back
 
  private:
   enum class Phase : std::uint8_t { reading, handling, streaming, draining, closed };
@@ -89,6 +97,7 @@ class Connection {
   void dispatch(const std::function<void(Responder&)>& work, MonotonicTime now);
   void refuse(const Error& error, MonotonicTime now);
   void answer(Response response, MonotonicTime now);
+  void writeBody(Body body);
   void writeHead(const Response& response, Framing framing);
   void endRequest(MonotonicTime now);
   void beginPoll(PollBegin begin, MonotonicTime now);
@@ -100,6 +109,7 @@ class Connection {
   StreamSource::Next takePiece(MonotonicTime now);
   void onEndOfInput(MonotonicTime now);
   void flush(MonotonicTime now);
+  OutputQueue::Flush sendOutput();
   void beginDrain(MonotonicTime now);
   void accountBody(std::size_t bytes);
   void countAnswer(int status);
@@ -126,6 +136,7 @@ class Connection {
   bool inputEnded_ = false;
   bool sendEnded_ = false;
   bool stopping_ = false;
+  bool heldBack_ = false;
   bool starved_ = false;  // the parser cannot go on with what is in input_
   bool more_ = false;     // left unparsed, or untaken of a stream, for fairness
   std::uint64_t serial_ = 0;

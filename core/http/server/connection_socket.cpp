@@ -1,11 +1,14 @@
 #include "http/server/connection_socket.hpp"
 
+#include <sys/sendfile.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <utility>
+
+#include "http/server/shared_pages.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -47,6 +50,17 @@ ConnectionSocket::Moved ConnectionSocket::writePlain(std::span<const iovec> piec
   return {left < offered ? State::Blocked : State::Ready, left};
 }
 
+ConnectionSocket::Moved ConnectionSocket::writeFile(int file, std::size_t offset, std::size_t bytes) {
+  auto from = static_cast<off_t>(offset);
+  ssize_t sent = 0;
+  do {
+    sent = ::sendfile(descriptor_, file, &from, bytes);
+  } while (sent < 0 && errno == EINTR);
+  if (sent <= 0) return {sent < 0 ? stateOf(errno) : State::Failed};
+  const auto left = static_cast<std::size_t>(sent);
+  return {left < bytes ? State::Blocked : State::Ready, left};
+}
+
 ConnectionSocket::Moved ConnectionSocket::readSealed(char* into, std::size_t size) {
   const bool before = tls_->established();
   const Moved moved = tls_->read(into, size);
@@ -80,15 +94,28 @@ void OutputQueue::share(Bytes bytes) {
   segments_.push_back({{}, std::move(bytes), 0});
 }
 
-OutputQueue::Flush OutputQueue::flush(ConnectionSocket& socket) {
-  while (size_ > 0) {
-    std::array<iovec, kGathered> pieces{};
-    std::size_t count = 0;
-    for (std::size_t i = first_; i < segments_.size() && count < kGathered; ++i) {
-      const std::string_view rest = segments_[i].rest();
-      if (!rest.empty()) pieces[count++] = {const_cast<char*>(rest.data()), rest.size()};
+ConnectionSocket::Moved OutputQueue::sendNext(ConnectionSocket& socket, const SharedPages* pages) const {
+  std::array<iovec, kGathered> pieces{};
+  std::size_t count = 0;
+  for (std::size_t i = first_; i < segments_.size() && count < kGathered; ++i) {
+    const Segment& segment = segments_[i];
+    const std::string_view rest = segment.rest();
+    const int file =
+        pages != nullptr && segment.shared && !socket.secured() ? pages->fileOf(segment.shared) : -1;
+    if (file >= 0 && count > 0) break;
+    if (file >= 0) {
+      // After a failure the usual way tells whether the client is gone or the system refuses sendfile().
+      const ConnectionSocket::Moved moved = socket.writeFile(file, segment.offset, rest.size());
+      if (moved.state != State::Failed) return moved;
     }
-    const ConnectionSocket::Moved moved = socket.write({pieces.data(), count});
+    if (!rest.empty()) pieces[count++] = {const_cast<char*>(rest.data()), rest.size()};
+  }
+  return socket.write({pieces.data(), count});
+}
+
+OutputQueue::Flush OutputQueue::flush(ConnectionSocket& socket, const SharedPages* pages) {
+  while (size_ > 0) {
+    const ConnectionSocket::Moved moved = sendNext(socket, pages);
     sentSome(moved.bytes);
     if (moved.state == ConnectionSocket::State::Blocked) return Flush::blocked;
     // Reset or closed by the client: nobody is there to answer to.

@@ -14,6 +14,8 @@
 
 namespace clusterkit::http {
 
+class SharedPages;
+
 // The client's socket: plain, or with TLS from the first byte on.
 class ConnectionSocket {
  public:
@@ -28,6 +30,8 @@ class ConnectionSocket {
   Moved read(char* into, std::size_t size) { return tls_ ? readSealed(into, size) : readPlain(into, size); }
   // Blocked: the socket takes no more now. `bytes` of the pieces have left.
   Moved write(std::span<const iovec> pieces) { return tls_ ? tls_->write(pieces) : writePlain(pieces); }
+  // Likewise a part of a file, only without TLS. The thread must block SIGPIPE.
+  Moved writeFile(int file, std::size_t offset, std::size_t bytes);
 
   // What TLS has to say beside that.
   bool unsent() const { return tls_ && tls_->unsent(); }
@@ -87,8 +91,8 @@ class OutputQueue {
   void share(Bytes bytes);
 
   enum class Flush : std::uint8_t { done, blocked, failed };
-  // Sends as much as the socket takes. `failed`: the client is gone.
-  Flush flush(ConnectionSocket& socket);
+  // Sends as much as the socket takes. `failed`: the client is gone. `pages` may be null.
+  Flush flush(ConnectionSocket& socket, const SharedPages* pages);
 
   bool empty() const { return size_ == 0; }
   std::size_t size() const { return size_; }    // bytes not yet sent
@@ -104,6 +108,7 @@ class OutputQueue {
     }
   };
   std::string& tail();
+  ConnectionSocket::Moved sendNext(ConnectionSocket& socket, const SharedPages* pages) const;
   void sentSome(std::size_t bytes);
 
   std::vector<Segment> segments_;  // those before first_ are out

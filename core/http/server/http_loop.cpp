@@ -21,6 +21,8 @@ using std::chrono::seconds;
 constexpr milliseconds kStopGrace{1000};
 // Deadlines and waiters that are looked after before sockets have their turn again.
 constexpr std::size_t kPerTurn = 256;
+constexpr milliseconds kSlice{2};  // for each of the two: a waiter may write a long list
+constexpr std::size_t kLargeBytesPerTurn = 2 * 1024 * 1024;
 constexpr seconds kLongestSleep{3600};
 constexpr std::chrono::microseconds kShortSleep{50};
 constexpr int kLooksBeforeSleep = 8;  // each a system call
@@ -46,6 +48,7 @@ HttpLoop::HttpLoop(const ServerOptions& options, RequestHandler& handler, HttpSt
       waker_(makeWaker()),
       environment_{options_, handler, stats, load, std::make_shared<Mailbox>(waker_.impl()->sockfd())},
       scratch_(ConnectionSocket::kRoom, '\0') {
+  environment_.pages = &pages_;
   polled_.add(waker_, Poco::Net::PollSet::POLL_READ);
 }
 
@@ -97,12 +100,14 @@ void HttpLoop::turn() {
   takeLimits();
   const Turn together;
   const MonotonicTime now = clockNow();
+  sendHeldBack(now);
   serve(ready, now);
   shakeHands(now);
   deliver(environment_.mailbox->takeLocal(), now);
   resumeWaiting(now);
   keepDeadlines(now);
   askWaiters(now);
+  pages_.tidy();
   if (!accepting_ && !stopping_ && now >= acceptAgain_) beginAccepting();
   if (stopRequested_.load(std::memory_order_acquire) && !stopping_) beginStopping();
 }
@@ -121,7 +126,8 @@ HttpLoop::Ready HttpLoop::awaitWork() {
 }
 
 Poco::Timespan HttpLoop::timeToWait(MonotonicTime now) const {
-  if (!waitingForTurn_.empty() || !handshakes_.empty() || waiters_.due() || environment_.mailbox->hasLocal())
+  if (!waitingForTurn_.empty() || !handshakes_.empty() || !heldBack_.empty() || waiters_.due() ||
+      environment_.mailbox->hasLocal())
     return 0;
   MonotonicTime until = std::min(deadlines_.earliest(), now + kLongestSleep);
   if (!accepting_ && !stopping_) until = std::min(until, acceptAgain_);
@@ -168,6 +174,20 @@ void HttpLoop::serve(const Ready& ready, MonotonicTime now) {
   }
 }
 
+// First in the turn, so that a new large response cannot pass those that wait.
+void HttpLoop::sendHeldBack(MonotonicTime now) {
+  environment_.largeBytesLeft = kLargeBytesPerTurn;
+  while (!heldBack_.empty() && environment_.largeBytesLeft > 0) {
+    const auto found = connections_.find(heldBack_.front());
+    heldBack_.pop_front();
+    if (found == connections_.end()) continue;
+    Connection& connection = *found->second;
+    connection.awaitsSending = false;
+    connection.onWritable(now);
+    settle(connection);
+  }
+}
+
 void HttpLoop::deliver(std::vector<Delivery> deliveries, MonotonicTime now) {
   for (Delivery& delivery : deliveries) {
     const auto found = connections_.find(delivery.id.connection);
@@ -196,6 +216,8 @@ void HttpLoop::settle(Connection& connection) {
     waiters_.remove(connection);
   waitersChanged();
   if (connection.wantsResume()) waitingForTurn_.push_back(connection.id());
+  if (connection.heldBack() && !std::exchange(connection.awaitsSending, true))
+    heldBack_.push_back(connection.id());
 }
 
 // A node that nobody watches is not woken for each commit.
@@ -223,6 +245,7 @@ void HttpLoop::closeConnection(Connection& connection) {
 
 void HttpLoop::keepDeadlines(MonotonicTime now) {
   if (deadlines_.earliest() > now) return;
+  const MonotonicTime until = clockNow() + kSlice;
   for (const std::uint64_t id : deadlines_.due(now, kPerTurn)) {
     const auto found = connections_.find(id);
     if (found == connections_.end()) continue;
@@ -230,16 +253,20 @@ void HttpLoop::keepDeadlines(MonotonicTime now) {
     deadlines_.drop(id, connection.deadlineEntry);
     if (connection.deadline() <= now) connection.onDeadline(now);
     settle(connection);
+    if (clockNow() > until) return;
   }
 }
 
 void HttpLoop::askWaiters(MonotonicTime now) {
   if (environment_.mailbox->takeSignal()) waiters_.signal();
+  MonotonicTime until;
   for (std::size_t asked = 0; asked < kPerTurn; ++asked) {
     Connection* waiter = waiters_.next();
     if (waiter == nullptr) return;
+    if (asked == 0) until = clockNow() + kSlice;
     waiter->onSignal(now);
     settle(*waiter);
+    if (clockNow() > until) return;
   }
 }
 

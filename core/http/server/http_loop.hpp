@@ -45,6 +45,7 @@ class HttpLoop {
   Ready awaitWork();
   Poco::Timespan timeToWait(MonotonicTime now) const;
   void serve(const Ready& ready, MonotonicTime now);
+  void sendHeldBack(MonotonicTime now);
   void shakeHands(MonotonicTime now);
   void beginAccepting();
   void endAccepting();
@@ -73,6 +74,7 @@ class HttpLoop {
   std::vector<Poco::Net::StreamSocket> listeners_;  // polled while accepting_
   Poco::Net::PollSet polled_;
   Poco::Net::StreamSocket waker_;  // an eventfd, polled like a socket
+  SharedPages pages_;
   ConnectionEnvironment environment_;
   std::unordered_map<std::uint64_t, std::unique_ptr<Connection>> connections_;
   std::vector<Connection*> byDescriptor_;  // null where no connection has this number
@@ -91,6 +93,7 @@ class HttpLoop {
   std::vector<std::uint64_t> waitingForTurn_;
   std::deque<std::uint64_t>
       handshakes_;  // connections that can go on with theirs; the first has waited longest
+  std::deque<std::uint64_t> heldBack_;  // connections with a large response, in the same order
   std::string scratch_;
   std::uint64_t nextId_ = 1;
   bool accepting_ = false;

@@ -71,7 +71,7 @@ HttpServer::HttpServer(ServerOptions options, const std::vector<RequestHandler*>
 HttpServer::~HttpServer() { stop(); }
 
 void HttpServer::start() {
-  // Signals are for the main thread.
+  // Signals are for the main thread. sendfile() to a client that has left raises SIGPIPE, which stays blocked, too.
   sigset_t all, before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);

@@ -42,6 +42,18 @@ TEST_F(ServicesOverHttp, AreRegisteredReportedFoundAndRemoved) {
   EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
 }
 
+TEST_F(ServicesOverHttp, AreListedAnewAfterEachChangeAndOnlyInTheirOwnCase) {
+  put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})");
+  const std::vector<std::string> lists = {"/v1/services", "/v1/services/web", "/v1/prometheus-targets"};
+  for (const char* report : {"pass", "warn"}) {
+    std::map<std::string, std::string> before;
+    for (const std::string& list : lists) before[list] = get(list).body;
+    post(std::string("/v1/services/web/a/") + report);
+    for (const std::string& list : lists) EXPECT_NE(get(list).body, before[list]) << list;
+  }
+  EXPECT_THAT(get("/v1/services/Web").body, HasSubstr(R"("instances":[])"));
+}
+
 TEST_F(ServicesOverHttp, SayWhyTheyAreNotPassing) {
   const auto has = [](const std::string& problem) { return HasSubstr(R"("problem":")" + problem + R"(")"); };
   put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})");

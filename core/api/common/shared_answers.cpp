@@ -1,0 +1,72 @@
+#include "api/common/shared_answers.hpp"
+
+#include <Poco/DeflatingStream.h>
+
+#include <iterator>
+#include <sstream>
+#include <stdexcept>
+#include <utility>
+
+namespace clusterkit::http {
+namespace {
+
+std::string gzipped(std::string_view bytes) {
+  constexpr int kFastest = 1;  // the loop waits meanwhile
+  std::ostringstream out;
+  Poco::DeflatingOutputStream gzip(out, Poco::DeflatingStreamBuf::STREAM_GZIP, kFastest);
+  gzip.write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  gzip.close();
+  if (!gzip || !out) throw std::runtime_error("a response could not be compressed");
+  return std::move(out).str();
+}
+
+Response responseWith(Bytes body, SharedAnswers::Coding coding) {
+  Response response;
+  response.body = Body(std::move(body));
+  if (coding == SharedAnswers::Coding::Gzip)
+    response.with("Content-Encoding", "gzip").with("Vary", "Accept-Encoding");
+  return response;
+}
+
+}  // namespace
+
+Response SharedAnswers::respond(const ClusterState& state, const Subject& subject,
+                                const std::function<std::string()>& write) {
+  const Version version{state.facts->id, subject.changedAt, state.topologyIndex};
+  std::string key = std::string(subject.accepted == Coding::Gzip ? "g" : "p").append(subject.key);
+  if (const auto found = byKey_.find(key); found != byKey_.end()) {
+    const Entries::iterator entry = found->second;
+    if (Bytes body = entry->body.lock(); body && entry->version == version) {
+      entries_.splice(entries_.begin(), entries_, entry);
+      return responseWith(std::move(body), entry->coding);
+    }
+    drop(entry);
+  }
+  std::string text = write();
+  const Coding coding = text.size() >= kGzipFrom ? subject.accepted : Coding::Plain;
+  if (coding == Coding::Gzip) text = gzipped(text);
+  text.shrink_to_fit();
+  Bytes body = std::make_shared<const std::string>(std::move(text));
+  keep({std::move(key), version, coding, body, body->size() <= budget_ / 2 ? body : nullptr});
+  return responseWith(std::move(body), coding);
+}
+
+std::size_t SharedAnswers::Entry::weight() const {
+  constexpr std::size_t kBookkeeping = 256;
+  return kBookkeeping + key.capacity() + (kept ? kept->size() : 0);
+}
+
+void SharedAnswers::keep(Entry entry) {
+  entries_.push_front(std::move(entry));
+  keptBytes_ += entries_.front().weight();
+  byKey_.emplace(entries_.front().key, entries_.begin());
+  while (keptBytes_ > budget_) drop(std::prev(entries_.end()));
+}
+
+void SharedAnswers::drop(Entries::iterator entry) {
+  keptBytes_ -= entry->weight();
+  byKey_.erase(entry->key);
+  entries_.erase(entry);
+}
+
+}  // namespace clusterkit::http
