@@ -22,7 +22,7 @@ clusterkit_folder(tls USES os EXPOSES Threads::Threads LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(placement PURE LINK OpenSSL::Crypto)
 clusterkit_folder(runtime USES base os EXPOSES Threads::Threads)
 clusterkit_folder(options USES base)
-clusterkit_folder(pattern PURE USES base LINK ${RE2_LINK_LIBRARIES})
+clusterkit_folder(pattern PURE USES base LINK ${RE2_LIBRARIES})  # names, not paths: they are installed
 
 # The plugin host
 clusterkit_folder(host/loader IN host USES os options LINK Boost::headers Poco::Foundation ${CMAKE_DL_LIBS})
@@ -71,8 +71,9 @@ clusterkit_folder(api/groups IN api USES api/common)
 clusterkit_folder(api/data IN api USES api/groups)
 clusterkit_folder(api/admin IN api USES join api/groups LINK prometheus-cpp::core)
 clusterkit_folder(api USES api/data api/admin)
+clusterkit_folder(consul/filter PURE USES pattern)
 clusterkit_folder(consul/wire IN consul USES pattern api/common)
-clusterkit_folder(consul USES consul/wire)
+clusterkit_folder(consul USES consul/filter consul/wire)
 
 # A node, and the programs
 clusterkit_folder(datadir USES host/loader host/ports)
@@ -102,7 +103,9 @@ clusterkit_folder(kit IN kit_parts USES kit/common EXCEPT main.cpp)
 # Only their headers: these two libraries are loaded at run time.
 target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
+
 target_include_directories(clusterkit_pattern SYSTEM PRIVATE ${RE2_INCLUDE_DIRS})
+target_link_directories(clusterkit_pattern INTERFACE "$<BUILD_INTERFACE:${RE2_LIBRARY_DIRS}>")
 target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_VERSION="${PROJECT_VERSION}">)
 # An object file of its own: a plugin that links base and reads no JSON does not load Poco's JSON library.
 set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -41,7 +41,7 @@ endif()
 
 clusterkit_test(api_test LABEL unit FOLDERS api api/common api/groups api/data api/admin
   LINK clusterkit_http_test_support clusterkit_test_support name_service)
-clusterkit_test(consul_test LABEL unit FOLDERS consul LINK clusterkit_consul clusterkit_http_test_support clusterkit_test_support)
+clusterkit_test(consul_test LABEL unit FOLDERS pattern consul/filter consul LINK clusterkit_consul clusterkit_http_test_support clusterkit_test_support)
 
 clusterkit_test(config_test LABEL unit FOLDERS config datadir LINK clusterkit_node)
 target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config"

@@ -3,6 +3,7 @@
 #include "api/common/api_answers.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
+#include "consul/selection.hpp"
 #include "consul/status_handler.hpp"
 #include "consul/wire/catalog.hpp"
 #include "consul/wire/checks.hpp"
@@ -95,11 +96,13 @@ void AgentHandler::members(http::Call& call) const {
 }
 
 void AgentHandler::listServices(http::Call& call) const {
+  Selection selection(filterIn(Parameters(call.request.query)), filter::serviceFields());
   const auto state = api_.reader.state();
   const std::string prefix = keyOnNode(api_.local.node().id, "");
   JsonText json;
   json.beginObject();
   for (auto at = state->services.after(prefix); at && at->key.starts_with(prefix); ++at) {
+    if (!selection.takes(*at->value)) continue;
     json.key(at->value->spec.id);
     writeService(json, *at->value);
   }
@@ -117,6 +120,7 @@ void AgentHandler::showService(http::Call& call) const {
 }
 
 void AgentHandler::listChecks(http::Call& call) const {
+  Selection selection(filterIn(Parameters(call.request.query)), filter::checkFields());
   const auto state = api_.reader.state();
   const std::string prefix = keyOnNode(api_.local.node().id, "");
   JsonText json;
@@ -125,6 +129,7 @@ void AgentHandler::listChecks(http::Call& call) const {
     forChecksOf(*at->value, [&](CheckView check) {
       const auto report = services_.lastReport(std::string(check.id));
       if (report && report->status == check.status) check.output = report->output;
+      if (!selection.takes(check)) return;
       json.key(check.id);
       writeCheck(json, check);
     });

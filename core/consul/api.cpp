@@ -7,6 +7,7 @@
 #include "consul/fixed_answers.hpp"
 #include "consul/kv_handler.hpp"
 #include "consul/registration_handler.hpp"
+#include "consul/selection.hpp"
 #include "consul/session_handler.hpp"
 #include "consul/status_handler.hpp"
 #include "consul/transaction_handler.hpp"
@@ -67,8 +68,8 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
 void Api::handle(const http::Request& request, http::Responder& responder) {
   const http::Route& route = *std::get<const http::Route*>(router_.match(request.method, request.path));
   // An answer that leaves a filter out would send clients to the wrong places.
-  if (!http::parameterIn(request.query, "filter").value_or("").empty())
-    http::refuseRequest("filter expressions are not supported; use tag, node-meta and passing");
+  if (!takesFilter(request.path) && !http::parameterIn(request.query, "filter").value_or("").empty())
+    http::refuseRequest("only lists of nodes, services and checks take a filter");
   if (const auto other = http::parameterIn(request.query, "dc")) requireDatacenter(*other, datacenter_);
   const std::vector<std::string> path = http::Router::parameters(route, request.path);
   const std::string by =

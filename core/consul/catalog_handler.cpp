@@ -1,7 +1,13 @@
 #include "consul/catalog_handler.hpp"
 
+#include <algorithm>
+#include <memory>
+
+#include "base/text.hpp"
 #include "consul/wire/checks.hpp"
 #include "http/common/errors.hpp"
+#include "http/common/query.hpp"
+#include "http/server/accept.hpp"
 
 namespace clusterkit::consul {
 namespace {
@@ -20,19 +26,35 @@ std::string nearIn(const Parameters& parameters, const facade::Cluster& api) {
   return node == "_agent" ? api.local.node().id : node;
 }
 
-void writeServiceNames(JsonText& json, const ClusterState& state, const Wanted& wanted) {
-  json.beginObject();
-  for (const auto& [name, tags] : catalogServices(state, wanted.nodeMeta)) {
-    json.key(name).beginArray();
-    for (const std::string& tag : tags) json.string(tag);
-    json.endArray();
-  }
-  json.endObject();
+// The node's name as the catalog writes it. A node with exactly this name wins; without any node it stays as it is.
+std::string nodeInAnyCase(const ClusterState& state, const std::string& name) {
+  if (findCatalogNode(state, name)) return name;
+  for (const auto& member : state.nodes)
+    if (equalsIgnoreCase(member.key, name)) return member.key;
+  for (const auto& record : state.services)
+    if (record.value->ofNode() && equalsIgnoreCase(record.value->node, name)) return record.value->node;
+  return name;
 }
 
-void writeChecksOfNode(JsonText& json, const ClusterState& state, const Wanted& wanted) {
-  const std::string& node = wanted.name;
-  const auto use = [&json](const CheckView& check) { writeCheck(json, check); };
+// Requests with the same key get the same body from one state. A parameter counts, unless it is known not to.
+std::string answerKeyOf(const http::Request& request) {
+  std::string key = request.path + "?";
+  for (const auto& [name, value] : http::parametersIn(request.query))
+    if (name != "index" && name != "wait" && name != "stale" && name != "consistent" && name != "token")
+      key.append(http::percentEncode(name)).append("=").append(http::percentEncode(value)).append("&");
+  return key;
+}
+
+UseCheck writingSelected(JsonText& json, Selection& selection) {
+  return [&json, &selection](const CheckView& check) {
+    if (selection.takes(check)) writeCheck(json, check);
+  };
+}
+
+void writeChecksOfNode(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                       Selection& selection) {
+  const std::string node = nodeInAnyCase(state, wanted.name);
+  const UseCheck use = writingSelected(json, selection);
   json.beginArray();
   forChecksOfNode(state, node, use);
   const std::string prefix = keyOnNode(node, "");
@@ -41,90 +63,146 @@ void writeChecksOfNode(JsonText& json, const ClusterState& state, const Wanted& 
   json.endArray();
 }
 
-void writeChecksOfService(JsonText& json, const ClusterState& state, const Wanted& wanted) {
+void writeChecksOfService(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                          Selection& selection) {
+  const UseCheck use = writingSelected(json, selection);
   json.beginArray();
   for (const ServiceView& instance :
        catalogInstances(state, {wanted.name, {}, wanted.nodeMeta, false, wanted.near}))
-    forChecksOf(*instance.service, [&json](const CheckView& check) { writeCheck(json, check); });
+    forChecksOf(*instance.service, use);
   json.endArray();
 }
 
-void writeChecksIn(JsonText& json, const ClusterState& state, const Wanted& wanted) {
+void writeChecksIn(JsonText& json, const ClusterState& state, const Wanted& wanted, Selection& selection) {
   const std::string& status = wanted.name;
   json.beginArray();
   forAllChecks(state, [&](const CheckView& check) {
     if (status != "any" && status != toString(check.status)) return;
-    if (isOnSuchNode(state, check.node, wanted.nodeMeta)) writeCheck(json, check);
+    if (isOnSuchNode(state, check.node, wanted.nodeMeta) && selection.takes(check)) writeCheck(json, check);
   });
   json.endArray();
 }
 
-LogIndex checksChangedAt(const ClusterState& state) { return nodesChangedAt(state); }
-LogIndex servicesListedAt(const ClusterState& state) { return state.serviceIndex.listedAt; }
+void forSelectedServices(const ClusterState& state, const std::string& node, Selection& selection,
+                         const std::function<void(const ServiceRecord&)>& use) {
+  const NodeRecord* member = state.findNode(node);
+  if (member != nullptr && findService(state, node, kOwnService) == nullptr)
+    if (const ServiceRecord own = ownInstance(*member); selection.takes(own)) use(own);
+  const std::string prefix = keyOnNode(node, "");
+  for (auto at = state.services.after(prefix); at && at->key.starts_with(prefix); ++at)
+    if (selection.takes(*at->value)) use(*at->value);
+}
+
+LogIndex indexOfCatalog(const ClusterState& state, const Wanted&) { return nodesChangedAt(state); }
+
+LogIndex indexOfInstances(const ClusterState& state, const Wanted& wanted) {
+  return instancesChangedAt(state, wanted.name);
+}
+
+LogIndex indexOfNames(const ClusterState& state, const Wanted& wanted) {
+  const bool looksAtNodes = !wanted.filter.empty() || !wanted.nodeMeta.empty();
+  return std::max(state.serviceIndex.listedAt, looksAtNodes ? state.topologyIndex : LogIndex());
+}
 
 }  // namespace
 
-void CatalogHandler::addRead(http::Router& router, const char* pattern,
-                             LogIndex (*index)(const ClusterState&), Write write) {
-  router.add({http::Method::get, pattern, http::RequiredAccess::read(AccessArea::Services), 0,
-              [this, index, write = std::move(write)](http::Call& call) {
-                const Parameters parameters(call.request.query);
-                const Wanted wanted{call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters),
-                                    nearIn(parameters, api_)};
-                answerRead(api_, call, parameters, {index, [write, wanted](const ClusterState& state) {
-                                                      JsonText json;
-                                                      write(json, state, wanted);
-                                                      return http::jsonResponse(json.take());
-                                                    }});
+void CatalogHandler::addTo(http::Router& router) {
+  const auto own = [this](auto write) { return std::bind_front(write, this); };
+  addRead(router, "/v1/catalog/service/{name...}",
+          {filter::instanceFields(), instancesBy(&CatalogHandler::writeInstance), indexOfInstances});
+  addRead(router, "/v1/health/service/{name...}",
+          {filter::healthFields(), instancesBy(&CatalogHandler::writeHealth), indexOfInstances});
+  addRead(router, "/v1/catalog/services",
+          {filter::instanceFields(), own(&CatalogHandler::writeServiceNames), indexOfNames, indexOfCatalog});
+  addRead(router, "/v1/catalog/nodes",
+          {filter::nodeFields(), own(&CatalogHandler::writeNodes), indexOfCatalog});
+  addRead(router, "/v1/catalog/node/{name}",
+          {filter::serviceFields(), own(&CatalogHandler::writeNodeWithServices), indexOfCatalog});
+  addRead(router, "/v1/catalog/node-services/{name}",
+          {filter::serviceFields(), own(&CatalogHandler::writeNodeWithServiceList), indexOfCatalog});
+  addRead(router, "/v1/health/node/{name}", {filter::checkFields(), writeChecksOfNode, indexOfCatalog});
+  addRead(router, "/v1/health/checks/{name...}",
+          {filter::checkFields(), writeChecksOfService, indexOfCatalog});
+  addRead(router, "/v1/health/state/{status}", {filter::checkFields(), writeChecksIn, indexOfCatalog});
+  router.add({http::Method::get, "/v1/catalog/datacenters", http::RequiredAccess::read(AccessArea::Services),
+              0, [this](http::Call& call) {
+                answerRead(api_, call, Parameters(call.request.query),
+                           {[](const ClusterState&) { return LogIndex(1); },
+                            [this](const ClusterState&) {
+                              return http::jsonResponse(
+                                  JsonText().beginArray().string(datacenter_).endArray().take());
+                            }});
               }});
 }
 
-void CatalogHandler::addTo(http::Router& router) {
-  const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Services);
-  router.add({http::Method::get, "/v1/catalog/service/{name...}", reads, 0,
-              [this](http::Call& call) { instances(call, &CatalogHandler::writeInstance); }});
-  router.add({http::Method::get, "/v1/health/service/{name...}", reads, 0,
-              [this](http::Call& call) { instances(call, &CatalogHandler::writeHealth); }});
-  addRead(router, "/v1/catalog/services", servicesListedAt, writeServiceNames);
-  addRead(
-      router, "/v1/catalog/datacenters", [](const ClusterState&) { return LogIndex(1); },
-      [this](JsonText& json, const ClusterState&, const Wanted&) {
-        json.beginArray().string(datacenter_).endArray();
-      });
-  addRead(router, "/v1/catalog/nodes", nodesChangedAt,
-          [this](JsonText& json, const ClusterState& state, const Wanted& wanted) {
-            std::vector<CatalogNode> nodes = catalogNodes(state);
-            std::stable_partition(nodes.begin(), nodes.end(),
-                                  [&wanted](const CatalogNode& node) { return node.name == wanted.near; });
-            json.beginArray();
-            for (const CatalogNode& node : nodes)
-              if (hasMeta(node, wanted.nodeMeta)) writeNode(json, node, datacenter_);
-            json.endArray();
-          });
-  addRead(router, "/v1/catalog/node/{name}", nodesChangedAt,
-          [this](JsonText& json, const ClusterState& state, const Wanted& wanted) {
-            writeNodeWithServices(json, state, wanted.name);
-          });
-  addRead(router, "/v1/health/node/{name}", checksChangedAt, writeChecksOfNode);
-  addRead(router, "/v1/health/checks/{name...}", checksChangedAt, writeChecksOfService);
-  addRead(router, "/v1/health/state/{status}", checksChangedAt, writeChecksIn);
+void CatalogHandler::addRead(http::Router& router, const char* pattern, List list) {
+  router.add({http::Method::get, pattern, http::RequiredAccess::read(AccessArea::Services), 0,
+              [this, kept = std::move(list)](http::Call& call) { read(call, kept); }});
 }
 
-void CatalogHandler::instances(http::Call& call, void (CatalogHandler::*write)(JsonText&, const ClusterState&,
-                                                                               const ServiceView&) const) {
+// `list` belongs to the router, and so outlives every request.
+void CatalogHandler::read(http::Call& call, const List& list) {
+  using Coding = http::SharedAnswers::Coding;
   const Parameters parameters(call.request.query);
-  const InstanceQuery query{call.path[0], parameters.all("tag"), nodeMetaIn(parameters),
-                            parameters.flag("passing"), nearIn(parameters, api_)};
+  const auto wanted = std::make_shared<const Wanted>(
+      Wanted{call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters), nearIn(parameters, api_),
+             parameters.all("tag"), parameters.flag("passing"), filterIn(parameters)});
+  const Selection refusedBeforeTheWait(wanted->filter, list.fields);
+  const Coding coding = http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain;
+  auto answer = [this, &list, wanted, coding, key = answerKeyOf(call.request)](const ClusterState& state) {
+    return answers_.respond(state, {key, list.changedAt(state, *wanted), coding}, [&] {
+      Selection selection(wanted->filter, list.fields);
+      JsonText json;
+      list.write(json, state, *wanted, selection);
+      return json.take();
+    });
+  };
   answerRead(
       api_, call, parameters,
-      {[service = query.service](const ClusterState& state) { return instancesChangedAt(state, service); },
-       [this, query, write](const ClusterState& state) {
-         JsonText json;
-         json.beginArray();
-         for (const ServiceView& instance : catalogInstances(state, query))
-           (this->*write)(json, state, instance);
-         return http::jsonResponse(json.endArray().take());
-       }});
+      {[&list, wanted](const ClusterState& state) { return list.index(state, *wanted); }, std::move(answer)});
+}
+
+CatalogHandler::Write CatalogHandler::instancesBy(
+    void (CatalogHandler::*write)(JsonText&, const ClusterState&, const ServiceView&) const) const {
+  return [this, write](JsonText& json, const ClusterState& state, const Wanted& wanted,
+                       Selection& selection) {
+    json.beginArray();
+    for (const ServiceView& instance :
+         catalogInstances(state, {wanted.name, wanted.tags, wanted.nodeMeta, wanted.passing, wanted.near})) {
+      const auto writeEntry = [&](JsonText& to) { (this->*write)(to, state, instance); };
+      if (selection.takes(writeEntry)) writeEntry(json);
+    }
+    json.endArray();
+  };
+}
+
+void CatalogHandler::writeServiceNames(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                                       Selection& selection) const {
+  const auto counts = [&](const ServicePointer& service) {
+    return isOnSuchNode(state, service->node, wanted.nodeMeta) &&
+           selection.takes([&](JsonText& entry) { writeInstance(entry, state, {service}); });
+  };
+  json.beginObject();
+  for (const auto& [name, tags] : catalogServices(state, counts)) {
+    json.key(name).beginArray();
+    for (const std::string& tag : tags) json.string(tag);
+    json.endArray();
+  }
+  json.endObject();
+}
+
+void CatalogHandler::writeNodes(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                                Selection& selection) const {
+  std::vector<CatalogNode> nodes = catalogNodes(state);
+  std::stable_partition(nodes.begin(), nodes.end(), [&wanted](const CatalogNode& node) {
+    return equalsIgnoreCase(node.name, wanted.near);
+  });
+  json.beginArray();
+  for (const CatalogNode& node : nodes) {
+    const auto writeEntry = [&](JsonText& to) { writeNode(to, node, datacenter_); };
+    if (hasMeta(node, wanted.nodeMeta) && selection.takes(writeEntry)) writeEntry(json);
+  }
+  json.endArray();
 }
 
 void CatalogHandler::writeInstance(JsonText& json, const ClusterState& state,
@@ -165,9 +243,9 @@ void CatalogHandler::writeHealth(JsonText& json, const ClusterState& state,
   json.endArray().endObject();
 }
 
-void CatalogHandler::writeNodeWithServices(JsonText& json, const ClusterState& state,
-                                           const std::string& name) const {
-  const auto node = findCatalogNode(state, name);
+void CatalogHandler::writeNodeWithServices(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                                           Selection& selection) const {
+  const auto node = findCatalogNode(state, nodeInAnyCase(state, wanted.name));
   if (!node) {
     json.null();
     return;
@@ -175,15 +253,25 @@ void CatalogHandler::writeNodeWithServices(JsonText& json, const ClusterState& s
   json.beginObject().key("Node");
   writeNode(json, *node, datacenter_);
   json.key("Services").beginObject();
-  const NodeRecord* member = state.findNode(name);
-  if (member != nullptr && findService(state, name, kOwnService) == nullptr)
-    writeService(json.key(kOwnService), ownInstance(*member));
-  const std::string prefix = keyOnNode(name, "");
-  for (auto at = state.services.after(prefix); at && at->key.starts_with(prefix); ++at) {
-    json.key(at->value->spec.id);
-    writeService(json, *at->value);
-  }
+  forSelectedServices(state, node->name, selection, [&json](const ServiceRecord& service) {
+    writeService(json.key(service.spec.id), service);
+  });
   json.endObject().endObject();
+}
+
+void CatalogHandler::writeNodeWithServiceList(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                                              Selection& selection) const {
+  const auto node = findCatalogNode(state, nodeInAnyCase(state, wanted.name));
+  json.beginObject().key("Node");
+  if (!node) {
+    json.null().key("Services").null().endObject();
+    return;
+  }
+  writeNode(json, *node, datacenter_);
+  json.key("Services").beginArray();
+  forSelectedServices(state, node->name, selection,
+                      [&json](const ServiceRecord& service) { writeService(json, service); });
+  json.endArray().endObject();
 }
 
 }  // namespace clusterkit::consul

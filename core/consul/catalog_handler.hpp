@@ -1,21 +1,28 @@
 // /v1/catalog and /v1/health: which nodes and services there are, and how they are.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "api/common/router.hpp"
+#include "api/common/shared_answers.hpp"
 #include "consul/reads.hpp"
+#include "consul/selection.hpp"
 #include "consul/wire/catalog.hpp"
 #include "consul/wire/parameters.hpp"
 #include "facade/leader_calls.hpp"
 
 namespace clusterkit::consul {
 
-// What a list is asked for: the last part of the path, and a filter.
+// What a list is asked for: the last part of the path, and the parameters that select.
 struct Wanted {
   std::string name;
   NodeMeta nodeMeta;
   std::string near;  // this node comes first
+  std::vector<std::string> tags;
+  bool passing = false;
+  std::string filter;  // as text: compiled, it could hold megabytes while the client waits
 };
 
 class CatalogHandler {
@@ -25,17 +32,32 @@ class CatalogHandler {
   void addTo(http::Router& router);
 
  private:
-  using Write = std::function<void(JsonText&, const ClusterState&, const Wanted&)>;
-  void addRead(http::Router& router, const char* pattern, LogIndex (*index)(const ClusterState&),
-               Write write);
-  void instances(http::Call& call,
-                 void (CatalogHandler::*write)(JsonText&, const ClusterState&, const ServiceView&) const);
+  using Write = std::function<void(JsonText&, const ClusterState&, const Wanted&, Selection&)>;
+  using Index = LogIndex (*)(const ClusterState&, const Wanted&);
+  struct List {
+    const filter::Field& fields;
+    Write write;
+    Index index;              // that clients wait behind
+    Index changedAt = index;  // of all that `write` reads of services
+  };
+  void addRead(http::Router& router, const char* pattern, List list);
+  void read(http::Call& call, const List& list);
+  Write instancesBy(void (CatalogHandler::*write)(JsonText&, const ClusterState&, const ServiceView&)
+                        const) const;
+  void writeServiceNames(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                         Selection& selection) const;
+  void writeNodes(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                  Selection& selection) const;
   void writeInstance(JsonText& json, const ClusterState& state, const ServiceView& instance) const;
   void writeHealth(JsonText& json, const ClusterState& state, const ServiceView& instance) const;
-  void writeNodeWithServices(JsonText& json, const ClusterState& state, const std::string& name) const;
+  void writeNodeWithServices(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                             Selection& selection) const;
+  void writeNodeWithServiceList(JsonText& json, const ClusterState& state, const Wanted& wanted,
+                                Selection& selection) const;
 
   const facade::Cluster& api_;
   const std::string datacenter_;
+  http::SharedAnswers answers_;
 };
 
 }  // namespace clusterkit::consul

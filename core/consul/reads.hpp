@@ -10,7 +10,7 @@
 
 namespace clusterkit::consul {
 
-// What a GET reads. Both functions are called on any thread, possibly many times, and outlive the call.
+// What a GET reads. Both functions are called on the HTTP loop, possibly many times, and outlive the call.
 struct Subject {
   // Of its last change. Cheap: asked for every waiting client after each change of the cluster.
   std::function<LogIndex(const ClusterState&)> index;

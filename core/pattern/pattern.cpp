@@ -35,4 +35,6 @@ std::vector<std::string> Pattern::partsIn(std::string_view text) const {
   return parts;
 }
 
+std::size_t Pattern::instructions() const { return static_cast<std::size_t>(compiled_->ProgramSize()); }
+
 }  // namespace clusterkit

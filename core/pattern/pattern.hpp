@@ -22,6 +22,8 @@ class Pattern {
   bool foundIn(std::string_view text) const;
   // The first match, then each of its groups; empty without a match.
   std::vector<std::string> partsIn(std::string_view text) const;
+  // At worst a match runs each of them for each byte of the text.
+  std::size_t instructions() const;
 
  private:
   std::shared_ptr<const re2::RE2> compiled_;

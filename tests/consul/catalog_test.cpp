@@ -41,7 +41,7 @@ TEST_F(ConsulCatalog, InstancesAreFilteredByTagsHealthAndNode) {
   EXPECT_EQ(ids("?passing=false"), "ab");
   EXPECT_EQ(bodyOf("health/checks/web?node-meta=zone:nowhere"), "[]");
   EXPECT_EQ(ids("?node-meta=zone:nowhere"), "");
-  EXPECT_EQ(get("catalog/service/web?filter=Service.Port%3D%3D1").status, 400) << "never an unfiltered list";
+  EXPECT_EQ(ids("?filter=ServiceID%3D%3Db"), "b");
   EXPECT_EQ(bodyOf("catalog/service/none"), "[]");
 }
 

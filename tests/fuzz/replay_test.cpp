@@ -12,6 +12,7 @@
   X(command)            \
   X(config_ini)         \
   X(config_xml)         \
+  X(consul_filter)      \
   X(elf_notes)          \
   X(hook_section)       \
   X(http_request)       \

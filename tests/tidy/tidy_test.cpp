@@ -41,6 +41,7 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^Poco/Crypto/)"), {}},
       {std::regex(R"(^openssl/)"), {"core/base/", "core/cli/local/", "core/placement/", "core/tls/"}},
       {std::regex(R"(^ldns/)"), {"core/dns/"}},
+      {std::regex(R"(^re2/)"), {"core/pattern/"}},
       {std::regex(R"(^boost/beast)"), {"core/http/"}},
       {std::regex(R"(^boost/dll)"), {"core/host/loader/"}},
       {std::regex(R"(^Poco/Util/)"), {"core/daemon/"}},

@@ -4,6 +4,7 @@
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/codec/collections.hpp"
+#include "cluster/consul/spelling_key.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit {
@@ -46,6 +47,10 @@ void markListed(ApplyStep& step, const std::string& service) {
   if (instance && instance->key.starts_with(prefix)) return markChanged(step, service);
   index.changedAt.erase(service);
   index.vanishedAt = step.index;
+  if (spellingsOf(step.state, service).empty())
+    index.changedAt.erase(lostSpellingKey(service));
+  else
+    markChanged(step, lostSpellingKey(service));
 }
 
 // Tells nobody.

@@ -1,7 +1,10 @@
 #include "consul/wire/catalog.hpp"
 
 #include <algorithm>
+#include <tuple>
 
+#include "base/text.hpp"
+#include "cluster/consul/spelling_key.hpp"
 #include "net/address.hpp"
 
 namespace clusterkit::consul {
@@ -24,6 +27,26 @@ CatalogNode memberNode(const NodeRecord& node) {
 
 CatalogNode externalNode(const ServiceRecord& record) {
   return {"", record.node, record.spec.address, record.spec.meta, record.createdAt, record.changedAt};
+}
+
+bool hasTagsInAnyCase(const ServiceSpec& spec, const std::vector<std::string>& wanted) {
+  return std::all_of(wanted.begin(), wanted.end(), [&spec](const std::string& tag) {
+    return std::any_of(spec.tags.begin(), spec.tags.end(),
+                       [&tag](const std::string& own) { return equalsIgnoreCase(own, tag); });
+  });
+}
+
+// By node, then by id.
+std::vector<ServiceView> instancesInAnyCase(const ClusterState& state, std::string_view service) {
+  std::vector<ServiceView> all;
+  for (const std::string& spelling : spellingsOf(state, service)) {
+    const std::vector<ServiceView> some = findInstances(state, {spelling});
+    const auto added = all.insert(all.end(), some.begin(), some.end());
+    std::inplace_merge(all.begin(), added, all.end(), [](const ServiceView& a, const ServiceView& b) {
+      return std::tie(a.service->node, a.service->spec.id) < std::tie(b.service->node, b.service->spec.id);
+    });
+  }
+  return all;
 }
 
 }  // namespace
@@ -82,17 +105,19 @@ void writeService(JsonText& json, const ServiceRecord& service) {
 }
 
 std::vector<ServiceView> catalogInstances(const ClusterState& state, const InstanceQuery& query) {
-  std::vector<ServiceView> instances = findInstances(state, {query.service, query.tags});
-  if (query.service == kOwnService && query.tags.empty())
+  std::vector<ServiceView> instances = instancesInAnyCase(state, query.service);
+  if (equalsIgnoreCase(query.service, kOwnService))
     for (const auto& node : state.nodes)
       instances.push_back(
           {std::make_shared<ServiceRecord>(ownInstance(*node.value)), conditionOf(state, node.key)});
   std::erase_if(instances, [&](const ServiceView& one) {
     return (query.passing && one.status != CheckStatus::Passing) ||
+           !hasTagsInAnyCase(one.service->spec, query.tags) ||
            !isOnSuchNode(state, one.service->node, query.nodeMeta);
   });
-  std::stable_partition(instances.begin(), instances.end(),
-                        [&query](const ServiceView& one) { return one.service->node == query.near; });
+  std::stable_partition(instances.begin(), instances.end(), [&query](const ServiceView& one) {
+    return equalsIgnoreCase(one.service->node, query.near);
+  });
   return instances;
 }
 
@@ -109,22 +134,25 @@ bool hasMeta(const CatalogNode& node, const NodeMeta& wanted) {
   });
 }
 
-std::map<std::string, std::set<std::string>> catalogServices(const ClusterState& state,
-                                                             const NodeMeta& meta) {
+std::map<std::string, std::set<std::string>> catalogServices(
+    const ClusterState& state, const std::function<bool(const ServicePointer&)>& counts) {
   std::map<std::string, std::set<std::string>> services;
-  for (const auto& entry : state.serviceIndex.byName) {
-    const ServiceRecord& service = *entry.value;
-    if (!isOnSuchNode(state, service.node, meta)) continue;
-    services[service.spec.service].insert(service.spec.tags.begin(), service.spec.tags.end());
-  }
-  if (!catalogInstances(state, {std::string(kOwnService), {}, meta}).empty())
-    services[std::string(kOwnService)];
+  const auto add = [&](const ServicePointer& one) {
+    if (counts(one)) services[one->spec.service].insert(one->spec.tags.begin(), one->spec.tags.end());
+  };
+  for (const auto& entry : state.serviceIndex.byName) add(entry.value);
+  for (const auto& node : state.nodes) add(std::make_shared<const ServiceRecord>(ownInstance(*node.value)));
   return services;
 }
 
 LogIndex instancesChangedAt(const ClusterState& state, std::string_view service) {
-  const LogIndex changed = changedAt(state, service);
-  return service == kOwnService ? std::max(changed, nodesChangedAt(state)) : changed;
+  if (equalsIgnoreCase(service, kOwnService)) return nodesChangedAt(state);
+  const std::vector<std::string> spellings = spellingsOf(state, service);
+  if (spellings.empty()) return state.serviceIndex.vanishedAt;
+  const LogIndex* lost = state.serviceIndex.changedAt.find(lostSpellingKey(service));
+  LogIndex latest = lost != nullptr ? *lost : LogIndex();
+  for (const std::string& spelling : spellings) latest = std::max(latest, changedAt(state, spelling));
+  return latest;
 }
 
 }  // namespace clusterkit::consul

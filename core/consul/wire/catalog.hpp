@@ -1,6 +1,7 @@
 // Nodes and instances of services as Consul's clients read them. Pure.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -31,6 +32,7 @@ void writeService(JsonText& json, const ServiceRecord& service);
 // The cluster itself is a service, too: every member has an instance with the port of its API.
 inline constexpr std::string_view kOwnService = "consul";
 ServiceRecord ownInstance(const NodeRecord& node);
+// Names and tags match in any case; keys and values of meta do not.
 struct InstanceQuery {
   std::string service;
   std::vector<std::string> tags = {};                // it has all of them
@@ -39,12 +41,14 @@ struct InstanceQuery {
   std::string near = {};  // the instances of this node come first
 };
 std::vector<ServiceView> catalogInstances(const ClusterState& state, const InstanceQuery& query);
-// All names, with the tags of all instances on nodes that have this meta.
+// The names and tags of all instances that count.
+std::map<std::string, std::set<std::string>> catalogServices(
+    const ClusterState& state, const std::function<bool(const ServicePointer&)>& counts);
 using NodeMeta = std::map<std::string, std::string>;
-std::map<std::string, std::set<std::string>> catalogServices(const ClusterState& state, const NodeMeta& meta);
 bool hasMeta(const CatalogNode& node, const NodeMeta& wanted);
 bool isOnSuchNode(const ClusterState& state, std::string_view name, const NodeMeta& wanted);
 
+// Covers all spellings of the name, and never falls.
 LogIndex instancesChangedAt(const ClusterState& state, std::string_view service);
 
 }  // namespace clusterkit::consul

@@ -1,8 +1,10 @@
 // What holds of every state that apply or a snapshot has made.
 #pragma once
 
+#include <set>
 #include <string>
 
+#include "cluster/consul/spelling_key.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit {
@@ -16,8 +18,13 @@ inline bool isIndexed(const ClusterState& state) {
     for (const ServiceCheck& check : entry.value->checks)
       if (findCheck(state, entry.value->node, check.spec.id) != &check) return false;
   }
+  std::set<std::string> changing;
+  for (const ServiceSummary& one : listServices(state)) {
+    changing.insert(one.service);
+    if (index.changedAt.find(lostSpellingKey(one.service))) changing.insert(lostSpellingKey(one.service));
+  }
   return index.byName.size() == services && index.byCheck.size() == checks &&
-         index.changedAt.size() == listServices(state).size();
+         index.changedAt.size() == changing.size();
 }
 
 inline std::string faultOfGroup(const ClusterState& state, const Group& group) {

@@ -11,6 +11,7 @@ struct Seed {
 };
 
 std::vector<Seed> configSeeds();
+std::vector<Seed> filterSeeds();
 std::vector<Seed> hookSeeds();
 std::vector<Seed> httpSeeds();
 std::vector<Seed> peerSeeds();
