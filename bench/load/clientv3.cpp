@@ -13,6 +13,8 @@ const char* nameOf(Work work) {
     case Work::put: return "put";
     case Work::linearizableRead: return "linearizable";
     case Work::localRead: return "local";
+    case Work::list:
+    case Work::watch: break;
   }
   return "";
 }

@@ -130,22 +130,32 @@ class ClosedLoop {
 
   void run(Round& round) {
     for (const auto& client : clients_) client->ask(round.draw());
-    std::array<epoll_event, 256> events;
-    while (!round.over()) {
-      const int ready = ::epoll_wait(poll_.number(), events.data(), static_cast<int>(events.size()),
-                                     static_cast<int>(kStall.count()));
-      if (ready == 0) throw WireError("no answer for " + std::to_string(kStall.count()) + " ms");
-      if (ready < 0 && errno != EINTR) check(ready, "epoll_wait");
-      for (int i = 0; i < ready; ++i)
-        turn(*static_cast<Client*>(events[static_cast<std::size_t>(i)].data.ptr), round);
-    }
+    while (!round.over())
+      hear(kStall, [&round](Client& client) {
+        round.answered(client.asked());
+        client.ask(round.draw());
+      });
+  }
+
+  void runOnce(const Request& request, const std::function<void()>& whenAsked) {
+    for (const auto& client : clients_) client->ask(request);
+    whenAsked();
+    for (std::size_t left = clients_.size(); left > 0;) hear(kLongestWatch, [&left](Client&) { --left; });
   }
 
  private:
-  static void turn(Client& client, Round& round) {
-    if (!client.hear()) return;
-    round.answered(client.asked());
-    client.ask(round.draw());
+  // Reads once from each client that has bytes; `answered` gets those whose answer is complete.
+  template <class Answered>
+  void hear(std::chrono::milliseconds patience, Answered answered) {
+    std::array<epoll_event, 256> events;
+    const int ready = ::epoll_wait(poll_.number(), events.data(), static_cast<int>(events.size()),
+                                   static_cast<int>(patience.count()));
+    if (ready == 0) throw WireError("no answer for " + std::to_string(patience.count()) + " ms");
+    if (ready < 0 && errno != EINTR) check(ready, "epoll_wait");
+    for (int i = 0; i < ready; ++i) {
+      Client& client = *static_cast<Client*>(events[static_cast<std::size_t>(i)].data.ptr);
+      if (client.hear()) answered(client);
+    }
   }
 
   Descriptor poll_;
@@ -159,6 +169,13 @@ Measured drive(const std::vector<std::uint16_t>& ports, MakeWire makeWire, const
   Round round(load);
   clients.run(round);
   return round.measured();
+}
+
+Round::Clock::time_point askOnce(std::uint16_t port, MakeWire makeWire, const Load& load,
+                                 const Request& request, const std::function<void()>& whenAsked) {
+  ClosedLoop clients({port}, makeWire, load);
+  clients.runOnce(request, whenAsked);
+  return Round::Clock::now();
 }
 
 }  // namespace clusterkit::bench

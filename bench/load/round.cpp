@@ -11,7 +11,8 @@ Round::Round(const Load& load)
       end_(from_ + load.measured) {}
 
 Request Round::draw() {
-  key_ = "bench-" + std::to_string(dice_() % load_.keys);
+  // Each key once, then by chance: also a slow cluster gets all keys before they are read.
+  key_ = "bench-" + std::to_string(drawn_ < load_.keys ? drawn_++ : dice_() % load_.keys);
   return {load_.work, key_, load_.work == Work::put ? std::string_view(value_) : std::string_view()};
 }
 

@@ -53,6 +53,7 @@ class Round {
  private:
   Load load_;
   std::string value_, key_;
+  std::size_t drawn_ = 0;
   std::minstd_rand dice_{1};
   Clock::time_point from_, end_;
   std::vector<float> latencies_;

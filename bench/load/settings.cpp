@@ -29,7 +29,10 @@ std::set<Work> works(std::string_view text) {
   if (text == "put") return {Work::put};
   if (text == "linearizable") return {Work::linearizableRead};
   if (text == "local") return {Work::localRead};
-  throw std::invalid_argument("--only: '" + std::string(text) + "': allowed are put, linearizable and local");
+  if (text == "list") return {Work::list};
+  if (text == "watchers") return {Work::watch};
+  throw std::invalid_argument("--only: '" + std::string(text) +
+                              "': allowed are put, linearizable, local, list and watchers");
 }
 
 EtcdClient etcdClient(std::string_view text) {
@@ -63,6 +66,8 @@ ThroughputSettings parseSettings(const std::vector<std::string>& arguments) {
       out.toAll = true;
     else if (option == "--without-etcd")
       out.withEtcd = false;
+    else if (option == "--without-consul")
+      out.withConsul = false;
     else if (option == "--least")
       out.withLeast = true;
     else if (option == "--tls")
@@ -84,8 +89,9 @@ ThroughputSettings parseSettings(const std::vector<std::string>& arguments) {
     else
       throw std::invalid_argument(
           "'" + option + "': allowed are --clients 1,16,64,256, --rounds N, --ms N, " +
-          "--only put|linearizable|local, --set SECTION.KEY=VALUE, --to-all, " + "--consensus raft|etcd, " +
-          "--etcd-client nghttp2|grpc++|clientv3, --without-etcd, --least and --tls");
+          "--only put|linearizable|local|list|watchers, --set SECTION.KEY=VALUE, --to-all, " +
+          "--consensus raft|etcd, " +
+          "--etcd-client nghttp2|grpc++|clientv3, --without-etcd, --without-consul, --least and --tls");
   }
   if (out.onEtcd && !out.withEtcd)
     throw std::invalid_argument("--consensus etcd: not allowed with --without-etcd");

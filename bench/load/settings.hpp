@@ -17,10 +17,11 @@ struct ThroughputSettings {
   std::vector<std::size_t> clients{1, 16, 64, 256};
   std::size_t rounds = 5;
   std::chrono::milliseconds measured{2000};
-  std::set<Work> works{Work::put, Work::linearizableRead, Work::localRead};
+  std::set<Work> works{Work::put, Work::linearizableRead, Work::localRead, Work::list, Work::watch};
   std::map<std::string, std::string> node;  // settings of our nodes: "section.key" -> value
   bool toAll = false;                       // clients spread over the nodes instead of all at the leader
   bool withEtcd = true;
+  bool withConsul = true;  // if CONSUL_PROGRAM names one
   bool onEtcd = false;     // our nodes keep their log in that etcd
   bool withLeast = false;  // the least that a replicated put can cost, too
   bool withTls = false;    // our nodes once more, by TLS

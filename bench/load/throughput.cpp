@@ -1,7 +1,7 @@
-// The same work on three nodes of ClusterKit and three of etcd, in alternating rounds: both clusters are up
+// The same work on three nodes of ClusterKit, of etcd and of Consul, in alternating rounds: all clusters are up
 // all the time, and each ratio is of two rounds that follow each other. See bench/README.md.
-#include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <optional>
@@ -9,6 +9,9 @@
 #include "e2e/support/test_cluster.hpp"
 #include "load/clientv3.hpp"
 #include "load/closed_loop.hpp"
+#include "load/consul_servers.hpp"
+#include "load/discovery.hpp"
+#include "load/figures.hpp"
 #include "load/grpc_library.hpp"
 #include "load/least_cluster.hpp"
 #include "load/machine.hpp"
@@ -31,12 +34,16 @@ struct Half {
 
 struct Pair {
   Half ours;
-  std::optional<Half> tls, etcd, least;
+  std::optional<Half> tls, etcd, consul, least;
   double syncs;  // of the bare disk, just before
 };
 
 Measured driveOurs(const std::vector<std::uint16_t>& ports, const Load& load) {
   return drive(ports, httpWire, load);
+}
+
+Measured driveConsul(const std::vector<std::uint16_t>& ports, const Load& load) {
+  return drive(ports, consulWire, load);
 }
 
 Driver etcdDriver(EtcdClient client) {
@@ -47,24 +54,6 @@ Driver etcdDriver(EtcdClient client) {
       [](const std::vector<std::uint16_t>& ports, const Load& load) { return drive(ports, grpcWire, load); }};
 }
 
-// Median, smallest and largest over the rounds.
-std::string spread(const std::vector<Pair>& pairs, const std::function<double(const Pair&)>& figure,
-                   const char* format) {
-  std::vector<double> values;
-  for (const auto& pair : pairs) values.push_back(figure(pair));
-  std::sort(values.begin(), values.end());
-  std::string out;
-  for (const double value : {values[values.size() / 2], values.front(), values.back()}) {
-    char text[32];
-    std::snprintf(text, sizeof text, format, value);
-    out +=
-        out.empty()
-            ? text
-            : (out.ends_with(")") ? text : (out.find('(') == out.npos ? " (" : " to ") + std::string(text));
-  }
-  return out + ")";
-}
-
 class Throughput {
  public:
   explicit Throughput(const ThroughputSettings& settings)
@@ -72,21 +61,48 @@ class Throughput {
         etcdDriver_(etcdDriver(settings.etcdClient)),
         etcd_(startEtcd(settings)),
         cluster_(nodeSettings()) {
-    cluster_.startThree();
+    startOurs();
+    const char* consul = std::getenv("CONSUL_PROGRAM");
+    if (settings.withConsul && consul != nullptr && *consul != '\0') consul_.emplace(consul);
     if (settings.withLeast) least_.emplace(leastFolder_.path());
   }
 
   void run() {
     if (etcd_) std::printf("client of etcd: %s\n", etcdDriver_.name.c_str());
+    if (settings_.withConsul)
+      std::printf("%s\n",
+                  consul_ ? consul_->version().c_str() : "Consul is left out: CONSUL_PROGRAM names none");
     if (settings_.onEtcd)
       std::printf("our nodes keep their log in this etcd; their processor time includes its\n");
     measureAll(Work::put, "put");
     printMemory();
     measureAll(Work::linearizableRead, "linearizable read");
     measureAll(Work::localRead, "local read");
+    if (!asksForServices()) return;
+    const auto ourLeader = [this] { return consulPortOf_.at(cluster_.leader().id()); };
+    std::vector<Catalog> catalogs{{"ours", ourLeader, pidsThatWorkForOurs()}};
+    if (consul_) catalogs.push_back({"Consul", [this] { return consul_->ports().front(); }, consul_->pids()});
+    measureDiscovery(catalogs, settings_);
   }
 
  private:
+  bool asksForServices() const {
+    return settings_.works.contains(Work::list) || settings_.works.contains(Work::watch);
+  }
+
+  void startOurs() {
+    if (!asksForServices()) return cluster_.startThree();
+    for (int i = 0; i < 3; ++i) {
+      const std::uint16_t port = test::freePort();
+      consulPortOf_[cluster_.addStarted({{"consul.listen", "127.0.0.1:" + std::to_string(port)}}).id()] =
+          port;
+    }
+    const auto whole = [this] {
+      return cluster_.node(1).ready() && cluster_.allActive(3) && cluster_.balanced(3) && cluster_.allVote(3);
+    };
+    if (!test::eventually(whole)) throw std::runtime_error("our nodes have formed no cluster");
+  }
+
   // With its defaults. Our nodes on it write whole batches, which without compaction would soon reach its quota.
   static std::optional<test::EtcdServers> startEtcd(const ThroughputSettings& settings) {
     if (!settings.withEtcd) return std::nullopt;
@@ -134,7 +150,6 @@ class Throughput {
     if (!settings_.works.contains(work)) return;
     if (work != Work::put && !filled_) fill();
     for (const auto clients : settings_.clients) measure(work, name, clients);
-    if (work == Work::put) filled_ = true;
   }
 
   void fill() {
@@ -146,16 +161,18 @@ class Throughput {
                     .measured = 2000ms};
     driveOurs(chosen(ports()), load);
     if (etcd_) etcdDriver_.drive(chosen(etcdPorts()), load);
+    if (consul_) driveConsul(chosen(consul_->ports()), load);
     filled_ = true;
   }
 
   void printMemory() {
-    if (!filled_) return;
+    if (!settings_.works.contains(Work::put)) return;
     std::printf("largest resident set of a node after the puts, MiB: ours %.1f", peakMiB(pids()));
     if (etcd_) {
       const double ratio = peakMiB(pids()) / peakMiB(etcdPids());
       std::printf(", etcd %.1f, ratio %.2f", peakMiB(etcdPids()), ratio);
     }
+    if (consul_) std::printf(", Consul %.1f", peakMiB(consul_->pids()));
     std::printf("\n");
   }
 
@@ -172,10 +189,12 @@ class Throughput {
       pair.syncs = work == Work::put ? syncsPerSecond(cluster_.folder()) : 0;
       // Who goes first takes turns.
       if (etcd_ && round % 2 == 1) pair.etcd = etcdHalf(load);
+      if (consul_ && round % 2 == 0) pair.consul = consulHalf(load);
       if (settings_.withTls && round % 2 == 1) pair.tls = tlsHalf(load);
       pair.ours = half(pidsThatWorkForOurs(), chosen(ports()), driveOurs, load);
       if (settings_.withTls && round % 2 == 0) pair.tls = tlsHalf(load);
       if (etcd_ && round % 2 == 0) pair.etcd = etcdHalf(load);
+      if (consul_ && round % 2 == 1) pair.consul = consulHalf(load);
       if (least_) pair.least = half(least_->pids(), {least_->port()}, driveOurs, load);
       pairs.push_back(pair);
     }
@@ -189,6 +208,10 @@ class Throughput {
 
   Half etcdHalf(const Load& load) { return half(etcdPids(), chosen(etcdPorts()), etcdDriver_.drive, load); }
 
+  Half consulHalf(const Load& load) {
+    return half(consul_->pids(), chosen(consul_->ports()), driveConsul, load);
+  }
+
   static Half half(const std::vector<pid_t>& pids, const std::vector<std::uint16_t>& ports, Drive clients,
                    const Load& load) {
     const double before = cpuSeconds(pids);
@@ -200,23 +223,25 @@ class Throughput {
   using Figure = std::function<double(const Pair&)>;
 
   static void line(const std::vector<Pair>& pairs, const std::string& what, const Figure& figure,
-                   const char* format) {
-    std::printf("  %-34s %s\n", what.c_str(), spread(pairs, figure, format).c_str());
+                   int decimals) {
+    std::vector<double> values;
+    for (const Pair& pair : pairs) values.push_back(figure(pair));
+    printSpread(what, values, decimals);
   }
 
   static void printHalf(const std::vector<Pair>& pairs, const std::string& who,
                         const std::function<const Half&(const Pair&)>& of) {
     line(
-        pairs, who + ", a second", [&](const Pair& p) { return of(p).measured.perSecond; }, "%.0f");
+        pairs, who + ", a second", [&](const Pair& p) { return of(p).measured.perSecond; }, 0);
     line(
-        pairs, who + ", median ms", [&](const Pair& p) { return of(p).measured.medianMs; }, "%.2f");
+        pairs, who + ", median ms", [&](const Pair& p) { return of(p).measured.medianMs; }, 2);
     line(
-        pairs, who + ", 99 % ms", [&](const Pair& p) { return of(p).measured.p99Ms; }, "%.2f");
+        pairs, who + ", 99 % ms", [&](const Pair& p) { return of(p).measured.p99Ms; }, 2);
     line(
-        pairs, who + ", us of the cores each", [&](const Pair& p) { return of(p).cpuMicros; }, "%.0f");
+        pairs, who + ", us of the cores each", [&](const Pair& p) { return of(p).cpuMicros; }, 0);
     if (pairs.front().syncs == 0) return;
     const auto perSync = [&](const Pair& p) { return of(p).measured.perSecond / p.syncs; };
-    line(pairs, who + ", commits per bare sync", perSync, "%.2f");
+    line(pairs, who + ", commits per bare sync", perSync, 2);
   }
 
   void print(const char* name, std::size_t clients, const std::vector<Pair>& pairs) const {
@@ -227,18 +252,24 @@ class Throughput {
     const auto least = [](const Pair& p) -> const Half& { return *p.least; };
     const auto ratio = [&](const char* what, double Measured::*figure, auto of) {
       const auto divided = [=](const Pair& p) { return p.ours.measured.*figure / (of(p).measured.*figure); };
-      line(pairs, what, divided, "%.2f");
+      line(pairs, what, divided, 2);
     };
     printHalf(pairs, "ours", ours);
     if (settings_.withTls) {
       printHalf(pairs, "ours by TLS", byTls);
       const auto share = [](const Pair& p) { return p.tls->measured.perSecond / p.ours.measured.perSecond; };
-      line(pairs, "ours by TLS, of those without", share, "%.2f");
+      line(pairs, "ours by TLS, of those without", share, 2);
     }
     if (etcd_) {
       printHalf(pairs, "etcd", etcd);
       ratio("ratio of throughput", &Measured::perSecond, etcd);
       ratio("ratio of the 99 %", &Measured::p99Ms, etcd);
+    }
+    if (consul_) {
+      const auto consul = [](const Pair& p) -> const Half& { return *p.consul; };
+      printHalf(pairs, "Consul", consul);
+      ratio("ratio to Consul's throughput", &Measured::perSecond, consul);
+      ratio("ratio to Consul's 99 %", &Measured::p99Ms, consul);
     }
     if (least_) {
       printHalf(pairs, "least", least);
@@ -271,6 +302,8 @@ class Throughput {
   bool filled_ = false;
   std::optional<test::EtcdServers> etcd_;
   test::TestCluster cluster_;
+  std::map<std::string, std::uint16_t> consulPortOf_;  // by the id of our node
+  std::optional<ConsulServers> consul_;
   test::TempDir leastFolder_;
   std::optional<LeastCluster> least_;
 };

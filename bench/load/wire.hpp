@@ -9,11 +9,13 @@
 
 namespace clusterkit::bench {
 
-enum class Work { put, linearizableRead, localRead };
+// Only Consul's API has the last two: the instances of a service, and a blocking query for them.
+enum class Work { put, linearizableRead, localRead, list, watch };
+inline constexpr const char* kListTarget = "/v1/health/service/web";
 
 struct Request {
   Work work;
-  std::string_view key;
+  std::string_view key;    // or the index that a watcher waits behind
   std::string_view value;  // of a put
 };
 
@@ -36,5 +38,7 @@ class Wire {
 // `host` as in "127.0.0.1:7600"; a read must hold at least `valueBytes`.
 std::unique_ptr<Wire> httpWire(const std::string& host, std::size_t valueBytes);
 std::unique_ptr<Wire> grpcWire(const std::string& host, std::size_t valueBytes);
+std::unique_ptr<Wire> consulWire(const std::string& host, std::size_t valueBytes);
+std::unique_ptr<Wire> consulGzipWire(const std::string& host, std::size_t valueBytes);
 
 }  // namespace clusterkit::bench
