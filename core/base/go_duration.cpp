@@ -3,7 +3,7 @@
 #include <array>
 #include <cmath>
 
-namespace clusterkit::consul {
+namespace clusterkit {
 namespace {
 
 struct Unit {
@@ -63,4 +63,4 @@ std::optional<Duration> parseGoDuration(std::string_view text) {
   return Duration(static_cast<Duration::rep>(std::floor(sum + 1e-3)));
 }
 
-}  // namespace clusterkit::consul
+}  // namespace clusterkit

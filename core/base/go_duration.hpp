@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-namespace clusterkit::consul {
+namespace clusterkit {
 
 // Nothing for any other text, and for what is longer than 292 years. Parts of a nanosecond are cut off.
 std::optional<Duration> parseGoDuration(std::string_view text);
 
-}  // namespace clusterkit::consul
+}  // namespace clusterkit

@@ -89,18 +89,6 @@ std::vector<ServicePointer> drawInstances(const std::vector<discovery::QueryResu
   return instances;
 }
 
-void writeQueryResult(JsonText& json, const ClusterState& state, const ServiceRecord& service,
-                      std::string_view datacenter) {
-  const auto use = [&json](const CheckView& check) { writeCheck(json, check); };
-  writeNode(json.beginObject().key("Node"), findCatalogNode(state, service.node).value_or(CatalogNode()),
-            datacenter);
-  writeService(json.key("Service"), service);
-  json.key("Checks").beginArray();
-  forChecksOfNode(state, service.node, use);
-  forChecksOf(service, use);
-  json.endArray().endObject();
-}
-
 }  // namespace
 
 void QueryHandler::addTo(http::Router& router) {
@@ -164,7 +152,7 @@ void QueryHandler::execute(http::Call& call, const std::string& name) const {
     JsonText json;
     json.beginObject().field("Service", query->service).key("Nodes").beginArray();
     for (const ServicePointer& service : drawInstances(discovery::executeQuery(state, *query, self), limit))
-      writeQueryResult(json, state, *service, datacenter_);
+      writeWithChecks(json, state, *service, datacenter_);
     json.endArray().key("DNS").beginObject().field("TTL", query->dnsTtl).endObject();
     json.field("Datacenter", datacenter_).field("Failovers", std::uint64_t{0});
     return http::jsonResponse(json.endObject().take());

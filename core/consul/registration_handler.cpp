@@ -139,7 +139,7 @@ void RegistrationHandler::deregisterCheck(http::Call& call) const {
 
 void RegistrationHandler::updateCheck(http::Call& call) const {
   const RequestFields fields(call.request.body);
-  fields.allowOnly("Status Output");
+  fields.refuseMeaningful("Status Output");
   const auto status = statusIn(fields);
   if (!status) http::refuseRequest("Invalid check status: ''");
   report(call, *status, fields.text("Output"));

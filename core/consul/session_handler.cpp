@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "base/go_duration.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
 #include "consul/wire/checks.hpp"
 #include "consul/wire/errors.hpp"
-#include "consul/wire/go_duration.hpp"
 #include "consul/wire/node_names.hpp"
 #include "consul/wire/request_fields.hpp"
 #include "consul/writes.hpp"
@@ -49,14 +49,14 @@ std::vector<std::string> checksIn(const RequestFields& fields) {
   for (const char* field : {"Checks", "NodeChecks"})
     for (const std::string& check : fields.texts(field)) checks.push_back(ownCheckId(check));
   for (const RequestFields& check : fields.objects("ServiceChecks")) {
-    check.refuseMisspelled("ID");
+    check.refuseMeaningful("ID");
     checks.push_back(check.text("ID"));
   }
   return checks;
 }
 
 SessionSpec specIn(const RequestFields& fields, const ClusterState& state, const NodeId& self) {
-  fields.refuseMisspelled("Name Node Checks NodeChecks ServiceChecks LockDelay TTL Behavior");
+  fields.refuseMeaningful("Name Node Checks NodeChecks ServiceChecks LockDelay TTL Behavior");
   SessionSpec spec;
   spec.name = fields.text("Name");
   spec.node = fields.isSet("Node") ? spellingOfNode(state, fields.text("Node")) : self;

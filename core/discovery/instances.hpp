@@ -1,4 +1,4 @@
-// Instances of a service as DNS and prepared queries select them: names and tags match in any case.
+// Instances of a service as DNS and Consul's API select them: names and tags match in any case.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,11 @@
 
 namespace clusterkit::discovery {
 
-// Critical ones too. Each member is an instance of "consul", with the port of its API. `node` empty: on any node.
+// Each member is an instance of this service, with the port of its API.
+inline constexpr std::string_view kOwnService = "consul";
+ServiceRecord ownInstance(const NodeRecord& member);
+
+// Critical ones too; by node, then by id. `node` empty: on any node.
 std::vector<ServiceView> instancesCalled(const ClusterState& state, std::string_view service,
                                          std::string_view node = {});
 

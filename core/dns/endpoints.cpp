@@ -12,6 +12,7 @@
 #include "dns/group_names.hpp"
 #include "dns/record.hpp"
 #include "net/address.hpp"
+#include "net/authority.hpp"
 
 namespace clusterkit::dns {
 namespace {
@@ -22,14 +23,6 @@ std::string addressBytes(const std::string& host) {
   if (::inet_pton(AF_INET, host.c_str(), bytes.data()) == 1) return {bytes.data(), kIpv4Bytes};
   if (::inet_pton(AF_INET6, host.c_str(), bytes.data()) == 1) return {bytes.data(), kIpv6Bytes};
   return {};
-}
-
-std::string authorityIn(std::string_view text) {
-  if (const std::size_t scheme = text.find("://"); scheme != std::string_view::npos)
-    text.remove_prefix(scheme + 3);
-  text = text.substr(0, text.find_first_of("/?#"));
-  if (const std::size_t user = text.rfind('@'); user != std::string_view::npos) text.remove_prefix(user + 1);
-  return std::string(text);
 }
 
 // Each of the two stands for the address of its family.
@@ -93,7 +86,7 @@ Endpoints healthyInstances(const ClusterState& state, std::string_view service,
 Endpoint endpointAt(std::string_view text) {
   Endpoint endpoint{addressBytes(std::string(text))};
   if (!endpoint.address.empty()) return endpoint;
-  const std::string authority = authorityIn(trimmed(text));
+  const std::string authority(authorityIn(trimmed(text)));
   if (authority.empty() || authority.starts_with(':')) return endpoint;
   std::optional<Address> address = parseAddress(authority);
   if (!address) address = parseAddress(authority + ":0");

@@ -188,7 +188,7 @@ Found Zone::resolveQuery(const ClusterState& state, const Name& path) const {
   }
   if (!query) return {};
   Found found{endpointsOfQuery(state, *query, options_.self), options_.ttl};
-  if (const auto ttl = consul::parseGoDuration(query->dnsTtl))
+  if (const auto ttl = parseGoDuration(query->dnsTtl))
     found.ttl = static_cast<std::uint32_t>(std::min<std::int64_t>(*ttl / std::chrono::seconds(1), INT32_MAX));
   return found;
 }

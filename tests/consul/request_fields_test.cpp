@@ -1,7 +1,7 @@
 // Every field and parameter that the port accepts takes effect. The others are refused.
+#include "base/go_duration.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/wire/check_definition.hpp"
-#include "consul/wire/go_duration.hpp"
 #include "consul_fixture.hpp"
 
 namespace clusterkit::consul {
@@ -39,28 +39,34 @@ TEST_F(ConsulFields, TwoSpellingsWithTwoValuesAreRefused) {
             "Request decode failed: 'Port' and 'port' are one field with two values");
 }
 
-TEST_F(ConsulFields, AnUnknownOneIsRefusedOnEveryRouteAndChangesNothing) {
+TEST_F(ConsulFields, OneThatIsNotServedIsRefusedOnEveryRouteAndChangesNothing) {
   external(R"("Service":{"Service":"db"})");
   check(R"("TTL":"1h")");
   const LogIndex before = cluster_.state()->appliedIndex;
   for (const auto& [path, body] : std::vector<std::pair<std::string, std::string>>{
-           {"agent/service/register", R"({"Name":"web","Odd":1})"},
-           {"agent/service/register", R"({"Name":"web","Weights":{"Odd":1}})"},
-           {"agent/service/register", R"({"Name":"web","Check":{"TTL":"1h","Odd":"x"}})"},
-           {"agent/service/register", R"({"Name":"web","TaggedAddresses":{"wan":{"Odd":1}}})"},
-           {"agent/check/register", R"({"Name":"c","TTL":"1h","Odd":true})"},
-           {"agent/check/update/c", R"({"Status":"passing","Odd":[1]})"},
-           {"catalog/register", R"({"Node":"far","Address":"a","Odd":{"a":1}})"},
-           {"catalog/register", R"({"Node":"far","Address":"a","Check":{"Name":"c","Odd":1}})"},
+           {"agent/service/register", R"({"Name":"web","SocketPath":1})"},
+           {"agent/service/register", R"({"Name":"web","Weights":{"SocketPath":1}})"},
+           {"agent/service/register", R"({"Name":"web","Check":{"TTL":"1h","SocketPath":"x"}})"},
+           {"agent/service/register", R"({"Name":"web","TaggedAddresses":{"wan":{"SocketPath":1}}})"},
+           {"agent/check/register", R"({"Name":"c","TTL":"1h","SocketPath":true})"},
+           {"agent/check/update/c", R"({"Status":"passing","SocketPath":[1]})"},
+           {"catalog/register", R"({"Node":"far","Address":"a","SocketPath":{"a":1}})"},
+           {"catalog/register", R"({"Node":"far","Address":"a","Check":{"Name":"c","SocketPath":1}})"},
            {"catalog/register",
-            R"({"Node":"far","Address":"a","Check":{"Name":"c","Definition":{"Odd":1}}})"},
-           {"catalog/deregister", R"({"Node":"far","Odd":"db"})"},
-           {"txn", R"([{"KV":{"Verb":"set","Key":"a","Odd":1}}])"}}) {
+            R"({"Node":"far","Address":"a","Check":{"Name":"c","Definition":{"SocketPath":1}}})"},
+           {"catalog/deregister", R"({"Node":"far","SocketPath":"db"})"},
+           {"txn", R"([{"KV":{"Verb":"set","Key":"a","SocketPath":1}}])"}}) {
     const RawResponse answer = put(path, body);
     EXPECT_EQ(answer.status, 400) << body;
-    EXPECT_THAT(answer.body, testing::EndsWith(R"(: json: unknown field "Odd")")) << body;
+    EXPECT_THAT(answer.body, testing::EndsWith(R"(: json: unknown field "SocketPath")")) << body;
   }
   EXPECT_EQ(cluster_.state()->appliedIndex, before);
+}
+
+TEST_F(ConsulFields, AMisspelledOneIsRefusedAndTheLogTellsOfOneThatNobodyKnows) {
+  EXPECT_EQ(service(R"("Tag":["eu"])").body, R"(Request decode failed: json: unknown field "Tag")");
+  EXPECT_EQ(service(R"("Colour":"red")").status, 200);
+  EXPECT_THAT(ignored(), testing::ElementsAre(testing::EndsWith(": Colour")));
 }
 
 TEST_F(ConsulFields, ThoseThatMeanNothingAreFine) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "net/authority.hpp"
 
 namespace clusterkit {
 namespace {
@@ -15,11 +16,7 @@ std::string hostOf(const ServiceSpec& service, const NodeSpec& node) {
 
 // Consul's clients register addresses such as "http://host:80/path". What has no host stays as it is.
 std::string bareHost(const std::string& address) {
-  std::string_view host = address;
-  if (const std::size_t scheme = host.find("://"); scheme != std::string_view::npos)
-    host.remove_prefix(scheme + 3);
-  host = host.substr(0, host.find_first_of("/?#"));
-  if (const std::size_t user = host.rfind('@'); user != std::string_view::npos) host.remove_prefix(user + 1);
+  std::string_view host = authorityIn(address);
   if (host.starts_with('['))
     host = host.substr(1, host.find(']') - 1);
   else if (host.find(':') == host.rfind(':'))  // else it is IPv6

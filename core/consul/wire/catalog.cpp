@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
+#include "cluster/consul/spelling_key.hpp"
+#include "discovery/instances.hpp"
 #include "net/address.hpp"
 
 namespace clusterkit::consul {
@@ -28,15 +31,6 @@ CatalogNode externalNode(const ServiceRecord& record) {
 }
 
 }  // namespace
-
-ServiceRecord ownInstance(const NodeRecord& node) {
-  ServiceRecord record;
-  record.node = node.spec.id;
-  record.spec.service = record.spec.id = kOwnService;
-  record.spec.port = memberNode(node).port;
-  record.createdAt = record.changedAt = LogIndex(1);
-  return record;
-}
 
 std::optional<CatalogNode> findCatalogNode(const ClusterState& state, std::string_view name) {
   if (const NodeRecord* member = state.findNode(name)) return memberNode(*member);
@@ -103,17 +97,16 @@ void writeService(JsonText& json, const ServiceRecord& service) {
 }
 
 std::vector<ServiceView> catalogInstances(const ClusterState& state, const InstanceQuery& query) {
-  std::vector<ServiceView> instances = findInstances(state, {query.service, query.tags});
-  if (query.service == kOwnService && query.tags.empty())
-    for (const auto& node : state.nodes)
-      instances.push_back(
-          {std::make_shared<ServiceRecord>(ownInstance(*node.value)), conditionOf(state, node.key)});
+  std::vector<ServiceView> instances = discovery::instancesCalled(state, query.service);
   std::erase_if(instances, [&](const ServiceView& one) {
+    const auto hasTag = [&one](const std::string& tag) { return discovery::hasTag(*one.service, tag); };
     return (query.passing && one.status != CheckStatus::Passing) ||
+           !std::ranges::all_of(query.tags, hasTag) ||
            !isOnSuchNode(state, one.service->node, query.nodeMeta);
   });
-  std::stable_partition(instances.begin(), instances.end(),
-                        [&query](const ServiceView& one) { return one.service->node == query.near; });
+  std::stable_partition(instances.begin(), instances.end(), [&query](const ServiceView& one) {
+    return equalsIgnoreCase(one.service->node, query.near);
+  });
   return instances;
 }
 
@@ -130,22 +123,26 @@ bool hasMeta(const CatalogNode& node, const NodeMeta& wanted) {
   });
 }
 
-std::map<std::string, std::set<std::string>> catalogServices(const ClusterState& state,
-                                                             const NodeMeta& meta) {
+std::map<std::string, std::set<std::string>> catalogServices(
+    const ClusterState& state, const std::function<bool(const ServicePointer&)>& counts) {
   std::map<std::string, std::set<std::string>> services;
-  for (const auto& entry : state.serviceIndex.byName) {
-    const ServiceRecord& service = *entry.value;
-    if (!isOnSuchNode(state, service.node, meta)) continue;
-    services[service.spec.service].insert(service.spec.tags.begin(), service.spec.tags.end());
-  }
-  if (!catalogInstances(state, {std::string(kOwnService), {}, meta}).empty())
-    services[std::string(kOwnService)];
+  const auto add = [&](const ServicePointer& one) {
+    if (counts(one)) services[one->spec.service].insert(one->spec.tags.begin(), one->spec.tags.end());
+  };
+  for (const auto& entry : state.serviceIndex.byName) add(entry.value);
+  for (const auto& node : state.nodes)
+    add(std::make_shared<const ServiceRecord>(discovery::ownInstance(*node.value)));
   return services;
 }
 
 LogIndex instancesChangedAt(const ClusterState& state, std::string_view service) {
-  const LogIndex changed = changedAt(state, service);
-  return service == kOwnService ? std::max(changed, nodesChangedAt(state)) : changed;
+  if (equalsIgnoreCase(service, discovery::kOwnService)) return nodesChangedAt(state);
+  const std::vector<std::string> spellings = spellingsOf(state, service);
+  if (spellings.empty()) return state.serviceIndex.vanishedAt;
+  const LogIndex* lost = state.serviceIndex.changedAt.find(lostSpellingKey(service));
+  LogIndex latest = lost != nullptr ? *lost : LogIndex();
+  for (const std::string& spelling : spellings) latest = std::max(latest, changedAt(state, spelling));
+  return latest;
 }
 
 }  // namespace clusterkit::consul

@@ -168,8 +168,8 @@ ServiceCheck reportedCheckIn(const RequestFields& fields, IgnoredFields& ignored
   if (const auto definition =
           ignored.takes(fields, "Definition") ? fields.object("Definition") : std::nullopt) {
     // Older clients in Go write each time twice.
-    definition->allowOnly(std::string(kProbeFields) +
-                          " IntervalDuration TimeoutDuration DeregisterCriticalServiceAfterDuration");
+    definition->refuseMeaningful(std::string(kProbeFields) +
+                                 " IntervalDuration TimeoutDuration DeregisterCriticalServiceAfterDuration");
     readProbe(*definition, spec, ignored);
     if (spec.kind != CheckKind::Ttl && spec.interval == Duration{}) spec.interval = kCheckInterval;
   }

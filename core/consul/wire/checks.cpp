@@ -1,6 +1,7 @@
 #include "consul/wire/checks.hpp"
 
 #include "cluster/model/services.hpp"
+#include "consul/wire/catalog.hpp"
 #include "consul/wire/check_definition.hpp"
 
 namespace clusterkit::consul {
@@ -58,6 +59,20 @@ void forAllChecks(const ClusterState& state, const UseCheck& use) {
     const ServiceRecord& record = *service.value;
     if (!record.ofNode() || record.external) forChecksOf(record, use);
   }
+}
+
+void writeWithChecks(JsonText& json, const ClusterState& state, const ServiceRecord& service,
+                     std::string_view datacenter) {
+  const auto use = [&json](const CheckView& check) { writeCheck(json, check); };
+  json.beginObject().key("Node");
+  writeNode(json, findCatalogNode(state, service.node).value_or(CatalogNode{"", service.node, "", {}}),
+            datacenter);
+  json.key("Service");
+  writeService(json, service);
+  json.key("Checks").beginArray();
+  forChecksOfNode(state, service.node, use);
+  forChecksOf(service, use);
+  json.endArray().endObject();
 }
 
 }  // namespace clusterkit::consul

@@ -30,4 +30,8 @@ void forChecksOfNode(const ClusterState& state, std::string_view node,
 void forChecksOf(const ServiceRecord& service, const UseCheck& use);
 void forAllChecks(const ClusterState& state, const UseCheck& use);
 
+// An entry of /v1/health/service: the node, the service, and the checks of both.
+void writeWithChecks(JsonText& json, const ClusterState& state, const ServiceRecord& service,
+                     std::string_view datacenter);
+
 }  // namespace clusterkit::consul

@@ -24,7 +24,7 @@ void IgnoredFields::refuse(const std::string& field, const std::string& refusal)
 }
 
 void IgnoredFields::refuseOthers(const RequestFields& fields, std::string_view known) {
-  if (upgraded_) return fields.allowOnly(known);
+  if (upgraded_) fields.refuseMeaningful(known);
   for (const std::string& other : fields.othersThan(known)) add(other);
 }
 

@@ -23,7 +23,7 @@ class IgnoredFields {
 
   // No version serves the field: 400 with `refusal`.
   void refuse(const std::string& field, const std::string& refusal);
-  // Likewise for all that are set and not in `known`.
+  // Likewise for those that are set, not in `known`, and meaningful. The other unknown ones are always only told of.
   void refuseOthers(const RequestFields& fields, std::string_view known);
   // For a field that takes effect from feature level 2 on: it is set, and is to be read.
   bool takes(const RequestFields& fields, std::string_view name);

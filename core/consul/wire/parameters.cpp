@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "consul/wire/go_duration.hpp"
+#include "base/go_duration.hpp"
 #include "http/common/errors.hpp"
 #include "http/common/query.hpp"
 

@@ -40,7 +40,7 @@ std::vector<TaggedAddress> taggedAddressesIn(const JsonBody& byTag) {
   std::vector<TaggedAddress> addresses;
   for (const std::string& tag : byTag.names()) {  // ascending
     const RequestFields one(byTag.requiredObject(tag));
-    one.allowOnly("Address Port");
+    one.refuseMeaningful("Address Port");
     addresses.push_back({tag, one.text("Address"), portIn(one)});
   }
   return addresses;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/go_duration.hpp"
 #include "base/text.hpp"
-#include "consul/wire/go_duration.hpp"
 
 namespace clusterkit::consul {
 namespace {
@@ -25,6 +25,10 @@ bool meansSomething(const JsonBody& body, const std::string& name) {
 }
 
 bool isTenancy(std::string_view folded) { return folded == "namespace" || folded == "partition"; }
+
+bool isNotServed(std::string_view folded) {
+  return isTenancy(folded) || folded == "peername" || folded == "socketpath" || folded == "ports";
+}
 
 }  // namespace
 
@@ -80,14 +84,14 @@ void RequestFields::allowOnly(std::string_view known) const {
   if (const auto others = othersThan(known); !others.empty()) throw JsonError(unknownField(others.front()));
 }
 
-void RequestFields::refuseMisspelled(std::string_view known) const {
+void RequestFields::refuseMeaningful(std::string_view known) const {
   const std::vector<std::string> names = splitTrimmed(lowered(known), ' ');
   for (const std::string& other : othersThan(known)) {
     const std::string folded = foldedName(other);
     const auto isNear = [&folded](const std::string& name) {
       return folded.size() <= name.size() + 1 && editDistance(folded, name) <= 1;
     };
-    if (isTenancy(folded) || std::ranges::any_of(names, isNear)) throw JsonError(unknownField(other));
+    if (isNotServed(folded) || std::ranges::any_of(names, isNear)) throw JsonError(unknownField(other));
   }
 }
 

@@ -39,8 +39,9 @@ class RequestFields {
   // The namespace and the partition "default" are not set.
   std::vector<std::string> othersThan(std::string_view known) const;
   void allowOnly(std::string_view known) const;
-  // For the requests in which Consul takes unknown fields: only what looks like a known one is refused.
-  void refuseMisspelled(std::string_view known) const;
+  // Refuses what would change something: a field of Consul that is not served, or one that looks like a known one.
+  // Programs have always been able to send others.
+  void refuseMeaningful(std::string_view known) const;
 
  private:
   std::string spelled(std::string_view name) const;

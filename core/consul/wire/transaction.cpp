@@ -55,7 +55,7 @@ Operation operationIn(const RequestFields& fields) {
     http::refuseRequest("only operations on keys (KV) are supported in a transaction");
   fields.allowOnly("KV");
   // The last three come back from programs that have read an entry.
-  kv->allowOnly("Verb Key Value Flags Index Session LockIndex CreateIndex ModifyIndex");
+  kv->refuseMeaningful("Verb Key Value Flags Index Session LockIndex CreateIndex ModifyIndex");
   const std::string name = kv->text("Verb");
   const auto* verb =
       std::find_if(kVerbs.begin(), kVerbs.end(), [&](const Verb& one) { return one.name == name; });

@@ -1,8 +1,8 @@
-#include "consul/wire/go_duration.hpp"
+#include "base/go_duration.hpp"
 
 #include <gtest/gtest.h>
 
-namespace clusterkit::consul {
+namespace clusterkit {
 namespace {
 
 using namespace std::chrono_literals;
@@ -24,4 +24,4 @@ TEST(GoDuration, AnythingElseIsNone) {
 }
 
 }  // namespace
-}  // namespace clusterkit::consul
+}  // namespace clusterkit
