@@ -30,9 +30,9 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_NAME clusterkit)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_SHLIBDEPS ON)
-# The daemon loads OpenSSL and ldns at run time (core/tls, core/dns). SHLIBDEPS does not see that; it sees only
+# The daemon loads OpenSSL, ldns and nghttp2 at run time. SHLIBDEPS does not see that; it sees only
 # the libcrypto that the command links.
-set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_DEPENDS "adduser, libldns3, libssl3")
+set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_DEPENDS "adduser, libldns3, libnghttp2-14, libssl3")
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_SUGGESTS logrotate)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_CONTROL_EXTRA
   packaging/debian/conffiles packaging/debian/postinst packaging/debian/prerm packaging/debian/postrm)

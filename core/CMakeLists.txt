@@ -10,6 +10,7 @@ install(DIRECTORY include/clusterkit DESTINATION include COMPONENT development F
 find_package(Boost 1.74 REQUIRED)
 find_package(prometheus-cpp REQUIRED)
 find_path(LDNS_INCLUDE_DIR ldns/ldns.h REQUIRED)
+find_path(NGHTTP2_INCLUDE_DIR nghttp2/nghttp2.h REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(RE2 REQUIRED re2)
 include(Folders)
@@ -35,7 +36,7 @@ clusterkit_folder(http/client USES net tls http/common)
 clusterkit_folder(http/server USES net tls runtime http/common EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
 
 clusterkit_folder(services/spec PURE USES base net)
-clusterkit_folder(services/checks USES tls runtime http/common services/spec)
+clusterkit_folder(services/checks USES tls runtime http/common services/spec LINK ${CMAKE_DL_LIBS})
 
 # The replicated state. One library: the model declares functions that codec and apply define.
 clusterkit_folder(cluster/fields PURE IN state USES placement)
@@ -99,7 +100,8 @@ clusterkit_folder(kit/consensus IN kit_parts USES kit/store)
 clusterkit_folder(kit/common IN kit_parts USES kit/transport kit/sink kit/consensus)
 clusterkit_folder(kit IN kit_parts USES kit/common EXCEPT main.cpp)
 
-# Only their headers: these two libraries are loaded at run time.
+# Only their headers: these three libraries are loaded at run time.
+target_include_directories(clusterkit_services_checks SYSTEM PRIVATE ${NGHTTP2_INCLUDE_DIR})
 target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
 target_include_directories(clusterkit_pattern SYSTEM PRIVATE ${RE2_INCLUDE_DIRS})

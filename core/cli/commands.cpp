@@ -45,9 +45,11 @@ constexpr Command kCommands[] = {
     {"kv list", "[PREFIX]", "keys with versions and sizes", kvList},
     {"service list", "[NAME]", "all services, or the instances of one", listServices},
     {"service register",
-     "NAME [--port PORT] [--http URL] {[--tcp HOST:PORT] [--ttl TIME] [--script PROGRAM] [--interval TIME] "
-     "[--timeout TIME] [--deregister-after TIME] [--id ID] [--node NODE] [--host HOST] [--tag TAG]... "
-     "[--meta KEY=VALUE]...}",
+     "NAME [--port PORT] [--http URL] {[--tcp HOST:PORT] [--grpc HOST:PORT/SERVICE] [--ttl TIME] "
+     "[--script PROGRAM] [--interval TIME] [--timeout TIME] [--deregister-after TIME] "
+     "[--successes-before-passing N] [--failures-before-warning N] [--failures-before-critical N] "
+     "[--output-bytes N] [--no-redirects] [--tls] [--server-name NAME] [--any-certificate] [--id ID] "
+     "[--node NODE] [--host HOST] [--tag TAG]... [--meta KEY=VALUE]...}",
      "makes a service known; without NAME it names all options", registerService, Words::Names},
     {"service deregister", "NAME [--id ID] [--node NODE]", "removes a service", deregisterService,
      Words::Names},

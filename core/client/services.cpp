@@ -17,11 +17,28 @@ std::string targetOf(const std::string& name, const std::string& id) {
   return "/v1/services/" + http::percentEncode(name) + "/" + http::percentEncode(id.empty() ? name : id);
 }
 
+// Only those that are set: an older node refuses the fields.
+void writeOptions(JsonText& json, const NewCheck& check) {
+  if (check.tls) json.flag("tls", true);
+  if (!check.serverName.empty()) json.field("server_name", check.serverName);
+  if (check.anyCertificate) json.flag("any_certificate", true);
+  if (check.noRedirects) json.flag("no_redirects", true);
+  const auto number = [&json](std::string_view name, std::uint32_t value) {
+    if (value != 0) json.field(name, value);
+  };
+  number("successes_before_passing", check.successesBeforePassing);
+  number("failures_before_warning", check.failuresBeforeWarning);
+  number("failures_before_critical", check.failuresBeforeCritical);
+  number("output_bytes", check.outputBytes);
+}
+
 // What is wrong with it, the node says.
 void write(JsonText& json, const NewCheck& check) {
   json.beginObject();
   if (!check.http.empty()) json.field("http", check.http);
   if (!check.tcp.empty()) json.field("tcp", check.tcp);
+  if (!check.grpc.empty()) json.field("grpc", check.grpc);
+  writeOptions(json, check);
   if (check.ttl > Duration{})
     json.field("ttl", text(check.ttl));
   else

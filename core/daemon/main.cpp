@@ -11,6 +11,7 @@
 #include "base/version.hpp"
 #include "config/load_settings.hpp"
 #include "daemon/command_line.hpp"
+#include "daemon/first_process.hpp"
 #include "daemon/signals.hpp"
 #include "daemon/start_check.hpp"
 #include "daemon/systemd_notify.hpp"
@@ -20,6 +21,7 @@
 #include "host/loader/plugin_list.hpp"
 #include "host/loader/plugin_refused.hpp"
 #include "node/launch.hpp"
+#include "node/settings_view.hpp"
 #include "os/open_files.hpp"
 #include "os/standard_descriptors.hpp"
 #include "runtime/journal_stream.hpp"
@@ -27,8 +29,7 @@
 namespace clusterkit {
 namespace {
 
-// Of the store, the transport, the plugins and their children; clients' connections come on top.
-constexpr std::uint64_t kOwnFiles = 256, kFilesPerHttpThread = 4;
+constexpr std::uint64_t kFilesForChecks = 32 * 1024;  // as far as the hard limit has room for them
 
 ConfigSources sourcesOf(const CommandLine& line) {
   return {line.config, line.assignments, processEnvironment(), std::filesystem::current_path()};
@@ -90,8 +91,8 @@ LogOutput outputOf(const LogSettings& settings) {
 }
 
 void allowFilesFor(const HttpSettings& http, Log& log) {
-  const std::uint64_t files = http.maxConnections + kOwnFiles + http.threads * kFilesPerHttpThread;
-  if (const std::uint64_t allowed = allowOpenFiles(files); allowed < files)
+  const std::uint64_t files = filesBesideChecks(http);
+  if (const std::uint64_t allowed = allowOpenFiles(files + kFilesForChecks); allowed < files)
     log.warn("open_files_limited", {{"allowed", allowed},
                                     {"needed", files},
                                     {"for", "http.max_connections"},
@@ -172,6 +173,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
 }
 
 int run(const CommandLine& line) {
+  stepAsideIfFirstProcess();
   returnLargeBuffers();
   installCrashHandler();
   Signals signals;

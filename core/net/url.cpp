@@ -15,6 +15,41 @@ std::string_view takeUntil(std::string_view& text, std::string_view ends) {
   return front;
 }
 
+bool isScheme(std::string_view written, std::string_view lowerCase) {
+  return std::equal(written.begin(), written.end(), lowerCase.begin(), lowerCase.end(),
+                    [](char a, char b) { return a == b || a == b - 'a' + 'A'; });
+}
+
+// Servers write blanks and UTF-8 into a Location, which browsers and curl encode.
+std::string withBytesEncoded(std::string_view reference) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::string encoded;
+  for (const char c : reference) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte == ' ' || byte > 0x7f)
+      encoded.append({'%', kDigits[byte / 16], kDigits[byte % 16]});
+    else
+      encoded += c;
+  }
+  return encoded;
+}
+
+// RFC 3986, section 5.2.4. The target begins with '/'; its query stays as it is.
+std::string withoutDotSegments(std::string_view target) {
+  std::string_view path = takeUntil(target, "?");
+  std::string plain;
+  while (!path.empty()) {
+    path.remove_prefix(1);
+    const std::string_view segment = takeUntil(path, "/");
+    if (segment == ".." && !plain.empty()) plain.erase(plain.rfind('/'));
+    if (segment != "." && segment != "..")
+      plain.append(1, '/').append(segment);
+    else if (path.empty())
+      plain += '/';
+  }
+  return plain.append(target);
+}
+
 }  // namespace
 
 UrlParts::UrlParts(std::string_view text) {
@@ -48,8 +83,8 @@ bool isVisibleAscii(std::string_view text) {
 }
 
 std::optional<Url> urlOf(const UrlParts& parts) {
-  const bool secure = parts.scheme == "https";
-  if ((!secure && parts.scheme != "http") || parts.authority.empty()) return std::nullopt;
+  const bool secure = isScheme(parts.scheme, "https");
+  if ((!secure && !isScheme(parts.scheme, "http")) || parts.authority.empty()) return std::nullopt;
   const auto server = parts.server(portOfScheme(secure));
   // Brackets stand around an IPv6 address, and nowhere else.
   if (!server || server->host.find_first_of("[]") != std::string::npos ||
@@ -65,19 +100,23 @@ std::optional<Url> parseUrl(std::string_view text) {
   return server ? std::optional(Url{url->secure, *server, url->target}) : std::nullopt;
 }
 
+// RFC 3986, section 5.2.2.
 std::optional<Url> redirected(const Url& from, std::string_view location) {
-  if (location.starts_with("//")) return parseUrl((from.secure ? "https:" : "http:") + std::string(location));
-  if (location.find("://") != std::string_view::npos) return parseUrl(location);
-  location = location.substr(0, location.find('#'));
-  if (location.empty() || !isVisibleAscii(location)) return std::nullopt;
-  Url to = from;
+  const std::string reference = withBytesEncoded(location.substr(0, location.find('#')));
+  if (!isVisibleAscii(reference)) return std::nullopt;
+  if (reference.empty()) return from;
+  const std::size_t delimiter = reference.find_first_of(":/?");
   const std::string path = from.target.substr(0, from.target.find('?'));
-  if (location.front() == '/')
-    to.target = location;
-  else if (location.front() == '?')
-    to.target = path + std::string(location);
+  std::optional<Url> to = from;
+  if (delimiter != reference.npos && reference[delimiter] == ':')
+    to = parseUrl(reference);
+  else if (reference.starts_with("//"))
+    to = parseUrl((from.secure ? "https:" : "http:") + reference);
+  else if (reference.front() == '/')
+    to->target = reference;
   else
-    to.target = path.substr(0, path.rfind('/') + 1) + std::string(location);
+    to->target = (reference.front() == '?' ? path : path.substr(0, path.rfind('/') + 1)) + reference;
+  if (to) to->target = withoutDotSegments(to->target);
   return to;
 }
 

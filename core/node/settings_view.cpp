@@ -39,12 +39,17 @@ ServiceSpec serviceSpec(const ServiceSettings& settings) {
   return spec;
 }
 
+std::uint64_t filesBesideChecks(const HttpSettings& http) {
+  // Of the store, the transport, the plugins and their children; clients' connections come on top.
+  constexpr std::uint64_t kOwnFiles = 256, kFilesPerHttpThread = 4;
+  return http.maxConnections + kOwnFiles + http.threads * kFilesPerHttpThread;
+}
+
 ConfiguredServices configuredServices(const Settings& settings) {
-  ConfiguredServices configured{{}, settings.checks};
+  ConfiguredServices configured{{}, settings.checks, filesBesideChecks(settings.http)};
   for (const ServiceSettings& one : settings.services) {
     ServiceRecord service = fixedService(settings.node.id, serviceSpec(one));
-    // Until its first run, which comes within a second, the service counts as it did before it had a check.
-    if (one.check) service.checks.push_back({*one.check, CheckStatus::Passing});
+    if (one.check) service.checks.push_back({*one.check});
     configured.services.push_back(std::move(service));
   }
   return configured;

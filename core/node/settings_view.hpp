@@ -1,6 +1,7 @@
 // The settings as the parts of a node want them. Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "cluster/model/cluster_facts.hpp"
@@ -8,7 +9,7 @@
 #include "config/settings.hpp"
 #include "controller/controller.hpp"
 #include "http/client/client_access.hpp"
-#include "services/agent/check_reporter.hpp"
+#include "services/agent/configured_services.hpp"
 #include "services/spec/service.hpp"
 
 namespace clusterkit {
@@ -20,6 +21,7 @@ http::ClientAccess clientAccessOf(const HttpSettings& settings);
 // What a cluster that this node founds is like; id and seed are left open.
 ClusterFacts clusterFacts(const Settings& settings);
 ServiceSpec serviceSpec(const ServiceSettings& settings);
+std::uint64_t filesBesideChecks(const HttpSettings& http);  // descriptors that a node needs
 ConfiguredServices configuredServices(const Settings& settings);
 ControllerOptions controllerOptions(const Settings& settings);
 

@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "base/text.hpp"
+#include "base/url_credentials.hpp"
 #include "options/option_value.hpp"
 #include "options/secret_file.hpp"
 #include "options/written_value.hpp"
@@ -185,7 +186,8 @@ std::string sectionTitle(const ConfigSection& section) {
 ConfigError configFault(const ConfigSection& section, const std::string& key, const ConfigValue& value,
                         const std::string& what) {
   return ConfigError(
-      faultText(section, value.origin, oneLine(key) + " = " + inQuotes(value.text) + ": " + what));
+      faultText(section, value.origin,
+                oneLine(key) + " = " + inQuotes(withCredentialsHidden(value.text)) + ": " + what));
 }
 
 CheckedOptions::CheckedOptions(const ConfigSection& section, OptionRows rows, const OptionRules& rules)
@@ -252,9 +254,10 @@ const std::string& CheckedOptions::origin(std::string_view name) const {
 }
 
 ConfigError CheckedOptions::fault(std::string_view name, const std::string& what) const {
-  const std::string value = !has(name)                                   ? " (not set)"
-                            : values_->row(name)->type == CK_TYPE_SECRET ? " (secret)"
-                                                                         : " = " + inQuotes(text(name));
+  const std::string value = !has(name) ? " (not set)"
+                            : values_->row(name)->type == CK_TYPE_SECRET
+                                ? " (secret)"
+                                : " = " + inQuotes(withCredentialsHidden(text(name)));
   return ConfigError(faultText(values_->section, origin(name), std::string(name) + value + ": " + what));
 }
 

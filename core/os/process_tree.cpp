@@ -24,17 +24,6 @@ pid_t parentOf(pid_t process) {
   return parent;
 }
 
-std::vector<pid_t> allProcesses() {
-  std::vector<pid_t> processes;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
-    const std::string name = entry.path().filename();
-    pid_t process = 0;
-    std::from_chars(name.data(), name.data() + name.size(), process);
-    if (process > 0) processes.push_back(process);
-  }
-  return processes;
-}
-
 // Not every kernel does. Without the lists all processes must be read, which takes long when hundreds of supervisors do it.
 bool listsChildren() { return ::access("/proc/thread-self/children", R_OK) == 0; }
 
@@ -48,6 +37,19 @@ void addListedChildren(pid_t parent, std::vector<pid_t>& found) {
 }
 
 }  // namespace
+
+std::vector<pid_t> allProcesses() {
+  std::vector<pid_t> processes;
+  std::error_code unreadable;
+  std::filesystem::directory_iterator entry("/proc", unreadable);
+  for (; !unreadable && entry != std::filesystem::directory_iterator(); entry.increment(unreadable)) {
+    const std::string name = entry->path().filename();
+    pid_t process = 0;
+    std::from_chars(name.data(), name.data() + name.size(), process);
+    if (process > 0) processes.push_back(process);
+  }
+  return processes;
+}
 
 std::vector<pid_t> children(const std::set<pid_t>& sessions) {
   std::vector<pid_t> found;

@@ -8,6 +8,9 @@
 
 namespace clusterkit {
 
+// None if /proc cannot be read.
+std::vector<pid_t> allProcesses();
+
 // The children of this process, also those that it has adopted; if `sessions` are given, only those in one of them.
 std::vector<pid_t> children(const std::set<pid_t>& sessions = {});
 

@@ -45,6 +45,7 @@ DescriptorPoll::DescriptorPoll() : poll_(::epoll_create1(EPOLL_CLOEXEC)), wake_(
 }
 
 DescriptorPoll::~DescriptorPoll() {
+  clear();
   ::close(poll_);
   ::close(wake_);
 }
@@ -56,7 +57,8 @@ bool DescriptorPoll::watchFor(For what, int fd, Task onReady) {
 }
 
 void DescriptorPoll::unwatch(int fd) {
-  if (watched_.erase(fd) == 0) return;
+  const auto entry = watched_.extract(fd);  // its task is destroyed last, and may give up other descriptors
+  if (entry.empty()) return;
   ::epoll_ctl(poll_, EPOLL_CTL_DEL, fd, nullptr);  // closed already: then it is gone from there too
   std::erase(ready_, fd);
 }

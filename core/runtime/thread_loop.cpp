@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "runtime/loop_end.hpp"
 #include "runtime/turn.hpp"
 
 namespace clusterkit {
@@ -34,7 +35,13 @@ struct ThreadLoop::Bell {
 ThreadLoop::ThreadLoop(ThreadLoopOptions options)
     : options_(std::move(options)), bell_(std::make_shared<Bell>(this)) {}
 
+// Tasks are left if the loop has never run, and timers if an owner has set them after the end.
 ThreadLoop::~ThreadLoop() {
+  stop();
+  std::vector<Task> neverRun;
+  takePosted(neverRun);
+  neverRun.clear();
+  dropWaitingTasks(turnEnd_, timers_, descriptors_);
   const std::lock_guard lock(bell_->mutex);
   bell_->loop = nullptr;
 }
@@ -48,19 +55,16 @@ void ThreadLoop::run() {
     batch.clear();
   }
   batch.clear();
-  turnEnd_.clear();
-  timers_ = TimerQueue();
-  descriptors_.clear();
+  dropWaitingTasks(turnEnd_, timers_, descriptors_);
   // From here on, whoever tears the node down may use what is tagged [loop].
   thread_.store(std::thread::id());
 }
 
+// The loop's own thread destroys the tasks that have not begun: what they own may use the timers.
 void ThreadLoop::stop() {
-  std::vector<Task> dropped;  // destroyed outside of the lock: a task's own members may post
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
-    dropped.swap(posted_);
   }
   descriptors_.wake();
 }

@@ -24,7 +24,7 @@ namespace clusterkit::tls {
   F(SSL_CTX_set_options) F(SSL_CTX_set_session_id_context) F(SSL_CTX_set_verify) F(SSL_CTX_use_PrivateKey) \
   F(SSL_CTX_use_certificate) F(SSL_ctrl) F(SSL_do_handshake) F(SSL_free) F(SSL_get0_param) \
   F(SSL_get0_peer_certificate) F(SSL_get_error) F(SSL_get_ex_data) F(SSL_get_ex_data_X509_STORE_CTX_idx) \
-  F(SSL_is_init_finished) F(SSL_new) \
+  F(SSL_is_init_finished) F(SSL_new) F(SSL_set_alpn_protos) \
   F(SSL_pending) F(SSL_read) F(SSL_select_next_proto) F(SSL_set_accept_state) F(SSL_set_bio) \
   F(SSL_set_connect_state) F(SSL_set_ex_data) F(SSL_shutdown) F(SSL_write) F(TLS_client_method) F(TLS_server_method) \
   F(X509_NAME_ENTRY_get_data) F(X509_NAME_get_entry) F(X509_NAME_get_index_by_NID) F(X509_STORE_CTX_get_current_cert) \

@@ -55,6 +55,7 @@ Child::Child(const Launch& launch) {
   setNonBlocking(err.read);
   if (ack.read.open()) setNonBlocking(ack.read);
   start(launch, in, out, err, ack);
+  session_ = ProcessSession(pid_);
   input = std::move(in.write);
   output = std::move(out.read);
   errors = std::move(err.read);
@@ -90,7 +91,7 @@ void Child::startAsChild(const Launch& launch, const Supervisor::Spawn& spawn) {
 }
 
 void Child::signal(int number) {
-  if (!reaped_) signalGroup(pid_, number);
+  if (!reaped_) session_.signal(number);
 }
 
 std::optional<ExitStatus> Child::reap() {

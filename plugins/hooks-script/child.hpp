@@ -12,6 +12,7 @@
 
 #include "os/exit_status.hpp"
 #include "os/pipe.hpp"
+#include "os/process_session.hpp"
 #include "supervisor.hpp"
 
 namespace clusterkit::script {
@@ -45,14 +46,15 @@ class Child {
   ~Child();  // kills what still runs
 
   pid_t pid() const { return pid_; }
+  const ProcessSession& session() const { return session_; }
   // Readable once the process has ended.
   int endDescriptor() const { return supervisor_ ? supervisor_->descriptor() : pidfd_.get(); }
   // Ends of its pipes; all nonblocking.
   OwnedDescriptor input, output, errors, acks;
 
-  // To the whole group; does nothing once the child was waited for.
+  // To the whole session; does nothing once the child was waited for.
   void signal(int number);
-  // The status if it has ended; from then on the group may hold only what it left behind.
+  // The status if it has ended; from then on the session may hold only what it left behind.
   std::optional<ExitStatus> reap();
 
  private:
@@ -61,6 +63,7 @@ class Child {
   void startAsChild(const Launch& launch, const Supervisor::Spawn& spawn);
 
   pid_t pid_ = 0;
+  ProcessSession session_;
   OwnedDescriptor pidfd_;                   // open unless there is a supervisor
   std::unique_ptr<Supervisor> supervisor_;  // waits for the process when this one cannot
   bool reaped_ = false;

@@ -10,7 +10,7 @@
 #include <limits>
 #include <memory>
 
-#include "process_group.hpp"
+#include "leftovers.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -107,7 +107,7 @@ void ScriptProcess::readAcks() {
 }
 
 void ScriptProcess::finish(const ExitStatus& status) {
-  clearGroup(child_.pid(), kLeftoverGrace);
+  endLeftovers(child_.session(), kLeftoverGrace);
   drain(child_.output, Stream::output, Drain::rest);
   drain(child_.errors, Stream::errors, Drain::rest);
   for (std::size_t before = acks_.size(); child_.acks.open() && before < kMostAfterExit;) {

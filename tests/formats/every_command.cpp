@@ -404,10 +404,16 @@ class EveryCommand {
     check.kind = CheckKind::Grpc;
     check.target = "10.0.0.9:9000/rpc";
     check.interval = check.timeout = 5s;
-    check.tls = check.noRedirects = true;
+    check.tls = true;
     check.successesBeforePassing = check.failuresBeforeWarning = 2;
     check.failuresBeforeCritical = 3;
     check.outputBytes = 100;
+    service.checks.push_back({check});
+    check.id = "page";
+    check.kind = CheckKind::Http;
+    check.target = "http://10.0.0.9/";
+    check.tls = false;
+    check.noRedirects = true;
     service.checks.push_back({check});
     runThrice(RegisterService{service, {}, node});
   }

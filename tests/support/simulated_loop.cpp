@@ -51,9 +51,12 @@ Task Scheduler::takeOut(std::uint32_t index) {
 
 void Scheduler::dropAllOf(const SimulatedLoop* loop) {
   if (running_ == loop) running_ = nullptr;  // a node that is destroyed inside its own event
-  std::vector<Task> dropped;                 // a dropped task's members may schedule or cancel
-  for (std::uint32_t slot = 0; slot < slots_.size(); ++slot)
-    if (slots_[slot]->loop == loop) dropped.push_back(takeOut(slot));
+  for (bool found = true; found;) {
+    std::vector<Task> dropped;  // a dropped task's members may schedule or cancel
+    for (std::uint32_t slot = 0; slot < slots_.size(); ++slot)
+      if (slots_[slot]->loop == loop) dropped.push_back(takeOut(slot));
+    found = !dropped.empty();
+  }
 }
 
 bool Scheduler::step() {

@@ -40,6 +40,7 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^Poco/Net/)"), {"core/http/server/", "plugins/hooks-webhook"}},
       {std::regex(R"(^Poco/Crypto/)"), {}},
       {std::regex(R"(^openssl/)"), {"core/base/", "core/cli/local/", "core/placement/", "core/tls/"}},
+      {std::regex(R"(^nghttp2/)"), {"core/services/checks/"}},
       {std::regex(R"(^ldns/)"), {"core/dns/"}},
       {std::regex(R"(^boost/beast)"), {"core/http/"}},
       {std::regex(R"(^boost/dll)"), {"core/host/loader/"}},

@@ -5,6 +5,7 @@
 
 #include "base/units.hpp"
 #include "net/address.hpp"
+#include "services/spec/check_target.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -37,15 +38,16 @@ CheckStatus statusIn(const JsonBody& body) {
 // A check is of the kind that it names a target for.
 CheckKind kindIn(const JsonBody& body) {
   std::optional<CheckKind> found;
-  for (const CheckKind kind : {CheckKind::Ttl, CheckKind::Http, CheckKind::Tcp, CheckKind::Script}) {
+  for (const CheckKind kind :
+       {CheckKind::Ttl, CheckKind::Http, CheckKind::Tcp, CheckKind::Grpc, CheckKind::Script}) {
     if (!body.has(toString(kind))) continue;
-    if (found) refuseRequest("a check has one of ttl, http, tcp and script");
+    if (found) refuseRequest("a check has one of ttl, http, tcp, grpc and script");
     found = kind;
   }
   if (found) return *found;
   std::string given;
   for (const std::string& name : body.names()) given += (given.empty() ? "; this one has " : ", ") + name;
-  refuseRequest("a check has ttl, http, tcp or script" + given);
+  refuseRequest("a check has ttl, http, tcp, grpc or script" + given);
 }
 
 void takeTarget(CheckSpec& spec, const JsonBody& body) {
@@ -58,30 +60,52 @@ void takeTarget(CheckSpec& spec, const JsonBody& body) {
   } else if (spec.kind != CheckKind::Ttl) {
     spec.target = body.requiredText(toString(spec.kind));
   }
-  if (spec.kind != CheckKind::Http) return;
+}
+
+void allowFieldsOf(CheckKind kind, const JsonBody& body) {
+  const auto ofAll = [&](auto... more) {
+    body.allowOnly(
+        {toString(kind), "id", "name", "notes", "status", "deregister_after", "output_bytes", more...});
+  };
+  const auto ofRuns = [&](auto... more) {
+    ofAll("interval", "timeout", "successes_before_passing", "failures_before_warning",
+          "failures_before_critical", more...);
+  };
+  switch (kind) {
+    case CheckKind::Ttl: return ofAll();
+    case CheckKind::Script: return ofRuns();
+    case CheckKind::Http:
+      return ofRuns("method", "headers", "body", "no_redirects", "any_certificate", "server_name");
+    case CheckKind::Tcp:
+    case CheckKind::Grpc: return ofRuns("tls", "any_certificate", "server_name");
+  }
+}
+
+// Those of another kind are not in the body.
+void takeOptions(CheckSpec& spec, const JsonBody& body) {
   spec.method = body.text("method").value_or("");
   if (const auto headers = body.object("headers")) spec.headers = headers->textMap();
   spec.body = body.text("body").value_or("");
+  spec.noRedirects = body.flag("no_redirects").value_or(false);
+  spec.tls = body.flag("tls").value_or(false);
   spec.anyCertificate = body.flag("any_certificate").value_or(false);
   spec.serverName = body.text("server_name").value_or("");
+  spec.successesBeforePassing = small(body, "successes_before_passing", 0);
+  spec.failuresBeforeWarning = small(body, "failures_before_warning", 0);
+  spec.failuresBeforeCritical = small(body, "failures_before_critical", 0);
+  spec.outputBytes = small(body, "output_bytes", 0);
 }
 
 ServiceCheck parseCheck(const JsonBody& body, const std::string& fallbackId) {
   ServiceCheck check;
   CheckSpec& spec = check.spec;
   spec.kind = kindIn(body);
-  if (spec.kind == CheckKind::Ttl)
-    body.allowOnly({"id", "name", "notes", "status", "deregister_after", "ttl"});
-  else if (spec.kind == CheckKind::Http)
-    body.allowOnly({"id", "name", "notes", "status", "deregister_after", "interval", "timeout", "http",
-                    "method", "headers", "body", "any_certificate", "server_name"});
-  else
-    body.allowOnly(
-        {"id", "name", "notes", "status", "deregister_after", "interval", "timeout", toString(spec.kind)});
+  allowFieldsOf(spec.kind, body);
   spec.id = body.text("id").value_or(fallbackId);
   spec.name = body.text("name").value_or("");
   spec.notes = body.text("notes").value_or("");
   takeTarget(spec, body);
+  takeOptions(spec, body);
   const bool reports = spec.kind == CheckKind::Ttl;
   spec.interval = reports ? durationIn(body, "ttl", {}) : durationIn(body, "interval", kCheckInterval);
   if (!reports) spec.timeout = durationIn(body, "timeout", kCheckTimeout);
@@ -96,15 +120,28 @@ void writeTexts(JsonText& json, const std::vector<std::string>& texts) {
   json.endArray();
 }
 
+void writeOptions(JsonText& json, const CheckSpec& spec) {
+  if (spec.tls) json.flag("tls", true);
+  if (spec.noRedirects) json.flag("no_redirects", true);
+  const auto number = [&json](std::string_view name, std::uint32_t value) {
+    if (value != 0) json.field(name, value);
+  };
+  number("successes_before_passing", spec.successesBeforePassing);
+  number("failures_before_warning", spec.failuresBeforeWarning);
+  number("failures_before_critical", spec.failuresBeforeCritical);
+  number("output_bytes", spec.outputBytes);
+}
+
 // Headers and bodies may have credentials in them: they are not shown.
 void writeCheck(JsonText& json, const ServiceCheck& check) {
   const CheckSpec& spec = check.spec;
   json.beginObject().field("id", spec.id).field("name", spec.name).field("kind", toString(spec.kind));
   json.field("status", toString(check.status)).field("output", check.output).field("notes", spec.notes);
-  if (spec.kind != CheckKind::Ttl) json.field("target", spec.target);
+  if (spec.kind != CheckKind::Ttl) json.field("target", shownTarget(spec));
   json.field(spec.kind == CheckKind::Ttl ? "ttl" : "interval", formatDuration(spec.interval));
   if (spec.kind != CheckKind::Ttl) json.field("timeout", formatDuration(spec.timeout));
   if (spec.deregisterAfter > Duration{}) json.field("deregister_after", formatDuration(spec.deregisterAfter));
+  writeOptions(json, spec);
   json.field("changed_at", check.changedAt.value).endObject();
 }
 

@@ -1,4 +1,5 @@
 // `clusterkit service list`, `register` and `deregister`.
+#include <algorithm>
 #include <map>
 #include <ostream>
 
@@ -18,25 +19,74 @@ std::string serviceTarget(const Arguments& arguments) {
          (node ? "?node=" + http::percentEncode(*node) : "");
 }
 
+// The field of the API for a flag: "--deregister-after" is "deregister_after".
+std::string checkFieldOf(const std::string& flag) {
+  std::string field = flag.substr(2);
+  std::replace(field.begin(), field.end(), '-', '_');
+  return field;
+}
+
+struct CheckOption {
+  enum class Type { Text, Number, Switch };
+  std::string flag;
+  Type type;
+  std::string kinds;  // with which it goes
+};
+
+std::vector<CheckOption> checkOptions() {
+  using Type = CheckOption::Type;
+  const std::string withTls = "--http --tcp --grpc", runs = withTls + " --script", all = runs + " --ttl";
+  return {{"--interval", Type::Text, runs},
+          {"--timeout", Type::Text, runs},
+          {"--deregister-after", Type::Text, all},
+          {"--successes-before-passing", Type::Number, runs},
+          {"--failures-before-warning", Type::Number, runs},
+          {"--failures-before-critical", Type::Number, runs},
+          {"--output-bytes", Type::Number, all},
+          {"--no-redirects", Type::Switch, "--http"},
+          {"--tls", Type::Switch, "--tcp --grpc"},
+          {"--server-name", Type::Text, withTls},
+          {"--any-certificate", Type::Switch, withTls}};
+}
+
+void writeCheckOption(JsonText& json, const CheckOption& option, const Arguments& arguments) {
+  json.key(checkFieldOf(option.flag));
+  const std::string value = arguments.value(option.flag).value_or("");
+  if (option.type == CheckOption::Type::Switch) {
+    json.boolean(true);
+  } else if (option.type == CheckOption::Type::Text) {
+    json.string(value);
+  } else {
+    const auto number = http::parseDecimal(value);
+    if (!number) arguments.refuse(option.flag + " '" + value + "' is no number");
+    json.number(*number);
+  }
+}
+
 // What is wrong with a value, the node says.
 void writeCheck(JsonText& json, const Arguments& arguments) {
-  const auto has = [&arguments](const std::string& flag) { return arguments.has(flag); };
-  const auto kinds = has("--http") + has("--tcp") + has("--ttl") + has("--script");
-  if (kinds > 1) arguments.refuse("a service has one of --http, --tcp, --ttl and --script here");
-  for (const std::string flag : {"--interval", "--timeout", "--deregister-after"})
-    if (kinds == 0 && has(flag)) arguments.refuse(flag + " needs a check: --http, --tcp, --ttl or --script");
-  for (const std::string flag : {"--interval", "--timeout"})
-    if (has("--ttl") && has(flag)) arguments.refuse(flag + " does not go with --ttl");
-  json.key("checks").beginArray();
-  if (kinds == 1) {
-    json.beginObject();
-    for (const std::string field : {"http", "tcp", "ttl", "interval", "timeout"})
-      if (const auto value = arguments.value("--" + field)) json.field(field, *value);
-    if (const auto program = arguments.value("--script"))
-      json.key("script").beginArray().string(*program).endArray();
-    if (const auto time = arguments.value("--deregister-after")) json.field("deregister_after", *time);
-    json.endObject();
+  std::string kind;
+  for (const char* flag : {"--http", "--tcp", "--grpc", "--ttl", "--script"}) {
+    if (!arguments.has(flag)) continue;
+    if (!kind.empty())
+      arguments.refuse("a service has one of --http, --tcp, --grpc, --ttl and --script here");
+    kind = flag;
   }
+  json.key("checks").beginArray();
+  if (!kind.empty()) {
+    const std::string target = arguments.value(kind).value_or("");
+    json.beginObject().key(checkFieldOf(kind));
+    kind == "--script" ? json.beginArray().string(target).endArray() : json.string(target);
+  }
+  for (const CheckOption& option : checkOptions()) {
+    if (!arguments.has(option.flag)) continue;
+    if (kind.empty())
+      arguments.refuse(option.flag + " needs a check: --http, --tcp, --grpc, --ttl or --script");
+    if (option.kinds.find(kind) == std::string::npos)
+      arguments.refuse(option.flag + " does not go with " + kind);
+    writeCheckOption(json, option, arguments);
+  }
+  if (!kind.empty()) json.endObject();
   json.endArray();
 }
 

@@ -57,9 +57,10 @@ void ChildProcess::shareInterrupt(int exitCode) const {
 }
 
 void ChildProcess::passOn() {
-  for (const auto [number, typed] : parent_.takeSignals()) {
+  for (const auto [number, typed, sender] : parent_.takeSignals()) {
     interrupted_ |= typed && number == SIGINT;
-    command_.signal(number, typed ? ::getpgrp() : 0);
+    const bool toGroup = witness_.sawToo(number, sender) || typed;
+    command_.signal(number, toGroup ? ::getpgrp() : 0);
   }
 }
 

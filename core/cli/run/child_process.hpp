@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cli/run/command_parent.hpp"
+#include "cli/run/group_witness.hpp"
 #include "cli/run/supervised_command.hpp"
 
 namespace clusterkit::cli {
@@ -37,6 +38,7 @@ class ChildProcess {
 
   const CommandParent parent_;
   SupervisedCommand command_;
+  GroupWitness witness_;  // after the command: what the witness gets, the command has got
   bool interrupted_ = false;
 };
 

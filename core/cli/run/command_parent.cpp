@@ -41,7 +41,8 @@ std::vector<CommandParent::Signal> CommandParent::takeSignals() const {
   for (signalfd_siginfo info; ::read(signals_.get(), &info, sizeof info) == sizeof info;) {
     const auto number = static_cast<int>(info.ssi_signo);
     if (number != SIGCHLD)
-      taken.push_back({number, info.ssi_code == SI_KERNEL && (number == SIGINT || number == SIGQUIT)});
+      taken.push_back({number, info.ssi_code == SI_KERNEL && (number == SIGINT || number == SIGQUIT),
+                       static_cast<pid_t>(info.ssi_pid)});
   }
   return taken;
 }

@@ -15,6 +15,7 @@ class CommandParent {
   struct Signal {
     int number = 0;
     bool typed = false;  // a key at the terminal, which has reached the whole process group
+    pid_t sender = 0;
   };
 
   CommandParent();  // throws CommandFailed and std::system_error

@@ -1,6 +1,7 @@
 // The services of the nodes' configurations: they come and go with the records of the nodes.
 #include <algorithm>
 
+#include "cluster/apply/apply_old_results.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/model/services.hpp"
 
@@ -39,6 +40,8 @@ void storeFixed(ApplyStep& step, const NodeId& node, const ServiceSpec& spec) {
   if (present != nullptr && present->fixed) {
     if (present->spec == service.spec) return;
     service.checks = present->checks;
+  } else {
+    service.checks = unparkChecks(step, service);
   }
   storeService(step, std::move(service));
 }
@@ -51,8 +54,11 @@ void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeReco
     // One that somebody has removed comes back with the next run of the node.
     if (before->spec.boot == node.spec.boot && before->spec.services == node.spec.services) return;
     for (const ServiceSpec& spec : before->spec.services) {
-      const ServicePointer* gone = step.state.services.find(keyOnNode(node.spec.id, idOnNode(spec)));
-      if (gone != nullptr && (*gone)->fixed && !offers(node, (*gone)->spec.id)) removeService(step, *gone);
+      if (offers(node, idOnNode(spec))) continue;
+      const std::string key = keyOnNode(node.spec.id, idOnNode(spec));
+      step.state.parkedServices.erase(key);
+      const ServicePointer* gone = step.state.services.find(key);
+      if (gone != nullptr && (*gone)->fixed) removeService(step, *gone);
     }
   }
   for (const ServiceSpec& spec : node.spec.services) storeFixed(step, node.spec.id, spec);

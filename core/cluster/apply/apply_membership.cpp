@@ -2,9 +2,11 @@
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/apply/apply_old_results.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/codec/upgrade.hpp"
+#include "cluster/model/services.hpp"
 #include "cluster/settings/policy_options.hpp"
 
 namespace clusterkit {
@@ -66,6 +68,9 @@ void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& comman
   const auto node = newLife(step, command.node, NodeStatus::Joining, before);
   emitRejoin(step, node, before);
   put(step.state.tombstones, step.seed(), {oldMember, step.index});
+  for (const ServiceSpec& offered : command.node.services)
+    if (const ServiceRecord* service = findService(step.state, old.spec.id, idOnNode(offered)))
+      parkConfiguredChecks(step, *service);
   dropNode(step, old);
   putNode(step, node);
   if (tracksStores(step.state))
@@ -134,6 +139,7 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const NodeSpec& spec, W
   const auto record = std::make_shared<const NodeRecord>(std::move(node));
   const bool wasLive = isLive(old.status);
   emitRejoin(step, record, before);
+  if (!sameRun && !wasLive) forgetCheckResults(step, spec.id);
   putNode(step, record);
   // A store that restarts with its node says so itself.
   if (isSafe(step.state) && !wasLive) nodeCameBack(step, spec.member);

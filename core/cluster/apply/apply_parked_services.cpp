@@ -1,5 +1,5 @@
 // A recovery takes all nodes out but one. What was registered at them waits, and is there again when they join.
-#include <algorithm>
+#include <utility>
 
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
@@ -9,22 +9,7 @@ namespace clusterkit {
 namespace {
 
 // The configuration of its node brings all the rest.
-bool isWorthKeeping(const ServiceRecord& service) {
-  return std::ranges::any_of(service.checks, [](const ServiceCheck& check) { return check.spec.attached; }) ||
-         !service.fixed;
-}
-
-// Nobody knows how it is until its checks say so. Nothing: the node's configuration does not have it any more.
-std::optional<ServiceRecord> asItReturns(const ClusterState& state, ServiceRecord parked) {
-  for (ServiceCheck& check : parked.checks) check = {check.spec};
-  if (!parked.fixed) return parked;
-  const ServiceRecord* configured = findService(state, parked.node, parked.spec.id);
-  if (configured == nullptr) return std::nullopt;
-  ServiceRecord service = *configured;
-  for (const ServiceCheck& check : parked.checks)
-    if (check.spec.attached) attachCheck(service, check);
-  return service;
-}
+bool isWorthKeeping(const ServiceRecord& service) { return !service.fixed || !service.checks.empty(); }
 
 }  // namespace
 
@@ -43,11 +28,15 @@ std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId
   return services;
 }
 
-// A registration is refused where the node's configuration has taken its id: the configuration wins.
+// A registration is refused where the node's configuration has taken its id: the configuration wins. The services of the
+// configuration have taken their checks already.
 void unparkServices(ApplyStep& step, const NodeId& node) {
-  for (const ServicePointer& parked : takeParkedServices(step.state, node))
-    if (auto service = asItReturns(step.state, *parked))
-      applyBody(step, RegisterService{*std::move(service)});
+  for (const ServicePointer& parked : takeParkedServices(step.state, node)) {
+    if (parked->fixed) continue;
+    ServiceRecord service = *parked;
+    for (ServiceCheck& check : service.checks) check = {check.spec};  // nobody knows how it is
+    applyBody(step, RegisterService{std::move(service)});
+  }
 }
 
 }  // namespace clusterkit

@@ -5,6 +5,7 @@
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/apply/apply_moves.hpp"
+#include "cluster/apply/apply_old_results.hpp"
 
 namespace clusterkit {
 
@@ -32,6 +33,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
     for (const auto& node : others) parkServices(step, node->spec.id);
   }
   for (auto& node : others) takeOut(step, std::move(node), LeaveReason::RemovedByAdmin);
+  for (const auto& node : state.nodes) forgetCheckResults(step, node.key);
   return {};
 }
 

@@ -3,8 +3,10 @@
 
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_locks.hpp"
+#include "cluster/apply/apply_old_results.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/model/services.hpp"
+#include "services/spec/no_result.hpp"
 
 namespace clusterkit {
 namespace {
@@ -135,7 +137,9 @@ Outcome appliedAt(LogIndex version) { return {OutcomeCode::Applied, {}, version.
 void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Change& change) {
   const ServiceCheck* present = findCheck(step.state, node, change.check);
   if (present == nullptr) return;
-  const bool explains = present->output.empty() && !change.output.empty();
+  const bool isFirst =
+      step.state.level >= 2 && present->output == kNoResultYet && change.output != kNoResultYet;
+  const bool explains = isFirst || (present->output.empty() && !change.output.empty());
   if (present->status == change.status && !explains) return;
   ServiceRecord service =
       *findService(step.state, node, *step.state.serviceIndex.byCheck.find(keyOnNode(node, change.check)));
@@ -268,6 +272,7 @@ Outcome applyBody(ApplyStep& step, const DeregisterService& command) {
     return appliedAt(step.index);
   }
   const CheckStatus condition = conditionOf(step.state, command.node);
+  parkConfiguredChecks(step, **known);
   removeService(step, *known);
   nodeConditionChanged(step, command.node, condition);
   return appliedAt(step.index);

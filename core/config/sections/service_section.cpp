@@ -4,12 +4,14 @@
 #include <sstream>
 
 #include "config/sections/keys.hpp"
-#include "net/url.hpp"
+#include "services/spec/check_target.hpp"
 #include "services/spec/target_rules.hpp"
 #include "tls/context.hpp"
 
 namespace clusterkit {
 namespace {
+
+constexpr std::int64_t kMostResults = 1'000'000;
 
 constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
     reloadable(withoutBlanks(
@@ -18,7 +20,8 @@ constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
     reloadable(withoutBlanks(option(
         "check", CK_TYPE_STRING, "none",
         "How the node sees that the service is well: none, ttl (it reports by itself), tcp (address takes a "
-        "connection), script, or a URL such as http://127.0.0.1:8080/health"))),
+        "connection), grpc or grpc/SERVICE (gRPC's health service at address), script, or a URL such as "
+        "http://127.0.0.1:8080/health"))),
     reloadable(
         option("check_command", CK_TYPE_STRING, "",
                "For script: the path of a program, then its arguments, with blanks between them; exit code "
@@ -32,6 +35,21 @@ constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
                "A service that is critical for so long is removed until the node starts again or reads its "
                "configuration; 0s: never",
                0, 8760 * kHour)),
+    reloadable(option("successes_before_passing", CK_TYPE_INT, "1",
+                      "So many good results in a row make the status better", 1, kMostResults)),
+    reloadable(option("failures_before_warning", CK_TYPE_INT, "0",
+                      "So many failures in a row are a warning; 0: failures give no warning", 0,
+                      kMostResults)),
+    reloadable(option("failures_before_critical", CK_TYPE_INT, "1", "So many failures in a row are critical",
+                      1, kMostResults)),
+    reloadable(option("output_bytes", CK_TYPE_INT, "4096", "So much of what the check says is kept", 1,
+                      kMaxCheckOutput)),
+    reloadable(option("no_redirects", CK_TYPE_BOOL, "false",
+                      "For a URL: a redirect is critical, and is not followed")),
+    reloadable(option("tls", CK_TYPE_BOOL, "false", "For tcp and grpc: the service speaks TLS")),
+    reloadable(withoutBlanks(option("server_name", CK_TYPE_STRING, "",
+                                    "With TLS: the name that the certificate must have, if not the host"))),
+    reloadable(option("any_certificate", CK_TYPE_BOOL, "false", "With TLS: every certificate is accepted")),
 };
 
 constexpr SectionKey<CheckRules> kChecksKeys[] = {
@@ -50,35 +68,70 @@ constexpr SectionKey<CheckRules> kChecksKeys[] = {
                "PEM file with the authorities of services that speak TLS; those of the system if not set"))),
 };
 
-std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceSettings& service,
-                                   const CheckRules& rules) {
+void readCheckTarget(CheckSpec& check, const CheckedOptions& options, const Address& address) {
   const std::string& text = options.text("check");
-  if (text != "script" && !options.text("check_command").empty())
-    throw options.fault("check_command", "needs 'check = script'");
-  if (text == "none") return std::nullopt;
-  CheckSpec check;
-  check.id = defaultCheckId(service.name, 0, 1);
-  check.interval = options.duration("interval");
-  check.deregisterAfter = options.duration("deregister_after");
-  if (text == "ttl") return check;
-  check.timeout = options.duration("timeout");
   if (text == "tcp") {
     check.kind = CheckKind::Tcp;
-    check.target = toString(service.address);
+    check.target = toString(address);
+  } else if (text == "grpc" || text.starts_with("grpc/")) {
+    check.kind = CheckKind::Grpc;
+    check.target = toString(address) + text.substr(std::string_view("grpc").size());
   } else if (text == "script") {
     check.kind = CheckKind::Script;
     std::istringstream words(options.text("check_command"));
     words >> check.target;
     for (std::string word; words >> word;) check.arguments.push_back(word);
-    if (std::string refusal = refusalOf(check, true, rules); !refusal.empty())
-      throw options.fault("check_command", "cannot run: " + refusal);
-  } else {
+  } else if (parseHttpTarget(text)) {
     check.kind = CheckKind::Http;
     check.target = text;
-    if (!parseUrl(text))
-      throw options.fault("check",
-                          "is no check; allowed: none, ttl, tcp, script or http[s]://host:port/path");
+  } else {
+    throw options.fault(
+        "check",
+        "is no check; allowed: none, ttl, tcp, grpc, grpc/SERVICE, script or http[s]://host:port/path");
   }
+}
+
+// A default stays 0 in the check, which then needs no feature level 2. Returns a key that has another value; null: none has.
+const char* readCheckOptions(CheckSpec& check, const CheckedOptions& options) {
+  const char* changed = nullptr;
+  const auto number = [&](const char* key, std::int64_t fallback) {
+    if (options.number(key) == fallback) return std::uint32_t{0};
+    changed = key;
+    return static_cast<std::uint32_t>(options.number(key));
+  };
+  const auto flag = [&](const char* key) {
+    if (options.flag(key)) changed = key;
+    return options.flag(key);
+  };
+  check.successesBeforePassing = number("successes_before_passing", 1);
+  check.failuresBeforeWarning = number("failures_before_warning", 0);
+  check.failuresBeforeCritical = number("failures_before_critical", 1);
+  check.outputBytes = number("output_bytes", kMaxCheckOutput);
+  check.noRedirects = flag("no_redirects");
+  check.tls = flag("tls");
+  check.anyCertificate = flag("any_certificate");
+  check.serverName = options.text("server_name");
+  return check.serverName.empty() ? changed : "server_name";
+}
+
+std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceSettings& service,
+                                   const CheckRules& rules) {
+  const std::string& text = options.text("check");
+  if (text != "script" && !options.text("check_command").empty())
+    throw options.fault("check_command", "needs 'check = script'");
+  CheckSpec check;
+  const char* const changed = readCheckOptions(check, options);
+  if (text == "none" && changed != nullptr) throw options.fault(changed, "needs a 'check'");
+  if (text == "none") return std::nullopt;
+  check.id = defaultCheckId(service.name, 0, 1);
+  check.interval = options.duration("interval");
+  check.deregisterAfter = options.duration("deregister_after");
+  if (text != "ttl") {
+    check.timeout = options.duration("timeout");
+    readCheckTarget(check, options, service.address);
+  }
+  if (const std::string refusal = refusalOf(check, true, rules); !refusal.empty())
+    throw options.fault(text == "script" ? "check_command" : "check", "cannot run: " + refusal);
   if (const std::string fault = checkCheckSpec(check); !fault.empty())
     throw options.fault("check", "is wrong: " + fault);
   return check;

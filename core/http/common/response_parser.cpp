@@ -45,6 +45,21 @@ void padWithZeros(std::string& bytes, std::size_t from) {
   size.copy(&bytes[digits], size.size());  // in place: the caller has a view of the bytes
 }
 
+// Where the header field at the front ends: a line that begins with a blank continues it (RFC 9112, section 5.2). So the
+// first byte of the next line must have come. `end`: of the first line.
+std::size_t endOfField(std::string_view input, std::size_t end) {
+  for (; end != input.npos && end + 1 < input.size(); end = input.find('\n', end + 1))
+    if (input[end + 1] != ' ' && input[end + 1] != '\t') return end;
+  return input.npos;
+}
+
+std::string unfolded(std::string_view value) {
+  std::string line;
+  for (const std::string& part : splitTrimmed(value, '\n'))
+    if (!part.empty()) line.append(line.empty() ? "" : " ").append(part);
+  return line;
+}
+
 }  // namespace
 
 class ResponseParser::Beast final : public boost::beast::http::basic_parser<false> {
@@ -126,7 +141,8 @@ std::string_view ResponseParser::position() const {
 
 void ResponseParser::takeHead(std::string_view& input) {
   while (progress_ == Progress::Incomplete && !hasHead_) {
-    const std::size_t end = input.find('\n');
+    std::size_t end = input.find('\n');
+    if (headBytes_ > 0 && !trimmed(input.substr(0, end)).empty()) end = endOfField(input, end);
     if (headBytes_ + std::min(end, input.size()) >= options_.longestHead)
       return fail("sent a head of more than " + std::to_string(options_.longestHead / 1024) + " KiB");
     if (end == std::string_view::npos) return;
@@ -151,9 +167,9 @@ void ResponseParser::takeStatusLine(std::string_view line) {
 
 void ResponseParser::takeField(std::string_view line) {
   const std::size_t colon = line.find(':');
-  if (colon == std::string_view::npos) return;  // the rest of a folded line, which nobody here reads
+  if (colon == std::string_view::npos) return;  // small servers write such lines, and other clients take them
   if (colon > kLongestFieldName) return fail("answered with malformed headers");
-  head_.headers.add(line.substr(0, colon), trimmed(line.substr(colon + 1)));
+  head_.headers.add(line.substr(0, colon), unfolded(line.substr(colon + 1)));
 }
 
 void ResponseParser::endHead() {

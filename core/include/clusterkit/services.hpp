@@ -16,13 +16,22 @@
 
 namespace clusterkit {
 
-// How the node sees that a service is well, by one of the first three.
+// How the node sees that a service is well, by one of `http`, `tcp`, `ttl` and `grpc`.
 struct NewCheck {
   std::string http{};  // a URL: 2xx is passing, 429 a warning
   std::string tcp{};   // "host:port" takes a connection
   Duration ttl{};      // the service says so itself, by report(), at least so often
   Duration interval = std::chrono::seconds(10), timeout = std::chrono::seconds(10);
   Duration deregisterAfter{};  // removes a service that is critical for so long; 0: never
+  // From here on: the cluster needs feature level 2 for all but `serverName` and `anyCertificate`.
+  std::string grpc{};           // "host:port" or "host:port/service": gRPC's health service says SERVING
+  bool tls = false;             // of tcp and grpc
+  std::string serverName{};     // with TLS: the name that the certificate must have; empty: the host
+  bool anyCertificate = false;  // with TLS: whoever answers is believed
+  bool noRedirects = false;     // of http: a redirect is critical
+  // So many results in a row change the status; 0: the first does. Without failuresBeforeWarning, failures give no warning.
+  std::uint32_t successesBeforePassing = 0, failuresBeforeWarning = 0, failuresBeforeCritical = 0;
+  std::uint32_t outputBytes = 0;  // that are kept of what the check says; 0: 4096
 };
 
 struct NewService {

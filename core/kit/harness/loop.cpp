@@ -6,6 +6,7 @@
 
 #include "base/units.hpp"
 #include "kit/harness/verdict.hpp"
+#include "runtime/loop_end.hpp"
 
 namespace clusterkit::kit {
 namespace {
@@ -23,6 +24,11 @@ MonotonicTime timeOf(std::uint64_t ns) {
 
 Loop::Loop(Time time, Duration patience)
     : time_(time), patience_(simulated() ? kSimulatedPatience : patience), simulatedNow_(kSimulatedStart) {}
+
+Loop::~Loop() {
+  if (workers_) workers_->finish();
+  dropWaitingTasks(posted_, timers_, descriptors_);
+}
 
 std::uint64_t Loop::now() const {
   if (simulated()) return simulatedNow_;

@@ -24,6 +24,7 @@ class Loop {
 
   // `patience` is the longest wait in real time.
   Loop(Time time, Duration patience);
+  ~Loop();
 
   bool simulated() const { return time_ == Time::Simulated; }
   Duration patience() const { return patience_; }

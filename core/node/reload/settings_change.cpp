@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/url_credentials.hpp"
 #include "config/settings_schema.hpp"
 #include "options/option_value.hpp"
 
@@ -54,7 +55,7 @@ std::optional<OptionValue> optionIn(const CheckedOptions* options, const ck_opti
 }
 
 std::optional<std::string> shown(const CheckedOptions* options, const std::optional<OptionValue>& value) {
-  return options != nullptr && value ? std::optional(value->text) : std::nullopt;
+  return options != nullptr && value ? std::optional(withCredentialsHidden(value->text)) : std::nullopt;
 }
 
 // Free text of a plugin may be a credential: a header of a webhook, an argument of a script.

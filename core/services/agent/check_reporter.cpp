@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "services/spec/no_result.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -11,12 +13,17 @@ using namespace std::chrono_literals;
 constexpr Duration kGather = 10ms;  // several services that change together are looked at together
 constexpr Duration kRetry = 500ms;
 constexpr Duration kChangeLimit = 10s;  // of a change of the cluster
+constexpr Duration kSaveReports = 1s;
 constexpr std::size_t kLoggedOutput = 200;
 constexpr std::size_t kMostAtOnce = 200;  // with 4 KiB each
 
 std::string problemIn(const facade::Answer<Outcome>& answer) {
   if (const auto* failure = std::get_if<facade::Failure>(&answer)) return failure->message;
   return std::get<Outcome>(answer).message;
+}
+
+bool hasTimeToLive(const ServiceCheck& check) {
+  return check.spec.kind == CheckKind::Ttl && check.spec.interval > Duration{};
 }
 
 }  // namespace
@@ -29,12 +36,16 @@ CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, co
       log_(log),
       self_(std::move(self)),
       configured_(std::move(configured)),
-      runner_(loop, configured_.rules, [this] { act(); }) {}
+      runner_(loop, log, [this] { act(); }),
+      reports_(loop, log, runner_.schedule(), self_.reportsFile),
+      mailbox_(loop) {
+  runner_.limit(configured_.rules, configured_.otherFiles);
+}
 
 void CheckReporter::configure(ConfiguredServices configured) {
   configured_ = std::move(configured);
-  runner_.limit(configured_.rules);
-  registered_ = false;
+  runner_.limit(configured_.rules, configured_.otherFiles);
+  registeredAt_.reset();
   changed();
 }
 
@@ -48,6 +59,11 @@ void CheckReporter::changed() {
 void CheckReporter::follow() {
   behind_ = false;
   const auto state = coordinator_.state();
+  const NodeRecord* node = state->findNode(self_.node);
+  const bool present = node != nullptr && node->spec.boot == self_.boot;
+  const bool begins = present && !self_.beganAt;
+  if (begins) self_.beganAt = state->topologyIndex;
+  bool livesChanged = false;
   Services now;
   const std::string prefix = keyOnNode(self_.node, "");
   for (auto at = state->services.from(prefix); at && at->key.starts_with(prefix); ++at)
@@ -61,32 +77,60 @@ void CheckReporter::follow() {
   }
   for (const auto& [id, service] : now) {
     const auto before = services_.find(id);
-    if (before != services_.end() && before->second == service) continue;
-    for (const ServiceCheck& check : service->checks)
-      runner_.put({id, check.spec, check.status, service->configures(check), !check.output.empty()});
+    const bool same = before != services_.end() && before->second == service;
+    if (begins || !same) livesChanged |= std::ranges::any_of(service->checks, hasTimeToLive);
+    if (same) continue;
+    for (const ServiceCheck& check : service->checks) runner_.put(known(*state, *service, check));
   }
   services_ = std::move(now);
+  if (!present) return;  // the log may not be replayed yet
+  if (livesChanged) reports_.saveWithin(Duration{});
   registerConfigured(*state);
+}
+
+CheckSchedule::Known CheckReporter::known(const ClusterState& state, const ServiceRecord& service,
+                                          const ServiceCheck& check) const {
+  const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
+  CheckSchedule::Known known{service.spec.id, check.spec, check.status, service.configures(check), explained};
+  const bool fromBefore = !self_.beganAt || check.changedAt <= *self_.beganAt;
+  // The version before has saved no reports, and its upgrade shall not fail every such check.
+  const bool upgraded = state.level < 2 && !reports_.foundFile();
+  if (hasTimeToLive(check) && fromBefore && !upgraded) known.resumed = reports_.resume(check);
+  return known;
 }
 
 // Once this run of the node is known: then the services of its configuration are, and only their checks are missing.
 void CheckReporter::registerConfigured(const ClusterState& state) {
-  const NodeRecord* node = state.findNode(self_.node);
-  if (registered_ || state.level == 0 || node == nullptr || node->spec.boot != self_.boot) return;
-  registered_ = true;
+  if (std::exchange(registeredAt_, state.level) == state.level) return;
   for (const ServiceRecord& service : configured_.services) {
-    const auto present = services_.find(service.spec.id);
-    if (present != services_.end() && sameDefinition(*present->second, service)) continue;
-    propose(RegisterService{service}, loop_.now() + kChangeLimit,
-            [this, id = service.spec.id](const auto& answer) {
-              const auto* outcome = std::get_if<Outcome>(&answer);
-              if (outcome != nullptr && outcome->applied()) return;
-              log_.warn("service_not_registered", {{"service", id}, {"reason", problemIn(answer)}});
-              if (outcome != nullptr) return;  // it would be refused again
-              registered_ = false;
-              tryAgain();
-            });
+    const ServiceRecord* present = findService(state, self_.node, service.spec.id);
+    if (present != nullptr && sameDefinition(*present, service)) continue;
+    if (state.level == 0 && service.checks.empty()) continue;
+    const std::string reason = whyNotYet(state, service);
+    if (reason.empty()) {
+      registerOne(service);
+      continue;
+    }
+    log_.warn("service_not_registered", {{"service", service.spec.id}, {"reason", reason}});
+    const auto has = [present](const ServiceCheck& check) { return hasCheck(*present, check.spec.id); };
+    const bool isChecked = present != nullptr && std::ranges::all_of(service.checks, has);
+    if (state.level > 0 && !isChecked) registerOne(withStandIns(service, reason));
   }
+}
+
+// A check that is defined anew keeps its status until it has a result.
+void CheckReporter::registerOne(ServiceRecord service) {
+  for (ServiceCheck& check : service.checks)
+    check.status = runner_.schedule().statusOf(check.spec.id).value_or(CheckStatus::Critical);
+  const std::string id = service.spec.id;
+  propose(RegisterService{std::move(service)}, loop_.now() + kChangeLimit, [this, id](const auto& answer) {
+    const auto* outcome = std::get_if<Outcome>(&answer);
+    if (outcome != nullptr && outcome->applied()) return;
+    log_.warn("service_not_registered", {{"service", id}, {"reason", problemIn(answer)}});
+    if (outcome != nullptr) return;  // it would be refused again
+    registeredAt_.reset();
+    tryAgain();
+  });
 }
 
 void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime deadline,
@@ -95,6 +139,7 @@ void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime
   if (!runner_.report(report.check, {report.status, checkOutput(report.output)}))
     return done(facade::Failure{facade::FailureKind::NotFound, "node " + self_.node + " has no check " +
                                                                    report.check + " with a time to live"});
+  if (self_.beganAt) reports_.saveWithin(kSaveReports);
   if (!runner_.schedule().isChanged(report.check)) return done(report.status);
   waiting_.push_back({report.check, report.status, std::move(done)});
   tell(deadline);
@@ -156,10 +201,8 @@ void CheckReporter::removeExpired() {
 void CheckReporter::propose(CommandBody command, MonotonicTime deadline, facade::Callback<Outcome> done) {
   api_.proposer.propose(
       std::move(command), {deadline, std::nullopt},
-      [&loop = loop_, alive = lifetime_.watch(), done = std::move(done)](facade::Answer<Outcome> answer) {
-        loop.post([alive, done, answer = std::move(answer)]() mutable {
-          if (!alive.expired()) done(std::move(answer));
-        });
+      [back = mailbox_.sender(), done = std::move(done)](facade::Answer<Outcome> answer) {
+        back.post([done, answer = std::move(answer)]() mutable { done(std::move(answer)); });
       });
 }
 

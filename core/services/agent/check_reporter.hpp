@@ -2,7 +2,9 @@
 // critical for too long are removed. Everything on one loop, which is not the node's.
 #pragma once
 
+#include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,22 +12,22 @@
 #include "cluster/replication/coordinator.hpp"
 #include "facade/cluster.hpp"
 #include "facade/service_api.hpp"
+#include "runtime/loop_mailbox.hpp"
+#include "services/agent/configured_services.hpp"
+#include "services/agent/saved_reports.hpp"
 #include "services/checks/check_runner.hpp"
 
 namespace clusterkit {
-
-struct ConfiguredServices {
-  std::vector<ServiceRecord> services;  // with their checks
-  CheckRules rules;
-};
 
 class CheckReporter {
  public:
   struct Self {
     NodeId node;
     std::uint64_t boot = 0;
+    std::filesystem::path reportsFile;
+    std::optional<LogIndex> beganAt;  // this run of the node; nothing: the cluster does not know of it yet
   };
-  // What is given outlives it, and the loop takes tasks for as long as `api` has callbacks.
+  // What is given outlives it.
   CheckReporter(EventLoop& loop, const Coordinator& coordinator, const facade::Cluster& api, Log& log,
                 Self self, ConfiguredServices configured);
 
@@ -43,7 +45,10 @@ class CheckReporter {
   using Services = std::map<std::string, ServicePointer>;
 
   void follow();
+  CheckSchedule::Known known(const ClusterState& state, const ServiceRecord& service,
+                             const ServiceCheck& check) const;
   void registerConfigured(const ClusterState& state);
+  void registerOne(ServiceRecord service);
   void act();
   void tell(MonotonicTime deadline);
   void told(const facade::Answer<Outcome>& answer);
@@ -55,15 +60,18 @@ class CheckReporter {
   const Coordinator& coordinator_;
   const facade::Cluster& api_;
   Log& log_;
-  const Self self_;
+  Self self_;
   ConfiguredServices configured_;
   CheckRunner runner_;
-  Services services_;                              // as the checks know them, by id
-  bool behind_ = false;                            // the cluster has others
-  bool registered_ = false;                        // the configured ones are on their way
+  SavedReports reports_;
+  Services services_;    // as the checks know them, by id
+  bool behind_ = false;  // the cluster has others
+  std::optional<FeatureLevel>
+      registeredAt_;  // the configured ones are on their way, as far as this level allows
   std::vector<SetCheckStatuses::Change> telling_;  // on their way to the cluster
   std::vector<Waiting> waiting_;
   TimerId retry_;
+  LoopMailbox mailbox_;
   Lifetime lifetime_;
 };
 

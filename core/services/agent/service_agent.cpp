@@ -26,6 +26,7 @@ void ServiceAgent::stop() {
 
 void ServiceAgent::configure(ConfiguredServices configured) {
   configured_.publish(std::make_unique<const ConfiguredServices>(configured));
+  if (!thread_ && lacksConfigured(coordinator_.current())) begin();
   if (!thread_) return follow(coordinator_.current());
   thread_->loop().post([this, configured = std::move(configured)]() mutable {
     if (checks_) checks_->configure(std::move(configured));
@@ -41,7 +42,7 @@ std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
     if (std::string refusal = clusterkit::refusalOf(check.spec, service.configures(check), rules);
         !refusal.empty())
       return "check " + check.spec.id + ": " + refusal;
-  return {};
+  return whyNoLoginYet(*coordinator_.state(), service);
 }
 
 void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
@@ -75,9 +76,11 @@ std::optional<SetCheckStatuses::Change> ServiceAgent::lastReport(const std::stri
 void ServiceAgent::onState(const ClusterState& state, Events) {
   const NodeRecord* node = state.findNode(self_.member);
   const bool present = node != nullptr && node->spec.boot == self_.boot;
-  const bool began = present && !std::exchange(present_, present);
+  const bool began = present && !beganAt_;
+  if (began) beganAt_ = state.topologyIndex;
+  const bool raised = std::exchange(level_, state.level) != state.level;
   const LogIndex now = state.serviceIndex.checkedAt;
-  if (std::exchange(seen_, now) != now || began) follow(state);
+  if (std::exchange(seen_, now) != now || began || raised) follow(state);
 }
 
 void ServiceAgent::follow(const ClusterState& state) {
@@ -102,12 +105,20 @@ bool ServiceAgent::hasChecks(const ClusterState& state) const {
   return false;
 }
 
+// Somebody has deregistered one, and a reload brings it back.
+bool ServiceAgent::lacksConfigured(const ClusterState& state) const {
+  const auto configured = configured_.read();
+  return state.level > 0 && std::ranges::any_of(configured->services, [&state](const ServiceRecord& service) {
+           return findService(state, service.node, service.spec.id) == nullptr;
+         });
+}
+
 void ServiceAgent::begin() {
   thread_ = std::make_unique<RunningLoop>(ThreadLoopOptions{.name = "ck-checks"});
+  const CheckReporter::Self self{self_.node, self_.boot, self_.dataFolder / "check-reports", beganAt_};
   // Within a turn of the node's loop nobody may wait for another one.
-  thread_->loop().post([this, &loop = thread_->loop(), configured = *configured_.read()] {
-    checks_ = std::make_unique<CheckReporter>(loop, coordinator_, api_, log_,
-                                              CheckReporter::Self{self_.node, self_.boot}, configured);
+  thread_->loop().post([this, &loop = thread_->loop(), self, configured = *configured_.read()] {
+    checks_ = std::make_unique<CheckReporter>(loop, coordinator_, api_, log_, self, configured);
   });
 }
 

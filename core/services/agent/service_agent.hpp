@@ -1,6 +1,7 @@
 // The services of this node: starts their checks on a thread of their own once there are some, and hands reports to them.
 #pragma once
 
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -18,6 +19,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
     NodeId node;
     MemberId member;
     std::uint64_t boot = 0;
+    std::filesystem::path dataFolder;
   };
   // Registers itself with the coordinator; everything given outlives this object. [loop]
   ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log, Self self,
@@ -39,6 +41,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
  private:
   void follow(const ClusterState& state);
   bool hasChecks(const ClusterState& state) const;
+  bool lacksConfigured(const ClusterState& state) const;
   void begin();
 
   EventLoop& loop_;
@@ -50,7 +53,8 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   mutable std::mutex reportsMutex_;
   std::map<std::string, SetCheckStatuses::Change> reports_;  // guarded by reportsMutex_; by check
   LogIndex seen_;                                            // of the services
-  bool present_ = false;  // the cluster knows that this run of the node has begun
+  FeatureLevel level_ = 0;
+  std::optional<LogIndex> beganAt_;  // when the cluster has learnt that this run of the node has begun
   std::unique_ptr<RunningLoop> thread_;
   std::unique_ptr<CheckReporter> checks_;  // used on that thread
   Lifetime lifetime_;

@@ -1,37 +1,47 @@
 #include "services/checks/check_runner.hpp"
 
+#include <algorithm>
 #include <utility>
+
+#include "os/open_files.hpp"
 
 namespace clusterkit {
 namespace {
 
 constexpr Duration kPrecision =
-    std::chrono::milliseconds(5);  // checks that are due together are started together
+    std::chrono::milliseconds(5);           // checks that are due together are started together
+constexpr std::size_t kStartsInATurn = 16;  // then the responses to other checks are read
+constexpr std::size_t kMostLookups = 1024;  // each has a thread
+constexpr std::chrono::minutes kWarnAgain(1);
 
 }  // namespace
 
-CheckRunner::CheckRunner(EventLoop& loop, const CheckRules& rules, std::function<void()> news)
-    : loop_(loop), news_(std::move(news)), names_(loop) {
-  limit(rules);
-}
+CheckRunner::CheckRunner(EventLoop& loop, Log& log, std::function<void()> news)
+    : loop_(loop), log_(log), news_(std::move(news)), names_(loop), scripts_(loop) {}
 
 CheckRunner::~CheckRunner() {
   if (timer_) loop_.cancel(timer_);
 }
 
-void CheckRunner::limit(const CheckRules& rules) {
+void CheckRunner::limit(const CheckRules& rules, std::uint64_t otherFiles) {
   rules_ = rules;
   targets_ = std::make_shared<const TargetRules>(rules.targets);
+  const std::uint64_t files = allowOpenFiles(0);
+  descriptors_ = files - std::min(otherFiles, files / 2);
+  schedule_.limitDescriptors(descriptors_);
+  names_.limit(std::min(kMostLookups, descriptors_ / 2));  // a lookup keeps its socket when its run has ended
+  look();
 }
 
 void CheckRunner::put(const CheckSchedule::Known& check) {
-  schedule_.put(check, loop_.now(), loop_.random64());
+  if (schedule_.put(check, loop_.now(), loop_.random64())) probes_.erase(check.spec.id);
   look();
 }
 
 void CheckRunner::remove(const std::string& check) {
   schedule_.remove(check);
   probes_.erase(check);
+  look();
 }
 
 bool CheckRunner::report(const std::string& check, CheckResult result) {
@@ -46,33 +56,46 @@ void CheckRunner::look() {
   loop_.atTurnEnd([this, alive = lifetime_.watch()] {
     if (alive.expired()) return;
     looking_ = false;
-    for (const CheckSchedule::Run& run : schedule_.start(loop_.now())) start(run);
-    if (timer_) loop_.cancel(std::exchange(timer_, {}));
-    if (const auto next = schedule_.nextWake())
-      timer_ = loop_.timerAt(std::max(*next, loop_.now() + kPrecision), [this] {
-        timer_ = {};
-        look();
-      });
+    ended_.clear();
+    startWhatIsDue();
     news_();
   });
 }
 
+void CheckRunner::startWhatIsDue() {
+  const MonotonicTime now = loop_.now();
+  for (const CheckSchedule::Run& run : schedule_.start(now, kStartsInATurn)) start(run);
+  if (schedule_.lacksRoom(now))
+    warnOfDelay("the limit of open files leaves " + std::to_string(descriptors_) +
+                " descriptors to checks, and checks that wait for a response have most of them");
+  if (timer_) loop_.cancel(std::exchange(timer_, {}));
+  const auto next = schedule_.nextWake();
+  if (!next) return;
+  timer_ = loop_.timerAt(*next <= now ? now : std::max(*next, now + kPrecision), [this] {
+    timer_ = {};
+    look();
+  });
+}
+
 void CheckRunner::start(const CheckSchedule::Run& run) {
+  if (const std::string refusal = refusalOf(run.spec, run.configured, rules_); !refusal.empty())
+    return schedule_.finish(run, failedRun(refusal), loop_.now());
   const auto done = [this, run](CheckResult result) {
-    // Destroyed in a turn of its own: it is the probe that calls.
-    if (const auto probe = probes_.find(run.check); probe != probes_.end())
-      loop_.post([ended = std::shared_ptr<CheckProbe>(std::move(probe->second))] {});
-    probes_.erase(run.check);
+    ended_.push_back(std::move(probes_.extract(run.check).mapped()));  // it is the probe that calls
+    if (result.missed) warnOfDelay("check " + run.check + ": " + result.output);
     schedule_.finish(run, std::move(result), loop_.now());
     look();
   };
-  if (std::string refusal = refusalOf(run.spec, run.configured, rules_); !refusal.empty()) {
-    schedule_.finish(run, {CheckStatus::Critical, checkOutput(refusal)}, loop_.now());
-    return;
-  }
-  const ProbeTools tools{loop_, *loop_.descriptors(), names_, targets_, rules_.authorities};
+  const ProbeTools tools{loop_,    *loop_.descriptors(), names_,  scripts_,
+                         targets_, rules_.authorities,   run.pace};
   probes_[run.check] = run.spec.kind == CheckKind::Script ? startScriptProbe(tools, run.spec, done)
                                                           : startSocketProbe(tools, run.spec, done);
+}
+
+void CheckRunner::warnOfDelay(const std::string& reason) {
+  if (warnedAt_ && loop_.now() < *warnedAt_ + kWarnAgain) return;
+  warnedAt_ = loop_.now();
+  log_.warn("checks_delayed", {{"reason", reason}, {"effect", "a check keeps its status until it has run"}});
 }
 
 }  // namespace clusterkit

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/utf8.hpp"
+#include "services/spec/no_result.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -10,6 +13,12 @@ using namespace std::chrono_literals;
 
 constexpr Duration kFirstRun = 1s;
 constexpr Duration kNameAgain = 5s;  // a service that should be gone by now
+constexpr Duration kSlowRun = 1s;
+constexpr Duration kMissedAgain = 1s;
+constexpr CheckPace kPaces[] = {CheckPace::Quick, CheckPace::Untried, CheckPace::Slow};
+constexpr const char* kLifeIsOver = "TTL expired";
+
+std::size_t descriptorsOf(const CheckSpec& check) { return check.kind == CheckKind::Script ? 3 : 1; }
 
 Duration part(Duration whole, std::uint64_t random) {
   return Duration(static_cast<Duration::rep>(
@@ -25,66 +34,114 @@ void CheckSchedule::setTime(Queue& queue, const std::string& check, std::optiona
   present = next;
 }
 
-void CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t random) {
+CheckSchedule::Queue& CheckSchedule::queueOf(const Check& check) {
+  return check.known.spec.kind == CheckKind::Ttl ? lives_ : runs_[static_cast<std::size_t>(check.pace)];
+}
+
+bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t random) {
   const std::string& name = known.spec.id;
   const auto present = checks_.find(name);
   if (present != checks_.end() && present->second.known.spec == known.spec) {
     present->second.known = known;
-    return judge(name, present->second, now);
+    judge(name, present->second, now);
+    return false;
   }
   remove(name);
   Check& check = checks_[name];
   check.known = known;
   const Duration interval = known.spec.interval;
   if (known.spec.kind == CheckKind::Ttl) {
-    if (interval > Duration{}) setTime(lives_, name, check.nextAt, now + interval);
+    beginLife(name, check, now);
   } else {
-    setTime(runs_, name, check.nextAt, now + part(std::min(interval, kFirstRun), random));
+    setTime(queueOf(check), name, check.nextAt, now + part(std::min(interval, kFirstRun), random));
     check.secondRun = part(interval, random / 1000) + 1ns;
   }
   judge(name, check, now);
+  return true;
+}
+
+void CheckSchedule::beginLife(const std::string& name, Check& check, MonotonicTime now) {
+  const std::optional<Life>& resumed = check.known.resumed;
+  // A service that has just registered runs. Another one may still be starting.
+  check.hadItsChance = !check.known.configured && !resumed;
+  if (check.known.spec.interval == Duration{}) return;
+  const MonotonicTime whole = now + check.known.spec.interval;
+  if (!resumed) return setTime(lives_, name, check.nextAt, whole);
+  if (resumed->endsAt <= now) return found(name, check, failedRun(kLifeIsOver), now);
+  check.found = resumed->last;
+  setTime(lives_, name, check.nextAt, std::min(resumed->endsAt, whole));
 }
 
 void CheckSchedule::remove(const std::string& name) {
   const auto check = checks_.find(name);
   if (check == checks_.end()) return;
-  if (check->second.run != 0) --running_;
+  if (check->second.run != 0) used_ -= descriptorsOf(check->second.known.spec);
   setTime(queueOf(check->second), name, check->second.nextAt, std::nullopt);
   setTime(ends_, name, check->second.deregisterAt, std::nullopt);
   changed_.erase(name);
   checks_.erase(check);
 }
 
-std::vector<CheckSchedule::Run> CheckSchedule::start(MonotonicTime now) {
+bool CheckSchedule::isDue(CheckPace pace, MonotonicTime now) const {
+  return !runsOf(pace).empty() && runsOf(pace).begin()->first <= now;
+}
+
+std::vector<CheckSchedule::Run> CheckSchedule::start(MonotonicTime now, std::size_t most) {
   while (!lives_.empty() && lives_.begin()->first <= now) {
     const std::string name = lives_.begin()->second;
     Check& check = checks_.at(name);
     setTime(lives_, name, check.nextAt, std::nullopt);
-    found(name, check, {CheckStatus::Critical, "TTL expired"}, now);
+    found(name, check, failedRun(kLifeIsOver), now);
   }
   std::vector<Run> started;
-  while (!runs_.empty() && runs_.begin()->first <= now && running_ < runsAtOnce_) {
-    const std::string name = runs_.begin()->second;
-    Check& check = checks_.at(name);
-    setTime(runs_, name, check.nextAt, std::nullopt);
-    ++running_;
-    check.run = ++lastRun_;
-    check.startedAt = now;
-    started.push_back({name, check.run, check.known.spec, check.known.configured});
+  for (const CheckPace pace : kPaces) {
+    for (std::size_t taken = 0; taken < most && isDue(pace, now) && hasRoom(pace); ++taken) {
+      const std::string name = runsOf(pace).begin()->second;
+      Check& check = checks_.at(name);
+      setTime(queueOf(check), name, check.nextAt, std::nullopt);
+      used_ += descriptorsOf(check.known.spec);
+      check.run = ++lastRun_;
+      check.startedAt = now;
+      started.push_back({name, check.run, check.known.spec, check.known.configured, pace});
+    }
   }
   return started;
+}
+
+bool CheckSchedule::lacksRoom(MonotonicTime now) const {
+  return std::ranges::any_of(kPaces,
+                             [this, now](CheckPace pace) { return isDue(pace, now) && !hasRoom(pace); });
 }
 
 void CheckSchedule::finish(const Run& run, CheckResult result, MonotonicTime now) {
   const auto at = checks_.find(run.check);
   if (at == checks_.end() || at->second.run != run.number) return;
   Check& check = at->second;
+  const CheckSpec& spec = check.known.spec;
   check.run = 0;
-  --running_;
+  used_ -= descriptorsOf(spec);
+  if (result.missed)
+    return setTime(queueOf(check), run.check, check.nextAt, now + std::min(spec.interval, kMissedAgain));
+  check.pace = now - check.startedAt < std::min(spec.timeout, kSlowRun) ? CheckPace::Quick : CheckPace::Slow;
   const Duration pause = std::exchange(check.secondRun, Duration{});
-  const Duration interval = pause > Duration{} ? pause : check.known.spec.interval;
-  setTime(runs_, run.check, check.nextAt, std::max(check.startedAt + interval, now));
-  found(run.check, check, std::move(result), now);
+  const Duration interval = pause > Duration{} ? pause : spec.interval;
+  setTime(queueOf(check), run.check, check.nextAt, std::max(check.startedAt + interval, now));
+  count(run.check, check, std::move(result), now);
+}
+
+// A warning counts as a success. A failure never makes the status better.
+void CheckSchedule::count(const std::string& name, Check& check, CheckResult result, MonotonicTime now) {
+  const CheckSpec& spec = check.known.spec;
+  const bool failed = result.status == CheckStatus::Critical;
+  check.failures = failed ? check.failures + 1 : 0;
+  check.successes = failed ? 0 : check.successes + 1;
+  if (!failed) {
+    if (result.status < check.status() && check.successes < spec.successesBeforePassing) return;
+  } else if (check.status() != CheckStatus::Critical && check.failures < spec.failuresBeforeCritical) {
+    if (spec.failuresBeforeWarning == 0 || check.failures < spec.failuresBeforeWarning) return;
+    result.status = CheckStatus::Warning;
+  }
+  found(name, check, std::move(result), now);
 }
 
 bool CheckSchedule::report(const std::string& name, CheckResult result, MonotonicTime now) {
@@ -98,21 +155,29 @@ bool CheckSchedule::report(const std::string& name, CheckResult result, Monotoni
   return true;
 }
 
+std::map<std::string, CheckSchedule::Life> CheckSchedule::lives() const {
+  std::map<std::string, Life> lives;
+  for (const auto& [endsAt, name] : lives_) lives.emplace(name, Life{{checks_.at(name).status()}, endsAt});
+  return lives;
+}
+
 void CheckSchedule::found(const std::string& name, Check& check, CheckResult result, MonotonicTime now) {
+  if (const std::uint32_t kept = check.known.spec.outputBytes; kept != 0)
+    result.output = cutUtf8(result.output, kept);
   check.found = std::move(result);
+  check.hadItsChance = true;
   judge(name, check, now);
 }
 
-// What was found here counts; before there is something, what the cluster has.
 void CheckSchedule::judge(const std::string& name, Check& check, MonotonicTime now) {
-  const CheckStatus status = check.found ? check.found->status : check.known.status;
-  const bool unexplained = !check.known.explained && check.found && !check.found->output.empty();
-  if (status != check.known.status || (unexplained && status != CheckStatus::Passing))
+  const CheckStatus status = check.status();
+  const bool explains = check.found && !check.found->output.empty() && check.found->output != kNoResultYet;
+  if (status != check.known.status || (explains && !check.known.explained && status != CheckStatus::Passing))
     changed_.insert(name);
   else
     changed_.erase(name);
   const Duration patience = check.known.spec.deregisterAfter;
-  const bool ends = status == CheckStatus::Critical && patience > Duration{};
+  const bool ends = status == CheckStatus::Critical && check.hadItsChance && patience > Duration{};
   if (!ends)
     setTime(ends_, name, check.deregisterAt, std::nullopt);
   else if (!check.deregisterAt)
@@ -128,6 +193,11 @@ std::vector<CheckSchedule::Change> CheckSchedule::changes(std::size_t most) cons
   return changes;
 }
 
+std::optional<CheckStatus> CheckSchedule::statusOf(const std::string& name) const {
+  const auto check = checks_.find(name);
+  return check != checks_.end() ? std::optional(check->second.status()) : std::nullopt;
+}
+
 std::vector<std::string> CheckSchedule::expired(MonotonicTime now) {
   std::set<std::string> services;
   while (!ends_.empty() && ends_.begin()->first <= now) {
@@ -141,11 +211,14 @@ std::vector<std::string> CheckSchedule::expired(MonotonicTime now) {
 
 std::optional<MonotonicTime> CheckSchedule::nextWake() const {
   std::optional<MonotonicTime> next;
-  for (const Queue* queue : {&runs_, &lives_, &ends_}) {
-    // A run that waits for another one to end is started when that one does.
-    if (queue->empty() || (queue == &runs_ && running_ >= runsAtOnce_)) continue;
-    next = std::min(next.value_or(MonotonicTime::max()), queue->begin()->first);
-  }
+  const auto consider = [&next](const Queue& queue) {
+    if (!queue.empty()) next = std::min(next.value_or(MonotonicTime::max()), queue.begin()->first);
+  };
+  consider(lives_);
+  consider(ends_);
+  // A run that waits for another one to end is started when that one does.
+  for (const CheckPace pace : kPaces)
+    if (hasRoom(pace)) consider(runsOf(pace));
   return next;
 }
 

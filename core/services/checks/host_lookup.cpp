@@ -1,40 +1,59 @@
 #include "services/checks/host_lookup.hpp"
 
-#include <utility>
+#include <pthread.h>
 
-#include "net/resolver.hpp"
+#include <system_error>
+#include <thread>
 
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kThreads = 4;
-
-HostLookup::Found lookUp(const Address& server, const net::Cancellation& patience) {
+HostLookup::Found foundBy(const HostLookup::Lookup& lookup, const Address& server) {
   try {
-    return {net::Resolver::system().resolve(server, patience)};
+    return {lookup(server)};
   } catch (const std::exception& error) {
+    // Without a descriptor the C library says that there is no such name.
+    if (lacksDescriptors()) return {{}, "no descriptor is left to look up " + server.host, true};
     return {{}, error.what()};
   }
 }
 
 }  // namespace
 
-void HostLookup::find(const Address& server, MonotonicTime deadline, std::function<void(Found)> done) {
-  if (net::isIpAddress(server.host)) return done(lookUp(server, [] {}));
+void HostLookup::find(Request request) {
+  const Address server = request.server;
+  if (net::isIpAddress(server.host)) return request.done(foundBy(net::lookUp, server));
   if (server.host == "localhost") {  // RFC 6761, section 6.3: no question for the name service
-    Found both = lookUp({"127.0.0.1", server.port}, [] {});
-    both.addresses.push_back(lookUp({"::1", server.port}, [] {}).addresses.front());
-    return done(std::move(both));
+    Found both = foundBy(net::lookUp, {"127.0.0.1", server.port});
+    for (const net::SocketAddress& address : foundBy(net::lookUp, {"::1", server.port}).addresses)
+      both.addresses.push_back(address);
+    return request.done(std::move(both));
   }
-  if (!workers_) workers_ = std::make_unique<ThreadWorkers>(ThreadWorkers::Limits{.threads = kThreads});
-  const auto patience = [deadline, stopping = stopping_] {
-    if (*stopping || std::chrono::steady_clock::now() > deadline)
-      throw net::LookupError("the name service does not answer");
-  };
-  const bool taken = workers_->tryRun([&loop = loop_, server, patience, done] {
-    loop.post([found = lookUp(server, patience), done]() mutable { done(std::move(found)); });
-  });
-  if (!taken) done({{}, "too many names are being looked up"});
+  if (const auto running = waiting_.find(server.host); running != waiting_.end()) {
+    std::erase_if(running->second, [](const Request& earlier) { return earlier.asker.expired(); });
+    return running->second.push_back(std::move(request));
+  }
+  if (waiting_.size() >= shareOf(room_, request.pace))
+    return request.done({{}, std::to_string(waiting_.size()) + " names wait for the name service", true});
+  try {
+    std::thread([this, server, lookup = lookup_, back = mailbox_.sender()] {
+      pthread_setname_np(pthread_self(), "ck-check-name");
+      back.post([this, host = server.host, found = foundBy(lookup, server)] { tell(host, found); });
+    }).detach();
+  } catch (const std::system_error& error) {
+    return request.done({{}, "no thread to look up " + server.host + ": " + error.code().message(), true});
+  }
+  waiting_[server.host].push_back(std::move(request));
+}
+
+void HostLookup::tell(const std::string& host, const Found& found) {
+  const auto entry = waiting_.extract(host);
+  for (const Request& request : entry.mapped()) {
+    if (request.asker.expired()) continue;
+    Found own = found;
+    for (net::SocketAddress& address : own.addresses) address = address.withPort(request.server.port);
+    request.done(std::move(own));
+  }
 }
 
 }  // namespace clusterkit

@@ -1,35 +1,50 @@
-// The addresses of hosts, for a loop that must not block. [loop]
+// The addresses of hosts, for a loop that must not block. Each name is looked up on a thread of its own, so a name that hangs
+// keeps no other name waiting. Requests for one name share a lookup. [loop]
 #pragma once
 
-#include <atomic>
+#include <cstddef>
 #include <functional>
-#include <memory>
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "net/address.hpp"
-#include "net/socket.hpp"
-#include "runtime/event_loop.hpp"
-#include "runtime/workers.hpp"
+#include "base/lifetime.hpp"
+#include "net/lookup.hpp"
+#include "runtime/loop_mailbox.hpp"
+#include "services/checks/shortage.hpp"
 
 namespace clusterkit {
 
 class HostLookup {
  public:
-  explicit HostLookup(EventLoop& loop) : loop_(loop) {}  // outlives it
-  ~HostLookup() { *stopping_ = true; }
+  using Lookup = std::function<std::vector<net::SocketAddress>(const Address&)>;
+  // The loop outlives it. `lookup` blocks, and may still run when this object is gone.
+  explicit HostLookup(EventLoop& loop, Lookup lookup = net::lookUp)
+      : lookup_(std::move(lookup)), mailbox_(loop) {}
+
+  void limit(std::size_t names) { room_ = names; }  // that are looked up at a time
 
   struct Found {
     std::vector<net::SocketAddress> addresses = {};  // at least one
     std::string problem = {};                        // or why there is none
+    bool shortage = false;                           // the problem is this node's
   };
-  // `done` runs on the loop, perhaps before this returns, and for names that take too long after `deadline`.
-  void find(const Address& server, MonotonicTime deadline, std::function<void(Found)> done);
+  struct Request {
+    Address server;
+    CheckPace pace;
+    Lifetime::Watch asker;
+    std::function<void(Found)> done;  // runs on the loop while `asker` lives, perhaps before find() returns
+  };
+  void find(Request request);
 
  private:
-  EventLoop& loop_;
-  const std::shared_ptr<std::atomic<bool>> stopping_ = std::make_shared<std::atomic<bool>>(false);
-  std::unique_ptr<ThreadWorkers> workers_;  // from the first name on
+  void tell(const std::string& host, const Found& found);
+
+  const Lookup lookup_;
+  std::size_t room_ = 1024;
+  std::map<std::string, std::vector<Request>> waiting_;  // by host; each entry has a thread
+  LoopMailbox mailbox_;
 };
 
 }  // namespace clusterkit

@@ -1,6 +1,7 @@
-// Checks that connect to a service: a TCP check is content with that, an HTTP check asks something. Nothing here waits.
+// Checks that connect to a service: a TCP check is content with that, the others have a dialog. Nothing here waits.
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <deque>
 #include <optional>
@@ -9,68 +10,86 @@
 
 #include "base/lifetime.hpp"
 #include "net/connecting.hpp"
-#include "services/checks/http_probe.hpp"
+#include "services/checks/grpc_dialog.hpp"
+#include "services/checks/http_dialog.hpp"
 #include "services/checks/probe.hpp"
+#include "tls/alpn.hpp"
 #include "tls/client_contexts.hpp"
-#include "tls/stream.hpp"
 
 namespace clusterkit {
 namespace {
 
-constexpr int kMostRedirects = 5;
+constexpr Duration kWaitForOutput = std::chrono::milliseconds(500);
+constexpr Duration kStoodStill = std::chrono::milliseconds(50);  // a timer that is so late
 
 std::string textOf(int error) { return std::generic_category().message(error); }
+
+// Null for a TCP check. Throws std::runtime_error.
+std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check) {
+  if (check.kind == CheckKind::Tcp) return nullptr;
+  if (check.kind == CheckKind::Http) {
+    if (const auto target = parseHttpTarget(check.target))
+      return std::make_unique<HttpDialog>(check, *target);
+  } else if (const auto target = parseGrpcTarget(check.target)) {
+    return grpcDialog(check, *target);
+  }
+  throw std::runtime_error("'" + shownTarget(check) + "' is no target");
+}
 
 class SocketProbe final : public CheckProbe {
  public:
   SocketProbe(const ProbeTools& tools, const CheckSpec& check, Done done)
       : tools_(tools), check_(check), done_(std::move(done)), deadline_(tools.loop.now() + check.timeout) {
-    timer_ = tools_.loop.timerAt(deadline_, [this] {
-      timer_ = {};
-      fail("no answer within " +
-           std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(check_.timeout).count()) +
-           " ms");
-    });
+    timer_ = tools_.loop.timerAt(deadline_, [this] { atDeadline(); });
     // Whoever starts a probe has to know it before it ends.
     tools_.loop.post([this, alive = lifetime_.watch()] {
-      if (!alive.expired()) begin();
+      if (!alive.expired() && done_) begin();
     });
   }
   ~SocketProbe() override {
     close();
-    if (timer_) tools_.loop.cancel(timer_);
+    tools_.loop.cancel(timer_);
   }
 
  private:
   using For = DescriptorWatch::For;
-  using Progress = http::ResponseParser::Progress;
+  using State = tls::Stream::State;
+
+  // If the node itself has stood still, the service gets some of that time back, once.
+  void atDeadline() {
+    const auto giveUp = [this] {
+      fail((looksUp_ ? "no address for " + peer_.server.host : "no answer") + " within " +
+           timeoutText(check_));
+    };
+    const Duration late = tools_.loop.now() - deadline_;
+    if (late < kStoodStill) return giveUp();
+    timer_ = tools_.loop.timerAfter(std::min(check_.timeout, kWaitForOutput), giveUp);
+  }
 
   void begin() {
-    if (check_.kind == CheckKind::Tcp) {
-      const auto server = parseAddress(check_.target);
-      return server ? lookUp(*server) : fail("'" + check_.target + "' is no address");
+    try {
+      dialog_ = dialogOf(check_);
+    } catch (const std::runtime_error& error) {
+      return cannotSetUp(error);
     }
-    const auto url = parseUrl(check_.target);
-    if (!url) return fail("'" + check_.target + "' is no URL");
-    ask(*url);
+    if (dialog_) return lookUp(dialog_->peer());
+    const auto server = parseAddress(check_.target);
+    server ? lookUp({*server, check_.tls, check_.serverName}) : fail("'" + check_.target + "' is no address");
   }
 
-  void ask(const Url& url) {
-    url_ = url;
-    answer_.emplace(http::ResponseParser::Options{.hasBody = check_.method != "HEAD"});
-    unsent_ = checkRequest(check_, url);
-    lookUp(url.server);
-  }
-
-  void lookUp(const Address& server) {
-    server_ = server;
-    tools_.names.find(server, deadline_, [this, alive = lifetime_.watch()](const HostLookup::Found& found) {
-      if (alive.expired()) return;
-      if (found.addresses.empty()) return fail(found.problem);
-      const auto turns = net::byTurns(found.addresses);
+  void lookUp(CheckPeer peer) {
+    close();
+    peer_ = std::move(peer);
+    looksUp_ = true;
+    const auto found = [this](const HostLookup::Found& host) {
+      looksUp_ = false;
+      if (!done_) return;
+      if (host.shortage) return end(missedRun(host.problem));
+      const auto turns = net::byTurns(host.addresses);
       addresses_.assign(turns.begin(), turns.end());
-      connectNext("");
-    });
+      connectNext(host.problem);
+    };
+    tools_.names.find({peer_.server, tools_.pace, lifetime_.watch(), found});
   }
 
   // The next address when the one before has refused.
@@ -79,154 +98,151 @@ class SocketProbe final : public CheckProbe {
     if (addresses_.empty()) return fail(problem);
     const net::SocketAddress to = addresses_.front();
     addresses_.pop_front();
-    const std::string where = "connect to " + toString(to) + ": ";
-    if (!tools_.targets->allow(server_.host, to))
-      return connectNext(where + "the node's configuration does not allow it ([checks] targets)");
+    where_ = "connect to " + toString(to) + ": ";
+    if (!tools_.targets->allow(peer_.server.host, to))
+      return connectNext(where_ + "the node's configuration does not allow it ([checks] targets)");
     try {
-      socket_.emplace(to.family());
-      if (::connect(socket_->descriptor(), to.data(), to.size()) != 0 && errno != EINPROGRESS)
-        return connectNext(where + textOf(errno));
-      if (!await(For::Writing, [this, where] { connected(where); }))
-        return connectNext(where + textOf(errno));
-      if (addresses_.empty()) return;
-      const Duration share = (deadline_ - tools_.loop.now()) / static_cast<int>(addresses_.size() + 1);
-      attempt_ = tools_.loop.timerAfter(share, [this, where] {
-        attempt_ = {};
-        connectNext(where + "no answer");
-      });
+      socket_ = std::make_unique<net::Socket>(to.family());
     } catch (const std::system_error& error) {
-      connectNext(where + textOf(error.code().value()));
+      return notConnected(error.code().value());
     }
+    if (::connect(socket_->descriptor(), to.data(), to.size()) != 0 && errno != EINPROGRESS)
+      return notConnected(errno);
+    if (!await(For::Writing, [this] { connected(); }) || addresses_.empty()) return;
+    const Duration share = (deadline_ - tools_.loop.now()) / static_cast<int>(addresses_.size() + 1);
+    step_ = tools_.loop.timerAfter(share, [this] { connectNext(where_ + "no answer"); });
   }
 
-  void connected(const std::string& where) {
-    endAttempt();
+  void notConnected(int error) {
+    isShortage(error) ? end(missedRun(where_ + textOf(error))) : connectNext(where_ + textOf(error));
+  }
+
+  void connected() {
+    tools_.loop.cancel(std::exchange(step_, {}));
     int refusal = 0;
     socklen_t size = sizeof refusal;
     if (::getsockopt(socket_->descriptor(), SOL_SOCKET, SO_ERROR, &refusal, &size) != 0) refusal = errno;
-    if (refusal != 0) return connectNext(where + textOf(refusal));
-    if (check_.kind == CheckKind::Tcp) return end({CheckStatus::Passing, checkOutput(where + "success")});
+    if (refusal != 0) return notConnected(refusal);
     try {
-      if (url_->secure)
-        tls_ = std::make_unique<tls::Stream>(
-            tls::clientContext({.authorities = tools_.authorities, .anyServer = check_.anyCertificate}),
-            socket_->descriptor(),
-            tls::Stream::Host{check_.serverName.empty() ? server_.host : check_.serverName});
+      if (peer_.tls) beginTls();
     } catch (const std::runtime_error& error) {  // a file that cannot be used, or no OpenSSL
-      return fail(error.what());
+      return cannotSetUp(error);
     }
     exchange();
   }
 
-  // Sends and receives what the socket takes and has.
-  void exchange() {
-    if (inHandshake() && !shakeHands()) return;
-    if (!inHandshake() && !unsent_.empty() && !send()) return;
-    if (unsent_.empty() && !receive()) return;
-    const bool writes = (tls_ && tls_->unsent()) || (!inHandshake() && !unsent_.empty());
-    if (!await(writes ? For::Writing : For::Reading, [this] { exchange(); })) fail("wait: " + textOf(errno));
-  }
-
-  // In place of the wait before. False: errno says why not.
-  bool await(For what, Task ready) {
-    tools_.descriptors.unwatch(socket_->descriptor());
-    return tools_.descriptors.watchFor(what, socket_->descriptor(), std::move(ready));
+  void beginTls() {
+    tls_ = std::make_unique<tls::Stream>(
+        tls::clientContext({.authorities = tools_.authorities, .anyServer = check_.anyCertificate}),
+        socket_->descriptor(),
+        tls::Stream::Host{peer_.certificateName.empty() ? peer_.server.host : peer_.certificateName});
+    tls::offerProtocol(*tls_, peer_.protocol);
   }
 
   bool inHandshake() const { return tls_ && !tls_->established(); }
 
-  // False, of these three: the probe has ended, and may be gone.
+  // Sends and receives what the socket takes and has.
+  void exchange() {
+    if (inHandshake() && !shakeHands()) return;
+    if (!inHandshake()) {
+      if (!dialog_)
+        return end({CheckStatus::Passing, checkOutput(where_ + (tls_ ? "success, with TLS" : "success"))});
+      unsent_ += dialog_->takeBytesToSend();
+      if (!unsent_.empty()) send();
+      if (!receive()) return;
+      unsent_ += dialog_->takeBytesToSend();
+    }
+    const bool writes = (tls_ && tls_->unsent()) || !unsent_.empty();
+    await(writes ? For::Writing : For::Reading, [this] { exchange(); });
+  }
+
+  // In place of the wait before. False, here and below: this connection is over.
+  bool await(For what, Task ready) {
+    tools_.descriptors.unwatch(socket_->descriptor());
+    if (tools_.descriptors.watchFor(what, socket_->descriptor(), std::move(ready))) return true;
+    return end(missedRun("epoll_ctl: " + textOf(errno))), false;
+  }
+
   bool shakeHands() {
-    const tls::Stream::State state = tls_->shakeHands();
-    if (state == tls::Stream::State::Ready || state == tls::Stream::State::Blocked) return true;
-    fail("TLS: " +
-         (state == tls::Stream::State::Ended ? "the service closed the connection" : tls_->failure().text));
+    const State state = tls_->shakeHands();
+    if (state == State::Ready || state == State::Blocked) return true;
+    fail("TLS: " + (state == State::Ended ? "the service closed the connection" : tls_->failure().text));
     return false;
   }
 
-  bool send() {
+  // A server may respond and close before it has read all (RFC 9112, section 9.5). So receive() judges a failure.
+  void send() {
     if (tls_) {
       const iovec rest{unsent_.data(), unsent_.size()};
       const tls::Stream::Moved moved = tls_->write({&rest, 1});
-      unsent_.erase(0, moved.bytes);
-      const bool goesOn =
-          moved.state == tls::Stream::State::Ready || moved.state == tls::Stream::State::Blocked;
-      return goesOn || (fail("TLS: " + tls_->failure().text), false);
+      unsent_.erase(0, moved.state == State::Failed ? unsent_.size() : moved.bytes);
+      return;
     }
     const ssize_t sent = ::send(socket_->descriptor(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL);
-    if (sent < 0 && errno != EAGAIN && errno != EINTR) return fail("send: " + textOf(errno)), false;
-    unsent_.erase(0, static_cast<std::size_t>(std::max<ssize_t>(sent, 0)));
-    return true;
+    if (sent < 0 && (errno == EAGAIN || errno == EINTR)) return;
+    unsent_.erase(0, sent < 0 ? unsent_.size() : static_cast<std::size_t>(sent));
   }
 
   bool receive() {
     char bytes[tls::Stream::kRoom];
-    std::size_t size = 0;
     if (tls_) {
       const tls::Stream::Moved moved = tls_->read(bytes, sizeof bytes);
-      if (moved.state == tls::Stream::State::Blocked) return true;
-      if (moved.state == tls::Stream::State::Failed) return fail("TLS: " + tls_->failure().text), false;
-      size = moved.bytes;
-    } else {
-      const ssize_t received = ::recv(socket_->descriptor(), bytes, sizeof bytes, 0);
-      if (received < 0 && (errno == EAGAIN || errno == EINTR)) return true;
-      if (received < 0) return fail("receive: " + textOf(errno)), false;
-      size = static_cast<std::size_t>(received);
+      if (moved.state == State::Blocked) return true;
+      if (moved.state == State::Failed) return fail("TLS: " + tls_->failure().text), false;
+      // TLS can end together with the last bytes, while the socket stays open.
+      return follow(dialog_->take({bytes, moved.bytes}, moved.bytes == 0 || tls_->goodbye()));
     }
-    answer_->take({bytes, size});
-    // TLS can end together with the last bytes, while the socket stays open.
-    if (size == 0 || (tls_ && tls_->goodbye())) answer_->end();
-    if (canBeJudged(*answer_)) return answered(), false;
-    if (answer_->progress() == Progress::Broken)
-      return fail("no HTTP answer, or one that was cut short"), false;
+    const ssize_t size = ::recv(socket_->descriptor(), bytes, sizeof bytes, 0);
+    if (size < 0 && (errno == EAGAIN || errno == EINTR)) return true;
+    if (size < 0) return fail("receive: " + textOf(errno)), false;
+    return follow(dialog_->take({bytes, static_cast<std::size_t>(size)}, size == 0));
+  }
+
+  bool follow(CheckDialog::Step step) {
+    if (auto* result = std::get_if<CheckResult>(&step)) return end(std::move(*result)), false;
+    if (std::holds_alternative<CheckDialog::Reconnect>(step)) return lookUp(dialog_->peer()), false;
+    if (!step_ && dialog_->resultSoFar())
+      step_ = tools_.loop.timerAfter(kWaitForOutput, [this] { fail("the output has no end"); });
     return true;
   }
 
-  void answered() {
-    const std::string* location = redirectIn(answer_->head());
-    if (location == nullptr) return end(judgeAnswer(*answer_));
-    const auto to = redirected(*url_, *location);
-    if (!to || !to->sameServer(*url_))
-      return fail("HTTP " + std::to_string(answer_->head().status) + " to " + *location +
-                  ": a check follows no redirect to another server");
-    if (++redirects_ > kMostRedirects) return fail("more than 5 redirects");
-    close();
-    ask(*to);
-  }
-
-  void endAttempt() {
-    if (attempt_) tools_.loop.cancel(std::exchange(attempt_, {}));
-  }
-
   void close() {
-    endAttempt();
+    tools_.loop.cancel(std::exchange(step_, {}));
     tls_.reset();
     if (socket_) tools_.descriptors.unwatch(socket_->descriptor());
     socket_.reset();
+    unsent_.clear();
   }
 
-  void fail(const std::string& problem) { end({CheckStatus::Critical, checkOutput(problem)}); }
+  void cannotSetUp(const std::exception& error) {
+    end(lacksDescriptors() ? missedRun(error.what()) : failedRun(error.what()));
+  }
+
+  // A status that is certain counts for more than the problem.
+  void fail(const std::string& problem) {
+    end((dialog_ ? dialog_->resultSoFar() : std::nullopt).value_or(failedRun(problem)));
+  }
 
   void end(CheckResult result) {
     close();
-    const Done done = std::exchange(done_, nullptr);
-    if (done) done(std::move(result));  // this probe may be gone now
+    tools_.loop.cancel(timer_);
+    std::exchange(done_, nullptr)(std::move(result));
   }
 
   const ProbeTools tools_;
   const CheckSpec check_;
-  Done done_;
+  Done done_;  // empty: the probe has ended
   const MonotonicTime deadline_;
-  TimerId timer_;    // for the whole probe
-  TimerId attempt_;  // for an address, while there is another one
-  Address server_;
+  TimerId timer_;  // for the whole probe
+  TimerId step_;   // for an address while there is another one; for the rest of the output
+  std::unique_ptr<CheckDialog> dialog_;
+  CheckPeer peer_;
+  bool looksUp_ = false;
   std::deque<net::SocketAddress> addresses_;  // still to be tried
-  std::optional<net::Socket> socket_;
+  std::string where_;                         // the beginning of a message about the present address
+  std::unique_ptr<net::Socket> socket_;
   std::unique_ptr<tls::Stream> tls_;  // over it
-  std::optional<Url> url_;
-  std::optional<http::ResponseParser> answer_;
   std::string unsent_;
-  int redirects_ = 0;
   Lifetime lifetime_;
 };
 

@@ -1,14 +1,25 @@
 #include "services/spec/check_rules.hpp"
 
-#include "net/url.hpp"
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "services/spec/check_target.hpp"
 
 namespace clusterkit {
 namespace {
 
 std::string faultOfTarget(const CheckSpec& check) {
-  const std::string target = "'" + check.target + "'";
-  if (check.kind == CheckKind::Http && !parseUrl(check.target))
-    return target + " is no URL; allowed is http[s]://host:port/path";
+  const std::string target = "'" + shownTarget(check) + "'";
+  if (check.kind == CheckKind::Http && !parseHttpTarget(check.target))
+    return target + " is no URL; allowed is http[s]://[user:password@]host:port/path";
+  const auto authorizes = [](const auto& header) { return equalsIgnoreCase(header.first, "Authorization"); };
+  if (hasLogin(check) && std::any_of(check.headers.begin(), check.headers.end(), authorizes))
+    return "a user in the URL and a header Authorization exclude each other";
+  if (check.kind == CheckKind::Grpc && !parseGrpcTarget(check.target))
+    return target + " is no address; allowed is host:port or host:port/service";
+  const bool mayUseTls = check.kind == CheckKind::Http || check.tls;
+  if (!mayUseTls && (check.anyCertificate || !check.serverName.empty()))
+    return "server_name and any_certificate need tls";
   if (!check.serverName.empty() && !parseAddress(check.serverName + ":1"))
     return "server name '" + check.serverName + "' is no host name";
   const auto server = parseAddress(check.target);

@@ -12,6 +12,7 @@ using namespace std::chrono_literals;
 constexpr std::size_t kMaxCheckIdBytes = 256;  // room for the id of its service, and a prefix
 constexpr std::size_t kMaxParts = 64;          // arguments, headers
 constexpr std::size_t kMaxBodyBytes = 16 * 1024;
+constexpr std::uint32_t kMostInARow = 1'000'000;
 constexpr Duration kShortest = 10ms, kLongest = 24h * 365;
 constexpr const char* kNodeMaintenance = "_node_maintenance";
 constexpr const char* kServiceMaintenance = "_service_maintenance:";
@@ -37,6 +38,21 @@ std::string faultOfTimes(const CheckSpec& spec) {
   return {};
 }
 
+// Apply uses this, and must decide as below feature level 2 for every check without these fields.
+std::string faultOfOptions(const CheckSpec& spec) {
+  if (spec.tls && spec.kind != CheckKind::Tcp && spec.kind != CheckKind::Grpc)
+    return "tls is for tcp and grpc; an http check uses TLS with https://";
+  if (spec.noRedirects && spec.kind != CheckKind::Http) return "only an http check has redirects";
+  const std::uint32_t most =
+      std::max({spec.successesBeforePassing, spec.failuresBeforeWarning, spec.failuresBeforeCritical});
+  if (most > 0 && spec.kind == CheckKind::Ttl) return "a check with a time to live counts no results";
+  if (most > kMostInARow) return "a count of successes or failures is 1000000 at most";
+  if (spec.failuresBeforeWarning > std::max(spec.failuresBeforeCritical, 1u))
+    return "failures_before_warning is above failures_before_critical";
+  if (spec.outputBytes > kMaxCheckOutput) return "output_bytes is 4096 at most";
+  return {};
+}
+
 std::string faultOf(const CheckSpec& spec) {
   if (!isServiceText(spec.name) || !isServiceText(spec.notes))
     return "name and notes are one line of up to 1024 bytes";
@@ -52,7 +68,8 @@ std::string faultOf(const CheckSpec& spec) {
   if (!spec.method.empty() && !isWord(spec.method)) return "the method is one word";
   if (!isServiceText(spec.serverName)) return "the server name is one line of up to 1024 bytes";
   if (spec.body.size() > kMaxBodyBytes) return "the body has more than 16 KiB";
-  return faultOfTimes(spec);
+  const std::string fault = faultOfTimes(spec);
+  return fault.empty() ? faultOfOptions(spec) : fault;
 }
 
 }  // namespace

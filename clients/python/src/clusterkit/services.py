@@ -80,7 +80,8 @@ class Services:
         """Registers a service, or replaces the one with this id, which is the name if not given.
 
         `checks` are those of the HTTP API: `{"http": "http://127.0.0.1:9000/health", "interval": "5s"}`,
-        `{"tcp": "127.0.0.1:9000"}`, or `{"ttl": "30s"}` for a service that calls `report` at least so often.
+        `{"tcp": "127.0.0.1:9000"}`, `{"grpc": "127.0.0.1:9000/orders", "failures_before_critical": 3}`, or
+        `{"ttl": "30s"}` for a service that calls `report` at least so often.
         """
         body = {
             "address": address,

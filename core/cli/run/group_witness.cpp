@@ -1,0 +1,83 @@
+#include "cli/run/group_witness.hpp"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <fstream>
+#include <iterator>
+#include <string>
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr int kWitnessPatienceMillis = 1000;
+constexpr const char* kWitnessName = "ck-witness";
+
+// A request, and with `seen` its response.
+struct Testimony {
+  std::uint32_t number;
+  int signal;
+  pid_t sender;
+  int seen;
+};
+
+std::size_t commandLineBytes() {
+  std::ifstream file("/proc/self/cmdline");
+  return std::string(std::istreambuf_iterator<char>(file), {}).size();
+}
+
+// [in the witness] Linux signals the newest member of a group first, so the witness has a signal before its parent asks.
+[[noreturn]] void testify(int socket, std::size_t commandLine) {
+  // `pkill -f` of the parent must not match the witness: the signal would count as one to the group, and be lost.
+  ::prctl(PR_SET_NAME, kWitnessName);
+  if (commandLine > 0) std::strncpy(program_invocation_name, kWitnessName, commandLine - 1);
+  ::dup2(socket, STDIN_FILENO);
+  ::closefrom(STDIN_FILENO + 1);
+  for (Testimony asked{}; ::read(STDIN_FILENO, &asked, sizeof asked) == sizeof asked;) {
+    sigset_t one;
+    sigemptyset(&one);
+    sigaddset(&one, asked.signal);
+    siginfo_t info{};
+    const timespec atOnce{};
+    asked.seen = ::sigtimedwait(&one, &info, &atOnce) == asked.signal && info.si_pid == asked.sender;
+    ::send(STDIN_FILENO, &asked, sizeof asked, MSG_NOSIGNAL);
+  }
+  ::_exit(0);
+}
+
+}  // namespace
+
+GroupWitness::GroupWitness() {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return;
+  socket_ = OwnedDescriptor(ends[0]);
+  const OwnedDescriptor theirs(ends[1]);
+  const std::size_t commandLine = commandLineBytes();
+  process_ = ::fork();
+  if (process_ == 0) testify(theirs.get(), commandLine);
+}
+
+// Somebody may have killed the witness, and another part of this process has then waited for it.
+GroupWitness::~GroupWitness() {
+  if (process_ <= 0 || ::waitpid(process_, nullptr, WNOHANG) != 0) return;
+  ::kill(process_, SIGKILL);
+  ::waitpid(process_, nullptr, 0);
+}
+
+bool GroupWitness::sawToo(int signal, pid_t sender) {
+  Testimony told{++requests_, signal, sender, 0};
+  if (::send(socket_.get(), &told, sizeof told, MSG_NOSIGNAL | MSG_DONTWAIT) != sizeof told) return false;
+  pollfd response{socket_.get(), POLLIN, 0};
+  while (::poll(&response, 1, kWitnessPatienceMillis) == 1 &&
+         ::read(socket_.get(), &told, sizeof told) == sizeof told)
+    if (told.number == requests_) return told.seen != 0;
+  return false;
+}
+
+}  // namespace clusterkit::cli

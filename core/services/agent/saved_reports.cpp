@@ -1,0 +1,106 @@
+#include "services/agent/saved_reports.hpp"
+
+#include <cerrno>
+#include <chrono>
+#include <cstdint>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "cluster/model/services.hpp"
+#include "services/spec/no_result.hpp"
+
+namespace clusterkit {
+namespace {
+
+using Millis = std::chrono::milliseconds;
+
+constexpr Duration kSaveAgain = std::chrono::seconds(1);
+constexpr std::int64_t kLatestEnd = 8'000'000'000'000;  // as nanoseconds it still fits
+
+}  // namespace
+
+SavedReports::SavedReports(EventLoop& loop, Log& log, const CheckSchedule& schedule,
+                           std::filesystem::path file)
+    : loop_(loop), log_(log), schedule_(schedule), file_(std::move(file)) {
+  read();
+}
+
+SavedReports::~SavedReports() {
+  const bool changed = timer_ || writer_;
+  loop_.cancel(timer_);
+  writer_.reset();
+  if (changed) write(text());
+}
+
+// A line that is torn or damaged is skipped, and its check then says that it has had no report.
+void SavedReports::read() {
+  std::ifstream file(file_);
+  foundFile_ = file.is_open();
+  for (std::string line; std::getline(file, line) && !file.eof();) {
+    std::istringstream words(line);
+    std::int64_t end = 0;
+    std::string word, check;
+    words >> end >> word;
+    if (!std::getline(words.ignore(), check) || end < 0 || end > kLatestEnd) continue;
+    const MonotonicTime endsAt = loop_.now() + (Millis(end) - loop_.wall().time_since_epoch());
+    for (const CheckStatus status : {CheckStatus::Passing, CheckStatus::Warning, CheckStatus::Critical})
+      if (word == toString(status)) earlier_[check] = {{status}, endsAt};
+  }
+}
+
+CheckSchedule::Life SavedReports::resume(const ServiceCheck& check) const {
+  const auto saved = earlier_.find(check.spec.id);
+  if (saved == earlier_.end())
+    return {failedRun("no report since its node has started"), loop_.now() + check.spec.interval};
+  CheckSchedule::Life life = saved->second;
+  // The cluster may know of a later report than the file.
+  if (check.output != kNoResultYet) life.last.status = worst(life.last.status, check.status);
+  return life;
+}
+
+void SavedReports::saveWithin(Duration delay) {
+  const MonotonicTime latest = loop_.now() + delay;
+  if (timer_ && saveAt_ <= latest) return;
+  loop_.cancel(timer_);
+  saveAt_ = latest;
+  timer_ = loop_.timerAt(latest, [this] { save(); });
+}
+
+void SavedReports::save() {
+  timer_ = {};
+  try {
+    if (!writer_) writer_ = std::make_unique<ThreadWorkers>(ThreadWorkers::Limits{.threads = 1, .queued = 1});
+  } catch (const std::system_error&) {  // the system has no thread left
+    return write(text());
+  }
+  if (!writer_->tryRun([this, lines = text()] { write(lines); })) saveWithin(kSaveAgain);
+}
+
+std::string SavedReports::text() const {
+  const Duration toWall = loop_.wall().time_since_epoch() - loop_.now().time_since_epoch();
+  std::string lines;
+  for (const auto& [check, life] : schedule_.lives()) {
+    const Millis end = std::chrono::duration_cast<Millis>(life.endsAt.time_since_epoch() + toWall);
+    lines += std::to_string(end.count()) + " " + std::string(toString(life.last.status)) + " " + check + "\n";
+  }
+  return lines;
+}
+
+void SavedReports::write(const std::string& text) {
+  const std::filesystem::path fresh = file_.string() + ".new";
+  std::ofstream file(fresh, std::ios::trunc);
+  file << text;
+  file.close();
+  std::error_code error(file ? 0 : errno, std::generic_category());
+  if (file) std::filesystem::rename(fresh, file_, error);
+  const bool failed = !file || error;
+  if (failing_.exchange(failed) || !failed) return;
+  log_.warn("check_reports_not_saved",
+            {{"file", file_.string()},
+             {"reason", error.message()},
+             {"effect", "after a restart, checks with a ttl wait for their next report"}});
+}
+
+}  // namespace clusterkit

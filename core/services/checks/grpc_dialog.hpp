@@ -1,0 +1,14 @@
+// A gRPC check: one call of the health service over HTTP/2.
+#pragma once
+
+#include <memory>
+
+#include "services/checks/check_dialog.hpp"
+#include "services/spec/check_target.hpp"
+
+namespace clusterkit {
+
+// Throws std::runtime_error when nghttp2 cannot be loaded.
+std::unique_ptr<CheckDialog> grpcDialog(const CheckSpec& check, const GrpcTarget& target);
+
+}  // namespace clusterkit

@@ -1,0 +1,61 @@
+#include "services/spec/check_target.hpp"
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "base/url_credentials.hpp"
+
+namespace clusterkit {
+namespace {
+
+// Nothing for a '%' without two hexadecimal digits. The result need not be UTF-8.
+std::optional<std::string> decodedUserInfo(std::string_view text) {
+  std::string bytes;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '%') {
+      bytes += text[i];
+      continue;
+    }
+    const auto byte = i + 2 < text.size() ? parseHex64(lowered(text.substr(i + 1, 2))) : std::nullopt;
+    if (!byte) return std::nullopt;
+    bytes += static_cast<char>(*byte);
+    i += 2;
+  }
+  return bytes;
+}
+
+}  // namespace
+
+std::optional<HttpTarget> parseHttpTarget(std::string_view text) {
+  const UrlParts parts(text);
+  const std::size_t at = parts.authority.rfind('@');
+  const std::string_view server = at == text.npos ? parts.authority : parts.authority.substr(at + 1);
+  const auto url = parseUrl(std::string(parts.scheme).append("://").append(server).append(parts.target));
+  if (!url || !isVisibleAscii(text)) return std::nullopt;
+  if (at == text.npos) return HttpTarget{*url};
+  const std::string_view login = parts.authority.substr(0, at);
+  const std::size_t colon = std::min(login.find(':'), login.size());
+  const auto user = decodedUserInfo(login.substr(0, colon));
+  const auto password = decodedUserInfo(login.substr(std::min(colon + 1, login.size())));
+  // RFC 7617, section 2: the first colon ends the user.
+  if (!user || !password || user->find(':') != user->npos) return std::nullopt;
+  return HttpTarget{*url, HttpTarget::Login{*user, *password}};
+}
+
+std::optional<GrpcTarget> parseGrpcTarget(std::string_view text) {
+  const std::size_t slash = text.find('/');
+  const auto server = parseAddress(text.substr(0, slash));
+  if (!server || server->port == 0 || server->isWildcard()) return std::nullopt;
+  return GrpcTarget{*server, std::string(slash == text.npos ? "" : text.substr(slash + 1))};
+}
+
+bool hasLogin(const CheckSpec& check) {
+  return check.kind == CheckKind::Http &&
+         UrlParts(check.target).authority.find('@') != std::string_view::npos;
+}
+
+std::string shownTarget(const CheckSpec& check) {
+  return check.kind == CheckKind::Script ? check.target : withCredentialsHidden(check.target);
+}
+
+}  // namespace clusterkit
