@@ -2112,15 +2112,21 @@ components:
       properties:
         id: {type: string}
         name: {type: string}
-        kind: {enum: [ttl, http, tcp, script]}
+        kind: {enum: [ttl, http, tcp, grpc, script]}
         status: {$ref: '#/components/schemas/CheckStatus'}
         output: {type: string, description: 'What the check said when its status changed, up to 4 KiB'}
         notes: {type: string}
-        target: {type: string, description: 'URL, host:port or program'}
+        target: {type: string, description: 'URL with `***` for user and password, host:port, host:port/service or program'}
         ttl: {$ref: '#/components/schemas/Duration'}
         interval: {$ref: '#/components/schemas/Duration'}
         timeout: {$ref: '#/components/schemas/Duration'}
         deregister_after: {$ref: '#/components/schemas/Duration'}
+        tls: {const: true}
+        no_redirects: {const: true}
+        successes_before_passing: {type: integer, minimum: 1}
+        failures_before_warning: {type: integer, minimum: 1}
+        failures_before_critical: {type: integer, minimum: 1}
+        output_bytes: {type: integer, minimum: 1, maximum: 4096}
         changed_at: {$ref: '#/components/schemas/LogIndex', description: When the status changed}
     NewService:
       type: object
@@ -2134,11 +2140,12 @@ components:
         checks: {type: array, maxItems: 32, items: {$ref: '#/components/schemas/NewCheck'}}
     NewCheck:
       type: object
-      description: 'One of `ttl`, `http`, `tcp` and `script` says what it is.'
+      description: 'One of `ttl`, `http`, `tcp`, `grpc` and `script` says what it is.'
       properties:
         ttl: {$ref: '#/components/schemas/Duration', description: 'The service reports at least so often; 0: what it says stays'}
         http: {type: string, description: 'A URL: 2xx is passing, 429 warning, all else critical'}
         tcp: {type: string, description: 'host:port that takes a connection'}
+        grpc: {type: string, description: 'host:port or host:port/service, where the health service of gRPC says SERVING'}
         script: {type: array, items: {type: string}, description: 'A program and its arguments: exit code 0 is passing, 1 warning, all else critical'}
         id: {type: string, description: 'Unique on the node; `service:ID` if not given, of several `service:ID:1` and so on'}
         name: {type: string}
@@ -2150,8 +2157,14 @@ components:
         method: {type: string, default: GET}
         headers: {type: object, additionalProperties: {type: string}, description: Never shown}
         body: {type: string, description: Never shown}
-        any_certificate: {type: boolean, default: false, description: 'Of https: whoever answers is believed'}
-        server_name: {type: string, description: 'Of https: the name that the certificate must have; the host of the URL if not given'}
+        any_certificate: {type: boolean, default: false, description: 'With TLS: whoever answers is believed'}
+        server_name: {type: string, description: 'With TLS: the name that the certificate must have; the host if not given'}
+        tls: {type: boolean, default: false, description: Of tcp and grpc}
+        no_redirects: {type: boolean, default: false, description: 'Of http: a redirect is critical'}
+        successes_before_passing: {type: integer, minimum: 0, maximum: 1000000, description: 'So many good results in a row make the status better; 0: the first does'}
+        failures_before_warning: {type: integer, minimum: 0, maximum: 1000000, description: 'So many failures in a row are a warning; 0: none are'}
+        failures_before_critical: {type: integer, minimum: 0, maximum: 1000000, description: 'So many failures in a row are critical; 0: the first is'}
+        output_bytes: {type: integer, minimum: 0, maximum: 4096, description: 'So much of what the check says is kept; 0: 4096'}
     JoinAnswer:
       type: object
       required: [success, message, data]

@@ -227,6 +227,24 @@ TEST(Settings, WhatWouldLeaveAServiceUnknownOrUncheckedIsRefused) {
               HasSubstr("authorities = '/no/such.pem': cannot be used"));
 }
 
+TEST(Settings, OptionsOfACheckTakeEffectOrAreRefused) {
+  const std::string service = kBase + "[service.a]\naddress = a:80\n";
+  const auto checkOf = [&service](const std::string& keys) {
+    return settingsOf(service + keys).services.at(0).check.value_or(CheckSpec{});
+  };
+  const CheckSpec grpc = checkOf("check = grpc/orders\ntls = true\nfailures_before_critical = 3\n");
+  EXPECT_EQ(grpc.kind, CheckKind::Grpc);
+  EXPECT_EQ(grpc.target, "a:80/orders");
+  EXPECT_TRUE(grpc.tls);
+  EXPECT_EQ(grpc.failuresBeforeCritical, 3u);
+  EXPECT_EQ(checkOf("check = tcp\noutput_bytes = 4096\n"), checkOf("check = tcp\n"));
+  EXPECT_EQ(checkOf("check = tcp\n").outputBytes, 0u) << "it needs no feature level 2";
+  EXPECT_THAT(errorOf(service + "tls = true\n"), HasSubstr("needs a 'check'"));
+  EXPECT_THAT(errorOf(service + "check = tcp\nany_certificate = true\n"), HasSubstr("need tls"));
+  EXPECT_THAT(errorOf(service + "check = ttl\nfailures_before_critical = 2\n"),
+              HasSubstr("counts no results"));
+}
+
 TEST(Settings, WhoJoinsOthersMustSayWhereTheyFindIt) {
   const std::string anyPort = "[node]\nid = n\n[http]\nlisten = 127.0.0.1:0\n";
   EXPECT_NO_THROW(settingsOf(anyPort));

@@ -2,25 +2,25 @@
 #include "base/utf8.hpp"
 #include "fuzz/input.hpp"
 #include "fuzz/require.hpp"
-#include "services/checks/http_probe.hpp"
+#include "services/checks/http_dialog.hpp"
 
 namespace clusterkit {
 namespace {
 
 // In pieces of this size, up to the point where a check stops to read.
 std::string judged(std::string_view answer, std::size_t piece) {
-  http::ResponseParser parsed;
-  while (!canBeJudged(parsed) && !answer.empty()) {
-    parsed.take(answer.substr(0, piece));
+  HttpDialog dialog({}, {{false, {"127.0.0.1", 1}, "/a/b"}});
+  for (;;) {
+    const CheckDialog::Step step = dialog.take(answer.substr(0, piece), answer.empty());
+    if (std::holds_alternative<CheckDialog::Reconnect>(step)) return dialog.takeBytesToSend();
+    if (const auto* result = std::get_if<CheckResult>(&step)) {
+      fuzz::require(result->output.size() <= kMaxCheckOutput && isUtf8(result->output),
+                    "an output has its limits");
+      return std::to_string(static_cast<int>(result->status)) + result->output;
+    }
+    fuzz::require(!answer.empty(), "a closed connection ends the check");
     answer.remove_prefix(std::min(piece, answer.size()));
   }
-  parsed.end();
-  if (!canBeJudged(parsed)) return "broken";
-  const CheckResult result = judgeAnswer(parsed);
-  fuzz::require(result.output.size() <= kMaxCheckOutput && isUtf8(result.output), "an output has its limits");
-  const std::string* location = redirectIn(parsed.head());
-  const auto to = redirected(*parseUrl("http://127.0.0.1:1/a/b"), location != nullptr ? *location : "");
-  return std::to_string(static_cast<int>(result.status)) + result.output + (to ? to->target : "");
 }
 
 }  // namespace

@@ -145,7 +145,7 @@ class RealNodes(unittest.TestCase):
         self.ask("POST /v1/access/open", headers=login)
 
     def offer_services(self):
-        checks = [{"ttl": "1h", "deregister_after": "1h"}, {"id": "mine", "ttl": "1h"}]
+        checks = [{"ttl": "1h", "deregister_after": "1h"}, {"id": "mine", "ttl": "1h", "output_bytes": 100}]
         service = {"port": 80, "tags": ["eu"], "meta": {"rack": "7"}, "checks": checks}
         self.ask("PUT /v1/services/{name}/{id}", body=service)
         for name in ("warn", "fail", "pass"):

@@ -151,6 +151,28 @@ TEST_F(LockCommand, HangsUpOnNobodyWhenAnotherProcessOfItsCallerIsStopped) {
   EXPECT_EQ(runToEnd({"/usr/bin/setsid", "--wait", "/bin/sh", "-c", caller}).output, "State:\tT (stopped)\n");
 }
 
+TEST_F(LockCommand, PassesOnNoSignalThatHasReachedItsWholeGroup) {
+  TestNode& node = cluster_.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); }));
+  const std::string counts =
+      "trap 'echo one' USR1; trap 'echo last; exit' TERM; trap 'echo >$DONE' HUP; echo begun; while :; do :; "
+      "done";
+  Process holder({.arguments = {"/usr/bin/setsid", cliPath(), "--address", node.address(), "lock", "job",
+                                "--", "/bin/sh", "-c", counts},
+                  .output = fileOf("holder"),
+                  .environment = {{"DONE", fileOf("done")}}});
+  ASSERT_TRUE(eventually([&] { return outputOf("holder") == "begun\n"; })) << outputOf("holder");
+  holder.signal(SIGHUP);  // it has been passed on, so the start is over
+  ASSERT_TRUE(eventually([&] { return !outputOf("done").empty(); }));
+  holder.freeze();  // or the two signals could become one
+  ASSERT_EQ(::kill(-holder.pid(), SIGUSR1), 0);
+  ASSERT_TRUE(eventually([&] { return outputOf("holder") == "begun\none\n"; })) << outputOf("holder");
+  holder.signal(SIGCONT);
+  holder.signal(SIGTERM);
+  ASSERT_TRUE(holder.waitExit(30s));
+  EXPECT_EQ(outputOf("holder"), "begun\none\nlast\n");
+}
+
 TEST_F(LockCommand, CtrlCReachesAProcessInAGroupOfItsOwn) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));

@@ -91,6 +91,7 @@ TEST_F(Services, GoWithTheirNodeAndComeBackWithIt) {
             400);
   add(first, "web/c", "{}");
   ASSERT_TRUE(finds(first, "web", {"c", "a", "b"}));
+  ASSERT_TRUE(eventually([&] { return !readFile(second.dataDir() / "check-reports").empty(); }));
   second.kill9();
   ASSERT_TRUE(finds(first, "web", {"c"}));
   second.start();

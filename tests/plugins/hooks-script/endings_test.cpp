@@ -88,7 +88,15 @@ TEST(Endings, WhatIsLeftBehindAndIgnoresSigtermIsKilled) {
   EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
 }
 
-// The documented way out, and the documented limit: no group, no signal.
+TEST(Endings, WhatIsLeftBehindInAGroupOfItsOwnIsEnded) {
+  const auto sink = ScriptUnderTest::shell(
+      "timeout 1000 bash -c 'echo $$ > child; exec sleep 1000' &\n"
+      "until [ -s child ]; do sleep 0.01; done\n");
+  EXPECT_EQ(sink->deliver().status, CK_OK);
+  EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
+}
+
+// The documented way out, and the documented limit: another session, no signal.
 TEST(Endings, OneThatLeavesTheGroupBySetsidLivesOnAndHoldsNothing) {
   const auto sink = ScriptUnderTest::shell(
       "setsid bash -c 'echo $$ > child; exec sleep 1000' &\n"

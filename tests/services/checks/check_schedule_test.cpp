@@ -44,7 +44,7 @@ class Schedule : public testing::Test {
     return names;
   }
 
-  CheckSchedule schedule_{3};
+  CheckSchedule schedule_;
   MonotonicTime now_{1000s};
 };
 
@@ -121,7 +121,8 @@ TEST_F(Schedule, ARunOfAnEarlierDefinitionCountsForNothing) {
   EXPECT_EQ(start().at(0).spec.target, other.spec.target);
 }
 
-TEST_F(Schedule, ManyThatAreDueWaitForEachOther) {
+TEST_F(Schedule, RunsWaitForEachOtherWhenDescriptorsAreShort) {
+  schedule_.limitDescriptors(3);
   for (const char* id : {"a", "b", "c", "d", "e"}) put(http(id));
   auto runs = start();
   ASSERT_EQ(runs.size(), 3u);
@@ -133,6 +134,74 @@ TEST_F(Schedule, ManyThatAreDueWaitForEachOther) {
   EXPECT_EQ(start().size(), 1u);
   schedule_.remove(runs[1].check);
   EXPECT_EQ(start().size(), 1u) << "a removed one makes room, too";
+}
+
+TEST_F(Schedule, ChecksThatHangLeaveDescriptorsToTheOthers) {
+  schedule_.limitDescriptors(8);
+  put(http("quick"));
+  finish(start().at(0), CheckStatus::Passing);
+  finish(next().at(0), CheckStatus::Passing);
+  for (int i = 0; i < 20; ++i) put(http("hangs " + std::to_string(i)));
+  EXPECT_EQ(start().size(), 7u);
+  EXPECT_TRUE(schedule_.lacksRoom(now_));
+  EXPECT_EQ(next().at(0).check, "quick");
+}
+
+TEST_F(Schedule, ARunThatTheNodeHasMissedChangesNothingAndIsRepeated) {
+  put(http("a"));
+  const MonotonicTime begin = now_;
+  schedule_.finish(start().at(0), missedRun("Too many open files"), now_);
+  EXPECT_THAT(changed(), IsEmpty());
+  EXPECT_EQ(next().size(), 1u);
+  EXPECT_EQ(now_ - begin, 1s);
+}
+
+TEST_F(Schedule, ResultsInARowChangeTheStatus) {
+  CheckSchedule::Known check = http("a");
+  check.spec.successesBeforePassing = check.spec.failuresBeforeWarning = 2;
+  check.spec.failuresBeforeCritical = 4;
+  put(check);
+  std::string statuses;
+  for (const char result : std::string("cpcccccpccpppwp")) {
+    finish(next().at(0), result == 'c'   ? CheckStatus::Critical
+                         : result == 'w' ? CheckStatus::Warning
+                                         : CheckStatus::Passing);
+    statuses += toString(schedule_.statusOf("a").value_or(CheckStatus::Critical)).front();
+  }
+  EXPECT_EQ(statuses, "pppwwccccccppwp");
+}
+
+TEST_F(Schedule, FailuresAreNoWarningUnlessThatIsAskedFor) {
+  CheckSchedule::Known check = http("a");
+  check.spec.failuresBeforeCritical = 2;
+  check.spec.outputBytes = 4;
+  put(check);
+  finish(next().at(0), CheckStatus::Critical);
+  EXPECT_THAT(changed(), IsEmpty());
+  finish(next().at(0), CheckStatus::Critical, "connection refused");
+  EXPECT_EQ(schedule_.changes(1).at(0).result.output, "conn");
+}
+
+TEST_F(Schedule, ATimeToLiveGoesOnWhereItWasBeforeARestart) {
+  CheckSchedule::Known over = ttl("over", 30s), lasts = ttl("lasts", 30s, CheckStatus::Critical);
+  over.resumed = {{CheckStatus::Passing}, now_ - 1s};
+  lasts.resumed = {{CheckStatus::Passing}, now_ + 5s};
+  put(over);
+  put(lasts);
+  EXPECT_EQ(schedule_.statusOf("over"), CheckStatus::Critical);
+  EXPECT_EQ(schedule_.statusOf("lasts"), CheckStatus::Passing);
+  EXPECT_EQ(schedule_.lives().at("lasts").endsAt, now_ + 5s);
+}
+
+TEST_F(Schedule, AServiceIsNotRemovedBeforeItsCheckHasRun) {
+  CheckSchedule::Known check = http("a", CheckStatus::Critical);
+  check.spec.deregisterAfter = 1s;
+  put(check);
+  const auto run = start().at(0);
+  now_ += 2s;
+  EXPECT_THAT(schedule_.expired(now_), IsEmpty());
+  finish(run, CheckStatus::Critical);
+  EXPECT_THAT(schedule_.expired(now_ + 1s), ElementsAre("web"));
 }
 
 TEST_F(Schedule, AServiceThatFallsSilentIsCritical) {

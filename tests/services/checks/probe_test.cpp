@@ -3,10 +3,9 @@
 
 #include <filesystem>
 #include <fstream>
-#include <future>
 
-#include "runtime/thread_loop.hpp"
-#include "services/checks/check_runner.hpp"
+#include "net/listening.hpp"
+#include "services/checks/running_checks.hpp"
 #include "support/answering_server.hpp"
 #include "support/dripping_server.hpp"
 #include "support/eventually.hpp"
@@ -17,50 +16,13 @@ namespace clusterkit {
 namespace {
 
 using namespace std::chrono_literals;
+using test::Checks;
 using testing::HasSubstr;
 using testing::StartsWith;
 
 std::string redirectTo(const std::string& place) {
   return "HTTP/1.1 302 Found\r\nLocation: " + place + "\r\nContent-Length: 0\r\n\r\n";
 }
-
-class Checks : public testing::Test {
- protected:
-  ~Checks() override {
-    loop_.call([this] { runner_.reset(); });
-  }
-
-  static CheckSpec check(CheckKind kind, std::string target, Duration timeout = 30s) {
-    CheckSpec spec;
-    spec.id = "x";
-    spec.kind = kind;
-    spec.target = std::move(target);
-    spec.interval = 10ms;
-    spec.timeout = timeout;
-    return spec;
-  }
-
-  // What the first run finds. Its status differs from the one that the cluster is said to have.
-  CheckResult run(const CheckSpec& spec, CheckStatus before = CheckStatus::Passing, bool configured = true) {
-    std::promise<CheckResult> found;
-    bool told = false;
-    loop_.call([&] {
-      runner_ = std::make_unique<CheckRunner>(loop_.loop(), rules_, [&] {
-        const auto changes = runner_->schedule().changes(1);
-        if (!changes.empty() && !std::exchange(told, true)) found.set_value(changes[0].result);
-      });
-      runner_->put({"web", spec, before, configured});
-    });
-    const CheckResult result = found.get_future().get();
-    loop_.call([this] { runner_.reset(); });
-    return result;
-  }
-  CheckResult runWell(const CheckSpec& spec) { return run(spec, CheckStatus::Critical); }
-
-  CheckRules rules_{.scripts = true};
-  RunningLoop loop_;
-  std::unique_ptr<CheckRunner> runner_;
-};
 
 TEST_F(Checks, AnHttpCheckGoesByTheStatus) {
   const test::AnsweringServer server([](const std::string& line) {
@@ -73,19 +35,21 @@ TEST_F(Checks, AnHttpCheckGoesByTheStatus) {
   EXPECT_EQ(run(check(CheckKind::Http, "http://" + server.address())).output, "HTTP 503 Not Now: busy");
 }
 
-TEST_F(Checks, ARedirectIsFollowedToTheSameServerOnly) {
+TEST_F(Checks, ARedirectIsFollowedWhereChecksMayConnect) {
   const test::AnsweringServer other([](const std::string&) { return test::httpOk("somebody else"); });
   const test::AnsweringServer server([&other](const std::string& line) {
     if (line.starts_with("GET /moved")) return redirectTo("/health");
     if (line.starts_with("GET /round")) return redirectTo("/round");
+    if (line.starts_with("GET /forbidden")) return redirectTo("http://127.0.0.2:1/");
     return line.starts_with("GET /away") ? redirectTo("http://" + other.address() + "/")
                                          : test::httpOk("fine");
   });
   const std::string url = "http://" + server.address();
   EXPECT_EQ(runWell(check(CheckKind::Http, url + "/moved")).output, "HTTP 200 OK: fine");
-  EXPECT_THAT(run(check(CheckKind::Http, url + "/away")).output,
-              HasSubstr("follows no redirect to another server"));
-  EXPECT_EQ(run(check(CheckKind::Http, url + "/round")).output, "more than 5 redirects");
+  EXPECT_EQ(runWell(check(CheckKind::Http, url + "/away")).output, "HTTP 200 OK: somebody else");
+  EXPECT_EQ(run(check(CheckKind::Http, url + "/round")).output, "more than 10 redirects");
+  rules_.targets = {"127.0.0.1"};
+  EXPECT_THAT(run(check(CheckKind::Http, url + "/forbidden")).output, HasSubstr("[checks] targets"));
 }
 
 TEST_F(Checks, AnAnswerThatNeverEndsIsCutOffByTheDeadline) {
@@ -106,6 +70,20 @@ TEST_F(Checks, ATcpCheckWantsAConnection) {
             CheckStatus::Passing);
   server.stop();
   EXPECT_THAT(run(check(CheckKind::Tcp, address)).output, HasSubstr("Connection refused"));
+}
+
+TEST_F(Checks, ABodyThatStandsStillDoesNotUseUpTheTimeout) {
+  const net::Listening listening = net::listenOn({"127.0.0.1", 0}, 1);
+  CheckSpec spec = check(CheckKind::Http, "http://127.0.0.1:" + std::to_string(listening.port), 1h);
+  spec.interval = 1s;
+  put(spec, CheckStatus::Critical);
+  int client = -1;
+  ASSERT_TRUE(test::eventually(
+      [&] { return (client = ::accept(listening.sockets.front().descriptor(), nullptr, nullptr)) >= 0; }));
+  const OwnedDescriptor open(client);
+  const std::string_view begun = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nfi";
+  ASSERT_GT(::send(client, begun.data(), begun.size(), MSG_NOSIGNAL), 0);
+  EXPECT_EQ(awaitNews().output, "HTTP 200 OK: fi");
 }
 
 TEST_F(Checks, ATargetMayBeForbidden) {
@@ -157,7 +135,7 @@ TEST_F(Checks, ScriptsRunOnlyWhereTheyAreAllowed) {
   EXPECT_THAT(run(script).output, HasSubstr("[checks] scripts = true"));
 }
 
-TEST_F(Checks, AnHttpsCheckWantsAKnownAuthorityAndTheRightName) {
+TEST_F(Checks, ACheckWithTlsWantsAKnownAuthorityAndTheRightName) {
   const test::TestAuthority authority;
   const test::Certificate own = authority.issue("web", {.commonName = "web", .hosts = "DNS:web.example"});
   const std::string address = "127.0.0.1:" + std::to_string(test::freePort());
@@ -177,6 +155,12 @@ TEST_F(Checks, AnHttpsCheckWantsAKnownAuthorityAndTheRightName) {
   EXPECT_THAT(found().output, StartsWith("HTTP 200"));
   spec.serverName.clear();
   EXPECT_THAT(found().output, StartsWith("TLS: ")) << "the certificate does not name the address";
+
+  spec = check(CheckKind::Tcp, address);
+  spec.tls = true;
+  EXPECT_THAT(found().output, StartsWith("TLS: "));
+  spec.serverName = "web.example";
+  EXPECT_THAT(found().output, HasSubstr("success, with TLS"));
 }
 
 }  // namespace

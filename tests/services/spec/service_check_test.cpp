@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "services/spec/check_rules.hpp"
+#include "services/spec/check_target.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -49,6 +52,29 @@ TEST(ServiceCheck, SaysWhatIsWrong) {
             "check c: a header has letters, digits and '-' as its name, and one line");
   EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.method = "GET /"; }), "check c: the method is one word");
   EXPECT_NE(faultAfter([](CheckSpec& spec) { spec.id.clear(); }), "");
+  EXPECT_NE(faultAfter([](CheckSpec& spec) { spec.tls = true; }), "");
+  EXPECT_NE(faultAfter([](CheckSpec& spec) { spec.outputBytes = 4097; }), "");
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.failuresBeforeWarning = 2; }),
+            "check c: failures_before_warning is above failures_before_critical");
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.kind = CheckKind::Tcp, spec.noRedirects = true; }),
+            "check c: only an http check has redirects");
+  EXPECT_EQ(faultAfter([](CheckSpec& spec) { spec.kind = CheckKind::Ttl, spec.failuresBeforeCritical = 2; }),
+            "check c: a check with a time to live counts no results");
+}
+
+TEST(ServiceCheck, NeverShowsThePasswordOfItsUrl) {
+  CheckSpec spec = httpCheck();
+  spec.target = "http://me:p@ss@web/?mail=a@b";
+  EXPECT_EQ(refusalOf(spec, true, {}), "");
+  EXPECT_EQ(shownTarget(spec), "http://***@web/?mail=a@b");
+  spec.headers["authorization"] = "Bearer x";
+  EXPECT_EQ(refusalOf(spec, true, {}), "a user in the URL and a header Authorization exclude each other");
+  for (const char* wrong : {"http://me:pass/word@web/", "http://me:pass%4@web/", "ftp://me:pass@web/"}) {
+    spec.target = wrong;
+    EXPECT_NE(refusalOf(spec, true, {}).find("//***@web/' is no URL"), std::string::npos) << wrong;
+  }
+  spec.target = "http://[::1]:81/?mail=a@b";
+  EXPECT_EQ(shownTarget(spec), spec.target);
 }
 
 }  // namespace
