@@ -154,7 +154,7 @@
     <!-- <address>127.0.0.1:7000</address> -->
     <!-- Words that its events carry (comma-separated). Can be reloaded. -->
     <!-- <tags></tags> -->
-    <!-- How the node sees that the service is well: none, ttl (it reports by itself), tcp (address takes a connection), script, or a URL such as http://127.0.0.1:8080/health. Can be reloaded. -->
+    <!-- How the node sees that the service is well: none, ttl (it reports by itself), tcp (address takes a connection), grpc or grpc/SERVICE (gRPC's health service at address), script, or a URL such as http://127.0.0.1:8080/health. Can be reloaded. -->
     <!-- <check>none</check> -->
     <!-- For script: the path of a program, then its arguments, with blanks between them; exit code 0 is passing, 1 warning. Can be reloaded. -->
     <!-- <check_command></check_command> -->
@@ -164,6 +164,22 @@
     <!-- <timeout>10s</timeout> -->
     <!-- A service that is critical for so long is removed until the node starts again or reads its configuration; 0s: never (0s to 8760h). Can be reloaded. -->
     <!-- <deregister_after>0s</deregister_after> -->
+    <!-- So many good results in a row make the status better (1 to 1000000). Can be reloaded. -->
+    <!-- <successes_before_passing>1</successes_before_passing> -->
+    <!-- So many failures in a row are a warning; 0: failures give no warning (0 to 1000000). Can be reloaded. -->
+    <!-- <failures_before_warning>0</failures_before_warning> -->
+    <!-- So many failures in a row are critical (1 to 1000000). Can be reloaded. -->
+    <!-- <failures_before_critical>1</failures_before_critical> -->
+    <!-- So much of what the check says is kept (1 to 4096). Can be reloaded. -->
+    <!-- <output_bytes>4096</output_bytes> -->
+    <!-- For a URL: a redirect is critical, and is not followed. Can be reloaded. -->
+    <!-- <no_redirects>false</no_redirects> -->
+    <!-- For tcp and grpc: the service speaks TLS. Can be reloaded. -->
+    <!-- <tls>false</tls> -->
+    <!-- With TLS: the name that the certificate must have, if not the host. Can be reloaded. -->
+    <!-- <server_name></server_name> -->
+    <!-- With TLS: every certificate is accepted. Can be reloaded. -->
+    <!-- <any_certificate>false</any_certificate> -->
   <!-- </service> -->
 
   <!-- What this node lets the checks of services do. -->

@@ -5,13 +5,18 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <mutex>
 #include <numeric>
 #include <set>
 #include <string>
 #include <system_error>
+#include <thread>
+#include <utility>
 
 #include "os/process_tree.hpp"
 #include "os/spawn.hpp"
@@ -36,6 +41,38 @@ bool procIsOurs() {
   return std::filesystem::read_symlink("/proc/self", missing) == std::to_string(::getpid());
 }
 
+constexpr std::chrono::milliseconds kBetweenScans(20);
+
+// Hundreds of scripts can time out together. Their threads share one pass over /proc, which begins after they have asked.
+std::vector<pid_t> membersInProc(pid_t session) {
+  struct Request {
+    pid_t session;
+    Request* next;
+    std::vector<pid_t> members = {};
+    bool served = false;
+  };
+  // None of these has a destructor: a thread may be here while the process ends.
+  static std::atomic<Request*> waiting{nullptr};
+  static std::mutex scanning;
+  static std::chrono::steady_clock::time_point scannedAt;
+
+  Request own{session, waiting.load()};
+  while (!waiting.compare_exchange_weak(own.next, &own)) {
+  }
+  const std::lock_guard lock(scanning);
+  if (own.served) return own.members;
+  std::this_thread::sleep_until(scannedAt + kBetweenScans);
+  Request* const requests = waiting.exchange(nullptr);
+  std::map<pid_t, std::vector<pid_t>> bySession;
+  for (const pid_t process : allProcesses()) bySession[::getsid(process)].push_back(process);
+  for (Request* request = requests; request != nullptr; request = request->next) {
+    request->members = bySession[request->session];
+    request->served = true;
+  }
+  scannedAt = std::chrono::steady_clock::now();
+  return own.members;
+}
+
 // False for a zombie, and for the number of a thread.
 bool stillRuns(pid_t process) {
   const OwnedDescriptor ended = openPidfd(process);
@@ -49,13 +86,9 @@ bool stillRuns(pid_t process) {
 std::vector<pid_t> ProcessSession::members() const {
   const pid_t since = newestProcess() - leader_;
   const bool few = since < kFewNumbers && std::chrono::steady_clock::now() < startedAt_ + kShortLife;
-  std::vector<pid_t> found;
-  if (since >= 0 && (few || !procIsOurs())) {
-    found.resize(static_cast<std::size_t>(since) + 1);
-    std::iota(found.begin(), found.end(), leader_);
-  } else {
-    found = allProcesses();
-  }
+  if (since < 0 || (!few && procIsOurs())) return membersInProc(leader_);
+  std::vector<pid_t> found(static_cast<std::size_t>(since) + 1);
+  std::iota(found.begin(), found.end(), leader_);
   std::erase_if(found, [this](pid_t process) { return ::getsid(process) != leader_; });
   return found;
 }

@@ -9,7 +9,8 @@
 
 namespace clusterkit {
 
-// The number of a session is given to no other process while the session has a member, also one that is a zombie.
+// The number of a session is given to no other process while the session has a member, also one that is a zombie. Calls
+// read /proc and can block for some milliseconds, so they are not for a loop.
 class ProcessSession {
  public:
   explicit ProcessSession(pid_t leader = 0) : leader_(leader) {}  // right after its start
