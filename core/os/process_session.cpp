@@ -10,7 +10,6 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
-#include <mutex>
 #include <numeric>
 #include <set>
 #include <string>
@@ -43,33 +42,46 @@ bool procIsOurs() {
 
 constexpr std::chrono::milliseconds kBetweenScans(20);
 
-// Hundreds of scripts can time out together. Their threads share one pass over /proc, which begins after they have asked.
-std::vector<pid_t> membersInProc(pid_t session) {
-  struct Request {
-    pid_t session;
-    Request* next;
-    std::vector<pid_t> members = {};
-    bool served = false;
-  };
-  // None of these has a destructor: a thread may be here while the process ends.
-  static std::atomic<Request*> waiting{nullptr};
-  static std::mutex scanning;
-  static std::chrono::steady_clock::time_point scannedAt;
+struct ScanRequest {
+  pid_t session;
+  ScanRequest* next;
+  std::vector<pid_t> members = {};
+  std::atomic<bool> served{false};
+};
 
-  Request own{session, waiting.load()};
-  while (!waiting.compare_exchange_weak(own.next, &own)) {
-  }
-  const std::lock_guard lock(scanning);
-  if (own.served) return own.members;
-  std::this_thread::sleep_until(scannedAt + kBetweenScans);
-  Request* const requests = waiting.exchange(nullptr);
+void serve(ScanRequest* requests) noexcept {
   std::map<pid_t, std::vector<pid_t>> bySession;
   for (const pid_t process : allProcesses()) bySession[::getsid(process)].push_back(process);
-  for (Request* request = requests; request != nullptr; request = request->next) {
-    request->members = bySession[request->session];
-    request->served = true;
+  while (requests != nullptr) {
+    ScanRequest& request = *std::exchange(requests, requests->next);
+    request.members = bySession[request.session];
+    request.served = true;  // it may be gone now
   }
-  scannedAt = std::chrono::steady_clock::now();
+}
+
+// Hundreds of scripts can time out together. Their threads share one pass over /proc, which begins after they have asked.
+std::vector<pid_t> membersInProc(pid_t session) {
+  // None of these has a destructor: a thread may be here while the process ends.
+  static std::atomic<ScanRequest*> waiting{nullptr};
+  static std::atomic<unsigned> passes{0};
+  static std::atomic<bool> scanning{false};
+  static std::chrono::steady_clock::time_point scannedAt;  // guarded by `scanning`
+
+  ScanRequest own{session, waiting.load()};
+  while (!waiting.compare_exchange_weak(own.next, &own)) {
+  }
+  for (unsigned seen = passes; !own.served; seen = passes) {
+    if (scanning.exchange(true)) {
+      passes.wait(seen);
+      continue;
+    }
+    std::this_thread::sleep_until(scannedAt + kBetweenScans);
+    serve(waiting.exchange(nullptr));
+    scannedAt = std::chrono::steady_clock::now();
+    scanning = false;
+    ++passes;
+    passes.notify_all();
+  }
   return own.members;
 }
 

@@ -114,6 +114,11 @@ void ScriptRun::killAll(bool outwait) {
   }
 }
 
+void ScriptRun::awaitKill(MonotonicTime until) const {
+  if (signalled_.wait_until(until) != std::future_status::ready && process_ != 0)
+    signalGroup(process_, SIGKILL);
+}
+
 std::optional<CheckResult> ScriptRun::result() const {
   const std::lock_guard lock(mutex_);
   return result_;

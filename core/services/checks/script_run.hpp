@@ -26,7 +26,8 @@ class ScriptRun {
   // Returns when no process of the run is left. Calls `hasResult` before that, unless the run was cancelled.
   void execute(const CheckSpec& check, Task hasResult);
   void cancel() { cancelled_.raise(); }
-  void awaitKill(MonotonicTime until) const { signalled_.wait_until(until); }
+  // After cancel(). If the thread has not sent SIGKILL by then, the caller sends it to the program's group.
+  void awaitKill(MonotonicTime until) const;
 
   std::optional<CheckResult> result() const;
   std::string said() const;                   // so far
