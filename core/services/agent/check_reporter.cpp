@@ -26,6 +26,12 @@ bool hasTimeToLive(const ServiceCheck& check) {
   return check.spec.kind == CheckKind::Ttl && check.spec.interval > Duration{};
 }
 
+CheckSchedule::Known knownOf(const ClusterState& state, const ServiceRecord& service,
+                             const ServiceCheck& check) {
+  const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
+  return {service.spec.id, check.spec, check.status, service.configures(check), explained};
+}
+
 }  // namespace
 
 CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, const facade::Cluster& api,
@@ -60,9 +66,12 @@ void CheckReporter::follow() {
   behind_ = false;
   const auto state = coordinator_.state();
   const NodeRecord* node = state->findNode(self_.node);
+  // Until the cluster knows of this run, the log may not be replayed yet, and the statuses may be old.
   const bool present = node != nullptr && node->spec.boot == self_.boot;
-  const bool begins = present && !self_.beganAt;
-  if (begins) self_.beganAt = state->topologyIndex;
+  const bool begins = present && !std::exchange(begun_, true);
+  const LogIndex beganAt = self_.beganAt.value_or(state->topologyIndex);
+  // The version before has saved no reports, and its upgrade shall not fail every such check.
+  const bool resumes = begins && (state->level >= 2 || reports_.foundFile());
   bool livesChanged = false;
   Services now;
   const std::string prefix = keyOnNode(self_.node, "");
@@ -77,26 +86,19 @@ void CheckReporter::follow() {
   }
   for (const auto& [id, service] : now) {
     const auto before = services_.find(id);
-    const bool same = before != services_.end() && before->second == service;
-    if (begins || !same) livesChanged |= std::ranges::any_of(service->checks, hasTimeToLive);
-    if (same) continue;
-    for (const ServiceCheck& check : service->checks) runner_.put(known(*state, *service, check));
+    if (!begins && before != services_.end() && before->second == service) continue;
+    for (const ServiceCheck& check : service->checks) {
+      CheckSchedule::Known known = knownOf(*state, *service, check);
+      if (resumes && hasTimeToLive(check) && check.changedAt <= beganAt)
+        known.resumed = reports_.resume(check);
+      livesChanged = livesChanged || hasTimeToLive(check);
+      runner_.put(known);
+    }
   }
   services_ = std::move(now);
-  if (!present) return;  // the log may not be replayed yet
+  if (!present) return;
   if (livesChanged) reports_.saveWithin(Duration{});
   registerConfigured(*state);
-}
-
-CheckSchedule::Known CheckReporter::known(const ClusterState& state, const ServiceRecord& service,
-                                          const ServiceCheck& check) const {
-  const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
-  CheckSchedule::Known known{service.spec.id, check.spec, check.status, service.configures(check), explained};
-  const bool fromBefore = !self_.beganAt || check.changedAt <= *self_.beganAt;
-  // The version before has saved no reports, and its upgrade shall not fail every such check.
-  const bool upgraded = state.level < 2 && !reports_.foundFile();
-  if (hasTimeToLive(check) && fromBefore && !upgraded) known.resumed = reports_.resume(check);
-  return known;
 }
 
 // Once this run of the node is known: then the services of its configuration are, and only their checks are missing.
@@ -139,7 +141,7 @@ void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime
   if (!runner_.report(report.check, {report.status, checkOutput(report.output)}))
     return done(facade::Failure{facade::FailureKind::NotFound, "node " + self_.node + " has no check " +
                                                                    report.check + " with a time to live"});
-  if (self_.beganAt) reports_.saveWithin(kSaveReports);
+  if (begun_) reports_.saveWithin(kSaveReports);
   if (!runner_.schedule().isChanged(report.check)) return done(report.status);
   waiting_.push_back({report.check, report.status, std::move(done)});
   tell(deadline);

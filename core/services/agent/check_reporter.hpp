@@ -45,8 +45,6 @@ class CheckReporter {
   using Services = std::map<std::string, ServicePointer>;
 
   void follow();
-  CheckSchedule::Known known(const ClusterState& state, const ServiceRecord& service,
-                             const ServiceCheck& check) const;
   void registerConfigured(const ClusterState& state);
   void registerOne(ServiceRecord service);
   void act();
@@ -60,14 +58,15 @@ class CheckReporter {
   const Coordinator& coordinator_;
   const facade::Cluster& api_;
   Log& log_;
-  Self self_;
+  const Self self_;
   ConfiguredServices configured_;
   CheckRunner runner_;
   SavedReports reports_;
   Services services_;    // as the checks know them, by id
   bool behind_ = false;  // the cluster has others
-  std::optional<FeatureLevel>
-      registeredAt_;  // the configured ones are on their way, as far as this level allows
+  bool begun_ = false;   // a state with this run of the node was seen
+  // The configured services are on their way, as far as this level allows.
+  std::optional<FeatureLevel> registeredAt_;
   std::vector<SetCheckStatuses::Change> telling_;  // on their way to the cluster
   std::vector<Waiting> waiting_;
   TimerId retry_;

@@ -43,6 +43,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   const auto present = checks_.find(name);
   if (present != checks_.end() && present->second.known.spec == known.spec) {
     present->second.known = known;
+    if (known.resumed && !present->second.found) beginLife(name, present->second, now);
     judge(name, present->second, now);
     return false;
   }
@@ -67,8 +68,7 @@ void CheckSchedule::beginLife(const std::string& name, Check& check, MonotonicTi
   if (check.known.spec.interval == Duration{}) return;
   const MonotonicTime whole = now + check.known.spec.interval;
   if (!resumed) return setTime(lives_, name, check.nextAt, whole);
-  if (resumed->endsAt <= now) return found(name, check, failedRun(kLifeIsOver), now);
-  check.found = resumed->last;
+  check.found = resumed->endsAt > now ? resumed->last : failedRun(kLifeIsOver);
   setTime(lives_, name, check.nextAt, std::min(resumed->endsAt, whole));
 }
 

@@ -37,7 +37,7 @@ class CheckSchedule {
     CheckStatus status = CheckStatus::Critical;
     bool configured = false;           // by this node's own configuration
     bool explained = true;             // the cluster has what the check has said
-    std::optional<Life> resumed = {};  // from an earlier run of the node, in place of a whole time to live
+    std::optional<Life> resumed = {};  // from an earlier run of the node; counts unless a report has come
   };
   // True: the check is new or is defined in another way than before, and begins anew.
   bool put(const Known& check, MonotonicTime now, std::uint64_t random);

@@ -35,7 +35,7 @@ class CheckResults : public testing::Test {
     return node.send({"POST", "/v1/node/reload"});
   }
 
-  TestCluster cluster_;
+  TestCluster cluster_{Settings{{"consensus.snapshot_entries", "50"}}};
 };
 
 TEST_F(CheckResults, ARestartNeitherRenewsNorEndsATimeToLive) {
@@ -51,6 +51,41 @@ TEST_F(CheckResults, ARestartNeitherRenewsNorEndsATimeToLive) {
   EXPECT_TRUE(shows(node, "over", R"("problem":"TTL expired")"));
   EXPECT_TRUE(shows(node, "unknown", R"("problem":"no report since its node has started")"));
   EXPECT_THAT(shown(node, "lasts"), Not(HasSubstr(R"("status":"critical")")));
+}
+
+TEST_F(CheckResults, ATimeToLiveComesBackWithItsNodeAndAnOldSnapshotDoesNotFailIt) {
+  cluster_.startThree();
+  TestNode& node = cluster_.node(3);
+  ASSERT_EQ(node.send({"PUT", "/v1/services/job/job", R"({"checks":[{"ttl":"1h"}]})"}).status, 200);
+  for (int i = 0; i < 60; ++i) ASSERT_EQ(node.put("filler", std::to_string(i)).status, 200);
+  ASSERT_EQ(node.send({"POST", "/v1/services/job/job/pass"}).status, 200);
+  ASSERT_TRUE(eventually(
+      [&] { return readFile(node.dataDir() / "check-reports").find("passing") != std::string::npos; }));
+  node.kill9();
+  ASSERT_TRUE(shows(cluster_.node(1), "job", "its node is down"));
+  node.start();
+  EXPECT_TRUE(shows(cluster_.node(1), "job", R"("problem":"")"));
+}
+
+TEST_F(CheckResults, ACheckOfTheConfigurationWaitsForItsFeatureLevelAndSaysSo) {
+  const AnsweringServer web([](const std::string&) { return ""; });
+  TestNode& node = cluster_.add({{"service.kv.address", web.address()},
+                                 {"service.kv.check", "tcp"},
+                                 {"service.kv.failures_before_critical", "3"}});
+  const Finished restored =
+      runToEnd({cliPath(), "snapshot", "restore", CLUSTERKIT_SOURCE_DIR "/tests/formats/cc25dd8/backup",
+                node.dataDir(), node.id(), "--keep-level"});
+  ASSERT_EQ(restored.exitCode, 0) << restored.output;
+  node.start();
+  ASSERT_TRUE(
+      shows(node, "kv", R"("problem":"its check cannot run yet: register_service needs feature level 2)"))
+      << shown(node, "kv") << node.log();
+  EXPECT_THAT(node.log(), HasSubstr("service_not_registered"));
+  EXPECT_THAT(
+      node.send({"PUT", "/v1/services/a/a", R"({"checks":[{"http":"http://me:pass@127.0.0.1:1/"}]})"}).body,
+      HasSubstr("needs feature level 2"));
+  EXPECT_EQ(runToEnd({cliPath(), "--address", node.address(), "upgrade", "finish"}).exitCode, 0);
+  EXPECT_TRUE(shows(node, "kv", R"("problem":"")"));
 }
 
 TEST_F(CheckResults, AReloadMakesNoFailedServicePassing) {

@@ -186,8 +186,13 @@ TEST_F(Schedule, ATimeToLiveGoesOnWhereItWasBeforeARestart) {
   CheckSchedule::Known over = ttl("over", 30s), lasts = ttl("lasts", 30s, CheckStatus::Critical);
   over.resumed = {{CheckStatus::Passing}, now_ - 1s};
   lasts.resumed = {{CheckStatus::Passing}, now_ + 5s};
-  put(over);
-  put(lasts);
+  CheckSchedule::Known reported = over;
+  reported.spec.id = "reported";
+  put(ttl("over", 30s));
+  put(ttl("reported", 30s));
+  schedule_.report("reported", {CheckStatus::Passing}, now_);
+  for (const auto& check : {over, lasts, reported}) put(check);
+  EXPECT_EQ(schedule_.statusOf("reported"), CheckStatus::Passing);
   EXPECT_EQ(schedule_.statusOf("over"), CheckStatus::Critical);
   EXPECT_EQ(schedule_.statusOf("lasts"), CheckStatus::Passing);
   EXPECT_EQ(schedule_.lives().at("lasts").endsAt, now_ + 5s);
