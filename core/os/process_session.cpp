@@ -1,0 +1,134 @@
+#include "os/process_session.hpp"
+
+#include <poll.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <numeric>
+#include <set>
+#include <string>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "os/process_tree.hpp"
+#include "os/spawn.hpp"
+
+namespace clusterkit {
+namespace {
+
+// Reading /proc takes longer than a short script does. Its processes have the numbers that were given out since its start,
+// unless the numbers have come round, and that takes longer than this.
+constexpr std::chrono::seconds kShortLife(1);
+constexpr pid_t kFewNumbers = 1000;
+
+pid_t newestProcess() {
+  pid_t last = 0;
+  std::ifstream("/proc/sys/kernel/ns_last_pid") >> last;
+  return last;
+}
+
+// False after `unshare --pid` without a new mount: then /proc has the numbers of another namespace.
+bool procIsOurs() {
+  std::error_code missing;
+  return std::filesystem::read_symlink("/proc/self", missing) == std::to_string(::getpid());
+}
+
+constexpr std::chrono::milliseconds kBetweenScans(20);
+
+struct ScanRequest {
+  pid_t session;
+  ScanRequest* next;
+  std::vector<pid_t> members = {};
+  std::atomic<bool> served{false};
+};
+
+void serve(ScanRequest* requests) noexcept {
+  std::map<pid_t, std::vector<pid_t>> bySession;
+  for (const pid_t process : allProcesses()) bySession[::getsid(process)].push_back(process);
+  while (requests != nullptr) {
+    ScanRequest& request = *std::exchange(requests, requests->next);
+    request.members = bySession[request.session];
+    request.served = true;  // it may be gone now
+  }
+}
+
+// Hundreds of scripts can time out together. Their threads share one pass over /proc, which begins after they have asked.
+std::vector<pid_t> membersInProc(pid_t session) {
+  // None of these has a destructor: a thread may be here while the process ends.
+  static std::atomic<ScanRequest*> waiting{nullptr};
+  static std::atomic<unsigned> passes{0};
+  static std::atomic<bool> scanning{false};
+  static std::chrono::steady_clock::time_point scannedAt;  // guarded by `scanning`
+
+  ScanRequest own{session, waiting.load()};
+  while (!waiting.compare_exchange_weak(own.next, &own)) {
+  }
+  for (unsigned seen = passes; !own.served; seen = passes) {
+    if (scanning.exchange(true)) {
+      passes.wait(seen);
+      continue;
+    }
+    std::this_thread::sleep_until(scannedAt + kBetweenScans);
+    serve(waiting.exchange(nullptr));
+    scannedAt = std::chrono::steady_clock::now();
+    scanning = false;
+    ++passes;
+    passes.notify_all();
+  }
+  return own.members;
+}
+
+// False for a zombie, and for the number of a thread.
+bool stillRuns(pid_t process) {
+  const OwnedDescriptor ended = openPidfd(process);
+  if (!ended.open()) return errno != ESRCH && errno != EINVAL && errno != ENOENT;
+  pollfd readable{ended.get(), POLLIN, 0};
+  return ::poll(&readable, 1, 0) != 1;
+}
+
+}  // namespace
+
+std::vector<pid_t> ProcessSession::members() const {
+  const pid_t since = newestProcess() - leader_;
+  const bool few = since < kFewNumbers && std::chrono::steady_clock::now() < startedAt_ + kShortLife;
+  if (since < 0 || (!few && procIsOurs())) return membersInProc(leader_);
+  std::vector<pid_t> found(static_cast<std::size_t>(since) + 1);
+  std::iota(found.begin(), found.end(), leader_);
+  std::erase_if(found, [this](pid_t process) { return ::getsid(process) != leader_; });
+  return found;
+}
+
+// By groups: a signal to a group also reaches a process that was forked just now.
+bool ProcessSession::signal(int number) const {
+  if (leader_ <= 0) return false;
+  std::set<pid_t> groups{leader_};
+  bool anybody = false;
+  for (const pid_t process : members()) {
+    if (stillRuns(process)) {
+      anybody = true;
+      if (const pid_t group = ::getpgid(process); group > 1) groups.insert(group);
+    } else if (process != leader_) {
+      ::waitpid(process, nullptr, WNOHANG);
+    }
+  }
+  for (const pid_t group : groups) signalGroup(group, number);
+  return anybody;
+}
+
+void ProcessSession::killDeparted() const {
+  if (leader_ <= 0 || !procIsOurs()) return;
+  std::vector<pid_t> running = members();
+  std::erase_if(running, [](pid_t process) { return !stillRuns(process); });
+  if (running.empty()) return;
+  for (const pid_t process : withDescendants(std::move(running)))
+    if (::getsid(process) != leader_) ::kill(process, SIGKILL);
+}
+
+}  // namespace clusterkit
