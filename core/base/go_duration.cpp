@@ -6,21 +6,21 @@
 namespace clusterkit {
 namespace {
 
-struct Unit {
+struct GoUnit {
   std::string_view name;
   double nanoseconds;
 };
 // Longer names first: "ms" is no "m".
-constexpr std::array<Unit, 8> kUnits = {
+constexpr std::array<GoUnit, 8> kUnits = {
     {{"ns", 1}, {"us", 1e3}, {"µs", 1e3}, {"μs", 1e3}, {"ms", 1e6}, {"s", 1e9}, {"m", 60e9}, {"h", 3600e9}}};
 
-bool isDigit(char c) { return c >= '0' && c <= '9'; }
+bool isGoDigit(char c) { return c >= '0' && c <= '9'; }
 
 // The number at the beginning of `text`, which leaves it.
 std::optional<double> takeNumber(std::string_view& text) {
   double number = 0, place = 1;
   bool digits = false, fraction = false;
-  for (; !text.empty() && (isDigit(text.front()) || (text.front() == '.' && !fraction));
+  for (; !text.empty() && (isGoDigit(text.front()) || (text.front() == '.' && !fraction));
        text.remove_prefix(1)) {
     if (text.front() == '.') {
       fraction = true;
@@ -37,7 +37,7 @@ std::optional<double> takeNumber(std::string_view& text) {
 }
 
 std::optional<double> takeUnit(std::string_view& text) {
-  for (const Unit& unit : kUnits) {
+  for (const GoUnit& unit : kUnits) {
     if (!text.starts_with(unit.name)) continue;
     text.remove_prefix(unit.name.size());
     return unit.nanoseconds;
