@@ -28,10 +28,11 @@ int act(const Request& request) {
   const auto [command, arguments] = invocationOf(request.words);
   const auto access =
       command.asks == Asks::Nobody ? nullptr : accessOf(request, Logins::ofUser(variableOfProcess));
-  const auto client = clientFor(request.address, access);
+  const bool chooses = command.asks == Asks::Node && !request.nodes.empty();
+  const auto client = chooses ? clientForAnyOf(request.nodes, access) : clientFor(request.address, access);
   int exitCode = 0;
   try {
-    command.run({*client, request.output, in, out}, arguments);
+    command.run({*client, request.output, in, out, request.nodes}, arguments);
   } catch (const CommandFailed& failure) {
     out.flush();  // what it has said before it failed
     if (failure.what()[0] != '\0') throw;

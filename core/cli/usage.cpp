@@ -15,12 +15,24 @@ Arguments argumentsOf(const Command& command, const std::vector<std::string>& ty
   try {
     return {command.name, command.syntax, command.words, typed};
   } catch (const UsageError&) {
-    for (auto word = typed.begin(); word != typed.end() && *word != "--"; ++word)
+    for (auto word = typed.begin(); word != typed.end() && *word != "--"; ++word) {
+      if (*word == "--tasks" && std::string_view(command.name) == "work")
+        throw UsageError(
+            "'--tasks' is no option of work; name the tasks first: clusterkit group set GROUP --tasks A,B");
       if (accessOption(*word) != nullptr &&
           std::string_view(command.syntax).find(*word) == std::string_view::npos)
         throw UsageError(*word + " stands before the command: clusterkit " + *word + " FILE " + command.name);
+    }
     throw;
   }
+}
+
+std::string rowsBeginningWith(const std::string& prefix) {
+  std::string rows;
+  for (const Command& command : commands())
+    if (std::string_view(command.name).starts_with(prefix))
+      rows += row(command.name + (" " + helpOf(command.syntax)), command.about);
+  return rows;
 }
 
 }  // namespace
@@ -32,9 +44,7 @@ std::string usage() {
                                      std::string(kDefaultAddress));
   out += row("--json", "prints what the node answers");
   for (const AccessOption& option : accessOptions()) out += row(option.name + " FILE", option.about);
-  out += "\n";
-  for (const Command& command : commands())
-    out += row(command.name + (" " + helpOf(command.syntax)), command.about);
+  out += "\n" + rowsBeginningWith("");
   out += "\nVariables do what options do:";
   for (const AccessOption& option : accessOptions()) out += std::string(" ") + option.variable;
   return out +
@@ -52,6 +62,11 @@ Invocation invocationOf(const std::vector<std::string>& words) {
     if (command.name == words[0] || command.name == two)
       return {command,
               argumentsOf(command, {words.begin() + (command.name == words[0] ? 1 : 2), words.end()})};
+  if (std::string rows = rowsBeginningWith(words[0] + " ");
+      !rows.empty() && (words.size() == 1 || words[1] == "--help")) {
+    rows.pop_back();
+    throw UsageError("these commands begin with '" + words[0] + "':\n" + rows);
+  }
   throw UsageError("'" + two + "' is no command; see clusterkit help");
 }
 

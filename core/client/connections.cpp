@@ -83,6 +83,11 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
   }
 }
 
+std::string Connections::current() {
+  const std::lock_guard guard(mutex_);
+  return nodes_[rotation_.choose(std::chrono::steady_clock::now())].address;
+}
+
 void Connections::moveOn() {
   const std::lock_guard lock(mutex_);
   rotation_.moveOn(rotation_.choose(Clock::now()));

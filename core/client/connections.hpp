@@ -32,6 +32,7 @@ class Connections {
   std::size_t nodes() const { return nodes_.size(); }
   // Asks the node whose turn it is, once; the next request goes to another one if it fails. Throws http::ClientError.
   http::ClientAnswer askOne(const NodeRequest& request, Duration limit);
+  std::string current();            // the address of the node whose turn it is
   void moveOn();                    // to the next node, though this one answers
   void pause(Duration time) const;  // ends early by abort()
 

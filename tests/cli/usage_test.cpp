@@ -22,6 +22,20 @@ TEST(Commands, NoneHidesAnotherOne) {
   EXPECT_EQ(outcomeOf({"kv", "take"}), "'kv take' is no command; see clusterkit help");
 }
 
+TEST(Commands, AreListedForTheirFirstWord) {
+  EXPECT_THAT(outcomeOf({"group"}), testing::HasSubstr("\n  group add GROUP"));
+  EXPECT_EQ(outcomeOf({"group", "--help"}), outcomeOf({"group"}));
+  EXPECT_THAT(outcomeOf({"kv"}), testing::HasSubstr("\n  kv get KEY"));
+  EXPECT_THAT(outcomeOf({"kv"}), testing::Not(testing::HasSubstr("group add")));
+  EXPECT_EQ(outcomeOf({"gro"}), "'gro' is no command; see clusterkit help");
+}
+
+TEST(Commands, SayWhereTheTasksOfAWorkerAreNamed) {
+  EXPECT_THAT(outcomeOf({"work", "jobs", "--tasks", "a,b", "--", "true"}),
+              testing::HasSubstr("clusterkit group set"));
+  EXPECT_EQ(outcomeOf({"work", "jobs", "--", "program", "--tasks"}), "work");
+}
+
 TEST(Commands, SayWhereAnOptionOfTheProgramBelongs) {
   EXPECT_EQ(outcomeOf({"status", "--token-file", "f"}),
             "--token-file stands before the command: clusterkit --token-file FILE status");

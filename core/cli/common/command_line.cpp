@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "base/command_variables.hpp"
+#include "base/text.hpp"
 
 namespace clusterkit::cli {
 
@@ -30,9 +31,25 @@ const AccessOption* accessOption(const std::string& word) {
 
 namespace {
 
+// A script that has set an address which is not in the list may mean another cluster.
+std::vector<std::string> nodesFrom(const std::string& address, const std::string& list) {
+  std::vector<std::string> nodes = splitTrimmed(list, ',');
+  const auto first = std::ranges::find(nodes, address);
+  if (address.empty() || first == nodes.end() || nodes.size() == 1) return {};
+  std::rotate(nodes.begin(), first, nodes.end());
+  for (const std::string& node : nodes)
+    if (!http::isAddress(node))
+      throw UsageError(std::string(kWorkerNodes) + " has " + inQuotes(node) +
+                       ": allowed are addresses such as 127.0.0.1:8080, with commas between them");
+  return nodes;
+}
+
 // What no option has said. A token in a variable of its own comes before one in a file.
 void addVariables(Request& request, const Variables& variables) {
-  if (request.address.empty()) request.address = variables(variables::kAddress);
+  if (request.address.empty()) {
+    request.address = variables(variables::kAddress);
+    request.nodes = nodesFrom(request.address, variables(kWorkerNodes));
+  }
   if (request.address.empty()) request.address = kDefaultAddress;
   if (request.access.tokenFile.empty()) request.access.token = variables(variables::kToken);
   for (const AccessOption& option : accessOptions()) {

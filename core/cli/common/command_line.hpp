@@ -15,6 +15,7 @@ struct Request {
   http::ClientAccess access = {};  // as it was given; no file has been looked at
   Output output = Output::Table;
   std::vector<std::string> words = {};  // the command and its arguments
+  std::vector<std::string> nodes = {};  // `address`, then those that may take its place; empty: none may
 };
 
 // The value of a variable; empty when there is none.
@@ -25,6 +26,8 @@ std::string variableOfProcess(const char* name);
 Request parseCommandLine(const std::vector<std::string>& words, const Variables& variables);
 
 inline constexpr const char* kDefaultAddress = "127.0.0.1:8080";
+// `clusterkit work` gives its commands all its nodes in this variable, with commas between them.
+inline constexpr const char* kWorkerNodes = "CLUSTERKIT_WORKER_NODES";
 
 // They stand before the command: behind it a word may be a key or a value.
 struct AccessOption {

@@ -4,6 +4,7 @@
 #include <iosfwd>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 #include "cli/common/arguments.hpp"
 #include "http/client/http_client.hpp"
@@ -33,6 +34,7 @@ struct Session {
   Output output;
   std::istream& in;
   std::ostream& out;
+  std::vector<std::string> nodes = {};  // in a command of a worker: the nodes of which `client` was chosen
 };
 
 }  // namespace clusterkit::cli

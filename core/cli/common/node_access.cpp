@@ -1,6 +1,7 @@
 #include "cli/common/node_access.hpp"
 
 #include <atomic>
+#include <chrono>
 #include <iostream>
 
 #include "http/client/checked_access.hpp"
@@ -67,6 +68,23 @@ std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
               << " in the clear, and others may read it on its way; use " << kTls << node
               << " once the node has a certificate\n";
   return std::make_unique<http::HttpClient>(address, timeouts, nullptr, std::move(access));
+}
+
+std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>& nodes,
+                                                 const std::shared_ptr<const http::ClientAccess>& access) {
+  constexpr std::chrono::seconds kProbeTime{2};
+  const std::string* slow = nullptr;
+  for (const std::string& node : nodes) {
+    auto client = clientFor(node, access, {.connect = kProbeTime, .answer = kProbeTime});
+    try {
+      client->get("/health");
+      client->setTimeouts({});
+      return client;
+    } catch (const http::ClientError& error) {
+      if (slow == nullptr && error.reached() == http::ClientError::Reached::Possibly) slow = &node;
+    }
+  }
+  return clientFor(slow != nullptr ? *slow : nodes.front(), access);
 }
 
 }  // namespace clusterkit::cli

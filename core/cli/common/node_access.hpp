@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "cli/common/command_line.hpp"
 #include "cli/common/logins.hpp"
@@ -23,5 +24,10 @@ bool showsTokenInTheClear(const std::string& address, const http::ClientAccess* 
 std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
                                             std::shared_ptr<const http::ClientAccess> access,
                                             http::ClientTimeouts timeouts = {});
+
+// For the first of `nodes` that responds to a probe, so that the command's own request is sent only once. If none does: for
+// the first that took the connection, else for the first of all. `nodes` is not empty.
+std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>& nodes,
+                                                 const std::shared_ptr<const http::ClientAccess>& access);
 
 }  // namespace clusterkit::cli

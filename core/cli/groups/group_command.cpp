@@ -82,6 +82,17 @@ void changeTasks(const Session& session, const std::string& group, const char* f
   });
 }
 
+// Call it before the list is replaced: the response to that does not say what was there.
+std::string changeOfTasks(const Session& session, const std::string& group, const TaskNames& wanted) {
+  std::size_t kept = 0, removed = 0;
+  if (const auto map = session.client.get(groupTarget(group)); map.status != 404) {
+    for (const JsonBody& task : listIn(answerIn(groupResponse(map)), "partitions"))
+      if (task.flag("removed") != true) ++(wanted.contains(cell(task, "partition")) ? kept : removed);
+  }
+  return "tasks: " + std::to_string(removed) + " removed, " + std::to_string(wanted.size() - kept) +
+         " added, " + std::to_string(kept) + " kept\n\n";
+}
+
 void controlWorker(const Session& session, const Arguments& arguments, const char* action,
                    const char* result) {
   const std::string target =
@@ -135,10 +146,16 @@ void setGroup(const Session& session, const Arguments& arguments) {
   JsonText json;
   writeSettings(json.beginObject(), arguments);
   if (partitions) json.field("partitions", wholeNumber("--partitions", *partitions));
-  if (tasks)
-    writeTasks(json, "tasks", tasks->empty() ? TaskNames() : tasksOfWords(splitTrimmed(*tasks, ',')));
-  if (file) writeTasks(json, "tasks", tasksOfFile(*file, session.in));
-  tell(session, putJson(session, groupTarget(arguments.word(0)), json), groupHead);
+  std::string change;
+  if (tasks || file) {
+    TaskNames all;
+    if (file) all = tasksOfFile(*file, session.in);
+    if (tasks && !tasks->empty()) all = tasksOfWords({*tasks});
+    writeTasks(json, "tasks", all);
+    if (session.output == Output::Table) change = changeOfTasks(session, arguments.word(0), all);
+  }
+  tell(session, putJson(session, groupTarget(arguments.word(0)), json),
+       [&change](const JsonBody& group) { return change + groupHead(group); });
 }
 
 void addTasks(const Session& session, const Arguments& arguments) {

@@ -49,9 +49,14 @@ TaskNames tasksOfLines(std::istream& in, const std::string& source) {
 }  // namespace
 
 TaskNames tasksOfWords(const std::vector<std::string>& words) {
-  for (const std::string& word : words)
-    if (const std::string fault = faultOfTaskName(word); !fault.empty()) throw UsageError(fault);
-  return {words.begin(), words.end()};
+  TaskNames tasks;
+  for (const std::string& word : words) {
+    for (const std::string& name : splitTrimmed(word, ',')) {
+      if (const std::string fault = faultOfTaskName(name); !fault.empty()) throw UsageError(fault);
+      tasks.insert(name);
+    }
+  }
+  return tasks;
 }
 
 TaskNames tasksOfFile(const std::string& path, std::istream& standardInput) {

@@ -10,6 +10,7 @@ namespace clusterkit::cli {
 
 using TaskNames = std::set<std::string>;
 
+// A word may have several names, with commas between them. Blanks around a name do not count.
 TaskNames tasksOfWords(const std::vector<std::string>& words);
 
 // One name a line, in UTF-8 or UTF-16, with any line ends. Empty lines, and blanks around a name, do not count.

@@ -5,6 +5,7 @@
 
 #include "cli/common/answers.hpp"
 #include "cli/common/command_line.hpp"
+#include "cli/common/node_access.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -42,10 +43,13 @@ void kvGet(const Session& session, const Arguments& arguments) {
 }
 
 void kvPut(const Session& session, const Arguments& arguments) {
-  const std::string value = arguments.words().size() > 1
-                                ? arguments.word(1)
-                                : std::string(std::istreambuf_iterator<char>(session.in), {});
-  print(session, session.client.put(valueTarget(arguments), value));
+  const bool readsInput = arguments.words().size() == 1;
+  const std::string value =
+      readsInput ? std::string(std::istreambuf_iterator<char>(session.in), {}) : arguments.word(1);
+  // A pipe may take long, and the chosen node may have gone meanwhile.
+  const auto anew =
+      readsInput && !session.nodes.empty() ? clientForAnyOf(session.nodes, session.client.access()) : nullptr;
+  print(session, (anew ? *anew : session.client).put(valueTarget(arguments), value));
 }
 
 void kvDelete(const Session& session, const Arguments& arguments) {

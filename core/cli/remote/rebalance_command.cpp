@@ -14,6 +14,17 @@ std::string pinTarget(const Arguments& arguments) {
   return "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/pin";
 }
 
+// A name that no partition of the nodes can have may be that of a task.
+std::string pinResponse(const http::ClientAnswer& response, const std::string& groupCommand) {
+  try {
+    return checked(response);
+  } catch (const RequestRefused& refusal) {
+    const std::string message = refusal.what();
+    if (!message.starts_with("a partition is named like")) throw;
+    throw RequestRefused(message + "; for a group, use " + groupCommand);
+  }
+}
+
 }  // namespace
 
 void partitions(const Session& session, const Arguments&) {
@@ -33,12 +44,21 @@ void partitions(const Session& session, const Arguments&) {
 void movePrimary(const Session& session, const Arguments& arguments) {
   JsonText body;
   body.beginObject().field("node", arguments.word(1)).endObject();
-  print(session,
-        session.client.put(pinTarget(arguments), body.take(), {{"Content-Type", std::string(http::kJson)}}));
+  const http::ClientAnswer response =
+      session.client.put(pinTarget(arguments), body.take(), {{"Content-Type", std::string(http::kJson)}});
+  const auto partition = shown(session, pinResponse(response, "clusterkit group pin GROUP PARTITION WORKER"));
+  if (!partition) return;
+  const std::string& node = arguments.word(1);
+  session.out << cell(*partition, "id") << " is pinned to " << node
+              << (cell(*partition, "primary_node") == node
+                      ? ", which is its primary\n"
+                      : ", which becomes its primary with the next rebalance\n");
 }
 
 void unpinPrimary(const Session& session, const Arguments& arguments) {
-  print(session, session.client.del(pinTarget(arguments)));
+  const http::ClientAnswer response = session.client.del(pinTarget(arguments));
+  if (const auto partition = shown(session, pinResponse(response, "clusterkit group unpin GROUP PARTITION")))
+    session.out << cell(*partition, "id") << " is not pinned\n";
 }
 
 void lookup(const Session& session, const Arguments& arguments) {

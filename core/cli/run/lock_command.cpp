@@ -103,8 +103,8 @@ void lock(const Session& session, const Arguments& arguments) {
   const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   LockOptions options{.ttl = wish.ttl, .name = holderName()};
   options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };
-  Lock held(nodesOf(session.client).value_or(std::vector{session.client.address()}), wish.key,
-            std::move(options), optionsOf(session.client.access().get()));
+  Lock held(nodesOf(session.client).addresses, wish.key, std::move(options),
+            optionsOf(session.client.access().get()));
   if (!acquireInTime(held, wish))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/command_variables.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "client/groups/grant_lease.hpp"
@@ -53,11 +54,11 @@ void PartitionCommands::extend() {
   }
 }
 
-void PartitionCommands::startDue() {
+void PartitionCommands::startDue(const std::string& node) {
   const MonotonicTime now = bootNow();
   int left = kStartsInARow;
   for (auto& [name, partition] : partitions_)
-    if (partition.startsAt <= now && partition.waitsForStart() && left-- > 0) start(partition);
+    if (partition.startsAt <= now && partition.waitsForStart() && left-- > 0) start(partition, node);
 }
 
 MonotonicTime PartitionCommands::nextStart() const {
@@ -67,9 +68,10 @@ MonotonicTime PartitionCommands::nextStart() const {
   return next;
 }
 
-void PartitionCommands::start(Partition& partition) {
+void PartitionCommands::start(Partition& partition, const std::string& node) {
   const Grant& grant = partition.grant;
   std::vector<std::string> variables = plan_.variables;
+  variables.push_back(variables::kAddress + ("=" + node));
   variables.push_back("CLUSTERKIT_PARTITION=" + grant.partition);
   variables.push_back("CLUSTERKIT_EPOCH=" + std::to_string(grant.epoch.value));
   allowOpenFiles(partitions_.size() + kOtherDescriptors);

@@ -33,8 +33,8 @@ class PartitionCommands {
   std::vector<std::string> takeEnded();
   // Tells the supervisors of renewed leases.
   void extend();
-  // Starts a few of the commands whose time has come. Throws CommandFailed.
-  void startDue();
+  // Starts a few of the commands whose time has come, with `node` as their address. Throws CommandFailed.
+  void startDue(const std::string& node);
   MonotonicTime nextStart() const;
 
  private:
@@ -50,7 +50,7 @@ class PartitionCommands {
   };
 
   MonotonicTime lastMoment(const Partition& partition) const;
-  void start(Partition& partition);
+  void start(Partition& partition, const std::string& node);
   void reap();
   void ended(Partition& partition, int waitStatus);
 

@@ -14,16 +14,18 @@ Duration timeIn(const Arguments& arguments, const std::string& flag, Duration ti
   return time;
 }
 
-std::optional<std::vector<std::string>> nodesOf(http::HttpClient& client) {
+KnownNodes nodesOf(http::HttpClient& client) {
   const http::ClientAnswer answer = client.get("/nodes?limit=1000");
-  if (answer.status != 200) return std::nullopt;
   std::vector<std::string> addresses{client.address()};
+  if (answer.status == 401 || answer.status == 403)
+    return {addresses, "that needs a token with the rule nodes=read"};
+  if (answer.status != 200) return {addresses, "status " + std::to_string(answer.status)};
   const std::string scheme = client.address().starts_with("https://") ? "https://" : "";
   for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) {
     const std::string address = scheme + cell(node, "ip");
     if (address != client.address() && http::isAddress(address)) addresses.push_back(address);
   }
-  return addresses;
+  return {addresses};
 }
 
 }  // namespace clusterkit::cli

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <clusterkit/types.hpp>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +12,10 @@ namespace clusterkit::cli {
 // The flag's value, or `time`. Throws UsageError.
 Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time);
 
-// The asked node, then the others. Nothing: the caller may not see them, or the node does not know them yet.
-std::optional<std::vector<std::string>> nodesOf(http::HttpClient& client);
+struct KnownNodes {
+  std::vector<std::string> addresses;  // the asked node, then the others
+  std::string whyNoOthers = {};        // empty: the node has listed them
+};
+KnownNodes nodesOf(http::HttpClient& client);
 
 }  // namespace clusterkit::cli

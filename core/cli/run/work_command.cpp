@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <exception>
 #include <limits>
+#include <utility>
 
-#include "base/command_variables.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/common/command_line.hpp"
@@ -49,25 +49,29 @@ WorkerOptions workerOptionsIn(const Arguments& arguments) {
           .zone = arguments.value("--zone").value_or("")};
 }
 
-std::vector<std::string> nodesToWorkWith(http::HttpClient& client, const Arguments& arguments) {
+KnownNodes nodesToWorkWith(http::HttpClient& client, const Arguments& arguments) {
   std::vector<std::string> nodes{client.address()};
   for (const std::string& node : arguments.values("--node")) {
     if (!http::isAddress(node))
       throw UsageError("--node " + inQuotes(node) + ": allowed is an address such as 127.0.0.1:8080");
     if (node != client.address()) nodes.push_back(node);
   }
-  if (arguments.has("--node")) return nodes;
-  if (auto all = nodesOf(client)) return *std::move(all);
-  sayIfHeard(client.address() +
-             " does not list the other nodes, so the work ends while it is away; name them by --node");
-  return nodes;
+  return arguments.has("--node") ? KnownNodes{nodes} : nodesOf(client);
 }
 
-// With the address and the files, `clusterkit` in the command asks as this process does.
+std::string warningAbout(const KnownNodes& nodes) {
+  if (nodes.whyNoOthers.empty()) return {};
+  return nodes.addresses.front() + " does not list the other nodes (" + nodes.whyNoOthers +
+         "), so the work ends while it is away; you can name them by --node";
+}
+
+// With the nodes and the files, `clusterkit` in the command asks as this process does.
 std::vector<std::string> variablesFor(const http::HttpClient& client, const std::string& group,
-                                      const std::string& id) {
+                                      const std::string& id, const std::vector<std::string>& nodes) {
+  std::string list;
+  for (const std::string& node : nodes) list += (list.empty() ? "" : ",") + node;
   std::vector<std::string> all{"CLUSTERKIT_GROUP=" + group, "CLUSTERKIT_WORKER=" + id,
-                               variables::kAddress + ("=" + client.address())};
+                               kWorkerNodes + ("=" + list)};
   if (const http::ClientAccess* access = client.access().get())
     for (const AccessOption& option : accessOptions())
       if (const std::string& file = access->*option.value; !file.empty())
@@ -76,10 +80,14 @@ std::vector<std::string> variablesFor(const http::HttpClient& client, const std:
 }
 
 // A command that cannot be started makes the worker leave; the error follows the leave.
-void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const CommandParent& parent) {
+// `warning` waits for the join, because a worker that is refused has a worse problem.
+void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const CommandParent& parent,
+                   std::string warning) {
   std::exception_ptr failure;
   for (bool left = false; !left;) {
     const KeptWorker::News news = worker.next(commands.nextStart(), parent.signals());
+    const std::string node = worker.lastNode();
+    if (!node.empty() && !warning.empty()) sayIfHeard(std::exchange(warning, {}));
     for (const KeptWorker::Step& step : news.steps)
       step.starts ? commands.begin(step.grant) : commands.end(step.grant.partition);
     for (const CommandParent::Signal& signal : parent.takeSignals())
@@ -87,7 +95,7 @@ void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const Comman
     for (const std::string& partition : commands.takeEnded()) worker.stopped(partition);
     commands.extend();
     try {
-      commands.startDue();
+      commands.startDue(node);
     } catch (const CommandFailed&) {
       failure = std::current_exception();
       worker.leave();
@@ -107,12 +115,13 @@ void work(const Session& session, const Arguments& arguments) {
   const Duration stopTimeout = timeUpToADay(arguments, "--stop-timeout", kStopTimeout, 0s);
   const std::vector<std::string> command = arguments.values("--");
   requireProgram(command[0]);  // before the join takes partitions from others
-  const std::vector<std::string> nodes = nodesToWorkWith(session.client, arguments);
+  const KnownNodes nodes = nodesToWorkWith(session.client, arguments);
   const CommandParent parent;
-  KeptWorker worker(nodes, group, options, session.client.access(), ClientOptions().timeout);
+  KeptWorker worker(nodes.addresses, group, options, session.client.access(), ClientOptions().timeout);
   PartitionCommands commands(
-      parent, {command, variablesFor(session.client, group, worker.id()), options.ttl, stopTimeout});
-  workUntilLeft(worker, commands, parent);
+      parent,
+      {command, variablesFor(session.client, group, worker.id(), nodes.addresses), options.ttl, stopTimeout});
+  workUntilLeft(worker, commands, parent, warningAbout(nodes));
   try {
     worker.awaitStart({});
   } catch (const ClientError& refusal) {

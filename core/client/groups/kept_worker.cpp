@@ -80,6 +80,11 @@ ClientError KeptWorker::lastFailure() const {
   return lastFailure_;
 }
 
+std::string KeptWorker::lastNode() const {
+  const std::lock_guard guard(mutex_);
+  return lastNode_;
+}
+
 KeptWorker::News KeptWorker::next(MonotonicTime until, int other) {
   std::unique_lock guard(mutex_);
   alarm_.setTo(std::min(until, state_.stopsAt()));
@@ -215,6 +220,7 @@ bool KeptWorker::accept(const WorkerState::Request& request, const WorkerState::
   // Grant::held() was false a moment ago. Work that has ended for this reason must be begun again.
   if (!inTime) state_.ended(request);
   requests_.groupExists();
+  lastNode_ = connections_.current();
   failures_ = 0;
   toldCause_.clear();
   lastFailure_ = {"unreachable", kNoResponse};

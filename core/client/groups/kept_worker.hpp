@@ -44,6 +44,7 @@ class KeptWorker {
   // waiting cannot mend; nothing is asked after it.
   bool awaitStart(Duration wait);
   ClientError lastFailure() const;
+  std::string lastNode() const;  // the address that renewed the lease last; empty before the join
 
   // Waits for news or a renewal, until `until`, or until the descriptor `other` can be read. Work ends in time only while
   // somebody calls it.
@@ -94,7 +95,7 @@ class KeptWorker {
   std::size_t failures_ = 0;  // in a row
   MonotonicTime failsSince_{};
   ClientError lastFailure_;
-  std::string toldCause_;
+  std::string toldCause_, lastNode_;
   std::thread thread_;
 };
 

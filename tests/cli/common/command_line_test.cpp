@@ -42,6 +42,16 @@ TEST(CommandLine, TakesEachOptionFromItsVariableToo) {
   EXPECT_EQ(other.access.authorities, "b.pem");
 }
 
+TEST(CommandLine, TakesTheNodesOfAWorkerOnlyForAnAddressAmongThem) {
+  const auto nodesOf = [](const std::vector<std::string>& words, const char* address, const char* list) {
+    return parse(words, {{"CLUSTERKIT_ADDRESS", address}, {kWorkerNodes, list}}).nodes;
+  };
+  EXPECT_THAT(nodesOf({"status"}, "b:1", "a:1,b:1,c:1"), ElementsAre("b:1", "c:1", "a:1"));
+  EXPECT_THAT(nodesOf({"status"}, "other:1", "a:1,b:1"), ElementsAre());
+  EXPECT_THAT(nodesOf({"--address", "a:1", "status"}, "a:1", "a:1,b:1"), ElementsAre());
+  EXPECT_THROW(nodesOf({"status"}, "a:1", "a:1,nowhere"), UsageError);
+}
+
 TEST(CommandLine, TakesTheTokenThatStandsNearest) {
   const std::map<std::string, std::string> variables = {{"CLUSTERKIT_TOKEN", "t"},
                                                         {"CLUSTERKIT_TOKEN_FILE", "file"}};

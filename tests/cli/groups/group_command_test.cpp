@@ -100,6 +100,15 @@ TEST_F(GroupCommand, KeepsAllTasksWhenTheirListIsEmptyOrWrong) {
   EXPECT_THAT(tasksOf("jobs"), ElementsAre("one"));
 }
 
+TEST_F(GroupCommand, SplitsTasksAtCommasAndTellsWhatANewListChanges) {
+  EXPECT_THAT(run("group set jobs --tasks a", {}), HasSubstr("tasks: 0 removed, 1 added, 0 kept\n"));
+  run("group add jobs b,c d,e,f", {});
+  run("group remove jobs e,f", {});
+  EXPECT_THAT(tasksOf("jobs"), ElementsAre("a", "b", "c", "d"));
+  EXPECT_THAT(run("group set jobs --tasks a,x,y", {}), HasSubstr("tasks: 3 removed, 2 added, 1 kept\n"));
+  EXPECT_EQ(JsonBody(run("group set jobs --tasks a", {}, Output::Json)).number("partition_count"), 1U);
+}
+
 TEST_F(GroupCommand, NamesWhatItCouldNotRemove) {
   run("group add jobs one two", {});
   EXPECT_EQ(refusalOf<CommandFailed>("group remove jobs one tow", {}), "group 'jobs' had no task 'tow'");

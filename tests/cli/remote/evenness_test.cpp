@@ -32,11 +32,17 @@ TEST_F(UnevenMap, IsWhatTheLeaderWouldChange) {
 }
 
 TEST_F(UnevenMap, APinIsListedAndNamedUntilItsNodeIsThePrimary) {
-  EXPECT_THAT(run("move", {"partition-1", "node-2"}), testing::HasSubstr(R"("pinned_to":"node-2")"));
+  EXPECT_EQ(run("move", {"1", "node-1"}), "partition-1 is pinned to node-1, which is its primary\n");
+  EXPECT_EQ(run("move", {"1", "node-2"}),
+            "partition-1 is pinned to node-2, which becomes its primary with the next rebalance\n");
+  EXPECT_THAT(refusalOf<RequestRefused>("move", {"tenant01", "w1"}),
+              testing::HasSubstr("clusterkit group pin"));
+  EXPECT_THAT(run("move", {"partition-1", "node-2"}, Output::Json),
+              testing::HasSubstr(R"("pinned_to":"node-2")"));
   EXPECT_THAT(run("partitions", {}), testing::HasSubstr("PINNED TO"));
   EXPECT_THAT(findings(),
               testing::ElementsAre(testing::HasSubstr("partition-1 is at node-1 instead of node-2")));
-  run("unpin", {"1"});
+  EXPECT_EQ(run("unpin", {"1"}), "partition-1 is not pinned\n");
   EXPECT_THAT(run("partitions", {}), testing::Not(testing::HasSubstr("PINNED TO")));
   EXPECT_THAT(refusalOf<RequestRefused>("move", {"1", "node-9"}),
               testing::StartsWith("there is no node node-9"));

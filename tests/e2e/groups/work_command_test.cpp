@@ -1,4 +1,6 @@
 // `clusterkit work` on a real node: one command for each partition, whoever joins, leaves or dies.
+#include <fstream>
+
 #include "e2e/groups/group_story.hpp"
 
 namespace clusterkit::test {
@@ -94,6 +96,37 @@ TEST_F(WorkCommand, StartsACommandAgainWithGrowingPausesAlsoWhenItsSupervisorWas
   ASSERT_TRUE(says("out", "has ended with exit code 3; it starts again in 400ms")) << outputOf("out");
   EXPECT_THAT(outputOf("out"), HasSubstr("killed with its process ck-supervisor; it starts again in 100ms"));
   EXPECT_FALSE(processRuns("child"));
+}
+
+TEST_F(WorkCommand, ItsCommandsWriteThroughOtherNodesWhenTheFirstOneIsDown) {
+  cluster_.startThree();
+  ASSERT_TRUE(eventually([&] { return cluster_.allVote(3); }));
+  TestNode& first = cluster_.follower();
+  const std::string script =
+      "echo at $CLUSTERKIT_ADDRESS.; [ $CLUSTERKIT_PARTITION = partition-0 ] || exec sleep 1000; "
+      "{ until [ -e $DIR/down ]; do sleep 0.05; done; printf slow; } | $CLI kv put piped --epoch "
+      "$CLUSTERKIT_EPOCH; "
+      "$CLI kv put plain late --epoch $CLUSTERKIT_EPOCH; "
+      "$CLI --address $CLUSTERKIT_ADDRESS kv get plain; exec sleep 1000";
+  Process worker = work(first, "out", {"--partitions", "1", "--ttl", "30s"}, script);
+  ASSERT_TRUE(says("out", "at " + first.address() + ".")) << outputOf("out");
+  first.kill9();
+  std::ofstream(fileOf("down")).close();
+  ASSERT_TRUE(says("out", "connection refused")) << "--address means this node only";
+  const TestNode& other = *cluster_.running().front();
+  ASSERT_TRUE(says("out", R"("key":"plain")")) << outputOf("out");
+  EXPECT_EQ(other.value("piped"), "slow");
+  EXPECT_EQ(other.value("plain"), "late");
+
+  // A new grant comes through a living node.
+  ASSERT_EQ(runToEnd({cliPath(), "--address", other.address(), "group", "set", "mail", "--partitions", "2"})
+                .exitCode,
+            0);
+  EXPECT_TRUE(eventually([&] {
+    return std::ranges::any_of(cluster_.running(), [&](const TestNode* node) {
+      return outputOf("out").find("at " + node->address() + ".") != std::string::npos;
+    });
+  })) << outputOf("out");
 }
 
 TEST_F(WorkCommand, RunsHundredsOfCommands) {
