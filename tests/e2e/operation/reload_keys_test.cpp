@@ -40,6 +40,7 @@ const std::map<std::string, std::string> kValues = {
     {"service.orders.tags", "blue"},
     {"service.orders.check", "script"},
     {"service.orders.check_command", "/bin/true"},
+    {"service.orders.output_bytes", "100"},
     {"checks.targets", "127.0.0.0/8"},
     {"consul.listen", "127.0.0.1:1"},
     {"consul.datacenter", "dc2"},
@@ -50,6 +51,9 @@ const std::map<std::string, std::string> kValues = {
 // There is no other value with which this node would start.
 const std::set<std::string> kWithoutChoice = {"plugins.consensus", "plugins.allow", "sink.audit.plugin",
                                               "consul.tls"};
+// They do not go with a script, which is the check here.
+const std::set<std::string> kOfOtherChecks = {"service.orders.no_redirects", "service.orders.tls",
+                                              "service.orders.server_name", "service.orders.any_certificate"};
 
 // Of a key that names a file with a content of its own; empty: it is another key.
 std::string fileFor(const std::string& key) {
@@ -113,7 +117,7 @@ TEST_F(ReloadKeys, EachIsTakenOrNamedAsTheTableOfKeysSays) {
     std::map<std::string, std::optional<std::string>> old;
     for (const ck_option& row : section.rows) {
       const std::string key = section.kind + name + "." + row.name;
-      if (kWithoutChoice.contains(key)) continue;
+      if (kWithoutChoice.contains(key) || kOfOtherChecks.contains(key)) continue;
       listed[key] = listOf(section.takenBy(row));
       old[key] = node.setting(key);
       node.set(key, otherValue(key, row));
