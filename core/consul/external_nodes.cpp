@@ -87,10 +87,15 @@ ServiceRecord catalogServiceIn(const RequestFields& fields, const ClusterState& 
   return service;
 }
 
+// Below feature level 2 older nodes take the name as it is, and a write must not depend on the node that is asked.
+std::string nodeNamedIn(const RequestFields& fields, const ClusterState& state) {
+  return state.level >= 2 ? spellingOfNode(state, fields.text("Node")) : fields.text("Node");
+}
+
 RegisterService commandIn(const RequestFields& fields, const ClusterState& state, IgnoredFields& ignored) {
   ignored.refuseOthers(fields, std::string(kCatalogFields) +
                                    "ID TaggedAddresses NodeMeta SkipNodeUpdate Service Check Checks");
-  const std::string name = spellingOfNode(state, fields.text("Node"));
+  const std::string name = nodeNamedIn(fields, state);
   if (name.empty()) http::refuseRequest("Must provide node");
   std::optional<ServiceRecord> node = externalNodeIn(fields, state, name, ignored), service;
   if (const auto described = fields.object("Service"))
@@ -144,7 +149,7 @@ void ExternalNodes::remove(http::Call& call) const {
   fields.allowOnly(std::string(kCatalogFields) + "ServiceID CheckID");
   requireDatacenter(fields.text("Datacenter"), datacenter_);
   const auto state = api_.reader.state();
-  const std::string node = spellingOfNode(*state, fields.text("Node"));
+  const std::string node = nodeNamedIn(fields, *state);
   const std::string service = fields.text("ServiceID"), check = fields.text("CheckID");
   if (node.empty()) http::refuseRequest("Must provide node");
   const auto answer = [](const Outcome& outcome) {
@@ -155,7 +160,7 @@ void ExternalNodes::remove(http::Call& call) const {
   if (!service.empty() && owner != nullptr && *owner != service)
     http::refuseRequest("check " + check + " is not of service " + service +
                         "; deregister one after the other");
-  if (service.empty() && !check.empty()) {
+  if (!check.empty()) {
     if (owner == nullptr) return call.responder.respond(sayTrue());
     ServiceRecord record = *findService(*state, node, *owner);
     requireChangeable(record, check);

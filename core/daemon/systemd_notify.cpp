@@ -63,8 +63,9 @@ SystemdNotifier::SystemdNotifier(Log& log) : log_(log) {
   socket_ = connectTo(name);
   if (socket_ < 0)
     log_.warn("service_manager_unreachable", {{"notify_socket", name}, {"reason", std::strerror(errno)}});
-  // Set for another process, it was only inherited.
-  else if (limit > 0 && (process.empty() || numberIn(process) == getpid()))
+  // Set for another process, it was only inherited. Process 1 may be ck-init, which the daemon has left behind.
+  else if (limit > 0 &&
+           (process.empty() || numberIn(process) == getpid() || (process == "1" && getppid() == 1)))
     watchdog_ = microseconds(limit);
 }
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <cerrno>
 #include <chrono>
+#include <iterator>
 #include <system_error>
 #include <utility>
 
@@ -22,6 +23,17 @@ constexpr Duration kShortestHold = 1s, kLongestHold = 5min, kRetryAfter = 5s;
 constexpr Duration kLongestOutage = 1h;  // for so long the last addresses are better than none (RFC 8767)
 
 std::string lastSystemError() { return std::generic_category().message(errno); }
+
+// The question for one family of addresses has failed: what was known of that family stays.
+HostAddresses withMissingFamily(HostAddresses found, const HostAddresses& known) {
+  if (found.addresses.empty()) return found;
+  const std::size_t answered = found.addresses.front().size();
+  const auto isOther = [answered](const std::string& address) { return address.size() != answered; };
+  if (std::ranges::any_of(found.addresses, isOther)) return found;
+  std::ranges::copy_if(known.addresses, std::back_inserter(found.addresses), isOther);
+  std::ranges::sort(found.addresses);
+  return found;
+}
 
 }  // namespace
 
@@ -107,7 +119,8 @@ void Recursors::keep(const std::string& name, const HostAddresses& found, const 
   const Duration ttl = std::chrono::seconds(found.ttl);
   host.until = now + std::clamp(ttl, kShortestHold, isWhole ? kLongestHold : kRetryAfter);
   if (!fails) host.answeredAt = now;
-  if (!fails || now - host.answeredAt > kLongestOutage) host.known = found;
+  if (!fails || now - host.answeredAt > kLongestOutage)
+    host.known = problem.empty() ? found : withMissingFamily(found, host.known);
   if (std::exchange(host.failing, fails) != fails && fails && onFailure_) onFailure_(name, problem);
 }
 

@@ -9,9 +9,9 @@ namespace {
 constexpr int kLookMillis = 5;
 
 // Sends the signal again and again. False: some process is still there after `limit`.
-bool emptiesWithin(const ProcessSession& session, int signal, std::chrono::milliseconds limit) {
+bool emptiesWithin(const SignalAll& signalAll, int signal, std::chrono::milliseconds limit) {
   const auto end = std::chrono::steady_clock::now() + limit;
-  while (session.signal(signal)) {
+  while (signalAll(signal)) {
     if (std::chrono::steady_clock::now() >= end) return false;
     ::poll(nullptr, 0, kLookMillis);
   }
@@ -20,10 +20,10 @@ bool emptiesWithin(const ProcessSession& session, int signal, std::chrono::milli
 
 }  // namespace
 
-// Once the session is empty its number is free, but comes round only after all others have been given out, which
+// Once they have all ended their number is free, but comes round only after all others have been given out, which
 // takes far longer than one look.
-void endLeftovers(const ProcessSession& session, std::chrono::milliseconds grace) {
-  if (session.signal(SIGTERM) && !emptiesWithin(session, 0, grace)) emptiesWithin(session, SIGKILL, grace);
+void endLeftovers(const SignalAll& signalAll, std::chrono::milliseconds grace) {
+  if (signalAll(SIGTERM) && !emptiesWithin(signalAll, 0, grace)) emptiesWithin(signalAll, SIGKILL, grace);
 }
 
 }  // namespace clusterkit::script

@@ -107,7 +107,11 @@ void ScriptProcess::readAcks() {
 }
 
 void ScriptProcess::finish(const ExitStatus& status) {
-  endLeftovers(child_.session(), kLeftoverGrace);
+  // A script that ends by itself may have started a daemon in a group of its own.
+  if (terminating())
+    endLeftovers([this](int number) { return child_.session().signal(number); }, kLeftoverGrace);
+  else
+    endLeftovers([this](int number) { return ::kill(-child_.pid(), number) == 0; }, kLeftoverGrace);
   drain(child_.output, Stream::output, Drain::rest);
   drain(child_.errors, Stream::errors, Drain::rest);
   for (std::size_t before = acks_.size(); child_.acks.open() && before < kMostAfterExit;) {

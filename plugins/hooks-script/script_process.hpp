@@ -15,7 +15,7 @@ namespace clusterkit::script {
 
 class ScriptProcess {
  public:
-  // What the script leaves running in its session has this long to go after SIGTERM.
+  // What the script leaves running has this long to go after SIGTERM.
   static constexpr std::chrono::milliseconds kLeftoverGrace{250};
 
   // Throws what Child throws. `output` must outlive this.
@@ -36,7 +36,7 @@ class ScriptProcess {
   // `until` (clock of Host::now; 0: no such time).
   void step(std::uint64_t until, int wake);
 
-  // Set once it has ended; then the rest of its session is gone as well and its output is in the log.
+  // Set once it has ended; then the rest of its group is gone as well and its output is in the log.
   const std::optional<ExitStatus>& exit() const { return exit_; }
 
  private:

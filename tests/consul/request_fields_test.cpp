@@ -69,6 +69,19 @@ TEST_F(ConsulFields, AMisspelledOneIsRefusedAndTheLogTellsOfOneThatNobodyKnows) 
   EXPECT_THAT(ignored(), testing::ElementsAre(testing::EndsWith(": Colour")));
 }
 
+TEST_F(ConsulFields, ADeregistrationWithAServiceAndItsCheckRemovesOnlyTheCheck) {
+  external(R"("Service":{"Service":"db"},"Check":{"Name":"lag","ServiceID":"db"})");
+  EXPECT_EQ(put("catalog/deregister", R"({"Node":"far","ServiceID":"db","CheckID":"lag"})").body, "true");
+  EXPECT_NE(findService(*cluster_.state(), "far", "db"), nullptr);
+  EXPECT_EQ(findCheck(*cluster_.state(), "far", "lag"), nullptr);
+}
+
+TEST_F(ConsulFields, APortInTheAddressOfANodeCountsForAServiceWithoutOne) {
+  put("catalog/register", R"({"Node":"far","Address":"db.example:9187","Service":{"Service":"db"}})");
+  const auto state = cluster_.state();
+  EXPECT_EQ(addressOf(*state, *findService(*state, "far", "db")), "db.example:9187");
+}
+
 TEST_F(ConsulFields, ThoseThatMeanNothingAreFine) {
   EXPECT_EQ(service(R"("Kind":"","Proxy":{"Mode":"","MeshGateway":{},"Upstreams":[]},"Locality":null,)"
                     R"("Connect":{"Native":false,"SidecarService":null},"Namespace":"default","Odd":0,)"

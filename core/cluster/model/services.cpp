@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "net/address.hpp"
 #include "net/authority.hpp"
 
 namespace clusterkit {
@@ -22,6 +23,12 @@ std::string bareHost(const std::string& address) {
   else if (host.find(':') == host.rfind(':'))  // else it is IPv6
     host = host.substr(0, host.find(':'));
   return host.empty() ? address : std::string(host);
+}
+
+std::string registeredAddress(const ClusterState& state, const ServiceRecord& service) {
+  if (const NodeRecord* node = state.findNode(service.node)) return hostOf(service.spec, node->spec);
+  const ServiceRecord* own = findService(state, service.node, "");
+  return service.spec.address.empty() && own != nullptr ? own->spec.address : service.spec.address;
 }
 
 std::string withPort(std::string host, std::uint32_t port) {
@@ -123,14 +130,14 @@ CheckStatus checkedStatus(const ServiceRecord& service) {
 }
 
 std::string hostOf(const ClusterState& state, const ServiceRecord& service) {
-  if (const NodeRecord* node = state.findNode(service.node))
-    return bareHost(hostOf(service.spec, node->spec));
-  const ServiceRecord* own = findService(state, service.node, "");
-  return bareHost(service.spec.address.empty() && own != nullptr ? own->spec.address : service.spec.address);
+  return bareHost(registeredAddress(state, service));
 }
 
 std::string addressOf(const ClusterState& state, const ServiceRecord& service) {
-  return withPort(hostOf(state, service), service.spec.port);
+  const std::string address = registeredAddress(state, service);
+  std::uint32_t port = service.spec.port;
+  if (port == 0) port = parseAddress(authorityIn(address)).value_or(Address()).port;
+  return withPort(bareHost(address), port);
 }
 
 std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQuery& query) {

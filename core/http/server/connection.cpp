@@ -369,8 +369,10 @@ void Connection::onEndOfInput(MonotonicTime now) {
       // same, so it is not waited for.
       if (poll_) giveUpPoll(now);
       break;
-    case Phase::streaming:
     case Phase::draining:
+      if (heldBack_) break;  // its last response has not had its turn yet
+      [[fallthrough]];
+    case Phase::streaming:
     case Phase::closed: phase_ = Phase::closed; return;
   }
   flush(now);

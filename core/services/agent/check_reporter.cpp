@@ -70,8 +70,10 @@ void CheckReporter::follow() {
   const bool present = node != nullptr && node->spec.boot == self_.boot;
   const bool begins = present && !std::exchange(begun_, true);
   const LogIndex beganAt = self_.beganAt.value_or(state->topologyIndex);
-  // The version before has saved no reports, and its upgrade shall not fail every such check.
-  const bool resumes = begins && (state->level >= 2 || reports_.foundFile());
+  // Below feature level 2 the last run may have been of an older version, which saves no reports. Nor can an operator
+  // switch redirects off there.
+  const bool resumes = begins && state->level >= 2;
+  runner_.keepToServers(state->level < 2);
   bool livesChanged = false;
   Services now;
   const std::string prefix = keyOnNode(self_.node, "");

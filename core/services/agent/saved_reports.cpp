@@ -37,7 +37,6 @@ SavedReports::~SavedReports() {
 // A line that is torn or damaged is skipped, and its check then says that it has had no report.
 void SavedReports::read() {
   std::ifstream file(file_);
-  foundFile_ = file.is_open();
   for (std::string line; std::getline(file, line) && !file.eof();) {
     std::istringstream words(line);
     std::int64_t end = 0;
@@ -96,6 +95,8 @@ void SavedReports::write(const std::string& text) {
   std::error_code error(file ? 0 : errno, std::generic_category());
   if (file) std::filesystem::rename(fresh, file_, error);
   const bool failed = !file || error;
+  // An old report must not outlive a worse one. Emptying the file needs no room on the disk.
+  if (std::error_code absent; failed) std::filesystem::resize_file(file_, 0, absent);
   if (failing_.exchange(failed) || !failed) return;
   log_.warn("check_reports_not_saved",
             {{"file", file_.string()},

@@ -1,5 +1,5 @@
 // The times to live of this node's checks, in a file for the node's next run. A line is "<end, Unix time in ms> <status> <check>".
-// The file is not synced: an older or lost file can only make a check critical too early. [loop]
+// The file is not synced: a lost one makes checks critical too early, and after a power cut it may lack the last seconds. [loop]
 #pragma once
 
 #include <atomic>
@@ -24,7 +24,6 @@ class SavedReports {
   SavedReports(const SavedReports&) = delete;
   SavedReports& operator=(const SavedReports&) = delete;
 
-  bool foundFile() const { return foundFile_; }
   // How a check goes on that the cluster knows from before this run. Without a saved report it is critical.
   CheckSchedule::Life resume(const ServiceCheck& check) const;
   void saveWithin(Duration delay);
@@ -39,7 +38,6 @@ class SavedReports {
   Log& log_;
   const CheckSchedule& schedule_;
   const std::filesystem::path file_;
-  bool foundFile_ = false;
   std::map<std::string, CheckSchedule::Life> earlier_;  // by check
   TimerId timer_;
   MonotonicTime saveAt_{};

@@ -86,8 +86,8 @@ void CheckRunner::start(const CheckSchedule::Run& run) {
     schedule_.finish(run, std::move(result), loop_.now());
     look();
   };
-  const ProbeTools tools{loop_,    *loop_.descriptors(), names_,  scripts_,
-                         targets_, rules_.authorities,   run.pace};
+  const ProbeTools tools{loop_,    *loop_.descriptors(), names_,   scripts_,
+                         targets_, rules_.authorities,   run.pace, keepsToServers_};
   probes_[run.check] = run.spec.kind == CheckKind::Script ? startScriptProbe(tools, run.spec, done)
                                                           : startSocketProbe(tools, run.spec, done);
 }

@@ -29,6 +29,7 @@ class CheckRunner {
   // For runs that begin from now on. Checks leave `otherFiles` descriptors to the rest of the process, but at most half of
   // the process's limit.
   void limit(const CheckRules& rules, std::uint64_t otherFiles);
+  void keepToServers(bool keep) { keepsToServers_ = keep; }  // redirects to other servers are critical then
   void put(const CheckSchedule::Known& check);
   void remove(const std::string& check);
   bool report(const std::string& check, CheckResult result);
@@ -53,7 +54,7 @@ class CheckRunner {
   std::vector<std::unique_ptr<CheckProbe>> ended_;             // until the end of the turn
   TimerId timer_;
   std::optional<MonotonicTime> warnedAt_;
-  bool looking_ = false;
+  bool looking_ = false, keepsToServers_ = false;
   Lifetime lifetime_;
 };
 

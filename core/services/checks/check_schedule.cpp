@@ -43,6 +43,10 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   const auto present = checks_.find(name);
   if (present != checks_.end() && present->second.known.spec == known.spec) {
     present->second.known = known;
+    // The cluster has forgotten the status that these failures were counted against.
+    if (Check& check = present->second;
+        known.status == CheckStatus::Critical && check.failures > 0 && check.found)
+      check.found->status = CheckStatus::Critical;
     if (known.resumed && !present->second.found) beginLife(name, present->second, now);
     judge(name, present->second, now);
     return false;

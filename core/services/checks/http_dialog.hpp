@@ -15,7 +15,7 @@ namespace clusterkit {
 
 class HttpDialog final : public CheckDialog {
  public:
-  HttpDialog(CheckSpec check, const HttpTarget& target);
+  HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToServer = false);
 
   CheckPeer peer() const override { return {url_.server, url_.secure, check_.serverName, "http/1.1"}; }
   std::string takeBytesToSend() override { return std::exchange(request_, {}); }
@@ -30,6 +30,7 @@ class HttpDialog final : public CheckDialog {
 
   CheckSpec check_;  // method, headers, body and server name are those of the present request
   Url url_;
+  const bool keepsToServer_;
   std::vector<std::string> secrets_;  // a server may repeat them, and no output may
   std::string request_;
   std::unique_ptr<http::ResponseParser> response_;

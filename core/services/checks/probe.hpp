@@ -30,6 +30,7 @@ struct ProbeTools {
   std::shared_ptr<const TargetRules> targets;
   std::string authorities;  // PEM file, of servers that speak TLS; empty: those of the system
   CheckPace pace;           // of this check
+  bool keepsToServer;       // no redirect leads to another one
 };
 
 // For the kinds Tcp, Http and Grpc.

@@ -25,11 +25,11 @@ constexpr Duration kStoodStill = std::chrono::milliseconds(50);  // a timer that
 std::string textOf(int error) { return std::generic_category().message(error); }
 
 // Null for a TCP check. Throws std::runtime_error.
-std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check) {
+std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check, bool keepsToServer) {
   if (check.kind == CheckKind::Tcp) return nullptr;
   if (check.kind == CheckKind::Http) {
     if (const auto target = parseHttpTarget(check.target))
-      return std::make_unique<HttpDialog>(check, *target);
+      return std::make_unique<HttpDialog>(check, *target, keepsToServer);
   } else if (const auto target = parseGrpcTarget(check.target)) {
     return grpcDialog(check, *target);
   }
@@ -68,7 +68,7 @@ class SocketProbe final : public CheckProbe {
 
   void begin() {
     try {
-      dialog_ = dialogOf(check_);
+      dialog_ = dialogOf(check_, tools_.keepsToServer);
     } catch (const std::runtime_error& error) {
       return cannotSetUp(error);
     }

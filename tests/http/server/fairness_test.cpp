@@ -68,6 +68,17 @@ TEST_F(SpentTurn, TheLastResponseOfAConnectionIsNotCutWhileItWaits) {
   EXPECT_GT(connection_.deadline(), late);
 }
 
+TEST_F(SpentTurn, AClientThatHasClosedItsDirectionStillGetsItsLastResponse) {
+  ask("GET /big HTTP/1.1\r\nHost: test\r\nConnection: close\r\n\r\n");
+  sockets_.first.shutdownSend();
+  std::string scratch(ConnectionSocket::kRoom, '\0');
+  connection_.onReadable(scratch, now_);
+  EXPECT_FALSE(connection_.finished());
+  environment_.largeBytesLeft = kBigBytes;
+  connection_.onWritable(now_);
+  EXPECT_GT(arrived(), 0);
+}
+
 TEST(HttpFairness, LargeResponsesArriveWholeWhileOtherClientsReadNothingOrLeave) {
   TestServer server;
   std::vector<RawClient> clients;

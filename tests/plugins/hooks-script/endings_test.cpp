@@ -24,7 +24,8 @@ int pidIn(const ScriptUnderTest& sink, const std::string& file) {
 }
 
 TEST(Endings, AHangingScriptIsStoppedAtItsDeadlineWithAllItsChildren) {
-  const auto sink = ScriptUnderTest::shell("sleep 1000 & echo $! > child; wait\n");
+  const auto sink =
+      ScriptUnderTest::shell("timeout 1000 bash -c 'echo $$ > child; exec sleep 1000' & wait\n");
   TestEvent event;
   event.within = kTimeToBegin;
   const Holdings before = Holdings::now();
@@ -88,12 +89,12 @@ TEST(Endings, WhatIsLeftBehindAndIgnoresSigtermIsKilled) {
   EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
 }
 
-TEST(Endings, WhatIsLeftBehindInAGroupOfItsOwnIsEnded) {
+TEST(Endings, WhatIsLeftBehindInAGroupOfItsOwnLivesOn) {
   const auto sink = ScriptUnderTest::shell(
       "timeout 1000 bash -c 'echo $$ > child; exec sleep 1000' &\n"
       "until [ -s child ]; do sleep 0.01; done\n");
   EXPECT_EQ(sink->deliver().status, CK_OK);
-  EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
+  EXPECT_EQ(::kill(pidIn(*sink, "child"), SIGKILL), 0);
 }
 
 // The documented way out, and the documented limit: another session, no signal.

@@ -182,6 +182,18 @@ TEST_F(Schedule, FailuresAreNoWarningUnlessThatIsAskedFor) {
   EXPECT_EQ(schedule_.changes(1).at(0).result.output, "conn");
 }
 
+TEST_F(Schedule, AFailureLiftsNoCheckThatTheClusterHasMadeCritical) {
+  CheckSchedule::Known check = http("a");
+  check.spec.failuresBeforeWarning = 1;
+  check.spec.failuresBeforeCritical = 3;
+  put(check);
+  finish(next().at(0), CheckStatus::Critical);
+  ASSERT_EQ(schedule_.statusOf("a"), CheckStatus::Warning);
+  check.status = CheckStatus::Critical;
+  schedule_.put(check, now_, 0);
+  EXPECT_EQ(schedule_.statusOf("a"), CheckStatus::Critical);
+}
+
 TEST_F(Schedule, ATimeToLiveGoesOnWhereItWasBeforeARestart) {
   CheckSchedule::Known over = ttl("over", 30s), lasts = ttl("lasts", 30s, CheckStatus::Critical);
   over.resumed = {{CheckStatus::Passing}, now_ - 1s};
