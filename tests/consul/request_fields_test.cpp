@@ -69,13 +69,6 @@ TEST_F(ConsulFields, AMisspelledOneIsRefusedAndTheLogTellsOfOneThatNobodyKnows) 
   EXPECT_THAT(ignored(), testing::ElementsAre(testing::EndsWith(": Colour")));
 }
 
-TEST_F(ConsulFields, ADeregistrationWithAServiceAndItsCheckRemovesOnlyTheCheck) {
-  external(R"("Service":{"Service":"db"},"Check":{"Name":"lag","ServiceID":"db"})");
-  EXPECT_EQ(put("catalog/deregister", R"({"Node":"far","ServiceID":"db","CheckID":"lag"})").body, "true");
-  EXPECT_NE(findService(*cluster_.state(), "far", "db"), nullptr);
-  EXPECT_EQ(findCheck(*cluster_.state(), "far", "lag"), nullptr);
-}
-
 TEST_F(ConsulFields, APortInTheAddressOfANodeCountsForAServiceWithoutOne) {
   put("catalog/register", R"({"Node":"far","Address":"db.example:9187","Service":{"Service":"db"}})");
   const auto state = cluster_.state();
@@ -192,11 +185,12 @@ TEST_F(ConsulFields, TheTimesOfADefinitionAreWrittenAsGoWritesThem) {
     EXPECT_EQ(formatGoDuration(parseGoDuration(text).value_or(Duration(1))), text);
 }
 
-TEST_F(ConsulFields, ADeregistrationOfAServiceAndACheckTakesBothOrNone) {
+TEST_F(ConsulFields, ADeregistrationWithAServiceAndItsCheckRemovesOnlyTheCheck) {
   external(R"("Service":{"Service":"db"},"Checks":[{"Name":"up","ServiceID":"db"},{"Name":"ping"}])");
   EXPECT_EQ(put("catalog/deregister", R"({"Node":"far","ServiceID":"db","CheckID":"ping"})").status, 400);
   EXPECT_EQ(put("catalog/deregister", R"({"node":"Far","service_id":"db","check_id":"up"})").body, "true");
-  EXPECT_THAT(bodyOf("catalog/node/far"), HasSubstr(R"("Services":{})"));
+  EXPECT_NE(findService(*cluster_.state(), "far", "db"), nullptr);
+  EXPECT_EQ(findCheck(*cluster_.state(), "far", "up"), nullptr);
 }
 
 TEST_F(ConsulFields, ASessionRefusesAMisspelledFieldAndTakesAForeignOne) {
