@@ -139,10 +139,10 @@ void RegistrationHandler::deregisterCheck(http::Call& call) const {
 
 void RegistrationHandler::updateCheck(http::Call& call) const {
   const RequestFields fields(call.request.body);
-  fields.refuseMeaningful("Status Output");
+  fields.refuseMeaningful("Status Output Note");
   const auto status = statusIn(fields);
   if (!status) http::refuseRequest("Invalid check status: ''");
-  report(call, *status, fields.text("Output"));
+  report(call, *status, fields.text(fields.isSet("Output") ? "Output" : "Note"));
 }
 
 void RegistrationHandler::report(http::Call& call, CheckStatus status, std::string output) const {

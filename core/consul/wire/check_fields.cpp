@@ -161,6 +161,9 @@ ServiceCheck checkIn(const RequestFields& fields, const std::string& defaultId, 
 }
 
 ServiceCheck reportedCheckIn(const RequestFields& fields, IgnoredFields& ignored) {
+  for (const char* probe : {"TTL", "HTTP", "TCP", "GRPC", "Args", "ScriptArgs", "Script"})
+    if (fields.isSet(probe))
+      ignored.refuse(probe, "Request decode failed: " + unknownField(probe) + "; it belongs into Definition");
   ignored.refuseOthers(
       fields, std::string("Node CheckID ID Name Notes Status Output ServiceID Definition") + kDerivedFields);
   ServiceCheck check = namedCheckIn(fields, fields.text("Name"));
