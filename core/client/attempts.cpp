@@ -62,7 +62,7 @@ ClientError Attempts::refused(const http::ClientAnswer& answer) const {
   // Of these the log has decided, under the request's key and so for all attempts. Others may come from one node alone.
   const bool forAll = answer.status == 404 || answer.status == 409;
   const bool unknown = changes_ && (refusal.outcome == "unknown" || (maybeApplied_ && !forAll));
-  return {refusal.code, refusal.message, unknown ? Applied::Unknown : Applied::No};
+  return {refusal.code, refusal.message, unknown ? Applied::Unknown : Applied::No, refusal.condition};
 }
 
 ClientError Attempts::givenUp() const {

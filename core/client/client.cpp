@@ -1,9 +1,13 @@
 // The library's Client: the HTTP API as C++.
 #include <clusterkit/client.hpp>
 
+#include <functional>
+
+#include "base/units.hpp"
 #include "client/attempts.hpp"
 #include "client/map_follower.hpp"
 #include "client/requests.hpp"
+#include "client/value_json.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 #include "os/random.hpp"
@@ -40,6 +44,15 @@ std::optional<DataValue> valueIn(http::ClientAnswer answer) {
   return DataValue{std::move(answer.body), version};
 }
 
+TransactionResult resultIn(const JsonBody& body) {
+  TransactionResult result{
+      .applied = true, .failedCondition = 0, .index = LogIndex(body.requiredNumber("index")), .results = {}};
+  for (const JsonBody& one : body.objects("results"))
+    result.results.push_back(
+        {one.number("version").value_or(0), one.number("deleted").value_or(0), valueBytesIn(one)});
+  return result;
+}
+
 std::optional<ClusterNode> findNode(const Topology& map, const std::string& id) {
   const auto found = map.nodes.find(id);
   return found != map.nodes.end() ? std::optional(found->second) : std::nullopt;
@@ -68,6 +81,20 @@ struct Client::Parts {
     const auto refusal = http::refusalIn(answer);
     if (refusal && refusal->code == "version_conflict") return {false, refusal->version.value_or(0)};
     throw Attempts(true).refused(answer);
+  }
+  // Page after page.
+  void list(const std::string& query, const std::function<void(const JsonBody&)>& each) {
+    const std::string target = "/v1/kv?limit=1000&" + query;
+    for (std::string after;;) {
+      const http::ClientAnswer answer = get(target + after);
+      const auto next = read([&] {
+        const JsonBody page(answer.body);
+        for (const JsonBody& entry : page.objects("keys")) each(entry);
+        return page.text("next_after");
+      });
+      if (!next) return;
+      after = "&after=" + http::percentEncode(*next);
+    }
   }
   std::shared_ptr<const Topology> map() { return follower.map(options.timeout); }
 
@@ -134,19 +161,42 @@ bool Client::deleteData(const std::string& key) {
 
 std::vector<DataEntry> Client::listData(const std::string& prefix) const {
   std::vector<DataEntry> entries;
-  const std::string target = "/v1/kv?limit=1000&prefix=" + http::percentEncode(prefix);
-  for (std::string after;;) {
-    const http::ClientAnswer answer = parts_->get(target + after);
-    const auto next = read([&] {
-      const JsonBody page(answer.body);
-      for (const JsonBody& entry : page.objects("keys"))
-        entries.push_back({entry.requiredText("key"), entry.number("version").value_or(0),
-                           entry.number("size").value_or(0)});
-      return page.text("next_after");
-    });
-    if (!next) return entries;
-    after = "&after=" + http::percentEncode(*next);
-  }
+  parts_->list("prefix=" + http::percentEncode(prefix), [&entries](const JsonBody& entry) {
+    entries.push_back(
+        {entry.requiredText("key"), entry.number("version").value_or(0), entry.number("size").value_or(0)});
+  });
+  return entries;
+}
+
+std::vector<NamedValue> Client::listValues(const std::string& prefix) const {
+  std::vector<NamedValue> values;
+  parts_->list("values=true&prefix=" + http::percentEncode(prefix), [&values](const JsonBody& entry) {
+    auto bytes = valueBytesIn(entry);
+    if (!bytes) throw JsonError("an entry of the list has no value");
+    values.push_back({entry.requiredText("key"), *std::move(bytes), entry.requiredNumber("version")});
+  });
+  return values;
+}
+
+std::uint64_t Client::setDataFor(const std::string& key, const std::string& bytes, Duration ttl) {
+  const std::string target = valueTarget(key) + "?ttl=" + formatDuration(ttl);
+  return versionOf(parts_->change({.method = http::Method::put, .target = target, .body = bytes}));
+}
+
+std::uint64_t Client::deletePrefix(const std::string& prefix) {
+  const http::ClientAnswer answer =
+      parts_->change({.method = http::Method::del, .target = "/v1/kv?prefix=" + http::percentEncode(prefix)});
+  return read([&answer] { return JsonBody(answer.body).requiredNumber("deleted"); }, Applied::Unknown);
+}
+
+TransactionResult Client::transact(const Transaction& transaction) {
+  const http::ClientAnswer answer =
+      parts_->change({.method = http::Method::post, .target = "/v1/kv", .body = transaction.json()}, {409});
+  if (answer.status != 409)
+    return read([&answer] { return resultIn(JsonBody(answer.body)); }, Applied::Unknown);
+  const auto refusal = http::refusalIn(answer);
+  if (!refusal || refusal->code != "version_conflict") throw Attempts(true).refused(answer);
+  return {.applied = false, .failedCondition = refusal->condition.value_or(0), .index = {}, .results = {}};
 }
 
 DataChange Client::setDataIf(const std::string& key, const std::string& bytes,

@@ -6,6 +6,7 @@
 
 #include "client/attempts.hpp"
 #include "client/option_access.hpp"
+#include "http/client/node_url.hpp"
 
 namespace clusterkit {
 namespace {
@@ -45,8 +46,11 @@ Connections::Connections(const std::vector<std::string>& addresses, Access acces
     : access_(std::move(access)), rotation_(addresses.size()) {
   if (addresses.empty()) throw ClientError("bad_address", "a client needs the address of a node");
   for (const std::string& address : addresses) {
-    if (!http::isAddress(address))
-      throw ClientError("bad_address", "'" + address + "' is no address like 127.0.0.1:8080");
+    try {
+      http::parseNodeUrl(address);
+    } catch (const std::invalid_argument& error) {
+      throw ClientError("bad_address", error.what());
+    }
     nodes_.push_back({address, {}});
   }
 }

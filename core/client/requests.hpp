@@ -25,11 +25,11 @@ inline LogIndex indexOf(const http::ClientAnswer& answer) {
 
 // What `parse` finds in an answer of a node. Throws ClientError when another program has answered.
 template <class Parse>
-auto read(const Parse& parse) {
+auto read(const Parse& parse, Applied applied = Applied::No) {
   try {
     return parse();
   } catch (const JsonError& error) {
-    throw ClientError("bad_answer", std::string("no answer of a node: ") + error.what());
+    throw ClientError("bad_answer", std::string("no answer of a node: ") + error.what(), applied);
   }
 }
 

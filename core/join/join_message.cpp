@@ -6,6 +6,7 @@
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "http/client/http_client.hpp"
+#include "http/client/node_url.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -120,7 +121,7 @@ facade::JoinRequest parseJoinRequest(const JsonBody& body) {
   spec.id = node->requiredText("id");
   spec.httpAddress = node->requiredText("ip");
   // The others ask a node there: one that listens on port 0 must say in 'advertise' where that is.
-  if (!isAddress(spec.httpAddress))
+  if (!isPeerAddress(spec.httpAddress))
     refuseRequest("field ip: '" + spec.httpAddress +
                   "' is no address that others can ask; allowed is host:port");
   spec.name = node->text("name").value_or("");

@@ -6,6 +6,7 @@
 #include "base/json_body.hpp"
 #include "base/text.hpp"
 #include "http/client/http_client.hpp"
+#include "http/client/node_url.hpp"
 
 namespace clusterkit {
 namespace {
@@ -57,7 +58,7 @@ std::optional<Asker> askerIn(const std::string& text) {
   Asker asker;
   words >> asker.address >> member >> boot >> cluster >> asker.expected;
   const auto memberId = parseHex64(member), bootNumber = parseHex64(boot), clusterId = parseHex64(cluster);
-  if (!http::isAddress(asker.address) || !memberId || !bootNumber || !clusterId) return std::nullopt;
+  if (!http::isPeerAddress(asker.address) || !memberId || !bootNumber || !clusterId) return std::nullopt;
   asker.member = MemberId(*memberId);
   asker.boot = *bootNumber;
   asker.cluster = ClusterId(*clusterId);

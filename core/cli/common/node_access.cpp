@@ -3,31 +3,39 @@
 #include <atomic>
 #include <chrono>
 #include <iostream>
+#include <optional>
 
 #include "http/client/checked_access.hpp"
+#include "http/client/node_url.hpp"
+#include "net/url.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-constexpr std::string_view kPlain = "http://", kTls = "https://";
+constexpr std::string_view kTls = "https://";
 
-bool isOverTls(const std::string& address, const http::ClientAccess* access) {
-  if (address.starts_with(kPlain) || access == nullptr) return false;
-  return address.starts_with(kTls) || access->scheme == http::Scheme::Tls;
+// Nothing for what is no address: the client says why when it is made.
+std::optional<http::NodeUrl> urlIn(const std::string& address) {
+  return http::isAddress(address) ? std::optional(http::parseNodeUrl(address)) : std::nullopt;
 }
 
-std::string withoutScheme(std::string address) {
-  for (const std::string_view scheme : {kPlain, kTls})
-    if (address.starts_with(scheme)) address.erase(0, scheme.size());
-  while (address.ends_with('/')) address.pop_back();
-  return address;
+bool isOverTls(const std::string& address, const http::ClientAccess* access) {
+  const auto url = urlIn(address);
+  const http::Scheme usual = access != nullptr ? access->scheme : http::Scheme::Plain;
+  return url && url->scheme.value_or(usual) == http::Scheme::Tls;
+}
+
+// As it was written, because logins are kept under it; but with the port that a scheme stands for.
+std::string withoutScheme(const std::string& address) {
+  const auto url = urlIn(address);
+  if (!url) return address;
+  const UrlParts written(address);
+  return written.server(0) ? std::string(written.authority) + url->path : url->withoutScheme();
 }
 
 bool isOnThisMachine(const std::string& address) {
-  const std::string host = address.substr(0, address.rfind(':'));
-  const bool isLoopback =
-      host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string::npos;
-  return isLoopback || host.empty() || host == "localhost" || host == "[::1]" || host == "::1";
+  const auto url = urlIn(address);
+  return url && url->server.isLoopback();
 }
 
 std::shared_ptr<const http::ClientAccess> checkedOrUsage(const http::ClientAccess& given,
@@ -55,7 +63,7 @@ std::shared_ptr<const http::ClientAccess> accessOf(const Request& request, const
 
 bool showsTokenInTheClear(const std::string& address, const http::ClientAccess* access) {
   const bool hasToken = access != nullptr && !(access->token.empty() && access->tokenFile.empty());
-  return hasToken && !isOverTls(address, access) && !isOnThisMachine(withoutScheme(address));
+  return hasToken && !isOverTls(address, access) && !isOnThisMachine(address);
 }
 
 std::unique_ptr<http::HttpClient> clientFor(const std::string& address,

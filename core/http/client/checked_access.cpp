@@ -9,10 +9,13 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "http/client/node_url.hpp"
+#include "net/url.hpp"
+
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLongestToken = 4096;
+constexpr std::size_t kLongestToken = 4096, kLongestTokenFile = 8192;
 
 void checkReadable(const std::string& file) {
   if (::access(file.c_str(), R_OK) != 0)
@@ -24,31 +27,36 @@ bool isFile(const std::string& path) {
   return ::stat(path.c_str(), &found) == 0 && S_ISREG(found.st_mode);
 }
 
-// What can stand in a header.
-bool isToken(std::string_view text) {
-  return !text.empty() && text.size() <= kLongestToken &&
-         std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < '\x7f'; });
-}
-
 }  // namespace
+
+std::optional<std::string> tokenIn(std::string_view text) {
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF", kWhiteSpace = " \t\r\n\v\f";
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  text.remove_prefix(std::min(text.find_first_not_of(kWhiteSpace), text.size()));
+  text = text.substr(0, text.find_last_not_of(kWhiteSpace) + 1);
+  if (text.empty() || text.size() > kLongestToken || !isVisibleAscii(text)) return std::nullopt;
+  return std::string(text);
+}
 
 std::string readToken(const std::string& file) {
   checkReadable(file);
   std::ifstream in(file, std::ios::binary);
-  std::string token;
-  in.width(kLongestToken + 1);
-  char more = 0;
-  if (!(in >> token) || !isToken(token) || in >> more)
-    throw std::runtime_error(file + " holds no token: allowed is one word, as the node has told it");
-  return token;
+  std::string text(kLongestTokenFile + 1, '\0');
+  in.read(text.data(), static_cast<std::streamsize>(text.size()));
+  text.resize(static_cast<std::size_t>(in.gcount()));
+  if (auto token = tokenIn(text); token && text.size() <= kLongestTokenFile) return *std::move(token);
+  throw std::runtime_error(file + " holds no token: allowed is one word, as the node has told it");
 }
 
 std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
                                                   const std::vector<std::string>& addresses) {
   if (!given.token.empty() && !given.tokenFile.empty())
     throw std::runtime_error("a token and a file with a token: give one of them");
-  if (!given.token.empty() && !isToken(given.token))
-    throw std::runtime_error("the token is none: allowed is one word, as the node has told it");
+  if (!given.token.empty()) {
+    const auto token = tokenIn(given.token);
+    if (!token) throw std::runtime_error("the token is none: allowed is one word, as the node has told it");
+    given.token = *token;
+  }
   if (!given.tokenFile.empty()) {
     const std::string token = readToken(given.tokenFile);
     if (!isFile(given.tokenFile)) {  // a pipe can be read once
@@ -62,9 +70,7 @@ std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
   for (const std::string* file : {&given.authorities, &given.certificate, &given.key})
     if (!file->empty()) checkReadable(*file);
   const bool overTls = !given.authorities.empty() || !given.certificate.empty() ||
-                       std::any_of(addresses.begin(), addresses.end(), [](const std::string& address) {
-                         return address.starts_with("https://");
-                       });
+                       std::any_of(addresses.begin(), addresses.end(), namesTls);
   if (overTls) given.scheme = Scheme::Tls;
   if (!overTls && given.token.empty() && given.tokenFile.empty()) return nullptr;
   return std::make_shared<const ClientAccess>(std::move(given));

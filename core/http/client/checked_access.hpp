@@ -2,15 +2,18 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "http/client/client_access.hpp"
 
 namespace clusterkit::http {
 
-// The token in a file; blanks and line breaks around it do not count. Throws std::runtime_error with the file's name, never
-// with what is in it.
+// The token in a text, without a UTF-8 byte order mark and white space around it. Nothing: it is none.
+std::optional<std::string> tokenIn(std::string_view text);
+// The same of a file. Throws std::runtime_error with the file's name, never with what is in it.
 std::string readToken(const std::string& file);
 
 // Whoever names an authority or a certificate, or one address with https://, wants TLS also where an address does not say

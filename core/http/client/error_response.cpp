@@ -8,7 +8,8 @@ std::optional<ErrorResponse> refusalIn(const ClientAnswer& answer) {
   try {
     if (const auto error = JsonBody(answer.body).object("error"))
       return ErrorResponse{error->requiredText("code"), error->requiredText("message"),
-                           error->requiredText("outcome"), error->number("version")};
+                           error->requiredText("outcome"), error->number("version"),
+                           error->number("condition")};
   } catch (const JsonError&) {
     // no JSON, or another program's
   }

@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "http/client/checked_access.hpp"
 #include "http/client/client_connection.hpp"
+#include "http/client/node_url.hpp"
 #include "http/common/query.hpp"
 #include "net/connecting.hpp"
 #include "net/resolver.hpp"
@@ -24,22 +25,16 @@ constexpr std::chrono::seconds kLongestReuse{8};
 struct Server {
   Address address;
   Scheme scheme;
+  std::string path;
   tls::Files files;  // for TLS
 };
 
-// More than clusterkit::parseAddress takes: a scheme, and IPv6 without brackets.
-Server parseServer(const std::string& text, const ClientAccess& access = {}) {
-  const UrlParts url(text);
-  auto address = url.server(0);
-  const bool knownScheme = url.scheme.empty() || url.scheme == "http" || url.scheme == "https";
-  if (!address || !knownScheme || url.target.find_first_not_of('/') != std::string_view::npos ||
-      !url.fragment.empty())
-    throw std::invalid_argument("'" + text + "' is no address; it should look like 127.0.0.1:8080");
-  if (address->host.empty()) address->host = "127.0.0.1";
-  const Scheme scheme = url.scheme.empty()     ? access.scheme
-                        : url.scheme == "http" ? Scheme::Plain
-                                               : Scheme::Tls;
-  return {std::move(*address), scheme, {access.certificate, access.key, access.authorities}};
+Server parseServer(const std::string& text, const ClientAccess& access) {
+  NodeUrl url = parseNodeUrl(text);
+  return {std::move(url.server),
+          url.scheme.value_or(access.scheme),
+          std::move(url.path),
+          {access.certificate, access.key, access.authorities}};
 }
 
 // Empty: the client has none.
@@ -140,7 +135,7 @@ void HttpClient::setTimeouts(const ClientTimeouts& timeouts) { session_->timeout
 
 bool isAddress(const std::string& text) {
   try {
-    parseServer(text);
+    parseNodeUrl(text);
     return true;
   } catch (const std::invalid_argument&) {
     return false;
@@ -183,7 +178,7 @@ ClientAnswer HttpClient::send(Method method, const std::string& target, const st
   }
   const std::string token = access_ ? tokenOf(*access_) : "";
   if (!token.empty()) unlessGiven("Authorization", "Bearer " + token);
-  const std::string request = requestBytes(nameOf(method), target, all, body);
+  const std::string request = requestBytes(nameOf(method), session_->server.path + target, all, body);
 
   const WaitLimits limits{WaitLimits::Clock::now() + session_->timeouts.whole, "no whole answer in time",
                           session_->abort.get(), session_->timeouts.answer};

@@ -43,13 +43,13 @@ struct ClientTimeouts {
   std::chrono::milliseconds whole{60000};   // from the call to the last byte
 };
 
-// Whether a client can be made for it: "host:port" with a port from 1, also behind a scheme.
+// Whether a client can be made for it. parseNodeUrl (node_url.hpp) says why not.
 bool isAddress(const std::string& text);
 
 class HttpClient {
  public:
-  // "host:port", "http://host:port" or "https://host:port". A name is looked up anew for each connection, and all its addresses are
-  // tried. Throws std::invalid_argument for anything else.
+  // `address` as parseNodeUrl takes it. A name is looked up anew for each connection, and all its addresses are tried. Throws
+  // std::invalid_argument for anything else.
   // Without `access` it is nobody. The files in there are read for each connection, when they have changed.
   explicit HttpClient(const std::string& address, ClientTimeouts timeouts = {},
                       std::shared_ptr<const AbortSwitch> abort = nullptr,

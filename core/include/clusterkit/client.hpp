@@ -6,14 +6,18 @@
 //   const auto primary = client.getPrimary(partition);                        // primary->ip, primary->services
 //   client.setData("greeting", "hello");
 //
-// Thread-safe. What fails throws ClientError, which says whether a change may have been made.
+// Thread-safe. What fails throws ClientError, which says whether a change may have been made. In the child of a fork() the
+// objects of this header go on with connections of their own.
 #pragma once
 
 #include <chrono>
 #include <clusterkit/answers.hpp>
 #include <clusterkit/cluster_node.hpp>
 #include <clusterkit/hooks.hpp>
+#include <clusterkit/transaction.hpp>
 #include <clusterkit/types.hpp>
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -25,16 +29,21 @@ namespace clusterkit {
 
 class ClientError : public std::runtime_error {
  public:
-  ClientError(std::string code, const std::string& message, Applied applied = Applied::No)
-      : std::runtime_error(message), code_(std::move(code)), applied_(applied) {}
+  ClientError(std::string code, const std::string& message, Applied applied = Applied::No,
+              std::optional<std::size_t> condition = {})
+      : std::runtime_error(message), code_(std::move(code)), applied_(applied), condition_(condition) {}
   // The code of the HTTP API ("no_leader", "unauthorized", ...), or "unreachable": no node answered, "bad_answer": another
-  // program did, "bad_address": what was given is no address, "bad_access": a file of ClientOptions cannot be used.
+  // program did, "bad_address": what was given is no address, "bad_access": a file of ClientOptions cannot be used,
+  // "forked": the object belongs to the parent of this process.
   const std::string& code() const { return code_; }
   Applied applied() const { return applied_; }  // No for whatever only reads
+  // When a transaction was "fenced": the place of that condition, from 0.
+  std::optional<std::size_t> condition() const { return condition_; }
 
  private:
   std::string code_;
   Applied applied_;
+  std::optional<std::size_t> condition_;
 };
 
 struct ClientOptions {
@@ -53,10 +62,15 @@ struct WriteFence {
   std::uint64_t number = 0;  // the epoch of the grant, or the index of the lock
 };
 
+struct NamedValue {
+  std::string key, bytes;
+  std::uint64_t version = 0;
+};
+
 class Client {
  public:
-  // "host:port" or "https://host:port" of the HTTP API of one node or more. Asks nobody yet. Throws ClientError for what is
-  // no address, and for a file that cannot be used.
+  // "host:port" or "http(s)://host[:port][/path]" of the HTTP API of one node or more. Asks nobody yet. Throws ClientError for
+  // what is no address, and for a file that cannot be used.
   explicit Client(std::vector<std::string> addresses, ClientOptions options = {});
   ~Client();
   Client(const Client&) = delete;
@@ -91,6 +105,15 @@ class Client {
                               std::optional<std::uint64_t> expectedVersion = {});
   // What the asked node has: without a majority, too, and maybe older than what getData gives.
   std::optional<DataValue> getLocalData(const std::string& key) const;
+
+  // These four need feature level 2 in the cluster.
+  // The value is deleted when `ttl` is over, unless it is written again.
+  std::uint64_t setDataFor(const std::string& key, const std::string& bytes, Duration ttl);
+  // By key, with their bytes. Each page of the list is of one moment; a Watch (watch.hpp) gives all of one moment.
+  std::vector<NamedValue> listValues(const std::string& prefix) const;
+  std::uint64_t deletePrefix(const std::string& prefix);  // all at once; returns how many there were
+  // Throws ClientError with the code "fenced" when a condition of Transaction::ifHeld fails.
+  TransactionResult transact(const Transaction& transaction);
 
  private:
   struct Parts;

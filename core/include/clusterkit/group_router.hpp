@@ -23,7 +23,8 @@ struct GroupOwner {
   std::string address, zone;  // as the worker has named them
 };
 
-// Thread-safe. While no node responds, it goes by the last map.
+// Thread-safe. While no node responds, it goes by the last map. In the child of a fork() the first call reads a map
+// anew, and may throw ClientError as the constructor does.
 class GroupRouter {
  public:
   // Reads the first map. Throws ClientError. A group that does not exist yet has no owners, and problem() says so.

@@ -26,7 +26,8 @@ struct LockOptions {
   std::function<void()> onLost = {};
 };
 
-// One thread at a time, but for what is tagged [any].
+// One thread at a time, but for what is tagged [any]. After a fork() the parent keeps what it holds. The child's object holds
+// nothing, releases nothing, and may acquire the lock as any other program.
 class Lock {
  public:
   // Asks nobody yet. Throws ClientError for what is no address.
@@ -36,7 +37,9 @@ class Lock {
   Lock(const Lock&) = delete;
   Lock& operator=(const Lock&) = delete;
 
-  // Waits until nobody else holds the lock. False: somebody did all the time. Throws ClientError.
+  // Waits until nobody else holds the lock, also while the cluster does not respond. False: somebody held it all the time.
+  // Throws ClientError for a refusal, and when the cluster has not responded 3 s after the end of `wait`. Without a wait it
+  // tries once, for as long as ClientOptions::timeout says.
   bool acquire(Duration wait);
   // Another program can have it at once. False: it was not held any more. Throws ClientError; then others can have it
   // after twice the ttl.

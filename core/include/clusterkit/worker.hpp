@@ -22,7 +22,8 @@ namespace clusterkit {
 
 class GrantLease;
 
-// One partition for this worker. Any thread; a copy may outlive the worker.
+// One partition for this worker. Any thread; a copy may outlive the worker. The child of a fork() hears of no renewal, so
+// there held() and heldUntil() throw ClientError with the code "forked". fence() works.
 struct Grant {
   std::string group;
   std::string partition;  // "partition-7", or the name of a task
@@ -59,7 +60,8 @@ struct WorkerOptions {
   std::function<void(const ClientError&)> onError = {};
 };
 
-// Thread-safe.
+// Thread-safe. After a fork() the worker stays with the parent. In the child leave() and the destructor do nothing, and
+// grants() and setLoad() throw ClientError with the code "forked".
 class Worker {
  public:
   // Joins the group. Throws ClientError when the cluster refuses that, or has not responded within `client.timeout`.

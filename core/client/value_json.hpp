@@ -1,0 +1,27 @@
+// Values in the JSON of the API: "value" for UTF-8, else "value_base64". Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/base64.hpp"
+#include "base/json_body.hpp"
+#include "base/json_text.hpp"
+#include "base/utf8.hpp"
+
+namespace clusterkit {
+
+inline JsonText& writeValueBytes(JsonText& json, std::string_view bytes) {
+  return isUtf8(bytes) ? json.field("value", bytes) : json.field("value_base64", consul::toBase64(bytes));
+}
+
+// Nothing: the object has no value. Throws JsonError.
+inline std::optional<std::string> valueBytesIn(const JsonBody& json) {
+  const auto encoded = json.text("value_base64");
+  if (!encoded) return json.text("value");
+  if (auto bytes = consul::fromBase64(*encoded)) return bytes;
+  throw JsonError("value_base64 is no Base64");
+}
+
+}  // namespace clusterkit
