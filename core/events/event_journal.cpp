@@ -80,6 +80,19 @@ void EventJournal::skip(std::string_view sink, HookSink::Answered answered, cons
     found->sink->skip(complete(*found, "sink_skips", by, std::move(answered)));
 }
 
+void EventJournal::sendAgain(std::string_view sink, OutgoingEvent letter, HookSink::Answered answered,
+                             const std::string& by) {
+  const Entry* found = find(sink, answered);
+  if (found == nullptr) return;
+  parts_.log.infoBy(by, "sink_sends_again", {{"sink", found->sink->name()}, {"seq", letter.event->seq}});
+  found->sink->sendAgain(std::move(letter),
+                         [plugin = found->plugin, scope = found->scope,
+                          answered = std::move(answered)](Result<SinkStatus> result) mutable {
+                           if (result) describe(result.value(), plugin, scope);
+                           answered(std::move(result));
+                         });
+}
+
 std::optional<Failure> EventJournal::cannotReplace(std::string_view sink,
                                                    std::optional<SinkScope> scope) const {
   const Entry* entry = find(sink);

@@ -54,6 +54,9 @@ class EventJournal final : public ClusterObserver {
   void resume(std::string_view sink, HookSink::Answered answered, const std::string& by = {});
   void replay(std::string_view sink, EventSeq after, HookSink::Answered answered, const std::string& by = {});
   void skip(std::string_view sink, HookSink::Answered answered, const std::string& by = {});
+  void sendAgain(std::string_view sink, OutgoingEvent letter, HookSink::Answered answered,
+                 const std::string& by = {});
+  bool has(std::string_view sink) const { return find(sink) != nullptr; }
   // Whether replace() would begin now, for a new sink of this scope or, without one, of any. NotFound: an
   // unknown name. Conflict: the scope is another one, or it is being replaced. Unavailable: the node stops.
   std::optional<Failure> cannotReplace(std::string_view sink, std::optional<SinkScope> scope) const;

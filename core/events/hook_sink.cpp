@@ -159,6 +159,8 @@ bool HookSink::isRestarting() const {
 }
 
 void HookSink::deliverDue() {
+  if (letter_) deliverLetter();
+  if (letter_) return;
   if (phase_ != Phase::Running || paused_ || guilt_ || state_ == nullptr || !port_->ready()) return;
   suspects_.forgetUpTo(schedule_.delivered());
   const std::size_t limit = suspects_.any() ? 1 : rules_.delivery.concurrency;
@@ -380,6 +382,7 @@ void HookSink::fail(const std::string& reason) {
 void HookSink::stop(MonotonicTime deadline, Task done) {
   if (std::exchange(stopping_, true)) return parts_.loop.post(std::move(done));
   if (phase_ != Phase::Failed) phase_ = Phase::Stopped;
+  if (letter_) deliverLetter();  // refuses one that waits
   if (parts_.crashes) parts_.crashes->unwatch();
   port_->stop(deadline, [this, alive = lifetime_.watch(), deadline, d = std::move(done)]() mutable {
     if (alive.expired() || !saving_) return d();

@@ -65,6 +65,8 @@ class HookSink {
   void replay(EventSeq seq, Answered answered, const std::string& by = {});
   // Gives up the event at which the sink has crashed the node twice, and goes on. resume() tries it again.
   void skip(Answered answered);
+  // Delivers an event that was given up: once, alone, and before the events that wait. The cursor stays.
+  void sendAgain(OutgoingEvent letter, Answered answered);
   SinkStatus status() const;
   // Answers with the status once the cursor is known.
   void whenLoaded(Answered answered);
@@ -90,6 +92,8 @@ class HookSink {
   void measure();
   bool isRestarting() const;
   void deliver(Delivery delivery);
+  std::optional<Failure> cannotSendAgain() const;
+  void deliverLetter();
   void answered(DeliveryId id, SinkAnswer answer);
   bool isLethal(EventSeq seq, SinkAnswer& answer);
   void giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer);
@@ -136,6 +140,11 @@ class HookSink {
   // Rises whenever the cursor is set from elsewhere: older saves say nothing of it.
   std::uint64_t course_ = 0;
   std::map<DeliveryId, UnderWay> underWay_;
+  struct Letter {
+    OutgoingEvent event;
+    Answered answered;
+  };
+  std::optional<Letter> letter_;  // of sendAgain(); while it is under way, its id in underWay_ is 0
   Suspects suspects_;
   std::optional<CrashHistory::Verdict> guilt_;    // holds the sink up
   std::optional<CrashHistory::Verdict> skipped_;  // by an operator

@@ -22,6 +22,52 @@ void HookSink::replay(EventSeq seq, Answered answered, const std::string& by) {
       by, std::move(answered));
 }
 
+std::optional<Failure> HookSink::cannotSendAgain() const {
+  const std::string state = status().state;
+  if (state != "running" && state != "standby") return Failure{Status::Conflict, "the sink is " + state};
+  if (!port_->ready()) return Failure{Status::Conflict, "the process of the sink does not run"};
+  return std::nullopt;
+}
+
+void HookSink::sendAgain(OutgoingEvent letter, Answered answered) {
+  if (letter_) return answered(Failure{Status::Conflict, "another dead letter is being sent"});
+  letter_ = Letter{std::move(letter), std::move(answered)};
+  pump();
+}
+
+void HookSink::deliverLetter() {
+  if (!letter_ || underWay_.contains(DeliveryId())) return;
+  if (const auto why = cannotSendAgain()) {
+    Answered answered = std::move(letter_->answered);
+    letter_.reset();
+    return answered(*why);
+  }
+  if (!underWay_.empty()) return;
+  OutgoingEvent event = letter_->event;
+  event.deadline = parts_.loop.now() + rules_.timeout;
+  const EventSeq seq = event.event->seq;
+  underWay_.emplace(DeliveryId(), UnderWay{event.event, event.attempt, event.deadline});
+  watchDeadlines();
+  if (parts_.crashes) parts_.crashes->begun(seq);
+  port_->deliver(std::move(event), [this, alive = lifetime_.watch(), seq](const SinkAnswer& answer) {
+    if (alive.expired() || !letter_) return;
+    if (parts_.crashes) parts_.crashes->ended(seq);
+    underWay_.erase(DeliveryId());
+    Answered answered = std::move(letter_->answered);
+    letter_.reset();
+    if (answer.status == Status::Ok) {
+      ++delivered_;
+      meters_.delivered.add(1);
+      answered(status());
+    } else {
+      const std::string why =
+          answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
+      answered(Failure{Status::Conflict, "the sink has not taken the event: " + why});
+    }
+    pump();
+  });
+}
+
 void HookSink::change(const Edit& edit, const std::string& by, Answered answered) {
   switch (phase_) {
     case Phase::Standby: return changeElsewhere(edit, by, std::move(answered));

@@ -9,6 +9,8 @@
 #include <system_error>
 #include <utility>
 
+#include "base/base64.hpp"
+#include "cluster/codec/event_codec.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "os/durable_files.hpp"
 
@@ -24,6 +26,11 @@ SinkAnswer failedAt(const fs::path& path, int error) {
 std::string lineOf(const DeadLetters::Letter& letter) {
   JsonText json;
   json.beginObject().field("sink", letter.sink).field("given_up_at", rfc3339(letter.at));
+  // The cluster may have forgotten the event by the time somebody sends it again.
+  if (const ClusterEvent* event = letter.event.get();
+      event != nullptr && !std::holds_alternative<Gap>(event->body))
+    json.field("record",
+               consul::toBase64(std::string(event->id.begin(), event->id.end()) + encodeEvent(*event)));
   json.field("attempts", letter.attempts).field("reason", letter.reason);
   std::string line = json.take();
   line += ",\"event\":" + *letter.json + "}\n";

@@ -8,6 +8,7 @@
 #include <mutex>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "events/dead_letters.hpp"
 #include "runtime/event_loop.hpp"
@@ -24,6 +25,21 @@ class LetterFiles final : public DeadLetters {
   // [loop], answers there.
   void keep(Letter letter, Kept kept) override;
 
+  struct Page {
+    std::uint64_t total = 0;
+    std::vector<std::string> letters;  // JSON objects, the newest first
+  };
+  struct Stored {
+    std::shared_ptr<const ClusterEvent> event;  // null: a gap, or a letter of an older version
+    std::string json;
+    std::uint32_t attempts = 0;
+  };
+  // All [loop], and answer there. `sink` is a name of the configuration: it becomes a part of a path.
+  void list(std::string sink, std::uint64_t offset, std::uint64_t limit,
+            UniqueFunction<void(Result<Page>)> done);
+  void find(std::string sink, EventSeq seq, UniqueFunction<void(Result<Stored>)> done);
+  void erase(std::string sink, EventSeq seq, UniqueFunction<void(Result<Done>)> done);
+
  private:
   struct Place {
     std::mutex mutex;  // one letter at a time
@@ -31,6 +47,8 @@ class LetterFiles final : public DeadLetters {
     std::set<std::string> synced;  // sinks whose file's name this run has made durable
   };
   static SinkAnswer write(Place& place, const Letter& letter);
+  template <class T, class Work>
+  void onWorker(Work work, UniqueFunction<void(Result<T>)> done);
 
   EventLoop& loop_;
   Workers& workers_;

@@ -72,6 +72,21 @@ struct PluginView {
   std::string message;  // the reason of a failure; empty when all is well
 };
 
+// What happened at this node since the sample before.
+struct LoadSample {
+  struct Calls {
+    std::uint64_t count = 0;
+    Duration time{};  // of all together
+  };
+  WallTime at{};
+  Duration length{};
+  std::uint64_t entries = 0;      // of the log that it has applied: the writes of the whole cluster
+  Calls writes = {}, reads = {};  // that it has answered; linearizable reads only
+  Calls commits = {};             // as the leader
+  std::uint64_t applyLag = 0;     // entries in its log that it has not applied, at the end
+  std::uint64_t sinkLag = 0;      // events that its slowest sink is behind, at the end
+};
+
 class LocalNode {
  public:
   virtual ~LocalNode() = default;
@@ -80,6 +95,7 @@ class LocalNode {
   virtual std::optional<DiskRoom> disk() const = 0;  // none: not known
   virtual std::vector<PluginView> plugins() const = 0;
   virtual std::vector<MetricFamily> metrics() const = 0;
+  virtual std::vector<LoadSample> recentLoad() const = 0;  // of the last minutes, the oldest first
 
   // Another node has asked for this one's status, and says who it is (kAskerHeader).
   virtual void seenBy(const std::string& asker) = 0;

@@ -33,7 +33,15 @@ struct ReplaySink {
 };
 struct ReloadSink {};  // anew from the configuration as it is now
 struct SkipEvent {};   // the one at which the sink has crashed the node
-using SinkControl = std::variant<PauseSink, ResumeSink, ReplaySink, ReloadSink, SkipEvent>;
+struct SendLetter {    // one dead letter, once; the sink keeps its place
+  EventSeq seq;
+};
+using SinkControl = std::variant<PauseSink, ResumeSink, ReplaySink, ReloadSink, SkipEvent, SendLetter>;
+
+struct DeadLetterPage {
+  std::uint64_t total = 0;
+  std::vector<std::string> letters;  // JSON objects, the newest first
+};
 
 // What the handler needs of the node. Called on the threads of the HTTP server,
 // answers on any thread, exactly once.
@@ -46,6 +54,9 @@ class SinkApi {
   // `by`: who asks (Call::by).
   virtual void controlSink(std::string name, SinkControl control, std::string by,
                            Callback<SinkView> done) = 0;
+  // Up to `limit` letters behind the newest `offset`. NotFound for an unknown name.
+  virtual void listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
+                               Callback<DeadLetterPage> done) = 0;
 };
 
 }  // namespace clusterkit::facade

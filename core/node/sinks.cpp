@@ -127,7 +127,8 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
       base_.loop, base_.workers, *journal_, turns, std::move(source),
       [this](const SinkSettings& sink, const ChosenPlugin& plugin) { return probedSink(sink, plugin); },
       [this](ChosenSink sink) { sinkTaken(std::move(sink)); });
-  control_ = std::make_unique<JournalControl>(base_.loop, *journal_, *reload_);
+  control_ =
+      std::make_unique<JournalControl>(base_.loop, base_.coordinator, *journal_, deadLetters_, *reload_);
   for (std::size_t i = 0; i < ports_.size(); ++i)
     journal_->add(placed(settings_.sinks[i], plugins_[i], std::move(ports_[i]),
                          crashes_[settings_.sinks[i].rules.name]));

@@ -84,6 +84,7 @@ void StatusTracker::refresh() {
   // Asked while a batch is handed over, the consensus has not heard yet that it is applied.
   status.value().appliedIndex = std::max(status.value().appliedIndex, coordinator_.current().appliedIndex);
   watchCommits(status.value());
+  load_.note({loop_.now(), loop_.wall(), status.value().lastIndex, status.value().appliedIndex});
   status_.publish(std::make_unique<const ConsensusStatus>(std::move(status.value())));
 }
 

@@ -8,6 +8,7 @@
 
 #include "cluster/replication/coordinator.hpp"
 #include "controller/store_watch.hpp"
+#include "facade/load_history.hpp"
 #include "facade/local_node.hpp"
 #include "node/exposure.hpp"
 #include "runtime/metrics_registry.hpp"
@@ -57,6 +58,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::optional<facade::DiskRoom> disk() const override;
   std::vector<facade::PluginView> plugins() const override { return self_.plugins; }
   std::vector<MetricFamily> metrics() const override { return metrics_.families(); }
+  std::vector<facade::LoadSample> recentLoad() const override { return load_.samples(); }
   bool caughtUp() const { return caughtUp_; }  // see facade::NodeView
   void seenBy(const std::string& asker) override;
   void storeHeartbeat(std::uint64_t run) override { storeWatch_.heartbeat(run); }
@@ -75,6 +77,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   Coordinator& coordinator_;
   StoreWatch storeWatch_{loop_, coordinator_};
   const MetricsRegistry& metrics_;
+  facade::LoadHistory load_{metrics_};
   const Self self_;
   const MonotonicTime startedAt_;
   Published<ConsensusStatus> status_;

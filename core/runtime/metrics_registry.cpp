@@ -109,4 +109,12 @@ std::vector<MetricFamily> MetricsRegistry::families() const {
   return out;
 }
 
+std::vector<MetricFamily::Sample> MetricsRegistry::samples(std::string_view name) const {
+  std::vector<MetricFamily::Sample> out;
+  const std::lock_guard lock(mutex_);
+  if (const auto family = families_.find(name); family != families_.end())
+    for (const auto& [labels, instrument] : family->second.instruments) instrument->read(out.emplace_back());
+  return out;
+}
+
 }  // namespace clusterkit

@@ -28,6 +28,8 @@ class MetricsRegistry final : public MetricsSink {
   void setSource(Source source) { source_ = std::move(source); }
   // The instruments in the order of their names, then those of the source. [any]
   std::vector<MetricFamily> families() const;
+  // Of the instruments with this name, without their labels; does not ask the source. [any]
+  std::vector<MetricFamily::Sample> samples(std::string_view name) const;
 
  private:
   class Instrument;

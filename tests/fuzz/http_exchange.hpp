@@ -23,6 +23,10 @@ class TwoSinks : public facade::SinkApi {
   void listSinks(facade::Callback<std::vector<facade::SinkView>> done) override;
   void controlSink(std::string name, facade::SinkControl control, std::string by,
                    facade::Callback<facade::SinkView> done) override;
+  void listDeadLetters(std::string, std::uint64_t, std::uint64_t,
+                       facade::Callback<facade::DeadLetterPage> done) override {
+    done(facade::DeadLetterPage{});
+  }
 
  private:
   static facade::SinkView sinkOf(const std::string& name);

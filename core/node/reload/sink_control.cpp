@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "cluster/codec/event_codec.hpp"
+#include "cluster/codec/event_json.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -39,6 +42,10 @@ facade::Failure failureOf(const Failure& failure) {
   return {kind, failure.text};
 }
 
+Failure noSuchSink(const std::string& name) {
+  return {Status::NotFound, "this node has no sink '" + name + "'"};
+}
+
 }  // namespace
 
 void JournalControl::listSinks(facade::Callback<std::vector<facade::SinkView>> done) {
@@ -69,7 +76,59 @@ void JournalControl::controlSink(std::string name, facade::SinkControl control, 
       return journal_.skip(name, std::move(answered), by);
     if (std::holds_alternative<facade::ReloadSink>(control))
       return reload_.reload(name, by, std::move(answered));
+    if (const auto* letter = std::get_if<facade::SendLetter>(&control))
+      return sendLetter(name, letter->seq, by, answered);
     journal_.replay(name, std::get<facade::ReplaySink>(control).after, std::move(answered), by);
+  });
+}
+
+void JournalControl::listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
+                                     facade::Callback<facade::DeadLetterPage> done) {
+  loop_.post(
+      [this, alive = lifetime_.watch(), name = std::move(name), offset, limit, done = std::move(done)] {
+        if (alive.expired()) return;
+        if (!journal_.has(name)) return done(failureOf(noSuchSink(name)));
+        letters_.list(name, offset, limit, [done](Result<LetterFiles::Page> page) {
+          if (!page) return done(failureOf(page.failure()));
+          done(facade::DeadLetterPage{page.value().total, std::move(page.value().letters)});
+        });
+      });
+}
+
+void JournalControl::sendLetter(const std::string& name, EventSeq seq, const std::string& by,
+                                const Answered& answered) {
+  if (!journal_.has(name)) return answered(noSuchSink(name));
+  letters_.find(
+      name, seq,
+      [this, alive = lifetime_.watch(), name, seq, by, answered](Result<LetterFiles::Stored> found) {
+        if (alive.expired()) return;
+        if (!found) return answered(found.failure());
+        LetterFiles::Stored& letter = found.value();
+        if (const auto kept = letter.event ? nullptr : findEvent(coordinator_.current(), seq))
+          if (letter.json.find(eventIdText(kept->id)) != std::string::npos) letter.event = kept;
+        if (!letter.event)
+          return answered(Failure{
+              Status::Conflict,
+              "this letter is a gap or of an older version, and the cluster does not keep its event"});
+        journal_.sendAgain(
+            name,
+            {letter.event,
+             std::make_shared<const std::string>(std::move(letter.json)),
+             letter.attempts + 1,
+             {}},
+            [this, alive, seq, answered](Result<SinkStatus> sent) {
+              if (alive.expired() || !sent) return answered(std::move(sent));
+              eraseLetter(sent.value(), seq, answered);
+            },
+            by);
+      });
+}
+
+void JournalControl::eraseLetter(const SinkStatus& sink, EventSeq seq, const Answered& answered) {
+  letters_.erase(sink.name, seq, [sink, answered](const Result<Done>& erased) {
+    if (erased) return answered(sink);
+    answered(
+        Failure{Status::Unknown, "the event was delivered, but its letter stays: " + erased.failure().text});
   });
 }
 

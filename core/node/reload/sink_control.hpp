@@ -2,6 +2,7 @@
 #pragma once
 
 #include "events/event_journal.hpp"
+#include "events/letter_files.hpp"
 #include "facade/sink_api.hpp"
 #include "node/reload/sink_reload.hpp"
 
@@ -10,16 +11,25 @@ namespace clusterkit {
 class JournalControl final : public facade::SinkApi {
  public:
   // All outlive this object.
-  JournalControl(EventLoop& loop, EventJournal& journal, SinkReload& reload)
-      : loop_(loop), journal_(journal), reload_(reload) {}
+  JournalControl(EventLoop& loop, const Coordinator& coordinator, EventJournal& journal, LetterFiles& letters,
+                 SinkReload& reload)
+      : loop_(loop), coordinator_(coordinator), journal_(journal), letters_(letters), reload_(reload) {}
 
   void listSinks(facade::Callback<std::vector<facade::SinkView>> done) override;
   void controlSink(std::string name, facade::SinkControl control, std::string by,
                    facade::Callback<facade::SinkView> done) override;
+  void listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
+                       facade::Callback<facade::DeadLetterPage> done) override;
 
  private:
+  using Answered = std::function<void(Result<SinkStatus>)>;
+  void sendLetter(const std::string& name, EventSeq seq, const std::string& by, const Answered& answered);
+  void eraseLetter(const SinkStatus& sink, EventSeq seq, const Answered& answered);
+
   EventLoop& loop_;
+  const Coordinator& coordinator_;
   EventJournal& journal_;
+  LetterFiles& letters_;
   SinkReload& reload_;
   Lifetime lifetime_;
 };

@@ -19,6 +19,10 @@ class FakeBackends {
     void controlSink(std::string name, SinkControl, std::string, Callback<SinkView> done) override {
       done(Failure{FailureKind::NotFound, std::move(name)});
     }
+    void listDeadLetters(std::string name, std::uint64_t, std::uint64_t,
+                         Callback<DeadLetterPage> done) override {
+      done(Failure{FailureKind::NotFound, std::move(name)});
+    }
   };
   struct NoReload : ReloadApi {
     void reload(std::string, Callback<ReloadView> done) override { done(ReloadView{}); }

@@ -49,6 +49,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::optional<DiskRoom> room;
   std::vector<PluginView> loaded;
   std::vector<MetricFamily> families;
+  std::vector<LoadSample> load;
   RebalancePlan plan;
   std::vector<PartitionLoad> loads;  // the last ones that a worker has reported
   std::optional<NodeId> transferredTo;
@@ -60,6 +61,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::optional<DiskRoom> disk() const override { return room; }
   std::vector<PluginView> plugins() const override { return loaded; }
   std::vector<MetricFamily> metrics() const override { return families; }
+  std::vector<LoadSample> recentLoad() const override { return load; }
   std::optional<std::uint64_t> stateHashAt(LogIndex index) const override;
 
   EventLines& eventLines() override { return lines; }
