@@ -88,41 +88,45 @@ class Etcd:
 class Nodes:
     def __init__(self, count: int, build: str, keys: bool, tls: bool, etcd: bool, more: dict[str, str]) -> None:
         self.folder = tempfile.mkdtemp(prefix="clusterkit-size-")
+        self.build, self.tls = build, tls
         ports = free_ports(2 * count + 1)
         self.etcd = Etcd(self.folder, ports.pop()) if etcd else None
-        self.http, transport = ports[:count], ports[count:]
-        seeds = ",".join(f"127.0.0.1:{port}" for port in self.http[:3])
+        self.http: list[int] = []
         self.processes: list[subprocess.Popen[bytes]] = []
+        self.settings = {"cluster.seeds": ",".join(f"127.0.0.1:{port}" for port in ports[: min(count, 3)]), **more}
         if keys:
             with open(f"{self.folder}/secret", "w", encoding="utf-8") as file:
                 file.write("correct horse battery staple 4242\n")
             os.chmod(f"{self.folder}/secret", 0o600)
+            self.settings["cluster.secret_file"] = f"{self.folder}/secret"
+        if self.etcd:
+            self.settings |= {"plugins.consensus": "etcd", "consensus.endpoints": self.etcd.address}
         if tls:
             names = [f"node-{number}" for number in range(1, count + 1)]
             command = [f"{build}/bin/clusterkit", "new", "certificates", f"{self.folder}/tls", *names]
             subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
-        for number, (http, peers) in enumerate(zip(self.http, transport), 1):
-            settings = {
-                "node.id": f"node-{number}",
-                "node.data_dir": f"{self.folder}/node-{number}",
-                "http.listen": f"127.0.0.1:{http}",
-                "transport.listen": f"127.0.0.1:{peers}",
-                "cluster.seeds": seeds,
-                **more,
-            }
-            if keys:
-                settings["cluster.secret_file"] = f"{self.folder}/secret"
-            if self.etcd:
-                settings["plugins.consensus"] = "etcd"
-                settings["consensus.endpoints"] = self.etcd.address
-            if tls:
-                settings["plugins.transport"] = "tls"
-                settings["transport.certificate"] = f"{self.folder}/tls/node-{number}.pem"
-                settings["transport.key"] = f"{self.folder}/tls/node-{number}.key"
-                settings["transport.authorities"] = f"{self.folder}/tls/authority.pem"
-            options = [word for key, value in settings.items() for word in ("--set", f"{key}={value}")]
-            with open(f"{self.folder}/node-{number}.log", "wb") as log:
-                self.processes.append(subprocess.Popen([f"{build}/bin/clusterkitd", *options], stdout=log, stderr=log))
+        for http, peers in zip(ports[:count], ports[count:]):
+            self.start(http, peers)
+
+    def start(self, http: int, peers: int) -> None:
+        """One more node, at these ports."""
+        node = f"node-{len(self.http) + 1}"
+        settings = {
+            "node.id": node,
+            "node.data_dir": f"{self.folder}/{node}",
+            "http.listen": f"127.0.0.1:{http}",
+            "transport.listen": f"127.0.0.1:{peers}",
+            **self.settings,
+        }
+        if self.tls:
+            settings["plugins.transport"] = "tls"
+            settings["transport.certificate"] = f"{self.folder}/tls/{node}.pem"
+            settings["transport.key"] = f"{self.folder}/tls/{node}.key"
+            settings["transport.authorities"] = f"{self.folder}/tls/authority.pem"
+        options = [word for key, value in settings.items() for word in ("--set", f"{key}={value}")]
+        with open(f"{self.folder}/{node}.log", "wb") as log:
+            self.processes.append(subprocess.Popen([f"{self.build}/bin/clusterkitd", *options], stdout=log, stderr=log))
+        self.http.append(http)
 
     def stop(self, keep: bool) -> None:
         processes = self.processes + ([self.etcd.process] if self.etcd else [])

@@ -169,7 +169,7 @@ groups:
           runbook: docs/monitoring.md#clusterkitdiskslow
 
       - alert: ClusterKitLogGrows
-        expr: clusterkit_log_entries > 100000
+        expr: clusterkit_log_entries > 100000 unless clusterkit_log_entries < clusterkit_value_bytes / 671  # so many for each 64 MiB
         for: 15m
         labels: {severity: warning}
         annotations:

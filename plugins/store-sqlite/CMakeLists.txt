@@ -1,4 +1,5 @@
 find_package(SQLite3 REQUIRED)
+find_package(LibLZMA REQUIRED)
 
 # Everything but the entry, so that the tests can reach the parts.
 add_library(store_sqlite_parts STATIC
@@ -8,6 +9,6 @@ add_library(store_sqlite_parts STATIC
 target_include_directories(store_sqlite_parts PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_options(store_sqlite_parts PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>)
 target_link_libraries(store_sqlite_parts PUBLIC ClusterKit::headers SQLite::SQLite3 Threads::Threads
-  PRIVATE clusterkit_os clusterkit_warnings)
+  PRIVATE LibLZMA::LibLZMA clusterkit_os clusterkit_warnings)
 
 clusterkit_add_plugin(store-sqlite KIND store SOURCES plugin.cpp LIBRARIES store_sqlite_parts clusterkit_warnings)

@@ -1,5 +1,7 @@
 #include "snapshot_files.hpp"
 
+#include <lzma.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -8,16 +10,21 @@ namespace clusterkit::sqlite {
 
 namespace {
 
-constexpr std::uint64_t readSize = 1 << 20;
+constexpr std::uint64_t readSize = 256 << 10;  // stays in the processor's cache
 // Synced in slices, so that the log's own sync never waits for a whole snapshot.
 constexpr std::uint64_t syncSlice = 8 << 20;
 
+// The same as Crc64, several times as fast where the processor multiplies without carry.
+std::uint64_t checksumWith(std::uint64_t before, std::string_view bytes) {
+  return lzma_crc64(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size(), before);
+}
+
 std::uint64_t checksumOf(const File& file) {
-  Crc64 crc;
+  std::uint64_t checksum = 0;
   for (std::uint64_t offset = 0;;) {
     const std::string part = file.read(offset, readSize);
-    if (part.empty()) return crc.value();
-    crc.add(part);
+    if (part.empty()) return checksum;
+    checksum = checksumWith(checksum, part);
     offset += part.size();
   }
 }
@@ -106,7 +113,7 @@ void IncomingSnapshot::write(std::string_view chunk) {
   guarded([&] {
     openFile();
     file_.write(row_.size, chunk);
-    crc_.add(chunk);
+    row_.checksum = checksumWith(row_.checksum, chunk);
     row_.size += chunk.size();
     unsynced_ += chunk.size();
     if (unsynced_ >= syncSlice) {
@@ -119,7 +126,6 @@ void IncomingSnapshot::write(std::string_view chunk) {
 const SnapshotRow& IncomingSnapshot::finish() {
   guarded([&] {
     openFile();
-    row_.checksum = crc_.value();
     if (announcedSize_ != 0 && announcedSize_ != row_.size)
       throw Error(CK_INVALID, "the snapshot has " + std::to_string(row_.size) + " bytes, announced were " +
                                   std::to_string(announcedSize_));

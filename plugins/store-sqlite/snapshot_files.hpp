@@ -4,7 +4,6 @@
 #pragma once
 
 #include <clusterkit/store.h>
-#include <clusterkit/checksum.hpp>
 
 #include <optional>
 #include <vector>
@@ -60,7 +59,6 @@ class IncomingSnapshot {
   SnapshotRow row_;
   const std::uint64_t announcedSize_, announcedChecksum_;
   File file_;
-  Crc64 crc_;
   std::uint64_t unsynced_ = 0;
   std::optional<Error> failure_;
 };

@@ -86,6 +86,31 @@ TEST(Compaction, S072_SnapshotBesideAnUncommittedChangeHoldsTheConfigurationBefo
   EXPECT_EQ(node.status().configurationIndex, at(1));
 }
 
+// Writes the snapshot that was asked for, with this size. Returns after how many entries the next one is asked for.
+std::uint64_t entriesAfterSnapshotOf(SoloNode& node, std::uint64_t mebibytes) {
+  SnapshotMeta meta = *node.snapshotAsked();
+  meta.totalSize = mebibytes << 20;
+  node.step(SnapshotWritten{meta});
+  for (int i = 0; i < 1000 && node.snapshotAsked()->index == meta.index; ++i) commitOne(node);
+  return node.snapshotAsked()->index.value - meta.index.value;
+}
+
+TEST(Compaction, ALargeStateIsWrittenLessOftenAndLeastWhileItGrows) {
+  SoloNode node = followerAt(10);
+  EXPECT_EQ(entriesAfterSnapshotOf(node, 1), 10U);
+  EXPECT_EQ(entriesAfterSnapshotOf(node, 64), 30U);
+  EXPECT_EQ(entriesAfterSnapshotOf(node, 64), 10U) << "it has stopped growing";
+  EXPECT_EQ(entriesAfterSnapshotOf(node, 640), 370U);
+  EXPECT_EQ(entriesAfterSnapshotOf(node, 640), 100U);
+  EXPECT_EQ(entriesAfterSnapshotOf(node, 0), 10U) << "a host that tells no size";
+}
+
+TEST(Compaction, TheLargestStateLeavesHalfOfTheLogForTheTimeOfItsSnapshot) {
+  SnapshotSchedule schedule;
+  schedule.resume(std::uint64_t{16} << 30);
+  EXPECT_EQ(schedule.limits(Options{}).bytes, Options{}.maxLogBytes / 2);
+}
+
 // Each snapshot takes as long to send as the next one takes to come: without the entries between them it
 // would be sent one after the other, for ever.
 TEST(Compaction, AFollowerThatIsBeingSentASnapshotFindsTheEntriesBehindItAlsoWhenBytesAskForTheNext) {
@@ -118,6 +143,9 @@ TEST(Compaction, AFollowerThatIsBeingSentASnapshotFindsTheEntriesBehindItAlsoWhe
   ASSERT_FALSE(node.raft().progressOf(C)->snapshot.has_value());
   ASSERT_TRUE(node.newest<AppendRequest>(C).has_value());
   EXPECT_EQ(node.newest<AppendRequest>(C)->prevIndex, sent);
+  writeUntilSnapshot();
+  EXPECT_LE(node.status().firstIndex, next(sent))
+      << "also while it loads the snapshot, and takes the entries";
 }
 
 }  // namespace

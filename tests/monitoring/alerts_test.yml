@@ -245,6 +245,8 @@ tests:
     input_series:
       - {series: 'clusterkit_log_entries{instance="bad"}', values: '200000x20'}
       - {series: 'clusterkit_log_entries{instance="good"}', values: '9000x20'}
+      - {series: 'clusterkit_log_entries{instance="large"}', values: '200000x20'}
+      - {series: 'clusterkit_value_bytes{instance="large"}', values: '600000000x20'}
     alert_rule_test:
       - alertname: ClusterKitLogGrows
         eval_time: 16m

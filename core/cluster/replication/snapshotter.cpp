@@ -33,15 +33,22 @@ void Snapshotter::write(const SnapshotMeta& meta, ClusterState state) {
 
 void Snapshotter::tryWrite(SnapshotMeta meta, ClusterState state) {
   const MonotonicTime begun = loop_.now();
-  auto source = sourceOf(state);
+  auto size = std::make_shared<std::uint64_t>(0);
+  auto source = [pieces = sourceOf(state), size]() mutable {
+    auto piece = pieces();
+    if (piece) *size += piece->size();
+    return piece;
+  };
   store_.createSnapshot(
       meta, std::move(source),
-      [this, alive = lifetime_.watch(), meta, begun,
+      [this, alive = lifetime_.watch(), meta, begun, size,
        kept = std::make_unique<ClusterState>(std::move(state))](CallOutcome outcome) {
         if (alive.expired()) return;
         if (outcome.ok()) {
           log_.info("snapshot_written", {{"index", meta.index}, {"took_ms", Duration(loop_.now() - begun)}});
-          consensus_.compact(meta);
+          SnapshotMeta written = meta;
+          written.totalSize = *size;  // by which a consensus may judge when the next one is worth its cost
+          consensus_.compact(written);
         } else if (outcome.status != Status::Stale && outcome.status != Status::Cancelled) {
           log_.warn("snapshot_failed", {{"index", meta.index}, {"reason", outcome.text}});
           retry_ = loop_.timerAfter(kRetry, [this, meta, state = std::move(*kept)]() mutable {

@@ -55,6 +55,7 @@ void Raft::loadState(InitialState& initial) {
 // The configuration in force is the newest in the log, committed or not (4.1).
 void Raft::loadLog(InitialState& initial) {
   snapshot_ = initial.snapshot;
+  snapshotSchedule_.resume(snapshot_.totalSize);
   if (snapshot_.index) {
     if (!snapshot_.configuration) throw std::invalid_argument("the snapshot has no configuration");
     log_.resetTo(snapshot_.index, snapshot_.term);

@@ -60,6 +60,7 @@ struct Progress {
   int denials = 0;           // in a row, of entries that it has acknowledged
   MonotonicTime nextDenial;  // one that comes before it may be of the same probe
   std::optional<OutgoingSnapshot> snapshot;
+  bool hadSnapshot = false;  // from this leader
 
   void becomeProbe(LogIndex nextToSend);
   void becomeReplicate();

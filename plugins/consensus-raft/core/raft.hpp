@@ -21,6 +21,7 @@
 #include "prng.hpp"
 #include "ready.hpp"
 #include "roles.hpp"
+#include "snapshot_schedule.hpp"
 
 namespace clusterkit::raft {
 
@@ -296,6 +297,7 @@ class Raft {
   Log log_;
   ConfigurationHistory configurations_;
   SnapshotMeta snapshot_;
+  SnapshotSchedule snapshotSchedule_;
   Durability durability_;
   bool hardStateChanged_ = false;
   BatchNumber hardStateBatch_;

@@ -21,12 +21,13 @@ void Raft::maybeTakeSnapshot() {
   const std::uint64_t entries = applied_.value - snapshot_.index.value;
   const bool doubted = snapshot_.index && snapshot_.index == doubted_;
   // Asked on every event, and nearly always this is the answer: the whole log is smaller than each limit.
-  const std::uint64_t least = std::min(options_.snapshotBytes, options_.maxLogBytes / 4 * 3);
-  if (entries < options_.snapshotEntries && log_.bytes() < least && !doubted) return;
+  const auto limits = snapshotSchedule_.limits(options_);
+  const std::uint64_t least = std::min(limits.bytes, options_.maxLogBytes / 4 * 3);
+  if (entries < limits.entries && log_.bytes() < least && !doubted) return;
   const std::uint64_t bytes = log_.bytesAfter(snapshot_.index) - log_.bytesAfter(applied_);
   // Before a full log refuses proposals, if a snapshot makes room worth speaking of.
   const bool crowded = log_.bytes() >= options_.maxLogBytes / 4 * 3 && bytes >= options_.maxLogBytes / 8;
-  if (entries < options_.snapshotEntries && bytes < options_.snapshotBytes && !crowded && !doubted) return;
+  if (entries < limits.entries && bytes < limits.bytes && !crowded && !doubted) return;
   const auto& item = configurations_.asOf(applied_);
   takingSnapshot_ = true;
   SnapshotMeta meta;
@@ -51,6 +52,7 @@ void Raft::on(const SnapshotWritten& event) {
   });
   const auto& item = configurations_.asOf(event.meta.index);
   snapshot_ = event.meta;
+  snapshotSchedule_.note(snapshot_.totalSize);
   snapshot_.term = *log_.termAt(event.meta.index);
   snapshot_.configuration = item.configuration;
   snapshot_.configurationIndex = item.index;
@@ -58,16 +60,22 @@ void Raft::on(const SnapshotWritten& event) {
 }
 
 // Some entries stay for followers that are a little late, unless they are large. And all that a follower who
-// is being sent an older snapshot will need next, up to half of the log's limit: without them it would be
-// sent the next snapshot, and if that takes as long, the one after it, for ever.
+// is being sent an older snapshot will need next, also once it has it, up to half of the log's limit: without them
+// it would be sent the next snapshot, and if that takes as long, the one after it, for ever.
 void Raft::compactLog() {
   const LogIndex newest = snapshot_.index;
   const auto bytesFrom = [&](LogIndex index) { return log_.bytesAfter(index) - log_.bytesAfter(newest); };
   LogIndex to{newest.value - std::min(newest.value, options_.trailingEntries)};
   if (bytesFrom(to) > options_.snapshotBytes) to = newest;
+  const auto catchesUp = [this](const Progress& progress) {
+    return progress.hadSnapshot && progress.matchIndex >= log_.baseIndex() &&
+           now_ - progress.lastContact < retryAfterTimeouts * options_.electionTimeout;
+  };
   if (const LeaderState* leader = leading()) {
     for (const auto& [member, progress] : leader->progress) {
-      const LogIndex wanted = progress.snapshot ? progress.snapshot->meta.index : to;
+      const LogIndex wanted = progress.snapshot     ? progress.snapshot->meta.index
+                              : catchesUp(progress) ? progress.matchIndex
+                                                    : to;
       if (wanted < to && bytesFrom(wanted) <= options_.maxLogBytes / 2) to = wanted;
     }
   }
@@ -199,6 +207,7 @@ void Raft::finishSnapshotTo(Progress& progress, const SnapshotReply& reply) {
   const LogIndex agreed = std::max(reply.index, reply.match);
   progress.matchIndex = std::max(progress.matchIndex, reply.match);
   progress.becomeProbe(next(agreed));
+  progress.hadSnapshot = true;
 }
 
 bool Raft::isSendingSnapshot() const {
