@@ -23,8 +23,8 @@ void CopyChanges::commit() {
     settle(partition, change);
     owners.push_back({partition, change.copies.owners()});
   }
-  setOwners(step_, std::move(owners), EpochRise::Always);  // rule EveryChangeRaisesEpoch
-  step_.nodesChanged = true;                               // health counts whole owners
+  setOwners(step_, std::move(owners), reason_, EpochRise::Always);  // rule EveryChangeRaisesEpoch
+  step_.nodesChanged = true;                                        // health counts whole owners
   for (const auto& [partition, change] : changes_) tell(partition, change);
   completeIfDone(step_);
 }

@@ -20,7 +20,7 @@ void assignAllTo(ApplyStep& step, const NodeSpec& node) {
   const std::uint32_t count = step.state.facts->partitionCount;
   std::vector<OwnerChange> changes;
   for (std::uint32_t p = 0; p < count; ++p) changes.push_back({PartitionId(p), {node.member}});
-  setOwners(step, std::move(changes));
+  setOwners(step, std::move(changes), ChangeReason::InitialAssignment);
   const RebalanceStart start{step.index, RebalanceTrigger::NodeJoin, node.id, count, {node.id}};
   step.emit(start);
   for (std::uint32_t p = 0; p < count; ++p) {

@@ -101,7 +101,7 @@ void finishMoves(ApplyStep& step, const std::vector<OwnerChange>& moves,
     released.push_back(difference(presentOwners(step.state, move.partition), move.owners));
     epochs.push_back(step.state.partitions->epochOf(move.partition));
   }
-  setOwners(step, moves);
+  if (!moves.empty()) setOwners(step, moves, news.front().reason);
   for (std::size_t i = 0; i < moves.size(); ++i) {
     const PartitionId partition = moves[i].partition;
     if (step.state.partitions->epochOf(partition) != epochs[i]) announce(step, news[i]);
@@ -185,7 +185,7 @@ void serveWhatIsWhole(ApplyStep& step, MemberId survivor) {
     Owners owners = whole;
     owners.insert(owners.end(), present.begin(), present.end());
     if (owners.size() > kMaxReplicationFactor) owners.resize(kMaxReplicationFactor);
-    setOwners(step, {{handoff.partition, owners}});
+    setOwners(step, {{handoff.partition, owners}}, ChangeReason::Failover);
     const MemberId primary = whole.front();
     announce(step,
              {handoff.partition, whole, {primary}, primaryOf(present), primary, ChangeReason::Failover});

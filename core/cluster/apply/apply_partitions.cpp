@@ -4,6 +4,7 @@
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_step.hpp"
+#include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
 namespace {
@@ -45,9 +46,42 @@ void emitNewPrimary(ApplyStep& step, PartitionId partition, std::string_view old
                             state.partitions->epochOf(partition)});
 }
 
+// `change` says why; the rest is of this moment. An epoch that rises for the same nodes is no change.
+void recordOwners(ApplyStep& step, PartitionId partition, PastOwners change) {
+  ClusterState& state = step.state;
+  if (state.level < kOwnerHistoryLevel) return;
+  change.at = step.now;
+  change.index = step.index;
+  change.epoch = state.partitions->epochOf(partition);
+  for (const MemberId owner : state.partitions->ownersOf(partition))
+    change.owners.emplace_back(state.nodeIdOf(owner));
+  const OwnerHistory* known = state.ownerHistory.find(BigEndianKey(partition));
+  const OwnerHistory history = known != nullptr ? *known : OwnerHistory{partition, {}};
+  const auto newest = newestIn(history);
+  if (change.mark == HistoryMark::None && newest && newest->owners == change.owners) return;
+  put(state.ownerHistory, step.seed(), withChange(history, change));
+}
+
+PastOwners changeFor(const ClusterState& state, ChangeReason reason) {
+  PastOwners change;
+  change.reason = reason;
+  if (state.rebalance && (reason == ChangeReason::Rebalance || reason == ChangeReason::HandoffCompleted)) {
+    change.trigger = state.rebalance->trigger;
+    change.triggerNode = state.rebalance->triggerNode;
+  }
+  return change;
+}
+
 }  // namespace
 
-void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, EpochRise rise) {
+void markOwnerHistory(ApplyStep& step, HistoryMark mark) {
+  PastOwners change;
+  change.mark = mark;
+  for (std::uint32_t p = 0; p < step.state.partitions->partitionCount(); ++p)
+    recordOwners(step, PartitionId(p), change);
+}
+
+void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason reason, EpochRise rise) {
   if (changes.empty()) return;
   ClusterState& state = step.state;
   // Where nodes changed in this step the counters are off here; the end of the step counts anew.
@@ -57,6 +91,7 @@ void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, EpochRise rise
   state.partitions = std::make_shared<const PartitionMap>(state.partitions->withOwners(changes, rise));
   for (const auto& change : changes) {
     if (auto* counter = counterOf(state, change.partition)) ++*counter;
+    recordOwners(step, change.partition, changeFor(state, reason));
   }
   state.topologyIndex = step.index;
   notePinsReached(step, changes);
@@ -73,7 +108,7 @@ void stripOwner(ApplyStep& step, MemberId member, const NodeId& id) {
   for (const PartitionId partition : owned.all()) {
     changes.push_back({partition, ownersWithout(state, state.partitions->ownersOf(partition), member)});
   }
-  setOwners(step, std::move(changes));
+  setOwners(step, std::move(changes), ChangeReason::NodeRemoved);
   for (const PartitionId partition : owned.asPrimary) {
     const MemberId primary = state.partitions->primaryOf(partition);
     if (primary)
@@ -106,7 +141,7 @@ void serveAfterOthers(ApplyStep& step, MemberId member) {
     changes.push_back({partition, std::move(owners)});
     oldPrimaries.emplace_back(state.nodeIdOf(present.front()));
   }
-  setOwners(step, changes);
+  setOwners(step, changes, ChangeReason::Rejoin);
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const PartitionId partition = changes[i].partition;
     step.emit(PartitionChange{partition, copySources(state, changes[i].owners, member),
@@ -156,7 +191,7 @@ void promote(ApplyStep& step, const std::vector<OwnerChange>& changes) {
       flipped.emplace_back(change.partition, NodeId(step.state.nodeIdOf(old)));
     }
   }
-  setOwners(step, changes);
+  setOwners(step, changes, ChangeReason::Failover);
   for (const auto& [partition, old] : flipped) emitNewPrimary(step, partition, old, ChangeReason::Failover);
 }
 

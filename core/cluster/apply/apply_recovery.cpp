@@ -34,6 +34,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   }
   for (auto& node : others) takeOut(step, std::move(node), LeaveReason::RemovedByAdmin);
   for (const auto& node : state.nodes) forgetCheckResults(step, node.key);
+  markOwnerHistory(step, HistoryMark::Restore);
   return {};
 }
 

@@ -99,9 +99,11 @@ void dropQueriesOf(ApplyStep& step, const std::string& session);
 
 // --- Partitions (apply_partitions.cpp) ---
 
-// Changes owners and epochs, and the health that follows from them. Tells nobody.
-void setOwners(ApplyStep& step, std::vector<OwnerChange> changes,
+// Changes owners and epochs, and the health and the history that follow from them. Tells nobody.
+void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason reason,
                EpochRise rise = EpochRise::WhereOwnersDiffer);
+// The history of every partition gets its present owners.
+void markOwnerHistory(ApplyStep& step, HistoryMark mark);
 // Takes the member (whose node had this id) out of every owner list and tells of it.
 void stripOwner(ApplyStep& step, MemberId member, const NodeId& id);
 // A node is back and may lack something, with handoff = immediate: the other live owners of its partitions come before

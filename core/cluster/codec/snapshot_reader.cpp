@@ -147,6 +147,9 @@ class SnapshotReader::Parser {
   bool admit(const EntryOf<PrimaryPin>& pin) {
     return pin.value.partition.value < partitions_.size() && state_.findNode(pin.value.node) != nullptr;
   }
+  bool admit(const EntryOf<OwnerHistory>& history) {
+    return history.value.partition.value < partitions_.size() && fits(history);
+  }
   bool admit(const EntryOf<Session>& session) {
     indexChecks(state_, session.key, session.value.spec);
     return !session.key.empty();

@@ -30,6 +30,7 @@
 #include "cluster/model/lock.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/model/outcome.hpp"
+#include "cluster/model/owner_history.hpp"
 #include "cluster/model/partition_copies.hpp"
 #include "cluster/model/primary_pin.hpp"
 #include "cluster/model/rebalance.hpp"
@@ -127,6 +128,7 @@ struct ClusterState : StateHeader, GroupState {
   PersistentMap<GatheringRecord> gatherings;  // likewise: where stores offer or have offered data
   PersistentMap<StoreRecord> stores;          // by node id, where tracksStores()
   PersistentMap<PrimaryPin> pins;             // by BigEndianKey(partition); none below feature level 2
+  PersistentMap<OwnerHistory> ownerHistory;   // likewise
   ClusterHealth health;
 
   PersistentMap<ServicePointer> services;  // none below feature level 1
@@ -233,7 +235,7 @@ using Collections =
                    Collection<24, &ClusterState::parkedServices>, Collection<25, &ClusterState::groups>,
                    Collection<26, &ClusterState::workers>, Collection<27, &ClusterState::groupPartitions>,
                    Collection<28, &ClusterState::pins>, Collection<29, &ClusterState::queries>,
-                   Collection<30, &ClusterState::userEvents>>;
+                   Collection<30, &ClusterState::userEvents>, Collection<35, &ClusterState::ownerHistory>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

@@ -1,0 +1,70 @@
+#include "cluster/model/owner_history.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+
+struct OwnerChanges {
+  std::vector<PastOwners> changes;
+};
+auto tableOf(fields::Type<OwnerChanges>) -> fields::Table<fields::Message<1, &OwnerChanges::changes>>;
+
+namespace {
+
+// The bytes of the first `count` changes.
+std::string_view firstChanges(std::string_view changes, std::size_t count) {
+  fields::Input in(changes);
+  std::size_t length = 0;
+  for (std::string_view one; count > 0 && !in.isAtEnd(); --count) {
+    in.readTag();
+    if (!in.readBytes(one)) break;
+    length = static_cast<std::size_t>(one.data() - changes.data()) + one.size();
+  }
+  return changes.substr(0, length);
+}
+
+std::vector<PastOwners> decodedChanges(std::string_view bytes) {
+  OwnerChanges all;
+  if (!fields::decode(bytes, all)) return {};
+  return std::move(all.changes);
+}
+
+}  // namespace
+
+std::string_view reasonOf(const PastOwners& change) {
+  switch (change.mark) {
+    case HistoryMark::None: return toString(change.reason);
+    case HistoryMark::Upgrade: return "upgrade";
+    case HistoryMark::Restore: return "restore";
+  }
+  return {};
+}
+
+std::vector<PastOwners> changesIn(const OwnerHistory& history) { return decodedChanges(history.changes); }
+
+std::optional<PastOwners> newestIn(const OwnerHistory& history) {
+  std::vector<PastOwners> newest = decodedChanges(firstChanges(history.changes, 1));
+  if (newest.empty()) return std::nullopt;
+  return std::move(newest.front());
+}
+
+OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change) {
+  std::string_view older = history.changes;
+  if (const auto newest = newestIn(history); newest && newest->index == change.index)
+    older.remove_prefix(firstChanges(older, 1).size());
+  older = firstChanges(older, kKeptOwnerChanges - 1);
+  const std::string first = fields::encode(OwnerChanges{{change}});
+  std::string all;
+  all.reserve(first.size() + older.size());
+  all.append(first).append(older);
+  return {history.partition, std::move(all)};
+}
+
+bool fits(const PersistentMap<OwnerHistory>::Entry& entry) {
+  const std::vector<PastOwners> changes = changesIn(entry.value);
+  return !changes.empty() && changes.size() <= kKeptOwnerChanges &&
+         std::ranges::none_of(changes, [](const PastOwners& change) { return reasonOf(change).empty(); });
+}
+
+}  // namespace clusterkit
