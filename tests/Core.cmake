@@ -51,7 +51,7 @@ clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends library da
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
-clusterkit_test(cli_test LABEL unit FOLDERS cli/common cli/groups cli/remote cli/local SOURCES cli/usage_test.cpp
+clusterkit_test(cli_test LABEL unit FOLDERS diagnosis cli/common cli/groups cli/remote cli/local SOURCES cli/usage_test.cpp
   LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support)
 target_include_directories(cli_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 add_test(NAME cli_shared_openssl COMMAND ${CMAKE_NM} --dynamic --undefined-only $<TARGET_FILE:clusterkit_cli>)

@@ -1,32 +1,42 @@
 // `clusterkit check`: is all well, and what should I do? Asks every node, and prints what they tell as one screen.
 #include <algorithm>
+#include <chrono>
 #include <ostream>
 
 #include "base/json_text.hpp"
 #include "cli/common/commands.hpp"
-#include "cli/groups/group_check.hpp"
-#include "cli/remote/cluster_answers.hpp"
+#include "cli/common/node_access.hpp"
+#include "cli/groups/group_responses.hpp"
+#include "cli/remote/http_source.hpp"
+#include "diagnosis/cluster_answers.hpp"
+#include "diagnosis/group_check.hpp"
+#include "diagnosis/report.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-constexpr int kSomethingToDo = 1, kNotAsked = 2;
+using diagnosis::Subject;
 
-bool isWell(const std::vector<Subject>& subjects) {
-  return std::all_of(subjects.begin(), subjects.end(), [](const Subject& s) { return s.findings.empty(); });
+constexpr int kSomethingToDo = 1, kNotAsked = 2;
+constexpr http::ClientTimeouts kNodePatience{std::chrono::seconds(2), std::chrono::seconds(5),
+                                             std::chrono::seconds(5)};
+
+std::vector<Subject> subjectsOf(http::HttpClient& client) {
+  client.setTimeouts(kNodePatience);
+  HttpSource first(client);
+  const auto connect = [access = client.access()](const diagnosis::NodeAnswer& node) {
+    return std::make_unique<HttpSource>(clientFor(node.address, access, kNodePatience));
+  };
+  std::vector<Subject> subjects = diagnosis::diagnose(diagnosis::askCluster(first, connect));
+  if (const auto groups = diagnosis::checkGroups(first))
+    subjects.push_back({"groups", groups->summary, groups->findings});
+  return subjects;
 }
 
 std::string jsonOf(const std::vector<Subject>& subjects) {
   JsonText json;
-  json.beginObject().flag("well", isWell(subjects)).key("subjects").beginArray();
-  for (const Subject& subject : subjects) {
-    json.beginObject().field("subject", subject.name).flag("well", subject.findings.empty());
-    json.field("summary", subject.summary).key("findings").beginArray();
-    for (const std::string& finding : subject.findings) json.string(finding);
-    json.endArray().endObject();
-  }
-  json.endArray().endObject();
-  return json.take() + "\n";
+  diagnosis::writeSubjects(json.beginObject(), subjects);
+  return json.endObject().take() + "\n";
 }
 
 std::string screenOf(const std::vector<Subject>& subjects) {
@@ -36,7 +46,7 @@ std::string screenOf(const std::vector<Subject>& subjects) {
   for (const Subject& subject : subjects) {
     screen += subject.findings.empty() ? "ok  " : "!!  ";
     screen += subject.name + std::string(width + 2 - subject.name.size(), ' ') + subject.summary + "\n";
-    for (const std::string& finding : subject.findings) screen += "      " + finding + "\n";
+    for (const std::string& finding : subject.findings) screen += "      " + printable(finding) + "\n";
   }
   return screen;
 }
@@ -47,14 +57,12 @@ std::string screenOf(const std::vector<Subject>& subjects) {
 void check(const Session& session, const Arguments&) {
   std::vector<Subject> subjects;
   try {
-    subjects = diagnose(askCluster(session.client));
-    if (const auto groups = checkGroups(session.client))
-      subjects.push_back({"groups", groups->summary, groups->findings});
+    subjects = subjectsOf(session.client);
   } catch (const std::exception& error) {
     throw CommandFailed(kNotAsked, error.what());
   }
   session.out << (session.output == Output::Json ? jsonOf(subjects) : screenOf(subjects));
-  if (!isWell(subjects)) throw CommandFailed(kSomethingToDo, "");
+  if (!diagnosis::isWell(subjects)) throw CommandFailed(kSomethingToDo, "");
 }
 
 }  // namespace clusterkit::cli

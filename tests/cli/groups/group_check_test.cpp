@@ -1,8 +1,9 @@
 // The line `groups` of `clusterkit check`, and what a restore says of groups.
-#include "cli/groups/group_check.hpp"
+#include "diagnosis/group_check.hpp"
 
 #include "cli/groups/group_command_fixture.hpp"
 #include "cli/local/new_life.hpp"
+#include "cli/remote/http_source.hpp"
 #include "cluster/codec/token_text.hpp"
 
 namespace clusterkit::cli {
@@ -15,10 +16,11 @@ using testing::IsEmpty;
 class GroupCheck : public test::GroupCommandTest {
  protected:
   // Each of `meanwhile` happens before one more look.
-  std::optional<GroupsReport> checked(std::vector<std::function<void()>> meanwhile = {}) const {
+  std::optional<diagnosis::GroupsReport> checked(std::vector<std::function<void()>> meanwhile = {}) const {
     http::HttpClient client(address_, {}, nullptr, std::make_shared<http::ClientAccess>(login_));
     std::size_t looks = 0;
-    return checkGroups(client, [&] {
+    HttpSource source(client);
+    return diagnosis::checkGroups(source, [&] {
       if (looks == meanwhile.size()) return false;
       meanwhile[looks++]();
       return true;

@@ -1,9 +1,10 @@
 // `clusterkit move` and `unpin`, and what `check` says of an uneven map.
-#include "cli/remote/evenness.hpp"
+#include "diagnosis/evenness.hpp"
 
 #include <gmock/gmock.h>
 
 #include "cli/command_fixture.hpp"
+#include "cli/remote/http_source.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -16,7 +17,8 @@ class UnevenMap : public clusterkit::test::CommandTest {
   }
   std::vector<std::string> findings() const {
     http::HttpClient client(address_);
-    return findingsOn(askEvenness(client));
+    HttpSource source(client);
+    return findingsOn(diagnosis::askEvenness(source));
   }
 };
 
@@ -49,7 +51,7 @@ TEST_F(UnevenMap, APinIsListedAndNamedUntilItsNodeIsThePrimary) {
 }
 
 TEST(EvennessFindings, NameTheNodesTheNumbersAndTheRemedy) {
-  EvennessAnswer map;
+  diagnosis::EvennessAnswer map;
   map.primaries = {{"n1", {0, 21}}, {"n2", {64, 22}}, {"n3", {0, 21}}, {"n4", {5, 5}}};
   const std::string uneven =
       "the primaries are uneven (n2 has 64 instead of 22, n1 has 0 instead of 21, n3 has 0 instead of 21): ";

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/remote/evenness.hpp"
+#include "diagnosis/evenness.hpp"
 
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 
 struct DiskAnswer {
   std::uint64_t free = 0, size = 0;  // bytes
@@ -80,4 +80,4 @@ struct Subject {
 // Always the same subjects in the same order. "engine" is there for a consensus that has one, "voters" where nodes vote.
 std::vector<Subject> diagnose(const ClusterAnswer& cluster);
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

@@ -1,4 +1,4 @@
-#include "cli/remote/diagnosis.hpp"
+#include "diagnosis/diagnosis.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 
 #include "base/text.hpp"
 
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 namespace {
 
 using std::chrono::milliseconds;
@@ -326,4 +326,4 @@ std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
   return all;
 }
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

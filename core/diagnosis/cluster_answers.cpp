@@ -1,4 +1,4 @@
-#include "cli/remote/cluster_answers.hpp"
+#include "diagnosis/cluster_answers.hpp"
 
 #include <Poco/DateTimeFormat.h>
 #include <Poco/DateTimeParser.h>
@@ -7,29 +7,23 @@
 #include <functional>
 #include <future>
 
-#include "cli/common/answers.hpp"
-#include "cli/common/node_access.hpp"
 #include "http/common/query.hpp"
 
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 namespace {
 
 using std::chrono::duration_cast;
 using std::chrono::milliseconds;
-using Access = std::shared_ptr<const http::ClientAccess>;
 
-constexpr http::ClientTimeouts kNodePatience{milliseconds(2000), milliseconds(5000), milliseconds(5000)};
 constexpr std::size_t kAtOnce = 32;
 
 // Empty where the node does not have it: an older version, or one without a cluster.
-JsonBody askIfThere(http::HttpClient& client, const std::string& target) {
+JsonBody askIfThere(Source& client, const std::string& target) {
   const http::ClientAnswer answer = client.get(target);
   if (answer.status == 401 || answer.status == 403)
     checked(answer);  // throws: it is there, but not for this token
   return answerIn(answer.status == 200 ? answer.body : "{}");
 }
-
-std::string textIn(const JsonBody& object, const char* name) { return object.text(name).value_or(""); }
 
 // How far a clock is ahead of ours, when it said `time` between these two moments.
 std::optional<milliseconds> aheadOfUs(const std::string& time, WallTime before, WallTime after) {
@@ -73,9 +67,9 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAns
         DiskAnswer{disk->requiredNumber("free"), disk->requiredNumber("size"), disk->flag("full") == true};
 }
 
-void askNode(NodeAnswer& node, const Access& access) {
+void askNode(NodeAnswer& node, const Connect& connect) {
   try {
-    const auto client = clientFor(node.address, access, kNodePatience);
+    const auto client = connect(node);
     const WallTime before = std::chrono::system_clock::now();
     const http::ClientAnswer answer = client->get("/v1/status");
     const WallTime after = std::chrono::system_clock::now();
@@ -102,7 +96,7 @@ void askAll(std::vector<NodeAnswer>& nodes, const std::function<void(NodeAnswer&
 }
 
 // While clients write, each node has told its hash at another index. A node keeps its last few, so most have the middle one.
-void askForCommonHash(std::vector<NodeAnswer>& nodes, const Access& access) {
+void askForCommonHash(std::vector<NodeAnswer>& nodes, const Connect& connect) {
   std::vector<std::uint64_t> indexes;
   for (const NodeAnswer& node : nodes)
     if (!node.stateHashes.empty()) indexes.push_back(node.stateHashes.begin()->first);
@@ -112,7 +106,7 @@ void askForCommonHash(std::vector<NodeAnswer>& nodes, const Access& access) {
   askAll(nodes, [&](NodeAnswer& node) {
     if (node.stateHashes.empty() || node.stateHashes.contains(middle)) return;
     try {
-      const auto client = clientFor(node.address, access, kNodePatience);
+      const auto client = connect(node);
       readStateHash(askIfThere(*client, "/v1/status?index=" + std::to_string(middle)), node);
     } catch (const std::exception& error) {
       node.silence = error.what();
@@ -129,7 +123,7 @@ void readConsensus(const JsonBody& status, ClusterAnswer& cluster) {
   cluster.engine = engineIn(status);
 }
 
-void readPartitions(http::HttpClient& client, ClusterAnswer& cluster) {
+void readPartitions(Source& client, ClusterAnswer& cluster) {
   for (const JsonBody& partition : askIfThere(client, "/partitions").objects("partitions")) {
     const std::string state = partition.requiredText("state");
     ++cluster.partitions;
@@ -146,7 +140,7 @@ void readPartitions(http::HttpClient& client, ClusterAnswer& cluster) {
   cluster.rebalance = textIn(askIfThere(client, "/v1/rebalance"), "state");
 }
 
-void readFollowedService(http::HttpClient& client, ClusterAnswer& cluster) {
+void readFollowedService(Source& client, ClusterAnswer& cluster) {
   cluster.followed = textIn(askIfThere(client, "/v1/rebalance/settings"), "follow");
   if (cluster.followed.empty()) return;
   const JsonBody service = askIfThere(client, "/v1/services/" + http::percentEncode(cluster.followed));
@@ -154,7 +148,7 @@ void readFollowedService(http::HttpClient& client, ClusterAnswer& cluster) {
     if (instance.text("status") == "critical") cluster.failingAt.insert(textIn(instance, "node"));
 }
 
-void readVersions(http::HttpClient& client, ClusterAnswer& cluster) {
+void readVersions(Source& client, ClusterAnswer& cluster) {
   const JsonBody upgrade = askIfThere(client, "/v1/upgrade");
   cluster.level = upgrade.number("level").value_or(0);
   cluster.newestLevel = upgrade.number("newest").value_or(0);
@@ -163,7 +157,7 @@ void readVersions(http::HttpClient& client, ClusterAnswer& cluster) {
 }
 
 // What all nodes agree on, from one of them.
-void readCluster(http::HttpClient& client, ClusterAnswer& cluster) {
+void readCluster(Source& client, ClusterAnswer& cluster) {
   readConsensus(answerIn(checked(client.get("/v1/status"))), cluster);
   readPartitions(client, cluster);
   readFollowedService(client, cluster);
@@ -171,20 +165,20 @@ void readCluster(http::HttpClient& client, ClusterAnswer& cluster) {
 }
 
 // The leader makes the plan, so a request without a leader would only wait.
-void askLeaderForEvenness(NodeAnswer& leader, const Access& access, ClusterAnswer& cluster) {
+void askLeaderForEvenness(NodeAnswer& leader, const Connect& connect, ClusterAnswer& cluster) {
   if (!leader.silence.empty()) return;
   try {
-    cluster.evenness = askEvenness(*clientFor(leader.address, access, kNodePatience));
+    cluster.evenness = askEvenness(*connect(leader));
   } catch (const std::exception& error) {
     leader.silence = error.what();
   }
 }
 
 // False when there is no good answer; askAll() will say so.
-bool tryCluster(const std::string& address, const Access& access, ClusterAnswer& cluster) {
+bool tryCluster(const NodeAnswer& node, const Connect& connect, ClusterAnswer& cluster) {
   ClusterAnswer told = cluster;
   try {
-    readCluster(*clientFor(address, access, kNodePatience), told);
+    readCluster(*connect(node), told);
   } catch (const std::exception&) {
     return false;
   }
@@ -194,8 +188,7 @@ bool tryCluster(const std::string& address, const Access& access, ClusterAnswer&
 
 }  // namespace
 
-ClusterAnswer askCluster(http::HttpClient& client) {
-  client.setTimeouts(kNodePatience);
+ClusterAnswer askCluster(Source& client, const Connect& connect) {
   const JsonBody status = answerIn(checked(client.get("/v1/status")));
   ClusterAnswer cluster;
   for (const JsonBody& node : askIfThere(client, "/nodes?limit=1000").objects("nodes")) {
@@ -214,13 +207,11 @@ ClusterAnswer askCluster(http::HttpClient& client) {
   const auto leader = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
                                    [&](const NodeAnswer& node) { return node.id == cluster.leader; });
   const auto leaderAt = static_cast<std::size_t>(leader - cluster.nodes.begin());
-  if (leader == cluster.nodes.end() || !tryCluster(leader->address, client.access(), cluster))
-    readCluster(client, cluster);
-  askAll(cluster.nodes, [access = client.access()](NodeAnswer& node) { askNode(node, access); });
-  askForCommonHash(cluster.nodes, client.access());
-  if (leaderAt < cluster.nodes.size())
-    askLeaderForEvenness(cluster.nodes[leaderAt], client.access(), cluster);
+  if (leader == cluster.nodes.end() || !tryCluster(*leader, connect, cluster)) readCluster(client, cluster);
+  askAll(cluster.nodes, [&connect](NodeAnswer& node) { askNode(node, connect); });
+  askForCommonHash(cluster.nodes, connect);
+  if (leaderAt < cluster.nodes.size()) askLeaderForEvenness(cluster.nodes[leaderAt], connect, cluster);
   return cluster;
 }
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

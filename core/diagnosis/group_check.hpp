@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "http/client/http_client.hpp"
+#include "diagnosis/source.hpp"
 
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 
 struct GroupsReport {
   std::string summary;
@@ -21,6 +21,6 @@ NextLook forAHandOver();  // two seconds in all
 
 // From the state of the asked node. Nothing: the cluster has no group, or the node's version knows none.
 // Throws what the client throws.
-std::optional<GroupsReport> checkGroups(http::HttpClient& client, const NextLook& nextLook = forAHandOver());
+std::optional<GroupsReport> checkGroups(Source& client, const NextLook& nextLook = forAHandOver());
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

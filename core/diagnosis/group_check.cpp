@@ -1,4 +1,4 @@
-#include "cli/groups/group_check.hpp"
+#include "diagnosis/group_check.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -9,11 +9,9 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "cli/common/answers.hpp"
-#include "cli/groups/group_responses.hpp"
 #include "http/common/query.hpp"
 
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 namespace {
 
 constexpr std::chrono::milliseconds kBetweenLooks{200}, kHandOver{2000};
@@ -41,20 +39,20 @@ std::string numberOf(std::uint64_t number, const std::string& what) {
 }
 
 void explain(const JsonBody& map, IdleGroup& idle) {
-  const std::string name = cell(map, "name");
+  const std::string name = textIn(map, "name");
   std::string drained;
   bool takes = false;
-  for (const JsonBody& worker : listIn(map, "workers")) {
+  for (const JsonBody& worker : map.objects("workers")) {
     if (worker.text("status") != "active") continue;
     if (worker.flag("drained") != true)
       takes = true;
     else if (drained.empty())
-      drained = cell(worker, "id");
+      drained = textIn(worker, "id");
   }
   const bool waits = map.text("state") == "waiting";
   idle.mayPass = takes && !waits;
   if (waits)
-    idle.reason = "after a restore nothing is granted for " + cell(map, "max_ttl") +
+    idle.reason = "after a restore nothing is granted for " + textIn(map, "max_ttl") +
                   "; if no worker from before runs, clusterkit group resume " + name;
   else if (!takes && !drained.empty())
     idle.reason =
@@ -62,8 +60,8 @@ void explain(const JsonBody& map, IdleGroup& idle) {
   else if (!takes)
     idle.reason = "no worker runs; start one (docs/workers.md), or clusterkit group delete " + name;
   else if (map.number("without_worker") == map.number("partition_count") &&
-           parseDuration(cell(map, "delay")) >= kHandOver)
-    idle.reason = "the first plan waits for more workers; wait, or lower delay=" + cell(map, "delay") +
+           parseDuration(textIn(map, "delay")) >= kHandOver)
+    idle.reason = "the first plan waits for more workers; wait, or lower delay=" + textIn(map, "delay") +
                   " by clusterkit group set " + name;
   else
     idle.reason = "it has workers, but the leader grants nothing; see the lines above, and the leader's log";
@@ -71,25 +69,36 @@ void explain(const JsonBody& map, IdleGroup& idle) {
 
 IdleGroup idleIn(const JsonBody& map) {
   IdleGroup idle;
-  for (const JsonBody& one : listIn(map, "partitions"))
+  for (const JsonBody& one : map.objects("partitions"))
     if (one.text("state") == "free")
-      idle.partitions.emplace_back(cell(one, "partition"), one.requiredNumber("epoch"));
+      idle.partitions.emplace_back(textIn(one, "partition"), one.requiredNumber("epoch"));
   idle.count = idle.partitions.size();
   if (map.text("kind") == "tasks") idle.unit = "task";
   explain(map, idle);
   return idle;
 }
 
-GroupsLook lookAtMaps(http::HttpClient& client) {
+std::vector<JsonBody> allGroups(Source& client) {
+  std::vector<JsonBody> all;
+  for (std::string after;;) {
+    const JsonBody page = answerIn(checked(client.get("/v1/groups?limit=1000&consistency=local" + after)));
+    for (JsonBody& group : page.objects("groups")) all.push_back(std::move(group));
+    if (page.flag("has_more") != true) return all;
+    after = "&after=" + http::percentEncode(page.requiredText("next_after"));
+  }
+}
+
+GroupsLook lookAtMaps(Source& client) {
   GroupsLook look;
-  for (const JsonBody& group : pagesOf(client, "/v1/groups?limit=1000&consistency=local", "groups")) {
+  for (const JsonBody& group : allGroups(client)) {
     ++look.groups;
     look.partitions += group.requiredNumber("partition_count");
     look.workers += group.requiredNumber("worker_count");
     look.reserved += group.requiredNumber("reserved");
     if (group.number("without_worker") == group.number("reserved")) continue;
     const std::string name = group.requiredText("name");
-    const http::ClientAnswer map = client.get(groupTarget(name) + "?consistency=local");
+    const http::ClientAnswer map =
+        client.get("/v1/groups/" + http::percentEncode(name) + "?consistency=local");
     if (map.status == 404) continue;  // deleted meanwhile
     if (IdleGroup idle = idleIn(answerIn(checked(map))); idle.count > 0)
       look.idle.emplace(name, std::move(idle));
@@ -98,7 +107,7 @@ GroupsLook lookAtMaps(http::HttpClient& client) {
 }
 
 // Reads lines such as: clusterkit_group_workers{group="mail"} 2
-GroupsLook lookAtMetrics(http::HttpClient& client) {
+GroupsLook lookAtMetrics(Source& client) {
   using ByGroup = std::map<std::string, std::uint64_t>;
   std::map<std::string, ByGroup> gauges;
   for (const std::string& line : splitTrimmed(checked(client.get("/metrics")), '\n'))
@@ -139,7 +148,7 @@ void keepLasting(const GroupsLook& earlier, GroupsLook& later) {
 std::string findingOf(const std::string& group, const IdleGroup& idle) {
   std::vector<std::string> names;
   for (const FreePartition& one : idle.partitions)
-    if (names.size() < kMostPartitionsNamed) names.push_back(printable(one.first));
+    if (names.size() < kMostPartitionsNamed) names.push_back(oneLine(one.first));
   const std::string named =
       names.empty() ? "" : " (" + joined(names) + (idle.count > names.size() ? ", ...)" : ")");
   return group + " has " + numberOf(idle.count, idle.unit) + " without a worker" + named + ": " + idle.reason;
@@ -171,7 +180,7 @@ NextLook forAHandOver() {
   };
 }
 
-std::optional<GroupsReport> checkGroups(http::HttpClient& client, const NextLook& nextLook) {
+std::optional<GroupsReport> checkGroups(Source& client, const NextLook& nextLook) {
   const int status = client.get("/v1/groups?limit=1&consistency=local").status;
   if (status == 404 || status == 503) return std::nullopt;  // an older version; a node without a cluster
   const auto lookAt = status == 403 ? lookAtMetrics : lookAtMaps;
@@ -185,4 +194,4 @@ std::optional<GroupsReport> checkGroups(http::HttpClient& client, const NextLook
   return look.groups == 0 ? std::nullopt : std::optional(reportOf(look));
 }
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

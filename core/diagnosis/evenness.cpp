@@ -1,12 +1,10 @@
-#include "cli/remote/evenness.hpp"
+#include "diagnosis/evenness.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
 
-#include "cli/common/answers.hpp"
-
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 namespace {
 
 using Shares = std::map<std::string, EvennessAnswer::Share>;
@@ -14,7 +12,7 @@ using Shares = std::map<std::string, EvennessAnswer::Share>;
 constexpr std::size_t kNamedAtMost = 5;  // nodes or pins in one finding
 
 // Empty where the node does not have it: an older version, or a leader that was just elected.
-JsonBody optionalAnswer(http::HttpClient& client, const std::string& target) {
+JsonBody optionalAnswer(Source& client, const std::string& target) {
   const http::ClientAnswer answer = client.get(target);
   return answerIn(answer.status == 200 ? answer.body : "{}");
 }
@@ -64,7 +62,7 @@ std::string helpForPrimaries(const EvennessAnswer& map) {
 
 }  // namespace
 
-EvennessAnswer askEvenness(http::HttpClient& client) {
+EvennessAnswer askEvenness(Source& client) {
   const JsonBody rebalance = optionalAnswer(client, "/v1/rebalance");
   if (rebalance.text("state") != "idle") return {};
   std::map<std::string, JsonBody> moves;
@@ -105,4 +103,4 @@ std::vector<std::string> findingsOn(const EvennessAnswer& map) {
   return findings;
 }
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

@@ -1,11 +1,11 @@
 // `clusterkit check`: from what the nodes tell to what an operator should do.
-#include "cli/remote/diagnosis.hpp"
+#include "diagnosis/diagnosis.hpp"
 
 #include <gmock/gmock.h>
 
 #include <algorithm>
 
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 namespace {
 
 using namespace std::chrono_literals;
@@ -240,4 +240,4 @@ TEST_F(DiagnosisOnAnEngine, NodesWithTheSameProblemShareALine) {
 }
 
 }  // namespace
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

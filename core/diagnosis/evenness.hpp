@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "http/client/http_client.hpp"
+#include "diagnosis/source.hpp"
 
-namespace clusterkit::cli {
+namespace clusterkit::diagnosis {
 
 struct EvennessAnswer {
   struct Share {
@@ -25,9 +25,9 @@ struct EvennessAnswer {
 };
 
 // Empty while a rebalance is under way, and when the map changes between the requests. Throws what the client throws.
-EvennessAnswer askEvenness(http::HttpClient& client);
+EvennessAnswer askEvenness(Source& client);
 
 // Each one sentence: what is uneven, and what helps. Pure.
 std::vector<std::string> findingsOn(const EvennessAnswer& map);
 
-}  // namespace clusterkit::cli
+}  // namespace clusterkit::diagnosis

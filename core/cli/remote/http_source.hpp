@@ -1,0 +1,30 @@
+// The diagnosis asks a node as the command's user.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "cli/common/answers.hpp"
+#include "diagnosis/source.hpp"
+
+namespace clusterkit::cli {
+
+class HttpSource final : public diagnosis::Source {
+ public:
+  explicit HttpSource(http::HttpClient& client) : client_(client) {}
+  explicit HttpSource(std::unique_ptr<http::HttpClient> client) : own_(std::move(client)), client_(*own_) {}
+
+  http::ClientAnswer get(const std::string& target) override {
+    http::ClientAnswer answer = client_.get(target);
+    if (answer.status == 401) checked(answer);  // throws, and says how to log in
+    return answer;
+  }
+  std::string address() const override { return client_.address(); }
+
+ private:
+  std::unique_ptr<http::HttpClient> own_;
+  http::HttpClient& client_;
+};
+
+}  // namespace clusterkit::cli

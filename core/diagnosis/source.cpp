@@ -1,0 +1,24 @@
+#include "diagnosis/source.hpp"
+
+#include <stdexcept>
+
+#include "http/client/error_response.hpp"
+
+namespace clusterkit::diagnosis {
+
+std::string checked(const http::ClientAnswer& answer) {
+  if (answer.status / 100 == 2) return answer.body;
+  const auto refusal = http::refusalIn(answer);
+  if (!refusal) throw std::runtime_error("status " + std::to_string(answer.status) + ": " + answer.body);
+  throw std::runtime_error(refusal->message + " (" + refusal->code + ", " + refusal->outcome + ")");
+}
+
+JsonBody answerIn(const std::string& body) {
+  constexpr std::size_t kDeepest = 1000;  // only protects the stack
+  if (body.empty()) throw JsonError("the body is empty");
+  return JsonBody(body, JsonBody::Names::Exact, kDeepest);
+}
+
+std::string textIn(const JsonBody& object, const char* name) { return object.text(name).value_or(""); }
+
+}  // namespace clusterkit::diagnosis
