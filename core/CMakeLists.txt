@@ -13,6 +13,7 @@ find_path(LDNS_INCLUDE_DIR ldns/ldns.h REQUIRED)
 find_path(NGHTTP2_INCLUDE_DIR nghttp2/nghttp2.h REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(RE2 REQUIRED re2)
+include(Embed)
 include(Folders)
 
 # Foundations
@@ -113,6 +114,8 @@ target_link_directories(clusterkit_pattern INTERFACE "$<BUILD_INTERFACE:${RE2_LI
 target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_VERSION="${PROJECT_VERSION}">)
 # An object file of its own: a plugin that links base and reads no JSON does not load Poco's JSON library.
 set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+clusterkit_embed(clusterkit_api FUNCTION openApiFiles FOLDER ${PROJECT_SOURCE_DIR}/docs FILES openapi.yaml)
 
 add_subdirectory(daemon)
 add_subdirectory(cli)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -87,6 +88,19 @@ struct LoadSample {
   std::uint64_t sinkLag = 0;      // events that its slowest sink is behind, at the end
 };
 
+// When a certificate that this node uses ends; of several authorities, the first to end.
+struct CertificateEnd {
+  std::string port;  // "http", "transport"
+  std::string kind;  // "certificate", "authority"
+  std::string name;  // in the certificate; may be empty
+  std::chrono::sys_seconds begins, ends;
+};
+
+struct LoopPulse {
+  Duration silence{};     // how long the node loop has not taken a turn that was due
+  bool computes = false;  // it has used the processor for most of that time
+};
+
 class LocalNode {
  public:
   virtual ~LocalNode() = default;
@@ -96,6 +110,8 @@ class LocalNode {
   virtual std::vector<PluginView> plugins() const = 0;
   virtual std::vector<MetricFamily> metrics() const = 0;
   virtual std::vector<LoadSample> recentLoad() const = 0;  // of the last minutes, the oldest first
+  virtual std::vector<CertificateEnd> certificates() const { return {}; }
+  virtual LoopPulse pulse() const { return {}; }
 
   // Another node has asked for this one's status, and says who it is (kAskerHeader).
   virtual void seenBy(const std::string& asker) = 0;

@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 #include <string_view>
@@ -17,21 +18,34 @@ std::string_view bytesOf(const ASN1_STRING* text) {
           static_cast<std::size_t>(ssl.ASN1_STRING_length(text))};
 }
 
-// As UTF-8; empty when there is none.
-std::string commonNameIn(const X509_NAME* name) {
+// As UTF-8, each once. One that cannot be decoded is there as a control character, which no name may have.
+std::vector<std::string> commonNamesIn(const X509_NAME* name) {
   const OpenSsl& ssl = openssl();
-  const int at = ssl.X509_NAME_get_index_by_NID(name, NID_commonName, -1);
-  if (at < 0) return {};
-  unsigned char* text = nullptr;
-  const int size =
-      ssl.ASN1_STRING_to_UTF8(&text, ssl.X509_NAME_ENTRY_get_data(ssl.X509_NAME_get_entry(name, at)));
-  if (size < 0) {
-    ssl.ERR_clear_error();
-    return {};
+  std::vector<std::string> names;
+  for (int at = -1; (at = ssl.X509_NAME_get_index_by_NID(name, NID_commonName, at)) >= 0;) {
+    unsigned char* text = nullptr;
+    const int size =
+        ssl.ASN1_STRING_to_UTF8(&text, ssl.X509_NAME_ENTRY_get_data(ssl.X509_NAME_get_entry(name, at)));
+    if (size < 0) ssl.ERR_clear_error();
+    std::string one =
+        size < 0 ? "\x7f" : std::string(reinterpret_cast<const char*>(text), static_cast<std::size_t>(size));
+    ssl.CRYPTO_free(text, "", 0);
+    if (!one.empty() && std::find(names.begin(), names.end(), one) == names.end())
+      names.push_back(std::move(one));
   }
-  std::string out(reinterpret_cast<const char*>(text), static_cast<std::size_t>(size));
-  ssl.CRYPTO_free(text, "", 0);
-  return out;
+  return names;
+}
+
+// For messages; empty when there is none.
+std::string commonNameIn(const X509_NAME* name) {
+  const std::vector<std::string> names = commonNamesIn(name);
+  return names.empty() ? "" : names.back();
+}
+
+std::chrono::sys_seconds secondsOf(const ASN1_TIME* time) {
+  std::tm parts{};
+  if (openssl().ASN1_TIME_to_tm(time, &parts) != 1) return {};
+  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
 }
 
 template <class Visit>
@@ -65,12 +79,43 @@ std::string addressIn(std::string_view bytes) {
 }  // namespace
 
 std::optional<std::string> holderOf(const X509* certificate) {
-  std::string name = commonNameIn(openssl().X509_get_subject_name(certificate));
+  const std::vector<std::string> common = commonNamesIn(openssl().X509_get_subject_name(certificate));
+  if (common.size() > 1) return std::nullopt;
+  std::string name = common.empty() ? "" : common.front();
   eachName(certificate, [&](const GENERAL_NAME& other) {
     if (name.empty() && (other.type == GEN_DNS || other.type == GEN_EMAIL || other.type == GEN_URI))
       name = bytesOf(other.d.ia5);
   });
   return isPlain(name) ? std::optional(name) : std::nullopt;
+}
+
+std::string whyAmbiguous(const X509* certificate) {
+  const std::vector<std::string> names = commonNamesIn(openssl().X509_get_subject_name(certificate));
+  if (names.size() < 2) return {};
+  const auto shown = [](const std::string& name) {
+    return isPlain(name) ? "'" + name + "'" : "one that is no text";
+  };
+  return "has several common names (" + shown(names[0]) + ", " + shown(names[1]) +
+         (names.size() > 2 ? ", …" : "") + "), so it names nobody; allowed: one common name";
+}
+
+Period periodOf(const X509* certificate) {
+  const OpenSsl& ssl = openssl();
+  return {holderOf(certificate).value_or(""), secondsOf(ssl.X509_get0_notBefore(certificate)),
+          secondsOf(ssl.X509_get0_notAfter(certificate))};
+}
+
+Period periodOf(const STACK_OF(X509) * chain) {
+  const OpenSsl& ssl = openssl();
+  const auto* list = reinterpret_cast<const OPENSSL_STACK*>(chain);
+  Period all{{}, std::chrono::sys_seconds::min(), std::chrono::sys_seconds::max()};
+  for (int i = 0; i < ssl.OPENSSL_sk_num(list); ++i) {
+    const Period one = periodOf(static_cast<const X509*>(ssl.OPENSSL_sk_value(list, i)));
+    if (i == 0) all.name = one.name;
+    all.begins = std::max(all.begins, one.begins);
+    all.ends = std::min(all.ends, one.ends);
+  }
+  return all;
 }
 
 std::vector<std::string> hostsOf(const X509* certificate) {

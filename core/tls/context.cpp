@@ -1,10 +1,12 @@
 #include "tls/context.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <string_view>
 
 #include "tls/certificate.hpp"
 #include "tls/pem_file.hpp"
+#include "tls/tickets.hpp"
 #include "tls/verdict.hpp"
 
 namespace clusterkit::tls {
@@ -37,6 +39,30 @@ std::string warningAbout(const std::string& file, const X509* certificate) {
   if (ssl.X509_cmp_current_time(begin) > 0)
     return file + ": the certificate is not valid before " + toText(begin);
   return {};
+}
+
+bool isRenewed(const X509* authority, const std::vector<Owned<X509>>& all) {
+  const OpenSsl& ssl = openssl();
+  return std::any_of(all.begin(), all.end(), [&](const Owned<X509>& other) {
+    return ssl.X509_NAME_cmp(ssl.X509_get_subject_name(other.get()), ssl.X509_get_subject_name(authority)) ==
+               0 &&
+           periodOf(other.get()).ends > periodOf(authority).ends;
+  });
+}
+
+bool signsChainOf(SSL_CTX* context, const X509* authority) {
+  const OpenSsl& ssl = openssl();
+  const auto signs = [&](const void* certificate) {
+    return certificate != nullptr &&
+           ssl.X509_NAME_cmp(ssl.X509_get_issuer_name(static_cast<const X509*>(certificate)),
+                             ssl.X509_get_subject_name(authority)) == 0;
+  };
+  const X509* own = ssl.SSL_CTX_get0_certificate(context);
+  OPENSSL_STACK* between = nullptr;
+  if (own != nullptr) ssl.SSL_CTX_ctrl(context, SSL_CTRL_GET_CHAIN_CERTS, 0, static_cast<void*>(&between));
+  for (int i = 0; i < ssl.OPENSSL_sk_num(between); ++i)
+    if (signs(ssl.OPENSSL_sk_value(between, i))) return true;
+  return signs(own);
 }
 
 }  // namespace
@@ -72,6 +98,7 @@ std::shared_ptr<const Context> Context::forServer(const Files& files, ClientCert
   ssl.SSL_CTX_set_session_id_context(out->raw(), bytes(kSessions), kSessions.size());
   if (clients == ClientCertificates::None) return out;
   out->trust(files.authorities, true);
+  limitTicketsByCertificate(out->raw());
   const int must = clients == ClientCertificates::Required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
   ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | must, judgeClient);
   return out;
@@ -128,6 +155,8 @@ void Context::useIdentity(const Files& files) {
     ssl.ERR_clear_error();
     throw FileError(Of::Certificate, files.certificate, "OpenSSL refuses the certificate: " + text);
   }
+  own_ = periodOf(own);
+  for (std::size_t i = 1; i < chain.size(); ++i) known_.push_back({periodOf(chain[i].get()), true});
   for (std::size_t i = 1; i < chain.size(); ++i)
     if (ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_CHAIN_CERT, 0, chain[i].get()) == 1) (void)chain[i].release();
   warning_ = warningAbout(files.certificate, own);
@@ -135,10 +164,22 @@ void Context::useIdentity(const Files& files) {
 
 void Context::trust(const std::string& file, bool tellClients) {
   const OpenSsl& ssl = openssl();
-  for (const Owned<X509>& authority : readCertificates(FileError::Of::Authorities, file)) {
+  const std::vector<Owned<X509>> all = readCertificates(FileError::Of::Authorities, file);
+  for (const Owned<X509>& authority : all) {
     ssl.X509_STORE_add_cert(ssl.SSL_CTX_get_cert_store(raw()), authority.get());
     if (tellClients) ssl.SSL_CTX_add_client_CA(raw(), authority.get());
+    if (side_ != Side::Client && !isRenewed(authority.get(), all))
+      known_.push_back({periodOf(authority.get()), signsChainOf(raw(), authority.get())});
   }
+}
+
+std::optional<Period> Context::nextAuthority(std::chrono::sys_seconds now) const {
+  const auto holds = [now](const Authority& one) { return one.period.ends > now; };
+  const bool oneHolds = std::any_of(known_.begin(), known_.end(), holds);
+  std::optional<Period> next;
+  for (const Authority& one : known_)
+    if ((one.ours || holds(one) || !oneHolds) && (!next || one.period.ends < next->ends)) next = one.period;
+  return next;
 }
 
 }  // namespace clusterkit::tls

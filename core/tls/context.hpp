@@ -4,8 +4,12 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
+#include <vector>
+
+#include "tls/period.hpp"
 
 struct ssl_ctx_st;
 
@@ -68,10 +72,18 @@ class Context {
   const std::string& authorities() const { return authorities_; }  // the file; empty: the system's
   // What will keep others from accepting the certificate, in one line; empty: nothing.
   const std::string& warning() const { return warning_; }
+  const std::optional<Period>& own() const { return own_; }  // nothing without a certificate
+  // The authority that ends first, of those in the certificate's file and in that of the authorities. One that was
+  // renewed under its name does not count. One that has ended counts if it has signed our chain, or all have ended.
+  std::optional<Period> nextAuthority(std::chrono::sys_seconds now) const;
   ssl_ctx_st* raw() const { return raw_.get(); }
 
  private:
   enum class Side : std::uint8_t { Server, Client, Both };
+  struct Authority {
+    Period period;
+    bool ours = false;  // above our own certificate
+  };
 
   Context(const Files& files, Side side);
   void useIdentity(const Files& files);
@@ -81,6 +93,8 @@ class Context {
   const Side side_;
   const std::string authorities_;
   std::string warning_;
+  std::optional<Period> own_;
+  std::vector<Authority> known_;
 };
 
 }  // namespace clusterkit::tls

@@ -35,6 +35,8 @@ namespace clusterkit::tls {
   F(SSL_CTX_get0_certificate) F(SSL_CTX_set_num_tickets) F(SSL_get0_verified_chain) F(SSL_get_peer_cert_chain) \
   F(TLS_method) F(X509_STORE_CTX_free) F(X509_STORE_CTX_get0_chain) F(X509_STORE_CTX_init) F(X509_STORE_CTX_new) \
   F(X509_STORE_CTX_set_flags) F(X509_check_purpose) F(X509_verify_cert) \
+  F(SSL_CTX_set_session_ticket_cb) F(SSL_SESSION_get0_ticket_appdata) F(SSL_SESSION_set1_ticket_appdata) \
+  F(SSL_get_session) F(X509_NAME_cmp) \
   F(X509_get_issuer_name) F(X509_get_subject_name) F(X509_verify_cert_error_string)
 // clang-format on
 

@@ -1,7 +1,5 @@
 #include "tls/peer.hpp"
 
-#include <algorithm>
-#include <ctime>
 #include <new>
 
 #include "tls/certificate.hpp"
@@ -11,26 +9,6 @@ namespace clusterkit::tls {
 namespace {
 
 using Certificates = STACK_OF(X509);
-
-std::chrono::sys_seconds secondsOf(const ASN1_TIME* time) {
-  std::tm parts{};
-  if (openssl().ASN1_TIME_to_tm(time, &parts) != 1) return {};
-  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&parts)));
-}
-
-// `verified` begins with the holder's certificate.
-Identity identityIn(const Certificates* verified) {
-  const OpenSsl& ssl = openssl();
-  const auto* list = reinterpret_cast<const OPENSSL_STACK*>(verified);
-  Identity identity{{}, std::chrono::sys_seconds::min(), std::chrono::sys_seconds::max()};
-  for (int i = 0; i < ssl.OPENSSL_sk_num(list); ++i) {
-    const auto* certificate = static_cast<const X509*>(ssl.OPENSSL_sk_value(list, i));
-    if (i == 0) identity.name = holderOf(certificate).value_or("");
-    identity.begins = std::max(identity.begins, secondsOf(ssl.X509_get0_notBefore(certificate)));
-    identity.ends = std::min(identity.ends, secondsOf(ssl.X509_get0_notAfter(certificate)));
-  }
-  return identity;
-}
 
 struct Verified {
   Identity identity;
@@ -46,7 +24,7 @@ Verified verify(const Context& context, X509* certificate, Certificates* between
   ssl.X509_STORE_CTX_set_flags(chain.get(), flags);
   Verified verified;
   if (ssl.X509_verify_cert(chain.get()) == 1)
-    verified = {identityIn(ssl.X509_STORE_CTX_get0_chain(chain.get())), whyOfNoNode(certificate)};
+    verified = {periodOf(ssl.X509_STORE_CTX_get0_chain(chain.get())), whyOfNoNode(certificate)};
   else
     verified.objection = objectionTo(chain.get(), context.authorities(), "");
   ssl.ERR_clear_error();
@@ -68,7 +46,7 @@ OwnIdentity ownIdentity(const Context& context, const Files& files) {
 }
 
 Identity peerIdentity(const Stream& stream) {
-  return identityIn(openssl().SSL_get0_verified_chain(stream.raw()));
+  return periodOf(openssl().SSL_get0_verified_chain(stream.raw()));
 }
 
 std::string distrustOf(const Stream& stream, const Context& context) {

@@ -1,19 +1,16 @@
 // The certificates of nodes, whose connections have a Context::forPeers. [any]
 #pragma once
 
-#include <chrono>
 #include <string>
 
 #include "tls/context.hpp"
+#include "tls/period.hpp"
 #include "tls/stream.hpp"
 
 namespace clusterkit::tls {
 
-struct Identity {
-  std::string name;  // the common name; without one the first DNS name, e-mail address or URI
-  // The time in which the certificate and all above it are valid.
-  std::chrono::sys_seconds begins, ends;
-};
+// The holder's name, and the time in which the certificate and all above it are valid.
+using Identity = Period;
 
 struct OwnIdentity {
   Identity identity;

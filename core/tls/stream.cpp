@@ -11,6 +11,7 @@
 
 #include "tls/certificate.hpp"
 #include "tls/openssl.hpp"
+#include "tls/tickets.hpp"
 
 namespace clusterkit::tls {
 namespace {
@@ -47,6 +48,14 @@ BIO_METHOD* method() {
     return fresh;
   }();
   return made;
+}
+
+// SSL_get_error() takes whatever is in the thread's queue for the call's own error, and the program around may
+// have left some there. Looking costs less than emptying.
+const OpenSsl& withoutErrors() {
+  const OpenSsl& ssl = openssl();
+  if (ssl.ERR_peek_error() != 0) ssl.ERR_clear_error();
+  return ssl;
 }
 
 // Of this thread: connections that wait have no buffers of their own.
@@ -115,7 +124,7 @@ Stream::~Stream() { openssl().SSL_free(ssl_); }
 Stream::State Stream::shakeHands() {
   mayReceive_ = true;
   input_ = kept_;
-  const int result = openssl().SSL_do_handshake(ssl_);
+  const int result = withoutErrors().SSL_do_handshake(ssl_);
   const State state = result == 1 ? State::Ready : stateAfter(result);
   established_ = state == State::Ready;
   keepRest();
@@ -124,7 +133,7 @@ Stream::State Stream::shakeHands() {
 }
 
 Stream::Moved Stream::read(char* into, std::size_t size) {
-  const OpenSsl& ssl = openssl();
+  const OpenSsl& ssl = withoutErrors();
   mayReceive_ = true;
   input_ = kept_;
   Moved moved{State::Blocked};
@@ -148,7 +157,7 @@ Stream::Moved Stream::read(char* into, std::size_t size) {
 Stream::Moved Stream::write(std::span<const iovec> pieces) {
   if (promised_ == 0 && flush()) {
     const std::string_view plain = gathered(pieces);
-    const int result = openssl().SSL_write(ssl_, plain.data(), static_cast<int>(plain.size()));
+    const int result = withoutErrors().SSL_write(ssl_, plain.data(), static_cast<int>(plain.size()));
     if (result <= 0) {
       const bool blocked = stateAfter(result) == State::Blocked;
       (void)flush();  // an alert must not stay in the buffer that this thread's connections share
@@ -199,9 +208,10 @@ void Stream::end() {
   (void)flush();
 }
 
-std::string Stream::client() const {
+ClientIdentity Stream::client() const {
   const X509* shown = openssl().SSL_get0_peer_certificate(ssl_);
-  return shown != nullptr ? holderOf(shown).value_or("") : "";
+  if (shown == nullptr) return {};
+  return {holderOf(shown).value_or(""), whyAmbiguous(shown), endOfClient(ssl_)};
 }
 
 Stream::State Stream::stateAfter(int result) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "tls/client_identity.hpp"
 #include "tls/context.hpp"
 #include "tls/failure.hpp"
 
@@ -59,8 +60,7 @@ class Stream {
 
   bool goodbye() const { return goodbye_; }
   Failure failure() const;
-  // Whom a server's client has named in its certificate; empty: it showed none.
-  std::string client() const;
+  ClientIdentity client() const;  // at a server's end, once established()
 
   // For OpenSSL's side.
   std::size_t take(char* into, std::size_t size);

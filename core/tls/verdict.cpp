@@ -56,6 +56,7 @@ std::string whyOfNoNode(X509* certificate) {
   const auto isFor = [&](int purpose) { return openssl().X509_check_purpose(certificate, purpose, 0) == 1; };
   if (!isFor(X509_PURPOSE_SSL_SERVER) || !isFor(X509_PURPOSE_SSL_CLIENT))
     return "its certificate is not for both servers and clients; a node needs serverAuth and clientAuth";
+  if (const std::string why = whyAmbiguous(certificate); !why.empty()) return "its certificate " + why;
   if (!holderOf(certificate)) return "its certificate has no common name, DNS name, e-mail address or URI";
   return {};
 }
@@ -76,10 +77,12 @@ int judgeServerLeniently(int valid, X509_STORE_CTX* chain) {
 }
 
 // The name in a client's certificate is an identity: without one that can be written down it is of no use.
+// An ambiguous one opens the connection, so that its holder can send a token, or is told what is wrong.
 int judgeClient(int valid, X509_STORE_CTX* chain) {
   const OpenSsl& ssl = openssl();
-  if (valid == 1 && ssl.X509_STORE_CTX_get_error_depth(chain) == 0 &&
-      !holderOf(ssl.X509_STORE_CTX_get_current_cert(chain))) {
+  const X509* shown = ssl.X509_STORE_CTX_get_current_cert(chain);
+  if (valid == 1 && ssl.X509_STORE_CTX_get_error_depth(chain) == 0 && !holderOf(shown) &&
+      whyAmbiguous(shown).empty()) {
     ssl.X509_STORE_CTX_set_error(chain, X509_V_ERR_APPLICATION_VERIFICATION);
     return 0;
   }

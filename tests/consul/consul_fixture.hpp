@@ -88,7 +88,6 @@ class ConsulTest : public testing::Test {
  private:
   static http::ServerOptions options() {
     http::ServerOptions options;
-    options.parser.wantsLength = false;
     return options;
   }
 };

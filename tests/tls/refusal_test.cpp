@@ -70,17 +70,17 @@ TEST_F(TlsRefusal, KnowsAServerWithoutTls) {
 TEST_F(TlsRefusal, ServersLearnTheNameOfAClient) {
   TwoEnds ends(askingServer(ClientCertificates::Required), client(authority_.issue("billing")));
   ASSERT_TRUE(ends.shakeHands()) << ends.client.failure().text;
-  EXPECT_EQ(ends.server.client(), "billing");
+  EXPECT_EQ(ends.server.client().name, "billing");
   const TestAuthority::Wish nameless{.hosts = "IP:10.0.0.1,email:ops@example.org,DNS:late.example"};
   TwoEnds other(askingServer(ClientCertificates::Optional), client(authority_.issue("nameless", nameless)));
   ASSERT_TRUE(other.shakeHands());
-  EXPECT_EQ(other.server.client(), "ops@example.org");
+  EXPECT_EQ(other.server.client().name, "ops@example.org");
 }
 
 TEST_F(TlsRefusal, AClientWithoutACertificateIsToldToShowOne) {
   TwoEnds optional(askingServer(ClientCertificates::Optional), client());
   EXPECT_TRUE(optional.shakeHands());
-  EXPECT_EQ(optional.server.client(), "");
+  EXPECT_EQ(optional.server.client().name, "");
   TwoEnds required(askingServer(ClientCertificates::Required), client());
   const Failure failure = failureOf(required);
   EXPECT_EQ(failure.what, What::Refused);

@@ -23,7 +23,7 @@ TEST_F(TlsStream, CarriesBytesBothWays) {
   EXPECT_EQ(write(ends_.server, "an answer").bytes, 9U);
   EXPECT_EQ(read(ends_.client), "an answer");
   EXPECT_EQ(ends_.server.read(nullptr, 0).state, State::Blocked);
-  EXPECT_EQ(ends_.server.client(), "");
+  EXPECT_EQ(ends_.server.client().name, "");
 }
 
 TEST_F(TlsStream, ReadsARequestThatCameWithTheEndOfTheHandshake) {

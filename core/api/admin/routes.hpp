@@ -25,6 +25,8 @@ void addHealthRoutes(Router& router, const Backends& backends, TopologyCache& to
 void addJoinRoutes(Router& router, const Backends& backends);
 void addMetricsRoutes(Router& router, const Backends& backends, const ServerMeters& meters);
 void addNodesRoutes(Router& router, const Backends& backends);
+void addOpenApiRoutes(Router& router);
+void addProbeRoutes(Router& router, const Backends& backends);
 void addRebalanceRoutes(Router& router, const Backends& backends);
 void addReloadRoutes(Router& router, const Backends& backends);
 void addSettingsRoutes(Router& router, const Backends& backends);

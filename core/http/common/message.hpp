@@ -1,6 +1,7 @@
 // A parsed request and an answer, as values. No sockets here.
 #pragma once
 
+#include <chrono>
 #include <clusterkit/types.hpp>
 #include <memory>
 #include <optional>
@@ -49,6 +50,8 @@ struct Request {
   bool keepAlive = true;      // what the client allows
   bool http11 = true;
   bool expectContinue = false;
+  std::string certificateFault = {};  // why the client's certificate names nobody
+  std::chrono::sys_seconds certificateEnds = std::chrono::sys_seconds::max();  // or an authority above it
 };
 
 using Bytes = std::shared_ptr<const std::string>;
@@ -111,7 +114,7 @@ struct Response {
   Response& with(std::string_view name, std::string value);
 };
 
-// The body, for JsonBody. Throws RequestError 415 when it has another Content-Type.
+// The body, for JsonBody. Throws RequestError 415 when its Content-Type is neither JSON nor what `curl -d` says.
 std::string_view jsonIn(const Request& request);
 
 Response jsonResponse(std::string body);

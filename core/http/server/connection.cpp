@@ -8,6 +8,7 @@
 #include "base/json_body.hpp"
 #include "http/server/accept.hpp"
 #include "http/server/ended_stream.hpp"
+#include "http/server/head_checks.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -87,6 +88,8 @@ bool Connection::heard(std::string_view firstBytes, MonotonicTime now) {
     return false;
   }
   if (!speaksTls && (!options.tls || options.alsoPlain)) return true;
+  lastRequest_ = beginsGetOf(firstBytes, options.plainPaths);
+  if (lastRequest_) return true;
   environment_.stats.malformed.fetch_add(1, std::memory_order_relaxed);
   const char* advice =
       speaksTls ? "this port speaks no TLS; use http://" : "this port speaks TLS; use https://";
@@ -167,6 +170,8 @@ std::size_t Connection::consume(std::string_view input, MonotonicTime now) {
 
 void Connection::onHead(MonotonicTime now) {
   parser_.setClient(source_, socket_.client());
+  // No idle connection outlives its certificate: the client comes back with a new one.
+  if (socket_.secured() && socket_.client().endsWithin(environment_.options.idleTimeout)) lastRequest_ = true;
   const Request& head = parser_.request();
   std::variant<BodyLimit, Response> admission;
   try {
@@ -316,7 +321,7 @@ void Connection::refuse(const Error& error, MonotonicTime now) {
 }
 
 void Connection::answer(Response response, MonotonicTime now) {
-  keepAlive_ = keepAlive_ && !response.close && !stopping_;
+  keepAlive_ = keepAlive_ && !response.close && !stopping_ && !lastRequest_;
   if (output_.empty()) writeDeadline_ = now + environment_.options.writeTimeout;
   writeHead(response, Framing::length);
   const bool bodiless = request_.method == Method::head || response.status == 204 || response.status == 304;

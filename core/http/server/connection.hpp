@@ -133,6 +133,7 @@ class Connection {
   Request request_;     // the one being handled
   bool silent_ = true;  // nothing has come yet
   bool keepAlive_ = true;
+  bool lastRequest_ = false;  // of a probe without TLS, or of a client whose certificate ends
   bool inputEnded_ = false;
   bool sendEnded_ = false;
   bool stopping_ = false;

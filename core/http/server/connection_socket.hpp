@@ -51,8 +51,7 @@ class ConnectionSocket {
   bool shakesHands() const { return tls_ && !tls_->established(); }
   // From now on it is read only to see its end.
   void giveUpTls() { tls_.reset(); }
-  // The name in the client's certificate; empty: it showed none.
-  const std::string& client() const { return client_; }
+  const tls::ClientIdentity& client() const { return client_; }
 
   Poco::Net::StreamSocket& raw() { return socket_; }
   const Poco::Net::StreamSocket& raw() const { return socket_; }
@@ -66,7 +65,7 @@ class ConnectionSocket {
   Poco::Net::StreamSocket socket_;
   const int descriptor_;
   std::unique_ptr<tls::Stream> tls_;
-  std::string client_;
+  tls::ClientIdentity client_;
 };
 
 // Bytes on their way to the client: small pieces are gathered into one send, shared ones are sent from where

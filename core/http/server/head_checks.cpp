@@ -58,7 +58,6 @@ std::optional<Error> checkFraming(const Headers& headers, bool http11, BodyFrami
   if (lengths > 0 && encodings > 0) return invalid("Content-Length together with Transfer-Encoding");
   if (lengths > 1) return invalid("more than one Content-Length");
   if (encodings > 1) return invalid("more than one Transfer-Encoding");
-  out.announced = lengths + encodings > 0;
   if (lengths == 1) return parseLength(*headers.find("Content-Length"), out.length);
   if (encodings == 1) {
     if (!http11) return invalid("Transfer-Encoding in an HTTP/1.0 request");
@@ -99,6 +98,15 @@ std::optional<Error> splitTarget(std::string_view target, Request& into) {
   into.path.assign(mark == 0 ? "/" : target.substr(0, mark));  // "http://host?query" has none
   into.query.assign(target.substr(std::min(mark + 1, target.size())));
   return std::nullopt;
+}
+
+bool beginsGetOf(std::string_view bytes, const std::vector<std::string>& paths) {
+  constexpr std::string_view kGet = "GET ";
+  if (!bytes.starts_with(kGet)) return false;
+  bytes.remove_prefix(kGet.size());
+  const std::size_t end = bytes.find_first_of(" ?");
+  return end != std::string_view::npos &&
+         std::find(paths.begin(), paths.end(), bytes.substr(0, end)) != paths.end();
 }
 
 }  // namespace clusterkit::http

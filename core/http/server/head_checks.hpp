@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "http/common/errors.hpp"
 #include "http/common/message.hpp"
@@ -16,7 +18,6 @@ namespace clusterkit::http {
 std::optional<Error> checkHeadBytes(std::string_view block);
 
 struct BodyFraming {
-  bool announced = false;  // a length or chunking was given
   bool chunked = false;
   std::uint64_t length = 0;
 };
@@ -29,5 +30,8 @@ std::optional<Error> checkHost(const Headers& headers, bool http11);
 
 // "/path?query" or "http://host/path?query" into the request's parts (RFC 9112, section 3.2).
 std::optional<Error> splitTarget(std::string_view target, Request& into);
+
+// Whether `bytes` begin with the request line of a GET of one of `paths`.
+bool beginsGetOf(std::string_view bytes, const std::vector<std::string>& paths);
 
 }  // namespace clusterkit::http

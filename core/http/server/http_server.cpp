@@ -33,10 +33,12 @@ net::Listening listenOn(const std::string& listen) {
   try {
     return net::listenOn(*address, kBacklog);
   } catch (const net::LookupError& failure) {
-    throw ListenError(Reason::BadAddress, what + failure.what());
+    throw ListenError(Reason::NotThere, what + failure.what());
   } catch (const std::system_error& failure) {
-    const bool inUse = failure.code().value() == EADDRINUSE;
-    throw ListenError(inUse ? Reason::AddressInUse : Reason::Other, what + failure.code().message());
+    const Reason reason = failure.code().value() == EADDRINUSE      ? Reason::AddressInUse
+                          : failure.code().value() == EADDRNOTAVAIL ? Reason::NotThere
+                                                                    : Reason::Other;
+    throw ListenError(reason, what + failure.code().message());
   }
 }
 

@@ -22,7 +22,8 @@ class HttpLoop;
 // The address cannot be listened on; the message names it and says why.
 class ListenError : public std::runtime_error {
  public:
-  enum class Reason : std::uint8_t { AddressInUse, BadAddress, Other };
+  // NotThere: this machine does not have the address, or finds none for the name. That may change.
+  enum class Reason : std::uint8_t { AddressInUse, BadAddress, NotThere, Other };
   ListenError(Reason reason, const std::string& message) : std::runtime_error(message), reason_(reason) {}
   Reason reason() const { return reason_; }
 

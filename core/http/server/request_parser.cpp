@@ -230,12 +230,6 @@ class RequestParser::Beast {
       return Error{ErrorCode::expectationFailed, "only 100-continue can be expected", Applied::no};
     }
     request_.expectContinue = expect != nullptr && request_.http11;
-    const bool wantsBody = request_.method == Method::put || request_.method == Method::post;
-    if (wantsBody && !framing_.announced && limits_.wantsLength) {
-      return Error{ErrorCode::lengthRequired,
-                   "send Content-Length, or chunks; without a body Content-Length: 0, as curl -d '' does",
-                   Applied::no};
-    }
     // Both readings of the same head must agree on where the request ends.
     const auto length = collector_->content_length();
     if (collector_->chunked() != framing_.chunked || length.value_or(0) != framing_.length) {
@@ -276,9 +270,11 @@ RequestParser::~RequestParser() = default;
 RequestParser::Step RequestParser::feed(std::string_view input) { return beast_->feed(input); }
 const Request& RequestParser::request() const { return beast_->request_; }
 
-void RequestParser::setClient(const std::string& address, const std::string& certificate) {
+void RequestParser::setClient(const std::string& address, const tls::ClientIdentity& client) {
   beast_->request_.remoteAddress = address;
-  beast_->request_.certificate = certificate;
+  beast_->request_.certificate = client.name;
+  beast_->request_.certificateFault = client.fault;
+  beast_->request_.certificateEnds = client.ends;
 }
 const Error& RequestParser::error() const { return *beast_->error_; }
 bool RequestParser::hasBody() const { return beast_->framing_.chunked || beast_->framing_.length > 0; }

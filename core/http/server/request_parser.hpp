@@ -10,6 +10,7 @@
 
 #include "http/common/errors.hpp"
 #include "http/common/message.hpp"
+#include "tls/client_identity.hpp"
 
 namespace clusterkit::http {
 
@@ -18,7 +19,6 @@ struct ParserLimits {
   std::size_t headerBytes = 8 * 1024;  // all header lines together, without the request line
   std::size_t headerCount = 100;
   std::size_t bodyBytes = 2 * 1024 * 1024;
-  bool wantsLength = true;  // PUT and POST say how long their body is; otherwise one that does not has none
 };
 
 class RequestParser {
@@ -45,7 +45,7 @@ class RequestParser {
 
   const Request& request() const;
   // After `head`: who sent the request.
-  void setClient(const std::string& address, const std::string& certificate);
+  void setClient(const std::string& address, const tls::ClientIdentity& client);
   const Error& error() const;
   bool hasBody() const;  // after `head`: bytes of a body follow
   // After `head`: the length of the body as announced; of a chunked one, the most it may have.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "http/server/request_parser.hpp"
 #include "tls/server_context.hpp"
@@ -17,6 +18,7 @@ struct ServerOptions {
   std::string listen = "127.0.0.1:8080";
   std::shared_ptr<tls::ServerContext> tls;  // null: without TLS
   bool alsoPlain = false;                   // with TLS: whether clients without it are served, too
+  std::vector<std::string> plainPaths;      // with TLS: a GET of these is served without it, too
   ParserLimits parser;
   std::size_t maxConnections = 4096;
   std::size_t maxConnectionsPerSource = 1024;  // per client address

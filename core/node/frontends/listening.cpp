@@ -46,7 +46,6 @@ http::ServerOptions consulServerOptions(const Settings& settings, std::shared_pt
   out.listen = toString(settings.consul.listen.value_or(Address{"localhost"}));
   out.alsoPlain = false;
   out.maxConnectionsPerSource = out.maxConnections;
-  out.parser.wantsLength = false;
   return out;
 }
 

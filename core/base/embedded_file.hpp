@@ -1,0 +1,15 @@
+// A file of the source tree that the build has put into the program (cmake/Embed.cmake).
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace clusterkit {
+
+struct EmbeddedFile {
+  std::string_view name;  // its path below the folder that the build names
+  std::string_view bytes;
+  std::string_view etag;  // a hash of the bytes, in quotes
+};
+
+}  // namespace clusterkit
