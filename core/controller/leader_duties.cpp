@@ -52,6 +52,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
             return controller_.whyNotTransfer(to);
           }),
       sessions_(parts.loop, parts.log, parts.coordinator),
+      expiry_(parts.loop, parts.coordinator),
       news_(parts.loop, parts.coordinator, [this] { return controller_.heldNodes(now()); }),
       probes_(parts.loop, parts.coordinator.peers(), news_, probeTimeout_,
               [this](MemberId node, const ProbeAnswer& answer) {
@@ -156,6 +157,7 @@ void LeaderDuties::inOffice() {
   }
   controller_.onBecomeLeader(parts_.coordinator.current(), consensusView(status.value()), heardAt_, now());
   sessions_.takeOffice();
+  expiry_.takeOffice();
   groups_ = std::make_unique<LeaderGroups>(parts_.loop, parts_.log, parts_.coordinator);
   wake();
 }
@@ -164,6 +166,7 @@ void LeaderDuties::leaveOffice() {
   controller_.onStepDown();
   news_.leaveOffice();
   sessions_.leaveOffice();
+  expiry_.leaveOffice();
   groups_.reset();
   lastVoterReason_.clear();
   earlierCommit_ = sampledCommit_ = std::nullopt;
@@ -174,6 +177,7 @@ void LeaderDuties::leaveOffice() {
 
 void LeaderDuties::onState(const ClusterState& state, Events events) {
   sessions_.onState(state, events);
+  expiry_.onState(state, events);
   if (groups_) groups_->onState(state, events);
   if (controller_.onState(state, now())) wake();
 }

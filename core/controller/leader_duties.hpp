@@ -9,6 +9,7 @@
 #include "cluster/replication/coordinator.hpp"
 #include "controller/admission.hpp"
 #include "controller/controller.hpp"
+#include "controller/expiry/leader_expiry.hpp"
 #include "controller/leader_gate.hpp"
 #include "controller/leader_groups.hpp"
 #include "controller/leader_sessions.hpp"
@@ -93,6 +94,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   Controller controller_;
   Admission admission_;
   LeaderSessions sessions_;
+  LeaderExpiry expiry_;
   std::unique_ptr<LeaderGroups> groups_;  // in office
   ProbePayload news_;
   ProbeResponder probes_;

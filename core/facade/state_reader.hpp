@@ -11,6 +11,10 @@
 #include "cluster/model/state.hpp"
 #include "cluster/replication/membership.hpp"
 
+namespace clusterkit {
+class ValueHistory;
+}
+
 namespace clusterkit::facade {
 
 class StateReader {
@@ -25,6 +29,8 @@ class StateReader {
 
   // Events as lines of JSON, each written once for all who send it.
   virtual EventLines& eventLines() = 0;
+  // The latest changes of values. It has those of a publication before onEvents() tells of them.
+  virtual ValueHistory& valueHistory() = 0;
   // `notice` is called, on any thread, after every publication that brought events; it only passes the word on. Replaces
   // the one before; publications before this call may go unnoticed.
   virtual void onEvents(std::function<void()> notice) = 0;

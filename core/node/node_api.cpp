@@ -150,7 +150,8 @@ void NodeApi::answerWaiting() {
   while (!waiting_.empty()) release(waiting_.begin());
 }
 
-void NodeApi::onState(const ClusterState& state, Events) {
+void NodeApi::onState(const ClusterState& state, Events events) {
+  valueHistory_.onState(state, events);
   // Compared, not taken from the events: a restored snapshot comes without them.
   if (std::exchange(noticedEvent_, state.nextEvent) != state.nextEvent && eventNotice_) eventNotice_();
   if (changeNotice_) changeNotice_();

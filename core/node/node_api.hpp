@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "cluster/codec/event_lines.hpp"
+#include "cluster/replication/value_history.hpp"
 #include "controller/leader_gate.hpp"
 #include "facade/cluster.hpp"
 #include "runtime/metrics.hpp"
@@ -31,6 +32,7 @@ class NodeApi final : public facade::StateReader,
   }
 
   EventLines& eventLines() override { return lines_; }
+  ValueHistory& valueHistory() override { return valueHistory_; }
   void onEvents(std::function<void()> notice) override;
   void onChanges(std::function<void()> notice) override;
 
@@ -61,6 +63,7 @@ class NodeApi final : public facade::StateReader,
   Timing &writeSeconds_, &readSeconds_;
   EventLines& lines_;
   const NodeId self_;
+  ValueHistory valueHistory_;
   WaitList waiting_;
   std::function<void()> eventNotice_, changeNotice_;
   EventSeq noticedEvent_;  // the next one when the last notice was given

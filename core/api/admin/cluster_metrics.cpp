@@ -158,8 +158,8 @@ std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeVi
   addPartitions(gauges, state, node.member);
   addRebalance(gauges, state);
   gauges.add("clusterkit_values", "Replicated values.", static_cast<double>(state.values.size()));
-  gauges.add("clusterkit_value_bytes", "Bytes of all keys and values, and 128 for each.",
-             static_cast<double>(state.values.weight()));
+  gauges.add("clusterkit_value_bytes", "Bytes of all keys and values, and 128 for each; with a ttl, more.",
+             static_cast<double>(state.values.weight() + state.valueTtls.weight()));
   gauges.add("clusterkit_value_quota_bytes", "What they may take at most: cluster.value_quota.",
              static_cast<double>(state.facts->valueQuotaBytes));
   for (MetricFamily& family : groupMetrics(state)) gauges.add(std::move(family));

@@ -11,6 +11,7 @@ namespace {
 ErrorCode codeOf(OutcomeCode code) {
   switch (code) {
     case OutcomeCode::InvalidArgument: return ErrorCode::invalid;
+    case OutcomeCode::TooLarge:
     case OutcomeCode::ValueTooLarge: return ErrorCode::tooLarge;
     case OutcomeCode::QuotaExceeded: return ErrorCode::quotaExceeded;
     case OutcomeCode::LockDelayed: return ErrorCode::lockDelayed;
@@ -49,6 +50,7 @@ Error errorOf(const Outcome& refused) {
   if (error.message.empty()) error.message = toString(refused.code);
   if (refused.code != OutcomeCode::NoCluster) error.name = toString(refused.code);
   if (refused.code == OutcomeCode::VersionConflict) error.version = refused.version;
+  error.condition = refused.condition;
   if (refused.code == OutcomeCode::LockDelayed)
     error.retryAfter = std::chrono::ceil<std::chrono::seconds>(std::chrono::milliseconds(refused.version));
   // Nothing was changed now, but the first request with this key may have changed something long ago.

@@ -18,10 +18,12 @@ RequiredAccess RequiredAccess::withoutRateLimit() const {
 
 std::optional<AccessRule> RequiredAccess::ruleFor(const Request& head,
                                                   const std::vector<std::string>& path) const {
-  if (!hasRule()) return std::nullopt;
+  if (!hasRule() || kind_ == Kind::Body) return std::nullopt;
   AccessRule rule = rule_;
   if (kind_ == Kind::Key) rule.prefix = path.back();
-  if (kind_ == Kind::Prefix) rule.prefix = parameterIn(head.query, "prefix").value_or("");
+  if (kind_ == Kind::Prefix || kind_ == Kind::KeyOrPrefix)
+    rule.prefix = parameterIn(head.query, "prefix").value_or("");
+  if (kind_ == Kind::KeyOrPrefix) rule.prefix = parameterIn(head.query, "key").value_or(rule.prefix);
   if (kind_ == Kind::Group) rule.prefix = path.front();
   if (auto group = kind_ == Kind::Owners ? parameterIn(head.query, "group") : std::nullopt)
     rule = {AccessArea::Groups, rule.right, *std::move(group)};
@@ -36,6 +38,8 @@ std::string RequiredAccess::text() const {
     case Kind::Node: return "another node";
     case Kind::Key: rule.prefix = "{key}"; break;
     case Kind::Prefix: rule.prefix = "{prefix}"; break;
+    case Kind::KeyOrPrefix: rule.prefix = "{key or prefix}"; break;
+    case Kind::Body: return "the rule of each condition and operation";
     case Kind::Group: rule.prefix = "{group}"; break;
     case Kind::Owners: return textOf(rule) + "; with group: groups:{group}=read";
     case Kind::Area: break;

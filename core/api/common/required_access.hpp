@@ -21,6 +21,11 @@ class RequiredAccess {
   static RequiredAccess writeKey() { return {Kind::Key, AccessArea::Values, AccessRight::Write}; }
   // Of all values whose keys begin with the parameter `prefix`.
   static RequiredAccess readKeys() { return {Kind::Prefix, AccessArea::Values, AccessRight::Read}; }
+  static RequiredAccess writeKeys() { return {Kind::Prefix, AccessArea::Values, AccessRight::Write}; }
+  // Of the value in the parameter `key`; without it, as readKeys().
+  static RequiredAccess watchKeys() { return {Kind::KeyOrPrefix, AccessArea::Values, AccessRight::Read}; }
+  // A token, and it counts as a write. The handler authorizes each part of the body.
+  static RequiredAccess transaction() { return {Kind::Body, AccessArea::Values, AccessRight::Write}; }
   // Of the group whose name is the first part of the path; of all groups whose names begin with `prefix`.
   static RequiredAccess readGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Read}; }
   static RequiredAccess writeGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Write}; }
@@ -41,7 +46,18 @@ class RequiredAccess {
   std::string text() const;  // "nodes=read or another node", "values:{key}=write"; for tables
 
  private:
-  enum class Kind : std::uint8_t { Nothing, Token, Area, Key, Prefix, Group, Owners, Node };
+  enum class Kind : std::uint8_t {
+    Nothing,
+    Token,
+    Area,
+    Key,
+    Prefix,
+    KeyOrPrefix,
+    Body,
+    Group,
+    Owners,
+    Node
+  };
   explicit RequiredAccess(Kind kind) : kind_(kind) {}
   RequiredAccess(Kind kind, AccessArea area, AccessRight right) : kind_(kind), rule_{area, right} {}
   bool hasRule() const { return kind_ != Kind::Nothing && kind_ != Kind::Token && kind_ != Kind::Node; }

@@ -1,6 +1,6 @@
 // Requests that carry a key are applied once. Results are kept for the last `idempotencyRetain` keys, in the
 // order of the log; of ten times as many older keys a fingerprint remains, enough to refuse a late
-// repetition.
+// repetition. What transactions returned is also bounded in bytes.
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
 
@@ -22,6 +22,7 @@ void retireOldest(ApplyStep& step) {
   const std::uint64_t sequence = BigEndianKey::read(sequenceKey);
   state.idempotencyHorizon = std::max(state.idempotencyHorizon, state.idempotency.find(key)->outcome.index);
   state.idempotencyOrder.erase(sequenceKey);
+  state.keptResults.erase(sequenceKey);
   state.idempotency.erase(key);
   // Two keys with one fingerprint: the newer one stays, in the newer place.
   if (const auto* twin = state.retiredKeys.find(BigEndianKey(print)))
@@ -34,6 +35,20 @@ void retireOldest(ApplyStep& step) {
     state.retiredKeys.erase(BigEndianKey(state.retiredOrder.first()->value));
     state.retiredOrder.erase(first);
   }
+}
+
+// Only this record loses its outcome. To retire all older ones would let a few large reads refuse the repeated
+// requests of every other client.
+void dropOldestResults(ApplyStep& step) {
+  ClusterState& state = step.state;
+  const std::string key = state.keptResults.first()->value;
+  const IdempotencyRecord& record = *state.idempotency.find(key);
+  const Outcome forgotten{OutcomeCode::IdempotencyExpired, record.outcome.index, 0,
+                          "the transaction was applied at index " +
+                              std::to_string(record.outcome.index.value) +
+                              ", but its results are no longer kept; it was not applied again"};
+  state.keptResults.erase(BigEndianKey(record.sequence));
+  put(state.idempotency, step.seed(), key, {record.digest, record.sequence, forgotten});
 }
 
 }  // namespace
@@ -64,6 +79,9 @@ void rememberOutcome(ApplyStep& step, const Idempotency& request, std::uint64_t 
   const std::uint64_t sequence = state.nextIdempotencySequence++;
   put(state.idempotency, step.seed(), request.key, {digest, sequence, outcome});
   state.idempotencyOrder.set(BigEndianKey(sequence), request.key, 0);
+  if (outcome.results.empty()) return;
+  state.keptResults.set(BigEndianKey(sequence), request.key, 0, weightOfResults(outcome.results));
+  while (state.keptResults.weight() > kMaxKeptResultBytes) dropOldestResults(step);
 }
 
 void forgetOutcomes(ApplyStep& step) {

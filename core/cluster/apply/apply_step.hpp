@@ -36,6 +36,18 @@ inline Outcome refused(OutcomeCode code, std::string message, std::uint64_t vers
   return {code, {}, version, std::move(message)};
 }
 
+// For a command that learns only on its way that it must be refused. The copy shares everything with the state.
+struct Savepoint {
+  explicit Savepoint(const ApplyStep& step) : state(step.state), told(step.events.size()) {}
+  void rollBack(ApplyStep& step) const {
+    step.state = state;
+    step.events.erase(step.events.begin() + static_cast<std::ptrdiff_t>(told), step.events.end());
+  }
+
+  ClusterState state;
+  std::size_t told;  // number of events
+};
+
 // --- Nodes (apply_nodes.cpp) ---
 
 // Stores the record under both keys, keeps the services in step and tells of their changes.
@@ -83,8 +95,15 @@ std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId
 
 // --- Values (apply_values.cpp) ---
 
+// Writes one that was checked, and tells of it. `ttl` 0: it has none from now on.
+void storeValue(ApplyStep& step, const std::string& key, const SharedText& bytes, Duration ttl);
 // Deletes one that is there, with its lock, and tells of it.
-void eraseValue(ApplyStep& step, const std::string& key);
+enum class ValueEnd : std::uint8_t { Deleted, Expired };
+void eraseValue(ApplyStep& step, const std::string& key, ValueEnd end = ValueEnd::Deleted);
+// Why there can be no such value; none: there can.
+std::optional<Outcome> badValue(std::string_view key, std::string_view bytes, Duration ttl);
+// Why the fence does not hold; none: it does, or there is none.
+std::optional<Outcome> fenced(const ClusterState& state, const std::optional<Fence>& fence);
 // Why there can be no value under this key; none: there can.
 std::optional<Outcome> badKey(std::string_view key);
 // Why a value that had one weight cannot have the other; none: it can.

@@ -64,7 +64,8 @@ auto tableOf(Type<PromoteReplicas>)
     -> Table<Varint<1, &PromoteReplicas::mapEpoch>, Message<2, &PromoteReplicas::changes>>;
 auto tableOf(Type<SetValue>)
     -> Table<Data<1, &SetValue::key>, Data<2, &SetValue::bytes>,
-             OptionalVarint<3, &SetValue::expectedVersion>, Since<2, Message<4, &SetValue::fence>>>;
+             OptionalVarint<3, &SetValue::expectedVersion>, Since<2, Message<4, &SetValue::fence>>,
+             Since<2, Varint<5, &SetValue::ttl>>>;
 auto tableOf(Type<DeleteValue>)
     -> Table<Data<1, &DeleteValue::key>, OptionalVarint<2, &DeleteValue::expectedVersion>,
              Since<2, Message<3, &DeleteValue::fence>>>;

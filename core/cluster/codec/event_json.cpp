@@ -101,6 +101,7 @@ class Fields {
   void operator()(const ValueChange& e) {
     out_.field("key", e.key).field("change", toString(e.kind));
     out_.field("version", e.version).field("size", e.size);
+    if (e.expired) out_.flag("expired", true);
   }
 
   void operator()(const LeaderChange& e) {

@@ -49,8 +49,9 @@ auto tableOf(Type<ClusterHealthChange>)
 auto tableOf(Type<ServiceChange>) -> Table<Message<1, &ServiceChange::spec>, Data<2, &ServiceChange::node>,
                                            Varint<3, &ServiceChange::passing>, Word<4, &ServiceChange::kind>,
                                            Since<1, Varint<5, &ServiceChange::warning>>>;
-auto tableOf(Type<ValueChange>) -> Table<Data<1, &ValueChange::key>, Varint<2, &ValueChange::version>,
-                                         Varint<3, &ValueChange::size>, Word<4, &ValueChange::kind>>;
+auto tableOf(Type<ValueChange>)
+    -> Table<Data<1, &ValueChange::key>, Varint<2, &ValueChange::version>, Varint<3, &ValueChange::size>,
+             Word<4, &ValueChange::kind>, Since<2, Varint<5, &ValueChange::expired>>>;
 auto tableOf(Type<LeaderChange>)
     -> Table<Data<1, &LeaderChange::leader>, Data<2, &LeaderChange::previousLeader>,
              Varint<3, &LeaderChange::term>>;

@@ -65,8 +65,10 @@ auto tableOf(Type<LeaderRecord>)
 auto tableOf(Type<SinkCursor>) -> Table<Varint<2, &SinkCursor::delivered>, Varints<3, &SinkCursor::above>,
                                         Varint<4, &SinkCursor::paused>, Varint<5, &SinkCursor::generation>>;
 
-auto tableOf(Type<Outcome>) -> Table<Word<1, &Outcome::code>, Varint<2, &Outcome::index>,
-                                     Varint<3, &Outcome::version>, Data<4, &Outcome::message>>;
+auto tableOf(Type<Outcome>)
+    -> Table<Word<1, &Outcome::code>, Varint<2, &Outcome::index>, Varint<3, &Outcome::version>,
+             Data<4, &Outcome::message>, Since<2, OptionalVarint<5, &Outcome::condition>>,
+             Since<2, Message<6, &Outcome::results>>>;
 auto tableOf(Type<IdempotencyRecord>)
     -> Table<Fixed64<2, &IdempotencyRecord::digest>, Varint<3, &IdempotencyRecord::sequence>,
              Message<4, &IdempotencyRecord::outcome>>;

@@ -11,7 +11,7 @@ namespace clusterkit {
 
 inline constexpr std::string_view kSnapshotMagic = "CKSTATE1";
 inline constexpr std::size_t kSnapshotLengthBytes = 4;  // before each record, lowest byte first
-inline constexpr std::size_t kMaxSnapshotRecordBytes = 4 * 1024 * 1024;
+inline constexpr std::size_t kMaxSnapshotRecordBytes = 5 * 1024 * 1024;  // above kMaxReadBytes
 
 inline constexpr int kHeaderField = 1;
 inline constexpr int kTrailerField = 15;

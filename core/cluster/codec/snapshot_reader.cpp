@@ -161,6 +161,9 @@ class SnapshotReader::Parser {
            (lock.space == LockSpace::Consul || state_.findValue(lock.key)) &&
            state_.heldLocks.set(lock.session + entry.key, entry.key, 0);
   }
+  bool admit(const EntryOf<ValueTtl>& lives) {
+    return isValueTtl(lives.value.ttl) && state_.findValue(lives.key);
+  }
   bool admit(const EntryOf<ServicePointer>& service) {
     const ServiceRecord& record = *service.value;
     const bool hasNode = record.external ? record.ofNode() || findService(state_, record.node, "")
@@ -174,6 +177,8 @@ class SnapshotReader::Parser {
   }
   bool admit(const EntryOf<IdempotencyRecord>& result) {
     const std::uint64_t sequence = result.value.sequence;
+    if (const std::uint64_t weight = weightOfResults(result.value.outcome.results); weight > 0)
+      state_.keptResults.set(BigEndianKey(sequence), result.key, 0, weight);
     return sequence < state_.nextIdempotencySequence &&
            state_.idempotencyOrder.set(BigEndianKey(sequence), result.key, 0);
   }

@@ -34,6 +34,8 @@
 #include "cluster/model/session.hpp"
 #include "cluster/model/sink_cursor.hpp"
 #include "cluster/model/stores.hpp"
+#include "cluster/values/transaction.hpp"
+#include "cluster/values/value_ttl.hpp"
 #include "clusterkit/compiled_once.hpp"
 #include "clusterkit/types.hpp"
 #include "placement/partition_map.hpp"
@@ -226,6 +228,7 @@ struct SetValue {
   SharedText bytes;                              // kept as it is by the state
   std::optional<std::uint64_t> expectedVersion;  // compare-and-set; 0: must not exist
   std::optional<Fence> fence = {};               // since level 2
+  Duration ttl = {};                             // since level 2; 0: none
 };
 
 struct DeleteValue {
@@ -269,7 +272,7 @@ using CommandKinds =
                  SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
                  ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
                  ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions,
-                 PinPrimary, SetQuery, DeleteQuery, FireUserEvent>;
+                 PinPrimary, SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -147,6 +147,9 @@ struct ValueChange {
   std::uint64_t version = 0;
   std::uint64_t size = 0;  // of the value; 0 when deleted
   Kind kind = Kind::Set;
+  bool expired = false;  // deleted because its ttl was over; since feature level 2
+  // What was set, in the event that comes out of apply. It is not in the event's record.
+  std::shared_ptr<const std::string> bytes = {};
 };
 std::string_view toString(ValueChange::Kind kind);
 

@@ -2,9 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "cluster/values/operation_result.hpp"
 #include "clusterkit/types.hpp"
 
 namespace clusterkit {
@@ -52,6 +55,7 @@ enum class OutcomeCode : std::uint8_t {
   WorkerEnded = 44,       // its lease is not renewed
   PartitionsDiffer = 45,  // from those of the worker's group
   GroupInUse = 46,
+  TooLarge = 47,  // a transaction, what it reads, or what it deletes
 };
 
 std::string_view toString(OutcomeCode code);  // "version_conflict", ...
@@ -61,6 +65,9 @@ struct Outcome {
   LogIndex index;             // where the command was applied first
   std::uint64_t version = 0;  // of the value concerned: written, or present at a conflict
   std::string message;        // one line for people; empty when applied
+  // Only for a transaction, since feature level 2:
+  std::optional<std::uint32_t> condition = {};  // that does not hold, from 0
+  std::vector<OperationResult> results = {};
 
   bool applied() const { return code == OutcomeCode::Applied; }
   friend bool operator==(const Outcome&, const Outcome&) = default;

@@ -38,6 +38,7 @@
 #include "cluster/model/service_registry.hpp"
 #include "cluster/model/session.hpp"
 #include "cluster/model/sink_cursor.hpp"
+#include "cluster/values/value_ttl.hpp"
 #include "clusterkit/types.hpp"
 #include "placement/partition_map.hpp"
 
@@ -137,6 +138,7 @@ struct ClusterState : StateHeader, GroupState {
 
   PersistentMap<StoredValue> values;        // weight: valueWeight()
   PersistentMap<ConsulValue> consulValues;  // likewise
+  PersistentMap<ValueTtl> valueTtls;        // weight: ttlWeight(); none below feature level 2
   ConsulIndex consulIndex;
   PersistentMap<QueryPointer> queries;  // by id; none below feature level 2
   QueryIndex queryIndex;
@@ -144,6 +146,7 @@ struct ClusterState : StateHeader, GroupState {
 
   PersistentMap<IdempotencyRecord> idempotency;  // by the client's key
   PersistentMap<std::string> idempotencyOrder;   // BigEndianKey(sequence) -> key
+  PersistentMap<std::string> keptResults;        // likewise, where it has results; weight: weightOfResults()
   PersistentMap<RetiredKey> retiredKeys;         // by BigEndianKey(fingerprint)
   PersistentMap<std::uint64_t> retiredOrder;     // BigEndianKey(sequence) -> fingerprint
 
@@ -180,6 +183,10 @@ struct ClusterState : StateHeader, GroupState {
   std::size_t liveNodeCount() const;
   // Null when absent.
   const StoredValue* findValue(std::string_view key) const noexcept { return values.find(key); }
+  // What counts against valueQuotaBytes.
+  std::uint64_t valueBytes() const noexcept {
+    return values.weight() + consulValues.weight() + valueTtls.weight();
+  }
   // Null when nobody holds it.
   const LockRecord* findLock(LockSpace space, std::string_view key) const {
     return locks.find(lockName(space, key));
@@ -235,7 +242,8 @@ using Collections =
                    Collection<24, &ClusterState::parkedServices>, Collection<25, &ClusterState::groups>,
                    Collection<26, &ClusterState::workers>, Collection<27, &ClusterState::groupPartitions>,
                    Collection<28, &ClusterState::pins>, Collection<29, &ClusterState::queries>,
-                   Collection<30, &ClusterState::userEvents>, Collection<35, &ClusterState::ownerHistory>>;
+                   Collection<30, &ClusterState::userEvents>, Collection<31, &ClusterState::valueTtls>,
+                   Collection<35, &ClusterState::ownerHistory>>;
 
 // What HTTP calls the state of a partition.
 enum class PartitionCondition : std::uint8_t {

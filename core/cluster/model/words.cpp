@@ -242,6 +242,7 @@ std::string_view toString(OutcomeCode code) {
     case OutcomeCode::WorkerEnded: return "worker_ended";
     case OutcomeCode::PartitionsDiffer: return "partitions_differ";
     case OutcomeCode::GroupInUse: return "group_in_use";
+    case OutcomeCode::TooLarge: return "too_large";
   }
   return {};
 }

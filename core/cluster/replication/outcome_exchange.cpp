@@ -11,12 +11,15 @@ OutcomeExchange::OutcomeExchange(PeerLink& peers, std::uint64_t boot, Known know
   peers_.on<OutcomeAnswer>([this](MemberId, const OutcomeAnswer& m) {
     const auto code = static_cast<OutcomeCode>(std::min(m.code, 255U));
     if (m.boot != boot_ || toString(code).empty()) return;  // of an earlier run; of a newer version
-    known_(m.sequence, Outcome{code, m.index, m.version, m.message});
+    known_(m.sequence, Outcome{code, m.index, m.version, m.message, m.condition, m.results});
   });
 }
 
 void OutcomeExchange::remember(const CommandOrigin& origin, const Outcome& outcome) {
   applied_.push_back({origin, outcome});
+  constexpr std::uint64_t kMostResultBytes = 8 * 1024;  // enough for any transaction that reads nothing
+  if (weightOfResults(outcome.results) > kMostResultBytes)
+    applied_.back().outcome.results = std::vector<OperationResult>();
   if (applied_.size() > kRemembered) applied_.pop_front();
 }
 
@@ -32,9 +35,10 @@ void OutcomeExchange::answer(MemberId asker, const OutcomeQuestion& question) {
     const auto& wanted = question.sequences;
     if (std::find(wanted.begin(), wanted.end(), one.origin.sequence) == wanted.end()) continue;
     const Outcome& o = one.outcome;
-    (void)peers_.send(asker, Lane::Control,
-                      OutcomeAnswer{question.boot, one.origin.sequence, o.index,
-                                    static_cast<std::uint32_t>(o.code), o.version, o.message});
+    (void)peers_.send(
+        asker, Lane::Control,
+        OutcomeAnswer{question.boot, one.origin.sequence, o.index, static_cast<std::uint32_t>(o.code),
+                      o.version, o.message, o.condition, o.results});
   }
 }
 

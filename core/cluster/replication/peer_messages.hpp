@@ -5,6 +5,7 @@
 #include "cluster/fields/one_of.hpp"
 #include "cluster/replication/forward_intake.hpp"
 #include "cluster/replication/node_conditions.hpp"
+#include "cluster/values/operation_result.hpp"
 
 namespace clusterkit {
 
@@ -81,6 +82,8 @@ struct OutcomeAnswer {
   std::uint32_t code = 0;  // OutcomeCode
   std::uint64_t version = 0;
   std::string message;
+  std::optional<std::uint32_t> condition = {};
+  std::vector<OperationResult> results = {};  // none when they are large
 };
 
 // New kinds come at the end: older versions drop them.
@@ -124,7 +127,8 @@ auto tableOf(Type<OutcomeQuestion>)
 auto tableOf(Type<OutcomeAnswer>)
     -> Table<Varint<1, &OutcomeAnswer::boot>, Varint<2, &OutcomeAnswer::sequence>,
              Varint<3, &OutcomeAnswer::index>, Varint<4, &OutcomeAnswer::code>,
-             Varint<5, &OutcomeAnswer::version>, Data<6, &OutcomeAnswer::message>>;
+             Varint<5, &OutcomeAnswer::version>, Data<6, &OutcomeAnswer::message>,
+             OptionalVarint<7, &OutcomeAnswer::condition>, Message<8, &OutcomeAnswer::results>>;
 auto tableOf(Type<PeerHead>) -> Table<Fixed64<1, &PeerHead::cluster>>;
 
 }  // namespace fields

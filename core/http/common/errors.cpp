@@ -104,6 +104,7 @@ std::string errorBody(const Error& error) {
   json.beginObject().key("error").beginObject();
   json.field("code", error.name.empty() ? nameOf(error.code) : error.name).field("message", error.message);
   if (error.version) json.field("version", *error.version);
+  if (error.condition) json.field("condition", std::uint64_t{*error.condition});
   json.field("outcome", nameOf(error.applied));
   json.endObject().endObject();
   return json.take();

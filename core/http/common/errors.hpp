@@ -51,6 +51,7 @@ struct Error {
   std::chrono::seconds retryAfter{1};         // used by the codes that carry Retry-After
   std::string_view name = {};                 // a literal that says more than nameOf(code); empty: that one
   std::optional<std::uint64_t> version = {};  // the present one, when the request named another
+  std::optional<std::uint32_t> condition = {};  // of a transaction: the one that does not hold
 };
 
 int statusOf(ErrorCode code);
@@ -59,7 +60,7 @@ std::string_view nameOf(Applied applied);
 bool wantsRetryAfter(ErrorCode code);
 std::string_view reasonPhrase(int status);  // "Not Found"
 
-// {"error":{"code":…,"message":…,"version"?:…,"outcome":…}}
+// {"error":{"code":…,"message":…,"version"?:…,"condition"?:…,"outcome":…}}
 std::string errorBody(const Error& error);
 
 // Thrown by handlers and checks for a request that cannot be served; the server turns it into the answer.

@@ -137,7 +137,9 @@ Outcome FakeCluster::apply(CommandBody body, std::optional<Idempotency> idempote
   const LogIndex index(builder_.state().appliedIndex.value + 1);
   const Outcome outcome = builder_.apply(index, Term(3), command);
   state_.publish(std::make_unique<const ClusterState>(builder_.state()));
-  if (!builder_.takeEvents().empty() && eventNotice_) eventNotice_();
+  const auto events = builder_.takeEvents();
+  valueHistory_.onState(builder_.state(), events);
+  if (!events.empty() && eventNotice_) eventNotice_();
   if (changeNotice_) changeNotice_();
   return outcome;
 }

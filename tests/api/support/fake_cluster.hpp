@@ -15,6 +15,7 @@
 #include "api/common/backends.hpp"
 #include "cluster/apply/apply.hpp"
 #include "cluster/codec/event_lines.hpp"
+#include "cluster/replication/value_history.hpp"
 
 namespace clusterkit::http::test {
 
@@ -65,6 +66,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::optional<std::uint64_t> stateHashAt(LogIndex index) const override;
 
   EventLines& eventLines() override { return lines; }
+  ValueHistory& valueHistory() override { return valueHistory_; }
   void onEvents(std::function<void()> notice) override;
   void onChanges(std::function<void()> notice) override;
 
@@ -109,6 +111,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::function<void()> eventNotice_, changeNotice_;
   std::mutex applying_;
   StateBuilder builder_;
+  ValueHistory valueHistory_;
   Published<ClusterState> state_;
   std::thread thread_;
 };

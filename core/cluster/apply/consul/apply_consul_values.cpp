@@ -120,14 +120,12 @@ Outcome applyBody(ApplyStep& step, const ChangeConsulValues& command) {
   const std::size_t count = command.changes.size();
   if (count == 0 || count > kMaxConsulChanges)
     return refused(OutcomeCode::InvalidArgument, "a transaction has 1 to 128 operations");
-  // A single change is checked before it begins. Copies of the state share everything with it.
-  const auto before = count > 1 ? std::optional(step.state) : std::nullopt;
-  const std::size_t told = step.events.size();
+  // A single change is checked before it begins.
+  const auto start = count > 1 ? std::make_optional<Savepoint>(step) : std::nullopt;
   for (std::size_t i = 0; i < count; ++i) {
     Refusal refusal = makeChange(step, command.changes[i]);
     if (!refusal) continue;
-    if (before) step.state = *before;
-    step.events.erase(step.events.begin() + static_cast<std::ptrdiff_t>(told), step.events.end());
+    if (start) start->rollBack(step);
     refusal->version = i;
     return *std::move(refusal);
   }

@@ -1,0 +1,52 @@
+// Values that end by themselves. The state has only how long each lives, in a collection of its own, so that other values
+// cost nothing more. The nodes count the time on their monotonic clocks, and the leader deletes.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/persistent_map.hpp"
+#include "cluster/fields/record_fields.hpp"
+#include "clusterkit/types.hpp"
+
+namespace clusterkit {
+
+struct ApplyStep;
+struct Outcome;
+
+inline constexpr Duration kShortestValueTtl = std::chrono::milliseconds(1);
+inline constexpr Duration kLongestValueTtl = std::chrono::hours(365 * 24);
+constexpr bool isValueTtl(Duration ttl) { return ttl >= kShortestValueTtl && ttl <= kLongestValueTtl; }
+
+// Under the key of its value. Every write of the value replaces or removes it.
+struct ValueTtl {
+  Duration ttl{};
+};
+// What a ttl counts against the quota of values, beside the value: the record, and the deadline that each node keeps.
+constexpr std::uint64_t ttlWeight(std::string_view key) { return key.size() + 256; }
+inline std::uint64_t weightOf(const PersistentMap<ValueTtl>::Entry& entry) { return ttlWeight(entry.key); }
+
+struct ExpiredValue {
+  std::string key;
+  std::uint64_t version = 0;  // guard: a value that was written again stays
+};
+
+// Only the leader proposes it.
+struct ExpireValues {
+  static constexpr std::string_view name = "expire_values";
+  static constexpr std::uint32_t since = 2;
+  std::vector<ExpiredValue> values;
+};
+Outcome applyBody(ApplyStep& step, const ExpireValues& command);
+
+namespace fields {
+
+auto tableOf(Type<ValueTtl>) -> Table<Varint<2, &ValueTtl::ttl>>;
+auto tableOf(Type<ExpiredValue>) -> Table<Data<1, &ExpiredValue::key>, Varint<2, &ExpiredValue::version>>;
+auto tableOf(Type<ExpireValues>) -> Table<Message<1, &ExpireValues::values>>;
+
+}  // namespace fields
+}  // namespace clusterkit

@@ -1,0 +1,50 @@
+#include "controller/expiry/value_deadlines.hpp"
+
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+constexpr std::size_t kMostValues = 1000, kMostBytes = 48 * 1024;  // in one command
+constexpr std::size_t kBytesBesideAKey = 20;
+
+}  // namespace
+
+void ValueDeadlines::onState(const ClusterState& state,
+                             std::span<const std::shared_ptr<const ClusterEvent>> events, MonotonicTime now) {
+  const bool follows =
+      std::exchange(nextEvent_, state.nextEvent).value + events.size() == state.nextEvent.value;
+  if (!follows || state.valueTtls.empty()) {
+    deadlines_.clear();
+    for (const auto& entry : state.valueTtls) deadlines_.set(entry.key, now + entry.value.ttl);
+    return;
+  }
+  for (const auto& event : events) {
+    const auto* change = std::get_if<ValueChange>(&event->body);
+    if (change == nullptr) continue;
+    if (const ValueTtl* lives = state.valueTtls.find(change->key))
+      deadlines_.set(change->key, now + lives->ttl);
+    else
+      deadlines_.erase(change->key);
+  }
+}
+
+ExpireValues ValueDeadlines::takeDue(const ClusterState& state, MonotonicTime now) {
+  ExpireValues due;
+  for (std::size_t bytes = 0; due.values.size() < kMostValues && bytes < kMostBytes;) {
+    std::optional<std::string> key = deadlines_.takeDue(now);
+    if (!key) break;
+    bytes += key->size() + kBytesBesideAKey;
+    if (const StoredValue* value = state.findValue(*key))
+      due.values.push_back({*std::move(key), value->version});
+  }
+  return due;
+}
+
+void ValueDeadlines::putBack(const ClusterState& state, const ExpireValues& taken, MonotonicTime again) {
+  for (const auto& [key, version] : taken.values)
+    if (const StoredValue* value = state.findValue(key); value && value->version == version)
+      deadlines_.set(key, again);
+}
+
+}  // namespace clusterkit

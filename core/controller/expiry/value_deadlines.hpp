@@ -1,0 +1,29 @@
+// When each value with a ttl ends, by this node's monotonic clock. Pure.
+#pragma once
+
+#include <memory>
+#include <span>
+
+#include "base/deadlines.hpp"
+#include "cluster/model/state.hpp"
+#include "cluster/values/value_ttl.hpp"
+
+namespace clusterkit {
+
+class ValueDeadlines {
+ public:
+  // After every applied batch, and after a snapshot.
+  void onState(const ClusterState& state, std::span<const std::shared_ptr<const ClusterEvent>> events,
+               MonotonicTime now);
+  MonotonicTime next() const { return deadlines_.next(); }
+  // One command's worth of the values whose time is over, each once. `state` is the last one that it was given.
+  ExpireValues takeDue(const ClusterState& state, MonotonicTime now);
+  // Those of them that are still there are due `again`.
+  void putBack(const ClusterState& state, const ExpireValues& taken, MonotonicTime again);
+
+ private:
+  Deadlines deadlines_;  // by key
+  EventSeq nextEvent_;
+};
+
+}  // namespace clusterkit
