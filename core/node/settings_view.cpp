@@ -25,6 +25,8 @@ ClusterFacts clusterFacts(const Settings& settings) {
   facts.maxVoters = settings.cluster.maxVoters;
   facts.strategy = settings.rebalance.strategy;
   facts.valueQuotaBytes = settings.cluster.valueQuota;
+  if (settings.cluster.serviceQuota != kDefaultServiceQuota)
+    facts.serviceQuotaBytes = settings.cluster.serviceQuota;
   facts.eventsRetain = settings.events.retain;
   facts.idempotencyRetain = settings.cluster.idempotencyRetain;
   return facts;

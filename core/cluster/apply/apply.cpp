@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "base/utf8.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/codec/event_codec.hpp"
 #include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
+#include "cluster/quota/quotas.hpp"
 
 namespace clusterkit {
 namespace {
@@ -42,6 +44,8 @@ Outcome applyOnce(ApplyStep& step, const Command& command) {
   }
   Outcome outcome = dispatch(step, command.body);
   outcome.index = step.index;
+  if (step.state.level >= kQuotaLevel && outcome.message.size() > kMaxRememberedMessageBytes)
+    outcome.message = cutUtf8(outcome.message, kMaxRememberedMessageBytes - 3) + "...";
   rememberOutcome(step, *command.idempotency, digest, outcome);
   return outcome;
 }
@@ -73,6 +77,7 @@ void addAddresses(const ClusterState& state, PartitionChange& change) {
 
 void storeEvents(ApplyStep& step, std::vector<std::shared_ptr<const ClusterEvent>>& out) {
   ClusterState& state = step.state;
+  const std::uint64_t room = roomForEvents(state, state.events.weight());
   for (EventBody& body : step.events) {
     if (auto* change = std::get_if<PartitionChange>(&body); change && state.level >= 1)
       addAddresses(state, *change);
@@ -85,7 +90,8 @@ void storeEvents(ApplyStep& step, std::vector<std::shared_ptr<const ClusterEvent
     state.events.append(seq, event->body.index(), encodeEvent(*event));
     out.push_back(std::move(event));
   }
-  while (state.events.size() > state.facts->eventsRetain) state.events.dropOldest();
+  while (state.events.size() > state.facts->eventsRetain || state.events.weight() > room)
+    state.events.dropOldest();
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/model/access.hpp"
+#include "cluster/quota/quotas.hpp"
 
 namespace clusterkit {
 namespace {
@@ -76,10 +77,12 @@ Outcome applyBody(ApplyStep& step, const CreateToken& command) {
   AccessTokens tokens = step.state.tokens;
   if (tokens.find(command.token) && !command.replace)
     return refused(OutcomeCode::TokenExists, "there is a token " + inQuotes(command.token) + " already");
-  if (!put(tokens, step.seed(), command.token, std::move(token))) return change(step, std::move(tokens));
-  if (tokens.size() > kMostTokens)
+  const bool isNew = put(tokens, step.seed(), command.token, std::move(token));
+  if (isNew && tokens.size() > kMostTokens)
     return refused(OutcomeCode::QuotaExceeded,
                    "there are 10000 tokens already; revoke those that nobody needs");
+  const Quota quota = tokenQuota(step.state);
+  if (auto refusal = beyondQuota(step.state, quota, quota.used, tokens.weight())) return *std::move(refusal);
   return change(step, std::move(tokens));
 }
 

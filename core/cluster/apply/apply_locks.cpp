@@ -2,6 +2,7 @@
 #include "cluster/apply/apply_locks.hpp"
 
 #include "cluster/codec/collections.hpp"
+#include "cluster/quota/quotas.hpp"
 
 namespace clusterkit {
 namespace {
@@ -69,7 +70,7 @@ std::optional<Outcome> whyNotAcquire(const ClusterState& state, LockSpace space,
   if (present && present->session != session) return lockedBy(state, *present);
   if (!present && countLocksOf(state, session) >= kMaxLocksOfSession)
     return refused(OutcomeCode::QuotaExceeded, "a session may hold 1000 locks");
-  return std::nullopt;
+  return beyondQuota(state, lockQuota(state), 0, present ? 0 : lockWeight(key));
 }
 
 LogIndex acquire(ApplyStep& step, LockSpace space, const std::string& key, const std::string& session) {

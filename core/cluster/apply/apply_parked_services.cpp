@@ -35,7 +35,7 @@ void unparkServices(ApplyStep& step, const NodeId& node) {
     if (parked->fixed) continue;
     ServiceRecord service = *parked;
     for (ServiceCheck& check : service.checks) check = {check.spec};  // nobody knows how it is
-    applyBody(step, RegisterService{std::move(service)});
+    returnService(step, std::move(service));
   }
 }
 

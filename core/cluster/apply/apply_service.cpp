@@ -7,6 +7,7 @@
 #include "cluster/codec/collections.hpp"
 #include "cluster/consul/spelling_key.hpp"
 #include "cluster/model/services.hpp"
+#include "cluster/quota/service_quota.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit {
@@ -60,6 +61,7 @@ ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceR
   ClusterState& state = step.state;
   service.createdAt = before != nullptr ? before->createdAt : step.index;
   service.changedAt = state.serviceIndex.checkedAt = step.index;
+  fitOutputs(state, before, service);
   const auto record = std::make_shared<const ServiceRecord>(std::move(service));
   if (before != nullptr) dropFromIndex(state.serviceIndex, *before);
   put(state.services, step.seed(), record);
@@ -250,6 +252,11 @@ void storeServicesOfNodes(ApplyStep& step) {
   }
 }
 
+void returnService(ApplyStep& step, ServiceRecord parked) {
+  ServiceRecord service = withAttachedChecks(step.state, std::move(parked));
+  if (!whyNotStore(step.state, service, nullptr)) take(step, std::move(service));
+}
+
 Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   const ServiceRecord service =
       command.expected ? command.service : withAttachedChecks(step.state, command.service);
@@ -264,6 +271,7 @@ Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   if (command.expected.value_or(version) != version)
     return refused(OutcomeCode::VersionConflict, "service " + service.spec.id + " has changed meanwhile",
                    version);
+  if (auto refusal = beyondServiceQuota(step.state, service, node)) return *std::move(refusal);
   if (node != nullptr) take(step, *node);
   return appliedAt(take(step, service));
 }

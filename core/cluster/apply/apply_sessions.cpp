@@ -4,6 +4,7 @@
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/model/services.hpp"
+#include "cluster/quota/quotas.hpp"
 
 namespace clusterkit {
 namespace {
@@ -59,6 +60,8 @@ Outcome applyBody(ApplyStep& step, const CreateSession& command) {
   if (auto refusal = node ? failing(state, *node, spec) : std::nullopt) return *std::move(refusal);
   if (state.sessions.size() >= kMaxSessions)
     return refused(OutcomeCode::QuotaExceeded, "a cluster may have 10000 sessions");
+  if (auto refusal = beyondQuota(state, sessionQuota(state), 0, sessionWeight(spec)))
+    return *std::move(refusal);
   const std::string id = sessionId(step.seed(), step.index);
   put(state.sessions, step.seed(), id, {spec, step.index});
   indexChecks(state, id, spec);

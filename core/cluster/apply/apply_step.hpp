@@ -86,6 +86,8 @@ void markServicesOf(ApplyStep& step, const NodeId& node);
 void storeService(ApplyStep& step, ServiceRecord service);
 void removeService(ApplyStep& step, ServicePointer service);
 void removeServicesOf(ApplyStep& step, const NodeId& node);
+// Registers a parked service again, whatever the quota says: it has counted all the time.
+void returnService(ApplyStep& step, ServiceRecord parked);
 // Those of all configurations: from feature level 1 on they are stored. They have been told of before.
 void storeServicesOfNodes(ApplyStep& step);
 // The services of a node that a recovery takes out come back with it. (apply_parked_services.cpp)

@@ -7,6 +7,7 @@
 #include "cluster/codec/record_tables.hpp"
 #include "cluster/fields/big_endian_key.hpp"
 #include "cluster/model/state.hpp"
+#include "cluster/quota/weights.hpp"
 
 namespace clusterkit {
 

@@ -26,7 +26,8 @@ auto tableOf(Type<ClusterFacts>)
              Varint<8, &ClusterFacts::valueQuotaBytes>, Varint<9, &ClusterFacts::eventsRetain>,
              Varint<10, &ClusterFacts::idempotencyRetain>, Varint<11, &ClusterFacts::createdAt>,
              Message<12, &ClusterFacts::earlier>, Since<1, Varint<13, &ClusterFacts::settingsVersion>>,
-             Since<2, Fixed64s<14, &ClusterFacts::adopted>>>;
+             Since<2, Fixed64s<14, &ClusterFacts::adopted>>,
+             Since<2, Varint<15, &ClusterFacts::serviceQuotaBytes>>>;
 
 auto tableOf(Type<OwnerChange>)
     -> Table<Varint<1, &OwnerChange::partition>, Fixed64s<2, &OwnerChange::owners>>;

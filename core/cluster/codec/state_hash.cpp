@@ -55,6 +55,7 @@ void add(HashChain& chain, const ClusterFacts& f) {
   for (const EarlierGeneration& generation : f.earlier) chain.add(generation.id, generation.end);
   if (f.settingsVersion > 0) chain.add(f.settingsVersion);
   for (const ClusterId adopted : f.adopted) chain.add(adopted);
+  if (f.serviceQuotaBytes > 0) chain.add(f.serviceQuotaBytes);
 }
 
 void add(HashChain& chain, const LeaderRecord& l) { chain.add(l.member, l.node, l.term, l.electedAt); }

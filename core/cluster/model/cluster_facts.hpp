@@ -17,6 +17,8 @@ struct EarlierGeneration {
   friend bool operator==(const EarlierGeneration&, const EarlierGeneration&) = default;
 };
 
+inline constexpr std::uint64_t kDefaultServiceQuota = 128ull * 1024 * 1024;
+
 struct ChangeableFacts {
   std::uint32_t replicationFactor = 3;  // primary included
   std::uint32_t maxVoters = 5;
@@ -24,6 +26,11 @@ struct ChangeableFacts {
   std::uint32_t idempotencyRetain =
       10'000;  // remembered results; ten times as many keys are remembered as used
   std::uint32_t eventsRetain = 10'000;
+  std::uint64_t serviceQuotaBytes = 0;  // since feature level 2; 0: the default
+
+  std::uint64_t serviceQuota() const {
+    return serviceQuotaBytes > 0 ? serviceQuotaBytes : kDefaultServiceQuota;
+  }
 
   friend bool operator==(const ChangeableFacts&, const ChangeableFacts&) = default;
 };

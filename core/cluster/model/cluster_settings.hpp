@@ -25,12 +25,11 @@ struct SetClusterSettings {
 };
 Outcome applyBody(ApplyStep& step, const SetClusterSettings& command);
 
-auto tableOf(fields::Type<ChangeableFacts>)
-    -> fields::Table<fields::Varint<1, &ChangeableFacts::replicationFactor>,
-                     fields::Varint<2, &ChangeableFacts::maxVoters>,
-                     fields::Varint<3, &ChangeableFacts::valueQuotaBytes>,
-                     fields::Varint<4, &ChangeableFacts::idempotencyRetain>,
-                     fields::Varint<5, &ChangeableFacts::eventsRetain>>;
+auto tableOf(fields::Type<ChangeableFacts>) -> fields::Table<
+    fields::Varint<1, &ChangeableFacts::replicationFactor>, fields::Varint<2, &ChangeableFacts::maxVoters>,
+    fields::Varint<3, &ChangeableFacts::valueQuotaBytes>,
+    fields::Varint<4, &ChangeableFacts::idempotencyRetain>, fields::Varint<5, &ChangeableFacts::eventsRetain>,
+    fields::Since<2, fields::Varint<6, &ChangeableFacts::serviceQuotaBytes>>>;
 auto tableOf(fields::Type<SetClusterSettings>)
     -> fields::Table<fields::Message<1, &SetClusterSettings::settings>,
                      fields::Varints<2, &SetClusterSettings::only>,

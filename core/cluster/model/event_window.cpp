@@ -42,6 +42,7 @@ void EventWindow::append(EventSeq seq, std::size_t type, std::string record) {
                            std::to_string(oldest_.value + count_ - 1));
   }
   const std::uint64_t hash = hashOf(record);
+  weight_ += record.size();
   claimNext() = {std::move(record), hash, type};
   hash_ += hash;
   ++count_;
@@ -75,6 +76,7 @@ std::shared_ptr<EventWindow::Chunk> EventWindow::copyOfLast(std::size_t used) co
 
 void EventWindow::dropOldest() {
   hash_ -= slotOf(oldest_).hash;
+  weight_ -= slotOf(oldest_).record.size();
   oldest_ = EventSeq(oldest_.value + 1);
   --count_;
   if (oldest_.value - base_.value < kChunk) return;

@@ -32,6 +32,7 @@ class EventWindow {
 
   bool empty() const noexcept { return count_ == 0; }
   std::size_t size() const noexcept { return count_; }
+  std::uint64_t weight() const noexcept { return weight_; }  // the bytes of its records
   // Of an empty one these are the numbers of no event.
   EventSeq oldest() const noexcept { return oldest_; }
   EventSeq newest() const noexcept { return EventSeq(oldest_.value + count_ - 1); }
@@ -63,7 +64,7 @@ class EventWindow {
   EventSeq base_{0};                      // of the first slot of the first chunk
   EventSeq oldest_{0};
   std::size_t count_ = 0;
-  std::uint64_t hash_ = 0;
+  std::uint64_t hash_ = 0, weight_ = 0;
   HashSeed seed_;
 };
 

@@ -18,12 +18,14 @@ constexpr ck_option kClusterRows[kClusterOptions] = {
            kMiB, 16 * 1024 * kMiB),
     option("idempotency_retain", CK_TYPE_INT, "10000", "Results remembered for repeated requests", 100,
            kMaxRetain),
-    option("events.retain", CK_TYPE_INT, "10000", "Events that are kept", 100, kMaxRetain)};
+    option("events.retain", CK_TYPE_INT, "10000", "Events that are kept", 100, kMaxRetain),
+    option("service_quota", CK_TYPE_SIZE, "128MiB",
+           "All services together, with their checks and about 1 KiB for each", kMiB, 16 * 1024 * kMiB)};
 constexpr std::size_t kMaxVoters = 1;
 
 constexpr OptionMembers<&ChangeableFacts::replicationFactor, &ChangeableFacts::maxVoters,
                         &ChangeableFacts::valueQuotaBytes, &ChangeableFacts::idempotencyRetain,
-                        &ChangeableFacts::eventsRetain>
+                        &ChangeableFacts::eventsRetain, &ChangeableFacts::serviceQuotaBytes>
     kClusterMembers{kClusterRows};
 
 std::string valueFault(const ChangeableFacts& facts, std::size_t option) {
@@ -37,7 +39,9 @@ std::string valueFault(const ChangeableFacts& facts, std::size_t option) {
 std::span<const ck_option, kClusterOptions> clusterOptions() { return kClusterRows; }
 
 std::string clusterOptionText(const ChangeableFacts& facts, std::size_t option) {
-  return kClusterMembers.text(facts, option);
+  ChangeableFacts shown = facts;
+  shown.serviceQuotaBytes = facts.serviceQuota();
+  return kClusterMembers.text(shown, option);
 }
 
 void setClusterOption(ChangeableFacts& facts, std::size_t option, const std::string& text) {

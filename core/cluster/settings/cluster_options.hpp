@@ -12,7 +12,7 @@
 
 namespace clusterkit {
 
-inline constexpr std::size_t kClusterOptions = 5;
+inline constexpr std::size_t kClusterOptions = 6;
 inline constexpr const char* kEvenVoters = "is even; allowed: an odd number from 1 to 15";
 // Name, range, default and help of each; "events.retain" is the key of another section than the rest. Option k is field
 // k + 1 of the facts. Apply checks by these ranges, so another range needs a new feature level.

@@ -59,7 +59,7 @@ SectionSchema clusterSection() {
   return withClusterOptions(
       {"cluster", false, SectionOwner::Core,
        "The cluster this node starts or joins. A new cluster begins with replication_factor, max_voters, "
-       "value_quota and idempotency_retain; from then on 'clusterkit settings' changes them.",
+       "value_quota, service_quota and idempotency_retain; from then on 'clusterkit settings' changes them.",
        rowsOf(kClusterKeys)});
 }
 
@@ -78,6 +78,7 @@ ClusterSettings readCluster(const CheckedOptions& options) {
   readValue(cluster.maxVoters, options, "max_voters");
   if (cluster.maxVoters % 2 == 0) throw options.fault("max_voters", kEvenVoters);
   readValue(cluster.valueQuota, options, "value_quota");
+  readValue(cluster.serviceQuota, options, "service_quota");
   readValue(cluster.idempotencyRetain, options, "idempotency_retain");
   return cluster;
 }

@@ -16,6 +16,7 @@ struct ClusterSettings {
   std::vector<std::string> secrets;  // those in secret_file, the newest first; empty: none is set
   std::uint32_t partitionCount = 0, replicationFactor = 0, maxVoters = 0;
   std::uint64_t valueQuota = 0;  // bytes, keys and values together
+  std::uint64_t serviceQuota = 0;
   std::uint32_t idempotencyRetain = 0;
   Duration finishUpgradeAfter{};
 };

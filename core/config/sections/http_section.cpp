@@ -51,6 +51,10 @@ constexpr SectionKey<HttpSettings> kHttpKeys[] = {
                           "Open connections per client address", 1, 1'000'000))),
     into<&HttpSettings::maxBodyMemory>(reloadable(option(
         "max_body_memory", CK_TYPE_SIZE, "256MiB", "Request bodies in memory at one time", kMiB, 64 * kGiB))),
+    into<&HttpSettings::maxResponseMemory>(reloadable(option(
+        "max_response_memory", CK_TYPE_SIZE, "256MiB",
+        "Responses of 64 KiB and more that clients have not read yet; one client address gets half of it",
+        kMiB, 64 * kGiB))),
     into<&HttpSettings::maxStreamBacklog>(reloadable(option(
         "max_stream_backlog", CK_TYPE_SIZE, "256KiB",
         "Bytes that a stream of events may have sent and its client not yet read; then it waits for the "

@@ -24,7 +24,7 @@ struct HttpSettings {
   std::uint64_t maxTargetSize = 0, maxHeaderSize = 0, maxHeaders = 0, maxBodySize = 0;
   std::uint64_t threads = 1;
   std::uint64_t maxConnections = 0, maxConnectionsPerSource = 0;
-  std::uint64_t maxBodyMemory = 0, maxStreamBacklog = 0;
+  std::uint64_t maxBodyMemory = 0, maxResponseMemory = 0, maxStreamBacklog = 0;
   std::uint64_t maxWritesPerSecond = 0;  // per client address; 0: no limit
   Duration requestTimeout{}, answerTimeout{}, writeTimeout{}, idleTimeout{};
 };

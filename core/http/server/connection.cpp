@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t kReadAhead = 16 * 1024;  // beyond the request being handled
 constexpr std::size_t kOutputBacklog =
-    256 * 1024;  // no further request is handled until the client has taken some
+    32 * 1024;  // no further request is handled until the client has taken some
 constexpr std::size_t kDrainBytes = 4 * 1024 * 1024;  // read and thrown away after the last answer
 constexpr std::size_t kLargeOutput = 16 * 1024;
 constexpr int kRequestsPerTurn = 64;
@@ -33,6 +33,10 @@ Response goodbyeTo(const Request& head, const Error& reason, ErrorWriter write) 
   return response;
 }
 
+bool isBodiless(const Request& request, const Response& response) {
+  return request.method == Method::head || response.status == 204 || response.status == 304;
+}
+
 }  // namespace
 
 Connection::Connection(std::uint64_t id, const Poco::Net::StreamSocket& socket,
@@ -42,6 +46,7 @@ Connection::Connection(std::uint64_t id, const Poco::Net::StreamSocket& socket,
       source_(socket.peerAddress().host().toString()),
       environment_(environment),
       parser_(environment.options.parser),
+      claims_(environment.load.responses, environment.stats),
       activeSince_(now),
       // A connection that never says anything gets no longer than one that says half a request.
       phaseDeadline_(now + environment.options.requestTimeout),
@@ -266,6 +271,7 @@ void Connection::onDeadline(MonotonicTime now) {
     phase_ = Phase::closed;
     return;
   }
+  if (!claims_.empty() && now >= stalledAt_) yieldIfStalled(now);
   if (now < phaseDeadline_) return;
   switch (phase_) {
     case Phase::reading:
@@ -321,11 +327,12 @@ void Connection::refuse(const Error& error, MonotonicTime now) {
 }
 
 void Connection::answer(Response response, MonotonicTime now) {
+  if (!isBodiless(request_, response)) response = admitted(std::move(response), now);
   keepAlive_ = keepAlive_ && !response.close && !stopping_ && !lastRequest_;
   if (output_.empty()) writeDeadline_ = now + environment_.options.writeTimeout;
   writeHead(response, Framing::length);
-  const bool bodiless = request_.method == Method::head || response.status == 204 || response.status == 304;
-  if (!bodiless) writeBody(std::move(response.body));
+  if (!isBodiless(request_, response)) writeBody(std::move(response.body));
+  claims_.endAt(output_.sent() + output_.size());
   endRequest(now);
 }
 
@@ -418,6 +425,7 @@ OutputQueue::Flush Connection::sendOutput() {
   if (heldBack_) return OutputQueue::Flush::blocked;
   const std::size_t before = output_.size();
   const OutputQueue::Flush result = output_.flush(socket_, environment_.pages);
+  claims_.release(output_.sent());
   if (large) left -= std::min(left, before - output_.size());
   return result;
 }
@@ -453,7 +461,8 @@ bool Connection::wantsResume() const {
 }
 
 MonotonicTime Connection::deadline() const {
-  return output_.empty() ? phaseDeadline_ : std::min(phaseDeadline_, writeDeadline_);
+  if (output_.empty()) return phaseDeadline_;
+  return std::min({phaseDeadline_, writeDeadline_, claims_.empty() ? MonotonicTime::max() : stalledAt_});
 }
 
 void Connection::accountBody(std::size_t bytes) {

@@ -19,6 +19,7 @@
 #include "http/server/pending.hpp"
 #include "http/server/request_handler.hpp"
 #include "http/server/request_parser.hpp"
+#include "http/server/response_memory.hpp"
 #include "http/server/server_load.hpp"
 #include "http/server/server_options.hpp"
 #include "http/server/shared_pages.hpp"
@@ -97,6 +98,10 @@ class Connection {
   void dispatch(const std::function<void(Responder&)>& work, MonotonicTime now);
   void refuse(const Error& error, MonotonicTime now);
   void answer(Response response, MonotonicTime now);
+  Response admitted(Response response, MonotonicTime now);
+  void claimPiece(MonotonicTime now);
+  bool claim(const Bytes& bytes, MonotonicTime now);
+  void yieldIfStalled(MonotonicTime now);
   void writeBody(Body body);
   void writeHead(const Response& response, Framing framing);
   void endRequest(MonotonicTime now);
@@ -130,6 +135,7 @@ class Connection {
   RequestParser parser_;
   std::string input_;  // received, not yet parsed
   OutputQueue output_;
+  ResponseClaims claims_;  // for what is large in it
   Request request_;     // the one being handled
   bool silent_ = true;  // nothing has come yet
   bool keepAlive_ = true;
@@ -150,6 +156,9 @@ class Connection {
   MonotonicTime activeSince_;
   MonotonicTime phaseDeadline_;
   MonotonicTime writeDeadline_;
+  // While it has claims: it has stalled unless it has sent more by then.
+  MonotonicTime stalledAt_;
+  std::uint64_t sentAtLastLook_ = 0;
 };
 
 }  // namespace clusterkit::http

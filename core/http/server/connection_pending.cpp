@@ -94,6 +94,7 @@ void Connection::continueStream(MonotonicTime now) {
     const StreamSource::Next next = takePiece(now);
     if (next == StreamSource::Next::End) endRequest(now);
     flush(now);
+    claimPiece(now);
     if (next != StreamSource::Next::More || phase_ != Phase::streaming || !output_.empty()) return;
   }
   more_ = true;

@@ -94,6 +94,15 @@ void OutputQueue::share(Bytes bytes) {
   segments_.push_back({{}, std::move(bytes), 0});
 }
 
+std::vector<Bytes> OutputQueue::unsent() {
+  std::vector<Bytes> parts;
+  for (Segment& segment : std::span(segments_).subspan(first_)) {
+    if (!segment.shared) segment.shared = std::make_shared<const std::string>(std::exchange(segment.own, {}));
+    parts.push_back(segment.shared);
+  }
+  return parts;
+}
+
 ConnectionSocket::Moved OutputQueue::sendNext(ConnectionSocket& socket, const SharedPages* pages) const {
   std::array<iovec, kGathered> pieces{};
   std::size_t count = 0;

@@ -89,6 +89,9 @@ class OutputQueue {
   // Never copies: for pieces that many clients get.
   void share(Bytes bytes);
 
+  // All that is not wholly sent, as shared bytes.
+  std::vector<Bytes> unsent();
+
   enum class Flush : std::uint8_t { done, blocked, failed };
   // Sends as much as the socket takes. `failed`: the client is gone. `pages` may be null.
   Flush flush(ConnectionSocket& socket, const SharedPages* pages);

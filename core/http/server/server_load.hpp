@@ -7,6 +7,8 @@
 #include <string>
 #include <unordered_map>
 
+#include "http/server/response_memory.hpp"
+
 namespace clusterkit::http {
 
 class ServerLoad {
@@ -38,6 +40,7 @@ class ServerLoad {
   }
 
   std::atomic<std::size_t> bodyBytes{0};  // of requests, announced or received
+  ResponseMemory responses;
 
  private:
   mutable std::mutex mutex_;

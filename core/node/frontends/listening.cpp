@@ -33,6 +33,7 @@ http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<
   out.maxConnections = settings.maxConnections;
   out.maxConnectionsPerSource = settings.maxConnectionsPerSource;
   out.bodyBytesInFlight = settings.maxBodyMemory;
+  out.responseBytes = settings.maxResponseMemory;
   out.streamBacklogBytes = settings.maxStreamBacklog;
   out.requestTimeout = ms(settings.requestTimeout);
   out.answerTimeout = ms(settings.answerTimeout);

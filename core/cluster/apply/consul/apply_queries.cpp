@@ -2,6 +2,7 @@
 #include "base/text.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
+#include "cluster/quota/quotas.hpp"
 
 namespace clusterkit {
 namespace {
@@ -17,10 +18,13 @@ std::optional<Outcome> whyNotSet(const ClusterState& state, const SetQuery& comm
   const PreparedQuery& query = command.query;
   if (std::string fault = checkQuery(query); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
-  const bool isNew = state.queries.find(query.id) == nullptr;
+  const auto* present = state.queries.findEntry(query.id);
+  const bool isNew = present == nullptr;
   if (isNew && command.replaces) return refused(OutcomeCode::NotFound, "there is no query " + query.id);
   if (isNew && state.queries.size() >= kMaxQueries)
     return refused(OutcomeCode::QuotaExceeded, "a cluster may have 10000 prepared queries");
+  if (auto refusal = beyondQuota(state, queryQuota(state), isNew ? 0 : present->weight, queryWeight(query)))
+    return refusal;
   if (!query.session.empty() && state.sessions.find(query.session) == nullptr)
     return refused(OutcomeCode::NoSession, "there is no session " + query.session);
   if (query.name.empty() && !query.isTemplate) return std::nullopt;

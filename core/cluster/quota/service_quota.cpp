@@ -1,0 +1,63 @@
+#include "cluster/quota/service_quota.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+
+#include "base/utf8.hpp"
+#include "cluster/model/services.hpp"
+#include "cluster/quota/quotas.hpp"
+#include "cluster/quota/weights.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr std::uint64_t kFreeMaintenanceBytes = 1536;  // enough for any id and a short reason
+constexpr std::string_view kCutMark = " [cut: service_quota is used up]";
+
+// The part of its weight that may be refused.
+std::uint64_t refusable(const ServiceRecord* service) {
+  if (service == nullptr) return 0;
+  std::uint64_t weight = 0;
+  ServiceRecord bare = *service;
+  bare.checks.clear();
+  const bool comesWithNode = service->fixed || (service->ofNode() && !service->external);
+  if (!comesWithNode) weight = serviceWeight(bare);
+  for (const ServiceCheck& check : service->checks) {
+    if (service->configures(check)) continue;
+    const std::uint64_t free = check.spec.id == maintenanceCheckId(bare.spec.id) ? kFreeMaintenanceBytes : 0;
+    weight += std::max(checkWeight(check.spec), free) - free;
+  }
+  return weight;
+}
+
+std::uint64_t roomOf(const ServiceRecord* before, const ServiceCheck& check) {
+  std::uint64_t room = kReservedOutputBytes;
+  if (before == nullptr) return room;
+  for (const ServiceCheck& old : before->checks)
+    if (old.spec.id == check.spec.id) room = std::max<std::uint64_t>(room, old.output.size());
+  return room;
+}
+
+}  // namespace
+
+std::optional<Outcome> beyondServiceQuota(const ClusterState& state, const ServiceRecord& service,
+                                          const ServiceRecord* externalNode) {
+  std::uint64_t before = 0, after = 0;
+  for (const ServiceRecord* record : {&service, externalNode}) {
+    if (record == nullptr) continue;
+    before += refusable(findService(state, record->node, record->spec.id));
+    after += refusable(record);
+  }
+  return beyondQuota(state, serviceQuota(state), before, after);
+}
+
+void fitOutputs(const ClusterState& state, const ServiceRecord* before, ServiceRecord& service) {
+  const std::uint64_t weighed = before != nullptr ? serviceWeight(*before) : 0;
+  if (!beyondQuota(state, serviceQuota(state), weighed, serviceWeight(service))) return;
+  for (ServiceCheck& check : service.checks)
+    if (const std::uint64_t room = roomOf(before, check); check.output.size() > room)
+      check.output = cutUtf8(check.output, room - kCutMark.size()).append(kCutMark);
+}
+
+}  // namespace clusterkit
