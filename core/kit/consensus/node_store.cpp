@@ -74,8 +74,8 @@ void NodeStore::flush(std::size_t batches) {
 void NodeStore::sync() {
   syncing_ = true;
   const auto takes = std::chrono::microseconds(dice_.between(200, dice_.percent(10) ? 40'000 : 4000));
-  user_.after(takes, [this, upto = seq_] {
-    if (stalled_) return;
+  user_.after(takes, [this, alive = lifetime_.watch(), upto = seq_] {
+    if (alive.expired() || stalled_) return;
     flush(unsynced_.size() - std::min<std::size_t>(unsynced_.size(), seq_ - upto));
     syncing_ = false;
     if (seq_ != upto) sync();

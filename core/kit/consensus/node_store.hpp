@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 
+#include "base/lifetime.hpp"
 #include "kit/harness/instance.hpp"
 #include "kit/store/model.hpp"
 
@@ -59,6 +60,7 @@ class NodeStore {
   ck_status refusal_ = CK_OK;
   Snapshot incoming_;
   std::map<std::uint64_t, Snapshot> readable_;
+  Lifetime lifetime_;  // the instance outlives this store, and turns the loop while it ends
 };
 
 }  // namespace clusterkit::kit
