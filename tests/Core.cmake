@@ -41,6 +41,7 @@ endif()
 
 clusterkit_test(api_test LABEL unit FOLDERS api api/common api/groups api/data api/admin
   LINK clusterkit_http_test_support clusterkit_test_support name_service)
+clusterkit_test(values_test LABEL unit FOLDERS cluster/apply/values api/values LINK clusterkit_http_test_support clusterkit_test_support)
 clusterkit_test(consul_test LABEL unit FOLDERS pattern consul/filter consul LINK clusterkit_consul clusterkit_http_test_support clusterkit_test_support)
 
 clusterkit_test(config_test LABEL unit FOLDERS config datadir LINK clusterkit_node)
@@ -58,7 +59,7 @@ add_test(NAME cli_shared_openssl COMMAND ${CMAKE_NM} --dynamic --undefined-only 
 set_tests_properties(cli_shared_openssl PROPERTIES LABELS unit PASS_REGULAR_EXPRESSION "X509_sign")
 
 # The same servers again, with threads that share the clients, and with limits that come while they run.
-foreach(suite http_server_test api_test)
+foreach(suite http_server_test api_test values_test)
   add_test(NAME ${suite}_threads COMMAND ${suite})
   set_tests_properties(${suite}_threads PROPERTIES LABELS unit TIMEOUT 480 ENVIRONMENT CLUSTERKIT_TEST_HTTP_THREADS=3)
 endforeach()

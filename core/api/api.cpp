@@ -3,6 +3,7 @@
 #include "api/common/api_answers.hpp"
 #include "api/data/routes.hpp"
 #include "api/groups/routes.hpp"
+#include "api/values/routes.hpp"
 #include "http/server/origin_check.hpp"
 
 namespace clusterkit::http {
@@ -28,6 +29,7 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addMetricsRoutes(router_, backends, meters_);
   addJoinRoutes(router_, backends);
   addKvRoutes(router_, backends);
+  addWatchRoutes(router_, backends);
   addLookupRoutes(router_, backends, topology_);
   addStatusRoutes(router_, backends);
   addPartitionsRoutes(router_, backends);

@@ -30,6 +30,7 @@ class EveryCommand {
     runGroups();
     pinPrimaries();
     serveConsulsClients();
+    transact();
   }
   History take() { return std::move(history_); }
 
@@ -416,6 +417,18 @@ class EveryCommand {
     check.noRedirects = true;
     service.checks.push_back({check});
     runThrice(RegisterService{service, {}, node});
+  }
+
+  void transact() {
+    using Kind = ValueOperation::Kind;
+    const LogIndex brief = runThrice(SetValue{"brief", "1", 0, {}, 1500ms});
+    const LogIndex old = run(SetValue{"old/\xc3\xbc", "2", {}});
+    const ValueOperation put{Kind::Put, "lease", std::string("\x00\xff", 2), 90s};
+    runThrice(ChangeValues{
+        {{"old/\xc3\xbc", old.value}, {"brief"}, {"lease", 0}},
+        {put, {Kind::Get, "lease"}, {Kind::Delete, "none"}, {Kind::DeletePrefix, "old/", {}, {}, 7}}});
+    history_.add(commandOf(ChangeValues{{{{}, {}, Fence{"mail", "partition-1", old}}}, {put}}, ""));
+    runThrice(ExpireValues{{{"brief", brief.value}, {"lease", 1}}});
   }
 
   History history_;

@@ -58,6 +58,7 @@ std::vector<EventBody> bodies() {
                   "expired",
                   1,
                   {{"task \xc3\xbc", GrantState::Reserved, "pod-3", LogIndex(70'008)}}},
+      ValueChange{"lease", 70'009, 0, ValueChange::Kind::Deleted, true},
   };
 }
 

@@ -46,7 +46,8 @@ std::vector<std::string> everyNewPeerMessage() {
   const NodeConditions news{{leader}, {{leader, time}}, {{MemberId(target), -std::chrono::hours(1)}}};
   return {full(Probe{305, time, news}), full(ProbeAnswer{306, 1700000000006, time, true}),
           full(OutcomeQuestion{1700000000007, {1, 300, 70000}}),
-          full(OutcomeAnswer{1700000000007, 300, LogIndex(70000), 11, 12, text})};
+          full(OutcomeAnswer{1700000000007, 300, LogIndex(70000), 11, 12, text}),
+          full(OutcomeAnswer{1700000000007, 301, LogIndex(70001), 1, 13, {}, 0, {{70001, 2, text}, {}}})};
 }
 
 std::vector<std::string> everyDuty() {

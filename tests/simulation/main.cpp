@@ -74,6 +74,7 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
   print("transfers", static_cast<double>(sum.transfers));
   print("requests", static_cast<double>(sum.requests));
   print("locks", static_cast<double>(sum.locks));
+  print("transactions", static_cast<double>(sum.transactions));
   print("grants", static_cast<double>(sum.grants));
   print("fenced_writes", static_cast<double>(sum.fenced));
   print("sink_deliveries", static_cast<double>(sum.deliveries));

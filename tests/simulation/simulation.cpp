@@ -9,11 +9,13 @@
 #include "simulation/groups/worker_fleet.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/clients.hpp"
+#include "simulation/workloads/expiring_values.hpp"
 #include "simulation/workloads/lockers.hpp"
 #include "simulation/workloads/operator.hpp"
 #include "simulation/workloads/requests.hpp"
 #include "simulation/workloads/sink_orders.hpp"
 #include "simulation/workloads/stores.hpp"
+#include "simulation/workloads/transactors.hpp"
 #include "simulation/world/nemesis.hpp"
 
 namespace clusterkit::sim {
@@ -34,6 +36,8 @@ class Run {
         operator_(cluster_),
         requests_(cluster_),
         lockers_(cluster_),
+        transactors_(cluster_),
+        expiring_(cluster_),
         sinkOrders_(cluster_),
         stores_(cluster_),
         nemesis_(cluster_) {
@@ -66,6 +70,7 @@ class Run {
     r.transfers = operator_.transfers();
     r.requests = requests_.taken();
     r.locks = lockers_.acquired();
+    r.transactions = transactors_.answered();
     r.grants = workers_ ? workers_->holders().begun() : 0;
     r.fenced = workers_ ? workers_->holders().fenced() : 0;
     r.orders = sinkOrders_.taken();
@@ -88,6 +93,8 @@ class Run {
     operator_.begin();
     requests_.begin();
     lockers_.begin();
+    transactors_.begin();
+    expiring_.begin();
     sinkOrders_.begin();
     stores_.begin();
     if (workers_) workers_->begin();
@@ -98,6 +105,8 @@ class Run {
     operator_.stop();
     requests_.stop();
     lockers_.stop();
+    transactors_.stop();
+    expiring_.stop();
     sinkOrders_.stop();
     stores_.stop();
     if (workers_) workers_->calmDown();
@@ -112,6 +121,7 @@ class Run {
     if (!cluster_.verdict().holds()) return;
     cluster_.replaceUnreadable();
     if (workers_) workers_->finish();
+    expect([this] { return expiring_.haveEnded(); }, "a value with a ttl ends");
     expect([this] { return isAtRest(); }, "all members reach the same state");
     if (!cluster_.verdict().holds()) return;
     // A transfer that was still under way may refuse the first round.
@@ -120,6 +130,7 @@ class Run {
         cluster_.verdict().broken("Converges", "writes or reads are refused although everything is healed");
     if (!cluster_.verdict().holds()) return;
     for (const SimNode* node : runningMembers(cluster_)) clients_.judge(*node, cluster_.verdict());
+    transactors_.judge(runningMembers(cluster_).front()->coordinator().current());
   }
 
   // True when everybody was answered and nobody refused.
@@ -149,6 +160,8 @@ class Run {
   Operator operator_;
   Requests requests_;
   Lockers lockers_;
+  Transactors transactors_;
+  ExpiringValues expiring_;
   SinkOrders sinkOrders_;
   Stores stores_;
   std::optional<WorkerFleet> workers_;
@@ -175,6 +188,7 @@ void SeedResult::add(const SeedResult& other) {
   transfers += other.transfers;
   requests += other.requests;
   locks += other.locks;
+  transactions += other.transactions;
   grants += other.grants;
   fenced += other.fenced;
   orders += other.orders;

@@ -82,6 +82,7 @@ TEST_P(SimulatedSeeds, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   EXPECT_GT(sum.deliveries, 10 * seeds);
   EXPECT_GT(sum.orders, seeds / 10);
   EXPECT_GT(sum.locks, seeds / 10);
+  EXPECT_GT(sum.transactions, seeds);
   EXPECT_GT(sum.grants, seeds);
   EXPECT_GT(sum.fenced, seeds / 20);
   if (seeds < 1000) return;

@@ -49,6 +49,9 @@ const std::map<std::string, std::string> kRules = {
     {"POST /v1/rebalance/cancel", "nodes=write"},
 
     {"GET /v1/kv", "values:{prefix}=read"},
+    {"DELETE /v1/kv", "values:{prefix}=write"},
+    {"POST /v1/kv", "the rule of each condition and operation"},
+    {"GET /v1/watch", "values:{key or prefix}=read"},
     {"GET /v1/kv/{key...}", "values:{key}=read"},
     {"PUT /v1/kv/{key...}", "values:{key}=write"},
     {"DELETE /v1/kv/{key...}", "values:{key}=write"},
@@ -140,7 +143,8 @@ class RouteRules : public testing::Test {
     head.path = route.pattern;
     if (const std::size_t part = head.path.find('{'); part != std::string::npos)
       head.path.replace(part, head.path.find('}') - part + 1, "app");
-    if (route.pattern == "/v1/kv" || route.pattern == "/v1/groups") head.query = "limit=5&prefix=%61pp";
+    if (route.pattern == "/v1/kv" || route.pattern == "/v1/watch" || route.pattern == "/v1/groups")
+      head.query = "limit=5&prefix=%61pp";
     if (!shown.empty()) head.headers.add("authorization", "bearer " + shown);
     try {
       EveryRoute node(cluster_);

@@ -187,7 +187,7 @@ TEST(Determinism, TheRandomCommandsReachEveryKindOfOutcomeAndEvent) {
     const std::string_view name = toString(code);
     if (!name.empty() && codes.count(code) == 0) missing.append(name).append(" ");
   }
-  EXPECT_EQ(missing, "value_too_large lock_delayed ") << "the leader alone knows lock delays";
+  EXPECT_EQ(missing, "value_too_large lock_delayed too_large ") << "the leader alone knows lock delays";
 }
 
 TEST(Determinism, AnyChangeOfContentChangesTheHash) {

@@ -95,8 +95,9 @@ inline std::string faultOf(const ClusterState& state) {
   const bool moves = !state.pendingMoves.empty() || !state.handoffs.empty();
   if (state.rebalance.has_value() != moves) return "moves and rebalance do not belong together";
   if (state.oldestEvent().value + state.events.size() != state.nextEvent.value) return "events have a gap";
-  if (state.values.weight() + state.consulValues.weight() > state.facts->valueQuotaBytes)
-    return "the values are over their quota";
+  if (state.valueBytes() > state.facts->valueQuotaBytes) return "the values are over their quota";
+  for (const auto& entry : state.valueTtls)
+    if (!state.findValue(entry.key)) return "a ttl has no value";
   if (state.idempotency.size() != state.idempotencyOrder.size()) return "a result has no place in the order";
   if (state.retiredKeys.size() != state.retiredOrder.size()) return "a retired key has no place in the order";
   if (!isIndexed(state)) return "the services and their index are not the same";

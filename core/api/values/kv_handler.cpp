@@ -1,20 +1,20 @@
-// GET, PUT, DELETE /v1/kv/{key}; GET /v1/kv.
+// GET, PUT, DELETE /v1/kv/{key}; GET, POST, DELETE /v1/kv.
 #include "api/common/api_answers.hpp"
 #include "api/common/state_reads.hpp"
-#include "api/data/routes.hpp"
+#include "api/common/stream_authorization.hpp"
+#include "api/values/routes.hpp"
+#include "api/values/transaction_json.hpp"
+#include "api/values/value_json.hpp"
 #include "base/json_text.hpp"
+#include "base/units.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-const std::string& checkedKey(const std::string& key) {
-  if (key.empty() || key.size() > kMaxKeyBytes) {
-    throw RequestError(ErrorCode::invalid,
-                       "a key must have 1 to 512 bytes, this one has " + std::to_string(key.size()),
-                       Applied::no);
-  }
-  return key;
-}
+constexpr const char* kTtlHeader = "X-ClusterKit-Ttl";
+constexpr std::size_t kMaxTransactionBody = 2 * kMaxTransactionBytes;  // room for base64 and escapes
+constexpr std::size_t kPageBytes = 4 * 1024 * 1024;                    // of the values in a list
+constexpr std::size_t kFewResultBytes = 16 * 1024;                     // are written on the node loop
 
 // A condition that is not looked at would be worse than one that is refused.
 void refuseConditions(const Request& request) {
@@ -45,6 +45,8 @@ Response valueResponse(const ClusterState& state, const std::string& key) {
   response.contentType = kOctets;
   response.body = Body(value->bytes.pointer());
   response.with(kVersionHeader, std::to_string(value->version));
+  if (const ValueTtl* lives = state.valueTtls.find(key))
+    response.with(kTtlHeader, formatDuration(lives->ttl));
   if (const LockRecord* lock = state.findLock(LockSpace::Values, key))
     response.with(kLockSessionHeader, lock->session)
         .with(kLockIndexHeader, std::to_string(lock->index.value));
@@ -56,6 +58,7 @@ struct Page {
   std::string prefix;
   std::optional<std::string> after;  // the last key of the page before
   std::uint64_t limit = kDefaultEntries;
+  bool withValues = false;
 };
 
 Response pageResponse(const ClusterState& state, const Page& page) {
@@ -65,10 +68,17 @@ Response pageResponse(const ClusterState& state, const Page& page) {
   JsonText json;
   json.beginObject().key("keys").beginArray();
   std::string last;
+  std::size_t bytes = 0;
   for (std::uint64_t listed = 0; listed < page.limit && value && value->key.starts_with(page.prefix);
        ++listed, ++value) {
+    bytes += value->value.bytes.size();
+    if (page.withValues && bytes > kPageBytes) break;
     json.beginObject().field("key", value->key).field("version", value->value.version);
-    json.field("size", value->value.bytes->size()).endObject();
+    json.field("size", value->value.bytes->size());
+    if (const ValueTtl* lives = state.valueTtls.find(value->key))
+      json.field("ttl", formatDuration(lives->ttl));
+    if (page.withValues) writeValueBytes(json, value->value.bytes);
+    json.endObject();
     last = value->key;
   }
   json.endArray();
@@ -101,6 +111,30 @@ Response acquired(const std::string& key, const Outcome& outcome) {
       .with(kLockIndexHeader, std::to_string(outcome.version));
 }
 
+void authorize(const Call& call, const ClusterState& state, const ChangeValues& transaction) {
+  for (const AccessRule& rule : rulesFor(transaction)) {
+    if (StreamAuthorization(call.by, state, rule).holds(state)) continue;
+    const std::string who = call.by.empty() ? "this request" : std::string(call.by);
+    throw RequestError(ErrorCode::forbidden, who + " lacks the rule " + textOf(rule), Applied::no);
+  }
+}
+
+void respondWithResults(Responder& responder, const std::vector<ValueOperation>& operations,
+                        Outcome outcome) {
+  if (!outcome.applied()) throw RequestError(errorOf(outcome));
+  if (outcome.results.size() != operations.size())
+    throw RequestError(
+        ErrorCode::unknownOutcome,
+        "the transaction was applied at index " + std::to_string(outcome.index.value) +
+            ", but this node's disk is full; another node has the results for its Idempotency-Key",
+        Applied::unknown);
+  if (weightOfResults(outcome.results) <= kFewResultBytes)
+    return responder.respond(jsonResponse(resultsJson(operations, outcome)));
+  responder.resume([operations, outcome = std::move(outcome)](Responder& to) {
+    to.respond(jsonResponse(resultsJson(operations, outcome)));
+  });
+}
+
 class KvHandler {
  public:
   explicit KvHandler(const Cluster& api) : api_(api) {}
@@ -111,6 +145,8 @@ class KvHandler {
   void put(Call& call) const;
   void remove(Call& call) const;
   void list(Call& call) const;
+  void removePrefix(Call& call) const;
+  void transact(Call& call) const;
   void acquire(Call& call, AcquireLock wish) const;
 
   const Cluster& api_;
@@ -118,6 +154,10 @@ class KvHandler {
 
 void KvHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/kv", RequiredAccess::readKeys(), 0, [this](Call& call) { list(call); }});
+  router.add({Method::post, "/v1/kv", RequiredAccess::transaction(), kMaxTransactionBody,
+              [this](Call& call) { transact(call); }});
+  router.add(
+      {Method::del, "/v1/kv", RequiredAccess::writeKeys(), 0, [this](Call& call) { removePrefix(call); }});
   router.add(
       {Method::get, "/v1/kv/{key...}", RequiredAccess::readKey(), 0, [this](Call& call) { get(call); }});
   router.add({Method::put, "/v1/kv/{key...}", RequiredAccess::writeKey(), kMaxValueBytes,
@@ -134,8 +174,8 @@ void KvHandler::get(Call& call) const {
 }
 
 void KvHandler::put(Call& call) const {
-  const Query query(call.request.query,
-                    {"cas", "acquire", "release", "group", "partition", "epoch", "lock", "lock_index"});
+  const Query query(call.request.query, {"cas", "ttl", "acquire", "release", "group", "partition", "epoch",
+                                         "lock", "lock_index"});
   refuseConditions(call.request);
   const std::string& key = checkedKey(call.path[0]);
   const auto taker = query.text("acquire"), holder = query.text("release");
@@ -143,10 +183,15 @@ void KvHandler::put(Call& call) const {
     refuseRequest("of cas, acquire and release only one is possible");
   std::optional<Fence> fence = fenceIn(query);
   if (fence && (taker || holder)) refuseRequest("a fenced write goes with neither acquire nor release");
+  const Duration ttl = valueTtlIn(query.text("ttl"));
+  if (query.has("ttl") && (taker || holder))
+    refuseRequest(
+        "ttl goes with neither acquire nor release; a session with behavior delete ends its values");
   const auto answer = [key](const Outcome& outcome) { return written(key, outcome); };
   if (taker) return acquire(call, {key, call.request.body, *taker});
   if (holder) return proposeFor(api_, call, ReleaseLock{key, call.request.body, *holder}, answer);
-  proposeFor(api_, call, SetValue{key, call.request.body, query.number("cas"), std::move(fence)}, answer);
+  proposeFor(api_, call, SetValue{key, call.request.body, query.number("cas"), std::move(fence), ttl},
+             answer);
 }
 
 void KvHandler::acquire(Call& call, AcquireLock wish) const {
@@ -165,11 +210,44 @@ void KvHandler::remove(Call& call) const {
 }
 
 void KvHandler::list(Call& call) const {
-  const Query query(call.request.query, {"prefix", "limit", "after", "consistency"});
+  const Query query(call.request.query, {"prefix", "limit", "after", "values", "consistency"});
   Page page{query.text("prefix").value_or(""), query.text("after"),
-            query.number("limit", kDefaultEntries, 1, kMostEntries)};
-  answerFromState(api_, call, query,
-                  [page = std::move(page)](const ClusterState& state) { return pageResponse(state, page); });
+            query.number("limit", kDefaultEntries, 1, kMostEntries), query.flag("values")};
+  const auto respond = [page](const ClusterState& state) { return pageResponse(state, page); };
+  if (!page.withValues || query.choice("consistency", {"linearizable", "local"}) != 0)
+    return answerFromState(api_, call, query, respond);
+  // Megabytes of JSON are not written on the node loop.
+  api_.proposer.readBarrier(
+      clusterDeadline(), withAnswer<LogIndex>(call.responder, [this, respond](Responder& to, LogIndex) {
+        to.resume([this, respond](Responder& resumed) { resumed.respond(respond(*api_.reader.state())); });
+      }));
+}
+
+void KvHandler::removePrefix(Call& call) const {
+  const Query query(call.request.query, {"prefix", "limit"});
+  refuseConditions(call.request);
+  const auto prefix = query.text("prefix");
+  if (!prefix) refuseRequest("query parameter 'prefix' must be given; an empty one deletes all values");
+  ValueOperation operation{ValueOperation::Kind::DeletePrefix, *prefix};
+  operation.limit = query.number("limit", 0, 1, kMaxDeletedAtOnce);
+  proposeFor(api_, call, ChangeValues{{}, {operation}}, [prefix = *prefix](const Outcome& outcome) {
+    JsonText json;
+    json.beginObject().field("prefix", prefix).field("deleted", outcome.results.at(0).deleted);
+    return jsonResponse(json.field("index", outcome.index.value).endObject().take());
+  });
+}
+
+void KvHandler::transact(Call& call) const {
+  const Query query(call.request.query, {});
+  refuseConditions(call.request);
+  ChangeValues transaction = transactionIn(JsonBody(jsonIn(call.request)));
+  authorize(call, *api_.reader.state(), transaction);
+  WriteOptions options = writeOptions(call);
+  auto done = withAnswer<Outcome>(call.responder,
+                                  [operations = transaction.operations](Responder& to, Outcome outcome) {
+                                    respondWithResults(to, operations, std::move(outcome));
+                                  });
+  api_.proposer.propose(std::move(transaction), std::move(options), std::move(done));
 }
 
 }  // namespace

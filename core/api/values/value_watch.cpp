@@ -1,0 +1,104 @@
+#include "api/values/value_watch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "api/values/value_json.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+JsonText itemOf(std::string_view change) {
+  JsonText json;
+  json.beginObject().field("change", change);
+  return json;
+}
+
+// False when nobody has them any more.
+bool completeBytes(ValueChange& change, const ClusterState& state) {
+  if (change.kind == ValueChange::Kind::Deleted || change.bytes) return true;
+  const StoredValue* present = state.findValue(change.key);
+  if (present == nullptr || present->version != change.version) return false;
+  change.bytes = present->bytes.pointer();
+  return true;
+}
+
+}  // namespace
+
+std::string changeItem(const ClusterEvent& event) {
+  const auto& change = std::get<ValueChange>(event.body);
+  JsonText json = itemOf(toString(change.kind));
+  json.field("key", change.key).field("version", change.version);
+  if (change.bytes) writeValueBytes(json, *change.bytes);
+  if (change.expired) json.flag("expired", true);
+  return json.endObject().take();
+}
+
+// One call of advance().
+struct ValueWatch::Turn {
+  const ClusterState& state;
+  const Take& take;
+  std::size_t room;  // bytes
+
+  EventSeq newest() const { return EventSeq(state.nextEvent.value - 1); }
+  void give(std::string_view change, Body json) {
+    room -= std::min(room, json.view().size());
+    take(change, std::move(json));
+  }
+};
+
+ValueWatch::ValueWatch(ValueHistory& history, EventLines& items, WatchedKeys keys, WatchCursor cursor)
+    : history_(history),
+      items_(items),
+      keys_(std::move(keys)),
+      cursor_(std::move(cursor)),
+      interest_(history.follow(keys_)) {}
+
+ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t bytes, const Take& take) {
+  Turn turn{state, take, bytes};
+  if (cursor_.cluster != state.facts->id || !giveChanges(turn)) {
+    cursor_ = {state.facts->id, turn.newest(), false, {}};
+    turn.give("reset", itemOf("reset").endObject().take());
+  }
+  // Otherwise this node is behind the cursor, or its history gets the newest changes in a moment.
+  if (!cursor_.synced && cursor_.last == turn.newest()) givePresent(turn);
+  return turn.room == 0 ? Stop::Midway : Stop::AtEnd;
+}
+
+// False when one of them cannot be told.
+bool ValueWatch::giveChanges(Turn& turn) {
+  if (!cursor_.synced && cursor_.given.empty()) cursor_.last = std::max(cursor_.last, turn.newest());
+  while (turn.room > 0 && cursor_.last < turn.newest()) {
+    ValueHistory::Reading reading = history_.read(*interest_, turn.state, cursor_.last, turn.room);
+    if (reading.lost) return false;
+    for (auto& [seq, change] : reading.changes) {
+      if (!cursor_.synced && change.key > cursor_.given) continue;  // it comes as a present value
+      if (!completeBytes(change, turn.state)) return false;
+      const std::string_view word = toString(change.kind);
+      ClusterEvent event;
+      event.seq = cursor_.last = seq;
+      event.body = std::move(change);
+      turn.give(word, items_.line(event));
+    }
+    cursor_.last = reading.upTo;
+    if (reading.changes.empty()) break;
+  }
+  return true;
+}
+
+void ValueWatch::givePresent(Turn& turn) {
+  const auto& values = turn.state.values;
+  for (auto at = cursor_.given.empty() ? values.from(keys_.text) : values.after(cursor_.given);
+       at && keys_.covers(at->key); ++at) {
+    if (turn.room == 0) return;
+    JsonText json = itemOf("present");
+    writeValueBytes(json.field("key", at->key).field("version", at->value.version), at->value.bytes);
+    cursor_.given = at->key;
+    turn.give("present", json.endObject().take());
+  }
+  cursor_.synced = true;
+  cursor_.given.clear();
+  turn.give("synced", itemOf("synced").endObject().take());
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,178 @@
+// GET /v1/watch: long poll, or server-sent events for those who accept them.
+#include <memory>
+#include <utility>
+
+#include "api/common/api_answers.hpp"
+#include "api/common/request_fields.hpp"
+#include "api/common/stream_authorization.hpp"
+#include "api/values/routes.hpp"
+#include "api/values/value_json.hpp"
+#include "api/values/value_watch.hpp"
+#include "http/server/accept.hpp"
+#include "http/server/ended_stream.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::chrono::seconds kWatchWait{30};
+constexpr std::size_t kWatchPageBytes = 1024 * 1024;
+constexpr std::chrono::seconds kLongestSilence{5};  // of the leader; longer than an election
+
+// Silence from such a node must not pass for "nothing has changed".
+bool hearsNoChanges(const NodeView& node) {
+  const auto age = node.age();
+  return (!node.caughtUp && (!age || *age > kLongestSilence)) ||
+         (node.storeFull && node.role != ConsensusRole::Leader);
+}
+
+class WatchPoll final : public LongPoll {
+ public:
+  WatchPoll(const Cluster& api, ValueWatch watch, StreamAuthorization permit)
+      : api_(api), watch_(std::move(watch)), permit_(std::move(permit)) {}
+
+  std::optional<Response> look() override {
+    const auto state = api_.reader.state();
+    permit_.require(*state);
+    std::string items;
+    watch_.advance(*state, kWatchPageBytes, [&items](std::string_view, const Body& json) {
+      items.append(items.empty() ? "" : ",").append(json.view());
+    });
+    if (items.empty()) return std::nullopt;
+    return respond(*state, items);
+  }
+
+  Response giveUp() override {
+    if (hearsNoChanges(api_.local.node()))
+      throw RequestError(ErrorCode::noLeader,
+                         "this node gets no changes from a leader; ask another node with the same cursor");
+    return respond(*api_.reader.state(), {});
+  }
+
+ private:
+  Response respond(const ClusterState& state, const std::string& items) const {
+    Response response = jsonResponse("{\"changes\":[" + items + "],\"cursor\":\"" + watch_.cursor() + "\"}");
+    response.with("Vary", "Accept");
+    response.position = positionOf(state);
+    return response;
+  }
+
+  const Cluster& api_;
+  ValueWatch watch_;
+  const StreamAuthorization permit_;
+};
+
+// Each item has the cursor as its id, so a browser goes on by itself.
+class WatchStream final : public StreamSource {
+ public:
+  WatchStream(const Cluster& api, ValueWatch watch, StreamAuthorization permit)
+      : api_(api), watch_(std::move(watch)), permit_(std::move(permit)) {}
+
+  Next take(OutputQueue& out) override {
+    const auto state = api_.reader.state();
+    if (!permit_.holds(*state)) return end(out, "not_allowed");
+    const std::size_t before = out.size();
+    const ValueWatch::Stop stop =
+        watch_.advance(*state, kStreamPiece, [&](std::string_view change, Body json) {
+          out.write("id: " + watch_.cursor() + "\nevent: " + std::string(change) + "\ndata: ");
+          out.append(std::move(json));
+          out.write("\n\n");
+        });
+    // The state is the same as last time when a heartbeat asks.
+    const bool standsStill = std::exchange(seen_, state->appliedIndex) == state->appliedIndex;
+    if (standsStill && out.size() == before && hearsNoChanges(api_.local.node()))
+      return end(out, "no_leader");
+    return stop == ValueWatch::Stop::AtEnd ? Next::Later : Next::More;
+  }
+  void beat(OutputQueue& out) override { out.write(": ping\nid: " + watch_.cursor() + "\n\n"); }
+  void finish(OutputQueue& out) override { end(out, "stopping"); }
+
+ private:
+  static Next end(OutputQueue& out, std::string_view reason) {
+    out.write("event: end\ndata: {\"reason\":\"" + std::string(reason) + "\"}\n\n");
+    return Next::End;
+  }
+
+  const Cluster& api_;
+  ValueWatch watch_;
+  const StreamAuthorization permit_;
+  LogIndex seen_;
+};
+
+WatchedKeys watchedKeysIn(const Query& query) {
+  const auto key = query.text("key"), prefix = query.text("prefix");
+  if (key.has_value() == prefix.has_value()) refuseRequest("a watch names either a key or a prefix");
+  if (key) return {checkedKey(*key), false};
+  if (prefix->size() > kMaxKeyBytes)
+    refuseRequest("a prefix may have 512 bytes, this one has " + std::to_string(prefix->size()));
+  return {*prefix, true};
+}
+
+struct WatchRequest {
+  WatchedKeys keys;
+  WatchCursor cursor;
+  StreamAuthorization permit;
+  MonotonicTime deadline;
+  bool streams = false;
+};
+
+class WatchHandler {
+ public:
+  explicit WatchHandler(const Cluster& api) : api_(api), items_(changeItem) {}
+  void addTo(Router& router) {
+    router.add(
+        {Method::get, "/v1/watch", RequiredAccess::watchKeys(), 0, [this](Call& call) { watch(call); }});
+  }
+
+ private:
+  void watch(Call& call);
+  void begin(Responder& responder, const WatchRequest& request);
+
+  const Cluster& api_;
+  EventLines items_;
+};
+
+void WatchHandler::watch(Call& call) {
+  const Query query(call.request.query, {"key", "prefix", "cursor", "wait"});
+  const auto state = api_.reader.state();
+  WatchRequest request{watchedKeysIn(query),
+                       {},
+                       StreamAuthorization(call, *state),
+                       std::chrono::steady_clock::now() + waitIn(query, kWatchWait),
+                       asksFor(call.request, kEventStream)};
+  // A browser comes back to the address that it began with, and tells in a header where it was.
+  const std::string* resumed = request.streams ? call.request.headers.find("Last-Event-ID") : nullptr;
+  const std::string cursor = resumed != nullptr ? *resumed : query.text("cursor").value_or("");
+  if (!cursor.empty()) request.cursor = watchCursorIn(cursor, request.keys);
+  if (request.streams && !state->exists()) return call.responder.respond(endedStream("starting"));
+  requireCluster(*state);
+  if (request.cursor.cluster == state->facts->id) return begin(call.responder, request);
+  // It begins with `reset`, and this node may be behind, or left over from before a restore.
+  auto responder = std::make_shared<Responder>(std::move(call.responder));
+  api_.proposer.readBarrier(clusterDeadline(), [this, responder, request](Answer<LogIndex> point) {
+    const auto* failure = std::get_if<Failure>(&point);
+    if (failure == nullptr) return responder->resume([this, request](Responder& to) { begin(to, request); });
+    if (request.streams) return responder->respond(endedStream("no_leader"));
+    responder->fail(errorOf(*failure));
+  });
+}
+
+void WatchHandler::begin(Responder& responder, const WatchRequest& request) {
+  ValueWatch watch(api_.reader.valueHistory(), items_, request.keys, request.cursor);
+  if (!request.streams)
+    return responder.poll(request.deadline,
+                          std::make_unique<WatchPoll>(api_, std::move(watch), request.permit));
+  Response head;
+  head.contentType = kEventStream;
+  head.body = Body("retry: 1000\n\n");
+  head.with("Vary", "Accept");
+  head.with("X-Accel-Buffering", "no");  // nginx would collect items before it passes them on
+  responder.stream(std::move(head), std::make_unique<WatchStream>(api_, std::move(watch), request.permit));
+}
+
+}  // namespace
+
+void addWatchRoutes(Router& router, const Backends& backends) {
+  router.mount<WatchHandler>(backends.cluster);
+}
+
+}  // namespace clusterkit::http

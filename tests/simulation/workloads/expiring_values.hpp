@@ -1,0 +1,32 @@
+// A program that writes a value with a ttl again and again, about when its time is over, where the leader has its real duties.
+// No node may lose the value before the time of the last acknowledged write is over.
+#pragma once
+
+#include "simulation/cluster.hpp"
+
+namespace clusterkit::sim {
+
+class ExpiringValues {
+ public:
+  explicit ExpiringValues(Cluster& cluster);
+  ExpiringValues(const ExpiringValues&) = delete;
+  ExpiringValues& operator=(const ExpiringValues&) = delete;
+
+  // Does nothing without Plan::duties, and in half of the seeds that have them.
+  void begin();
+  void stop() { stopped_ = true; }
+  bool haveEnded();  // at the leader
+
+ private:
+  void write();
+  void look();
+
+  Cluster& cluster_;
+  Dice dice_;
+  const Duration ttl_;
+  LogIndex written_;            // the newest acknowledged write
+  MonotonicTime livesUntil_{};  // counted from its sending
+  bool stopped_ = false;
+};
+
+}  // namespace clusterkit::sim
