@@ -564,6 +564,7 @@ paths:
         - {name: prefix, in: query, description: Only keys that begin with it, schema: {type: string}}
         - {name: after, in: query, description: '`next_after` of the page before', schema: {type: string}}
         - {name: limit, in: query, description: Keys in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: values, in: query, description: 'With the bytes of each value. A page then ends before 4 MiB of them.', schema: {type: boolean, default: false}}
         - $ref: '#/components/parameters/Consistency'
       responses:
         '200':
@@ -574,6 +575,84 @@ paths:
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
           content: {application/json: {schema: {$ref: '#/components/schemas/KeyPage'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    post:
+      tags: [values]
+      operationId: transact
+      summary: Conditions, then puts, deletes and reads; all or nothing
+      description: Each condition and operation needs its own rule. Keys and values may have 2 MiB, reads 4 MiB, and 5,000 values may be deleted.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}
+      responses:
+        '200':
+          description: All conditions held, and all operations were made.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/TransactionResults'}}}
+        '409': {$ref: '#/components/responses/Conflict', description: '`version_conflict` or `fenced`, with `condition`; `quota_exceeded`'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    delete:
+      tags: [values]
+      operationId: deletePrefix
+      summary: Deletes all values of a prefix at once, with their locks
+      description: With more than 5,000 values and no `limit` the answer is 413, and none is deleted.
+      parameters:
+        - {name: prefix, in: query, required: true, description: An empty one deletes all values, schema: {type: string, maxLength: 512}}
+        - {name: limit, in: query, description: 'Only so many, the lowest keys', schema: {type: integer, minimum: 1, maximum: 5000}}
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
+      responses:
+        '200':
+          description: They are deleted, or there were none.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [prefix, deleted, index]
+                properties:
+                  prefix: {type: string}
+                  deleted: {$ref: '#/components/schemas/Count'}
+                  index: {$ref: '#/components/schemas/LogIndex'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/watch:
+    get:
+      tags: [values]
+      operationId: watchValues
+      summary: The present values of a prefix or a key, then each change
+      description: >-
+        A long poll, or a stream with `Accept: text/event-stream`. It names either `prefix` or `key`. In a stream each item is an event that is
+        named as its `change`, with a cursor as its `id`. A stream may end with `event: end`; its `data` has `reason`.
+      parameters:
+        - {name: prefix, in: query, description: All keys that begin with it, schema: {type: string, maxLength: 512}, example: greet}
+        - {name: key, in: query, description: One key, schema: {type: string, minLength: 1, maxLength: 512}}
+        - {name: cursor, in: query, description: 'Of the last response, from any node. Without it the watch begins with `reset`.', schema: {type: string}}
+        - {name: wait, in: query, description: 'How long a poll waits for an item, 0s to 5m', schema: {type: string, default: 30s}}
+        - {name: Last-Event-ID, in: header, description: 'Of a stream, where the client was. It counts more than `cursor`.', schema: {type: string}}
+      responses:
+        '200':
+          description: Items, or none when `wait` is over.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            Vary: {$ref: '#/components/headers/Vary'}
+            X-Accel-Buffering: {description: '`no`, of a stream: a proxy passes each item on at once.', schema: {type: string}}
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/WatchPage'}}
+            text/event-stream: {schema: {type: string}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/kv/{key}:
@@ -598,6 +677,7 @@ paths:
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Version: {$ref: '#/components/headers/Version'}
+            X-ClusterKit-Ttl: {description: The whole ttl of a value that ends, schema: {type: string}}
             X-ClusterKit-Lock-Session: {$ref: '#/components/headers/LockSession'}
             X-ClusterKit-Lock-Index: {$ref: '#/components/headers/LockIndex'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
@@ -611,6 +691,7 @@ paths:
       summary: Sets a value, and takes or releases its lock
       parameters:
         - $ref: '#/components/parameters/ExpectedVersion'
+        - {name: ttl, in: query, description: 'The value ends after this time, 1ms to 8760h. Not with `acquire` or `release`.', schema: {type: string}}
         - name: acquire
           in: query
           description: 'The session that takes the lock. With an empty body a value stays as it is.'
@@ -1872,6 +1953,7 @@ components:
             code: {type: string, description: What programs go by}
             message: {type: string, description: For people}
             version: {$ref: '#/components/schemas/Version', description: 'Only with `version_conflict`: the present version. 0: there is none.'}
+            condition: {$ref: '#/components/schemas/Count', description: 'Only of a transaction: the condition that does not hold, from 0'}
             outcome:
               description: '`not_applied`: nothing was changed. `unknown`: the change may have been made, or may still be. `n/a`: none was asked for.'
               enum: [not_applied, unknown, n/a]
@@ -2361,8 +2443,79 @@ components:
               key: {type: string}
               version: {$ref: '#/components/schemas/Version'}
               size: {$ref: '#/components/schemas/Count', description: Bytes of the value}
+              ttl: {type: string, description: Only of a value that ends}
+              value: {type: string, description: 'The bytes, if they are UTF-8'}
+              value_base64: {type: string, contentEncoding: base64, description: Other bytes}
         has_more: {type: boolean}
         next_after: {type: string, description: 'Only if there are more: `after` of the next page'}
+    Transaction:
+      type: object
+      properties:
+        if:
+          type: array
+          maxItems: 128
+          items:
+            type: object
+            description: '`key` with `version` or `exists`; `lock` and `lock_index`; or `group`, `partition` and `epoch`'
+            properties:
+              key: {type: string}
+              version: {$ref: '#/components/schemas/Version', description: '0: there is no value'}
+              exists: {type: boolean}
+              lock: {type: string}
+              lock_index: {$ref: '#/components/schemas/LogIndex'}
+              group: {type: string}
+              partition: {type: string}
+              epoch: {$ref: '#/components/schemas/Epoch'}
+        then:
+          type: array
+          maxItems: 128
+          items:
+            type: object
+            description: One of `put`, `delete`, `delete_prefix` and `get`. A `put` has `value` or `value_base64`, and may have `ttl`.
+            properties:
+              put: {type: string}
+              delete: {type: string}
+              delete_prefix: {type: string}
+              get: {type: string}
+              value: {type: string, description: 'The bytes, if they are UTF-8'}
+              value_base64: {type: string, contentEncoding: base64, description: Other bytes}
+              ttl: {type: string}
+    TransactionResults:
+      type: object
+      required: [index, results]
+      properties:
+        index: {$ref: '#/components/schemas/LogIndex'}
+        results:
+          type: array
+          description: One for each operation
+          items:
+            type: object
+            properties:
+              key: {type: string}
+              prefix: {type: string, description: Of `delete_prefix`}
+              version: {$ref: '#/components/schemas/Version', description: 'Of `put` and `get`. 0: there is no value.'}
+              deleted: {$ref: '#/components/schemas/Count'}
+              value: {type: [string, 'null'], description: 'Of `get`: the bytes if they are UTF-8, null without a value'}
+              value_base64: {type: string, contentEncoding: base64, description: Other bytes}
+    WatchPage:
+      type: object
+      required: [changes, cursor]
+      properties:
+        changes:
+          type: array
+          items:
+            type: object
+            required: [change]
+            properties:
+              change:
+                description: '`reset`: forget all values. `present`: a value that is there. `synced`: these were all.'
+                enum: [reset, present, synced, set, deleted]
+              key: {type: string}
+              version: {$ref: '#/components/schemas/Version'}
+              value: {type: string, description: 'The bytes, if they are UTF-8'}
+              value_base64: {type: string, contentEncoding: base64, description: Other bytes}
+              expired: {const: true, description: Deleted because its ttl was over}
+        cursor: {type: string, description: For the next request}
     WrittenValue:
       type: object
       required: [key, version, index]
@@ -3188,6 +3341,7 @@ components:
             type: {const: value_change}
             key: {type: string}
             change: {enum: [set, deleted]}
+            expired: {const: true, description: Deleted because its ttl was over}
             version: {$ref: '#/components/schemas/Version'}
             size: {$ref: '#/components/schemas/Count'}
     LeaderChange:

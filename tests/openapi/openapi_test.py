@@ -100,7 +100,8 @@ class RealNodes(unittest.TestCase):
     def read_everything(self):
         for name, operation in DESCRIPTION.operations.items():
             if operation.method == "GET":
-                self.ask(name, path=self.made.get(operation.path), query=operation.example_of("query"))
+                query = {"key": "greeting"} if operation.path == "/v1/watch" else operation.example_of("query")
+                self.ask(name, path=self.made.get(operation.path), query=query)
 
     def test_answers_as_described(self):
         """Each route is asked, with all fields that its answer can have in a healthy cluster."""
@@ -130,6 +131,15 @@ class RealNodes(unittest.TestCase):
         self.ask("PUT /v1/kv/{key}", 409, body=b"hello", query={"cas": 0})
         self.ask("GET /v1/kv/{key}", query={"consistency": "local"})
         self.ask("GET /v1/kv", query={"limit": 1, "consistency": "local"})
+        lease = {"put": "a/lease", "value_base64": "/w==", "ttl": "1h"}
+        operations = [lease, {"get": "a/lease"}, {"get": "greeting"}, {"get": "none"}, {"delete_prefix": "none/"}]
+        self.ask("POST /v1/kv", body={"if": [{"key": "a/lease", "version": 0}], "then": operations})
+        self.ask("POST /v1/kv", 409, body={"if": [{"key": "a/lease", "exists": False}]})
+        self.ask("GET /v1/kv/{key}", path={"key": "a/lease"})
+        self.ask("GET /v1/kv", query={"values": "true"})
+        cursor = self.ask("GET /v1/watch", query={"prefix": "a/"}).json()["cursor"]
+        self.ask("DELETE /v1/kv", query={"prefix": "a/", "limit": 10})
+        self.ask("GET /v1/watch", query={"prefix": "a/", "cursor": cursor})
 
     def close_and_open_access(self):
         rules = {"rules": ["admin=write", "values:app/=read"], "expires_in": "90d"}

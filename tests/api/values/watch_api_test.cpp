@@ -21,7 +21,7 @@ class WatchApi : public ValuesApi {
   // Returns when the node has the poll waiting.
   std::future<RawResponse> waiting(const std::string& target, const std::string& headers = "") {
     auto response = std::async(std::launch::async, [=, this] { return get(target, headers); });
-    EXPECT_TRUE(clusterkit::test::eventually([this] { return server_.stats().watchers == 1; }));
+    EXPECT_TRUE(clusterkit::test::eventually([this] { return server_.stats().waiting == 1; }));
     return response;
   }
 };
