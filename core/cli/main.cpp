@@ -2,37 +2,42 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include <iostream>
-
 #include "base/json_body.hpp"
-#include "base/version.hpp"
-#include "cli/commands.hpp"
 #include "cli/common/command_line.hpp"
-#include "cli/common/descriptor_stream.hpp"
 #include "cli/common/node_access.hpp"
+#include "cli/help.hpp"
+#include "cli/invocation.hpp"
+#include "cli/output/descriptor_stream.hpp"
+#include "cli/watching.hpp"
 #include "os/standard_descriptors.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-int act(const Request& request) {
-  DescriptorStream in(STDIN_FILENO, "standard input"), out(STDOUT_FILENO, "standard output");
-  if (request.words.empty() || request.words[0] == "help" || request.words[0] == "--help") {
-    out << usage() << std::flush;
-    return request.words.empty() ? 2 : 0;
-  }
-  if (request.words[0] == "--version") {
-    out << "clusterkit " << kVersion << "\n" << std::flush;
-    return 0;
-  }
-  const auto [command, arguments] = invocationOf(request.words);
-  const auto access =
-      command.asks == Asks::Nobody ? nullptr : accessOf(request, Logins::ofUser(variableOfProcess));
-  const bool chooses = command.asks == Asks::Node && !request.nodes.empty();
+// Each call chooses a node anew.
+void runOnce(const Request& request, const Invocation& call,
+             const std::shared_ptr<const http::ClientAccess>& access, std::istream& in, Printer& out) {
+  const bool chooses = call.command.asks == Asks::Node && !request.nodes.empty();
   const auto client = chooses ? clientForAnyOf(request.nodes, access) : clientFor(request.address, access);
+  call.command.run({*client, request.output, in, out, request.nodes}, call.arguments);
+}
+
+int act(const Request& request) {
+  DescriptorStream in(STDIN_FILENO, "standard input"), stream(STDOUT_FILENO, "standard output");
+  Printer out(stream, terminalAt(STDOUT_FILENO)), error = standardError();
+  if (const auto exitCode = printHelpFor(request.words, out, error)) {
+    out.flush();
+    return *exitCode;
+  }
+  const Invocation call = invocationOf(request.words);
+  const auto access =
+      call.command.asks == Asks::Nobody ? nullptr : accessOf(request, Logins::ofUser(variableOfProcess));
+  if (call.arguments.has("--watch"))
+    watch(out, out.terminal().redraws && request.output == Output::Table,
+          [&](Printer& look) { runOnce(request, call, access, in, look); });
   int exitCode = 0;
   try {
-    command.run({*client, request.output, in, out, request.nodes}, arguments);
+    runOnce(request, call, access, in, out);
   } catch (const CommandFailed& failure) {
     out.flush();  // what it has said before it failed
     if (failure.what()[0] != '\0') throw;
@@ -53,24 +58,24 @@ int endByBrokenPipe() {
 }
 
 int guardedMain(int argc, const char* const* argv) {
-  const auto say = [](const std::string& what, int code) {
-    std::cerr << "clusterkit: " << what << "\n";
+  const auto fail = [](const std::string& what, int code) {
+    say(what, Tone::Bad);
     return code;
   };
   try {
     return act(parseCommandLine({argv + 1, argv + argc}, variableOfProcess));
   } catch (const UsageError& error) {
-    return say(error.what(), 2);
+    return fail(error.what(), 2);
   } catch (const CommandFailed& error) {
-    return say(error.what(), error.exitCode());
+    return fail(error.what(), error.exitCode());
   } catch (const std::invalid_argument& error) {  // an address that is none
-    return say(error.what(), 2);
+    return fail(error.what(), 2);
   } catch (const StreamError& error) {
-    return error.code() == std::errc::broken_pipe ? endByBrokenPipe() : say(error.what(), 1);
+    return error.code() == std::errc::broken_pipe ? endByBrokenPipe() : fail(error.what(), 1);
   } catch (const JsonError& error) {
-    return say(std::string("the answer cannot be read: ") + error.what(), 1);
+    return fail(std::string("the answer cannot be read: ") + error.what(), 1);
   } catch (const std::exception& error) {
-    return say(error.what(), 1);
+    return fail(error.what(), 1);
   }
 }
 

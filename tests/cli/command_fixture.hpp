@@ -5,7 +5,7 @@
 
 #include "api/support/api_fixture.hpp"
 #include "base/text.hpp"
-#include "cli/commands.hpp"
+#include "cli/invocation.hpp"
 
 namespace clusterkit::test {
 
@@ -21,7 +21,8 @@ class CommandTest : public http::test::ApiTest {
     http::HttpClient client(address_);
     std::istringstream in(input_);
     std::ostringstream out;
-    call.command.run({client, output, in, out}, call.arguments);
+    cli::Printer printer(out);
+    call.command.run({client, output, in, printer}, call.arguments);
     return out.str();
   }
   template <class Error>

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "base/text.hpp"
-#include "cli/commands.hpp"
+#include "cli/invocation.hpp"
 
 namespace clusterkit::cli {
 namespace {

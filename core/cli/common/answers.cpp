@@ -1,9 +1,10 @@
 #include "cli/common/answers.hpp"
 
-#include <ostream>
+#include <utility>
 
 #include "base/json_text.hpp"
-#include "cli/common/table.hpp"
+#include "base/text.hpp"
+#include "cli/output/words.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
@@ -23,10 +24,6 @@ std::string checked(const http::ClientAnswer& answer, const std::string& feature
   throw RequestRefused("this node runs a version without " + feature + ": upgrade it, or ask another one");
 }
 
-void print(const Session& session, const http::ClientAnswer& answer) {
-  session.out << checked(answer) << "\n";
-}
-
 JsonBody answerIn(const std::string& body, JsonBody::Names names) {
   constexpr std::size_t kDeepest = 1000;  // only protects the stack
   if (body.empty()) throw JsonError("the body is empty");
@@ -35,8 +32,18 @@ JsonBody answerIn(const std::string& body, JsonBody::Names names) {
 
 std::optional<JsonBody> shown(const Session& session, const std::string& body) {
   if (session.output == Output::Table) return answerIn(body);
-  session.out << body << "\n";
+  session.out.json(body);
   return std::nullopt;
+}
+
+std::optional<JsonBody> shownUnlessForPeople(const Session& session, const std::string& body) {
+  if (session.forPeople()) return answerIn(body);
+  session.out.json(body);
+  return std::nullopt;
+}
+
+void printDone(const Session& session, const std::string& body, const std::string& sentence) {
+  session.forPeople() ? session.out.line(sentence) : session.out.json(body);
 }
 
 std::vector<JsonBody> listIn(const JsonBody& answer, const char* name) {
@@ -54,16 +61,25 @@ std::string cell(const JsonBody& object, const std::string& field, const char* f
   return all.empty() ? "-" : all;
 }
 
-std::string tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns,
-                    const char* forEmpty) {
-  std::vector<std::string> cells;
-  for (const Column& column : columns) cells.emplace_back(column.heading);
-  Table table(cells);
+std::string listCell(const JsonBody& object, const std::string& field) {
+  const std::vector<std::string> texts = object.texts(field);
+  return texts.empty() ? "-" : joined(texts);
+}
+
+Table tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns, const char* forEmpty) {
+  std::vector<std::string> heading;
+  for (const Column& column : columns) heading.emplace_back(column.heading);
+  Table table(heading);
   for (const JsonBody& row : rows) {
-    for (std::size_t i = 0; i < columns.size(); ++i) cells[i] = cell(row, columns[i].field, forEmpty);
-    table.add(cells);
+    Spans cells;
+    for (const Column& column : columns) {
+      const std::string text = cell(row, column.field, forEmpty);
+      const auto size = column.kind == Column::Size ? row.number(column.field) : std::nullopt;
+      cells.push_back(size ? sizeSpan(*size) : column.kind == Column::State ? stateSpan(text) : Span(text));
+    }
+    table.add(std::move(cells));
   }
-  return table.text();
+  return table;
 }
 
 std::vector<JsonBody> pagesOf(http::HttpClient& client, const std::string& target, const char* list) {
@@ -76,17 +92,15 @@ std::vector<JsonBody> pagesOf(http::HttpClient& client, const std::string& targe
   }
 }
 
-void printPages(const Session& session, const std::string& target, const char* list,
-                const std::vector<Column>& columns, const char* forEmpty) {
-  const std::vector<JsonBody> all = pagesOf(session.client, target, list);
-  if (session.output == Output::Table) {
-    session.out << tableOf(all, columns, forEmpty);
-    return;
-  }
+std::optional<std::vector<JsonBody>> shownPages(const Session& session, const std::string& target,
+                                                const char* list) {
+  std::vector<JsonBody> all = pagesOf(session.client, target, list);
+  if (session.output == Output::Table) return all;
   JsonText json;
   json.beginObject().key(list).beginArray();
   for (const JsonBody& one : all) one.write(json);
-  session.out << json.endArray().endObject().text() << "\n";
+  session.out.json(json.endArray().endObject().text());
+  return std::nullopt;
 }
 
 void failAsCutOff(const Session& session, const JsonBody& answer) {

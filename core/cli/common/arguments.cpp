@@ -1,25 +1,42 @@
 #include "cli/common/arguments.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
 #include "base/text.hpp"
+#include "cli/common/foreign_flags.hpp"
 
 namespace clusterkit::cli {
+namespace {
+
+bool isHelp(const std::string& word) { return word == "--help" || word == "-h"; }
+
+std::string withoutBraces(std::string_view syntax) {
+  std::string whole(syntax);
+  std::erase_if(whole, [](char c) { return c == '{' || c == '}'; });
+  return whole;
+}
+
+}  // namespace
 
 struct Arguments::Declared {
-  explicit Declared(const std::string& syntax) {
-    const std::vector<std::string> parts = splitTrimmed(syntax, ' ');
+  enum class Value : std::uint8_t { None, Needed, Time };
+
+  explicit Declared(std::string_view syntax) {
+    const std::vector<std::string> parts = splitTrimmed(withoutBraces(syntax), ' ');
     for (std::size_t i = 0; i < parts.size() && !parts[i].empty(); ++i) {
       const std::string& part = parts[i];
       if (part == "--") {
         rest = "-- " + parts.at(++i);
       } else if (part.starts_with("[--")) {
-        const bool hasValue = !part.ends_with(']');
-        flags.emplace(part.substr(1, part.find(']') - 1), hasValue);
-        i += hasValue ? 1 : 0;
+        const std::string name = part.substr(1, part.find(']') - 1);
+        const std::string value = part.ends_with(']') ? "" : parts.at(++i);
+        flags.emplace(name, value.empty() ? Value::None : value == "[TIME]]" ? Value::Time : Value::Needed);
+        usages.push_back(value.empty() ? name : name + " " + value.substr(0, value.rfind(']')));
       } else if (part.starts_with("--")) {
-        flags.emplace(required.emplace_back(part), false);
+        flags.emplace(required.emplace_back(part), Value::None);
+        usages.push_back(part);
       } else {
         words.push_back(part);
         endless = endless || part.find("...") != std::string::npos;
@@ -27,8 +44,21 @@ struct Arguments::Declared {
     }
   }
 
-  std::vector<std::string> words, required;
-  std::map<std::string, bool> flags;  // true: it has a value
+  bool needsValue(const std::string& word) const {
+    const auto flag = flags.find(word);
+    return flag != flags.end() && flag->second == Value::Needed;
+  }
+
+  // "'--tll' is no option: did you mean --ttl?"; empty when it resembles none.
+  std::string misspelling(const std::string& word) const {
+    std::vector<std::string> names{"--json", "--address", "--help"};
+    for (const auto& flag : flags) names.push_back(flag.first);
+    const std::string meant = flagMeantBy(word, names);
+    return meant.empty() || meant == word ? "" : "'" + word + "' is no option: did you mean " + meant + "?";
+  }
+
+  std::vector<std::string> words, required, usages;
+  std::map<std::string, Value> flags;
   std::string rest;
   bool endless = false;
 };
@@ -39,15 +69,27 @@ std::string helpOf(std::string_view syntax) {
   return open == std::string::npos ? help : help.replace(open, help.find('}') + 1 - open, "[OPTION...]");
 }
 
+std::vector<std::string> Arguments::flagsOf(std::string_view syntax) { return Declared(syntax).usages; }
+
+bool Arguments::wantHelp(std::string_view syntax, const std::vector<std::string>& typed) {
+  const Declared declared(syntax);
+  for (std::size_t at = 0; at < typed.size() && typed[at] != "--";
+       at += declared.needsValue(typed[at]) ? 2U : 1U)
+    if (isHelp(typed[at])) return true;
+  return false;
+}
+
 Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
                      const std::vector<std::string>& typed) {
-  std::string whole(syntax);
-  std::erase_if(whole, [](char c) { return c == '{' || c == '}'; });
-  usage_ = "usage: clusterkit " + std::string(name) + (whole.empty() ? "" : " ") + whole;
-  const Declared declared(whole);
-  auto end = declared.rest.empty() ? typed.end() : std::ranges::find(typed, "--");
+  usage_ = "usage: clusterkit " + std::string(name) + (syntax.empty() ? "" : " ") + withoutBraces(syntax);
+  const Declared declared(syntax);
+  auto end = std::ranges::find(typed, "--");
+  const bool guardsFlag = typed.end() - end >= 2 && (end[1].starts_with("--") || isHelp(end[1]));
+  if (declared.rest.empty()) end = typed.end();
   if (!declared.rest.empty() && typed.end() - end < 2) refuse("'" + declared.rest + "' is missing");
-  read(declared, kind, {typed.begin(), end});
+  const std::vector<std::string> own(typed.begin(), end);
+  if ((guardsFlag && declared.rest.empty()) || !readLiterally(declared, kind, own))
+    readFreely(declared, kind, own);
   while (end != typed.end() && ++end != typed.end()) given_.push_back({"--", *end});
 
   const std::size_t count = words_.size(), most = declared.words.size();
@@ -59,22 +101,63 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
     if (!value(flag)) refuse();
 }
 
-void Arguments::read(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
+bool Arguments::readLiterally(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
   std::size_t lastFlags = typed.size();  // where the pairs of flag and value at the end begin
-  while (lastFlags > 2 && declared.flags.contains(typed[lastFlags - 2])) lastFlags -= 2;
+  while (lastFlags > 2 && declared.needsValue(typed[lastFlags - 2])) lastFlags -= 2;
   for (std::size_t at = 0; at < typed.size(); ++at) {
     const std::string& word = typed[at];
     const bool isWord = (kind == Words::First && at == 0) || (kind == Words::OneKey && typed.size() == 1) ||
                         (kind == Words::Keys && at < lastFlags);
-    if (const auto flag = declared.flags.find(word); !isWord && flag != declared.flags.end()) {
-      if (flag->second && ++at == typed.size()) refuse(word + " has no value");
-      given_.push_back({word, flag->second ? typed[at] : ""});
-    } else if ((kind == Words::NoFlags || kind == Words::Names) && word.starts_with("--")) {
-      refuse("'" + word + "' is no option");
-    } else if (kind != Words::Names || !word.empty() || !words_.empty()) {
-      given_.push_back({"", words_.emplace_back(word)});
+    const bool mayBeFlag = !isWord && word.starts_with("--");
+    if (mayBeFlag && declared.flags.contains(word))
+      at += takeFlag(declared, word, typed, at + 1);
+    else if (mayBeFlag &&
+             (kind == Words::NoFlags || kind == Words::Names || !declared.misspelling(word).empty()))
+      return false;
+    else
+      takeWord(kind, word);
+  }
+  return words_.size() <= declared.words.size() || declared.endless;
+}
+
+void Arguments::readFreely(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
+  words_.clear();
+  given_.clear();
+  std::size_t at = 0;
+  for (; at < typed.size() && typed[at] != "--"; ++at) {
+    const std::string& word = typed[at];
+    const std::size_t equals = word.find('=');
+    const std::string written = word.substr(0, equals), doubled = "-" + written;  // consul has one dash
+    const std::string name = declared.flags.contains(doubled) ? doubled : written;
+    const auto flag = declared.flags.find(name);
+    if (flag == declared.flags.end()) {
+      if (const std::string problem = declared.misspelling(word); !problem.empty()) refuse(problem);
+      if (word.starts_with("--")) refuse("'" + word + "' is no option");
+      takeWord(kind, word);
+    } else if (equals == std::string::npos) {
+      at += takeFlag(declared, name, typed, at + 1);
+    } else {
+      if (flag->second == Declared::Value::None) refuse(name + " takes no value");
+      given_.push_back({name, word.substr(equals + 1)});
     }
   }
+  while (++at < typed.size()) takeWord(kind, typed[at]);
+}
+
+std::size_t Arguments::takeFlag(const Declared& declared, const std::string& flag,
+                                const std::vector<std::string>& typed, std::size_t next) {
+  const Declared::Value value = declared.flags.at(flag);
+  if (value == Declared::Value::Needed && next == typed.size()) refuse(flag + " has no value");
+  const bool numberFollows =
+      next < typed.size() && std::isdigit(static_cast<unsigned char>(typed[next][0])) != 0;
+  const bool takes = value == Declared::Value::Needed || (value == Declared::Value::Time && numberFollows);
+  given_.push_back({flag, takes ? typed[next] : ""});
+  return takes ? 1 : 0;
+}
+
+void Arguments::takeWord(Words kind, const std::string& word) {
+  if (kind != Words::Names || !word.empty() || !words_.empty())
+    given_.push_back({"", words_.emplace_back(word)});
 }
 
 std::optional<std::string> Arguments::value(const std::string& flag) const {
@@ -91,7 +174,12 @@ std::vector<std::string> Arguments::values(std::string_view flag) const {
 }
 
 void Arguments::refuse(const std::string& problem) const {
-  throw UsageError(problem + (problem.empty() ? "" : "; ") + usage_);
+  throw UsageError(problem + (problem.empty() ? "" : problem.ends_with('?') ? " " : "; ") + usage_);
+}
+
+std::string didYouMean(const std::string& word, const std::vector<std::string>& allowed) {
+  const std::string nearest = nearestName(word, allowed);
+  return nearest.empty() ? nearest : "; did you mean " + nearest + "?";
 }
 
 }  // namespace clusterkit::cli

@@ -16,9 +16,10 @@ class UsageError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Which arguments are flags, and which are words.
+// Which arguments are flags, and which are words, when a line is read literally. A line that does not fit then is read freely: flags
+// count anywhere, also as "--flag=value" and "-flag", and all behind "--" is words.
 enum class Words : std::uint8_t {
-  Any,      // a declared flag counts anywhere; all else is a word, also "--help"
+  Any,      // a declared flag counts anywhere; all else is a word, unless it is a misspelled flag
   First,    // as Any, but the first argument is always a word
   Keys,     // as First, and a flag counts only at the end, with its value
   OneKey,   // as Any, but an argument that stands alone is always a word
@@ -40,6 +41,10 @@ class Arguments {
   Arguments(std::string_view name, std::string_view syntax, Words kind,
             const std::vector<std::string>& typed);
 
+  // Whether --help or -h stands before any "--", and is not the value of a flag.
+  static bool wantHelp(std::string_view syntax, const std::vector<std::string>& typed);
+  static std::vector<std::string> flagsOf(std::string_view syntax);  // "--ttl TIME", in their order
+
   const std::vector<std::string>& words() const { return words_; }
   const std::string& word(std::size_t at) const { return words_.at(at); }
   std::string word(std::size_t at, const char* fallback) const {
@@ -55,11 +60,20 @@ class Arguments {
 
  private:
   struct Declared;
-  void read(const Declared& declared, Words kind, const std::vector<std::string>& typed);
+  bool readLiterally(const Declared& declared, Words kind,
+                     const std::vector<std::string>& typed);  // false: it does not fit
+  void readFreely(const Declared& declared, Words kind, const std::vector<std::string>& typed);
+  // Returns how many of the arguments from `next` on it has taken as its value.
+  std::size_t takeFlag(const Declared& declared, const std::string& flag,
+                       const std::vector<std::string>& typed, std::size_t next);
+  void takeWord(Words kind, const std::string& word);
 
   std::string usage_;
   std::vector<std::string> words_;
   std::vector<Given> given_;
 };
+
+// "; did you mean plan?", or empty.
+std::string didYouMean(const std::string& word, const std::vector<std::string>& allowed);
 
 }  // namespace clusterkit::cli

@@ -6,6 +6,7 @@
 
 #include "base/command_variables.hpp"
 #include "base/text.hpp"
+#include "cli/common/foreign_flags.hpp"
 
 namespace clusterkit::cli {
 
@@ -44,6 +45,27 @@ std::vector<std::string> nodesFrom(const std::string& address, const std::string
   return nodes;
 }
 
+// "a:1,b:1": `address` becomes the first of them.
+void splitAddresses(Request& request) {
+  if (request.address.find(',') == std::string::npos) return;
+  for (const std::string& node : splitTrimmed(request.address, ',')) {
+    if (node.empty())
+      throw UsageError(
+          "an address is empty: allowed are addresses such as 127.0.0.1:8080, with commas between them");
+    request.nodes.push_back(node);
+  }
+  request.address = request.nodes.front();
+}
+
+[[noreturn]] void refuseOption(const std::string& word) {
+  std::vector<std::string> all{"--address", "--json", "--help", "--version"};
+  for (const AccessOption& option : accessOptions()) all.push_back(option.name);
+  // What stands behind '=' may be a secret.
+  const std::string name = word.substr(0, word.find('=')), meant = flagMeantBy(name, all);
+  if (meant == name) throw UsageError(name + " takes no '='");
+  throw UsageError("'" + name + "' is no option" + (meant.empty() ? "" : ": did you mean " + meant + "?"));
+}
+
 // What no option has said. A token in a variable of its own comes before one in a file.
 void addVariables(Request& request, const Variables& variables) {
   if (request.address.empty()) {
@@ -51,6 +73,7 @@ void addVariables(Request& request, const Variables& variables) {
     request.nodes = nodesFrom(request.address, variables(kWorkerNodes));
   }
   if (request.address.empty()) request.address = kDefaultAddress;
+  splitAddresses(request);
   if (request.access.tokenFile.empty()) request.access.token = variables(variables::kToken);
   for (const AccessOption& option : accessOptions()) {
     const bool isGiven = !(request.access.*option.value).empty() ||
@@ -84,12 +107,15 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
       request.output = Output::Json;
     else if (*word == "--address")
       request.address = next("HOST:PORT");
+    else if (request.words.empty() && word->starts_with("--address=") && !word->ends_with('='))
+      request.address = word->substr(word->find('=') + 1);
     else if (option != nullptr)
       request.access.*option->value = next("FILE");
     else if (request.words.empty() && (*word == "--config" || *word == "--plugin-path"))
       ofNode.insert(ofNode.end(), {*word, next("a path")});
-    else if (word->starts_with("--") && *word != "--help" && *word != "--version" && request.words.empty())
-      throw UsageError("'" + *word + "' is no option");
+    else if (word->starts_with('-') && *word != "--help" && *word != "-h" && *word != "--version" &&
+             request.words.empty())
+      refuseOption(*word);
     else
       request.words.push_back(*word);
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/common/arguments.hpp"
+#include "cli/output/printer.hpp"
 #include "http/client/http_client.hpp"
 
 namespace clusterkit::cli {
@@ -33,8 +34,11 @@ struct Session {
   http::HttpClient& client;
   Output output;
   std::istream& in;
-  std::ostream& out;
-  std::vector<std::string> nodes = {};  // in a command of a worker: the nodes of which `client` was chosen
+  Printer& out;
+  std::vector<std::string> nodes = {};  // those of which `client` was chosen; empty: it is the only one
+
+  // False: the output has to stay as scripts know it.
+  bool forPeople() const { return output == Output::Table && out.terminal().present; }
 };
 
 }  // namespace clusterkit::cli

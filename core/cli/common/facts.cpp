@@ -1,9 +1,6 @@
 #include "cli/common/facts.hpp"
 
 #include <algorithm>
-#include <ostream>
-
-#include "cli/common/table.hpp"
 
 namespace clusterkit::cli {
 
@@ -13,14 +10,17 @@ void Facts::put(Fact fact) {
 }
 
 void Facts::print(const Session& session) const {
-  Table table({"FIELD", "VALUE"});
+  Table table = session.forPeople() ? Table() : Table({"FIELD", "VALUE"});
   JsonText json;
   json.beginObject();
   for (const Fact& fact : facts_) {
-    table.add({fact.name, fact.text.empty() ? "-" : fact.text});
+    std::string words = fact.name;
+    std::replace(words.begin(), words.end(), '_', ' ');
+    if (words.ends_with("bytes")) words.replace(words.rfind("bytes"), std::string::npos, "size");
+    table.add({{fact.name, Tone::Strong, words}, fact.value.text.empty() ? Span("-") : fact.value});
     json.key(fact.name).raw(fact.json);
   }
-  session.out << (session.output == Output::Json ? json.endObject().take() + "\n" : table.text());
+  session.output == Output::Json ? session.out.json(json.endObject().text()) : session.out.table(table);
 }
 
 }  // namespace clusterkit::cli

@@ -2,7 +2,6 @@
 
 #include <atomic>
 #include <chrono>
-#include <iostream>
 #include <optional>
 
 #include "http/client/checked_access.hpp"
@@ -39,9 +38,9 @@ bool isOnThisMachine(const std::string& address) {
 }
 
 std::shared_ptr<const http::ClientAccess> checkedOrUsage(const http::ClientAccess& given,
-                                                         const std::string& address) {
+                                                         const std::vector<std::string>& addresses) {
   try {
-    return http::checkedAccess(given, {address});
+    return http::checkedAccess(given, addresses);
   } catch (const std::runtime_error& error) {
     throw UsageError(error.what());
   }
@@ -54,11 +53,16 @@ std::string loginAddress(const std::string& address, const http::ClientAccess* a
 }
 
 std::shared_ptr<const http::ClientAccess> accessOf(const Request& request, const Logins& logins) {
-  auto access = checkedOrUsage(request.access, request.address);
+  const std::vector<std::string> addresses =
+      request.nodes.empty() ? std::vector{request.address} : request.nodes;
+  auto access = checkedOrUsage(request.access, addresses);
   if (!request.access.token.empty() || !request.access.tokenFile.empty()) return access;
   http::ClientAccess known = request.access;
-  known.tokenFile = logins.fileFor(loginAddress(request.address, access.get())).string();
-  return known.tokenFile.empty() ? access : checkedOrUsage(known, request.address);
+  for (const std::string& address : addresses) {
+    known.tokenFile = logins.fileFor(loginAddress(address, access.get())).string();
+    if (!known.tokenFile.empty()) return checkedOrUsage(known, addresses);
+  }
+  return access;
 }
 
 bool showsTokenInTheClear(const std::string& address, const http::ClientAccess* access) {
@@ -72,27 +76,34 @@ std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
   static std::atomic<bool> isSaid = false;
   const std::string node = withoutScheme(address);
   if (showsTokenInTheClear(address, access.get()) && !isSaid.exchange(true))
-    std::cerr << "clusterkit: the token goes to " << node
-              << " in the clear, and others may read it on its way; use " << kTls << node
-              << " once the node has a certificate\n";
+    say("the token goes to " + node + " in the clear, and others may read it on its way; use " +
+        std::string(kTls) + node + " once the node has a certificate");
   return std::make_unique<http::HttpClient>(address, timeouts, nullptr, std::move(access));
 }
 
 std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>& nodes,
                                                  const std::shared_ptr<const http::ClientAccess>& access) {
   constexpr std::chrono::seconds kProbeTime{2};
-  const std::string* slow = nullptr;
+  for (const std::string& node : nodes)
+    http::parseNodeUrl(node);  // a typing error is told also while the first node lives
+  const std::string *notReady = nullptr, *slow = nullptr;
   for (const std::string& node : nodes) {
     auto client = clientFor(node, access, {.connect = kProbeTime, .answer = kProbeTime});
     try {
-      client->get("/health");
+      const http::ClientAnswer answer = client->get("/ready");
       client->setTimeouts({});
-      return client;
+      if (answer.status < 500) return client;
+      if (notReady == nullptr && answer.body.starts_with('{'))
+        notReady = &node;  // else it is a proxy without its node
     } catch (const http::ClientError& error) {
       if (slow == nullptr && error.reached() == http::ClientError::Reached::Possibly) slow = &node;
     }
   }
-  return clientFor(slow != nullptr ? *slow : nodes.front(), access);
+  return clientFor(notReady != nullptr ? *notReady : slow != nullptr ? *slow : nodes.front(), access);
+}
+
+std::unique_ptr<http::HttpClient> clientAfterInput(const Session& session) {
+  return session.nodes.empty() ? nullptr : clientForAnyOf(session.nodes, session.client.access());
 }
 
 }  // namespace clusterkit::cli

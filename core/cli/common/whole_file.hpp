@@ -5,7 +5,7 @@
 #include <ostream>
 #include <string>
 
-#include "cli/common/descriptor_stream.hpp"
+#include "cli/output/descriptor_stream.hpp"
 #include "os/owned_descriptor.hpp"
 
 namespace clusterkit::cli {

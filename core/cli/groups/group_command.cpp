@@ -1,6 +1,5 @@
 // `clusterkit group`: groups are listed, shown, changed and deleted; their workers drained and evicted; partitions pinned.
 #include <algorithm>
-#include <ostream>
 #include <set>
 
 #include "base/json_text.hpp"
@@ -13,14 +12,13 @@
 namespace clusterkit::cli {
 namespace {
 
-// With --json it prints the response, and otherwise what `forPeople` makes of it.
+// With --json it prints the response, and otherwise the line that `forPeople` makes of it.
 void tell(const Session& session, const http::ClientAnswer& response, const auto& forPeople) {
-  const std::string body = groupResponse(response);
-  session.out << (session.output == Output::Json ? printable(body) + "\n" : forPeople(answerIn(body)));
+  if (const auto answer = shown(session, groupResponse(response))) session.out.line(forPeople(*answer));
 }
 
 void tellDone(const Session& session, const http::ClientAnswer& response, const std::string& sentence) {
-  tell(session, response, [&sentence](const JsonBody&) { return printable(sentence) + "\n"; });
+  tell(session, response, [&sentence](const JsonBody&) { return sentence; });
 }
 
 http::ClientAnswer putJson(const Session& session, const std::string& target, JsonText& open) {
@@ -78,7 +76,7 @@ void changeTasks(const Session& session, const std::string& group, const char* f
   tell(session, putJson(session, groupTarget(group), json), [&group](const JsonBody& changed) {
     const std::uint64_t count = changed.requiredNumber("partition_count");
     return (changed.flag("created") == true ? "the new group " : "group ") + group + " has " +
-           std::to_string(count) + (count == 1 ? " task\n" : " tasks\n");
+           std::to_string(count) + (count == 1 ? " task" : " tasks");
   });
 }
 
@@ -90,7 +88,7 @@ std::string changeOfTasks(const Session& session, const std::string& group, cons
       if (task.flag("removed") != true) ++(wanted.contains(cell(task, "partition")) ? kept : removed);
   }
   return "tasks: " + std::to_string(removed) + " removed, " + std::to_string(wanted.size() - kept) +
-         " added, " + std::to_string(kept) + " kept\n\n";
+         " added, " + std::to_string(kept) + " kept";
 }
 
 void controlWorker(const Session& session, const Arguments& arguments, const char* action,
@@ -123,7 +121,8 @@ const Arguments& withNames(const Arguments& arguments) {
 void listGroups(const Session& session, const Arguments& arguments) {
   const std::string target = "/v1/groups?prefix=" + http::percentEncode(arguments.word(0, ""));
   groupResponse(session.client.get(target + "&limit=1&consistency=local"));  // the node may be too old
-  printPages(session, target + "&limit=1000", "groups", groupColumns());
+  if (const auto all = shownPages(session, target + "&limit=1000", "groups"))
+    session.out.table(tableOf(*all, groupColumns()), "no groups");
 }
 
 void showGroup(const Session& session, const Arguments& arguments) {
@@ -131,10 +130,9 @@ void showGroup(const Session& session, const Arguments& arguments) {
   const std::string map = groupResponse(session.client.get(target));
   const std::string loads = groupResponse(session.client.get(target + "/load"));
   if (session.output == Output::Json)
-    session.out << printable(map.substr(0, map.rfind('}')) + ",\"load\":" + loads + "}") << "\n";
+    session.out.json(map.substr(0, map.rfind('}')) + ",\"load\":" + loads + "}");
   else
-    session.out << groupScreen(answerIn(map), answerIn(loads),
-                               arguments.has("--all") ? Rows::All : Rows::Some);
+    printGroup(session.out, answerIn(map), answerIn(loads), arguments.has("--all") ? Rows::All : Rows::Some);
 }
 
 void setGroup(const Session& session, const Arguments& arguments) {
@@ -154,8 +152,13 @@ void setGroup(const Session& session, const Arguments& arguments) {
     writeTasks(json, "tasks", all);
     if (session.output == Output::Table) change = changeOfTasks(session, arguments.word(0), all);
   }
-  tell(session, putJson(session, groupTarget(arguments.word(0)), json),
-       [&change](const JsonBody& group) { return change + groupHead(group); });
+  const auto group = shown(session, groupResponse(putJson(session, groupTarget(arguments.word(0)), json)));
+  if (!group) return;
+  if (!change.empty()) {
+    session.out.line(change);
+    session.out.line();
+  }
+  printGroupHead(session.out, *group);
 }
 
 void addTasks(const Session& session, const Arguments& arguments) {
@@ -173,8 +176,7 @@ void removeTasks(const Session& session, const Arguments& arguments) {
   if (unknown.empty()) return;
   const std::string more =
       unknown.size() > 1 ? ", nor " + std::to_string(unknown.size() - 1) + " more of these" : "";
-  throw CommandFailed(
-      1, printable("group " + inQuotes(group) + " had no task " + inQuotes(*unknown.begin()) + more));
+  throw CommandFailed(1, "group " + inQuotes(group) + " had no task " + inQuotes(*unknown.begin()) + more);
 }
 
 void deleteGroup(const Session& session, const Arguments& arguments) {
@@ -183,7 +185,7 @@ void deleteGroup(const Session& session, const Arguments& arguments) {
       session.client.del(groupTarget(group) + (arguments.has("--force") ? "?force=true" : ""));
   tell(session, response, [&group](const JsonBody& deleted) {
     const bool gone = deleted.text("state") == "deleted";
-    return "group " + group + (gone ? " is deleted\n" : " goes when the leases of its workers are over\n");
+    return "group " + group + (gone ? " is deleted" : " goes when the leases of its workers are over");
   });
 }
 

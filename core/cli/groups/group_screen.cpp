@@ -3,20 +3,16 @@
 #include <algorithm>
 #include <map>
 
-#include "cli/common/table.hpp"
-#include "cli/groups/group_responses.hpp"
+#include "cli/output/table.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
 constexpr std::size_t kMostRows = 64;
 
-using Cells = std::vector<std::string>;
 using LoadTexts = std::map<std::string, std::string>;
 
-std::string nameCell(const JsonBody& object, const std::string& field) {
-  return printable(cell(object, field, "-"));
-}
+std::string nameCell(const JsonBody& object, const std::string& field) { return cell(object, field, "-"); }
 
 std::string loadCell(const LoadTexts& loads, const std::string& name) {
   const auto found = loads.find(name);
@@ -31,23 +27,23 @@ bool isUnusualPartition(const JsonBody& partition) {
   return partition.text("state") != "held" || partition.has("pinned_to");
 }
 
-Cells workerCells(const JsonBody& worker, const LoadTexts& loads) {
+Spans workerCells(const JsonBody& worker, const LoadTexts& loads) {
   std::string status = cell(worker, "status");
   if (worker.flag("drained") == true) status = status == "active" ? "drained" : status + ", drained";
-  return {nameCell(worker, "id"),      status,
+  return {nameCell(worker, "id"),      {status, isUnusualWorker(worker) ? Tone::Warning : Tone::Good},
           cell(worker, "grants"),      loadCell(loads, cell(worker, "id")),
           cell(worker, "weight"),      cell(worker, "ttl"),
           nameCell(worker, "address"), nameCell(worker, "zone")};
 }
 
-Cells partitionCells(const JsonBody& partition, const LoadTexts& loads) {
+Spans partitionCells(const JsonBody& partition, const LoadTexts& loads) {
   std::string state = cell(partition, "state");
   if (partition.has("next_worker")) state += " to " + nameCell(partition, "next_worker");
   if (partition.flag("removed") == true) state += ", removed";
   return {nameCell(partition, "partition"),
           nameCell(partition, "worker"),
           partition.number("epoch") == 0U ? "-" : cell(partition, "epoch"),
-          state,
+          {state, state == "held" ? Tone::Good : Tone::Warning},
           loadCell(loads, cell(partition, "partition")),
           nameCell(partition, "pinned_to")};
 }
@@ -55,42 +51,50 @@ Cells partitionCells(const JsonBody& partition, const LoadTexts& loads) {
 // The workers or the partitions of a map.
 struct Section {
   const char* field;
-  Cells heading;
-  Cells (*cellsOf)(const JsonBody&, const LoadTexts&);
+  std::vector<std::string> heading;
+  Spans (*cellsOf)(const JsonBody&, const LoadTexts&);
   bool (*isUnusual)(const JsonBody&);
 };
 
-std::string sectionText(const Section& section, const JsonBody& map, const JsonBody& loads, Rows rows) {
+void printSection(Printer& out, const Section& section, const JsonBody& map, const JsonBody& loads,
+                  Rows rows) {
   std::vector<JsonBody> all = listIn(map, section.field);
-  if (all.empty()) return {};
+  if (all.empty()) return;
   const std::size_t count = rows == Rows::All ? all.size() : std::min(all.size(), kMostRows);
   if (count < all.size()) std::stable_partition(all.begin(), all.end(), section.isUnusual);
   const LoadTexts known = loads.requiredObject(section.field).scalars();
   Table table(section.heading);
   for (std::size_t i = 0; i < count; ++i) table.add(section.cellsOf(all[i], known));
-  std::string text = "\n" + table.text();
-  if (count < all.size()) text += "and " + std::to_string(all.size() - count) + " more; --all shows them\n";
-  return text;
+  out.line();
+  out.table(table);
+  if (count < all.size()) out.line("and " + std::to_string(all.size() - count) + " more; --all shows them");
 }
 
 }  // namespace
 
 const std::vector<Column>& groupColumns() {
-  static const std::vector<Column> all{{"GROUP", "name"},           {"KIND", "kind"},
-                                       {"STATE", "state"},          {"PARTITIONS", "partition_count"},
-                                       {"WORKERS", "worker_count"}, {"WITHOUT WORKER", "without_worker"},
-                                       {"RESERVED", "reserved"},    {"RELEASING", "releasing"}};
+  static const std::vector<Column> all{{"GROUP", "name"},
+                                       {"KIND", "kind"},
+                                       {"STATE", "state", Column::State},
+                                       {"PARTITIONS", "partition_count"},
+                                       {"WORKERS", "worker_count"},
+                                       {"WITHOUT WORKER", "without_worker"},
+                                       {"RESERVED", "reserved"},
+                                       {"RELEASING", "releasing"}};
   return all;
 }
 
-std::string groupHead(const JsonBody& group) {
-  std::string text = tableOf({group}, groupColumns()) + "\nsettings:";
+void printGroupHead(Printer& out, const JsonBody& group) {
+  out.table(tableOf({group}, groupColumns()));
+  out.line();
+  std::string text = "settings:";
   for (const std::string name : {"grace", "delay", "max_ttl", "release_timeout", "tolerance"})
     text += " " + name + "=" + cell(group, name);
-  return text + (group.flag("by_load") == true ? "\nshares follow the loads\n" : "\n");
+  out.line(text);
+  if (group.flag("by_load") == true) out.line("shares follow the loads");
 }
 
-std::string groupScreen(const JsonBody& map, const JsonBody& loads, Rows rows) {
+void printGroup(Printer& out, const JsonBody& map, const JsonBody& loads, Rows rows) {
   const Section workers{"workers",
                         {"WORKER", "STATUS", "GRANTS", "LOAD", "WEIGHT", "TTL", "ADDRESS", "ZONE"},
                         workerCells,
@@ -100,7 +104,9 @@ std::string groupScreen(const JsonBody& map, const JsonBody& loads, Rows rows) {
       {map.text("kind") == "tasks" ? "TASK" : "PARTITION", "WORKER", "EPOCH", "STATE", "LOAD", "PINNED TO"},
       partitionCells,
       isUnusualPartition};
-  return groupHead(map) + sectionText(workers, map, loads, rows) + sectionText(partitions, map, loads, rows);
+  printGroupHead(out, map);
+  printSection(out, workers, map, loads, rows);
+  printSection(out, partitions, map, loads, rows);
 }
 
 }  // namespace clusterkit::cli

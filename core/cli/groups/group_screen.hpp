@@ -13,11 +13,11 @@ namespace clusterkit::cli {
 const std::vector<Column>& groupColumns();
 
 // The row of the group, and its settings as `group set` takes them.
-std::string groupHead(const JsonBody& group);
+void printGroupHead(Printer& out, const JsonBody& group);
 
 // Some: a long table is cut, and begins with the rows that an operator looks for.
 enum class Rows : std::uint8_t { Some, All };
 // `map` and `loads` are the responses to GET /v1/groups/{group} and …/load.
-std::string groupScreen(const JsonBody& map, const JsonBody& loads, Rows rows);
+void printGroup(Printer& out, const JsonBody& map, const JsonBody& loads, Rows rows);
 
 }  // namespace clusterkit::cli

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <ostream>
 #include <set>
 #include <span>
 
@@ -105,14 +104,19 @@ CertifiedKey authorityIn(const fs::path& folder) {
   return made;
 }
 
-void print(std::ostream& out, const Holder& holder, const Files& files, const fs::path& authority) {
-  if (holder.hosts.empty())
-    out << "# " << holder.name << "\nexport CLUSTERKIT_AUTHORITIES=" << authority.string()
-        << "\nexport CLUSTERKIT_CERTIFICATE=" << files.certificate.string()
-        << "\nexport CLUSTERKIT_KEY=" << files.key.string() << "\n";
-  else
-    out << "; " << holder.name << "\n[http]\ntls_certificate = " << files.certificate.string()
-        << "\ntls_key = " << files.key.string() << "\ntls_authorities = " << authority.string() << "\n";
+void print(Printer& out, const Holder& holder, const Files& files, const fs::path& authority) {
+  if (holder.hosts.empty()) {
+    out.line({"# " + holder.name, Tone::Strong});
+    out.line("export CLUSTERKIT_AUTHORITIES=" + authority.string());
+    out.line("export CLUSTERKIT_CERTIFICATE=" + files.certificate.string());
+    out.line("export CLUSTERKIT_KEY=" + files.key.string());
+    return;
+  }
+  out.line({"; " + holder.name, Tone::Strong});
+  out.line("[http]");
+  out.line("tls_certificate = " + files.certificate.string());
+  out.line("tls_key = " + files.key.string());
+  out.line("tls_authorities = " + authority.string());
 }
 
 }  // namespace

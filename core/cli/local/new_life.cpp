@@ -1,7 +1,6 @@
 #include "cli/local/new_life.hpp"
 
 #include <algorithm>
-#include <iostream>
 
 #include "base/json_text.hpp"
 #include "base/text.hpp"
@@ -124,8 +123,9 @@ void announce(const Session& session, const std::vector<Difference>& differences
     facts.setJson("afterwards", afterwards.endObject().take());
     return;
   }
-  std::cerr << "What will be different afterwards:\n";
-  for (const auto& [subject, text] : differences) std::cerr << "  " << subject << ": " << text << "\n";
+  Printer error = standardError();
+  error.line("What will be different afterwards:");
+  for (const auto& [subject, text] : differences) error.spans({"  ", {subject, Tone::Strong}, ": " + text});
 }
 
 }  // namespace clusterkit::cli

@@ -38,7 +38,7 @@ std::string renamed(std::string_view text, std::string_view placeholder, const s
 
 void writeProjectHere(const Session& session, std::string_view example, const std::string& name) {
   for (const std::string& file : writePluginProject(pluginTemplate(example), name, "."))
-    session.out << name << "/" << file << "\n";
+    session.out.line(name + "/" + file);
 }
 
 }  // namespace

@@ -10,7 +10,7 @@
 
 #include "base/text.hpp"
 #include "cli/common/commands.hpp"
-#include "cli/common/descriptor_stream.hpp"
+#include "cli/output/descriptor_stream.hpp"
 #include "config/sections/cluster_secrets.hpp"
 #include "options/secret_file.hpp"
 #include "os/durable_files.hpp"
@@ -74,8 +74,8 @@ void addSecret(const fs::path& file) {
 
 void newSecret(const Session& session, const Arguments& arguments) {
   (arguments.value("--add") ? addSecret : writeSecret)(arguments.word(0));
-  session.out << arguments.word(0)
-              << ": give the same file to every node, and name it in cluster.secret_file\n";
+  session.out.line(arguments.word(0) +
+                   ": give the same file to every node, and name it in cluster.secret_file");
 }
 
 }  // namespace clusterkit::cli

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
-#include <ostream>
 #include <sstream>
 
 #include "base/cluster_generation.hpp"

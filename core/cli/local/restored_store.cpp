@@ -8,6 +8,8 @@
 
 #include "cli/local/offline_consensus.hpp"
 #include "cli/local/stopped_store.hpp"
+#include "cli/output/progress.hpp"
+#include "cli/output/words.hpp"
 #include "cluster/replication/snapshotter.hpp"
 #include "datadir/folder_traces.hpp"
 #include "datadir/prepared_folder.hpp"
@@ -31,7 +33,7 @@ ck_store_batch batchOf(const std::vector<ck_named_value>& values, const ck_hard_
 
 // Term and identity first: a snapshot never stands in a store that does not know its term.
 void writeState(BlockingStore& store, OfflineConsensus& consensus, std::vector<ck_named_value> values,
-                const ClusterState& state, MemberId self) {
+                const ClusterState& state, const RestoredNode& restored) {
   const std::string mark = restoreMarkOf(state.appliedIndex);
   if (consensus.hasEngine()) values.push_back({kRestoreMarkName, span(mark)});
   const ck_hard_state hard{state.appliedTerm.value, 0, 0};
@@ -39,8 +41,15 @@ void writeState(BlockingStore& store, OfflineConsensus& consensus, std::vector<c
   SnapshotMeta meta;
   meta.index = state.appliedIndex;
   meta.term = state.appliedTerm.value;
-  meta.config = consensus.soleConfig(meta.index, state.findNode(self)->spec);
-  store.write(meta, sourceOf(state));
+  meta.config = consensus.soleConfig(meta.index, state.findNode(restored.identity.member)->spec);
+  Progress progress;
+  std::uint64_t written = 0;
+  store.write(meta, [&, pieces = sourceOf(state)]() mutable {
+    std::optional<std::string> piece = pieces();
+    written += piece ? piece->size() : 0;
+    progress.show("has written " + sizeInWords(written) + " into the store", written, restored.expectedBytes);
+    return piece;
+  });
 }
 
 // `state` may be null.
@@ -56,7 +65,7 @@ void fill(const fs::path& folder, const RestoredNode& restored, const ClusterSta
   std::vector<ck_named_value> values{{name.c_str(), span(identity)}};
   for (const auto& [key, value] : restored.values) values.push_back({key.c_str(), span(value)});
   if (state != nullptr)
-    writeState(store, consensus, std::move(values), *state, restored.identity.member);
+    writeState(store, consensus, std::move(values), *state, restored);
   else
     store.write(batchOf(values, nullptr));
   store.close();

@@ -2,6 +2,7 @@
 // had. Blocking. Throw StoreNotReadable, StoreRefused, PluginError.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <string>
@@ -16,6 +17,7 @@ struct RestoredNode {
   StoppedNode& node;
   Identity identity;                               // a node of the state
   std::map<std::string, std::string> values = {};  // further small ones of the core's, by name
+  std::uint64_t expectedBytes = 0;  // of the state as a snapshot, for the progress; 0: not known
 };
 
 // Makes the data folder, when it is not there, and its store: whole or not at all. Refused when there is a store.

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
-#include <iostream>
 #include <system_error>
+#include <utility>
 
 #include "base/cluster_generation.hpp"
 #include "base/text.hpp"
@@ -15,6 +15,7 @@
 #include "cli/local/new_life.hpp"
 #include "cli/local/restored_store.hpp"
 #include "cli/local/snapshot_target.hpp"
+#include "cli/output/progress.hpp"
 #include "cluster/apply/restored_state.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "cluster/codec/snapshot.hpp"
@@ -53,18 +54,28 @@ struct Copy {
 // Reads a snapshot piece by piece; `from` is what errors name.
 class CopyReader {
  public:
+  explicit CopyReader(std::string verb, std::uintmax_t expected = 0)
+      : verb_(std::move(verb)), expected_(expected) {}
+
   void feed(std::string_view piece) {
     reader_.feed(piece);
     bytes_ += piece.size();
+    progress_.show(
+        verb_ + " " + sizeInWords(bytes_) + (expected_ == 0 ? "" : " of " + sizeInWords(expected_)), bytes_,
+        expected_);
   }
   Copy finish(const fs::path& from) {
     auto read = reader_.finish();
+    progress_.clear();
     if (const auto* error = std::get_if<SnapshotError>(&read))
       throw FileError(from, "is no whole snapshot: " + error->message);
     return {std::get<ClusterState>(std::move(read)), bytes_};
   }
 
  private:
+  const std::string verb_;
+  const std::uintmax_t expected_;  // 0: not known
+  Progress progress_;
   SnapshotReader reader_;
   std::uintmax_t bytes_ = 0;
 };
@@ -74,7 +85,9 @@ Copy load(const Session& session, const fs::path& path) {
   if (path != kStandardStream) file.open(path, std::ios::binary);
   std::istream& in = path == kStandardStream ? session.in : file;
   if (!in) refuse(path);
-  CopyReader reader;
+  std::error_code isNoFile;
+  const std::uintmax_t size = fs::file_size(path, isNoFile);
+  CopyReader reader("has read", isNoFile || path == kStandardStream ? 0 : size);
   std::string piece(1 << 16, '\0');
   while (in.read(piece.data(), static_cast<std::streamsize>(piece.size())) || in.gcount() > 0)
     reader.feed({piece.data(), static_cast<std::size_t>(in.gcount())});
@@ -143,11 +156,11 @@ Facts factsOf(const Copy& copy, const fs::path& file) {
   const ClusterState& state = copy.state;
   Facts facts;
   facts.set("file", file.string());
-  facts.set("bytes", copy.bytes);
+  facts.setSize("bytes", copy.bytes);
   facts.set("cluster", hex64(state.facts->id.value));
   facts.set("generation", generationOf(state.facts->id));
   facts.set("index", state.appliedIndex.value);
-  facts.set("written", rfc3339(state.lastStamp));
+  facts.set("written", timeSpan(rfc3339(state.lastStamp)));
   facts.set("hash", hex64(stateHash(state)));
   facts.set("nodes", nodesOf(state));
   facts.set("values", state.values.size());
@@ -160,8 +173,8 @@ Facts factsOf(const Copy& copy, const fs::path& file) {
 void snapshotSave(const Session& session, const Arguments& arguments) {
   const bool local = arguments.value("--local").has_value();
   const fs::path file = pathOf(arguments.word(0));
-  const auto target = openSnapshotTarget(file, session.out);
-  CopyReader reader;
+  const auto target = openSnapshotTarget(file, session.out.exact());
+  CopyReader reader("has saved");
   session.client.setTimeouts(kPatience);
   checked(session.client.download(local ? "/v1/snapshot?consistency=local" : "/v1/snapshot",
                                   [&](std::string_view piece) {
@@ -171,7 +184,7 @@ void snapshotSave(const Session& session, const Arguments& arguments) {
   const Copy copy = reader.finish(session.client.address());
   target->finish();
   // What is said must not get between the bytes.
-  std::ostream& out = isStandardOutput(file) ? std::cerr : session.out;
+  Printer out = isStandardOutput(file) ? standardError() : session.out;
   factsOf(copy, file).print({session.client, session.output, session.in, out});
 }
 
@@ -206,7 +219,7 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   if (onlyShows)
     facts.setJson("dry_run", "true");
   else if (begins)
-    createStore({stopped, {node.member, *next, node.boot, node.id}}, restoredCopy.state);
+    createStore({stopped, {node.member, *next, node.boot, node.id}, {}, copy.bytes}, restoredCopy.state);
   else
     createEmptyStore({stopped,
                       {node.member, ClusterId(), node.boot, node.id},

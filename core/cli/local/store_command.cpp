@@ -1,13 +1,12 @@
 // `clusterkit store inspect|verify|dump [FOLDER [PLUGIN]]`: looks at the store of a node that does not run.
-#include <ostream>
 
 #include "base/base64.hpp"
 #include "base/cluster_generation.hpp"
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "cli/common/facts.hpp"
-#include "cli/common/table.hpp"
 #include "cli/local/stopped_store.hpp"
+#include "cli/output/progress.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "datadir/store_faults.hpp"
 
@@ -37,7 +36,7 @@ std::string commandIn(const StoredEntry& entry) {
 Facts factsOf(StoppedStore& store) {
   const StoreImage& image = store.image();
   Facts facts;
-  facts.set("state", image.repairing() ? "repairing" : "whole");
+  facts.set("state", stateSpan(image.repairing() ? "repairing" : "whole"));
   if (const auto identity = store.identity()) {
     facts.set("node", identity->nodeId);
     facts.set("member", hex64(identity->member.value));
@@ -56,7 +55,7 @@ Facts factsOf(StoppedStore& store) {
   facts.set("high_water_index", image.highWater.value);
   facts.set("snapshot_index", image.snapshot.index.value);
   facts.set("snapshot_term", image.snapshot.term);
-  facts.set("snapshot_bytes", image.snapshot.totalSize);
+  facts.setSize("snapshot_bytes", image.snapshot.totalSize);
   return facts;
 }
 
@@ -69,6 +68,7 @@ void addState(Facts& facts, const ClusterState& state) {
 
 // How many entries could be read. Each is checked by the plugin as it is read.
 std::uint64_t readEveryEntry(StoppedStore& store) {
+  Progress progress;
   std::uint64_t count = 0;
   LogIndex next = store.image().first;
   for (auto some = store.entries(next); !some.empty(); some = store.entries(next)) {
@@ -77,6 +77,8 @@ std::uint64_t readEveryEntry(StoppedStore& store) {
                          " on have");
     next = LogIndex(next.value + some.size());
     count += some.size();
+    progress.show("has read " + counted(count, "entry", "entries"), count,
+                  store.image().last.value + 1 - store.image().first.value);
   }
   return count;
 }
@@ -102,7 +104,7 @@ void storeVerify(const Session& session, const Arguments& arguments) {
     if (const std::string fault = faultOf(store.image());
         !fault.empty() && node.record().consensus == kDefaultConsensus)
       throw StoreRefused("store " + node.record().store + " is at fault: " + fault);
-    found.set("verdict", store.image().repairing() ? "repairing" : "whole");
+    found.set("verdict", stateSpan(store.image().repairing() ? "repairing" : "whole"));
     if (store.image().repairing()) problem = "acknowledged data is missing; the leader will make it whole";
     if (const std::string warnings = joined(store.warnings()); !warnings.empty())
       found.set("found", warnings);
@@ -112,7 +114,7 @@ void storeVerify(const Session& session, const Arguments& arguments) {
     if (snapshot) addState(found, stateOf(*snapshot));
   } catch (const StoreRefused& refused) {
     problem = refused.what();
-    found.set("verdict", "refused");
+    found.set("verdict", stateSpan("refused"));
     found.set("found", problem);
   }
   found.print(session);
@@ -136,15 +138,15 @@ void storeDump(const Session& session, const Arguments& arguments) {
         line.field("flags", entry.flags)
             .field("command", command)
             .field("data", consul::toBase64(entry.bytes));
-        session.out << line.endObject().text() << "\n";
+        session.out.json(line.endObject().text());
       } else {
         table.add({std::to_string(entry.index.value), std::to_string(entry.term), std::to_string(entry.type),
-                   std::to_string(entry.bytes.size()), command.empty() ? "-" : command});
+                   sizeSpan(entry.bytes.size()), command.empty() ? "-" : command});
       }
     }
     next = LogIndex(some.back().index.value + 1);
   }
-  if (session.output == Output::Table) session.out << table.text();
+  if (session.output == Output::Table) session.out.table(table, "the log is empty");
 }
 
 }  // namespace clusterkit::cli

@@ -1,18 +1,17 @@
 // `clusterkit access` and `clusterkit token`: who may do what in the cluster.
-#include <iostream>
 
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
-#include "cli/common/table.hpp"
+#include "cli/output/words.hpp"
 #include "cluster/model/access.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-std::string endOf(const JsonBody& token, const std::string& name, const std::string& never) {
+Span endOf(const JsonBody& token, const std::string& name, const std::string& never) {
   const auto time = token.text(name);
-  return time ? time->substr(0, 19) + "Z" : never;  // to the second
+  return time ? timeSpan(time->substr(0, 19) + "Z") : Span(never);  // to the second
 }
 
 std::string rulesOf(const JsonBody& token) {
@@ -30,12 +29,16 @@ std::string answered(const http::ClientAnswer& answer) {
 void printAccess(const Session& session, const http::ClientAnswer& answer) {
   const auto access = shown(session, answered(answer));
   if (!access) return;
-  Table table({"ACCESS", "TOKENS", "ADMINISTERED UNTIL"});
-  table.add({access->flag("closed") == true ? "closed" : "open",
+  const char* always = session.forPeople() ? "never" : "for ever";
+  Table table({"ACCESS", "TOKENS", session.forPeople() ? "ADMINISTRATION ENDS" : "ADMINISTERED UNTIL"});
+  table.add({stateSpan(access->flag("closed") == true ? "closed" : "open"),
              std::to_string(access->requiredNumber("tokens")),
-             endOf(*access, "administered_until", access->flag("administered") == true ? "for ever" : "-")});
-  session.out << table.text();
-  if (const auto warning = access->text("warning")) session.out << "\n" << *warning << "\n";
+             endOf(*access, "administered_until", access->flag("administered") == true ? always : "-")});
+  session.out.table(table);
+  const auto warning = access->text("warning");
+  if (!warning) return;
+  session.out.line();
+  session.out.line({*warning, Tone::Warning});
 }
 
 std::string tokenTarget(const std::string& name) { return "/v1/tokens/" + http::percentEncode(name); }
@@ -73,24 +76,26 @@ void newToken(const Session& session, const Arguments& arguments) {
       session.client.put(target, tokenBody(arguments), {{"Content-Type", std::string(http::kJson)}});
   const auto made = shown(session, answered(answer));
   if (!made) return;
-  std::cerr << name << " may " << rulesOf(*made) << ", until " << endOf(*made, "expires_at", "it is revoked")
-            << "\n";
-  if (!certificate) session.out << made->requiredText("token") << "\n";
+  standardError().line(name + " may " + rulesOf(*made) + ", until " +
+                       endOf(*made, "expires_at", "it is revoked").text);
+  if (!certificate) session.out.line(made->requiredText("token"));
 }
 
 void listTokens(const Session& session, const Arguments&) {
   const auto answer = shown(session, answered(session.client.get("/v1/tokens")));
   if (!answer) return;
   Table table({"TOKEN", "RULES", "ENDS", "MADE BY"});
-  for (const JsonBody& token : listIn(*answer, "tokens"))
-    table.add({cell(token, "name"), rulesOf(token),
-               endOf(token, "expires_at", "never") + (token.flag("expired") == true ? " (over)" : ""),
-               cell(token, "created_by", "-")});
-  session.out << table.text();
+  for (const JsonBody& token : listIn(*answer, "tokens")) {
+    Span end = endOf(token, "expires_at", "never");
+    if (token.flag("expired") == true) end = {end.text + " (over)", Tone::Bad, end.forPeople};
+    table.add({cell(token, "name"), rulesOf(token), end, cell(token, "created_by", "-")});
+  }
+  session.out.table(table, "no tokens");
 }
 
 void revokeToken(const Session& session, const Arguments& arguments) {
-  session.out << answered(session.client.del(tokenTarget(arguments.word(0)))) << "\n";
+  printDone(session, answered(session.client.del(tokenTarget(arguments.word(0)))),
+            "token " + arguments.word(0) + " is revoked");
 }
 
 }  // namespace clusterkit::cli

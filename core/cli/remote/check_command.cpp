@@ -1,12 +1,10 @@
 // `clusterkit check`: is all well, and what should I do? Asks every node, and prints what they tell as one screen.
 #include <algorithm>
 #include <chrono>
-#include <ostream>
 
 #include "base/json_text.hpp"
 #include "cli/common/commands.hpp"
 #include "cli/common/node_access.hpp"
-#include "cli/groups/group_responses.hpp"
 #include "cli/remote/http_source.hpp"
 #include "diagnosis/cluster_answers.hpp"
 #include "diagnosis/group_check.hpp"
@@ -36,19 +34,19 @@ std::vector<Subject> subjectsOf(http::HttpClient& client) {
 std::string jsonOf(const std::vector<Subject>& subjects) {
   JsonText json;
   diagnosis::writeSubjects(json.beginObject(), subjects);
-  return json.endObject().take() + "\n";
+  return json.endObject().take();
 }
 
-std::string screenOf(const std::vector<Subject>& subjects) {
+void printSubjects(Printer& out, const std::vector<Subject>& subjects) {
   std::size_t width = 0;
   for (const Subject& subject : subjects) width = std::max(width, subject.name.size());
-  std::string screen;
   for (const Subject& subject : subjects) {
-    screen += subject.findings.empty() ? "ok  " : "!!  ";
-    screen += subject.name + std::string(width + 2 - subject.name.size(), ' ') + subject.summary + "\n";
-    for (const std::string& finding : subject.findings) screen += "      " + printable(finding) + "\n";
+    out.spans({subject.findings.empty() ? Span("ok", Tone::Good) : Span("!!", Tone::Bad),
+               "  ",
+               {subject.name, Tone::Strong},
+               std::string(width + 2 - subject.name.size(), ' ') + subject.summary});
+    for (const std::string& finding : subject.findings) out.line({"      " + finding, Tone::Warning});
   }
-  return screen;
 }
 
 }  // namespace
@@ -61,7 +59,7 @@ void check(const Session& session, const Arguments&) {
   } catch (const std::exception& error) {
     throw CommandFailed(kNotAsked, error.what());
   }
-  session.out << (session.output == Output::Json ? jsonOf(subjects) : screenOf(subjects));
+  session.output == Output::Json ? session.out.json(jsonOf(subjects)) : printSubjects(session.out, subjects);
   if (!diagnosis::isWell(subjects)) throw CommandFailed(kSomethingToDo, "");
 }
 

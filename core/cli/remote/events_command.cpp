@@ -1,22 +1,18 @@
 // `clusterkit events`: what has happened in the cluster, one line for each event, and with --follow also what
 // happens next.
 #include <chrono>
-#include <iostream>
 #include <optional>
-#include <set>
-#include <thread>
 #include <utility>
 
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
+#include "cli/common/waiting.hpp"
+#include "cli/remote/event_lines.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-using namespace std::chrono_literals;
-
-constexpr auto kPause = 1s;           // before a node that did not answer is asked again
 constexpr const char* kWait = "10s";  // of one long poll: shorter than the client's patience
 
 struct Wish {
@@ -40,18 +36,9 @@ Wish wishOf(const Arguments& arguments) {
   return wish;
 }
 
-// One event for people: number, time, type, then its fields as name=value.
-std::string eventText(const JsonBody& event) {
-  std::string out = cell(event, "seq") + " " + cell(event, "timestamp") + " " + cell(event, "type");
-  static const std::set<std::string> shown = {"seq", "timestamp", "type", "id", "index", "epoch"};
-  for (const std::string& name : event.names())
-    if (!shown.contains(name)) out += " " + name + "=" + event.scalar(name).value_or("null");
-  return out;
-}
-
 class Follower {
  public:
-  Follower(const Session& session, Wish wish) : session_(session), wish_(std::move(wish)) {}
+  Follower(const Session& session, Wish wish) : session_(session), reader_(session), wish_(std::move(wish)) {}
 
   void run() {
     if (!wish_.since) wish_.since = wish_.follow ? place("last_seq") : place("oldest_seq") - 1;
@@ -73,15 +60,8 @@ class Follower {
 
   // Prints what comes next. False when there is nothing more now.
   bool step() {
-    std::optional<http::ClientAnswer> answer;
-    try {
-      answer = session_.client.get(target());
-    } catch (const http::ClientError& silent) {
-      if (!wish_.follow) throw;
-      return pause(silent.what());
-    }
-    if (wish_.follow && answer->status == 503) return pause("the node is not ready");
-    if (wish_.follow && answer->status == 429) return pause("the node limits the requests of this machine");
+    const auto answer = wish_.follow ? reader_.follow(target()) : std::optional(reader_.get(target()));
+    if (!answer) return true;
     if (wish_.follow && answer->status == 410) return skipGap(*answer);
     // In the order of the fields, which is the order that people know from the documentation.
     const JsonBody page = answerIn(checked(*answer), JsonBody::Names::InOrder);
@@ -89,35 +69,32 @@ class Follower {
     const auto last = page.requiredNumber("last_seq");
     const bool moved = last != *wish_.since;
     wish_.since = last;
-    if (moved) told_ = false;
     return moved;
   }
 
   void print(const JsonBody& event) const {
     JsonText json;
-    session_.out << (session_.output == Output::Json ? event.write(json).take() : eventText(event))
-                 << std::endl;
+    if (session_.output == Output::Json)
+      session_.out.json(event.write(json).text());
+    else if (session_.forPeople())
+      session_.out.spans(eventForPeople(event, std::chrono::system_clock::now()));
+    else
+      session_.out.line(eventFields(event));
+    session_.out.flush();
   }
 
   bool skipGap(const http::ClientAnswer& answer) {
     const auto oldest = answer.number(http::kOldestSeqHeader);
     if (!oldest) throw RequestRefused("the node does not say which event is the oldest");
-    std::cerr << "clusterkit: the events from " << *wish_.since + 1 << " to " << *oldest - 1
-              << " are not kept any more\n";
+    say("the events from " + std::to_string(*wish_.since + 1) + " to " + std::to_string(*oldest - 1) +
+        " are not kept any more");
     wish_.since = *oldest - 1;
     return true;
   }
 
-  // Said once, however long it lasts.
-  bool pause(const std::string& why) {
-    if (!std::exchange(told_, true)) std::cerr << "clusterkit: " << why << "; asking again\n";
-    std::this_thread::sleep_for(kPause);
-    return true;
-  }
-
   const Session& session_;
+  Reader reader_;
   Wish wish_;
-  bool told_ = false;
 };
 
 }  // namespace

@@ -1,24 +1,31 @@
 // `clusterkit login` and `clusterkit logout`: the token for a node, typed once.
-#include <iostream>
+
+#include <istream>
+#include <ostream>
 
 #include "base/text.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/hidden_input.hpp"
 #include "cli/common/node_access.hpp"
+#include "cli/output/printable.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
 std::string readToken(const Session& session) {
   const HiddenInput hidden;
-  if (hidden.isTerminal()) std::cerr << "token for " << session.client.address() << ": " << std::flush;
+  if (hidden.isTerminal())
+    standardError().exact() << "token for " + printable(session.client.address()) + ": " << std::flush;
   std::string line;
   std::getline(session.in, line);
   return std::string(trimmed(line));
 }
 
-std::string keptAs(const Session& session) {
-  return loginAddress(session.client.address(), session.client.access().get());
+std::vector<std::string> keptAs(const Session& session) {
+  std::vector<std::string> all =
+      session.nodes.empty() ? std::vector{session.client.address()} : session.nodes;
+  for (std::string& address : all) address = loginAddress(address, session.client.access().get());
+  return all;
 }
 
 }  // namespace
@@ -33,13 +40,16 @@ void login(const Session& session, const Arguments&) {
   const auto client = clientFor(request.address, accessOf(request, Logins({})));
   const std::string body = checked(client->get("/v1/access/self"), "tokens");
   const std::string done = "logged in at " + session.client.address() + " as " + cell(answerIn(body), "by");
-  Logins::ofUser(variableOfProcess).keep(keptAs(session), request.access.token);
-  session.out << (session.output == Output::Json ? body : done) << "\n";
+  for (const std::string& address : keptAs(session))
+    Logins::ofUser(variableOfProcess).keep(address, request.access.token);
+  session.output == Output::Json ? session.out.json(body) : session.out.line(done);
 }
 
 void logout(const Session& session, const Arguments&) {
-  const bool wasThere = Logins::ofUser(variableOfProcess).forget(keptAs(session));
-  session.out << (wasThere ? "logged out at " : "there was no login at ") << session.client.address() << "\n";
+  bool wasThere = false;
+  for (const std::string& address : keptAs(session))
+    wasThere |= Logins::ofUser(variableOfProcess).forget(address);
+  session.out.line((wasThere ? "logged out at " : "there was no login at ") + session.client.address());
 }
 
 }  // namespace clusterkit::cli

@@ -1,9 +1,11 @@
 // Commands about the nodes of a cluster: `nodes`, `drain`, `undrain`, `remove`, `transfer`, `upgrade`.
-#include <ostream>
+
+#include <algorithm>
 
 #include "base/text.hpp"
 #include "cli/common/answers.hpp"
-#include "cli/common/table.hpp"
+#include "cli/common/waiting.hpp"
+#include "cli/output/words.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -17,16 +19,57 @@ std::string noteOf(const JsonBody& node) {
   return "no further partitions" + (until.empty() ? "" : " until " + until) + ": " + cell(*none, "reason");
 }
 
-std::string nodesTable(const JsonBody& answer) {
+Table nodesTable(const JsonBody& answer) {
   Table table({"NODE", "STATUS", "ROLE", "ADDRESS", "ZONE", "WEIGHT"});
   for (const JsonBody& node : listIn(answer, "nodes"))
-    table.add({cell(node, "id"), cell(node, "status"), cell(node, "role"), cell(node, "ip"),
-               cell(node, "zone"), cell(node, "weight"), noteOf(node)});
-  return table.text();
+    table.add({cell(node, "id"),
+               stateSpan(cell(node, "status")),
+               stateSpan(cell(node, "role")),
+               cell(node, "ip"),
+               {cell(node, "zone"), Tone::Plain, cell(node, "zone", "-")},
+               cell(node, "weight"),
+               {noteOf(node), Tone::Warning}});
+  return table;
 }
 
 std::string nodeTarget(const Arguments& arguments) {
   return "/v1/nodes/" + http::percentEncode(arguments.word(0));
+}
+
+std::uint64_t copiesOf(const JsonBody& node) {
+  const auto owned = node.object("partitions");
+  return owned ? owned->texts("primary").size() + owned->texts("replica").size() : 0;
+}
+
+void printCostOfDrain(const Session& session, const std::string& body) {
+  const auto cost = shownUnlessForPeople(session, body);
+  if (!cost) return;
+  const std::uint64_t mayFail = cost->requiredNumber("nodes_that_may_fail");
+  session.out.line(cell(*cost, "node") + " would give away " +
+                   counted(cost->requiredNumber("partitions_to_move"), "partition") + ". Then:");
+  session.out.line("  " + counted(cost->requiredNumber("live_nodes"), "node") + " left, with " +
+                   counted(cost->requiredNumber("copies"), "copy", "copies") + " of each partition");
+  if (const auto disks = cost->number("disks_per_write"))
+    session.out.line("  a write is acknowledged on " + counted(*disks, "disk"));
+  session.out.line(mayFail == 0 ? Span("  no further node may fail", Tone::Warning)
+                                : Span("  " + counted(mayFail, "further node") + " may fail"));
+}
+
+void awaitDrain(const Session& session, const Arguments& arguments, const http::ClientAnswer& begun,
+                Duration longest) {
+  const std::string& id = arguments.word(0);
+  std::uint64_t most = copiesOf(answerIn(checked(begun)));
+  const auto judge = [&](const http::ClientAnswer& response) -> std::optional<Standing> {
+    const JsonBody node = answerIn(checked(response));
+    if (node.flag("drain_requested") == false) throw RequestRefused("the drain of " + id + " was taken back");
+    const std::uint64_t left = copiesOf(node);
+    if (left == 0 && node.text("status") == "left") return std::nullopt;
+    most = std::max(most, left);
+    return Standing{id + " is " + cell(node, "status") + " and has " + counted(left, "partition"),
+                    most - left, most};
+  };
+  printDone(session, awaitChange(session, begun, nodeTarget(arguments), longest, "the drain", judge).body,
+            id + " has left and owns nothing: you can stop it");
 }
 
 // A leader of 0.2.0 would raise the level above its own, and all nodes of that version would end.
@@ -47,38 +90,59 @@ http::ClientAnswer finishUpgrade(const Session& session) {
 void nodes(const Session& session, const Arguments&) {
   const std::string body = checked(session.client.get("/nodes?limit=1000"));
   const JsonBody answer = answerIn(body);
-  session.out << (session.output == Output::Json ? body + "\n" : nodesTable(answer));
+  if (shown(session, body))
+    session.out.table(nodesTable(answer), "no nodes: this node is not yet part of a cluster");
   if (answer.flag("has_leader") == false) failAsCutOff(session, answer);
 }
 
 void drain(const Session& session, const Arguments& arguments) {
-  const char* action = arguments.value("--dry-run") ? "/drain?dry_run=true" : "/drain";
-  print(session, session.client.post(nodeTarget(arguments) + action, ""));
+  const auto longest = waitIn(arguments);
+  if (arguments.value("--dry-run")) {
+    if (longest) arguments.refuse("only one of --dry-run and --wait is possible");
+    return printCostOfDrain(session,
+                            checked(session.client.post(nodeTarget(arguments) + "/drain?dry_run=true", "")));
+  }
+  const http::ClientAnswer answer = session.client.post(nodeTarget(arguments) + "/drain", "");
+  if (longest) return awaitDrain(session, arguments, answer, *longest);
+  const auto node = shownUnlessForPeople(session, checked(answer));
+  if (!node) return;
+  const std::string& id = arguments.word(0);
+  session.out.line(node->text("status") == "left"
+                       ? id + " has left"
+                       : id + " gives away " + counted(copiesOf(*node), "partition") +
+                             "; to follow it: clusterkit drain " + id + " --wait");
 }
 
 void undrain(const Session& session, const Arguments& arguments) {
-  print(session, session.client.post(nodeTarget(arguments) + "/undrain", ""));
+  printDone(session, checked(session.client.post(nodeTarget(arguments) + "/undrain", "")),
+            arguments.word(0) + " takes partitions again");
 }
 
 void removeNode(const Session& session, const Arguments& arguments) {
-  print(session, session.client.del(nodeTarget(arguments)));
+  printDone(session, checked(session.client.del(nodeTarget(arguments))),
+            arguments.word(0) + " is removed from the cluster");
 }
 
 void transfer(const Session& session, const Arguments& arguments) {
   const std::string to = arguments.words().empty() ? "" : "?to=" + http::percentEncode(arguments.word(0));
-  print(session, session.client.post("/v1/consensus/transfer" + to, ""));
+  if (const auto answer =
+          shownUnlessForPeople(session, checked(session.client.post("/v1/consensus/transfer" + to, ""))))
+    session.out.line(cell(*answer, "leader_id") + " leads now");
 }
 
 void upgrade(const Session& session, const Arguments& arguments) {
   if (arguments.word(0, "finish") != "finish")
-    throw UsageError("upgrade '" + arguments.word(0) + "': allowed is finish, or nothing");
+    throw UsageError("upgrade '" + arguments.word(0) + "': allowed is finish, or nothing" +
+                     didYouMean(arguments.word(0), {"finish"}));
   const auto answer = arguments.words().empty() ? session.client.get("/v1/upgrade") : finishUpgrade(session);
   const auto levels = shown(session, checked(answer, "feature levels"));
   if (!levels) return;
-  session.out << tableOf(listIn(*levels, "nodes"),
-                         {{"NODE", "id"}, {"STATUS", "status"}, {"VERSION", "version"}, {"LEVEL", "level"}})
-              << "\nfeature level of the cluster: " << cell(*levels, "level")
-              << ", of the newest node: " << cell(*levels, "newest") << "\n";
+  session.out.table(tableOf(
+      listIn(*levels, "nodes"),
+      {{"NODE", "id"}, {"STATUS", "status", Column::State}, {"VERSION", "version"}, {"LEVEL", "level"}}));
+  session.out.line();
+  session.out.line("feature level of the cluster: " + cell(*levels, "level") +
+                   ", of the newest node: " + cell(*levels, "newest"));
 }
 
 }  // namespace clusterkit::cli

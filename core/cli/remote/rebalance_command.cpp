@@ -1,83 +1,134 @@
-// Where partitions are, and how they move: `partitions`, `lookup`, `rebalance`, `move`, `unpin`.
+// `clusterkit rebalance`: how partitions move.
 #include <algorithm>
-#include <ostream>
 
-#include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
-#include "cli/groups/group_responses.hpp"
-#include "http/common/query.hpp"
+#include "cli/common/waiting.hpp"
+#include "cli/output/words.hpp"
+#include "http/client/error_response.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-std::string pinTarget(const Arguments& arguments) {
-  return "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/pin";
+constexpr const char* kRebalance = "/v1/rebalance";
+
+std::string movedIn(const JsonBody& rebalance) {
+  return cell(rebalance, "partitions_moved") + " of " +
+         counted(rebalance.requiredNumber("partitions_to_move"), "partition") + " moved";
 }
 
-// A name that no partition of the nodes can have may be that of a task.
-std::string pinResponse(const http::ClientAnswer& response, const std::string& groupCommand) {
-  try {
-    return checked(response);
-  } catch (const RequestRefused& refusal) {
-    const std::string message = refusal.what();
-    if (!message.starts_with("a partition is named like")) throw;
-    throw RequestRefused(message + "; for a group, use " + groupCommand);
+std::string causeOf(const JsonBody& rebalance) {
+  const std::string node = rebalance.text("trigger_node_id").value_or("");
+  return cell(rebalance, "trigger") + (node.empty() ? "" : " of " + node);
+}
+
+void printRebalance(const Session& session, const std::string& body) {
+  const auto answer = shownUnlessForPeople(session, body);
+  if (!answer) return;
+  if (const auto present = answer->object("rebalance")) {
+    session.out.spans({"rebalance " + cell(*present, "plan") + " is ", stateSpan(cell(*answer, "state")),
+                       ": " + movedIn(*present) + "; it began ", timeSpan(cell(*present, "started_at")),
+                       " (" + causeOf(*present) + ")"});
+    Table handoffs({"PARTITION", "NEW OWNERS", "WAITS FOR THE COPY OF"});
+    for (const JsonBody& one : present->objects("handoffs"))
+      handoffs.add({cell(one, "partition"), listCell(one, "target"), listCell(one, "waiting")});
+    if (!handoffs.empty()) session.out.table(handoffs);
+    return;
   }
+  session.out.line("no rebalance is under way");
+  if (const auto last = answer->object("last"))
+    session.out.spans({"the last one was ", stateSpan(cell(*last, "outcome")), " ",
+                       timeSpan(cell(*last, "finished_at")),
+                       ": " + movedIn(*last) + " (" + causeOf(*last) + ")"});
+}
+
+std::optional<Standing> standingOfRebalance(const http::ClientAnswer& response) {
+  const JsonBody answer = answerIn(checked(response));
+  const auto present = answer.object("rebalance");
+  if (!present) return std::nullopt;
+  std::string text = movedIn(*present);
+  if (answer.text("state") == "paused")
+    text += ", paused";
+  else if (const auto handoffs = present->objects("handoffs"); !handoffs.empty())
+    text +=
+        ", " + cell(handoffs.front(), "partition") + " waits for " + listCell(handoffs.front(), "waiting");
+  return Standing{text, present->requiredNumber("partitions_moved"),
+                  present->requiredNumber("partitions_to_move")};
+}
+
+// `wasUnderWay`: the last rebalance is then one that the user has waited for.
+void awaitRebalance(const Session& session, const http::ClientAnswer& begun, Duration longest,
+                    bool wasUnderWay) {
+  const std::string body = awaitChange(session, begun, kRebalance, longest, "the rebalance",
+                                       [&](const http::ClientAnswer& response) {
+                                         auto standing = standingOfRebalance(response);
+                                         wasUnderWay = wasUnderWay || standing.has_value();
+                                         return standing;
+                                       })
+                               .body;
+  printRebalance(session, body);
+  const auto last = answerIn(body).object("last");
+  if (wasUnderWay && last && last->text("outcome") == "cancelled")
+    throw CommandFailed(1, "the rebalance was cancelled");
+}
+
+void controlRebalance(const Session& session, const std::string& action) {
+  printRebalance(session, checked(session.client.post(kRebalance + ("/" + action), "")));
+}
+
+std::string copiesToMake(const JsonBody& move) {
+  const std::vector<std::string> from = move.texts("from");
+  std::string all;
+  for (const std::string& node : move.texts("to"))
+    if (std::ranges::find(from, node) == from.end()) all += (all.empty() ? "" : ", ") + node;
+  return all.empty() ? "-" : all;
 }
 
 }  // namespace
 
-void partitions(const Session& session, const Arguments&) {
-  const auto answer = shown(session, checked(session.client.get("/partitions")));
-  if (!answer) return;
-  const std::vector<JsonBody> rows = listIn(*answer, "partitions");
-  std::vector<Column> columns{{"PARTITION", "id"},
-                              {"PRIMARY", "primary_node"},
-                              {"REPLICAS", "replica_nodes"},
-                              {"EPOCH", "epoch"},
-                              {"STATE", "state"}};
-  if (std::ranges::any_of(rows, [](const JsonBody& row) { return row.has("pinned_to"); }))
-    columns.push_back({"PINNED TO", "pinned_to"});
-  session.out << tableOf(rows, columns);
-}
-
-void movePrimary(const Session& session, const Arguments& arguments) {
-  JsonText body;
-  body.beginObject().field("node", arguments.word(1)).endObject();
-  const http::ClientAnswer response =
-      session.client.put(pinTarget(arguments), body.take(), {{"Content-Type", std::string(http::kJson)}});
-  const auto partition = shown(session, pinResponse(response, "clusterkit group pin GROUP PARTITION WORKER"));
-  if (!partition) return;
-  const std::string& node = arguments.word(1);
-  session.out << cell(*partition, "id") << " is pinned to " << node
-              << (cell(*partition, "primary_node") == node
-                      ? ", which is its primary\n"
-                      : ", which becomes its primary with the next rebalance\n");
-}
-
-void unpinPrimary(const Session& session, const Arguments& arguments) {
-  const http::ClientAnswer response = session.client.del(pinTarget(arguments));
-  if (const auto partition = shown(session, pinResponse(response, "clusterkit group unpin GROUP PARTITION")))
-    session.out << cell(*partition, "id") << " is not pinned\n";
-}
-
-void lookup(const Session& session, const Arguments& arguments) {
-  std::string target = "/v1/lookup?key=" + http::percentEncode(arguments.word(0));
-  if (const auto group = arguments.value("--group")) target += "&group=" + http::percentEncode(*group);
-  session.out << printable(checked(session.client.get(target))) << "\n";
-}
-
-void rebalance(const Session& session, const Arguments& arguments) {
-  const std::string what = arguments.word(0, "start");
-  if (what == "show")
-    print(session, session.client.get("/v1/rebalance"));
-  else if (what == "start" || what == "plan")
-    print(session, session.client.post(what == "plan" ? "/v1/rebalance?dry_run=true" : "/v1/rebalance", ""));
-  else if (what == "pause" || what == "resume" || what == "cancel")
-    print(session, session.client.post("/v1/rebalance/" + what, ""));
-  else
+void startRebalance(const Session& session, const Arguments& arguments) {
+  if (const std::string what = arguments.word(0, "start"); what != "start")
     throw UsageError("rebalance '" + what +
-                     "': allowed are start, plan, show, pause, resume, cancel, settings");
+                     "': allowed are start, plan, show, pause, resume, cancel, settings" +
+                     didYouMean(what, {"start", "plan", "show", "pause", "resume", "cancel", "settings"}));
+  const auto longest = waitIn(arguments);
+  const http::ClientAnswer answer = session.client.post(kRebalance, "");
+  const auto refusal = http::refusalIn(answer);
+  // Nothing to move, or one is under way: the user wants the map to be even, whoever has started that.
+  if (longest && refusal && refusal->code == "conflict")
+    return awaitRebalance(session, answer, *longest, false);
+  const std::string body = checked(answer);
+  if (longest) return awaitRebalance(session, answer, *longest, true);
+  if (const auto begun = shownUnlessForPeople(session, body))
+    session.out.line("rebalance " + cell(*begun, "plan") +
+                     " has begun; to follow it: clusterkit rebalance show --wait");
 }
+
+void planRebalance(const Session& session, const Arguments&) {
+  const auto plan =
+      shownUnlessForPeople(session, checked(session.client.post("/v1/rebalance?dry_run=true", "")));
+  if (!plan) return;
+  Table table({"PARTITION", "OWNERS NOW", "OWNERS THEN", "COPIED TO"});
+  for (const JsonBody& move : listIn(*plan, "moves"))
+    table.add({cell(move, "partition"), listCell(move, "from"), listCell(move, "to"), copiesToMake(move)});
+  session.out.table(table, "nothing to move: each node has its share");
+  if (table.empty()) return;
+  session.out.line();
+  session.out.line(counted(plan->requiredNumber("partitions_to_move"), "partition") + " would move, with " +
+                   counted(plan->requiredNumber("copies_moved"), "new copy", "new copies") + " and " +
+                   counted(plan->requiredNumber("primaries_changed"), "new primary", "new primaries"));
+}
+
+void showRebalance(const Session& session, const Arguments& arguments) {
+  const auto longest = waitIn(arguments);
+  if (longest && arguments.has("--watch")) arguments.refuse("only one of --wait and --watch is possible");
+  const http::ClientAnswer answer = session.client.get(kRebalance);
+  const std::string body = checked(answer);
+  longest ? awaitRebalance(session, answer, *longest, answerIn(body).has("rebalance"))
+          : printRebalance(session, body);
+}
+
+void pauseRebalance(const Session& session, const Arguments&) { controlRebalance(session, "pause"); }
+void resumeRebalance(const Session& session, const Arguments&) { controlRebalance(session, "resume"); }
+void cancelRebalance(const Session& session, const Arguments&) { controlRebalance(session, "cancel"); }
 
 }  // namespace clusterkit::cli

@@ -1,11 +1,10 @@
 // `clusterkit service list`, `register` and `deregister`.
 #include <algorithm>
 #include <map>
-#include <ostream>
 
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
-#include "cli/common/table.hpp"
+#include "cli/output/words.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -122,20 +121,29 @@ std::string addressOf(const JsonBody& instance) {
   return (bareIpv6 ? "[" + host + "]" : host) + ":" + port;
 }
 
-std::string instancesTable(const JsonBody& answer) {
+Table instancesTable(const JsonBody& answer) {
   Table table({"ID", "NODE", "ADDRESS", "STATUS", "TAGS", "PROBLEM"});
   for (const JsonBody& one : listIn(answer, "instances"))
-    table.add({cell(one, "id"), cell(one, "node", "-"), addressOf(one), cell(one, "status"),
+    table.add({cell(one, "id"), cell(one, "node", "-"), addressOf(one), stateSpan(cell(one, "status")),
                cell(one, "tags"), cell(one, "problem", "-")});
-  return table.text();
+  return table;
 }
 
-std::string servicesTable(const JsonBody& answer) {
-  return tableOf(listIn(answer, "services"), {{"SERVICE", "service"},
-                                              {"PASSING", "passing"},
-                                              {"WARNING", "warning"},
-                                              {"CRITICAL", "critical"},
-                                              {"TAGS", "tags"}});
+Table servicesTable(const JsonBody& answer) {
+  Table table({"SERVICE", "PASSING", "WARNING", "CRITICAL", "TAGS"});
+  for (const JsonBody& one : listIn(answer, "services")) {
+    const auto count = [&one](const char* status) {
+      return Span(cell(one, status), one.number(status) > 0U ? stateSpan(status).tone : Tone::Plain);
+    };
+    table.add(
+        {cell(one, "service"), count("passing"), count("warning"), count("critical"), cell(one, "tags")});
+  }
+  return table;
+}
+
+std::string instanceOf(const JsonBody& answer) {
+  const std::string service = cell(answer, "service"), id = cell(answer, "id");
+  return service + (id == service ? "" : " (" + id + ")") + " at node " + cell(answer, "node");
 }
 
 }  // namespace
@@ -143,15 +151,22 @@ std::string servicesTable(const JsonBody& answer) {
 void listServices(const Session& session, const Arguments& arguments) {
   const std::string name = arguments.words().empty() ? "" : "/" + http::percentEncode(arguments.word(0));
   if (const auto answer = shown(session, checked(session.client.get("/v1/services" + name))))
-    session.out << (name.empty() ? servicesTable(*answer) : instancesTable(*answer));
+    session.out.table(name.empty() ? servicesTable(*answer) : instancesTable(*answer),
+                      name.empty() ? "no services" : "nobody offers " + arguments.word(0));
 }
 
 void registerService(const Session& session, const Arguments& arguments) {
-  print(session, session.client.put(serviceTarget(arguments), serviceBody(arguments)));
+  const auto made = shownUnlessForPeople(
+      session, checked(session.client.put(serviceTarget(arguments), serviceBody(arguments))));
+  if (!made) return;
+  const std::string problem = made->text("problem").value_or("");
+  session.out.spans({instanceOf(*made) + " is registered with " + addressOf(*made) + ", and is ",
+                     stateSpan(cell(*made, "status")), problem.empty() ? "" : ": " + problem});
 }
 
 void deregisterService(const Session& session, const Arguments& arguments) {
-  print(session, session.client.del(serviceTarget(arguments)));
+  if (const auto gone = shownUnlessForPeople(session, checked(session.client.del(serviceTarget(arguments)))))
+    session.out.line(instanceOf(*gone) + " is deregistered");
 }
 
 }  // namespace clusterkit::cli

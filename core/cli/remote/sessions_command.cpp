@@ -5,16 +5,19 @@
 namespace clusterkit::cli {
 
 void sessions(const Session& session, const Arguments&) {
-  printPages(session, "/v1/sessions?limit=1000", "sessions",
-             {{"SESSION", "id"}, {"NAME", "name"}, {"TTL", "ttl"}, {"NODE", "node"}}, "-");
+  if (const auto all = shownPages(session, "/v1/sessions?limit=1000", "sessions"))
+    session.out.table(
+        tableOf(*all, {{"SESSION", "id"}, {"NAME", "name"}, {"TTL", "ttl"}, {"NODE", "node"}}, "-"),
+        "no sessions");
 }
 
 void endSession(const Session& session, const Arguments& arguments) {
-  print(session, session.client.del("/v1/sessions/" + http::percentEncode(arguments.word(0))));
+  printDone(session, checked(session.client.del("/v1/sessions/" + http::percentEncode(arguments.word(0)))),
+            "session " + arguments.word(0) + " has ended");
 }
 
 void resumeLocks(const Session& session, const Arguments&) {
-  print(session, session.client.post("/v1/locks/resume", ""));
+  printDone(session, checked(session.client.post("/v1/locks/resume", "")), "locks are given again");
 }
 
 }  // namespace clusterkit::cli

@@ -1,10 +1,8 @@
 // `clusterkit settings` and `clusterkit rebalance settings`: what belongs to the cluster and can be changed.
 #include <map>
-#include <ostream>
 
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
-#include "cli/common/table.hpp"
 #include "cluster/settings/settings_group.hpp"
 
 namespace clusterkit::cli {
@@ -38,7 +36,7 @@ void settings(const Session& session, const SettingsGroup& group, const Argument
   Table table({"SETTING", "VALUE"});
   for (const ck_option& option : group.options)
     if (values->has(option.name)) table.add({option.name, cell(*values, option.name)});
-  session.out << table.text();
+  session.out.table(table);
 }
 
 }  // namespace

@@ -1,8 +1,10 @@
 // `clusterkit status` and `clusterkit plugins`: what the asked node is.
-#include <ostream>
+#include <chrono>
+#include <utility>
 
+#include "base/text.hpp"
 #include "cli/common/answers.hpp"
-#include "cli/common/table.hpp"
+#include "cli/output/words.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -17,26 +19,97 @@ void addFields(Table& table, const JsonBody& object, const std::string& prefix) 
   }
 }
 
+std::string millisInWords(std::uint64_t millis) { return durationInWords(std::chrono::milliseconds(millis)); }
+
+Span leaderOf(const JsonBody& status) {
+  const auto leader = status.object("leader");
+  if (!leader) return {"none is known", Tone::Bad};
+  const auto age = status.number("age_ms");
+  if (status.text("role") == "leader") return "this node, in term " + cell(status, "term");
+  return cell(*leader, "id") + ", in term " + cell(status, "term") +
+         (age ? ", heard " + millisInWords(*age) + " ago" : "");
+}
+
+Span logOf(const JsonBody& status) {
+  const std::uint64_t applied = status.number("applied_index").value_or(0),
+                      committed = status.number("commit_index").value_or(0);
+  const std::string text = "applied up to index " + std::to_string(applied);
+  if (committed <= applied) return text;
+  return {text + ", " + counted(committed - applied, "entry", "entries") + " behind", Tone::Warning};
+}
+
+Span diskOf(const JsonBody& disk) {
+  const std::string room =
+      sizeInWords(disk.requiredNumber("free")) + " of " + sizeInWords(disk.requiredNumber("size")) + " free";
+  return disk.flag("full") == true ? Span("full: " + room, Tone::Bad) : Span(room);
+}
+
+// Nodes of older versions lack some fields.
+Table statusForPeople(const JsonBody& status) {
+  Table table;
+  const auto add = [&table](const char* name, Span value) {
+    table.add({{name, Tone::Strong}, std::move(value)});
+  };
+  const JsonBody node = status.requiredObject("node"), cluster = status.requiredObject("cluster");
+  const auto uptime = status.number("uptime_ms");
+  add("node",
+      cell(node, "id") + " at " + cell(node, "ip") + (uptime ? ", up for " + millisInWords(*uptime) : ""));
+  add("role", stateSpan(cell(status, "role")));
+  add("leader", leaderOf(status));
+  if (const std::uint64_t nodes = cluster.requiredNumber("nodes"); nodes > 0) {
+    add("cluster",
+        cell(cluster, "name") + ", " + counted(nodes, "node") +
+            (cluster.has("feature_level") ? ", feature level " + cell(cluster, "feature_level") : ""));
+    add("health", stateSpan(cell(cluster, "health")));
+  } else {
+    add("cluster", {"this node is not yet part of one", Tone::Warning});
+  }
+  for (const char* list : {"voters", "learners", "members"})
+    if (!status.texts(list).empty()) add(list, listCell(status, list));
+  add("log", logOf(status));
+  if (const auto disk = status.object("disk")) add("disk", diskOf(*disk));
+  std::vector<std::string> plugins;
+  for (const JsonBody& plugin : status.objects("plugins")) plugins.push_back(cell(plugin, "id"));
+  add("plugins", joined(plugins));
+  if (const auto engine = status.object("engine"); engine && engine->flag("up") == false)
+    add("engine", {cell(*engine, "name") + ": " + cell(*engine, "message", "it does not answer"), Tone::Bad});
+  if (const auto forming = status.object("forming"))
+    add("forming", {"waits for " + cell(*forming, "waits_for", "-"), Tone::Warning});
+  if (const auto exposure = status.text("exposure")) add("exposure", {*exposure, Tone::Warning});
+  for (const JsonBody& expiry : status.objects("expiries"))
+    add("expiry", {cell(expiry, "what") + " " + cell(expiry, "name") + ": " +
+                       timeSpan(cell(expiry, "ends_at")).forPeople,
+                   expiry.flag("soon") == true ? Tone::Warning : Tone::Plain});
+  if (const auto problem = status.text("problem")) add("problem", {*problem, Tone::Bad});
+  for (const std::string& warning : status.texts("warnings")) add("warning", {warning, Tone::Warning});
+  return table;
+}
+
 }  // namespace
 
 void status(const Session& session, const Arguments&) {
   const std::string body = checked(session.client.get("/v1/status"));
   const JsonBody answer = answerIn(body);
-  Table table({"FIELD", "VALUE"});
-  addFields(table, answer, "");
-  session.out << (session.output == Output::Json ? body + "\n" : table.text());
+  Table fields({"FIELD", "VALUE"});
+  addFields(fields, answer, "");
+  if (shown(session, body)) session.out.table(session.forPeople() ? statusForPeople(answer) : fields);
   const bool member = answer.requiredObject("cluster").requiredNumber("nodes") > 0;
   if (member && !answer.has("leader")) failAsCutOff(session, answer);
 }
 
 void plugins(const Session& session, const Arguments&) {
-  if (const auto answer = shown(session, checked(session.client.get("/v1/plugins"))))
-    session.out << tableOf(answer->objects("plugins"), {{"KIND", "kind"},
-                                                        {"PLUGIN", "id"},
-                                                        {"VERSION", "version"},
-                                                        {"STATE", "state"},
-                                                        {"FILE", "file"},
-                                                        {"SINK", "instance"}});
+  const auto answer = shown(session, checked(session.client.get("/v1/plugins")));
+  if (!answer) return;
+  const std::vector<JsonBody> all = answer->objects("plugins");
+  std::vector<Column> columns{{"KIND", "kind"},       {"PLUGIN", "id"},
+                              {"VERSION", "version"}, {"STATE", "state", Column::State},
+                              {"FILE", "file"},       {"SINK", "instance"}};
+  if (session.forPeople()) std::swap(columns[4], columns[5]);  // the long column comes last
+  session.out.table(tableOf(all, columns));
+  if (!session.forPeople()) return;
+  for (const JsonBody& plugin : all)
+    if (const auto message = plugin.text("message"))
+      session.out.line({cell(plugin, "id") + ": " + *message, Tone::Bad});
 }
 
 }  // namespace clusterkit::cli

@@ -1,7 +1,5 @@
 // Commands about the applications' stores: `stores`, `adopt`, `promote`.
-#include <ostream>
 
-#include "base/text.hpp"
 #include "cli/common/answers.hpp"
 #include "http/common/query.hpp"
 
@@ -11,9 +9,12 @@ namespace {
 void printStores(const Session& session, const http::ClientAnswer& answer) {
   const auto stores = shown(session, checked(answer));
   if (!stores) return;
-  session.out << tableOf(stores->objects("stores"), {{"NODE", "node"}, {"STORE", "state"}});
-  for (const std::string& problem : stores->texts("problems"))
-    session.out << "\n" << oneLine(problem) << "\n";
+  session.out.table(tableOf(stores->objects("stores"), {{"NODE", "node"}, {"STORE", "state", Column::State}}),
+                    "no application has reported a store");
+  for (const std::string& problem : stores->texts("problems")) {
+    session.out.line();
+    session.out.line({problem, Tone::Warning});
+  }
 }
 
 }  // namespace
@@ -31,7 +32,12 @@ void adopt(const Session& session, const Arguments& arguments) {
 void promote(const Session& session, const Arguments& arguments) {
   const std::string partition =
       arguments.word(0) == "--all" ? "" : "/" + http::percentEncode(arguments.word(0));
-  print(session, session.client.post("/v1/partitions" + partition + "/promote?lose_writes=true", ""));
+  const auto promoted = shownUnlessForPeople(
+      session, checked(session.client.post("/v1/partitions" + partition + "/promote?lose_writes=true", "")));
+  if (!promoted) return;
+  session.out.line(partition.empty() ? "the partitions go on without the stores that they have waited for"
+                                     : cell(*promoted, "id") + " goes on with the primary " +
+                                           cell(*promoted, "primary_node"));
 }
 
 }  // namespace clusterkit::cli

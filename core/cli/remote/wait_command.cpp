@@ -1,10 +1,10 @@
 // `clusterkit wait`: for scripts that start nodes and go on when these serve.
 #include <chrono>
-#include <iostream>
-#include <thread>
+#include <optional>
 
 #include "base/units.hpp"
 #include "cli/common/answers.hpp"
+#include "cli/common/waiting.hpp"
 #include "http/client/error_response.hpp"
 
 namespace clusterkit::cli {
@@ -12,7 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kPollPause = 100ms;
 constexpr const char* kLongest = "30s";
 
 struct Readiness {
@@ -20,9 +19,9 @@ struct Readiness {
   std::string text;  // the node's answer, or why there is none
 };
 
-Readiness ask(http::HttpClient& client) {
+Readiness ask(Reader& reader) {
   try {
-    const http::ClientAnswer answer = client.get("/ready");
+    const http::ClientAnswer answer = reader.get("/ready");
     // Such a 503 has the body of a 200. One with an error comes from a node that has too many clients.
     if (const auto refusal = http::refusalIn(answer); answer.status == 503 && refusal)
       return {false, refusal->message};
@@ -39,20 +38,18 @@ void waitUntilReady(const Session& session, const Arguments& arguments) {
   const std::string longest = arguments.word(0, kLongest);
   const auto time = parseDuration(longest);
   if (!time) throw UsageError("wait '" + longest + "': allowed is a time such as 30s or 2m");
-  const auto end = std::chrono::steady_clock::now() + *time;
   session.client.setTimeouts({.connect = 2s, .answer = 2s, .whole = 2s});
-  for (;;) {
-    const Readiness now = ask(session.client);
-    if (now.ready) {
-      session.out << (session.output == Output::Json ? now.text : session.client.address() + " is ready")
-                  << "\n";
-      return;
-    }
-    if (std::chrono::steady_clock::now() + kPollPause > end)
-      throw RequestRefused(session.client.address() + " is not ready" +
-                           (*time == time->zero() ? "" : " after " + longest) + ": " + now.text);
-    std::this_thread::sleep_for(kPollPause);
-  }
+  Reader reader(session);
+  Readiness now{false, {}};
+  const Waited waited = waitUntil(*time, [&] {
+    now = ask(reader);
+    return now.ready ? std::nullopt : std::optional(Standing{now.text});
+  });
+  const std::string& address = reader.client().address();
+  if (!waited.done)
+    throw RequestRefused(address + " is not ready" + (*time == time->zero() ? "" : " after " + longest) +
+                         ": " + now.text);
+  session.output == Output::Json ? session.out.json(now.text) : session.out.line(address + " is ready");
 }
 
 }  // namespace clusterkit::cli

@@ -1,4 +1,5 @@
 #include "cli/run/child_process.hpp"
+#include "cli/output/printer.hpp"
 
 #include <poll.h>
 #include <signal.h>
@@ -7,7 +8,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <iostream>
 
 namespace clusterkit::cli {
 namespace {
@@ -25,9 +25,7 @@ int millisUntil(MonotonicTime until) {
 ChildProcess::ChildProcess(const std::vector<std::string>& command, const std::string& variable,
                            MonotonicTime killAt)
     : command_(parent_, command, {variable}, killAt,
-               {.clock = CLOCK_MONOTONIC,
-                .apart = false,
-                .whenLate = "the time of the lock is over; the command is killed"}) {}
+               {.apart = false, .whenLate = "the time of the lock is over; the command is killed"}) {}
 
 std::optional<int> ChildProcess::wait(MonotonicTime until, int stop) {
   for (;;) {
@@ -37,7 +35,7 @@ std::optional<int> ChildProcess::wait(MonotonicTime until, int stop) {
       if (ended != command_.supervisor()) continue;
       if (WIFSIGNALED(status)) {
         parent_.killOrphans({});
-        std::cerr << "clusterkit: its process ck-supervisor was killed, so the command was killed, too\n";
+        say("its process ck-supervisor was killed, so the command was killed, too");
       }
       return exitCodeOf(status);
     }

@@ -19,7 +19,7 @@ class ChildProcess {
  public:
   // `command` is looked up in PATH. `variable`, "NAME=VALUE", is added to its environment. Signals to this process are
   // held back from now on: wait() passes them on. Throws CommandFailed when it cannot be started, with the exit codes of
-  // shells.
+  // shells. Times to kill at are by CLOCK_BOOTTIME.
   ChildProcess(const std::vector<std::string>& command, const std::string& variable, MonotonicTime killAt);
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;

@@ -5,13 +5,13 @@
 
 #include <algorithm>
 #include <clusterkit/lock.hpp>
-#include <iostream>
 #include <set>
 #include <utility>
 
 #include "base/units.hpp"
 #include "cli/run/child_process.hpp"
 #include "cli/run/run_options.hpp"
+#include "os/alarm.hpp"
 #include "os/owned_descriptor.hpp"
 
 namespace clusterkit::cli {
@@ -60,14 +60,18 @@ bool acquireInTime(Lock& held, const LockWish& wish) {
       return held.acquire(left());
     } catch (const ClientError& error) {
       if (!outages.contains(error.code()) || left() == Duration{}) throw;
-      if (!std::exchange(told, true))
-        std::cerr << "clusterkit: still waiting for the lock '" << wish.key << "': " << error.what() << "\n";
+      if (!std::exchange(told, true)) say("still waiting for the lock '" + wish.key + "': " + error.what());
     }
   }
 }
 
 // The command has the time until another program may have the lock, but for a little.
-MonotonicTime lastMoment(const Lock& held, const LockWish& wish) { return held.heldUntil() - wish.ttl / 15; }
+MonotonicTime lastMoment(const Lock& held, const LockWish& wish) {
+  // From the steady clock to CLOCK_BOOTTIME. In this order, a suspend between two of these lines makes the moment earlier.
+  const MonotonicTime boot = bootNow();
+  const MonotonicTime steady = std::chrono::steady_clock::now();
+  return boot + (held.heldUntil() - steady) - wish.ttl / 15;
+}
 
 // The exit code of the command. Nothing: the lock is lost, which `lost` tells at once.
 std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockWish& wish, int lost) {
@@ -81,7 +85,7 @@ std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const 
 // The signal comes before the words: their reader may stand still.
 int endWithoutLock(ChildProcess& command, const LockWish& wish) {
   command.signal(SIGTERM);
-  std::cerr << "clusterkit: the lock '" << wish.key << "' is lost; the command has to end\n";
+  say("the lock '" + wish.key + "' is lost; the command has to end");
   return *command.wait(MonotonicTime::max());
 }
 
@@ -90,8 +94,8 @@ bool releaseAfterCommand(Lock& held, const LockWish& wish) {
   try {
     return held.release();
   } catch (const ClientError& error) {
-    std::cerr << "clusterkit: others can have the lock '" << wish.key << "' in "
-              << formatDuration(2 * wish.ttl) << ": " << error.what() << "\n";
+    say("others can have the lock '" + wish.key + "' in " + formatDuration(2 * wish.ttl) + ": " +
+        error.what());
     return true;
   }
 }
@@ -103,7 +107,7 @@ void lock(const Session& session, const Arguments& arguments) {
   const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   LockOptions options{.ttl = wish.ttl, .name = holderName()};
   options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };
-  Lock held(nodesOf(session.client).addresses, wish.key, std::move(options),
+  Lock held(nodesOf(session).addresses, wish.key, std::move(options),
             optionsOf(session.client.access().get()));
   if (!acquireInTime(held, wish))
     throw CommandFailed(kNotAcquired,

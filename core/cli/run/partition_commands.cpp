@@ -77,8 +77,7 @@ void PartitionCommands::start(Partition& partition, const std::string& node) {
   allowOpenFiles(partitions_.size() + kOtherDescriptors);
   partition.startsAt = bootNow();
   partition.command.emplace(parent_, plan_.command, std::move(variables), lastMoment(partition),
-                            Supervision{.clock = CLOCK_BOOTTIME,
-                                        .apart = true,
+                            Supervision{.apart = true,
                                         .whenLate = "the command of " + inQuotes(grant.partition) +
                                                     " has not ended in time, and is killed"});
 }

@@ -1,5 +1,7 @@
 #include "cli/run/run_options.hpp"
 
+#include <algorithm>
+
 #include "base/units.hpp"
 #include "cli/common/answers.hpp"
 
@@ -14,17 +16,21 @@ Duration timeIn(const Arguments& arguments, const std::string& flag, Duration ti
   return time;
 }
 
-KnownNodes nodesOf(http::HttpClient& client) {
+KnownNodes nodesOf(const Session& session) {
+  http::HttpClient& client = session.client;
   const http::ClientAnswer answer = client.get("/nodes?limit=1000");
   std::vector<std::string> addresses{client.address()};
+  const auto add = [&addresses](const std::string& address) {
+    if (std::ranges::find(addresses, address) == addresses.end() && http::isAddress(address))
+      addresses.push_back(address);
+  };
+  for (const std::string& node : session.nodes) add(node);
+  if (answer.status != 200 && addresses.size() > 1) return {addresses};
   if (answer.status == 401 || answer.status == 403)
     return {addresses, "that needs a token with the rule nodes=read"};
   if (answer.status != 200) return {addresses, "status " + std::to_string(answer.status)};
   const std::string scheme = client.address().starts_with("https://") ? "https://" : "";
-  for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) {
-    const std::string address = scheme + cell(node, "ip");
-    if (address != client.address() && http::isAddress(address)) addresses.push_back(address);
-  }
+  for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) add(scheme + cell(node, "ip"));
   return {addresses};
 }
 

@@ -13,9 +13,9 @@ namespace clusterkit::cli {
 Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time);
 
 struct KnownNodes {
-  std::vector<std::string> addresses;  // the asked node, then the others
+  std::vector<std::string> addresses;  // the asked node, those that the user has named, then the others
   std::string whyNoOthers = {};        // empty: the node has listed them
 };
-KnownNodes nodesOf(http::HttpClient& client);
+KnownNodes nodesOf(const Session& session);
 
 }  // namespace clusterkit::cli

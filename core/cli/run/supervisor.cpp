@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/output/printable.hpp"
 #include "os/alarm.hpp"
 #include "os/process_tree.hpp"
 
@@ -102,7 +103,7 @@ void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
   ::setsid();
   ::prctl(PR_SET_NAME, "ck-supervisor");
   ::signal(SIGPIPE, SIG_IGN);
-  const Alarm alarm(supervision.clock);  // all other descriptors were closed, so one is free
+  const Alarm alarm(CLOCK_BOOTTIME);  // all other descriptors were closed, so one is free
   for (bool killing = false;;) {
     if (const auto exitCode = processes.reap()) ::_exit(*exitCode);
     alarm.setTo(killing ? MonotonicTime::max() : killAt);
@@ -112,7 +113,7 @@ void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
     for (signalfd_siginfo seen; ::read(signals, &seen, sizeof seen) > 0;) {
     }
     // Orders first: one that waits may have a later time.
-    const bool late = ready[1].revents == 0 && !killing && timeOfClock(supervision.clock) >= killAt;
+    const bool late = ready[1].revents == 0 && !killing && bootNow() >= killAt;
     if (SupervisorOrder order; ready[1].revents != 0) {
       killing = ::read(orders, &order, sizeof order) != sizeof order;
       killAt = order.killAt;
@@ -133,7 +134,7 @@ int exitCodeOf(int waitStatus) {
 
 void sayIfHeard(const std::string& text) {
   pollfd error{STDERR_FILENO, POLLOUT, 0};
-  const std::string line = "clusterkit: " + text + "\n";
+  const std::string line = "clusterkit: " + printable(text) + "\n";
   if (::poll(&error, 1, 0) == 1) [[maybe_unused]]
     const auto written = ::write(error.fd, line.data(), line.size());
 }

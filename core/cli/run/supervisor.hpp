@@ -1,9 +1,9 @@
 // The process between `clusterkit lock` or `clusterkit work` and a command. It adopts orphans, so it finds all processes of the
-// command, and it ends them in time also when its parent is killed or stands still.
+// command, and it ends them in time also when its parent is killed or stands still. Times to kill at are by
+// CLOCK_BOOTTIME: a lock and a lease also run out while this machine is suspended.
 #pragma once
 
 #include <sys/types.h>
-#include <time.h>
 
 #include <clusterkit/types.hpp>
 #include <string>
@@ -11,7 +11,6 @@
 namespace clusterkit::cli {
 
 struct Supervision {
-  clockid_t clock = CLOCK_MONOTONIC;  // of all times to kill at
   // True: the command has a session of its own and no standard input, and all that it starts is a part of it.
   // False: it shares the caller's terminal, and a daemon is no part of it: a process that has lost its parent and is in a
   // session of its own.

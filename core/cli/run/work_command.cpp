@@ -49,14 +49,15 @@ WorkerOptions workerOptionsIn(const Arguments& arguments) {
           .zone = arguments.value("--zone").value_or("")};
 }
 
-KnownNodes nodesToWorkWith(http::HttpClient& client, const Arguments& arguments) {
+KnownNodes nodesToWorkWith(const Session& session, const Arguments& arguments) {
+  const http::HttpClient& client = session.client;
   std::vector<std::string> nodes{client.address()};
   for (const std::string& node : arguments.values("--node")) {
     if (!http::isAddress(node))
       throw UsageError("--node " + inQuotes(node) + ": allowed is an address such as 127.0.0.1:8080");
     if (node != client.address()) nodes.push_back(node);
   }
-  return arguments.has("--node") ? KnownNodes{nodes} : nodesOf(client);
+  return arguments.has("--node") ? KnownNodes{nodes} : nodesOf(session);
 }
 
 std::string warningAbout(const KnownNodes& nodes) {
@@ -101,7 +102,7 @@ void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const Comman
       worker.leave();
     }
     for (const ClientError& problem : news.problems)
-      sayIfHeard(oneLine(problem.what()) + " (" + problem.code() + ")");
+      sayIfHeard(problem.what() + (" (" + problem.code() + ")"));
     left = news.left;
   }
   if (failure) std::rethrow_exception(failure);
@@ -115,7 +116,7 @@ void work(const Session& session, const Arguments& arguments) {
   const Duration stopTimeout = timeUpToADay(arguments, "--stop-timeout", kStopTimeout, 0s);
   const std::vector<std::string> command = arguments.values("--");
   requireProgram(command[0]);  // before the join takes partitions from others
-  const KnownNodes nodes = nodesToWorkWith(session.client, arguments);
+  const KnownNodes nodes = nodesToWorkWith(session, arguments);
   const CommandParent parent;
   KeptWorker worker(nodes.addresses, group, options, session.client.access(), ClientOptions().timeout);
   PartitionCommands commands(

@@ -5,7 +5,7 @@
 
 #include <sstream>
 
-#include "cli/commands.hpp"
+#include "cli/invocation.hpp"
 #include "support/temp_dir.hpp"
 
 namespace clusterkit::cli {
@@ -27,7 +27,8 @@ class NewCertificates : public testing::Test {
     std::ostringstream out;
     http::HttpClient nobody("127.0.0.1:1");
     const Invocation call = invocationOf(arguments);
-    call.command.run({nobody, Output::Table, in, out}, call.arguments);
+    Printer printer(out);
+    call.command.run({nobody, Output::Table, in, printer}, call.arguments);
     return out.str();
   }
   std::string refusalOf(const std::vector<std::string>& arguments) {

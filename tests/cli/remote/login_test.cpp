@@ -4,8 +4,8 @@
 
 #include <sstream>
 
-#include "cli/commands.hpp"
 #include "cli/common/node_access.hpp"
+#include "cli/invocation.hpp"
 #include "http/support/answering_server.hpp"
 #include "support/temp_dir.hpp"
 
@@ -31,7 +31,8 @@ class Login : public testing::Test {
     http::HttpClient client(node_.address());
     try {
       const Invocation call = invocationOf({command});
-      call.command.run({client, Output::Table, in, out}, call.arguments);
+      Printer printer(out);
+      call.command.run({client, Output::Table, in, printer}, call.arguments);
     } catch (const std::runtime_error& error) {
       return error.what();
     }
@@ -98,7 +99,8 @@ TEST_F(Login, SaysThatANodeIsTooOld) {
   std::ostringstream out;
   http::HttpClient client(old.address());
   const Invocation login = invocationOf({"login"});
-  EXPECT_THROW(login.command.run({client, Output::Table, in, out}, login.arguments), RequestRefused);
+  Printer printer(out);
+  EXPECT_THROW(login.command.run({client, Output::Table, in, printer}, login.arguments), RequestRefused);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "cli/common/descriptor_stream.hpp"
+#include "cli/output/descriptor_stream.hpp"
 
 #include <unistd.h>
 

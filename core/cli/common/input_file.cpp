@@ -1,0 +1,30 @@
+#include "cli/common/input_file.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <istream>
+#include <iterator>
+#include <system_error>
+
+#include "cli/output/descriptor_stream.hpp"
+#include "os/owned_descriptor.hpp"
+
+namespace clusterkit::cli {
+
+std::string readInput(const Session& session, const std::string& path) {
+  if (path == "-") {
+    if (session.forPeople() && terminalAt(STDIN_FILENO).present)
+      say("reading standard input; Ctrl-D ends it", Tone::Faint);
+    return {std::istreambuf_iterator<char>(session.in), {}};
+  }
+  const OwnedDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY));
+  if (!file.open()) throw StreamError(errno, std::generic_category(), path);
+  DescriptorStream in(file.get(), path);
+  return {std::istreambuf_iterator<char>(in), {}};
+}
+
+std::string nameOfInput(const std::string& path) { return path == "-" ? "standard input" : path; }
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,88 @@
+#include "cli/common/waiting.hpp"
+
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include "base/units.hpp"
+#include "cli/common/node_access.hpp"
+#include "cli/output/progress.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kLookPause{100};
+constexpr std::chrono::seconds kOutagePause{1};
+constexpr const char* kAppliedIndex = "X-ClusterKit-Index";
+
+// Empty for a response that is the node's last word. 502 and 504 come from a proxy.
+std::string outageIn(const http::ClientAnswer& answer) {
+  if (answer.status == 429) return "the node limits the requests of this machine";
+  return answer.status >= 502 && answer.status <= 504 ? "the node is not ready" : "";
+}
+
+}  // namespace
+
+http::ClientAnswer Reader::get(const std::string& target) {
+  if (std::exchange(failed_, true) && !session_.nodes.empty())
+    other_ = clientForAnyOf(session_.nodes, session_.client.access());
+  http::ClientAnswer answer = client().get(target);
+  failed_ = !outageIn(answer).empty();
+  return answer;
+}
+
+std::optional<http::ClientAnswer> Reader::follow(const std::string& target) {
+  std::string outage;
+  try {
+    http::ClientAnswer answer = get(target);
+    outage = outageIn(answer);
+    told_ = told_ && !outage.empty();
+    if (outage.empty()) return answer;
+  } catch (const http::ClientError& error) {
+    outage = error.what();
+  }
+  if (!std::exchange(told_, true)) say(outage + "; asking again");
+  std::this_thread::sleep_for(kOutagePause);
+  return std::nullopt;
+}
+
+std::optional<Duration> waitIn(const Arguments& arguments) {
+  const auto text = arguments.value("--wait");
+  if (!text) return std::nullopt;
+  if (text->empty()) return kUsualWait;
+  if (const auto time = parseDuration(*text)) return time;
+  throw UsageError("--wait '" + *text + "': allowed is a time such as 30s or 2m");
+}
+
+Waited waitUntil(Duration longest, const std::function<std::optional<Standing>()>& look) {
+  const auto began = std::chrono::steady_clock::now();
+  for (Progress progress;;) {
+    const std::optional<Standing> standing = look();
+    if (!standing) return {true};
+    if (std::chrono::steady_clock::now() - began + kLookPause > longest) return {false, standing->text};
+    progress.show(standing->text, standing->done, standing->total);
+    std::this_thread::sleep_for(kLookPause);
+  }
+}
+
+http::ClientAnswer awaitChange(
+    const Session& session, const http::ClientAnswer& change, const std::string& target, Duration longest,
+    const std::string& what, const std::function<std::optional<Standing>(const http::ClientAnswer&)>& judge) {
+  Reader reader(session);
+  http::ClientAnswer answer;
+  const Waited waited = waitUntil(longest, [&]() -> std::optional<Standing> {
+    try {
+      answer = reader.get(target);
+    } catch (const http::ClientError& error) {
+      return Standing{error.what()};
+    }
+    if (const std::string outage = outageIn(answer); !outage.empty()) return Standing{outage};
+    if (answer.number(kAppliedIndex) < change.number(kAppliedIndex))
+      return Standing{reader.client().address() + " is behind"};
+    return judge(answer);
+  });
+  if (waited.done) return answer;
+  throw RequestRefused(what + " goes on after " + formatDuration(longest) + ": " + waited.last);
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,210 @@
+#include "cli/help.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <string_view>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/version.hpp"
+#include "cli/common/command_line.hpp"
+#include "cli/invocation.hpp"
+#include "cli/table/habits.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::size_t kHelpColumns = 80, kTitleColumns = 12, kFlagColumns = 26, kFullRowColumns = 52;
+constexpr const char* kFirstLine = "clusterkit [OPTIONS] COMMAND [ARGUMENTS]";
+
+std::string padded(std::string text, std::size_t columns) {
+  text.resize(std::max(text.size() + 2, columns), ' ');
+  return text;
+}
+
+// `head`, then the items in as many lines as they need, each line `indent` columns in.
+void printWrapped(Printer& out, Span head, std::size_t indent, const std::vector<std::string>& items,
+                  std::string_view gap = " ") {
+  if (head.text.size() > indent) {
+    out.line({std::string(head.text, 0, head.text.find_last_not_of(' ') + 1), head.tone});
+    head = std::string(indent, ' ');
+  }
+  std::string line;
+  for (const std::string& item : items) {
+    if (!line.empty() && indent + line.size() + gap.size() + item.size() > kHelpColumns)
+      out.spans({std::exchange(head, std::string(indent, ' ')), std::exchange(line, {})});
+    line.append(line.empty() ? "" : gap).append(item);
+  }
+  out.spans({head, line});
+}
+
+void printParagraph(Printer& out, const std::string& text) {
+  printWrapped(out, {}, 0, splitTrimmed(text, ' '));
+}
+
+// "kv get|put|delete", and "rebalance [plan|show]" where the first word is a command, too.
+std::vector<std::string> shortNamesIn(const CommandGroup& group) {
+  std::vector<std::string> names;
+  std::string first;
+  for (const Command& command : group.commands) {
+    const std::vector<std::string> words = splitTrimmed(command.name, ' ');
+    if (std::exchange(first, words[0]) != words[0] || words.size() == 1)
+      names.emplace_back(command.name);
+    else if (names.back() == first)
+      names.back() += " [" + words[1] + "]";
+    else if (names.back().ends_with(']'))
+      names.back().insert(names.back().size() - 1, "|" + words[1]);
+    else if (kTitleColumns + names.back().size() + 1 + words[1].size() > kHelpColumns)
+      names.emplace_back(command.name);
+    else
+      names.back() += "|" + words[1];
+  }
+  return names;
+}
+
+void printOverview(Printer& out) {
+  out.line(kFirstLine);
+  out.line();
+  for (const CommandGroup& group : commandGroups())
+    printWrapped(out, {padded(group.title, kTitleColumns), Tone::Strong}, kTitleColumns, shortNamesIn(group),
+                 "  ");
+  out.line();
+  out.spans({{padded("Options", kTitleColumns), Tone::Strong},
+             "--address HOST:PORT,...  --json  --token-file FILE  --version"});
+  out.spans({{padded("More", kTitleColumns), Tone::Strong},
+             "clusterkit help COMMAND (flags, an example)  clusterkit help --all"});
+}
+
+// Each flag as it is typed, with its meaning.
+std::vector<std::pair<std::string, std::string>> flagRowsOf(const Command& command) {
+  std::vector<std::pair<std::string, std::string>> rows;
+  for (const std::string& usage : Arguments::flagsOf(command.syntax)) {
+    const std::string name = usage.substr(0, usage.find(' '));
+    const auto flag =
+        std::ranges::find_if(command.flags, [&name](const Flag& one) { return one.name == name; });
+    const char* usual = name == "--watch" ? "asks every second, and shows what has changed" : "";
+    rows.emplace_back(usage, flag != command.flags.end() ? flag->meaning : usual);
+  }
+  return rows;
+}
+
+std::string usageOf(const Command& command) {
+  return std::string(trimmed(command.name + (" " + helpOf(command.syntax))));
+}
+
+// The manual page and the completion read this: an indented line is an option or a command, or a flag of that command.
+void printAll(Printer& out) {
+  const auto row = [&out](const std::string& left, const std::string& about) {
+    out.line("  " + padded(left, kFullRowColumns) + about);
+  };
+  out.line(kFirstLine);
+  out.line("clusterkit --version");
+  out.line();
+  row("--address HOST:PORT", std::string("the node to ask, with https:// over TLS; of several with commas, "
+                                         "the first that is ready; else CLUSTERKIT_ADDRESS, else ") +
+                                 kDefaultAddress);
+  row("--json", "prints what the node answers");
+  std::string variables = "Variables do what options do:";
+  for (const AccessOption& option : accessOptions()) {
+    row(option.name + " FILE", option.about);
+    variables.append(" ").append(option.variable);
+  }
+  out.line();
+  for (const Command& command : commands()) {
+    row(usageOf(command), command.about);
+    for (const auto& [usage, meaning] : flagRowsOf(command)) row("    " + usage, meaning);
+  }
+  row("help [COMMAND] [--all]",
+      "one screen of all commands, or the flags and an example of one; --all: this text");
+  row("version", "the version of this program");
+  out.line();
+  out.line(variables + ", and CLUSTERKIT_TOKEN, which has the token itself.");
+  out.line("A terminal gets tables and colors; NO_COLOR switches the colors off. Scripts should use --json.");
+  out.line(
+      "Exit codes: 0 done, 1 the node refused or did not answer, or the output could not be written, "
+      "2 wrong arguments. Of check: 0 all is well, 1 something is to be done, 2 nobody could be asked.");
+}
+
+void printBelow(Printer& out, const std::string& word) {
+  for (const Command* command : commandsBelow(word))
+    printWrapped(out, {"  " + padded(command->name, kFlagColumns - 2), Tone::Strong}, kFlagColumns,
+                 splitTrimmed(command->about, ' '));
+}
+
+void printCommand(Printer& out, const Command& command) {
+  out.line({"clusterkit " + usageOf(command), Tone::Strong});
+  out.line();
+  std::string about = command.about;
+  about[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(about[0])));
+  printParagraph(out, std::string(trimmed(about + (about.ends_with('?') ? " " : ". ") + command.more)));
+  const auto flags = flagRowsOf(command);
+  if (!flags.empty() || !commandsBelow(command.name).empty()) out.line();
+  for (const auto& [usage, meaning] : flags)
+    printWrapped(out, {"  " + padded(usage, kFlagColumns - 2), Tone::Strong}, kFlagColumns,
+                 splitTrimmed(meaning, ' '));
+  printBelow(out, command.name);
+  out.line();
+  out.line("Example:");
+  out.line("  " + std::string(trimmed(std::string("clusterkit ") + command.name + " " + command.example)));
+  std::vector<std::string> others;
+  for (const Habit& habit : otherNames())
+    if (habit.ours == command.name) others.emplace_back(habit.typed);
+  if (others.empty()) return;
+  out.line();
+  printParagraph(out, "Other names: " + joined(others));
+}
+
+void printFamily(Printer& out, const std::string& word) {
+  out.line("These commands begin with '" + word + "'; clusterkit help COMMAND tells more:");
+  out.line();
+  printBelow(out, word);
+}
+
+void printTopic(Printer& out, const std::vector<std::string>& topic) {
+  if (topic.empty() || topic[0] == "help" || topic[0] == "version" || topic[0] == "--help" ||
+      topic[0] == "-h")
+    return printOverview(out);
+  if (topic[0] == "--all") return printAll(out);
+  if (const Command* command = commandNamedBy(topic).command) return printCommand(out, *command);
+  if (topic.size() > 1 || commandsBelow(topic[0]).empty()) refuseCommand(topic);
+  printFamily(out, topic[0]);
+}
+
+// Scripts have always been able to set any key to any value. A person at a terminal wants help, and no write.
+std::optional<int> printHelpOfPut(const Named& put, Printer& out, Printer& error) {
+  if (!out.terminal().present) return std::nullopt;
+  printCommand(out, *put.command);
+  out.flush();
+  error.line();
+  error.line(
+      {"Nothing was written. To write this, type: clusterkit kv put -- " + put.rest[0] + " " + put.rest[1],
+       Tone::Warning});
+  return 2;
+}
+
+}  // namespace
+
+std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& out, Printer& error) {
+  if (words.empty() || words[0] == "help" || words[0] == "--help" || words[0] == "-h") {
+    printTopic(out, {words.begin() + (words.empty() ? 0 : 1), words.end()});
+    return words.empty() ? 2 : 0;
+  }
+  if (words[0] == "--version" || words[0] == "version") {
+    out.line(std::string("clusterkit ").append(kVersion));
+    return 0;
+  }
+  const Named named = commandNamedBy(words);
+  if (named.command == nullptr) {
+    const bool asked = words.size() > 1 && (words[1] == "help" || Arguments::wantHelp("", {words[1]}));
+    if (commandsBelow(words[0]).empty() || (words.size() > 1 && !asked)) return std::nullopt;
+    printFamily(asked ? out : error, words[0]);
+    return asked ? 0 : 2;
+  }
+  if (!Arguments::wantHelp(named.command->syntax, named.rest)) return std::nullopt;
+  if (std::string_view(named.command->name) == "kv put" && named.rest.size() > 1)
+    return printHelpOfPut(named, out, error);
+  printCommand(out, *named.command);
+  return 0;
+}
+
+}  // namespace clusterkit::cli

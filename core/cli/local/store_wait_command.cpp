@@ -1,0 +1,98 @@
+// `clusterkit store wait PLUGIN [FOLDER]`: waits until the asked node serves with another store. A node has no API while it
+// copies its data, so only its data folder tells how far it is.
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <optional>
+#include <system_error>
+#include <utility>
+
+#include "base/units.hpp"
+#include "cli/common/answers.hpp"
+#include "cli/common/waiting.hpp"
+#include "cli/output/words.hpp"
+#include "datadir/store_places.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+// Files come and go meanwhile: what cannot be seen does not count.
+std::uint64_t bytesBelow(const std::filesystem::path& folder) {
+  std::uint64_t bytes = 0;
+  std::error_code error, ofFile;
+  for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end;
+       at.increment(error))
+    if (const auto size = at->file_size(ofFile); !ofFile) bytes += size;
+  return bytes;
+}
+
+class ChangeInFolder {
+ public:
+  ChangeInFolder(std::filesystem::path folder, std::string wanted)
+      : folder_(std::move(folder)), wanted_(std::move(wanted)) {}
+
+  // Nothing: no copy is being made. Throws CommandFailed when the node has given one up.
+  std::optional<Standing> look() {
+    const auto record = readRecord(folder_);
+    if (!record)
+      throw CommandFailed(1, folder_.string() + " is no data folder of a node: it has no " + kRecordFile);
+    if (record->store == wanted_) return std::nullopt;
+    const std::string draft = ownFolderOf(wanted_);
+    const bool copies = std::ranges::find(record->leftovers, draft) != record->leftovers.end();
+    const auto now = std::chrono::steady_clock::now();
+    if (!copies && copiedAt_ && now - *copiedAt_ > kFreshStart)
+      throw CommandFailed(1, "the store was not changed: " + folder_.string() + " keeps " + record->store +
+                                 ", and the node's log says why");
+    if (!copies) return std::nullopt;
+    copiedAt_ = now;
+    const auto place = placeOf(folder_, *record);
+    const std::uint64_t done = bytesBelow(folder_ / draft), old = place ? bytesBelow(folder_ / *place) : 0;
+    return Standing{"copies and verifies: " + wanted_ + " has " + sizeInWords(done) + ", " + record->store +
+                        " " + sizeInWords(old),
+                    done, old};
+  }
+
+ private:
+  // A start removes the copy of a crashed one before it begins its own.
+  static constexpr std::chrono::seconds kFreshStart{5};
+
+  const std::filesystem::path folder_;
+  const std::string wanted_;
+  std::optional<MonotonicTime> copiedAt_;
+};
+
+// Nothing: the node is ready, with this store.
+std::optional<Standing> standingOfNode(http::HttpClient& client, const std::string& wanted) try {
+  const http::ClientAnswer status = client.get("/v1/status");
+  if (status.status >= 500) return Standing{client.address() + " is not ready"};
+  for (const JsonBody& plugin : answerIn(checked(status)).objects("plugins"))
+    if (plugin.text("kind") == "store" && plugin.text("id") != wanted)
+      return Standing{client.address() + " runs with the store " + cell(plugin, "id")};
+  if (client.get("/ready").status == 200) return std::nullopt;
+  return Standing{client.address() + " has the store " + wanted + ", and is not ready yet"};
+} catch (const http::ClientError& error) {
+  return Standing{error.what()};
+}
+
+}  // namespace
+
+void storeWait(const Session& session, const Arguments& arguments) {
+  const std::string& wanted = arguments.word(0);
+  const Duration longest = waitIn(arguments).value_or(kUsualWait);
+  std::optional<ChangeInFolder> folder;
+  if (arguments.words().size() > 1) folder.emplace(arguments.word(1), wanted);
+  const Waited waited = waitUntil(longest, [&] {
+    const auto copying = folder ? folder->look() : std::nullopt;
+    return copying ? copying : standingOfNode(session.client, wanted);
+  });
+  if (!waited.done)
+    throw RequestRefused("the node does not serve with " + wanted + " after " + formatDuration(longest) +
+                         ": " + waited.last);
+  JsonText json;
+  if (session.output == Output::Json)
+    session.out.json(json.beginObject().flag("ready", true).field("store", wanted).endObject().text());
+  else
+    session.out.line(session.client.address() + " is ready, with the store " + wanted);
+}
+
+}  // namespace clusterkit::cli

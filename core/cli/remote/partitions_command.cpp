@@ -1,0 +1,102 @@
+// Where partitions are: `partitions`, `lookup`, `move`, `unpin`.
+#include <algorithm>
+
+#include "base/json_text.hpp"
+#include "cli/common/answers.hpp"
+#include "cli/output/words.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+std::string pinTarget(const Arguments& arguments) {
+  return "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/pin";
+}
+
+// A name that no partition of the nodes can have may be that of a task.
+std::string pinResponse(const http::ClientAnswer& response, const std::string& groupCommand) {
+  try {
+    return checked(response);
+  } catch (const RequestRefused& refusal) {
+    const std::string message = refusal.what();
+    if (!message.starts_with("a partition is named like")) throw;
+    throw RequestRefused(message + "; for a group, use " + groupCommand);
+  }
+}
+
+Table ownersOfKey(const JsonBody& key) {
+  Table table({"ROLE", "NODE", "ADDRESS", "STATUS"});
+  const auto add = [&table](const char* role, const JsonBody& node) {
+    table.add({role, cell(node, "id"), cell(node, "ip"), stateSpan(cell(node, "status"))});
+  };
+  if (const auto primary = key.object("primary"))
+    add("primary", *primary);
+  else
+    table.add({"primary", {"none", Tone::Bad}});
+  for (const JsonBody& replica : key.objects("replicas")) add("replica", replica);
+  return table;
+}
+
+Spans workerOfKey(const JsonBody& key) {
+  const auto worker = key.object("worker");
+  if (!worker) return {{"no worker has it", Tone::Warning}, ": it is " + cell(key, "state")};
+  const std::string address = worker->text("address").value_or("");
+  return {"worker ",
+          {cell(*worker, "id"), Tone::Strong},
+          address.empty() ? "" : " at " + address,
+          ", ",
+          stateSpan(cell(key, "state"))};
+}
+
+}  // namespace
+
+void partitions(const Session& session, const Arguments&) {
+  const auto answer = shown(session, checked(session.client.get("/partitions")));
+  if (!answer) return;
+  const std::vector<JsonBody> rows = listIn(*answer, "partitions");
+  std::vector<Column> columns{{"PARTITION", "id"},
+                              {"PRIMARY", "primary_node"},
+                              {"REPLICAS", "replica_nodes"},
+                              {"EPOCH", "epoch"},
+                              {"STATE", "state", Column::State}};
+  if (std::ranges::any_of(rows, [](const JsonBody& row) { return row.has("pinned_to"); }))
+    columns.push_back({"PINNED TO", "pinned_to"});
+  session.out.table(tableOf(rows, columns), "no partitions: this node is not yet part of a cluster");
+}
+
+void movePrimary(const Session& session, const Arguments& arguments) {
+  JsonText body;
+  body.beginObject().field("node", arguments.word(1)).endObject();
+  const http::ClientAnswer response =
+      session.client.put(pinTarget(arguments), body.take(), {{"Content-Type", std::string(http::kJson)}});
+  const auto partition = shown(session, pinResponse(response, "clusterkit group pin GROUP PARTITION WORKER"));
+  if (!partition) return;
+  const std::string& node = arguments.word(1);
+  session.out.line(cell(*partition, "id") + " is pinned to " + node +
+                   (cell(*partition, "primary_node") == node
+                        ? ", which is its primary"
+                        : ", which becomes its primary with the next rebalance"));
+}
+
+void unpinPrimary(const Session& session, const Arguments& arguments) {
+  const http::ClientAnswer response = session.client.del(pinTarget(arguments));
+  if (const auto partition = shown(session, pinResponse(response, "clusterkit group unpin GROUP PARTITION")))
+    session.out.line(cell(*partition, "id") + " is not pinned");
+}
+
+void lookup(const Session& session, const Arguments& arguments) {
+  std::string target = "/v1/lookup?key=" + http::percentEncode(arguments.word(0));
+  const auto group = arguments.value("--group");
+  if (group) target += "&group=" + http::percentEncode(*group);
+  const auto answer = shownUnlessForPeople(session, checked(session.client.get(target)));
+  if (!answer) return;
+  for (const JsonBody& key : listIn(*answer, "keys")) {
+    session.out.spans({"'" + cell(key, "key") + "' is in ",
+                       {cell(key, "partition"), Tone::Strong},
+                       group ? " of group " + *group : "",
+                       key.number("epoch") > 0U ? ", epoch " + cell(key, "epoch") : ""});
+    group ? session.out.spans(workerOfKey(key)) : session.out.table(ownersOfKey(key));
+  }
+}
+
+}  // namespace clusterkit::cli

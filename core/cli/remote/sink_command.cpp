@@ -1,0 +1,155 @@
+// `clusterkit sink`: the hook sinks of the asked node.
+#include <optional>
+#include <utility>
+
+#include "base/json_text.hpp"
+#include "cli/common/answers.hpp"
+#include "cli/output/words.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::size_t kNewestLetters = 20, kLettersOfAPage = 100;
+
+std::string sinkTarget(const Arguments& arguments) {
+  if (arguments.word(0).empty()) arguments.refuse("the name is empty");
+  return "/v1/sinks/" + http::percentEncode(arguments.word(0));
+}
+
+std::string eventNumberIn(const Arguments& arguments) {
+  if (!http::parseDecimal(arguments.word(1)))
+    arguments.refuse("'" + arguments.word(1) + "' is no number of an event");
+  return arguments.word(1);
+}
+
+Span troubleCount(const JsonBody& sink, const char* field, Tone tone) {
+  return {cell(sink, field), sink.number(field) > 0U ? tone : Tone::Plain};
+}
+
+Table factsOfSink(const JsonBody& sink) {
+  Table table;
+  const auto add = [&table](const char* name, Span value) {
+    table.add({{name, Tone::Strong}, std::move(value)});
+  };
+  add("sink",
+      cell(sink, "name") + ", plugin " + cell(sink, "plugin", "-") + ", scope " + cell(sink, "scope"));
+  add("state", stateSpan(cell(sink, "state")));
+  add("place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") + ", " + cell(sink, "lag") +
+                   " behind");
+  add("so far", cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") + " repeated, " +
+                    cell(sink, "dead_letters_total") + " given up");
+  if (sink.number("attempts") > 0U)
+    add("attempts", {cell(sink, "attempts") + " at the next event", Tone::Warning});
+  if (const std::string error = cell(sink, "last_error"); !error.empty())
+    add("last error", {error, Tone::Bad});
+  if (sink.text("isolation") == "process")
+    add("process",
+        cell(sink, "pid") + ", after " + counted(sink.requiredNumber("restarts_total"), "restart"));
+  if (const auto exit = sink.text("last_exit")) add("last exit", *exit);
+  if (sink.has("crashed_at")) add("crashed at", {"event " + cell(sink, "crashed_at"), Tone::Bad});
+  return table;
+}
+
+struct Letters {
+  std::uint64_t total = 0;
+  std::vector<JsonBody> newest;
+};
+
+// Nothing: the node's version cannot list them.
+std::optional<Letters> lettersOf(const Session& session, const std::string& sink, bool all) {
+  Letters letters;
+  for (;;) {
+    const auto response =
+        session.client.get(sink + "/dead-letters?offset=" + std::to_string(letters.newest.size()) +
+                           "&limit=" + std::to_string(all ? kLettersOfAPage : kNewestLetters));
+    if (response.status == 404) return std::nullopt;
+    const JsonBody page = answerIn(checked(response));
+    const std::vector<JsonBody> some = listIn(page, "letters");
+    if (letters.newest.empty()) letters.total = page.requiredNumber("total");
+    letters.newest.insert(letters.newest.end(), some.begin(), some.end());
+    if (!all || some.empty() || letters.newest.size() >= letters.total) return letters;
+  }
+}
+
+void printLetters(Printer& out, const Letters& letters) {
+  if (letters.total == 0) return out.line("no dead letters");
+  Table table({"DEAD LETTER", "TYPE", "GIVEN UP", "ATTEMPTS", "REASON"});
+  for (const JsonBody& letter : letters.newest) {
+    const JsonBody event = letter.object("event").value_or(JsonBody("{}"));
+    table.add({cell(event, "seq"), cell(event, "type"), timeSpan(cell(letter, "given_up_at")),
+               cell(letter, "attempts"), cell(letter, "reason")});
+  }
+  out.table(table);
+  if (letters.total > letters.newest.size())
+    out.line("and " + std::to_string(letters.total - letters.newest.size()) +
+             " older ones; --all shows them");
+}
+
+void controlSink(const Session& session, const Arguments& arguments, const std::string& action,
+                 const std::string& done) {
+  if (const auto sink =
+          shown(session, checked(session.client.post(sinkTarget(arguments) + "/" + action, ""))))
+    session.out.spans({"sink " + cell(*sink, "name") + " " + done + "; state ",
+                       stateSpan(cell(*sink, "state")),
+                       ", " + counted(sink->requiredNumber("lag"), "event") + " behind"});
+}
+
+}  // namespace
+
+void listSinks(const Session& session, const Arguments&) {
+  const auto answer = shown(session, checked(session.client.get("/v1/sinks")));
+  if (!answer) return;
+  Table table({"SINK", "PLUGIN", "STATE", "LAG", "DELIVERED", "GIVEN UP", "LAST ERROR"});
+  for (const JsonBody& sink : listIn(*answer, "sinks"))
+    table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateSpan(cell(sink, "state")),
+               troubleCount(sink, "lag", Tone::Warning), cell(sink, "delivered_total"),
+               troubleCount(sink, "dead_letters_total", Tone::Bad), cell(sink, "last_error", "-")});
+  session.out.table(table, "this node has no sinks");
+}
+
+void showSink(const Session& session, const Arguments& arguments) {
+  const std::string target = sinkTarget(arguments), body = checked(session.client.get(target));
+  const JsonBody sink = answerIn(body);
+  const auto letters = lettersOf(session, target, arguments.has("--all"));
+  if (session.output == Output::Table) {
+    session.out.table(factsOfSink(sink));
+    session.out.line();
+    return letters ? printLetters(session.out, *letters)
+                   : session.out.line("this node's version cannot list dead letters");
+  }
+  if (!letters) return session.out.json(body);
+  JsonText json;
+  json.beginObject().field("total", letters->total).key("letters").beginArray();
+  for (const JsonBody& letter : letters->newest) letter.write(json);
+  session.out.json(body.substr(0, body.rfind('}')) +
+                   ",\"dead_letters\":" + json.endArray().endObject().text() + "}");
+}
+
+void pauseSink(const Session& session, const Arguments& arguments) {
+  controlSink(session, arguments, "pause", "begins no more deliveries");
+}
+
+void resumeSink(const Session& session, const Arguments& arguments) {
+  controlSink(session, arguments, "resume", "goes on");
+}
+
+void reloadSink(const Session& session, const Arguments& arguments) {
+  controlSink(session, arguments, "reload", "was made anew");
+}
+
+void skipEventOfSink(const Session& session, const Arguments& arguments) {
+  controlSink(session, arguments, "skip", "has given up that event");
+}
+
+void replaySink(const Session& session, const Arguments& arguments) {
+  const std::string since = eventNumberIn(arguments);
+  controlSink(session, arguments, "replay?since=" + since, "goes on after event " + since);
+}
+
+void sendLetter(const Session& session, const Arguments& arguments) {
+  const std::string seq = eventNumberIn(arguments);
+  controlSink(session, arguments, "dead-letters/" + seq + "/send", "has got event " + seq + " again");
+}
+
+}  // namespace clusterkit::cli

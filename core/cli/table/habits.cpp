@@ -1,0 +1,144 @@
+#include "cli/table/habits.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <utility>
+
+#include "base/text.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr Habit kOtherNames[] = {{"members", "nodes"},
+                                 {"member list", "nodes"},
+                                 {"node list", "nodes"},
+                                 {"catalog nodes", "nodes"},
+                                 {"operator raft list-peers", "nodes"},
+                                 {"endpoint health", "check"},
+                                 {"health", "check"},
+                                 {"alarm list", "check"},
+                                 {"endpoint status", "status"},
+                                 {"info", "status"},
+                                 {"get", "kv get"},
+                                 {"put", "kv put"},
+                                 {"kv set", "kv put"},
+                                 {"del", "kv delete"},
+                                 {"kv del", "kv delete"},
+                                 {"kv rm", "kv delete"},
+                                 {"ls", "kv list"},
+                                 {"kv ls", "kv list"},
+                                 {"watch", "kv watch"},
+                                 {"kv txn", "txn"},
+                                 {"catalog services", "service list"},
+                                 {"services register", "service register"},
+                                 {"services deregister", "service deregister"},
+                                 {"services list", "service list"},
+                                 {"services", "service list"},
+                                 {"session list", "sessions"},
+                                 {"lease list", "sessions"},
+                                 {"groups", "group list"},
+                                 {"sinks", "sink list"},
+                                 {"tokens", "token list"},
+                                 {"acl token list", "token list"},
+                                 {"auth status", "access"},
+                                 {"snapshot status", "snapshot inspect"},
+                                 {"move-leader", "transfer"},
+                                 {"operator raft transfer-leader", "transfer"}};
+
+constexpr Habit kRelatedNames[] = {{"member remove", "remove"},
+                                   {"force-leave", "remove"},
+                                   {"operator raft remove-peer", "remove"},
+                                   {"leave", "drain"},
+                                   {"maint", "drain"},
+                                   {"member", "nodes"},
+                                   {"node", "nodes"},
+                                   {"operator", "nodes"},
+                                   {"endpoint", "check"},
+                                   {"alarm", "check"},
+                                   {"catalog", "service list"},
+                                   {"lease revoke", "session end"},
+                                   {"lease", "kv put"},
+                                   {"elect", "lock"},
+                                   {"monitor", "events"},
+                                   {"event", "events"},
+                                   {"auth enable", "access close"},
+                                   {"auth disable", "access open"},
+                                   {"auth", "access"},
+                                   {"acl", "token new"},
+                                   {"user", "token new"},
+                                   {"role", "token new"},
+                                   {"keygen", "new secret"},
+                                   {"tls", "new certificates"},
+                                   {"backup", "snapshot save"},
+                                   {"restore", "snapshot restore"}};
+
+constexpr const char* kStartsANode = "a node is started, and joins, by clusterkitd; see clusterkitd --help";
+constexpr const char* kNeedsNoCare = "a node compacts its log by itself";
+constexpr Habit kWithoutCommand[] = {
+    {"agent", kStartsANode},      {"join", kStartsANode},
+    {"member add", kStartsANode}, {"validate", "clusterkitd --check-config checks a configuration"},
+    {"compaction", kNeedsNoCare}, {"defrag", kNeedsNoCare}};
+
+// The first that fits, so longer names stand before shorter ones.
+const Habit* habitOf(std::span<const Habit> habits, const std::vector<std::string>& words) {
+  for (const Habit& habit : habits)
+    if (wordsNaming(habit.typed, words) > 0) return &habit;
+  return nullptr;
+}
+
+// Removes those of `flags` that stand behind the command's name and before "--". Whether there was one.
+bool takeFlags(std::vector<std::string>& words, std::initializer_list<std::string_view> flags) {
+  const auto end = std::ranges::find(words, "--");
+  const auto rest = std::remove_if(words.begin(), end, [flags](const std::string& word) {
+    return std::ranges::find(flags, word) != flags.end();
+  });
+  const bool found = rest != end;
+  words.erase(rest, end);
+  return found;
+}
+
+// One argument alone is a key, whatever it looks like.
+void translateFlags(std::vector<std::string>& words) {
+  const auto addFlag = [&words](const char* flag) { words.insert(std::ranges::find(words, "--"), flag); };
+  if (wordsNaming("kv get", words) > 0 && words.size() > 3) {
+    const bool onlyKeys = takeFlags(words, {"-keys", "--keys", "--keys-only"});
+    const bool several = takeFlags(words, {"-recurse", "--recurse", "--prefix"});
+    if (onlyKeys || several) words[1] = "list";
+    if (several && !onlyKeys) addFlag("--values");
+    if (!several) takeFlags(words, {"--print-value-only"});
+  } else if (wordsNaming("kv delete", words) > 0 && words.size() > 3) {
+    if (takeFlags(words, {"-recurse", "--recurse"})) addFlag("--prefix");
+  } else if (words[0] == "events" && takeFlags(words, {"--watch", "-f"})) {
+    addFlag("--follow");
+  }
+}
+
+}  // namespace
+
+std::span<const Habit> otherNames() { return kOtherNames; }
+std::span<const Habit> relatedNames() { return kRelatedNames; }
+
+std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& words) {
+  const std::vector<std::string> parts = splitTrimmed(name, ' ');
+  return parts.size() <= words.size() && std::equal(parts.begin(), parts.end(), words.begin()) ? parts.size()
+                                                                                               : 0;
+}
+
+std::vector<std::string> inOurWords(std::vector<std::string> words) {
+  if (const Habit* habit = habitOf(kOtherNames, words)) {
+    std::vector<std::string> ours = splitTrimmed(habit->ours, ' ');
+    ours.insert(ours.end(), words.begin() + static_cast<std::ptrdiff_t>(wordsNaming(habit->typed, words)),
+                words.end());
+    words = std::move(ours);
+  }
+  if (!words.empty()) translateFlags(words);
+  return words;
+}
+
+std::string adviceFor(const std::vector<std::string>& words) {
+  if (const Habit* habit = habitOf(kWithoutCommand, words)) return std::string(habit->ours);
+  const Habit* habit = habitOf(kRelatedNames, words);
+  return habit != nullptr ? std::string("see clusterkit help ").append(habit->ours) : "";
+}
+
+}  // namespace clusterkit::cli

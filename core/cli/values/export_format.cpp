@@ -1,0 +1,67 @@
+#include "cli/values/export_format.hpp"
+
+#include <utility>
+
+#include "base/base64.hpp"
+#include "base/json_body.hpp"
+#include "base/text.hpp"
+#include "base/text_encoding.hpp"
+#include "base/units.hpp"
+#include "cli/common/arguments.hpp"
+#include "cluster/model/state.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+// Throws JsonError.
+ExportedValue exportedValueIn(const JsonBody& entry, const std::string& prefix) {
+  entry.allowOnly({"key", "flags", "value", "ttl"});
+  if (!entry.has("value")) throw JsonError("field value is missing");
+  const std::string key = prefix + entry.requiredText("key"), ttl = entry.text("ttl").value_or("");
+  auto bytes = consul::fromBase64(entry.text("value").value_or(""));
+  if (!bytes) throw JsonError("the value of " + inQuotes(key) + " is no Base64");
+  if (key.size() > kMaxKeyBytes)
+    throw JsonError("the key " + inQuotes(key) + " has more than " + std::to_string(kMaxKeyBytes) + " bytes");
+  if (bytes->size() > kMaxValueBytes)
+    throw JsonError("the value of " + inQuotes(key) + " has more than " + formatSize(kMaxValueBytes));
+  if (!ttl.empty() && !parseDuration(ttl))
+    throw JsonError("ttl " + inQuotes(ttl) + ": allowed is a time such as 30s or 2m");
+  return {key, *std::move(bytes), ttl};
+}
+
+std::vector<JsonBody> entriesIn(std::string_view text, const std::string& name) try {
+  const std::string utf8 = hasUtf16Mark(text) ? utf8From("UTF-16", text) : withoutUtf8Mark(std::string(text));
+  const JsonBody whole("{\"entries\":" + utf8 + "}");  // the reader takes only objects
+  whole.allowOnly({"entries"});
+  return whole.objects("entries");
+} catch (const JsonError&) {
+  throw UsageError(name + R"( is no export: allowed is JSON such as [{"key":"a","value":"Base64"}])");
+}
+
+}  // namespace
+
+std::string exportedJson(const ExportedValue& value) {
+  JsonText json;
+  json.beginObject()
+      .field("key", value.key)
+      .key("flags")
+      .number(0)
+      .field("value", consul::toBase64(value.bytes));
+  if (!value.ttl.empty()) json.field("ttl", value.ttl);
+  return json.endObject().take();
+}
+
+Export exportIn(std::string_view text, const std::string& name, const std::string& prefix) {
+  Export all;
+  for (const JsonBody& entry : entriesIn(text, name)) {
+    try {
+      all.withFlags += entry.number("flags") > 0U ? 1U : 0U;
+      all.values.push_back(exportedValueIn(entry, prefix));
+    } catch (const JsonError& error) {
+      throw UsageError(name + ", entry " + std::to_string(all.values.size() + 1) + ": " + error.what());
+    }
+  }
+  return all;
+}
+
+}  // namespace clusterkit::cli

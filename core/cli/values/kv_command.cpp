@@ -1,0 +1,140 @@
+// `clusterkit kv get`, `put`, `delete` and `list`.
+#include <algorithm>
+#include <optional>
+#include <ostream>
+#include <utility>
+
+#include "cli/common/answers.hpp"
+#include "cli/common/command_line.hpp"
+#include "cli/common/input_file.hpp"
+#include "cli/common/node_access.hpp"
+#include "cli/output/printable.hpp"
+#include "cli/output/progress.hpp"
+#include "cli/output/words.hpp"
+#include "cli/values/value_cells.hpp"
+#include "cluster/values/transaction.hpp"
+#include "http/client/error_response.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+// A command of `clusterkit work` need name only its epoch.
+std::string fencePart(const Arguments& arguments, const std::string& flag, const char* variable) {
+  std::string value = arguments.value(flag).value_or(variableOfProcess(variable));
+  if (value.empty()) arguments.refuse("a write with --epoch needs " + flag + " or " + variable);
+  return value;
+}
+
+std::string valueTarget(const Arguments& arguments) {
+  std::string query;
+  const auto add = [&query](const std::string& name, const std::optional<std::string>& value) {
+    if (value) query += (query.empty() ? "?" : "&") + name + "=" + http::percentEncode(*value);
+  };
+  add("cas", arguments.value("--cas"));
+  add("ttl", arguments.value("--ttl"));
+  if (arguments.has("--epoch")) {
+    add("group", fencePart(arguments, "--group", "CLUSTERKIT_GROUP"));
+    add("partition", fencePart(arguments, "--partition", "CLUSTERKIT_PARTITION"));
+    add("epoch", arguments.value("--epoch"));
+  } else if (arguments.has("--group") || arguments.has("--partition")) {
+    arguments.refuse("--epoch is missing");
+  }
+  add("lock", arguments.value("--lock"));
+  add("lock_index", arguments.value("--lock-index"));
+  return "/v1/kv/" + http::percentEncode(arguments.word(0)) + query;
+}
+
+// More values than one step may delete go in several.
+void deletePrefix(const Session& session, const Arguments& arguments) {
+  const std::string& prefix = arguments.word(0);
+  for (const Arguments::Given& given : arguments.inOrder())
+    if (!given.flag.empty() && given.flag != "--prefix" && given.flag != "--force")
+      arguments.refuse(given.flag + " does not go with --prefix");
+  if (prefix.empty() && !arguments.has("--force"))
+    throw UsageError("the prefix is empty, so all values would be deleted; if you mean that, add --force");
+  const std::string target = "/v1/kv?prefix=" + http::percentEncode(prefix);
+  http::ClientAnswer response = session.client.del(target);
+  const auto refusal = http::refusalIn(response);
+  const bool inSteps = refusal && refusal->code == "too_large";
+  std::uint64_t deleted = 0, index = 0;
+  Progress progress;
+  for (bool more = true; more;) {
+    if (inSteps) response = session.client.del(target + "&limit=" + std::to_string(kMaxDeletedAtOnce));
+    const JsonBody step = answerIn(valuesResponse(response, "deletes by prefix"));
+    deleted += step.requiredNumber("deleted");
+    index = step.requiredNumber("index");
+    more = inSteps && step.number("deleted") == kMaxDeletedAtOnce;
+    if (more) progress.show("has deleted " + counted(deleted, "value"));
+  }
+  progress.clear();
+  JsonText json;
+  json.beginObject().field("prefix", prefix).field("deleted", deleted).field("index", index).endObject();
+  printDone(session, json.text(), "deleted " + counted(deleted, "value"));
+}
+
+// A pipe gets the columns that scripts know, and the values behind them.
+Table tableOfKeys(const Session& session, const std::vector<JsonBody>& entries, bool withValues) {
+  constexpr std::size_t kBesideKey = 21, kOfTtl = 8;
+  const bool withTtl = session.forPeople() &&
+                       std::ranges::any_of(entries, [](const JsonBody& entry) { return entry.has("ttl"); });
+  std::vector<std::string> heading{"KEY", "VERSION", "SIZE"};
+  if (withTtl) heading.emplace_back("TTL");
+  if (withValues) heading.emplace_back("VALUE");
+  std::size_t keyColumns = heading.front().size();
+  for (const JsonBody& entry : entries)
+    keyColumns = std::max(keyColumns, columnsOf(printable(cell(entry, "key"))));
+  Table table(heading);
+  for (const JsonBody& entry : entries) {
+    Spans row{cell(entry, "key"), cell(entry, "version"), sizeSpan(entry.requiredNumber("size"))};
+    if (withTtl) row.emplace_back(cell(entry, "ttl"));
+    if (withValues)
+      row.push_back(
+          valueSpan(entry, session.out.terminal(), keyColumns + kBesideKey + (withTtl ? kOfTtl : 0)));
+    table.add(std::move(row));
+  }
+  return table;
+}
+
+}  // namespace
+
+void kvGet(const Session& session, const Arguments& arguments) {
+  const std::string& key = arguments.word(0);
+  const http::ClientAnswer response = session.client.get(valueTarget(arguments));
+  const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');
+  if (response.status == 404 && meansSeveral && session.forPeople())
+    throw RequestRefused("there is no value '" + key +
+                         "'; to list several: clusterkit kv list [PREFIX] --values");
+  session.out.exact() << checked(response);
+}
+
+void kvPut(const Session& session, const Arguments& arguments) {
+  const bool readsInput = arguments.words().size() == 1;
+  const std::string value = readsInput ? readInput(session, "-") : arguments.word(1);
+  const auto anew = readsInput ? clientAfterInput(session) : nullptr;
+  const auto done = shownUnlessForPeople(
+      session, checked((anew ? *anew : session.client).put(valueTarget(arguments), value)));
+  if (!done) return;
+  const auto ttl = arguments.value("--ttl");
+  session.out.spans({{arguments.word(0), Tone::Strong},
+                     " is set: " + sizeInWords(value.size()) + ", version " + cell(*done, "version"),
+                     ttl ? ", for " + *ttl : ""});
+}
+
+void kvDelete(const Session& session, const Arguments& arguments) {
+  if (arguments.has("--prefix")) return deletePrefix(session, arguments);
+  if (arguments.has("--force")) arguments.refuse("--force needs --prefix");
+  printDone(session, checked(session.client.del(valueTarget(arguments))), arguments.word(0) + " is deleted");
+}
+
+void kvList(const Session& session, const Arguments& arguments) {
+  const std::string prefix = arguments.word(0, "");
+  const bool withValues = arguments.has("--values");
+  const std::string target =
+      "/v1/kv?limit=1000&prefix=" + http::percentEncode(prefix) + (withValues ? "&values=true" : "");
+  if (const auto entries = shownPages(session, target, "keys"))
+    session.out.table(tableOfKeys(session, *entries, withValues),
+                      prefix.empty() ? "no values" : "no key begins with '" + prefix + "'");
+}
+
+}  // namespace clusterkit::cli

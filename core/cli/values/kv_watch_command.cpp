@@ -1,0 +1,63 @@
+// `clusterkit kv watch`: the present values, and then each change.
+#include <chrono>
+
+#include "cli/common/answers.hpp"
+#include "cli/common/waiting.hpp"
+#include "cli/output/printable.hpp"
+#include "cli/output/words.hpp"
+#include "cli/values/value_cells.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+// "set app/a 12 text", "deleted app/a 13", "synced"
+Spans changeForPipe(const JsonBody& item) {
+  Spans line{item.flag("expired") == true ? "expired" : cell(item, "change")};
+  if (item.has("key")) line.emplace_back(" " + cell(item, "key") + " " + cell(item, "version"));
+  if (item.has("value") || item.has("value_base64")) line.insert(line.end(), {" ", valueSpan(item, {}, 0)});
+  return line;
+}
+
+Spans changeForPeople(const JsonBody& item, const Terminal& terminal) {
+  const std::string change = cell(item, "change"), key = cell(item, "key");
+  if (change == "reset") return {{"changes may have been missed; all values follow anew", Tone::Warning}};
+  if (change == "synced") return {{"waiting for changes; Ctrl-C ends it", Tone::Faint}};
+  const WallTime now = std::chrono::system_clock::now();
+  const Span time{clockTimeOf(now, now) + "  ", Tone::Faint};
+  if (change == "deleted")
+    return {time, {item.flag("expired") == true ? "expired  " : "deleted  ", Tone::Bad}, {key, Tone::Strong}};
+  const Span verb = change == "set" ? Span("set      ", Tone::Good) : Span("present  ");
+  const std::size_t before = columnsOf(time.text + verb.text + printable(key) + " = ");
+  return {time, verb, {key, Tone::Strong}, " = ", valueSpan(item, terminal, before)};
+}
+
+void printChange(const Session& session, const JsonBody& item) {
+  JsonText json;
+  if (session.output == Output::Json) return session.out.json(item.write(json).text());
+  session.out.spans(session.forPeople() ? changeForPeople(item, session.out.terminal())
+                                        : changeForPipe(item));
+}
+
+}  // namespace
+
+// Follows until it is killed or refused. The cursor is good at every node, so no change is lost in an outage.
+void kvWatch(const Session& session, const Arguments& arguments) {
+  const bool ofPrefix = arguments.has("--prefix");
+  if (!ofPrefix && arguments.words().empty()) arguments.refuse("KEY or --prefix is missing");
+  const std::string target = (ofPrefix ? "/v1/watch?wait=10s&prefix=" : "/v1/watch?wait=10s&key=") +
+                             http::percentEncode(arguments.word(0, ""));
+  Reader reader(session);
+  for (std::string cursor;;) {
+    const bool begins = cursor.empty();
+    const auto response = begins ? std::optional(reader.get(target)) : reader.follow(target + cursor);
+    if (!response) continue;
+    const JsonBody page = answerIn(valuesResponse(*response, "watches"), JsonBody::Names::InOrder);
+    for (const JsonBody& item : listIn(page, "changes"))
+      if (!begins || !session.forPeople() || item.text("change") != "reset") printChange(session, item);
+    session.out.flush();
+    cursor = "&cursor=" + http::percentEncode(page.requiredText("cursor"));
+  }
+}
+
+}  // namespace clusterkit::cli

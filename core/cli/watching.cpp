@@ -1,0 +1,75 @@
+#include "cli/watching.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <sstream>
+#include <thread>
+#include <utility>
+
+#include "cli/common/arguments.hpp"
+#include "cli/output/words.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr std::chrono::seconds kWatchPause{1};
+
+struct Look {
+  std::string text, problem;  // `text` is what a printer has made
+};
+
+Look lookOnce(const Terminal& terminal, bool isFirst, const std::function<void(Printer&)>& once) {
+  std::ostringstream text;
+  Printer printer(text, terminal);
+  try {
+    once(printer);
+  } catch (const UsageError&) {
+    throw;
+  } catch (const std::exception& error) {
+    if (isFirst && text.str().empty()) throw;
+    return {text.str(), error.what()};
+  }
+  return {text.str(), {}};
+}
+
+// In one write, with long lines cut by the terminal. So Ctrl-C leaves nothing to restore.
+std::string frameOf(const Look& look, const Terminal& terminal) {
+  std::ostringstream whole;
+  Printer printer(whole, terminal);
+  const WallTime now = std::chrono::system_clock::now();
+  printer.line({clockTimeOf(now, now) + "  every second; Ctrl-C ends it", Tone::Faint});
+  printer.line({look.problem, Tone::Bad});
+  const std::size_t room = std::max<std::size_t>(terminal.rows, 5) - 3;  // the cursor needs a line, too
+  const auto count = static_cast<std::size_t>(std::ranges::count(look.text, '\n'));
+  std::size_t end = 0;
+  for (std::size_t lines = count > room ? room - 1 : count; lines > 0; --lines)
+    end = look.text.find('\n', end) + 1;
+  whole << look.text.substr(0, end);
+  if (count > room) printer.line({"and " + counted(count - room + 1, "more line"), Tone::Faint});
+  std::string frame = "\x1b[?7l\x1b[H\x1b[K";
+  for (const char c : whole.str()) c == '\n' ? frame += "\n\x1b[K" : frame += c;
+  return frame + "\x1b[J\x1b[?7h";
+}
+
+}  // namespace
+
+void watch(Printer& out, bool inPlace, const std::function<void(Printer&)>& once) {
+  Look before;
+  for (bool isFirst = true;; isFirst = false) {
+    const Terminal terminal = inPlace ? terminalAt(STDOUT_FILENO) : out.terminal();  // the window may change
+    Look look = lookOnce(terminal, isFirst, once);
+    if (inPlace) {
+      out.exact() << (isFirst ? "\x1b[2J" : "") + frameOf(look, terminal);
+    } else {
+      if (!look.problem.empty() && look.problem != before.problem) say(look.problem);
+      if (look.text != before.text) out.exact() << look.text;
+    }
+    out.flush();
+    before = std::move(look);
+    std::this_thread::sleep_for(kWatchPause);
+  }
+}
+
+}  // namespace clusterkit::cli
