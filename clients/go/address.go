@@ -1,0 +1,96 @@
+package clusterkit
+
+import (
+	"fmt"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// baseURL turns the address of a node into what goes before each route, such as "https://host:8080/path".
+// Its errors show neither a password nor a query.
+func baseURL(address string, usesTLS bool) (string, error) {
+	scheme, rest, hasScheme := strings.Cut(address, "://")
+	if !hasScheme {
+		scheme, rest = "http", address
+		if usesTLS {
+			scheme = "https"
+		}
+	}
+	scheme = strings.ToLower(scheme)
+	host, path, _ := strings.Cut(rest, "/")
+	path = strings.TrimRight("/"+path, "/")
+	parsed, err := url.Parse(scheme + "://" + host + path)
+	isServer := err == nil && isHostAndPort(parsed, hasScheme)
+
+	shown, query := address, strings.IndexAny(address, "?#")
+	if query >= 0 {
+		shown = address[:query+1] + "..."
+	}
+	switch at := strings.LastIndex(address, "@"); {
+	case strings.Contains(host, "@") || at >= 0 && !isServer:
+		shown = address[at:]
+		return "", noAddress("..."+shown[:strings.IndexAny(shown+"?", "?#")], ": it has a user")
+	case query >= 0 && address[query] == '?':
+		return "", noAddress(shown, ": it has a query")
+	case query >= 0:
+		return "", noAddress(shown, ": it has a fragment")
+	case !isVisibleASCII(address):
+		return "", noAddress(shown, ": it has a blank, or a character that is not printable ASCII")
+	case scheme != "http" && scheme != "https":
+		return "", noAddress(shown, ": its scheme is neither http nor https")
+	case !isServer:
+		return "", noAddress(shown, "")
+	case !hasScheme && path != "":
+		return "", noAddress(shown, ": a path needs http:// or https:// before the host")
+	}
+	if parsed.Hostname() == "" {
+		parsed.Host = "127.0.0.1:" + parsed.Port()
+	}
+	return parsed.String(), nil
+}
+
+func isHostAndPort(parsed *url.URL, hasDefaultPort bool) bool {
+	name := parsed.Hostname()
+	if strings.ContainsAny(name, "[],") || strings.Contains(name, ":") != strings.HasPrefix(parsed.Host, "[") {
+		return false
+	}
+	if parsed.Port() == "" {
+		return hasDefaultPort && name != "" && !strings.HasSuffix(parsed.Host, ":")
+	}
+	port, err := strconv.ParseUint(parsed.Port(), 10, 16)
+	return err == nil && port > 0
+}
+
+func noAddress(shown, why string) error {
+	return fmt.Errorf("%q is no address%s; it should look like 127.0.0.1:8080 or https://host/path", shown, why)
+}
+
+func isVisibleASCII(text string) bool {
+	return strings.IndexFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) < 0
+}
+
+// segment encodes a name for its place in a path.
+func segment(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }
+
+func withQuery(path string, query url.Values) string {
+	if len(query) == 0 {
+		return path
+	}
+	return path + "?" + query.Encode()
+}
+
+func decimal(number uint64) string { return strconv.FormatUint(number, 10) }
+
+// durationText rounds up, so that nothing ends earlier than the caller has asked.
+func durationText(d time.Duration) string {
+	milliseconds := d.Milliseconds()
+	if d%time.Millisecond > 0 {
+		milliseconds++
+	}
+	return strconv.FormatInt(milliseconds, 10) + "ms"
+}
+
+// durationIn reads a duration as nodes write it. No text is 0.
+func durationIn(text string) (time.Duration, error) { return time.ParseDuration(or(text, "0")) }

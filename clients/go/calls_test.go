@@ -1,0 +1,166 @@
+package clusterkit
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"testing"
+	"time"
+
+	"clusterkit/internal/expect"
+)
+
+func setInBackground(ctx context.Context, c *testClient) <-chan error {
+	return inBackground(func() error { return expect.ErrorOf(c.Set(ctx, "a/../b c", []byte("v"))) })
+}
+
+func TestRepeatsAChangeElsewhereWithItsKeyAndTheIndexFromBefore(t *testing.T) {
+	first, atFirst := scriptedNode(t)
+	second, atSecond := scriptedNode(t)
+	c := newTestClient(t, time.Hour, first+"/behind/", second)
+	result := setInBackground(background, c)
+	earlier := expect.Receive(t, atFirst)
+	earlier.respond(200, "", indexHeader, "41", "Connection", "close")
+	expect.NoError(t, expect.Receive(t, result))
+
+	result = setInBackground(background, c)
+	lost := expect.Receive(t, atFirst)
+	expect.Equal(t, lost.RequestURI, "/behind/v1/kv/a%2F..%2Fb%20c")
+	expect.Equal(t, lost.Header.Get(indexHeader), "")
+	lost.hangUp()
+	repeated := expect.Receive(t, atSecond)
+	expect.Equal(t, repeated.Header.Get("Idempotency-Key"), lost.Header.Get("Idempotency-Key"))
+	expect.Equal(t, repeated.Header.Get("Idempotency-Key") != earlier.Header.Get("Idempotency-Key"), true)
+	expect.Equal(t, repeated.Header.Get(indexHeader), "41")
+	repeated.respond(200, "")
+	expect.NoError(t, expect.Receive(t, result))
+
+	result = setInBackground(background, c)
+	expect.Receive(t, atSecond).respond(200, "")
+	expect.NoError(t, expect.Receive(t, result))
+}
+
+func TestKnowsTheOutcomeAfterALostResponseOnlyIfTheLogHasDecided(t *testing.T) {
+	for status, outcome := range map[int]Outcome{409: NotApplied, 403: Unknown} {
+		status := status
+		losing := fakeNode(t, call.hangUp)
+		refusing := fakeNode(t, func(one call) { one.refuse(status, "refused") })
+		c := newTestClient(t, time.Hour, losing, refusing)
+		var failure *Error
+		expect.Equal(t, errors.As(expect.Receive(t, setInBackground(background, c)), &failure), true)
+		expect.Error(t, failure, Code("refused"))
+		expect.Equal(t, failure.Outcome, outcome)
+		c.Close()
+	}
+}
+
+func TestPassesOverWhatIsNoNodeAndFollowsNoRedirect(t *testing.T) {
+	elsewhere := fakeNode(t, func(one call) { t.Error("the redirect was followed"); one.hangUp() })
+	c := newTestClient(t, time.Hour,
+		closedPort(),
+		fakeNode(t, func(one call) { one.respond(307, "", "Location", elsewhere, indexHeader, "") }),
+		fakeNode(t, func(one call) { one.respond(404, "<html>") }),
+		fakeNode(t, func(one call) { one.respond(200, "<html>") }),
+		fakeNode(t, func(one call) { one.refuse(503, ErrNoLeader) }),
+		fakeNode(t, func(one call) { one.respond(200, `{"keys":[{"key":"a","value_base64":"/w==","ttl":"90s"}]}`) }),
+	)
+	expect.Equal(t, expect.Must(c.Values(background, "")), []Value{{"a", []byte{255}, 0, 90 * time.Second}})
+}
+
+func TestGivesUpAtOnceWhenANodeAsksForMorePatienceThanTheCallHas(t *testing.T) {
+	node := fakeNode(t, func(one call) { one.refuse(429, "too_many_requests", "Retry-After", "7200") })
+	err := expect.Receive(t, setInBackground(background, newTestClient(t, time.Hour, node)))
+	expect.Error(t, err, Code("too_many_requests"))
+	expect.Equal(t, details(err).Outcome, NotApplied)
+}
+
+func TestTellsItsOwnTimeoutFromThatOfTheContext(t *testing.T) {
+	frozen := fakeNode(t, func(call) {})
+	err := expect.ErrorOf(newTestClient(t, 20*time.Millisecond, frozen).Get(background, "k"))
+	expect.Error(t, err, ErrUnreachable)
+	expect.Equal(t, errors.Is(err, context.DeadlineExceeded), false)
+
+	ctx, cancel := context.WithTimeout(background, 20*time.Millisecond)
+	defer cancel()
+	err = expect.ErrorOf(newTestClient(t, time.Hour, frozen).Get(ctx, "k"))
+	expect.Error(t, err, ErrCanceled, context.DeadlineExceeded)
+}
+
+func TestEndsACallWithItsContextOrWithTheClient(t *testing.T) {
+	node, calls := scriptedNode(t)
+	c := newTestClient(t, time.Hour, node)
+	ctx, cancel := context.WithCancel(background)
+	canceled, closed := setInBackground(ctx, c), setInBackground(background, c)
+	expect.Receive(t, calls)
+	expect.Receive(t, calls)
+	cancel()
+	err := expect.Receive(t, canceled)
+	expect.Error(t, err, ErrCanceled, context.Canceled)
+	expect.Equal(t, details(err).Outcome, Unknown)
+	expect.Equal(t, details(expect.Receive(t, setInBackground(ctx, c))).Outcome, NotApplied)
+
+	expect.NoError(t, c.Close())
+	err = expect.Receive(t, closed)
+	expect.Error(t, err, ErrClosed)
+	expect.Equal(t, details(err).Outcome, Unknown)
+	expect.Error(t, expect.ErrorOf(c.Owners(background, "k")), ErrClosed)
+	expect.Error(t, expect.ErrorOf(c.Join(background, "g", WorkerOptions{})), ErrClosed)
+}
+
+func TestPausesOnlyBetweenRoundsAndNeverForLong(t *testing.T) {
+	for attempt, pause := range map[int]time.Duration{0: 0, 2: 0, 3: firstPause, 4: 0, 6: 2 * firstPause, 3000: time.Second} {
+		expect.Equal(t, pauseBefore(attempt, 3, 1), pause)
+		expect.Equal(t, pauseBefore(attempt, 3, 0), pause/2)
+	}
+}
+
+func TestRefusesNamesThatWouldReachANodeAsOthers(t *testing.T) {
+	c := newTestClient(t, time.Hour, fakeNode(t, func(one call) { t.Error(one.RequestURI); one.respond(200, "{}") }))
+	for _, err := range []error{
+		expect.ErrorOf(c.Delete(background, "")),
+		expect.ErrorOf(c.Transact(background, Transaction{Then: []Op{OpDelete("\xff")}})),
+		expect.ErrorOf(c.Group("").Owner(background, "k")),
+		expect.ErrorOf(c.Group("g").Set(background, GroupSettings{AddTasks: []string{"\xff"}})),
+		expect.ErrorOf(c.Find(background, "")),
+		expect.ErrorOf(c.Lock(background, "", LockOptions{})),
+	} {
+		expect.Error(t, err, ErrInvalid)
+	}
+}
+
+func TestAWatchGoesOnAtAnotherNodeWithItsCursorUntilItIsRefused(t *testing.T) {
+	first := fakeNode(t, func(one call) {
+		if one.URL.Query().Has("cursor") {
+			one.refuse(503, ErrNoLeader)
+		} else {
+			one.respond(200, `{"changes":[{"change":"reset"},{"change":"synced"}],"cursor":"c 1"}`)
+		}
+	})
+	second, calls := scriptedNode(t)
+	watch := expect.Must(newTestClient(t, time.Hour, first, second).Watch(background, "a/"))
+	expect.Equal(t, expect.Receive(t, watch.C).Kind, Reset)
+	expect.Equal(t, expect.Receive(t, watch.C).Kind, Synced)
+	poll := expect.Receive(t, calls)
+	expect.Equal(t, poll.URL.Query().Get("cursor"), "c 1")
+	expect.Error(t, watch.Problem(), ErrNoLeader)
+	poll.respond(200, `{"changes":[{"change":"deleted","key":"a/1","version":9,"expired":true}],"cursor":"c 2"}`)
+	expect.Equal(t, expect.Receive(t, watch.C), Change{Deleted, Value{Key: "a/1", Version: 9}, true})
+	expect.NoError(t, watch.Problem())
+	expect.NoError(t, watch.Err())
+	expect.Receive(t, calls).refuse(http.StatusUnauthorized, ErrUnauthorized)
+	expect.Equal(t, expect.Receive(t, watch.C), Change{})
+	expect.Error(t, watch.Err(), ErrUnauthorized)
+}
+
+func TestAStreamThatNobodyReadsEndsWithItsContextOrWithTheClient(t *testing.T) {
+	c := newTestClient(t, time.Hour, fakeNode(t, func(one call) {
+		one.respond(200, `{"events":[{"seq":1,"type":"node_join"}],"last_seq":1}`)
+	}))
+	ctx, cancel := context.WithCancel(background)
+	canceled, closed := expect.Must(c.EventsSince(ctx, 0)), expect.Must(c.EventsSince(background, 0))
+	cancel()
+	expect.Eventually(t, "it ends", func() bool { return errors.Is(canceled.Err(), context.Canceled) })
+	c.Close()
+	expect.Error(t, closed.Err(), ErrClosed)
+	expect.Equal(t, expect.Receive(t, closed.C), Event{})
+}

@@ -1,0 +1,127 @@
+package clusterkit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"clusterkit/internal/lease"
+)
+
+const defaultTimeout = 10 * time.Second
+
+// A Client talks to a cluster through the HTTP API of its nodes.
+type Client struct {
+	calls  *calls
+	home   *calls // to the first address only
+	log    *log.Logger
+	clock  lease.Clock
+	owners followedMap
+
+	mutex   sync.Mutex // guards the rest
+	closing bool
+	groups  map[string]*Group
+	workers map[*Worker]struct{}
+}
+
+// NewClient checks the configuration and its files. It sends no request.
+func NewClient(config Config) (*Client, error) {
+	calls, err := newCalls(config)
+	if err != nil {
+		return nil, newError(ErrInvalid, NoChange, "%v", err).with(err)
+	}
+	c := &Client{
+		calls:   calls,
+		home:    calls.first(),
+		log:     or(config.ErrorLog, log.Default()),
+		clock:   lease.Now,
+		groups:  map[string]*Group{},
+		workers: map[*Worker]struct{}{},
+	}
+	c.owners.client = c
+	return c, nil
+}
+
+func newCalls(config Config) (*calls, error) {
+	if len(config.Addresses) == 0 {
+		return nil, errors.New("a client needs the address of a node")
+	}
+	if config.Timeout < 0 {
+		return nil, fmt.Errorf("Config.Timeout is %v: allowed is a positive time, or 0 for the default", config.Timeout)
+	}
+	made := &calls{timeout: or(config.Timeout, defaultTimeout), life: new(lifetime)}
+	for _, address := range config.Addresses {
+		base, err := baseURL(address, config.usesTLS())
+		if err != nil {
+			return nil, err
+		}
+		made.bases = append(made.bases, base)
+	}
+	access, err := newAccess(config)
+	made.connections = newConnections(access)
+	return made, err
+}
+
+// Close makes the client's workers leave, and gives their callbacks Config.Timeout for their last calls. Then it
+// ends all calls and streams with [ErrClosed], and waits for all callbacks; so no callback may wait for Close.
+//
+// The context of a [Lock] ends, too. The lock itself expires: call [Lock.Unlock] first to pass it on at once.
+//
+// The error is that of a worker whose leave was not confirmed.
+func (c *Client) Close() error {
+	c.mutex.Lock()
+	c.closing = true
+	workers := make([]*Worker, 0, len(c.workers))
+	for worker := range c.workers {
+		worker.beginLeave()
+		workers = append(workers, worker)
+	}
+	c.mutex.Unlock()
+
+	patience, cancel := context.WithTimeout(context.Background(), c.calls.timeout)
+	defer cancel()
+	for _, worker := range workers {
+		select {
+		case <-worker.Done():
+		case <-patience.Done():
+		}
+	}
+	c.calls.life.end() // it owns the workers' goroutines, too
+	c.calls.connections.transport.CloseIdleConnections()
+	for _, worker := range workers {
+		if worker.goodbye != nil {
+			return worker.goodbye
+		}
+	}
+	return nil
+}
+
+// guarded turns the panic of a user's function into an error.
+func guarded(function func() error) (err error) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			err = fmt.Errorf("panic: %v\n%s", reason, debug.Stack())
+		}
+	}()
+	return function()
+}
+
+// A complaint logs what keeps a goroutine from its job, once for each cause in a row.
+type complaint struct {
+	log  *log.Logger
+	what string
+	last Code
+}
+
+func (c *complaint) note(err error) {
+	if err == nil {
+		c.last = ""
+	} else if failure := details(err); failure.Code != c.last && failure.Code != ErrClosed {
+		c.last = failure.Code
+		c.log.Printf("clusterkit: %s: %s: %s", c.what, failure.Code, failure.Message)
+	}
+}

@@ -1,0 +1,169 @@
+package clusterkit
+
+// Who owns which key, computed from what GET /cluster says. Pure.
+
+import (
+	"crypto/md5"
+	"encoding/binary"
+	"strconv"
+)
+
+// A Node is a member of the cluster.
+type Node struct {
+	ID     string `json:"id"`
+	IP     string `json:"ip"` // host:port of the daemon's HTTP API
+	Name   string `json:"name"`
+	Status string `json:"status"` // joining, active, suspect, draining, left or down
+	Zone   string `json:"zone"`
+	// Services has the addresses of the applications beside the node, by the names in its configuration.
+	Services map[string]string `json:"services,omitempty"`
+}
+
+// Alive reports whether the cluster expects the node to respond.
+func (n Node) Alive() bool { return n.Status != "down" && n.Status != "left" }
+
+func (n Node) clone() *Node {
+	services := make(map[string]string, len(n.Services))
+	for name, address := range n.Services {
+		services[name] = address
+	}
+	n.Services = services
+	return &n
+}
+
+// A Partition is a share of the keys, with the ids of its owners.
+type Partition struct {
+	ID           string   `json:"id"` // such as "partition-7"
+	PrimaryNode  string   `json:"primary_node"`
+	ReplicaNodes []string `json:"replica_nodes"`
+	// Epoch rises with each change of the owners. Let your store refuse a lower one than it has seen.
+	Epoch uint64 `json:"epoch"`
+	State string `json:"state"` // active, moving, under_replicated, offline or unassigned
+}
+
+func (p Partition) clone() *Partition {
+	p.ReplicaNodes = append([]string{}, p.ReplicaNodes...)
+	return &p
+}
+
+func (p Partition) ownerIDs() []string { return append([]string{p.PrimaryNode}, p.ReplicaNodes...) }
+
+// A Cluster is the nodes and the partitions at one moment.
+type Cluster struct {
+	ID           string           `json:"id"`
+	Name         string           `json:"name"`
+	Nodes        []Node           `json:"nodes"`
+	NodeMap      map[string]*Node `json:"-"` // Nodes by id
+	PartitionMap *PartitionMap    `json:"partition_map"`
+	Config       *ClusterConfig   `json:"config"`
+}
+
+// A PartitionMap has the partitions by id.
+type PartitionMap struct {
+	Partitions map[string]*Partition `json:"partitions"`
+}
+
+// A ClusterConfig has the settings that all nodes share.
+type ClusterConfig struct {
+	ClusterName       string `json:"cluster_name"`
+	PartitionCount    int    `json:"partition_count"`
+	ReplicationFactor int    `json:"replication_factor"`
+}
+
+func (c Cluster) clone() *Cluster {
+	other := &Cluster{ID: c.ID, Name: c.Name, Nodes: make([]Node, len(c.Nodes)), NodeMap: map[string]*Node{}}
+	other.PartitionMap, other.Config = &PartitionMap{map[string]*Partition{}}, &ClusterConfig{}
+	for i, node := range c.Nodes {
+		other.Nodes[i] = *node.clone()
+		other.NodeMap[node.ID] = &other.Nodes[i]
+	}
+	if c.PartitionMap != nil {
+		for id, partition := range c.PartitionMap.Partitions {
+			if partition != nil {
+				other.PartitionMap.Partitions[id] = partition.clone()
+			}
+		}
+	}
+	if c.Config != nil {
+		*other.Config = *c.Config
+	}
+	return other
+}
+
+// Owners are the nodes that have a key.
+type Owners struct {
+	Partition *Partition
+	Primary   *Node // nil while the partition has none
+	Replicas  []Node
+}
+
+// PartitionOf returns the id of a key's partition among count partitions, by the rule of the nodes and of groups.
+// It panics unless count is positive.
+func PartitionOf(key string, count int) string {
+	if count <= 0 {
+		panic("clusterkit: PartitionOf needs a positive count")
+	}
+	digest := md5.Sum([]byte(key))
+	return "partition-" + decimal(uint64(binary.BigEndian.Uint32(digest[:]))%uint64(count))
+}
+
+// A stamp orders the maps that nodes tell. A node may lag behind, or be left behind by a recovery of the cluster.
+type stamp struct {
+	cluster uint64 // the upper half names it, and the next 16 bits count its recoveries
+	version uint64
+}
+
+func stampOf(clusterID string, version uint64) (stamp, bool) {
+	cluster, err := strconv.ParseUint(clusterID, 16, 64)
+	return stamp{cluster, version}, err == nil
+}
+
+func (s stamp) isNewerThan(known stamp) bool {
+	if s.cluster == known.cluster {
+		return s.version > known.version
+	}
+	return s.cluster>>32 != known.cluster>>32 || s.cluster>>16 >= known.cluster>>16
+}
+
+// A clusterMap never changes. All that it returns is a copy.
+type clusterMap struct {
+	stamp   // its version is an index of the log
+	etag    string
+	cluster *Cluster
+}
+
+// newClusterMap returns nil for what no node tells.
+func newClusterMap(told Cluster, index uint64, etag string) *clusterMap {
+	cluster := told.clone()
+	stamp, ok := stampOf(cluster.ID, index)
+	for number := 0; ok && number < cluster.Config.PartitionCount; number++ {
+		_, ok = cluster.PartitionMap.Partitions["partition-"+strconv.Itoa(number)]
+	}
+	if !ok || cluster.Config.PartitionCount <= 0 {
+		return nil
+	}
+	return &clusterMap{stamp, etag, cluster}
+}
+
+func (m *clusterMap) partitionOf(key string) *Partition {
+	return m.cluster.PartitionMap.Partitions[PartitionOf(key, m.cluster.Config.PartitionCount)].clone()
+}
+
+// node is nil for an unknown id.
+func (m *clusterMap) node(id string) *Node {
+	if node := m.cluster.NodeMap[id]; node != nil {
+		return node.clone()
+	}
+	return nil
+}
+
+// nodes leaves out unknown ids.
+func (m *clusterMap) nodes(ids []string) []Node {
+	nodes := make([]Node, 0, len(ids))
+	for _, id := range ids {
+		if node := m.node(id); node != nil {
+			nodes = append(nodes, *node)
+		}
+	}
+	return nodes
+}

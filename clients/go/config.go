@@ -1,0 +1,69 @@
+package clusterkit
+
+import (
+	"crypto/tls"
+	"log"
+	"os"
+	"strings"
+	"time"
+)
+
+// Config says where the nodes are, and how a client authenticates. Only Addresses is required.
+type Config struct {
+	// Addresses are "host:port" or "http(s)://host[:port][/path]" of one or more nodes. The client asks the
+	// first one until it fails, then the next, and never any other.
+	Addresses []string
+	// Timeout limits each call with all its repetitions. A context can only shorten it. The default is 10 s.
+	Timeout time.Duration
+
+	// Token identifies the client. TokenFile holds it instead, and is read for each request.
+	Token, TokenFile string
+	// Authorities is a PEM file with the certificates that may sign those of the nodes. Without it the
+	// authorities of the system count.
+	Authorities string
+	// Certificate and Key are the PEM files of the client's own certificate.
+	Certificate, Key string
+	// TLS stands in place of the three PEM files, which are read for each new connection.
+	//
+	// With any of the four, or with one address that begins with https://, addresses without a scheme use TLS.
+	TLS *tls.Config
+
+	// ErrorLog gets the errors that no call can return. The default is the standard logger.
+	ErrorLog *log.Logger
+}
+
+// ConfigFromEnv reads the variables of the command clusterkit: CLUSTERKIT_ADDRESS, which may name several nodes
+// with commas between them, CLUSTERKIT_TOKEN, CLUSTERKIT_TOKEN_FILE, CLUSTERKIT_AUTHORITIES,
+// CLUSTERKIT_CERTIFICATE and CLUSTERKIT_KEY. The default address is 127.0.0.1:8080.
+func ConfigFromEnv() Config {
+	addresses := strings.Fields(strings.ReplaceAll(os.Getenv("CLUSTERKIT_ADDRESS"), ",", " "))
+	if len(addresses) == 0 {
+		addresses = []string{"127.0.0.1:8080"}
+	}
+	return Config{
+		Addresses:   addresses,
+		Token:       os.Getenv("CLUSTERKIT_TOKEN"),
+		TokenFile:   os.Getenv("CLUSTERKIT_TOKEN_FILE"),
+		Authorities: os.Getenv("CLUSTERKIT_AUTHORITIES"),
+		Certificate: os.Getenv("CLUSTERKIT_CERTIFICATE"),
+		Key:         os.Getenv("CLUSTERKIT_KEY"),
+	}
+}
+
+func (c Config) usesTLS() bool {
+	for _, address := range c.Addresses {
+		if strings.HasPrefix(strings.ToLower(address), "https://") {
+			return true
+		}
+	}
+	return c.TLS != nil || c.Authorities != "" || c.Certificate != ""
+}
+
+// or returns value, or fallback in place of the zero value.
+func or[T comparable](value, fallback T) T {
+	var zero T
+	if value == zero {
+		return fallback
+	}
+	return value
+}

@@ -1,0 +1,155 @@
+package clusterkit
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptrace"
+	"strconv"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	connectTimeout   = 2 * time.Second
+	handshakeTimeout = 10 * time.Second
+	longestResponse  = 256 << 20 // a transaction may read 128 values of 1 MiB, in Base64
+	indexHeader      = "X-ClusterKit-Index"
+)
+
+type request struct {
+	method string
+	target string // percent-encoded
+	body   []byte
+	json   any               // is sent in place of body
+	header map[string]string // an empty value is not sent
+	into   any               // gets the JSON of a response that has a body
+
+	atLeast uint64        // the node must have applied the log so far
+	timeout time.Duration // in place of the client's
+}
+
+// outcome is that of a failure of this request.
+func (r request) outcome(maybeApplied bool) Outcome {
+	switch {
+	case r.method == http.MethodGet:
+		return NoChange
+	case maybeApplied:
+		return Unknown
+	}
+	return NotApplied
+}
+
+type response struct {
+	status int
+	header http.Header
+	body   []byte
+}
+
+// number is 0 for a header that is not there.
+func (r *response) number(header string) uint64 {
+	number, err := strconv.ParseUint(r.header.Get(header), 10, 64)
+	if err != nil {
+		return 0
+	}
+	return number
+}
+
+// index says how far the node had applied the log.
+func (r *response) index() uint64 { return r.number(indexHeader) }
+
+// connections sends one request to one node, and keeps the connection for the next one.
+// It follows no redirect and uses no proxy: a token goes only where the program has said.
+type connections struct {
+	access    access
+	transport *http.Transport
+}
+
+func newConnections(access access) *connections {
+	dialer := &net.Dialer{Timeout: connectTimeout}
+	dialTLS := func(ctx context.Context, network, address string) (net.Conn, error) {
+		config, err := access.tlsConfig()
+		if err != nil {
+			return nil, err
+		}
+		ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
+		defer cancel()
+		plain, err := dialer.DialContext(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		host, _, _ := net.SplitHostPort(address) // it was just dialed
+		config.ServerName, config.NextProtos = or(config.ServerName, host), nil
+		secured := tls.Client(plain, config)
+		if err := secured.HandshakeContext(ctx); err != nil {
+			plain.Close()
+			return nil, err
+		}
+		return secured, nil
+	}
+	return &connections{access, &http.Transport{
+		DialContext:         dialer.DialContext,
+		DialTLSContext:      dialTLS,
+		DisableCompression:  true,
+		MaxIdleConnsPerHost: 64,
+		IdleConnTimeout:     30 * time.Second, // a node closes it after 60 s
+	}}
+}
+
+// exchange returns any response. Without one, reached says whether the node may have got the request.
+func (c *connections) exchange(ctx context.Context, base string, r request) (_ *response, reached bool, _ error) {
+	var connected atomic.Bool
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
+	out, err := c.prepare(httptrace.WithClientTrace(ctx, trace), base, r)
+	if err != nil {
+		return nil, false, err
+	}
+	in, err := c.transport.RoundTrip(out)
+	if err != nil {
+		return nil, connected.Load(), err
+	}
+	defer in.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(in.Body, longestResponse+1))
+	if err != nil {
+		return nil, true, err
+	}
+	if len(body) > longestResponse {
+		return nil, true, fmt.Errorf("the response has more than %d bytes", longestResponse)
+	}
+	return &response{in.StatusCode, in.Header, body}, true, nil
+}
+
+func (c *connections) prepare(ctx context.Context, base string, r request) (*http.Request, error) {
+	token, err := c.access.token()
+	if err != nil {
+		return nil, err
+	}
+	// The transport may still read the body after the call has returned, and the caller may then change it.
+	body := append([]byte(nil), r.body...)
+	if r.json != nil {
+		if body, err = json.Marshal(r.json); err != nil {
+			return nil, err
+		}
+	}
+	out, err := http.NewRequestWithContext(ctx, r.method, base+r.target, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	for name, value := range r.header {
+		if value != "" {
+			out.Header.Set(name, value)
+		}
+	}
+	if r.json != nil {
+		out.Header.Set("Content-Type", "application/json")
+	}
+	if token != "" {
+		out.Header.Set("Authorization", "Bearer "+token)
+	}
+	return out, nil
+}

@@ -1,0 +1,137 @@
+package clusterkit
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// Gap is the type of an [Event] that stands for events which are not kept any more, up to its Seq.
+// Read anew what you have derived from events.
+const Gap = "gap"
+
+// An Event tells of a change of the cluster. Every node has the same events in the same order.
+type Event struct {
+	Seq   uint64 // 1, 2, 3 … without a hole
+	Type  string // such as "node_join"; docs/hooks.md has all types and their fields
+	Index uint64 // the entry of the log that it comes from
+	JSON  []byte // the whole event
+}
+
+// Decode reads the fields of the event as [json.Unmarshal] does.
+func (e Event) Decode(into any) error { return json.Unmarshal(e.JSON, into) }
+
+// Events gives the events of these types from now on, until ctx ends. Without types it gives all.
+func (c *Client) Events(ctx context.Context, types ...string) (*Stream[Event], error) {
+	stream, _, err := c.eventsFromNow(ctx, types)
+	return stream, err
+}
+
+// EventsSince is [Client.Events] from the event after seq on. With 0 it gives all that are kept.
+func (c *Client) EventsSince(ctx context.Context, seq uint64, types ...string) (*Stream[Event], error) {
+	from := &eventSource{types: strings.Join(types, ","), last: seq}
+	first, err := from.read(ctx, c.calls)
+	if err != nil {
+		return nil, err
+	}
+	return newStream[Event](ctx, c.calls, first, from)
+}
+
+// eventsFromNow also returns the index of the log at which the stream begins.
+func (c *Client) eventsFromNow(ctx context.Context, types []string) (*Stream[Event], uint64, error) {
+	from := &eventSource{types: strings.Join(types, ",")}
+	var page eventPage
+	in, err := c.calls.get(ctx, withQuery("/v1/events", from.filter()), &page)
+	if err != nil {
+		return nil, 0, err
+	}
+	stream, err := newStream[Event](ctx, c.calls, from.take(page), from)
+	return stream, in.index(), err
+}
+
+type wireEvent Event
+
+func (w *wireEvent) UnmarshalJSON(text []byte) error {
+	var head struct {
+		Seq, Index uint64
+		Type       string
+	}
+	err := json.Unmarshal(text, &head)
+	*w = wireEvent{head.Seq, head.Type, head.Index, append([]byte(nil), text...)}
+	return err
+}
+
+type eventPage struct {
+	Events  []wireEvent
+	LastSeq uint64 `json:"last_seq"`
+}
+
+type eventSource struct {
+	types string
+	last  uint64 // the seq up to which nodes have told
+}
+
+func (s *eventSource) filter() url.Values {
+	if s.types == "" {
+		return url.Values{}
+	}
+	return url.Values{"types": {s.types}}
+}
+
+func (s *eventSource) request(wait time.Duration, page *eventPage) request {
+	query := s.filter()
+	query.Set("since", decimal(s.last))
+	query.Set("wait", durationText(wait))
+	query.Set("limit", "1000")
+	return request{method: http.MethodGet, target: withQuery("/v1/events", query), into: page}
+}
+
+// read returns the next events from any node, without waiting for new ones.
+func (s *eventSource) read(ctx context.Context, c *calls) ([]Event, error) {
+	var page eventPage
+	_, err := c.send(ctx, s.request(0, &page))
+	if gap := s.skip(details(err)); gap != nil {
+		return gap, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return s.take(page), nil
+}
+
+func (s *eventSource) poll(ctx context.Context, c *calls, place int) ([]Event, bool, *Error) {
+	var page eventPage
+	if _, failure := c.ask(ctx, place, s.request(longestPoll, &page), longestPoll+pollGrace); failure != nil {
+		if gap := s.skip(failure); gap != nil {
+			return gap, true, nil
+		}
+		return nil, false, failure
+	}
+	news := page.LastSeq > s.last
+	return s.take(page), news, nil
+}
+
+func (s *eventSource) take(page eventPage) []Event {
+	if page.LastSeq > s.last {
+		s.last = page.LastSeq
+	}
+	events := make([]Event, len(page.Events))
+	for i, told := range page.Events {
+		events[i] = Event(told)
+	}
+	return events
+}
+
+// skip returns a gap if the failure says that events are not kept any more.
+func (s *eventSource) skip(failure *Error) []Event {
+	if failure.Code != "history_cut" || failure.oldestSeq <= s.last+1 {
+		return nil
+	}
+	from, to := s.last+1, failure.oldestSeq-1
+	s.last = to
+	text := fmt.Sprintf(`{"seq":%d,"type":%q,"from_seq":%d,"to_seq":%d}`, to, Gap, from, to)
+	return []Event{{to, Gap, failure.index, []byte(text)}}
+}

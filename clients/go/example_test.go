@@ -1,0 +1,161 @@
+package clusterkit_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"time"
+
+	"clusterkit"
+)
+
+var (
+	ctx    = context.Background()
+	client *clusterkit.Client
+)
+
+func ExampleNewClient() {
+	client, err := clusterkit.NewClient(clusterkit.Config{Addresses: []string{"127.0.0.1:8081", "127.0.0.1:8082"}})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.Close()
+
+	_, err = client.Set(ctx, "greeting", []byte("hello"), clusterkit.IfVersion(0), clusterkit.WithTTL(time.Minute))
+	var failure *clusterkit.Error
+	if errors.Is(err, clusterkit.ErrVersionConflict) {
+		fmt.Println("there is a greeting already")
+	} else if errors.As(err, &failure) && failure.Outcome == clusterkit.Unknown {
+		fmt.Println("the greeting may have been written")
+	}
+}
+
+func ExampleNew() {
+	ck, err := clusterkit.New(clusterkit.Options{NodeID: "node-1", HTTPAddr: ":8081"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	ck.OnPartitionChange(func(event *clusterkit.PartitionChangeEvent) {
+		if event.CopyToNode.ID == ck.GetMyNodeID() {
+			for _, source := range event.CopyFromNodes {
+				fmt.Println("copy", event.PartitionID, "from", source.Services["kv"])
+			}
+		}
+	})
+	if err := ck.Start(); err != nil {
+		log.Fatal(err)
+	}
+	defer ck.Stop()
+
+	if partition, err := ck.GetPartition("user:123"); err == nil && ck.IsPrimary(partition) {
+		fmt.Println("write here, and to", ck.GetReplicas(partition))
+	}
+}
+
+func ExamplePartitionOf() {
+	fmt.Println(clusterkit.PartitionOf("user:123", 64))
+	// Output: partition-48
+}
+
+func ExampleClient_Transact() {
+	job, err := client.Get(ctx, "waiting/7")
+	if err != nil {
+		log.Fatal(err)
+	}
+	_, err = client.Transact(ctx, clusterkit.Transaction{
+		If:   []clusterkit.Condition{clusterkit.VersionIs(job.Key, job.Version), clusterkit.Absent("running/7")},
+		Then: []clusterkit.Op{clusterkit.OpDelete(job.Key), clusterkit.OpSet("running/7", job.Data)},
+	})
+	if errors.Is(err, clusterkit.ErrVersionConflict) {
+		fmt.Println("another program was faster")
+	}
+}
+
+func ExampleClient_Watch() {
+	watch, err := client.Watch(ctx, "config/")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer watch.Close()
+	config := map[string][]byte{}
+	for change := range watch.C {
+		switch change.Kind {
+		case clusterkit.Reset:
+			config = map[string][]byte{}
+		case clusterkit.Present, clusterkit.Set:
+			config[change.Key] = change.Data
+		case clusterkit.Deleted:
+			delete(config, change.Key)
+		case clusterkit.Synced:
+			fmt.Println(len(config), "settings")
+		}
+	}
+	log.Print(watch.Err())
+}
+
+func ExampleClient_Events() {
+	events, err := client.Events(ctx, "leader_change")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer events.Close()
+	for event := range events.C {
+		var change struct {
+			Leader string `json:"leader_id"`
+		}
+		if event.Type != clusterkit.Gap && event.Decode(&change) == nil {
+			fmt.Println(change.Leader, "leads")
+		}
+	}
+}
+
+func ExampleClient_Lock() {
+	lock, err := client.Lock(ctx, "jobs/backup", clusterkit.LockOptions{})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer lock.Unlock(ctx)
+	// The context ends when the lock may be lost. The fence keeps out a write that is already on its way.
+	if _, err := client.Set(lock.Context(), "backup/state", []byte("done"), clusterkit.FencedBy(lock.Fence())); err != nil {
+		log.Print(err)
+	}
+}
+
+func ExampleClient_Register() {
+	check := clusterkit.Check{HTTP: "http://127.0.0.1:9000/health", Interval: 5 * time.Second}
+	web := clusterkit.Service{Name: "web", Port: 9000, Tags: []string{"eu"}, Checks: []clusterkit.Check{check}}
+	if err := client.Register(ctx, web); err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(client.Find(ctx, "web", "eu"))
+}
+
+func ExampleClient_Join() {
+	worker, err := client.Join(ctx, "mail", clusterkit.WorkerOptions{
+		Partitions: 16,
+		Gained: func(ctx context.Context, grant *clusterkit.Grant) error {
+			fmt.Println("works on", grant.Partition)
+			<-ctx.Done()
+			return nil
+		},
+		Lost: func(ctx context.Context, grant *clusterkit.Grant) error {
+			_, err := client.Set(ctx, "mail/"+grant.Partition, []byte("offset 4711"), clusterkit.FencedBy(grant.Fence()))
+			return err
+		},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	<-ctx.Done()
+	if err := worker.Leave(context.Background()); err != nil {
+		log.Print(err)
+	}
+}
+
+func ExampleGroup_Owner() {
+	owner, err := client.Group("mail").Owner(ctx, "user:123")
+	if err == nil && owner.Worker != nil {
+		fmt.Println("send it to", owner.Worker.Address)
+	}
+}

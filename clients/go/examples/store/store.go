@@ -1,0 +1,157 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"clusterkit"
+)
+
+const (
+	service      = "kv"
+	longestValue = 1 << 20
+	keepReleased = 5 * time.Minute // new owners copy from former ones
+)
+
+// A store writes to all owners of a key, and reads from the first owner that has it. So a key stays readable while
+// a new owner is still copying. An owner that misses a write and stays in the cluster keeps its old value;
+// docs/sharded-stores.md shows a store that loses no write.
+type store struct {
+	*http.ServeMux
+	ctx   context.Context
+	ck    *clusterkit.ClusterKit
+	table table
+	peers http.Client
+}
+
+func newStore(ctx context.Context, ck *clusterkit.ClusterKit) *store {
+	s := &store{http.NewServeMux(), ctx, ck, table{partitions: map[string]entries{}}, http.Client{Timeout: 5 * time.Second}}
+	s.HandleFunc("/kv/", s.serveClient)
+	s.HandleFunc("/entries", s.servePeer)
+
+	ck.OnPartitionChange(s.copyPartition)
+	ck.OnNodeLeave(func(event *clusterkit.NodeLeaveEvent) {
+		log.Printf("%s has left (%s) with %d primaries", event.Node.ID, event.Reason, len(event.PartitionsOwned))
+	})
+	cleanUp := time.AfterFunc(keepReleased, s.dropReleased)
+	ck.OnRebalanceStart(func(*clusterkit.RebalanceEvent) { cleanUp.Stop() })
+	ck.OnRebalanceComplete(func(*clusterkit.RebalanceEvent, time.Duration) { cleanUp.Reset(keepReleased) })
+	return s
+}
+
+// copyPartition merges what all sources have: one of them may be copying, too.
+func (s *store) copyPartition(event *clusterkit.PartitionChangeEvent) {
+	if event.CopyToNode.ID != s.ck.GetMyNodeID() {
+		return
+	}
+	for _, source := range event.CopyFromNodes {
+		copied, err := s.ask(*source, event.PartitionID, "", nil)
+		if err != nil {
+			log.Printf("%s was not copied from %s: %v", event.PartitionID, source.ID, err)
+		}
+		s.table.merge(event.PartitionID, copied)
+	}
+}
+
+func (s *store) dropReleased() {
+	partitions := s.ck.GetCluster().PartitionMap.Partitions
+	s.table.keepOnly(func(id string) bool { return s.ck.IsPrimary(partitions[id]) || s.ck.IsReplica(partitions[id]) })
+}
+
+func (s *store) serveClient(w http.ResponseWriter, r *http.Request) {
+	key := strings.TrimPrefix(r.URL.Path, "/kv/")
+	partition, err := s.ck.GetPartition(key)
+	switch {
+	case key == "" || !utf8.ValidString(key):
+		http.Error(w, "the path needs a key in UTF-8", http.StatusBadRequest)
+	case err != nil:
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+	case r.Method == http.MethodGet:
+		s.get(w, partition, key)
+	case r.Method == http.MethodPut:
+		s.put(w, r, partition, key)
+	default:
+		http.Error(w, "allowed are GET and PUT", http.StatusMethodNotAllowed)
+	}
+}
+
+func (s *store) get(w http.ResponseWriter, partition *clusterkit.Partition, key string) {
+	status := http.StatusNotFound
+	for _, owner := range s.ck.GetNodes(partition) {
+		found, err := s.ask(owner, partition.ID, key, nil)
+		if one, ok := found[key]; ok {
+			w.Write(one.Data)
+			return
+		} else if err != nil {
+			status = http.StatusServiceUnavailable // this owner may have it
+		}
+	}
+	http.Error(w, http.StatusText(status), status)
+}
+
+func (s *store) put(w http.ResponseWriter, r *http.Request, partition *clusterkit.Partition, key string) {
+	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, longestValue))
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	written, copies := entries{key: {data, time.Now().UnixNano()}}, 0
+	for _, owner := range s.ck.GetNodes(partition) {
+		if _, err := s.ask(owner, partition.ID, key, written); err == nil {
+			copies++
+		} else if owner.Alive() {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
+	}
+	if copies == 0 {
+		http.Error(w, "no owner lives", http.StatusServiceUnavailable)
+	}
+}
+
+// ask gives a store these entries, and returns what it has of a key, or of the whole partition.
+func (s *store) ask(node clusterkit.Node, partition, key string, given entries) (found entries, err error) {
+	if node.ID == s.ck.GetMyNodeID() {
+		s.table.merge(partition, given)
+		return s.table.read(partition, key), nil
+	}
+	if node.Status == "down" {
+		return nil, fmt.Errorf("%s is down", node.ID)
+	}
+	body, err := json.Marshal(given)
+	if err != nil {
+		return nil, err
+	}
+	target := "http://" + node.Services[service] + "/entries?" + url.Values{"partition": {partition}, "key": {key}}.Encode()
+	request, err := http.NewRequestWithContext(s.ctx, http.MethodPost, target, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	response, err := s.peers.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	err = json.NewDecoder(response.Body).Decode(&found)
+	return found, err
+}
+
+func (s *store) servePeer(w http.ResponseWriter, r *http.Request) {
+	var given entries
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 2*longestValue)).Decode(&given); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	partition := r.URL.Query().Get("partition")
+	s.table.merge(partition, given)
+	json.NewEncoder(w).Encode(s.table.read(partition, r.URL.Query().Get("key")))
+}

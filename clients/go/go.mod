@@ -1,0 +1,3 @@
+module clusterkit
+
+go 1.19

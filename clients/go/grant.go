@@ -1,0 +1,80 @@
+package clusterkit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+
+	"clusterkit/internal/lease"
+)
+
+const highestLoad = 1e18
+
+// A Grant is a partition that a [Worker] holds.
+type Grant struct {
+	Group     string
+	Partition string // such as "partition-7", or the name of a task
+	Epoch     uint64 // the fencing number: each later grant of the partition has a higher one
+
+	work    *lease.Context // ends when the work has to stop
+	lease   *lease.Context // ends when no work may run any more
+	ordered chan struct{}  // is closed when the rules have stopped the work
+	load    atomic.Pointer[float64]
+}
+
+// Context ends when the work has to stop. Its Done and Err read a clock that counts a suspend of the machine, so
+// they are right also just after a standstill.
+func (g *Grant) Context() context.Context { return g.work }
+
+// Held reports whether the work may go on. It asks no node.
+func (g *Grant) Held() bool { return g.work.Err() == nil }
+
+// Fence is for [FencedBy] and [Held]. The cluster counts the grant until Lost has returned, while the lease lasts.
+func (g *Grant) Fence() Fence { return Fence{Group: g.Group, Partition: g.Partition, Epoch: g.Epoch} }
+
+// SetLoad sets what each renewal tells the cluster, in any unit that all workers of the group use.
+// The leader spreads the partitions by these numbers.
+func (g *Grant) SetLoad(load float64) error {
+	if !(load >= 0 && load <= highestLoad) { // a refused renewal would cost the lease
+		return newError(ErrInvalid, NotApplied, "load %v: allowed is a number from 0 to 1e18", load)
+	}
+	g.load.Store(&load)
+	return nil
+}
+
+func (g *Grant) String() string {
+	return fmt.Sprintf("%s/%s with epoch %d", g.Group, g.Partition, g.Epoch)
+}
+
+// serve calls Gained and then Lost, on the grant's own goroutine.
+func (w *Worker) serve(grant *Grant) {
+	failed := w.call("Gained", w.options.Gained, grant.work, grant)
+	if failed {
+		grant.work.Cancel()
+	}
+	<-grant.work.Done()
+	w.call("Lost", w.options.Lost, grant.lease, grant)
+	grant.lease.Cancel()
+	if failed {
+		pause, cancel := context.WithTimeout(context.Background(), pauseAfterFail)
+		defer cancel()
+		select {
+		case <-pause.Done():
+		case <-grant.ordered:
+		}
+	}
+}
+
+// call reports whether the callback has failed. To return the error of its ended context is no failure.
+func (w *Worker) call(name string, callback Callback, ctx context.Context, grant *Grant) bool {
+	if callback == nil {
+		return false
+	}
+	err := guarded(func() error { return callback(ctx, grant) })
+	if err == nil || ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+		return false
+	}
+	w.report(fmt.Errorf("%s(%s): %w", name, grant.Partition, err))
+	return true
+}

@@ -1,0 +1,275 @@
+package clusterkit
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	groupWait  = 5 * time.Second // a node that freezes or is cut off goes unnoticed for so long
+	groupGrace = 2 * time.Second // for the response after the wait
+)
+
+// A Group is a group as routers and operators see it. Workers use [Client.Join].
+type Group struct {
+	client *Client
+	name   string
+
+	known     atomic.Pointer[groupMap]
+	follow    sync.Once
+	isDeleted atomic.Bool
+	problem   atomic.Pointer[Error]
+}
+
+// An Owner says which worker holds a partition of a group.
+type Owner struct {
+	Partition string
+	Epoch     uint64
+	State     string  // free, held, releasing or reserved
+	Worker    *Holder // nil while nobody holds the partition
+}
+
+// A Holder is a worker as a router sees it.
+type Holder struct{ ID, Address, Zone string }
+
+// GroupSettings has what [Group.Set] changes. Fields that are left out stay as they are.
+// docs/groups.md explains them.
+type GroupSettings struct {
+	Partitions  int
+	Tasks       []string // replaces all tasks, unless it is nil
+	AddTasks    []string
+	RemoveTasks []string
+
+	Grace, Delay           *time.Duration
+	MaxTTL, ReleaseTimeout time.Duration
+	Tolerance              *int // percent
+}
+
+// Group costs no request, and returns the same Group for the same name.
+func (c *Client) Group(name string) *Group {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.groups[name] == nil {
+		c.groups[name] = &Group{client: c, name: name}
+	}
+	return c.groups[name]
+}
+
+// Owner returns the worker of a key. In a group of tasks, the key is a task's name.
+// It fails with [ErrNotFound] without such a group or task.
+//
+// Only the first call costs a request: from then on a goroutine follows the group's map. The map can be a moment
+// old, and while no node responds Owner goes by the last one.
+func (g *Group) Owner(ctx context.Context, key string) (Owner, error) {
+	known, err := g.get(ctx)
+	if err != nil {
+		return Owner{}, err
+	}
+	partition := key
+	if known.numbered > 0 {
+		partition = PartitionOf(key, known.numbered)
+	}
+	owner, ok := known.owners[partition]
+	if !ok {
+		return Owner{}, newError(ErrNotFound, NoChange, "group %q has no task %q", g.name, key)
+	}
+	return owner.clone(), nil
+}
+
+// Owners is [Group.Owner] for all partitions, by their names.
+func (g *Group) Owners(ctx context.Context) (map[string]Owner, error) {
+	known, err := g.get(ctx)
+	if err != nil {
+		return nil, err
+	}
+	owners := make(map[string]Owner, len(known.owners))
+	for partition, owner := range known.owners {
+		owners[partition] = owner.clone()
+	}
+	return owners, nil
+}
+
+// Problem says why the map may be old, or is nil.
+func (g *Group) Problem() error { return loadError(&g.problem) }
+
+// Set makes the group or changes it, and reports whether the group is new.
+func (g *Group) Set(ctx context.Context, settings GroupSettings) (bool, error) {
+	for _, names := range [][]string{settings.Tasks, settings.AddTasks, settings.RemoveTasks} {
+		if err := checkUTF8("task", names...); err != nil {
+			return false, err
+		}
+	}
+	body := struct {
+		Partitions     int           `json:"partitions,omitempty"`
+		Tasks          *[]string     `json:"tasks,omitempty"`
+		AddTasks       []string      `json:"add_tasks,omitempty"`
+		RemoveTasks    []string      `json:"remove_tasks,omitempty"`
+		Grace          *wireDuration `json:"grace,omitempty"`
+		Delay          *wireDuration `json:"delay,omitempty"`
+		MaxTTL         wireDuration  `json:"max_ttl,omitempty"`
+		ReleaseTimeout wireDuration  `json:"release_timeout,omitempty"`
+		Tolerance      *int          `json:"tolerance,omitempty"`
+	}{
+		settings.Partitions, nil, settings.AddTasks, settings.RemoveTasks,
+		(*wireDuration)(settings.Grace), (*wireDuration)(settings.Delay),
+		wireDuration(settings.MaxTTL), wireDuration(settings.ReleaseTimeout), settings.Tolerance,
+	}
+	if settings.Tasks != nil {
+		body.Tasks = &settings.Tasks
+	}
+	var told struct{ Created bool }
+	_, err := g.send(ctx, request{method: http.MethodPut, json: body, into: &told})
+	return told.Created, err
+}
+
+// Delete removes the group, and reports whether there was one. While the group has workers it fails with the code
+// "group_in_use", unless force evicts them.
+func (g *Group) Delete(ctx context.Context, force bool) (bool, error) {
+	_, err := g.send(ctx, request{method: http.MethodDelete, target: "?force=" + strconv.FormatBool(force)})
+	return wasThere(err)
+}
+
+func groupPath(name string) string { return "/v1/groups/" + segment(name) }
+
+// send puts the path of the group before the request's target.
+func (g *Group) send(ctx context.Context, r request) (*response, error) {
+	if g.name == "" {
+		return nil, newError(ErrInvalid, r.outcome(false), "a group needs a name")
+	}
+	r.target = groupPath(g.name) + r.target
+	return g.client.calls.send(ctx, r)
+}
+
+func (g *Group) get(ctx context.Context) (*groupMap, error) {
+	life := g.client.calls.life
+	if life.hasEnded() {
+		return nil, closedError(NoChange)
+	}
+	if g.known.Load() == nil {
+		var told wireGroup
+		r := request{method: http.MethodGet, into: &told}
+		in, err := g.send(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		first := newGroupMap(told, in.header.Get("ETag"))
+		if first == nil {
+			return nil, notFromANode(in, r)
+		}
+		g.follow.Do(func() {
+			g.known.Store(first)
+			life.spawn(context.Background(), g.keepUp)
+		})
+	}
+	if g.isDeleted.Load() {
+		return nil, newError(ErrNotFound, NoChange, "there is no group %q any more", g.name)
+	}
+	return g.known.Load(), nil
+}
+
+func (g *Group) keepUp(ctx context.Context) {
+	trouble := complaint{log: g.client.log, what: "the map of group " + g.name + " is not up to date"}
+	for turn := g.client.calls.rotation(); ; {
+		isFresh, failure := g.poll(ctx, turn.place)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case isFresh:
+			turn.failures = 0
+			g.problem.Store(nil)
+			g.isDeleted.Store(false)
+			trouble.note(nil)
+		case failure == nil:
+			turn.failed(ctx, 0)
+		default:
+			g.problem.Store(failure)
+			if failure.Code == ErrNotFound {
+				g.isDeleted.Store(true)
+			} else if !failure.passing {
+				trouble.note(failure)
+			}
+			turn.failed(ctx, failure.retryAfter)
+		}
+	}
+}
+
+// poll returns false without a failure if the node has an older map.
+func (g *Group) poll(ctx context.Context, place int) (bool, *Error) {
+	var body wireGroup
+	known := g.known.Load()
+	r := request{method: http.MethodGet, target: groupPath(g.name) + "?wait=" + durationText(groupWait), into: &body}
+	r.header = map[string]string{"If-None-Match": known.etag}
+	in, failure := g.client.calls.ask(ctx, place, r, groupWait+groupGrace)
+	if failure != nil || in.status == http.StatusNotModified {
+		return failure == nil, failure
+	}
+	told := newGroupMap(body, in.header.Get("ETag"))
+	if told == nil {
+		return false, notFromANode(in, r)
+	}
+	if !told.isNewerThan(known.stamp) {
+		return false, nil
+	}
+	g.known.Store(told)
+	return true, nil
+}
+
+func (o Owner) clone() Owner {
+	if o.Worker != nil {
+		worker := *o.Worker
+		o.Worker = &worker
+	}
+	return o
+}
+
+type wireGroup struct {
+	Kind           string
+	Version        uint64
+	PartitionCount int `json:"partition_count"`
+	Workers        []Holder
+	Partitions     []struct {
+		Partition, State, Worker string
+		Epoch                    uint64
+		Removed                  bool
+	}
+}
+
+// A groupMap never changes.
+type groupMap struct {
+	stamp
+	etag     string
+	numbered int // how many partitions there are; 0 in a group of tasks
+	owners   map[string]Owner
+}
+
+// newGroupMap returns nil for what no node tells. The ETag begins with the id of the cluster.
+func newGroupMap(told wireGroup, etag string) *groupMap {
+	cluster, _, _ := strings.Cut(strings.Trim(strings.TrimPrefix(etag, "W/"), `"`), "-")
+	stamp, ok := stampOf(cluster, told.Version)
+	if !ok {
+		return nil
+	}
+	made := &groupMap{stamp: stamp, etag: etag, owners: map[string]Owner{}}
+	if told.Kind != "tasks" {
+		made.numbered = told.PartitionCount
+	}
+	workers := map[string]*Holder{}
+	for i, worker := range told.Workers {
+		workers[worker.ID] = &told.Workers[i]
+	}
+	for _, one := range told.Partitions {
+		owner := Owner{Partition: one.Partition, Epoch: one.Epoch, State: one.State}
+		if one.State == "held" || one.State == "releasing" {
+			owner.Worker = workers[one.Worker]
+		}
+		if !one.Removed {
+			made.owners[one.Partition] = owner
+		}
+	}
+	return made
+}

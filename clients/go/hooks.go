@@ -1,0 +1,173 @@
+package clusterkit
+
+import (
+	"sync"
+	"time"
+)
+
+// Reasons of a [PartitionChangeEvent] that the client makes itself.
+const (
+	ReasonStart = "start" // the hook has begun, and the own node owns the partition already
+	ReasonGap   = "gap"   // events were lost, and the own node owns the partition
+)
+
+// A PartitionChangeEvent says that a partition has other owners, or that an owner has to copy it.
+// There is one for each node that has to copy.
+type PartitionChangeEvent struct {
+	PartitionID   string
+	CopyFromNodes []*Node // live nodes that have the data
+	CopyToNode    *Node   // never nil; its ID is empty if no node has to copy
+	ChangeReason  string  // rebalance, failover, rejoin and the others of docs/hooks.md, ReasonStart or ReasonGap
+	OldPrimary    string
+	NewPrimary    string
+	Epoch         uint64 // of the partition
+	Timestamp     time.Time
+}
+
+// A NodeJoinEvent says that a node is part of the cluster for the first time.
+type NodeJoinEvent struct {
+	Node        *Node     `json:"node"`
+	ClusterSize int       `json:"cluster_size"`
+	IsBootstrap bool      `json:"is_bootstrap"`
+	Timestamp   time.Time `json:"timestamp"`
+}
+
+// A NodeRejoinEvent says that a node is back, or has restarted.
+type NodeRejoinEvent struct {
+	Node                  *Node         `json:"node"`
+	OfflineDuration       time.Duration `json:"-"`
+	LastSeenAt            time.Time     `json:"last_seen_at"`
+	PartitionsBeforeLeave []string      `json:"partitions_before_leave"`
+	Timestamp             time.Time     `json:"timestamp"`
+}
+
+// A NodeLeaveEvent says that a node is down, drained or removed.
+type NodeLeaveEvent struct {
+	Node              *Node     `json:"node"`
+	Reason            string    `json:"reason"` // health_check_failure, graceful_shutdown or removed_by_admin
+	PartitionsOwned   []string  `json:"partitions_owned"`
+	PartitionsReplica []string  `json:"partitions_replica"`
+	Timestamp         time.Time `json:"timestamp"`
+}
+
+// A RebalanceEvent says that a rebalance begins or is over.
+type RebalanceEvent struct {
+	Trigger          string    `json:"trigger"` // node_join, node_leave, manual, uneven or pin
+	TriggerNodeID    string    `json:"trigger_node_id"`
+	PartitionsToMove int       `json:"partitions_to_move"`
+	NodesAffected    []string  `json:"nodes_affected"`
+	Timestamp        time.Time `json:"timestamp"`
+}
+
+// A ClusterHealthEvent says that the health of the cluster has changed.
+type ClusterHealthEvent struct {
+	HealthyNodes     int       `json:"healthy_nodes"`
+	UnhealthyNodes   int       `json:"unhealthy_nodes"`
+	TotalNodes       int       `json:"total_nodes"`
+	Status           string    `json:"status"` // healthy, degraded or critical
+	UnhealthyNodeIDs []string  `json:"unhealthy_node_ids"`
+	Timestamp        time.Time `json:"timestamp"`
+}
+
+// OnPartitionChange adds a hook for the changes of all partitions.
+//
+// The daemon may have got partitions before this program ran. So the hook first gets an event with [ReasonStart]
+// for each partition that the own node owns. When events were lost, it gets these again with [ReasonGap].
+//
+// All hooks may be added before or after Start. They run one at a time, in the order of the cluster's events, and
+// see a map that is at least as new as their event. A panic is logged.
+func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
+	ck.hooks.mutex.Lock()
+	defer ck.hooks.mutex.Unlock()
+	ck.hooks.beginning = append(ck.hooks.beginning, hook)
+	select {
+	case ck.hooks.added <- struct{}{}:
+	default:
+	}
+}
+
+// OnNodeJoin adds a hook for nodes that join after Start. The own node has mostly joined before.
+func (ck *ClusterKit) OnNodeJoin(hook func(*NodeJoinEvent)) { addHook(&ck.hooks, "node_join", hook) }
+
+// OnNodeRejoin adds a hook for nodes that are back. Do not drop all data when the own node is back: it may be the
+// only live owner of a partition. The partitions that it has to copy come to OnPartitionChange.
+func (ck *ClusterKit) OnNodeRejoin(hook func(*NodeRejoinEvent)) {
+	type told struct {
+		NodeRejoinEvent
+		OfflineMs int64 `json:"offline_duration_ms"`
+	}
+	addHook(&ck.hooks, "node_rejoin", func(event *told) {
+		event.OfflineDuration = time.Duration(event.OfflineMs) * time.Millisecond
+		hook(&event.NodeRejoinEvent)
+	})
+}
+
+// OnNodeLeave adds a hook for nodes that are down, drained or removed.
+func (ck *ClusterKit) OnNodeLeave(hook func(*NodeLeaveEvent)) { addHook(&ck.hooks, "node_leave", hook) }
+
+// OnRebalanceStart adds a hook for the start of each rebalance.
+func (ck *ClusterKit) OnRebalanceStart(hook func(*RebalanceEvent)) {
+	addHook(&ck.hooks, "rebalance_start", hook)
+}
+
+// OnRebalanceComplete adds a hook for the end of each rebalance, which gets its duration, too.
+func (ck *ClusterKit) OnRebalanceComplete(hook func(*RebalanceEvent, time.Duration)) {
+	type told struct {
+		RebalanceEvent
+		DurationMs int64 `json:"duration_ms"`
+	}
+	addHook(&ck.hooks, "rebalance_complete", func(event *told) {
+		hook(&event.RebalanceEvent, time.Duration(event.DurationMs)*time.Millisecond)
+	})
+}
+
+// OnClusterHealthChange adds a hook for each change of the cluster's health.
+func (ck *ClusterKit) OnClusterHealthChange(hook func(*ClusterHealthEvent)) {
+	addHook(&ck.hooks, "cluster_health_change", hook)
+}
+
+const partitionChange = "partition_change"
+
+var hookTypes = []string{
+	partitionChange, "node_join", "node_rejoin", "node_leave",
+	"rebalance_start", "rebalance_complete", "cluster_health_change",
+}
+
+// hooks are the functions of the user.
+type hooks struct {
+	mutex     sync.Mutex
+	byType    map[string][]func(Event) error
+	beginning []func(*PartitionChangeEvent) // have not yet got their events with ReasonStart
+	added     chan struct{}                 // tells that beginning has grown
+}
+
+func addHook[Told any](to *hooks, eventType string, hook func(*Told)) {
+	to.mutex.Lock()
+	defer to.mutex.Unlock()
+	if to.byType == nil {
+		to.byType = map[string][]func(Event) error{}
+	}
+	to.byType[eventType] = append(to.byType[eventType], func(event Event) error {
+		told := new(Told)
+		err := event.Decode(told)
+		if err == nil {
+			hook(told)
+		}
+		return err
+	})
+}
+
+func (h *hooks) of(eventType string) []func(Event) error {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	return h.byType[eventType]
+}
+
+// takeBeginning returns the partition hooks that were added since the last call.
+func (h *hooks) takeBeginning() []func(*PartitionChangeEvent) {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	taken := h.beginning
+	h.beginning = nil
+	return taken
+}

@@ -1,0 +1,6 @@
+//go:build !linux
+
+package lease
+
+// Now is the Clock of this system.
+var Now Clock = new(wallClock).now

@@ -1,0 +1,177 @@
+package lease
+
+import (
+	"math"
+	"sort"
+	"time"
+)
+
+// Never is later than every time of a Clock.
+const Never = time.Duration(math.MaxInt64)
+
+// A Grant is a partition for this worker, as requests and responses name it.
+type Grant struct {
+	Partition string `json:"partition"`
+	Epoch     uint64 `json:"epoch"`
+	Release   bool   `json:"release,omitempty"`
+}
+
+// A Report is the part of a request that the rules decide.
+type Report struct {
+	Number   int
+	Sent     time.Duration
+	Version  uint64
+	Released []Grant
+	Leaving  bool
+	Wait     time.Duration // how long the cluster may hold the response back
+}
+
+// A Response renews the lease.
+type Response struct {
+	Version uint64
+	Lease   time.Duration
+	Grants  []Grant
+}
+
+// A Worker decides what a worker may work on, and what it has to tell the cluster. It is pure, and for one
+// goroutine. It is the twin of core/client/worker_state.cpp; core/groups/README.md has the rules that comments name.
+type Worker struct {
+	stopTime time.Duration
+	lease    time.Duration
+	leaseEnd time.Duration
+	hasLease bool
+	version  uint64
+
+	grants   map[string]Grant  // as last heard
+	work     map[string]uint64 // the epoch of each partition's work
+	stopping map[string]bool
+	leaving  bool
+
+	lastRequest int
+	lastIgnored int
+	told        map[Grant]bool // the releases of the last request
+	toldLeaving bool
+}
+
+// NewWorker returns a Worker whose work is told to stop stopTime before the lease ends.
+func NewWorker(stopTime time.Duration) *Worker {
+	return &Worker{stopTime: stopTime, work: map[string]uint64{}, stopping: map[string]bool{}}
+}
+
+// Request is called for each request. Requests may overlap: a release must not wait behind a request that waits.
+func (w *Worker) Request(now time.Duration) Report {
+	w.lastRequest++
+	report := Report{Number: w.lastRequest, Sent: now, Version: w.version, Released: w.released(), Leaving: w.leaving}
+	w.told, w.toldLeaving = map[Grant]bool{}, w.leaving
+	for _, grant := range sorted(report.Released) {
+		w.told[grant] = true
+	}
+	// Two waits pass from one request to the response of the next. Half the lease is left for other nodes.
+	if spare := w.leaseEnd - now - w.lease/2; w.hasLease && spare > w.lease/4 {
+		report.Wait = w.lease / 4
+	} else if w.hasLease && spare > 0 {
+		report.Wait = spare
+	}
+	return report
+}
+
+// HasNews reports whether a request would tell something that the last one did not.
+func (w *Worker) HasNews() bool {
+	for _, grant := range w.released() {
+		if !w.told[grant] {
+			return true
+		}
+	}
+	return w.leaving != w.toldLeaving
+}
+
+// Heard returns false if the response is ignored.
+func (w *Worker) Heard(request Report, response Response, now time.Duration) bool {
+	end := request.Sent + response.Lease // rule Sent
+	if request.Number <= w.lastIgnored || !w.hasLease && now >= end-w.stopTime {
+		return false
+	}
+	if response.Version < w.version { // rule Order
+		return false
+	}
+	w.version, w.lease, w.hasLease = response.Version, response.Lease, true
+	if end > w.leaseEnd {
+		w.leaseEnd = end
+	}
+	w.grants = make(map[string]Grant, len(response.Grants))
+	for _, grant := range response.Grants {
+		w.grants[grant.Partition] = grant
+	}
+	return true
+}
+
+// Ended is called when the cluster has said that it renews the lease no more.
+func (w *Worker) Ended(request Report) {
+	if request.Number > w.lastIgnored {
+		w.lapse()
+	}
+}
+
+// Advance returns the work to end and the work to begin now. Stopped follows each stop when that work has ended.
+func (w *Worker) Advance(now time.Duration) (stop, start []Grant) {
+	if now >= w.StopsAt() {
+		w.lapse()
+	}
+	for partition, epoch := range w.work {
+		grant := Grant{Partition: partition, Epoch: epoch}
+		if (w.leaving || w.grants[partition] != grant) && !w.stopping[partition] {
+			w.stopping[partition] = true
+			stop = append(stop, grant)
+		}
+	}
+	for partition, grant := range w.grants {
+		if _, works := w.work[partition]; !works && !w.leaving && !grant.Release {
+			w.work[partition] = grant.Epoch
+			start = append(start, grant)
+		}
+	}
+	return sorted(stop), sorted(start)
+}
+
+// Stopped is called when the work of a partition has ended. Work that has ended unasked begins again.
+func (w *Worker) Stopped(partition string) {
+	delete(w.work, partition)
+	delete(w.stopping, partition)
+}
+
+// Leave stops all work, and begins none any more.
+func (w *Worker) Leave() { w.leaving = true }
+
+// IsDone reports whether the worker leaves, and all work has ended.
+func (w *Worker) IsDone() bool { return w.leaving && len(w.work) == 0 }
+
+// LeaseEnd is the time beyond which no work may run.
+func (w *Worker) LeaseEnd() time.Duration { return w.leaseEnd }
+
+// StopsAt is when Advance stops all work unless a response comes. It is Never without a lease.
+func (w *Worker) StopsAt() time.Duration {
+	if !w.hasLease {
+		return Never
+	}
+	return w.leaseEnd - w.stopTime
+}
+
+// released keeps the rules Stop and Unseen.
+func (w *Worker) released() (released []Grant) {
+	for partition, grant := range w.grants {
+		if _, works := w.work[partition]; !works && (grant.Release || w.leaving) {
+			released = append(released, Grant{Partition: partition, Epoch: grant.Epoch})
+		}
+	}
+	return released
+}
+
+// lapse forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void.
+func (w *Worker) lapse() {
+	w.hasLease, w.grants, w.version, w.lastIgnored = false, nil, 0, w.lastRequest
+}
+
+func sorted(grants []Grant) []Grant {
+	sort.Slice(grants, func(a, b int) bool { return grants[a].Partition < grants[b].Partition })
+	return grants
+}

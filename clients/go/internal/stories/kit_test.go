@@ -1,0 +1,105 @@
+//go:build linux
+
+package stories
+
+import (
+	"fmt"
+	"sort"
+	"sync"
+	"testing"
+	"time"
+
+	"clusterkit"
+	"clusterkit/internal/expect"
+	"clusterkit/internal/nodes"
+)
+
+// A diary has a line for each call of a hook.
+type diary struct{ lines sync.Map }
+
+func (d *diary) write(at time.Time, words ...any) {
+	if !at.IsZero() {
+		d.lines.Store(fmt.Sprintln(words...), true)
+	}
+}
+
+func (d *diary) await(t *testing.T, lines ...string) {
+	t.Helper()
+	for _, line := range lines {
+		expect.Eventually(t, line, func() bool { _, found := d.lines.Load(line + "\n"); return found })
+	}
+}
+
+func (d *diary) keep(ck *clusterkit.ClusterKit) {
+	ck.OnPartitionChange(func(e *clusterkit.PartitionChangeEvent) {
+		var from []string
+		for _, node := range e.CopyFromNodes {
+			from = append(from, node.Services["kv"])
+		}
+		d.write(e.Timestamp, e.ChangeReason, e.CopyToNode.ID, from)
+	})
+	ck.OnNodeJoin(func(e *clusterkit.NodeJoinEvent) {
+		d.write(e.Timestamp, "join", e.Node.ID, e.ClusterSize, e.IsBootstrap)
+	})
+	ck.OnNodeRejoin(func(e *clusterkit.NodeRejoinEvent) {
+		d.write(e.LastSeenAt, "rejoin", e.Node.ID, e.OfflineDuration > 0, len(e.PartitionsBeforeLeave))
+	})
+	ck.OnNodeLeave(func(e *clusterkit.NodeLeaveEvent) {
+		d.write(e.Timestamp, "leave", e.Node.ID, e.Reason, len(e.PartitionsOwned), len(e.PartitionsReplica))
+	})
+	ck.OnRebalanceStart(func(e *clusterkit.RebalanceEvent) {
+		d.write(e.Timestamp, "start", e.Trigger, e.TriggerNodeID, e.PartitionsToMove, len(e.NodesAffected) > 0)
+	})
+	ck.OnRebalanceComplete(func(e *clusterkit.RebalanceEvent, took time.Duration) {
+		d.write(e.Timestamp, "complete", e.Trigger, took >= 0)
+	})
+	ck.OnClusterHealthChange(func(e *clusterkit.ClusterHealthEvent) {
+		d.write(e.Timestamp, "health", e.Status, e.HealthyNodes, e.UnhealthyNodes, e.TotalNodes, e.UnhealthyNodeIDs)
+	})
+}
+
+func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
+	cluster := nodes.Start(t, 1, "cluster.partition_count=3", "rebalance.grace=1h", "http.ip_format=port")
+	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Address(1)}))
+	defer ck.Stop()
+	var diary diary
+	diary.keep(ck)
+	expect.NoError(t, ck.Start())
+	expect.Equal(t, ck.GetMyNodeID(), "node-1")
+	diary.await(t, "start node-1 []")
+	expect.NoError(t, ck.RebalancePartitions())
+
+	cluster.Start(2)
+	diary.await(t, "join node-2 2 false", "start node_join node-2 3 true", "complete node_join true",
+		"rebalance node-2 ["+cluster.ServiceAddress(1)+"]")
+	cluster.Start(3)
+	diary.await(t, "health healthy 3 0 3 []")
+	expect.Eventually(t, "three nodes vote, and each is a primary", func() bool {
+		var status struct{ Voters []string }
+		primaries := map[string]bool{}
+		for _, partition := range ck.GetCluster().PartitionMap.Partitions {
+			primaries[partition.PrimaryNode] = true
+		}
+		return len(primaries) == 3 && cluster.Get(1, "/v1/status", &status) && len(status.Voters) == 3
+	})
+
+	partition := expect.Must(ck.GetPartition("user:123"))
+	owners := ck.GetNodes(partition)
+	expect.Equal(t, append([]clusterkit.Node{*ck.GetPrimary(partition)}, ck.GetReplicas(partition)...), owners)
+	expect.Equal(t, ck.IsPrimary(partition), owners[0].ID == "node-1")
+	expect.Equal(t, ck.IsReplica(partition), owners[0].ID != "node-1")
+	sort.Slice(owners, func(a, b int) bool { return owners[a].ID < owners[b].ID })
+	expect.Equal(t, []string{owners[0].IP, owners[1].IP, owners[2].IP}, cluster.Addresses(1, 2, 3))
+	expect.Equal(t, ck.GetMetrics().NodeCount, 3)
+	expect.Equal(t, ck.HealthCheck().NodeID, "node-1")
+
+	cluster.Kill(3)
+	diary.await(t, "leave node-3 health_check_failure 1 2", "health degraded 2 1 3 [node-3]")
+	expect.Equal(t, ck.GetCluster().NodeMap["node-3"].Alive(), false)
+	cluster.Start(3)
+	diary.await(t, "rejoin node-3 true 3")
+
+	cluster.Kill(1)
+	expect.Error(t, ck.HealthCheck().Err, clusterkit.ErrUnreachable)
+	expect.Must(ck.GetPartition("user:123"))
+}

@@ -1,0 +1,157 @@
+package clusterkit
+
+import (
+	"fmt"
+	"log"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"clusterkit/internal/expect"
+)
+
+func TestHashesKeysAsTheNodesDo(t *testing.T) {
+	expect.Equal(t, PartitionOf("user:123", 64), "partition-48")
+	expect.Equal(t, PartitionOf("ü", 64), "partition-37")
+}
+
+func TestAMapGivesWayToALaterOneButNotToANodeThatWasLeftBehind(t *testing.T) {
+	known, recovered := stamp{0xc100010001, 9}, stamp{0xc100020001, 1}
+	expect.Equal(t, known.isNewerThan(known), false)
+	expect.Equal(t, stamp{known.cluster, 10}.isNewerThan(known), true)
+	expect.Equal(t, recovered.isNewerThan(known), true)
+	expect.Equal(t, known.isNewerThan(recovered), false)
+	expect.Equal(t, stamp{0x0200010001, 1}.isNewerThan(recovered), true)
+}
+
+func TestCopiesFirstFromOwnersThatHadTheDataAndLastFromFormerOnes(t *testing.T) {
+	nodes := []Node{{ID: "me"}, {ID: "old"}, {ID: "new"}, {ID: "former"}, {ID: "dead", Status: "down"}}
+	known := &clusterMap{cluster: Cluster{Nodes: nodes}.clone()}
+	pick := func(owners, ordered string) string {
+		return strings.Join(holders(known, "me", strings.Fields(owners), strings.Fields(ordered)), " ")
+	}
+	expect.Equal(t, pick("me new old", "former old"), "old new")
+	expect.Equal(t, pick("me new dead", "dead former removed"), "new former")
+	expect.Equal(t, pick("me", ""), "")
+}
+
+// A fakeCluster has the nodes a and b, and one partition. The index of its log is the number of its events.
+type fakeCluster struct {
+	mutex   sync.Mutex
+	id      string
+	primary string
+	events  []string
+	oldest  int
+	polls   []call
+}
+
+func (f *fakeCluster) change(change func()) {
+	f.mutex.Lock()
+	change()
+	polls := f.polls
+	f.polls = nil
+	f.mutex.Unlock()
+	for _, poll := range polls {
+		f.handle(poll)
+	}
+}
+
+func (f *fakeCluster) add(eventType, fields string) {
+	seq := len(f.events) + 1
+	f.events = append(f.events, fmt.Sprintf(`{"seq":%d,"index":%d,"type":%q%s}`, seq, seq, eventType, fields))
+}
+
+func (f *fakeCluster) handle(one call) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	index, query := strconv.Itoa(len(f.events)), one.URL.Query()
+	since, err := strconv.Atoi(query.Get("since"))
+	switch {
+	case one.URL.Path == "/health/detailed":
+		one.respond(200, `{"node_id":"a"}`)
+	case one.URL.Path == "/cluster":
+		one.respond(200, fmt.Sprintf(`{"cluster":{"id":%q,"nodes":[{"id":"a","ip":"a:1"},{"id":"b","ip":"b:1"}],
+			"config":{"partition_count":1},"partition_map":{"partitions":{"partition-0":
+			{"id":"partition-0","primary_node":%q,"replica_nodes":[]}}}}}`, f.id, f.primary), indexHeader, index)
+	case err != nil:
+		one.respond(200, `{"last_seq":`+index+"}", indexHeader, index)
+	case since+1 < f.oldest:
+		one.refuse(410, "history_cut", "X-ClusterKit-Oldest-Seq", strconv.Itoa(f.oldest), indexHeader, index)
+	case since >= len(f.events) && query.Get("wait") != "0ms":
+		f.polls = append(f.polls, one)
+	default:
+		var told []string
+		for seq, event := range f.events {
+			if seq >= since && (query.Get("types") != partitionChange || strings.Contains(event, partitionChange)) {
+				told = append(told, event)
+			}
+		}
+		one.respond(200, `{"events":[`+strings.Join(told, ",")+`],"last_seq":`+index+"}", indexHeader, index)
+	}
+}
+
+func startedKit(t *testing.T, f *fakeCluster) (*ClusterKit, <-chan string) {
+	logs := &testClient{logged: make(chan string, 1000)}
+	ck := expect.Must(New(Options{HTTPAddr: fakeNode(t, f.handle), Config: Config{ErrorLog: log.New(logs, "", 0)}}))
+	t.Cleanup(func() {
+		ck.Stop()
+		expect.NoGoroutinesLeft(t)
+	})
+	expect.Error(t, expect.ErrorOf(ck.GetPartition("k")), ErrInvalid)
+	expect.Equal(t, len(ck.GetCluster().PartitionMap.Partitions), 0)
+	expect.NoError(t, ck.Start())
+	return ck, logs.logged
+}
+
+// partitionChanges tells each event as "reason to<-from", and whether the own node is the primary then.
+func partitionChanges(ck *ClusterKit) <-chan string {
+	seen := make(chan string, 100)
+	ck.OnPartitionChange(func(event *PartitionChangeEvent) {
+		text := event.ChangeReason + " " + event.CopyToNode.ID + "<-"
+		for _, node := range event.CopyFromNodes {
+			text += node.IP
+		}
+		seen <- fmt.Sprint(text, " ", ck.IsPrimary(expect.Must(ck.GetPartition("k"))))
+	})
+	return seen
+}
+
+func TestAHookLearnsOfPartitionsFromBeforeItsStartAndSeesTheMapOfItsEvent(t *testing.T) {
+	f := &fakeCluster{id: "c100010001", primary: "a"}
+	f.add(partitionChange, `,"partition_id":"partition-0","copy_to_node":"a","copy_from_nodes":["b"]`)
+	ck, _ := startedKit(t, f)
+	seen := partitionChanges(ck)
+	expect.Equal(t, expect.Receive(t, seen), "start a<-b:1 true")
+	f.change(func() { f.primary = "b"; f.add(partitionChange, `,"change_reason":"failover"`) })
+	expect.Equal(t, expect.Receive(t, seen), "failover <- false")
+}
+
+func TestAHookGetsTheOwnPartitionsAgainWhenEventsAreLostOrTheClusterWasRestored(t *testing.T) {
+	f := &fakeCluster{id: "c100010001", primary: "a"}
+	ck, logged := startedKit(t, f)
+	seen := partitionChanges(ck)
+	expect.Equal(t, expect.Receive(t, seen), "start a<- true")
+	f.change(func() { f.add("node_join", ""); f.oldest = 2 })
+	expect.Equal(t, expect.Receive(t, seen), "gap a<- true")
+	expectText(t, expect.Receive(t, logged), "missed events up to number 1")
+	f.change(func() { f.id = "c100020001"; f.add("node_join", "") })
+	expect.Equal(t, expect.Receive(t, seen), "gap a<- true")
+}
+
+func TestHooksGoOnAfterAPanic(t *testing.T) {
+	f := &fakeCluster{id: "c100010001", primary: "a"}
+	ck, logged := startedKit(t, f)
+	joined := make(chan string, 1)
+	ck.OnNodeJoin(func(*NodeJoinEvent) { panic("boom") })
+	ck.OnNodeJoin(func(event *NodeJoinEvent) { joined <- event.Node.ID })
+	f.change(func() { f.add("node_join", `,"node":{"id":"b"}`) })
+	expect.Equal(t, expect.Receive(t, joined), "b")
+	expectText(t, expect.Receive(t, logged), "a hook for node_join has failed: panic: boom")
+}
+
+func TestStartFailsBesideAnotherNode(t *testing.T) {
+	ck := expect.Must(New(Options{NodeID: "b", HTTPAddr: fakeNode(t, new(fakeCluster).handle)}))
+	defer ck.Stop()
+	expectText(t, ck.Start().Error(), `Options.NodeID is "b"`, `is "a"`)
+}

@@ -1,0 +1,218 @@
+package clusterkit
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"sync"
+	"time"
+)
+
+const defaultLockTTL = 15 * time.Second
+
+// LockOptions may be left empty.
+type LockOptions struct {
+	// TTL is how long a holder may be silent before it loses the lock. Others can have the lock after as long
+	// again. The default is 15 s. Below 2 s, a change of the leader can cost the lock.
+	TTL time.Duration
+	// Name tells people who holds the lock.
+	Name string
+}
+
+// A Lock is held by at most one program. A goroutine renews it until Unlock.
+//
+// A program that stands still can lose the lock in the middle of a step. So write with [FencedBy], or send Index
+// to whatever the lock protects, and have it refuse a lower number than it has seen.
+type Lock struct {
+	key     string
+	index   uint64
+	session *session
+
+	unlock    sync.Once
+	unlockErr error
+}
+
+// Lock waits until it has the lock on a key, or until ctx ends: also while the cluster has no majority or no node
+// responds. If others held the lock until then, the error is both [ErrLocked] and that of ctx.
+// The lock outlives ctx.
+func (c *Client) Lock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
+	taker := lockTaker{client: c, key: key, options: options}
+	defer taker.giveUp()
+	var refusal *Error // the last one that says who is in the way
+	for {
+		lock, err := taker.try(ctx)
+		failure := details(err)
+		switch {
+		case err == nil:
+			return lock, nil
+		case failure.Code == ErrLocked || failure.Code == ErrLockDelayed:
+			refusal = failure
+			if err := taker.awaitRelease(ctx, failure); err != nil && ctx.Err() == nil {
+				return nil, err
+			}
+		case failure.passing:
+			refusal = nil
+			sleep(ctx, longer(firstPause, failure.retryAfter))
+		case failure.Code != ErrCanceled:
+			return nil, err
+		}
+		if ctx.Err() != nil && refusal != nil {
+			return nil, newError(ErrLocked, NotApplied, "%s", refusal.Message).with(ctx.Err())
+		} else if ctx.Err() != nil {
+			return nil, newError(ErrCanceled, NotApplied, "%s", failure.Message).with(ctx.Err())
+		}
+	}
+}
+
+// TryLock is [Client.Lock] without the wait. It fails with [ErrLocked] if the lock is not free.
+func (c *Client) TryLock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
+	taker := lockTaker{client: c, key: key, options: options}
+	defer taker.giveUp()
+	lock, err := taker.try(ctx)
+	if errors.Is(err, ErrLockLost) { // a frozen node has used up the time of the session
+		lock, err = taker.try(ctx)
+	}
+	if errors.Is(err, ErrLockDelayed) {
+		return nil, newError(ErrLocked, NotApplied, "%s", details(err).Message).with(err)
+	}
+	return lock, err
+}
+
+// Index is the fencing number. Every later holder has a higher one.
+func (l *Lock) Index() uint64 { return l.index }
+
+// Fence is for [FencedBy] and [Held].
+func (l *Lock) Fence() Fence { return Fence{Lock: l.key, LockIndex: l.index} }
+
+// Context ends as soon as the lock cannot be kept, with a third of the TTL left, and at Unlock. Its Done and Err
+// read a clock that counts a suspend of the machine, so they are right also just after a standstill.
+func (l *Lock) Context() context.Context { return l.session.term }
+
+// Err is nil while the lock is held. Afterwards it is [ErrLockLost], with the reason.
+func (l *Lock) Err() error { return l.session.err() }
+
+// Unlock passes the lock on at once. It tries for a second even if ctx has ended, so it suits a defer.
+// It fails with [ErrLockLost] if the lock was lost before. After any other error the lock expires by itself.
+// Further calls return what the first one did.
+func (l *Lock) Unlock(ctx context.Context) error {
+	l.unlock.Do(func() {
+		l.unlockErr = l.Err()
+		l.session.stop(errors.New("it was unlocked"))
+		if l.unlockErr == nil {
+			l.unlockErr = l.release(ctx)
+		}
+		l.session.end("")
+	})
+	return l.unlockErr
+}
+
+func (l *Lock) release(ctx context.Context) error {
+	if ctx.Err() != nil {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(context.Background(), goodbyeTimeout)
+		defer cancel()
+	}
+	_, err := l.session.put(ctx, l.key, "release")
+	if failure := details(err); failure.status == http.StatusConflict && failure.Outcome == NotApplied {
+		return newError(ErrLockLost, NotApplied, "%s", failure.Message)
+	}
+	return err
+}
+
+// A lockTaker is what the attempts at one lock share.
+type lockTaker struct {
+	client  *Client
+	key     string
+	options LockOptions
+
+	session  *session
+	mayHold  bool // an attempt has had no response
+	releases *Stream[Event]
+}
+
+func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
+	if t.key == "" {
+		return nil, newError(ErrInvalid, NotApplied, "a lock needs a key")
+	}
+	if t.session != nil && t.session.err() != nil {
+		t.endSession()
+	}
+	if t.session == nil {
+		var err error
+		if t.session, err = t.client.newSession(ctx, t.options); err != nil {
+			return nil, err
+		}
+	}
+	in, err := t.session.put(ctx, t.key, "acquire")
+	if failure := details(err); failure.Code == "no_session" {
+		t.session.stop(err)
+	} else if err != nil {
+		t.mayHold = t.mayHold || failure.Outcome == Unknown
+		return nil, err
+	}
+	if lost := t.session.err(); lost != nil {
+		t.mayHold = true
+		failure := details(lost)
+		failure.passing = true // with a new session
+		return nil, failure
+	}
+	lock := &Lock{key: t.key, index: in.number("X-ClusterKit-Lock-Index"), session: t.session}
+	t.session.lock.Store(lock.index)
+	t.session = nil
+	return lock, nil
+}
+
+// awaitRelease returns when another attempt makes sense. Its errors are those that waiting cannot mend.
+func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
+	if t.releases == nil { // before the next attempt, so that no release is missed
+		var err error
+		if t.releases, err = t.client.Events(ctx, "session_change"); details(err).passing {
+			return nil
+		}
+		return err
+	}
+	patience := longestSilence // a cluster that was founded anew tells of no release
+	if refusal.Code == ErrLockDelayed {
+		patience = longer(refusal.retryAfter, firstPause)
+	}
+	timer := time.NewTimer(patience)
+	defer timer.Stop()
+	for {
+		select {
+		case <-timer.C:
+			return nil
+		case event, ok := <-t.releases.C:
+			if !ok {
+				return t.releases.Err()
+			}
+			var told struct{ Change, Key string }
+			if event.Type == Gap || event.Decode(&told) != nil || told.Change == "released" && told.Key == t.key {
+				return nil
+			}
+		}
+	}
+}
+
+func (t *lockTaker) endSession() {
+	key := ""
+	if t.mayHold {
+		key = t.key
+	}
+	t.session.end(key)
+	t.session, t.mayHold = nil, false
+}
+
+// giveUp frees what no Lock has taken over.
+func (t *lockTaker) giveUp() {
+	if t.releases != nil {
+		t.releases.Close()
+	}
+	if t.session != nil {
+		t.endSession()
+	}
+}
+
+func (s *session) put(ctx context.Context, key, action string) (*response, error) {
+	return s.client.sendForKey(ctx, request{method: http.MethodPut}, key, url.Values{action: {s.id}})
+}

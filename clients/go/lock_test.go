@@ -1,0 +1,109 @@
+package clusterkit
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"clusterkit/internal/expect"
+)
+
+// lockedClient has a lock with a ttl of an hour. The test gets all later requests but the end of the session.
+func lockedClient(t *testing.T) (*testClient, *Lock, <-chan call) {
+	calls := make(chan call, 1000)
+	c := newTestClient(t, time.Hour, fakeNode(t, func(one call) {
+		switch {
+		case one.URL.Path == "/v1/sessions" || one.Method == "DELETE":
+			one.respond(200, `{"id":"s"}`)
+		case one.URL.Query().Has("acquire"):
+			one.respond(200, "{}", "X-ClusterKit-Lock-Index", "52")
+		default:
+			calls <- one
+		}
+	}))
+	return c, expect.Must(c.Lock(background, "job", LockOptions{TTL: time.Hour})), calls
+}
+
+func TestALockCountsFromWhenItsRenewalWasSentAndKnowsOfASuspendAtOnce(t *testing.T) {
+	c, lock, calls := lockedClient(t)
+	c.pass(20 * time.Minute)
+	renewal := expect.Receive(t, calls)
+	c.pass(15 * time.Minute)
+	renewal.respond(200, `{"locks":[{"key":"job","index":52}]}`)
+	expect.Eventually(t, "it is renewed", func() bool { return lock.session.endsAt() == 2*time.Hour })
+	c.pass(25*time.Minute - 1)
+	expect.NoError(t, lock.Context().Err())
+	expect.NoError(t, lock.Err())
+	c.pass(1)
+	expect.Error(t, lock.Context().Err(), context.Canceled)
+	expect.Error(t, lock.Err(), ErrLockLost)
+	expect.Error(t, lock.Unlock(background), ErrLockLost)
+}
+
+func TestALockWakesThoseThatWaitWhenASuspendComesDuringARenewal(t *testing.T) {
+	c, lock, calls := lockedClient(t)
+	done := lock.Context().Done()
+	c.pass(20 * time.Minute)
+	expect.Receive(t, calls)
+	c.pass(time.Hour)
+	expect.Receive(t, done)
+}
+
+func TestALockIsLostWhenTheClusterSaysSo(t *testing.T) {
+	for _, respond := range []func(call){
+		func(one call) { one.refuse(404, ErrNotFound) },
+		func(one call) { one.respond(200, `{"locks":[]}`) },
+	} {
+		c, lock, calls := lockedClient(t)
+		c.pass(20 * time.Minute)
+		expect.Receive(t, calls).refuse(503, ErrNoLeader)
+		respond(expect.Receive(t, calls))
+		expect.Receive(t, lock.Context().Done())
+		expect.Error(t, lock.Err(), ErrLockLost)
+		c.Close()
+	}
+}
+
+func TestALockEndsWithItsClient(t *testing.T) {
+	c, lock, _ := lockedClient(t)
+	c.Close()
+	expect.Error(t, lock.Context().Err(), context.Canceled)
+	expectText(t, lock.Err().Error(), "the client is closed")
+}
+
+func TestUnlockReleasesAlsoWithAContextThatHasEnded(t *testing.T) {
+	_, lock, calls := lockedClient(t)
+	inBackground(func() error { return lock.Unlock(lock.Context()) })
+	release := expect.Receive(t, calls)
+	expect.Equal(t, release.RequestURI, "/v1/kv/job?release=s")
+	expect.Error(t, lock.Context().Err(), context.Canceled)
+	release.respond(200, "{}")
+}
+
+func TestLockWaitsLongerThanTheClientsTimeoutForAMajority(t *testing.T) {
+	keys := make(chan string, 1000) // a new one for each call
+	c := newTestClient(t, 100*time.Millisecond, fakeNode(t, func(one call) {
+		keys <- one.Header.Get("Idempotency-Key")
+		one.refuse(503, ErrNoLeader)
+	}))
+	ctx, cancel := context.WithCancel(background)
+	result := inBackground(func() error { return expect.ErrorOf(c.Lock(ctx, "job", LockOptions{})) })
+	for seen := map[string]bool{}; len(seen) < 3; {
+		seen[expect.Receive(t, keys)] = true
+	}
+	cancel()
+	expect.Error(t, expect.Receive(t, result), ErrCanceled, context.Canceled)
+}
+
+func TestLockReleasesWhatItMayHaveGotWhenItGivesUp(t *testing.T) {
+	node, calls := scriptedNode(t)
+	c := newTestClient(t, time.Hour, node)
+	ctx, cancel := context.WithCancel(background)
+	result := inBackground(func() error { return expect.ErrorOf(c.Lock(ctx, "job", LockOptions{})) })
+	expect.Receive(t, calls).respond(200, `{"id":"s"}`)
+	expect.Equal(t, strings.HasSuffix(expect.Receive(t, calls).RequestURI, "?acquire=s"), true)
+	cancel()
+	expect.Equal(t, expect.Receive(t, calls).RequestURI, "/v1/kv/job?release=s")
+	expect.Error(t, expect.Receive(t, result), context.Canceled)
+}

@@ -1,0 +1,318 @@
+package clusterkit
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"clusterkit/internal/lease"
+)
+
+const (
+	longestWait        = 30 * time.Second       // proxies end requests that are silent for long
+	longestWorkerPause = 250 * time.Millisecond // between attempts that may succeed any moment
+)
+
+// A lane has one request at a time.
+type lane struct {
+	freeAt   time.Duration // lease.Never while a request is under way
+	failures int           // in a row
+}
+
+// An exchange is a request of a worker with its end.
+type exchange struct {
+	lane     *lane
+	place    int
+	report   lease.Report
+	response lease.Response
+	failure  *Error
+}
+
+// renewals is the worker's own goroutine: it renews the lease, starts and stops work, and leaves.
+//
+// One lane always has a request that waits for a change. The other lane tells of releases and of a leave, and does
+// not wait. A release changes the grants and so ends the wait: no request is ever abandoned.
+type renewals struct {
+	*Worker
+	calls   *calls // outlive those of the client, for the leave
+	clock   lease.Clock
+	rules   *lease.Worker
+	runName string
+
+	waiting, urgent lane
+	exchanges       chan exchange
+	ended           chan string // partitions whose callbacks have ended
+	leaseEnd        lease.Time  // for the grants
+
+	hasJoined     bool
+	mayHaveJoined bool
+	makesGroup    bool
+	repeatsNews   bool
+	reported      Code          // the last refusal that the user was told
+	overrun       time.Duration // the last end of a lease that the user was told
+}
+
+func newRenewals(w *Worker) *renewals {
+	return &renewals{
+		Worker: w, calls: w.client.calls.apart(), clock: w.client.clock, runName: randomHex(16), makesGroup: true,
+		rules: lease.NewWorker(w.options.StopTime), exchanges: make(chan exchange, 2), ended: make(chan string),
+	}
+}
+
+// run returns after the leave.
+func (r *renewals) run() error {
+	defer r.calls.life.end()
+	for leave := r.leave.Done(); r.advance(); {
+		r.sendWhatIsDue()
+		timer := time.NewTimer(r.sleepTime())
+		select {
+		case <-timer.C:
+		case <-leave:
+			leave = nil
+			r.rules.Leave()
+		case done := <-r.exchanges:
+			r.take(done)
+		case partition := <-r.ended:
+			r.takeEnded(partition)
+		}
+		timer.Stop()
+	}
+	return r.sayGoodbye()
+}
+
+// advance returns false when the worker leaves, and all work has ended.
+func (r *renewals) advance() bool {
+	now := r.clock()
+	if now >= r.rules.StopsAt() {
+		lost := newError(ErrLeaseLost, NoChange, "the lease was not renewed in time")
+		if problem := r.problem.Load(); problem != nil {
+			lost.Message += ": " + problem.Message
+		}
+		r.report(lost)
+	}
+	stop, start := r.rules.Advance(now)
+	for _, one := range stop {
+		r.grants[one.Partition].work.Cancel()
+		close(r.grants[one.Partition].ordered)
+	}
+	end := r.leaseEnd.Load()
+	if r.overrun < end && end <= now && len(r.grants) > 0 {
+		r.overrun = end
+		for _, grant := range r.grants {
+			grant.lease.Err() // tells those that wait
+		}
+		const format = "the lease is over, and the work of %d grants has not ended"
+		r.report(newError(ErrLeaseOverrun, NoChange, format, len(r.grants)))
+	}
+	r.leaseEnd.Store(r.rules.LeaseEnd()) // grants that are gone must not see the longer lease, and new ones must
+	for _, one := range start {
+		r.start(one)
+	}
+	return !r.rules.IsDone()
+}
+
+func (r *renewals) start(granted lease.Grant) {
+	grant := &Grant{Group: r.group, Partition: granted.Partition, Epoch: granted.Epoch, ordered: make(chan struct{})}
+	grant.work = lease.NewContext(r.clock, func() time.Duration { return r.leaseEnd.Load() - r.options.StopTime })
+	grant.lease = lease.NewContext(r.clock, r.leaseEnd.Load)
+	r.mutex.Lock()
+	r.grants[granted.Partition] = grant
+	r.mutex.Unlock()
+	r.calls.life.spawn(context.Background(), func(context.Context) {
+		defer func() { r.ended <- granted.Partition }() // also after runtime.Goexit
+		defer grant.work.Cancel()
+		r.serve(grant)
+	})
+}
+
+// takeEnded takes all that have ended by now, so that one request tells of them.
+func (r *renewals) takeEnded(partition string) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	for {
+		delete(r.grants, partition)
+		r.rules.Stopped(partition)
+		select {
+		case partition = <-r.ended:
+		default:
+			return
+		}
+	}
+}
+
+func (r *renewals) sleepTime() time.Duration {
+	now := r.clock()
+	until := shorter(shorter(r.waiting.freeAt, r.rules.StopsAt()), now+lease.LongestSleep)
+	for _, at := range []time.Duration{r.urgent.freeAt, r.rules.LeaseEnd()} {
+		if at > now {
+			until = shorter(until, at)
+		}
+	}
+	return until - now
+}
+
+func (r *renewals) sendWhatIsDue() {
+	if now := r.clock(); now >= r.waiting.freeAt {
+		r.send(&r.waiting, now)
+	} else if now >= r.urgent.freeAt && (r.repeatsNews || r.rules.HasNews()) {
+		r.send(&r.urgent, now)
+	}
+}
+
+func (r *renewals) send(on *lane, now time.Duration) {
+	isUrgent := on.failures > 0 || r.repeatsNews || r.rules.HasNews()
+	done := exchange{lane: on, place: int(r.calls.preferred.Load()), report: r.rules.Request(now)}
+	wait := shorter(done.report.Wait, longestWait)
+	if isUrgent {
+		wait = 0
+	}
+	var told struct {
+		Version uint64
+		LeaseMs int64 `json:"lease_ms"`
+		Grants  []lease.Grant
+	}
+	out := request{method: http.MethodPost, target: r.path() + "?wait=" + durationText(wait), into: &told}
+	out.json = r.body(done.report)
+	on.freeAt, r.repeatsNews = lease.Never, false
+	r.calls.life.spawn(context.Background(), func(ctx context.Context) {
+		var in *response
+		if in, done.failure = r.calls.ask(ctx, done.place, out, wait+r.patience()); in != nil && told.LeaseMs <= 0 {
+			done.failure = notFromANode(in, out)
+		}
+		done.response = lease.Response{
+			Version: told.Version, Lease: time.Duration(told.LeaseMs) * time.Millisecond, Grants: told.Grants,
+		}
+		r.exchanges <- done
+	})
+}
+
+// body says who the worker is each time: the cluster may have forgotten the run meanwhile.
+func (r *renewals) body(report lease.Report) any {
+	body := struct {
+		Run        string             `json:"run"`
+		Version    uint64             `json:"version"`
+		TTL        wireDuration       `json:"ttl"`
+		Weight     int                `json:"weight"`
+		Address    string             `json:"address,omitempty"`
+		Zone       string             `json:"zone,omitempty"`
+		Released   []lease.Grant      `json:"released,omitempty"`
+		Leaving    bool               `json:"leaving,omitempty"`
+		Load       map[string]float64 `json:"load,omitempty"`
+		Partitions int                `json:"partitions,omitempty"`
+	}{
+		Run: r.runName, Version: report.Version, Released: report.Released, Leaving: report.Leaving,
+		TTL: wireDuration(r.options.TTL), Weight: r.options.Weight, Address: r.options.Address, Zone: r.options.Zone,
+		Load: map[string]float64{},
+	}
+	for partition, grant := range r.grants {
+		if load := grant.load.Load(); load != nil {
+			body.Load[partition] = *load
+		}
+	}
+	if r.makesGroup {
+		body.Partitions = r.options.Partitions
+	}
+	return body
+}
+
+func (r *renewals) path() string { return groupPath(r.group) + "/workers/" + segment(r.options.ID) }
+
+// patience is what a node gets beyond the wait. A leader may try for 0.5 s to write a release.
+func (r *renewals) patience() time.Duration {
+	ttl := r.options.TTL
+	return shorter(longer(ttl/10, shorter(ttl/4, 600*time.Millisecond)), 10*time.Second)
+}
+
+func (r *renewals) take(done exchange) {
+	if done.failure == nil || done.failure.status != 0 {
+		r.wasAnswered.Store(true)
+	}
+	switch {
+	case done.failure == nil:
+		r.heard(done)
+	case done.failure.passing:
+		r.failed(done, done.failure.retryAfter)
+	default:
+		r.refused(done)
+	}
+}
+
+func (r *renewals) heard(done exchange) {
+	now, on := r.clock(), done.lane
+	r.mayHaveJoined, r.makesGroup = true, false
+	if !r.rules.Heard(done.report, done.response, now) {
+		// Mostly the other lane was faster. A cluster that was founded anew goes on like this.
+		on.freeAt = now + shorter(time.Duration(on.failures*on.failures)*time.Millisecond, longestWorkerPause)
+		on.failures++
+		return
+	}
+	*on, r.reported = lane{}, ""
+	r.problem.Store(nil)
+	if !r.hasJoined {
+		r.hasJoined = true
+		r.decide(nil)
+	}
+}
+
+// decide tells Join the first decision.
+func (r *renewals) decide(err error) {
+	select {
+	case r.decided <- err:
+	default:
+	}
+}
+
+func isMendedByWaiting(code Code) bool {
+	return code == "worker_ended" || code == "worker_runs" || code == "group_in_use"
+}
+
+func endsTheRun(code Code) bool { return isMendedByWaiting(code) || code == ErrNotFound }
+
+func (r *renewals) refused(done exchange) {
+	code := done.failure.Code
+	if endsTheRun(code) {
+		r.rules.Ended(done.report)
+	}
+	if code == ErrNotFound && r.options.Partitions != 0 && !r.makesGroup {
+		r.makesGroup = true
+		r.failed(done, 0)
+		return
+	}
+	pause := pauseAfterFail // it needs an operator
+	if isMendedByWaiting(code) {
+		pause = longestWorkerPause / 2
+	}
+	if !isMendedByWaiting(code) && !r.hasJoined {
+		r.decide(done.failure)
+	} else if code != r.reported {
+		r.reported = code
+		r.report(done.failure)
+	}
+	r.failed(done, pause)
+}
+
+func (r *renewals) failed(done exchange, leastPause time.Duration) {
+	r.problem.Store(done.failure)
+	r.mayHaveJoined = r.mayHaveJoined || done.failure.Outcome == Unknown
+	r.repeatsNews = r.repeatsNews || done.lane == &r.urgent
+	r.calls.moveOnFrom(done.place)
+	done.lane.failures++
+	pause := pauseBefore(done.lane.failures, len(r.calls.bases), chance())
+	pause = shorter(pause, shorter(longestWorkerPause, r.patience()/2))
+	done.lane.freeAt = r.clock() + longer(pause, leastPause)
+}
+
+func (r *renewals) sayGoodbye() error {
+	if !r.mayHaveJoined && r.waiting.freeAt != lease.Never {
+		return nil
+	}
+	timeout := shorter(r.calls.timeout, r.patience()*time.Duration(len(r.calls.bases)+1))
+	out := request{method: http.MethodDelete, target: r.path() + "?run=" + r.runName, timeout: timeout}
+	_, err := r.calls.send(context.Background(), out)
+	failure := details(err)
+	if err == nil || endsTheRun(failure.Code) {
+		return nil
+	}
+	const format = "the leave is not confirmed; the partitions move when the lease is over: %s"
+	return newError(failure.Code, failure.Outcome, format, failure.Message)
+}

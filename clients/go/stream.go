@@ -1,0 +1,119 @@
+package clusterkit
+
+import (
+	"context"
+	"net/http"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	longestPoll  = 10 * time.Second
+	pollGrace    = 3 * time.Second // for the response to a poll that is over
+	shortestPoll = 100 * time.Millisecond
+)
+
+// A Stream delivers events or changes in order. When a node fails it goes on at another one, and no item is missing
+// or comes twice. It asks for more only when the items so far were received.
+type Stream[Item any] struct {
+	// C is closed when the stream's context ends, by Close, or by a refusal that waiting cannot mend.
+	C <-chan Item
+
+	cancel  context.CancelFunc
+	done    chan struct{}
+	err     atomic.Pointer[Error]
+	problem atomic.Pointer[Error]
+}
+
+// Err says why C was closed. It is nil while the stream runs.
+func (s *Stream[Item]) Err() error { return loadError(&s.err) }
+
+// Problem says why the last request has failed, and is nil after a success. The stream goes on asking.
+func (s *Stream[Item]) Problem() error { return loadError(&s.problem) }
+
+// Close ends the stream, and waits for its goroutine. Ending its context is enough to free it.
+func (s *Stream[Item]) Close() {
+	s.cancel()
+	<-s.done
+}
+
+func loadError(from *atomic.Pointer[Error]) error {
+	if failure := from.Load(); failure != nil {
+		return failure
+	}
+	return nil
+}
+
+// A source makes the requests of a stream, and remembers its place.
+type source[Item any] interface {
+	// poll waits at one node for longestPoll at most. It reports whether that node had news, also without items.
+	poll(ctx context.Context, c *calls, place int) (items []Item, news bool, failure *Error)
+}
+
+// newStream delivers first, and then what the source finds.
+func newStream[Item any](caller context.Context, c *calls, first []Item, from source[Item]) (*Stream[Item], error) {
+	out := make(chan Item)
+	caller, cancel := context.WithCancel(caller)
+	s := &Stream[Item]{C: out, cancel: cancel, done: make(chan struct{})}
+	started := c.life.spawn(caller, func(ctx context.Context) {
+		defer close(s.done)
+		defer close(out)
+		defer cancel()
+		failure := s.run(ctx, c, out, first, from)
+		if failure == nil {
+			failure = c.interrupted(caller, &failures{request: request{method: http.MethodGet}})
+		}
+		s.err.Store(failure)
+	})
+	if !started {
+		cancel()
+		return nil, closedError(NoChange)
+	}
+	return s, nil
+}
+
+// run returns nil when ctx has ended.
+func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items []Item, from source[Item]) *Error {
+	for turn := c.rotation(); ; {
+		for _, item := range items {
+			select {
+			case out <- item:
+			case <-ctx.Done():
+				return nil
+			}
+		}
+		var news bool
+		var failure *Error
+		began := time.Now()
+		items, news, failure = from.poll(ctx, c, turn.place)
+		if ctx.Err() != nil {
+			return nil
+		}
+		s.problem.Store(failure)
+		switch {
+		case failure != nil && !failure.passing:
+			return failure
+		case failure != nil:
+			turn.failed(ctx, failure.retryAfter)
+		case news:
+			turn.failures = 0
+		case time.Since(began) < shortestPoll: // the node does not wait, because it stops
+			turn.failed(ctx, 0)
+		default: // a node that is cut off from the cluster has no news either
+			turn.place, turn.failures = (turn.place+1)%turn.count, 0
+		}
+	}
+}
+
+// A rotation chooses the node for the long polls of one goroutine.
+type rotation struct{ place, count, failures int }
+
+func (c *calls) rotation() *rotation {
+	return &rotation{place: int(c.preferred.Load()), count: len(c.bases)}
+}
+
+// failed moves on to the next node, and pauses after each round.
+func (r *rotation) failed(ctx context.Context, leastPause time.Duration) {
+	r.place, r.failures = (r.place+1)%r.count, r.failures+1
+	sleep(ctx, longer(pauseBefore(r.failures, r.count, chance()), leastPause))
+}

@@ -1,0 +1,206 @@
+package clusterkit
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"time"
+	"unicode/utf8"
+)
+
+const versionHeader = "X-ClusterKit-Version"
+
+// A Value is what the cluster keeps under a key.
+type Value struct {
+	Key     string
+	Data    []byte
+	Version uint64        // every write gives a higher one
+	TTL     time.Duration // as it was set, or 0
+}
+
+// A Fence names a lock or a grant. A write that carries it is applied only while that lock or grant is held.
+// [Lock.Fence] and [Grant.Fence] return one.
+type Fence struct {
+	Lock      string
+	LockIndex uint64
+
+	Group, Partition string
+	Epoch            uint64
+}
+
+// fields are never empty, so that a node refuses the zero Fence.
+func (f Fence) fields() map[string]any {
+	if f.Lock != "" {
+		return map[string]any{"lock": f.Lock, "lock_index": f.LockIndex}
+	}
+	return map[string]any{"group": f.Group, "partition": f.Partition, "epoch": f.Epoch}
+}
+
+// A ReadOption changes how values are read.
+type ReadOption struct{ query url.Values }
+
+// Local reads what one node has, without asking the leader. That may be old, and works without a majority.
+func Local() ReadOption { return ReadOption{url.Values{"consistency": {"local"}}} }
+
+// A WriteOption adds a condition or a time to live to a write.
+type WriteOption struct{ query url.Values }
+
+// IfVersion lets a write fail with [ErrVersionConflict] unless the value has this version. 0 means no value.
+func IfVersion(version uint64) WriteOption { return WriteOption{url.Values{"cas": {decimal(version)}}} }
+
+// WithTTL has the cluster delete the value after this time, never earlier. A later write without it keeps the value.
+func WithTTL(ttl time.Duration) WriteOption {
+	return WriteOption{url.Values{"ttl": {durationText(ttl)}}}
+}
+
+// FencedBy lets a write fail with [ErrFenced] unless the cluster still counts the lock or grant as held.
+func FencedBy(fence Fence) WriteOption {
+	query := url.Values{}
+	for name, field := range fence.fields() {
+		if number, ok := field.(uint64); ok {
+			field = decimal(number)
+		}
+		query.Set(name, field.(string))
+	}
+	return WriteOption{query}
+}
+
+// queryOf keeps an option that is given twice, so that the node refuses the request.
+func queryOf[Option ReadOption | WriteOption](options []Option) url.Values {
+	query := url.Values{}
+	for _, option := range options {
+		for name, values := range ReadOption(option).query {
+			query[name] = append(query[name], values...)
+		}
+	}
+	return query
+}
+
+// Get returns the newest value of a key, or [ErrNotFound].
+func (c *Client) Get(ctx context.Context, key string, options ...ReadOption) (Value, error) {
+	r := request{method: http.MethodGet}
+	in, err := c.sendForKey(ctx, r, key, queryOf(options))
+	if err != nil {
+		return Value{}, err
+	}
+	ttl, err := durationIn(in.header.Get("X-ClusterKit-Ttl"))
+	if err != nil {
+		return Value{}, notFromANode(in, r)
+	}
+	return Value{key, in.body, in.number(versionHeader), ttl}, nil
+}
+
+// Set writes a value, and returns its new version.
+func (c *Client) Set(ctx context.Context, key string, data []byte, options ...WriteOption) (uint64, error) {
+	in, err := c.sendForKey(ctx, request{method: http.MethodPut, body: data}, key, queryOf(options))
+	if err != nil {
+		return 0, err
+	}
+	return in.number(versionHeader), nil
+}
+
+// Delete removes a value, and reports whether there was one.
+func (c *Client) Delete(ctx context.Context, key string, options ...WriteOption) (bool, error) {
+	_, err := c.sendForKey(ctx, request{method: http.MethodDelete}, key, queryOf(options))
+	return wasThere(err)
+}
+
+// DeletePrefix removes all values whose keys begin with prefix, in one step, and returns their number.
+func (c *Client) DeletePrefix(ctx context.Context, prefix string) (int, error) {
+	var told struct{ Deleted int }
+	target := withQuery("/v1/kv", url.Values{"prefix": {prefix}})
+	_, err := c.calls.send(ctx, request{method: http.MethodDelete, target: target, into: &told})
+	return told.Deleted, err
+}
+
+// Keys returns the keys that begin with prefix, in the order of their bytes. Each thousand is read at another moment.
+func (c *Client) Keys(ctx context.Context, prefix string, options ...ReadOption) ([]string, error) {
+	values, err := c.list(ctx, prefix, queryOf(options))
+	if err != nil {
+		return nil, err
+	}
+	keys := make([]string, len(values))
+	for i, value := range values {
+		keys[i] = value.Key
+	}
+	return keys, nil
+}
+
+// Values is like [Client.Keys], with the data. [Client.Watch] gives all values as of one moment.
+func (c *Client) Values(ctx context.Context, prefix string, options ...ReadOption) ([]Value, error) {
+	query := queryOf(options)
+	query.Set("values", "true")
+	return c.list(ctx, prefix, query)
+}
+
+func (c *Client) list(ctx context.Context, prefix string, query url.Values) ([]Value, error) {
+	query.Set("prefix", prefix)
+	query.Set("limit", "1000")
+	var values []Value
+	for {
+		var page struct {
+			Keys      []wireValue
+			HasMore   bool   `json:"has_more"`
+			NextAfter string `json:"next_after"`
+		}
+		if _, err := c.calls.get(ctx, withQuery("/v1/kv", query), &page); err != nil {
+			return nil, err
+		}
+		for _, told := range page.Keys {
+			values = append(values, told.value())
+		}
+		if !page.HasMore {
+			return values, nil
+		}
+		query.Set("after", page.NextAfter)
+	}
+}
+
+func (c *Client) sendForKey(ctx context.Context, r request, key string, query url.Values) (*response, error) {
+	if key == "" { // the path would be that of all values
+		return nil, newError(ErrInvalid, r.outcome(false), "a key must have 1 to 512 bytes, this one has 0")
+	}
+	r.target = withQuery("/v1/kv/"+segment(key), query)
+	return c.calls.send(ctx, r)
+}
+
+// wireValue is a value in the JSON of a node.
+type wireValue struct {
+	Key     string
+	Version uint64
+	Text    *string `json:"value"`
+	Bytes   []byte  `json:"value_base64"`
+	TTL     wireDuration
+}
+
+func (w wireValue) value() Value {
+	value := Value{w.Key, w.Bytes, w.Version, time.Duration(w.TTL)}
+	if w.Text != nil {
+		value.Data = []byte(*w.Text)
+	}
+	return value
+}
+
+// wireDuration is a duration in the JSON of the API.
+type wireDuration time.Duration
+
+func (d wireDuration) MarshalJSON() ([]byte, error) {
+	return json.Marshal(durationText(time.Duration(d)))
+}
+
+func (d *wireDuration) UnmarshalText(text []byte) error {
+	read, err := durationIn(string(text))
+	*d = wireDuration(read)
+	return err
+}
+
+// checkUTF8 refuses names that encoding/json would silently turn into other names.
+func checkUTF8(what string, names ...string) error {
+	for _, name := range names {
+		if !utf8.ValidString(name) {
+			return newError(ErrInvalid, NotApplied, "%s %q: allowed is UTF-8", what, name)
+		}
+	}
+	return nil
+}
