@@ -33,21 +33,24 @@ type Config struct {
 }
 
 // ConfigFromEnv reads the variables of the command clusterkit: CLUSTERKIT_ADDRESS, which may name several nodes
-// with commas between them, CLUSTERKIT_TOKEN, CLUSTERKIT_TOKEN_FILE, CLUSTERKIT_AUTHORITIES,
+// with commas between them, CLUSTERKIT_TOKEN or else CLUSTERKIT_TOKEN_FILE, CLUSTERKIT_AUTHORITIES,
 // CLUSTERKIT_CERTIFICATE and CLUSTERKIT_KEY. The default address is 127.0.0.1:8080.
 func ConfigFromEnv() Config {
 	addresses := strings.Fields(strings.ReplaceAll(os.Getenv("CLUSTERKIT_ADDRESS"), ",", " "))
 	if len(addresses) == 0 {
 		addresses = []string{"127.0.0.1:8080"}
 	}
-	return Config{
+	config := Config{
 		Addresses:   addresses,
 		Token:       os.Getenv("CLUSTERKIT_TOKEN"),
-		TokenFile:   os.Getenv("CLUSTERKIT_TOKEN_FILE"),
 		Authorities: os.Getenv("CLUSTERKIT_AUTHORITIES"),
 		Certificate: os.Getenv("CLUSTERKIT_CERTIFICATE"),
 		Key:         os.Getenv("CLUSTERKIT_KEY"),
 	}
+	if config.Token == "" {
+		config.TokenFile = os.Getenv("CLUSTERKIT_TOKEN_FILE")
+	}
+	return config
 }
 
 func (c Config) usesTLS() bool {

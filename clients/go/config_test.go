@@ -82,6 +82,8 @@ func TestReadsTheVariablesOfTheCommand(t *testing.T) {
 		t.Setenv("CLUSTERKIT_"+name, value)
 	}
 	expect.Equal(t, ConfigFromEnv(), Config{
-		Addresses: []string{"a:1", "b:2"}, Token: "t", TokenFile: "f", Authorities: "a", Certificate: "c", Key: "k",
+		Addresses: []string{"a:1", "b:2"}, Token: "t", Authorities: "a", Certificate: "c", Key: "k",
 	})
+	t.Setenv("CLUSTERKIT_TOKEN", "")
+	expect.Equal(t, ConfigFromEnv().TokenFile, "f")
 }

@@ -107,6 +107,7 @@ func (c *Client) Delete(ctx context.Context, key string, options ...WriteOption)
 }
 
 // DeletePrefix removes all values whose keys begin with prefix, in one step, and returns their number.
+// With more than 5,000 values it fails with the code "too_large", and removes none.
 func (c *Client) DeletePrefix(ctx context.Context, prefix string) (int, error) {
 	var told struct{ Deleted int }
 	target := withQuery("/v1/kv", url.Values{"prefix": {prefix}})

@@ -11,7 +11,7 @@ type part struct {
 	Key, Lock, Group, Partition string
 	Version, Epoch              uint64
 	LockIndex                   uint64 `json:"lock_index"`
-	Exists                      bool
+	Exists                      bool   // false is version 0
 
 	Put, Get, Delete *string
 	DeletePrefix     string `json:"delete_prefix"`
