@@ -22,6 +22,8 @@ type Client struct {
 	clock  lease.Clock
 	owners followedMap
 
+	goodbyeTimeout time.Duration // for the release of what would expire by itself
+
 	mutex   sync.Mutex // guards the rest
 	closing bool
 	groups  map[string]*Group
@@ -42,7 +44,7 @@ func NewClient(config Config) (*Client, error) {
 		groups:  map[string]*Group{},
 		workers: map[*Worker]struct{}{},
 	}
-	c.owners.client = c
+	c.owners.client, c.goodbyeTimeout = c, time.Second
 	return c, nil
 }
 

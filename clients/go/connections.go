@@ -19,6 +19,7 @@ const (
 	connectTimeout   = 2 * time.Second
 	handshakeTimeout = 10 * time.Second
 	longestResponse  = 256 << 20 // a transaction may read 128 values of 1 MiB, in Base64
+	largeBody        = 1 << 20
 	indexHeader      = "X-ClusterKit-Index"
 )
 
@@ -93,11 +94,12 @@ func newConnections(access access) *connections {
 		return secured, nil
 	}
 	return &connections{access, &http.Transport{
-		DialContext:         dialer.DialContext,
-		DialTLSContext:      dialTLS,
-		DisableCompression:  true,
-		MaxIdleConnsPerHost: 64,
-		IdleConnTimeout:     30 * time.Second, // a node closes it after 60 s
+		DialContext:           dialer.DialContext,
+		DialTLSContext:        dialTLS,
+		DisableCompression:    true,
+		MaxIdleConnsPerHost:   64,
+		ExpectContinueTimeout: connectTimeout,
+		IdleConnTimeout:       30 * time.Second, // a node closes it after 60 s
 	}}
 }
 
@@ -147,6 +149,9 @@ func (c *connections) prepare(ctx context.Context, base string, r request) (*htt
 	}
 	if r.json != nil {
 		out.Header.Set("Content-Type", "application/json")
+	}
+	if len(body) > largeBody { // or a failed write would hide the response that refuses the body
+		out.Header.Set("Expect", "100-continue")
 	}
 	if token != "" {
 		out.Header.Set("Authorization", "Bearer "+token)

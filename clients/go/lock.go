@@ -110,7 +110,7 @@ func (l *Lock) Unlock(ctx context.Context) error {
 func (l *Lock) release(ctx context.Context) error {
 	if ctx.Err() != nil {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(context.Background(), goodbyeTimeout)
+		ctx, cancel = context.WithTimeout(context.Background(), l.session.client.goodbyeTimeout)
 		defer cancel()
 	}
 	_, err := l.session.put(ctx, l.key, "release")

@@ -74,11 +74,12 @@ func TestALockEndsWithItsClient(t *testing.T) {
 
 func TestUnlockReleasesAlsoWithAContextThatHasEnded(t *testing.T) {
 	_, lock, calls := lockedClient(t)
-	inBackground(func() error { return lock.Unlock(lock.Context()) })
+	result := inBackground(func() error { return lock.Unlock(lock.Context()) })
 	release := expect.Receive(t, calls)
 	expect.Equal(t, release.RequestURI, "/v1/kv/job?release=s")
 	expect.Error(t, lock.Context().Err(), context.Canceled)
 	release.respond(200, "{}")
+	expect.NoError(t, expect.Receive(t, result))
 }
 
 func TestLockWaitsLongerThanTheClientsTimeoutForAMajority(t *testing.T) {
@@ -104,6 +105,10 @@ func TestLockReleasesWhatItMayHaveGotWhenItGivesUp(t *testing.T) {
 	expect.Receive(t, calls).respond(200, `{"id":"s"}`)
 	expect.Equal(t, strings.HasSuffix(expect.Receive(t, calls).RequestURI, "?acquire=s"), true)
 	cancel()
-	expect.Equal(t, expect.Receive(t, calls).RequestURI, "/v1/kv/job?release=s")
+	for _, target := range []string{"/v1/kv/job?release=s", "/v1/sessions/s"} {
+		goodbye := expect.Receive(t, calls)
+		expect.Equal(t, goodbye.RequestURI, target)
+		goodbye.respond(200, "{}")
+	}
 	expect.Error(t, expect.Receive(t, result), context.Canceled)
 }

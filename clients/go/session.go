@@ -10,8 +10,6 @@ import (
 	"clusterkit/internal/lease"
 )
 
-const goodbyeTimeout = time.Second // for what would end by itself
-
 // A session holds one lock. It is renewed after a third of its time, and given up after two thirds.
 type session struct {
 	client *Client
@@ -112,7 +110,7 @@ func (s *session) err() error {
 // Errors do not count: the session also ends when its time is over.
 func (s *session) end(key string) {
 	s.term.Cancel()
-	ctx, cancel := context.WithTimeout(context.Background(), goodbyeTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), s.client.goodbyeTimeout)
 	defer cancel()
 	if key != "" {
 		_, _ = s.put(ctx, key, "release")

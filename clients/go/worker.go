@@ -88,7 +88,8 @@ type Worker struct {
 // an earlier process with the same id still has its lease. It fails at a refusal that waiting cannot mend, and
 // if no node responds within Config.Timeout.
 //
-// The worker outlives ctx. Gained may be called before Join returns.
+// The worker outlives ctx. Gained may be called before Join returns. Before Join fails, it takes back a join that
+// may have happened.
 func (c *Client) Join(ctx context.Context, group string, options WorkerOptions) (*Worker, error) {
 	options, err := options.withDefaults()
 	if err != nil {

@@ -76,8 +76,7 @@ func awaitCopies(t *testing.T, cluster *nodes.Cluster, reader int, holders ...in
 }
 
 func TestKeysStayReadableWhileNodesJoinAndStop(t *testing.T) {
-	cluster := nodes.Start(t, 3, "cluster.partition_count=16", "cluster.replication_factor=2", "rebalance.grace=1s",
-		"health.interval=200ms", "health.threshold=10")
+	cluster := nodes.Start(t, 3, "cluster.partition_count=16", "cluster.replication_factor=2", "rebalance.grace=1s")
 	stop := map[int]func(){}
 	for number := 1; number <= 3; number++ {
 		stop[number] = startStore(t, cluster, number)

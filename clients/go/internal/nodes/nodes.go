@@ -68,6 +68,7 @@ func (c *Cluster) Start(number int) {
 	settings := append([]string{
 		"node.id=" + ID(number), "node.data_dir=" + filepath.Join(c.folder, ID(number)),
 		"http.listen=" + c.Address(number), "service.kv.address=" + c.ServiceAddress(number),
+		"health.interval=200ms", "health.threshold=15", // a busy machine is no dead node
 	}, c.settings...)
 	for other := range c.processes {
 		settings = append(settings, "cluster.seeds="+c.Address(other))

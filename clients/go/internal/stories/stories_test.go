@@ -61,7 +61,13 @@ func keepBytesAsTheyAre(t *testing.T, client *clusterkit.Client) {
 		expect.Equal(t, expect.Must(client.Transact(ctx, clusterkit.Transaction{Then: then})).Results[1].Data, data)
 		expect.Equal(t, expect.Receive(t, watch.C).Data, data)
 	}
-	expect.Error(t, expect.ErrorOf(client.Set(ctx, "large", make([]byte, 8<<20))), clusterkit.Code("too_large"))
+	large := make([]byte, 20<<20)
+	for attempt := 0; attempt < 20; attempt++ { // the refusal comes while the body may be on its way
+		var refusal *clusterkit.Error
+		expect.Equal(t, errors.As(expect.ErrorOf(client.Set(ctx, "large", large)), &refusal), true)
+		expect.Equal(t, []any{refusal.Code, refusal.Outcome}, []any{clusterkit.Code("too_large"), clusterkit.NotApplied})
+	}
+	expect.Must(client.Transact(ctx, clusterkit.Transaction{Then: []clusterkit.Op{clusterkit.OpSet("large", large[:1<<20])}}))
 	expect.Error(t, expect.ErrorOf(client.Set(ctx, "k", nil, clusterkit.WithTTL(0))), clusterkit.ErrInvalid)
 	expect.Error(t, expect.ErrorOf(client.Set(ctx, "k", nil, clusterkit.FencedBy(clusterkit.Fence{}))), clusterkit.ErrInvalid)
 }
@@ -125,7 +131,7 @@ func takeEveryFieldOfACheck(t *testing.T, client *clusterkit.Client) {
 	}))
 	expect.Equal(t, len(expect.Must(client.Find(ctx, "web"))), 0)
 	found := expect.Must(client.FindAll(ctx, "web"))[0]
-	expect.Equal(t, fmt.Sprint(found.ID, found.Port, found.Meta, found.Problem != ""), "web 180 map[a:b] true")
+	expect.Equal(t, []any{found.ID, found.Port, found.Meta["a"], found.Problem != ""}, []any{"web 1", 80, "b", true})
 	expect.Equal(t, expect.Must(client.Deregister(ctx, "web", "web 1")), true)
 }
 
