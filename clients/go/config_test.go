@@ -1,6 +1,8 @@
 package clusterkit
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -86,4 +88,17 @@ func TestReadsTheVariablesOfTheCommand(t *testing.T) {
 	})
 	t.Setenv("CLUSTERKIT_TOKEN", "")
 	expect.Equal(t, ConfigFromEnv().TokenFile, "f")
+}
+
+func TestSpeaksTLSAsAGivenConfigurationSays(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(indexHeader, "1")
+		w.Write([]byte(r.Header.Get("Authorization")))
+	}))
+	defer server.Close()
+	trusting := server.Client().Transport.(*http.Transport).TLSClientConfig
+	client := expect.Must(NewClient(Config{Addresses: []string{server.Listener.Addr().String()}, TLS: trusting, Token: "t"}))
+	expect.Equal(t, string(expect.Must(client.Get(background, "k")).Data), "Bearer t")
+	client.Close()
+	expect.NoGoroutinesLeft(t)
 }
