@@ -2,7 +2,7 @@ import json
 import unittest
 
 from clusterkit import Outcome
-from clusterkit.connections import Answer, NoAnswer
+from clusterkit.messages import Answer, NoAnswer
 from clusterkit.retrying import Failures, pause_before, refusal_of
 
 SILENCE = NoAnswer("a:1", True, "it has the request")

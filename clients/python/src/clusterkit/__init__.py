@@ -1,8 +1,8 @@
 """Client of a ClusterKit cluster: who owns which key, replicated values, and events."""
 
-from clusterkit.client import Client, Value
+from clusterkit.client import Client
 from clusterkit.cluster_map import Node, Owners
-from clusterkit.errors import Closed, ClusterKitError, Fenced, Outcome, Unreachable, VersionConflict
+from clusterkit.errors import Closed, ClusterKitError, Fenced, Forked, Outcome, Unreachable, VersionConflict
 from clusterkit.events import Event, Events
 from clusterkit.groups.grant import Grant
 from clusterkit.groups.group import Group
@@ -10,14 +10,20 @@ from clusterkit.groups.group_map import Holder, Owner
 from clusterkit.groups.worker import Worker
 from clusterkit.lock import Lock
 from clusterkit.services import Service, Services
+from clusterkit.transaction import Committed, Result, Transaction
+from clusterkit.values import Value
+from clusterkit.watch import Change, Watch
 
 __all__ = [
+    "Change",
     "Client",
     "Closed",
     "ClusterKitError",
+    "Committed",
     "Event",
     "Events",
     "Fenced",
+    "Forked",
     "Grant",
     "Group",
     "Holder",
@@ -26,10 +32,13 @@ __all__ = [
     "Outcome",
     "Owner",
     "Owners",
+    "Result",
     "Service",
     "Services",
+    "Transaction",
     "Unreachable",
     "Value",
     "VersionConflict",
+    "Watch",
     "Worker",
 ]

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import copy
-import http.client
 import os
 import ssl
 from pathlib import Path
+
+from clusterkit.addresses import Address
+
+_LONGEST_TOKEN, _LONGEST_TOKEN_FILE = 4096, 8192
 
 File = str | os.PathLike[str]
 
@@ -54,12 +57,10 @@ class Access:
         token = self._token if self._token_file is None else _token_in(self._token_file)
         return {} if token is None else {"Authorization": f"Bearer {token}"}
 
-    def connection(self, address: str) -> http.client.HTTPConnection:
-        """To an address with or without a scheme. Nothing is connected yet."""
-        scheme, _, host = address.rpartition("://")
-        if scheme == "https" or (not scheme and self._uses_tls):
-            return http.client.HTTPSConnection(host, context=self._context())
-        return http.client.HTTPConnection(host)
+    def context_for(self, address: Address) -> ssl.SSLContext | None:
+        """None: without TLS."""
+        is_over_tls = address.scheme == "https" if address.scheme else self._uses_tls
+        return self._context() if is_over_tls else None
 
     def _context(self) -> ssl.SSLContext:
         if self._given is not None:
@@ -70,6 +71,9 @@ class Access:
         if self._made is None or self._made[0] != state:
             context = ssl.create_default_context(cafile=self._authorities)
             context.minimum_version = ssl.TLSVersion.TLSv1_2
+            # As OpenSSL in the command and in the C++ client, whatever this Python's defaults are.
+            context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
             if self._certificate is not None:
                 context.load_cert_chain(self._certificate, self._key)
             self._made = (state, context)
@@ -77,12 +81,15 @@ class Access:
 
 
 def _token_in(file: File) -> str:
-    return _checked_token(Path(file).read_text("latin-1"), str(file))
+    with open(file, "rb") as opened:
+        content = opened.read(_LONGEST_TOKEN_FILE + 1)
+    text = content.decode("utf-8", "replace") if len(content) <= _LONGEST_TOKEN_FILE else ""
+    return _checked_token(text, f"the token in {os.fspath(file)}")
 
 
 def _checked_token(text: str, place: str) -> str:
     """Names the place, and never what is in it."""
-    token = text.strip()
-    if not token or not all("!" <= letter <= "~" for letter in token):
+    token = text.removeprefix("\ufeff").strip(" \t\r\n\v\f")
+    if not 0 < len(token) <= _LONGEST_TOKEN or not all("!" <= letter <= "~" for letter in token):
         raise ValueError(f"{place} is none: expected is one word, as the node has told it")
     return token

@@ -1,90 +1,93 @@
-"""Requests to the cluster: to whichever address answers, until the time is over. Thread-safe."""
+"""Takes the steps of plans on the caller's thread. Thread-safe."""
 
 from __future__ import annotations
 
-import itertools
-import random
-import time
-import uuid
-from collections.abc import Iterator, Mapping, Sequence
-from types import MappingProxyType
+import threading
+from typing import TypeVar
 
 from clusterkit.access import Access
-from clusterkit.connections import Answer, Connections, NoAnswer, Request
-from clusterkit.errors import Closed, ClusterKitError
-from clusterkit.retrying import Failures, Refused, not_from_a_node, pause_before, refusal_of
+from clusterkit.connections import Connections
+from clusterkit.errors import Closed, Forked, Outcome
+from clusterkit.forks import PerProcess, Process
+from clusterkit.plans import Ask, Call, Followed, Pause, Plan, Sleep, Start, Step
 
-NO_HEADERS: Mapping[str, str] = MappingProxyType({})
+T = TypeVar("T")
+
+
+class _Follower:
+    def __init__(self) -> None:
+        self.lock = threading.Lock()  # held while the first map is read
+        self.thread: threading.Thread | None = None
 
 
 class Calls:
-    def __init__(self, addresses: Sequence[str], timeout: float, access: Access) -> None:
-        self.addresses = tuple(addresses)
-        self.connections = Connections(access)
-        self.preferred = 0  # the place of the address that answered last
-        self.timeout = timeout
-        self._access = access
+    def __init__(self, access: Access) -> None:
+        self.access = access
+        self._connections = Connections(access)
+        self._followers: PerProcess[dict[Followed, _Follower]] = PerProcess(dict)
 
-    def apart(self) -> Calls:
-        """To the same nodes, over connections that are closed by themselves."""
-        other = Calls(self.addresses, self.timeout, self._access)
-        other.preferred = self.preferred
-        return other
+    @property
+    def closed(self) -> bool:
+        return self._connections.closed
 
-    def read(self, target: str, at_least: int = 0, headers: Mapping[str, str] = NO_HEADERS) -> Answer:
-        """From a node that has applied the log up to `at_least`."""
-        return self._send(Request("GET", target, headers=headers), at_least)
+    def run(self, plan: Plan[T], woken: threading.Event | None = None) -> T:
+        process = Process()
+        try:
+            step = next(plan)
+            while True:
+                try:
+                    if not process.is_current:  # a signal handler or a callback has forked
+                        raise Forked("a call that was under way", Outcome.UNKNOWN)
+                    result = self._take(step, woken)
+                except BaseException as error:
+                    step = plan.throw(error)
+                else:
+                    step = plan.send(result)
+        except StopIteration as end:
+            returned: T = end.value
+            return returned
 
-    def change(
-        self,
-        method: str,
-        target: str,
-        body: bytes | None = None,
-        headers: Mapping[str, str] = NO_HEADERS,
-        timeout: float | None = None,
-    ) -> Answer:
-        """Applied once, however often it has to be sent."""
-        request = Request(method, target, body, {"Idempotency-Key": str(uuid.uuid4()), **headers})
-        return self._send(request, timeout=timeout)
+    def follow(self, followed: Followed) -> None:
+        """The first call in a process reads the map, and starts the thread that keeps it fresh."""
+        followers = self._followers.get()
+        follower = followers.get(followed) or followers.setdefault(followed, _Follower())
+        with follower.lock:
+            if follower.thread is None:
+                self.run(followed.read())
+                follower.thread = self._start(followed.keep_up(), "clusterkit-events", None)
 
-    def ask(self, place: int, request: Request, timeout: float, at_least: int = 0) -> Answer:
-        """Once, and only this address. Raises NoAnswer and Refused."""
-        answer = self.connections.ask(self.addresses[place], request, timeout)
-        if answer.status >= 400:
-            raise refusal_of(answer, request.changes)
-        if "x-clusterkit-index" not in answer.headers:
-            raise not_from_a_node(answer, request.changes)
-        if answer.index < at_least:
-            raise Refused(503, ClusterKitError("not_ready", "the node is behind the others"))
-        return answer
+    def close(self) -> None:
+        """Ends calls that are under way in other threads, too."""
+        self._connections.close()
 
-    def _send(self, request: Request, at_least: int = 0, timeout: float | None = None) -> Answer:
-        failures = Failures(request.changes)
-        for place, limit in self._attempts(failures, self.timeout if timeout is None else timeout):
-            if self.connections.closed:
-                raise Closed(failures.outcome())
-            try:
-                answer = self.ask(place, request, limit, at_least)
-            except NoAnswer as failure:
-                failures.unanswered(failure)
-            except Refused as refusal:
-                if not refusal.passing:
-                    raise failures.ended_by(refusal) from None
-                failures.refused(refusal)
-            else:
-                self.preferred = place
-                return answer
-        raise failures.time_is_over()
+    def join(self) -> None:
+        """After close(): waits for the threads that follow maps."""
+        for follower in list(self._followers.get().values()):
+            with follower.lock:
+                thread = follower.thread
+            if thread is not None:
+                thread.join()
 
-    def _attempts(self, failures: Failures, timeout: float) -> Iterator[tuple[int, float]]:
-        """The place of each address to ask, and how long it may take."""
-        first, count = self.preferred, len(self.addresses)
-        deadline = time.monotonic() + timeout
-        for attempt in itertools.count():
-            pause = max(pause_before(attempt, count, random.random()), failures.retry_after)
-            left = deadline - time.monotonic() - pause
-            if left <= 0:
-                return
-            self.connections.pause(pause)
-            # A frozen node leaves time for the others.
-            yield (first + attempt) % count, min(left, timeout / count)
+    def _take(self, step: Step, woken: threading.Event | None) -> object:
+        match step:
+            case Ask(address, request, timeout):
+                if self.closed:
+                    raise Closed()
+                return self._connections.ask(address, request, timeout)
+            case Pause(seconds):
+                self._connections.pause(seconds)
+            case Sleep(seconds):
+                assert woken is not None
+                woken.wait(seconds)
+            case Start(plan, name):
+                alarm = threading.Event()
+                self._start(plan, name, alarm)
+                return alarm.set
+            case Call(function):
+                return function()
+        return None
+
+    def _start(self, plan: Plan[None], name: str, woken: threading.Event | None) -> threading.Thread:
+        thread = threading.Thread(target=self.run, args=(plan, woken), name=name, daemon=True)
+        thread.start()
+        return thread

@@ -2,131 +2,103 @@
 
 from __future__ import annotations
 
-import ssl
 import threading
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from types import TracebackType
-from urllib.parse import quote, urlencode
+from typing import Any
 
-from clusterkit.access import Access, File
+from clusterkit.access import Access
 from clusterkit.calls import Calls
 from clusterkit.cluster_map import Node, Owners
-from clusterkit.connections import Answer, checked_address
-from clusterkit.errors import Closed, ClusterKitError, Outcome
-from clusterkit.events import Events
+from clusterkit.errors import Closed
+from clusterkit.events import EventFeed, Events
 from clusterkit.followed_map import FollowedMap, nodes_of
+from clusterkit.forks import PerProcess
 from clusterkit.groups.callbacks import Callback, ErrorCallback, UserFunctions
 from clusterkit.groups.followed_group import FollowedGroup
-from clusterkit.groups.grant import Grant
 from clusterkit.groups.group import Group
 from clusterkit.groups.requests import Run, new_id
-from clusterkit.groups.worker import Worker
+from clusterkit.groups.worker import RenewalThreads, Worker
 from clusterkit.lock import Lock
+from clusterkit.options import WithOptions
+from clusterkit.transaction import Committed, Fence, Transaction
+from clusterkit.values import Pages, Value, Values, item_in
+from clusterkit.watch import Watch, WatchFeed
 
 
-@dataclass(frozen=True)
-class Value:
-    data: bytes
-    version: int
-
-
-class Client:
+class Client(WithOptions):
     """Thread-safe. Every call raises ClusterKitError, after `timeout` seconds at the latest.
 
-    `addresses` are HOST:PORT or https://HOST:PORT of one or more nodes. The first one is asked until it
-    fails, then the next. `token`, or the one in `token_file`, says who asks. The other files are PEM:
-    `authorities` may sign the nodes' certificates (else the system's may), `certificate` and `key` are the
-    client's own. A `context` stands in place of these three.
+    In the child of a fork it goes on with connections and threads of its own.
     """
 
-    def __init__(
-        self,
-        addresses: str | Sequence[str],
-        timeout: float = 10.0,
-        *,
-        token: str | None = None,
-        token_file: File | None = None,
-        authorities: File | None = None,
-        certificate: File | None = None,
-        key: File | None = None,
-        context: ssl.SSLContext | None = None,
-    ) -> None:
-        listed = [addresses] if isinstance(addresses, str) else addresses
-        if not listed:
-            raise ValueError("a client needs the address of a node")
-        access = Access(
-            token=token,
-            token_file=token_file,
-            authorities=authorities,
-            certificate=certificate,
-            key=key,
-            context=context,
-        )
-        self._calls = Calls([checked_address(address) for address in listed], timeout, access)
-        self._map = FollowedMap(self._calls)
-        self._mutex = threading.Lock()  # guards the next two
+    def _prepare(self, access: Access) -> None:
+        self._calls, self._values, self._map = Calls(access), Values(self._nodes), FollowedMap(self._nodes)
         self._groups: dict[str, FollowedGroup] = {}
-        self._workers: list[Worker] = []  # that have joined
+        self._mutex = PerProcess(threading.Lock)  # guards the next one
+        self._workers: PerProcess[list[Worker]] = PerProcess(list)  # that have joined
 
     def get(self, key: str, *, local: bool = False) -> Value | None:
         """The newest value. With `local` what one node has, maybe an older one, also without a majority."""
-        try:
-            answer = self._calls.read(
-                _target(key, {"consistency": "local"} if local else {}, Outcome.NONE_ASKED)
-            )
-        except ClusterKitError as error:
-            if error.code == "not_found":
-                return None
-            raise
-        return Value(answer.body, answer.number("x-clusterkit-version"))
+        return self._calls.run(self._values.get(key, local))
 
     def set(
-        self, key: str, data: bytes | str, *, cas: int | None = None, fence: Grant | Lock | None = None
+        self,
+        key: str,
+        data: bytes | str,
+        *,
+        cas: int | None = None,
+        fence: Fence | None = None,
+        ttl: float | None = None,
     ) -> int:
         """Returns the new version. With `cas` only if the value has this version now, 0: if there is none.
 
         With `fence` only while the cluster counts that grant or lock as held; otherwise it raises Fenced.
+        With `ttl` the value is deleted after so many seconds, unless it is written again.
         """
-        body = data.encode("utf-8") if isinstance(data, str) else data
-        return _version(self._calls.change("PUT", _target(key, _condition(cas, fence)), body))
+        return self._calls.run(self._values.set(key, data, cas, fence, ttl))
 
-    def delete(self, key: str, *, cas: int | None = None, fence: Grant | Lock | None = None) -> bool:
+    def delete(self, key: str, *, cas: int | None = None, fence: Fence | None = None) -> bool:
         """False: there was no value."""
-        try:
-            self._calls.change("DELETE", _target(key, _condition(cas, fence)))
-        except ClusterKitError as error:
-            if error.code == "not_found":
-                return False
-            raise
-        return True
+        return self._calls.run(self._values.delete(key, cas, fence))
+
+    def delete_prefix(self, prefix: str) -> int:
+        """All at once. Returns how many values there were."""
+        return self._calls.run(self._values.delete_prefix(prefix))
+
+    def transact(self, transaction: Transaction) -> Committed:
+        """When a condition fails, it raises VersionConflict or Fenced with the place in `condition`."""
+        return self._calls.run(self._values.transact(transaction))
 
     def keys(self, prefix: str = "", *, local: bool = False) -> Iterator[str]:
         """In the order of their bytes. Each thousand is read at another moment."""
-        query = {"prefix": prefix, "limit": "1000"} | ({"consistency": "local"} if local else {})
-        while True:
-            page = self._calls.read("/v1/kv?" + urlencode(query)).json()
-            yield from (value["key"] for value in page["keys"])
-            if not page["has_more"]:
-                return
-            query["after"] = page["next_after"]
+        return (entry["key"] for entry in self._entries(Pages(self._nodes, prefix, local, False)))
+
+    def items(self, prefix: str = "", *, local: bool = False) -> Iterator[tuple[str, Value]]:
+        """The same keys, each with its value."""
+        return map(item_in, self._entries(Pages(self._nodes, prefix, local, True)))
+
+    def watch(self, key: str | None = None, *, prefix: str | None = None) -> Watch:
+        """The present values of a key or a prefix, and then each change."""
+        return Watch(self._calls, WatchFeed(self._nodes, key, prefix))
 
     def owners(self, key: str) -> Owners:
         """Without a request, but for the first time: from then on a thread follows the events."""
+        self._calls.follow(self._map)
         return self._map.get().owners(key)
 
     def nodes(self) -> list[Node]:
-        return nodes_of(self._calls)
+        return self._calls.run(nodes_of(self._nodes))
 
     def events(self, since: int | None = None, types: str | Sequence[str] = ()) -> Events:
         """Those after the number `since`, 0: all that are kept. Without it from now on."""
-        return Events(self._calls, since, types)
+        return Events(self._calls, EventFeed(self._nodes, since, types))
 
     def lock(
         self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], None] | None = None
     ) -> Lock:
         """`name` tells people who has it."""
-        return Lock(self._calls, key, ttl, name, on_lost)
+        return Lock(self._calls, self._nodes, key, ttl, name, on_lost)
 
     def worker(
         self,
@@ -153,33 +125,35 @@ class Client:
         of `ttl`. Errors go to `on_error`, or else to the logger `clusterkit`.
         """
         run = Run(group, new_id() if id is None else id, partitions, ttl, weight, address, zone)
-        return Worker(self._calls, run, stop_time, UserFunctions(gained, lost, on_error), self._adopt)
+        functions = UserFunctions(gained, lost, on_error)
+        renewals = RenewalThreads(self._calls.access, self._nodes, run, stop_time, functions)
+        return Worker(self._calls, renewals, self._adopt)
 
     def group(self, name: str) -> Group:
         """Costs no request. All objects of one name share their map."""
-        with self._mutex:
-            if name not in self._groups:
-                self._groups[name] = FollowedGroup(self._calls, name)
-            return Group(self._calls, self._groups[name])
+        return Group(self._calls, self._groups.setdefault(name, FollowedGroup(self._nodes, name)))
 
     def close(self) -> None:
         """Ends calls that are under way in other threads, too. Workers that have not left yet do so."""
-        self._calls.connections.close()
-        with self._mutex:
-            workers, groups = list(self._workers), list(self._groups.values())
+        self._calls.close()
+        with self._mutex.get():
+            workers = list(self._workers.get())
         for worker in workers:
             worker.leave(timeout=0)  # all begin at once
         for worker in workers:
             worker.leave()
-        for group in groups:
-            group.join()
-        self._map.join()
+        self._calls.join()
+
+    def _entries(self, pages: Pages) -> Iterator[Mapping[str, Any]]:
+        while pages.has_more:
+            yield from self._calls.run(pages.next())
 
     def _adopt(self, worker: Worker) -> None:
-        with self._mutex:
-            if self._calls.connections.closed:
+        with self._mutex.get():
+            if self._calls.closed:
                 raise Closed()
-            self._workers = [one for one in self._workers if not one.has_left] + [worker]
+            workers = self._workers.get()
+            workers[:] = [one for one in workers if not one.has_left] + [worker]
 
     def __enter__(self) -> Client:
         return self
@@ -188,17 +162,3 @@ class Client:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.close()
-
-
-def _target(key: str, query: dict[str, str], refused: Outcome = Outcome.NOT_APPLIED) -> str:
-    if not key:  # there would be no such path
-        raise ClusterKitError("invalid", "a key must have 1 to 512 bytes, this one has 0", refused)
-    return f"/v1/kv/{quote(key, safe='')}" + ("?" + urlencode(query) if query else "")
-
-
-def _condition(cas: int | None, fence: Grant | Lock | None) -> dict[str, str]:
-    return ({} if cas is None else {"cas": str(cas)}) | ({} if fence is None else fence.fence())
-
-
-def _version(answer: Answer) -> int:
-    return answer.number("x-clusterkit-version")

@@ -3,92 +3,54 @@
 from __future__ import annotations
 
 import http.client
-import json
-import re
 import select
 import socket
+import ssl
 import threading
 from collections import defaultdict
-from collections.abc import Mapping
-from dataclasses import dataclass, field
-from typing import Any
+from http.client import HTTPConnection
 
 from clusterkit.access import Access
+from clusterkit.addresses import Address
+from clusterkit.forks import PerProcess, close_inherited, disown_at_fork
+from clusterkit.messages import Answer, NoAnswer, Request
 
 CONNECT_TIMEOUT = 2.0
 
-_ADDRESS = re.compile(r"((?:https?://)?(?:\[[0-9A-Fa-f:.]+\]|[^][:/?#@\s]+):(\d{1,5}))/?")
 
+class _Pool:
+    """The connections of one process."""
 
-def checked_address(text: str) -> str:
-    """ "host:port", maybe with a scheme; IPv6 addresses in brackets. Raises ValueError for anything else."""
-    match = _ADDRESS.fullmatch(text)
-    if match is None or not 1 <= int(match[2]) <= 65535:
-        raise ValueError(f"'{text}' is no address: expected HOST:PORT")
-    return match[1]
+    def __init__(self) -> None:
+        self.lock = threading.Lock()  # guards the next two
+        self.idle: defaultdict[Address, list[HTTPConnection]] = defaultdict(list)
+        self.busy: set[HTTPConnection] = set()
+        self.closing = threading.Event()
+        disown_at_fork(self)
 
-
-@dataclass(frozen=True)
-class Request:
-    method: str
-    target: str  # percent-encoded
-    body: bytes | None = None
-    headers: Mapping[str, str] = field(default_factory=dict)
-
-    @property
-    def changes(self) -> bool:
-        return self.method != "GET"
-
-
-@dataclass(frozen=True)
-class Answer:
-    status: int
-    headers: Mapping[str, str]  # names in lower case
-    body: bytes
-
-    def json(self) -> Any:
-        return json.loads(self.body)
-
-    def number(self, header: str) -> int:
-        """0 if it is not there."""
-        text = self.headers.get(header, "")
-        return int(text) if text.isdecimal() else 0
-
-    @property
-    def index(self) -> int:
-        """Up to here the node had applied the log."""
-        return self.number("x-clusterkit-index")
-
-
-class NoAnswer(Exception):
-    """`reached`: the node may have got the request."""
-
-    def __init__(self, address: str, reached: bool, why: object) -> None:
-        super().__init__(f"{address}: {why}")
-        self.reached = reached
+    def disown(self) -> None:
+        for connections in (self.busy, *self.idle.values()):
+            for connection in connections:
+                close_inherited(connection.sock)
 
 
 class Connections:
     def __init__(self, access: Access) -> None:
+        self.closed = False
         self._access = access
-        self._lock = threading.Lock()
-        self._idle: defaultdict[str, list[http.client.HTTPConnection]] = defaultdict(list)
-        self._busy: set[http.client.HTTPConnection] = set()
-        self._closed = threading.Event()
-
-    @property
-    def closed(self) -> bool:
-        return self._closed.is_set()
+        self._pool = PerProcess(_Pool)
 
     def pause(self, seconds: float) -> None:
         """Returns early when the connections are closed."""
-        self._closed.wait(seconds)
+        if not self.closed:
+            self._pool.get().closing.wait(seconds)
 
-    def ask(self, address: str, request: Request, timeout: float) -> Answer:
+    def ask(self, address: Address, request: Request, timeout: float) -> Answer:
         """Raises NoAnswer."""
+        pool = self._pool.get()
         try:
             headers = {**self._access.headers(), **request.headers}
-            connection = self._take(address)
+            connection = self._take(pool, address)
         except (OSError, ValueError) as error:  # a file that is being replaced
             raise NoAnswer(address, False, error) from error
         sent = complete = False
@@ -101,63 +63,76 @@ class Connections:
             if self.closed:  # close() cannot end a connection that was being made
                 raise ConnectionAbortedError("the client is closed")
             sent = True
-            try:
-                connection.request(request.method, request.target, request.body, headers)
-            except (BrokenPipeError, ConnectionResetError):
-                pass  # a node may answer before it has read a body that is too large
+            is_whole = _send(connection, address.path, request, headers)
             response = connection.getresponse()
             told = {name.lower(): value for name, value in response.getheaders()}
             answer = Answer(response.status, told, response.read())
-            complete = True
+            complete = is_whole
             return answer
         except (OSError, http.client.HTTPException) as error:
             raise NoAnswer(address, sent, str(error) or type(error).__name__) from error
         finally:
-            self._release(address, connection, complete)
+            self._release(pool, address, connection, complete)
 
     def close(self) -> None:
         """Ends the requests that are under way, too."""
-        self._closed.set()
-        with self._lock:
-            for connection in self._busy:
+        self.closed = True
+        pool = self._pool.get()
+        pool.closing.set()
+        with pool.lock:
+            for connection in pool.busy:
                 _shut_down(connection)
-            for connections in self._idle.values():
+            for connections in pool.idle.values():
                 for connection in connections:
                     connection.close()
-            self._idle.clear()
+            pool.idle.clear()
 
-    def _take(self, address: str) -> http.client.HTTPConnection:
-        with self._lock:
-            idle = self._idle[address]
+    def _take(self, pool: _Pool, address: Address) -> HTTPConnection:
+        with pool.lock:
+            idle = pool.idle[address]
             while idle:
                 connection = idle.pop()
-                if _is_open(connection):
+                if is_open(connection.sock):
                     break
                 connection.close()
             else:
-                connection = self._access.connection(address)
-            self._busy.add(connection)
+                if context := self._access.context_for(address):
+                    connection = http.client.HTTPSConnection(address.host, address.port, context=context)
+                else:
+                    connection = HTTPConnection(address.host, address.port)
+            pool.busy.add(connection)
             return connection
 
-    def _release(self, address: str, connection: http.client.HTTPConnection, reusable: bool) -> None:
-        with self._lock:
-            self._busy.discard(connection)
+    def _release(self, pool: _Pool, address: Address, connection: HTTPConnection, reusable: bool) -> None:
+        if pool is not self._pool.get():  # a signal handler has forked
+            return
+        with pool.lock:
+            pool.busy.discard(connection)
             if reusable and not self.closed:
-                self._idle[address].append(connection)
+                pool.idle[address].append(connection)
             else:
                 connection.close()
 
 
-def _is_open(connection: http.client.HTTPConnection) -> bool:
+def is_open(idle: socket.socket | None) -> bool:
     """Whether the node has kept it open: then there is nothing to read, not even an end."""
-    if connection.sock is None:
+    if idle is None or idle.fileno() < 0:
         return False
     waiting = select.poll()
-    waiting.register(connection.sock, select.POLLIN)
+    waiting.register(idle, select.POLLIN)
     return not waiting.poll(0)
 
 
-def _shut_down(connection: http.client.HTTPConnection) -> None:
+def _send(connection: HTTPConnection, path: str, request: Request, headers: dict[str, str]) -> bool:
+    """False: it was cut short. A node may answer before it has read a body that is too large."""
+    try:
+        connection.request(request.method, path + request.target, request.body, headers)
+    except (BrokenPipeError, ConnectionResetError, ssl.SSLError):
+        return False
+    return True
+
+
+def _shut_down(connection: HTTPConnection) -> None:
     try:
         if connection.sock is not None:
             socket.socket.shutdown(connection.sock, socket.SHUT_RDWR)  # that of TLS would go on in the clear

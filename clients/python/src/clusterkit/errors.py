@@ -19,6 +19,18 @@ class ClusterKitError(Exception):
         self.code = code
         self.message = message
         self.outcome = outcome
+        self.condition: int | None = None  # of a transaction: the place of the one that has failed, from 0
+        self.is_outage = False  # the time was over, and no node had decided
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """multiprocessing pickles what a child raises."""
+        return _blank, (type(self), self.args), vars(self)
+
+
+def _blank(kind: type[ClusterKitError], args: tuple[object, ...]) -> ClusterKitError:
+    error = kind.__new__(kind)
+    error.args = args
+    return error
 
 
 class VersionConflict(ClusterKitError):
@@ -68,3 +80,11 @@ class Closed(ClusterKitError):
 
     def __init__(self, outcome: Outcome = Outcome.NONE_ASKED) -> None:
         super().__init__("closed", "the client is closed", outcome)
+
+
+class Forked(ClusterKitError):
+    """The object works only in the process that made it."""
+
+    def __init__(self, what: str, outcome: Outcome = Outcome.NONE_ASKED) -> None:
+        message = f"{what} belongs to the parent of this process: make a new one after the fork"
+        super().__init__("forked", message, outcome)

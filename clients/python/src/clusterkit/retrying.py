@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from clusterkit.connections import Answer, NoAnswer
 from clusterkit.errors import (
     ClusterKitError,
     Fenced,
@@ -15,6 +14,7 @@ from clusterkit.errors import (
     Unreachable,
     VersionConflict,
 )
+from clusterkit.messages import Answer, NoAnswer
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 1.0
@@ -47,10 +47,11 @@ def refusal_of(answer: Answer, changes: bool) -> Refused:
         code, message, outcome = str(told["code"]), str(told["message"]), Outcome(told["outcome"])
     except (ValueError, KeyError, TypeError):
         return not_from_a_node(answer, changes)
-    if code == "version_conflict":
-        return Refused(answer.status, VersionConflict(message, outcome, int(told.get("version", 0))))
-    if code == "fenced":
-        return Refused(answer.status, Fenced(message, outcome))
+    if code in ("version_conflict", "fenced"):
+        version = int(told.get("version", 0))
+        failed = Fenced(message, outcome) if code == "fenced" else VersionConflict(message, outcome, version)
+        failed.condition = told.get("condition")
+        return Refused(answer.status, failed)
     if code == "lock_delayed":
         return Refused(answer.status, LockDelayed(message, outcome, answer.number("retry-after")))
     if code == "history_cut":
@@ -93,10 +94,9 @@ class Failures:
         return Outcome.UNKNOWN if self._maybe_applied else Outcome.NOT_APPLIED
 
     def time_is_over(self) -> ClusterKitError:
-        if self._refusal is None:
-            return Unreachable("no address answered: " + "; ".join(self._silence), self.outcome())
-        self._refusal.outcome = self.outcome()
-        return self._refusal
+        error = self._refusal or Unreachable("no address answered: " + "; ".join(self._silence))
+        error.outcome, error.is_outage = self.outcome(), True
+        return error
 
     def ended_by(self, refusal: Refused) -> ClusterKitError:
         """By an answer that no repetition changes."""

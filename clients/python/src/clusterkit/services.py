@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import json
-import ssl
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Any, Literal
 from urllib.parse import quote, urlencode
 
-from clusterkit.access import Access, File
+from clusterkit.access import Access
 from clusterkit.calls import Calls
-from clusterkit.connections import checked_address
-from clusterkit.errors import ClusterKitError
+from clusterkit.nodes import Nodes
+from clusterkit.options import WithOptions, listed
+from clusterkit.plans import Plan
 
 Status = Literal["passing", "warning", "critical"]
+Checks = Mapping[str, object] | Sequence[Mapping[str, object]]
 _REPORTS = {"passing": "pass", "warning": "warn", "critical": "fail"}
 
 
@@ -31,40 +32,55 @@ class Service:
     status: Status
 
 
-class Services:
+class ServicePlans:
+    """Services describes the calls."""
+
+    def __init__(self, nodes: Nodes) -> None:
+        self._home, self._all = Nodes(nodes.addresses[:1], nodes.timeout), nodes
+
+    def add(
+        self,
+        name: str,
+        id: str | None,
+        address: str,
+        port: int,
+        tags: str | Sequence[str],
+        meta: Mapping[str, str] | None,
+        checks: Checks,
+    ) -> Plan[object]:
+        body = {
+            "address": address,
+            "port": port,
+            "tags": listed(tags),
+            "meta": dict(meta or {}),
+            "checks": [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)],
+        }
+        return self._home.change("PUT", _target(name, id), json.dumps(body).encode())
+
+    def remove(self, name: str, id: str | None) -> Plan[bool]:
+        return self._home.remove(_target(name, id))
+
+    def report(self, name: str, status: Status, note: str, id: str | None) -> Plan[object]:
+        if status not in _REPORTS:
+            raise ValueError(f"status {status!r}: allowed are 'passing', 'warning' and 'critical'")
+        query = urlencode({"note": note})
+        return self._home.change("POST", f"{_target(name, id)}/{_REPORTS[status]}?{query}")
+
+    def find(self, name: str, tags: str | Sequence[str], passing: bool) -> Plan[list[Service]]:
+        query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in listed(tags))]
+        answer = yield from self._all.read(f"/v1/services/{quote(name, safe='')}?{urlencode(query)}")
+        return [_service(instance) for instance in answer.json()["instances"]]
+
+
+class Services(WithOptions):
     """Thread-safe. Every call raises ClusterKitError, after `timeout` seconds at the latest.
 
-    `addresses` are HOST:PORT of nodes, first the one beside this program: services belong to it, and it
-    checks them. The others are asked only for services of the cluster, when it does not answer. The other
-    options are those of `Client`.
+    The first of `addresses` is the node beside this program: services belong to it, and it checks them. The
+    others are asked only for services of the cluster, when it does not answer.
     """
 
-    def __init__(
-        self,
-        addresses: str | Sequence[str],
-        timeout: float = 10.0,
-        *,
-        token: str | None = None,
-        token_file: File | None = None,
-        authorities: File | None = None,
-        certificate: File | None = None,
-        key: File | None = None,
-        context: ssl.SSLContext | None = None,
-    ) -> None:
-        listed = _listed(addresses)
-        if not listed:
-            raise ValueError("a client needs the address of a node")
-        checked = [checked_address(address) for address in listed]
-        access = Access(
-            token=token,
-            token_file=token_file,
-            authorities=authorities,
-            certificate=certificate,
-            key=key,
-            context=context,
-        )
-        self._home = Calls(checked[:1], timeout, access)
-        self._all = Calls(checked, timeout, access)
+    def _prepare(self, access: Access) -> None:
+        self._calls, self._plans = Calls(access), ServicePlans(self._nodes)
 
     def add(
         self,
@@ -75,7 +91,7 @@ class Services:
         port: int = 0,
         tags: str | Sequence[str] = (),
         meta: Mapping[str, str] | None = None,
-        checks: Mapping[str, object] | Sequence[Mapping[str, object]] = (),
+        checks: Checks = (),
     ) -> None:
         """Registers a service, or replaces the one with this id, which is the name if not given.
 
@@ -83,41 +99,23 @@ class Services:
         `{"tcp": "127.0.0.1:9000"}`, `{"grpc": "127.0.0.1:9000/orders", "failures_before_critical": 3}`, or
         `{"ttl": "30s"}` for a service that calls `report` at least so often.
         """
-        body = {
-            "address": address,
-            "port": port,
-            "tags": _listed(tags),
-            "meta": dict(meta or {}),
-            "checks": [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)],
-        }
-        self._home.change("PUT", _target(name, id), json.dumps(body).encode())
+        self._calls.run(self._plans.add(name, id, address, port, tags, meta, checks))
 
     def remove(self, name: str, *, id: str | None = None) -> bool:
         """False: it was not there."""
-        try:
-            self._home.change("DELETE", _target(name, id))
-        except ClusterKitError as error:
-            if error.code == "not_found":
-                return False
-            raise
-        return True
+        return self._calls.run(self._plans.remove(name, id))
 
     def report(self, name: str, status: Status = "passing", note: str = "", *, id: str | None = None) -> None:
         """How a service is whose only check with a time to live is meant."""
-        if status not in _REPORTS:
-            raise ValueError(f"status {status!r}: allowed are 'passing', 'warning' and 'critical'")
-        self._home.change("POST", f"{_target(name, id)}/{_REPORTS[status]}?{urlencode({'note': note})}")
+        self._calls.run(self._plans.report(name, status, note, id))
 
     def find(self, name: str, *, tags: str | Sequence[str] = (), passing: bool = True) -> list[Service]:
         """By node, then by id. With `passing=False` also those that are not well."""
-        query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in _listed(tags))]
-        answer = self._all.read(f"/v1/services/{quote(name, safe='')}?{urlencode(query)}").json()
-        return [_service(instance) for instance in answer["instances"]]
+        return self._calls.run(self._plans.find(name, tags, passing))
 
     def close(self) -> None:
         """Ends calls that are under way in other threads, too."""
-        self._home.connections.close()
-        self._all.connections.close()
+        self._calls.close()
 
     def __enter__(self) -> Services:
         return self
@@ -126,10 +124,6 @@ class Services:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.close()
-
-
-def _listed(texts: str | Sequence[str]) -> list[str]:
-    return [texts] if isinstance(texts, str) else list(texts)
 
 
 def _target(name: str, id: str | None) -> str:

@@ -6,11 +6,12 @@ import logging
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
-from typing import Literal
+from typing import Generic, Literal
 
+from clusterkit.clock import lease_clock
 from clusterkit.errors import ClusterKitError
-from clusterkit.groups.grant import Grant, lease_clock
-from clusterkit.groups.threads import Threads
+from clusterkit.groups.grant import G, Grant
+from clusterkit.plans import Call, Plan
 
 Callback = Callable[[Grant], object]
 ErrorCallback = Callable[[BaseException], object]
@@ -22,37 +23,40 @@ _log = logging.getLogger("clusterkit")
 
 
 @dataclass(frozen=True)
-class UserFunctions:
-    gained: Callback | None
-    lost: Callback | None
+class UserFunctions(Generic[G]):
+    gained: Callable[[G], object] | None
+    lost: Callable[[G], object] | None
     on_error: ErrorCallback | None
 
 
 @dataclass
-class _Work:
-    grant: Grant
+class _Work(Generic[G]):
+    grant: G
     phase: Literal["gained", "running", "lost", "ended"] = "gained"  # gained, lost: that callback runs
     ordered: bool = False  # to stop
 
 
-class Callbacks:
+class Callbacks(Generic[G]):
     """For the worker's own thread, but for grants() and report(). No call waits for a user's function."""
 
-    def __init__(self, name: str, functions: UserFunctions, post: Post) -> None:
-        self.threads = Threads()
-        self._name, self._functions, self._post = name, functions, post
-        self._work: dict[str, _Work] = {}
+    def __init__(
+        self, name: str, functions: UserFunctions[G], post: Post, start: Callable[[Plan[None]], None]
+    ) -> None:
+        """`start` runs a plan beside all others."""
+        self._name, self._post, self._start = name, post, start
+        self._functions: UserFunctions[G] = functions
+        self._work: dict[str, _Work[G]] = {}
         self._ended: dict[str, float] = {}  # from when on take_ended() names a partition
 
-    def grants(self) -> list[Grant]:
+    def grants(self) -> list[G]:
         """Those whose work has begun, and is not taken as ended."""
         return [work.grant for work in self._work.copy().values()]
 
-    def grant(self, partition: str) -> Grant | None:
+    def grant(self, partition: str) -> G | None:
         work = self._work.get(partition)
         return None if work is None else work.grant
 
-    def start(self, grant: Grant) -> None:
+    def start(self, grant: G) -> None:
         work = self._work[grant.partition] = _Work(grant)
         self._call(self._functions.gained, work, self._gained_returned)
 
@@ -72,44 +76,53 @@ class Callbacks:
         return ended
 
     def report(self, error: BaseException) -> None:
-        self.threads.run(lambda: self._tell(error, self._name))
+        self._start(self._tell(error, self._name))
 
-    def _gained_returned(self, work: _Work, failed: bool) -> None:
+    def _gained_returned(self, work: _Work[G], failed: bool) -> None:
         work.phase = "running"
         if failed or work.ordered:
             work.grant.stopping.set()
             self._call_lost(work)
 
-    def _call_lost(self, work: _Work) -> None:
+    def _call_lost(self, work: _Work[G]) -> None:
         work.phase = "lost"
         self._call(self._functions.lost, work, self._lost_returned)
 
-    def _lost_returned(self, work: _Work, failed: bool) -> None:
+    def _lost_returned(self, work: _Work[G], failed: bool) -> None:
         work.phase = "ended"
         self._ended[work.grant.partition] = 0.0 if work.ordered else lease_clock() + PAUSE_AFTER_FAILURE
 
-    def _call(self, function: Callback | None, work: _Work, returned: Callable[[_Work, bool], None]) -> None:
+    def _call(
+        self,
+        function: Callable[[G], object] | None,
+        work: _Work[G],
+        returned: Callable[[_Work[G], bool], None],
+    ) -> None:
         if function is None:
             return returned(work, False)
-        call = partial(function, work.grant)
+        call = Call(partial(function, work.grant))
         place = f"{self._name}: {work.phase}({work.grant.partition})"
 
-        def job() -> None:
+        def job() -> Plan[None]:
             try:
-                call()
+                yield call
+            except GeneratorExit:
+                raise
             except BaseException as error:  # also SystemExit, which would end only this thread
                 self._post(lambda: returned(work, True))
-                self._tell(error, place)
+                yield from self._tell(error, place)
             else:
                 self._post(lambda: returned(work, False))
 
-        self.threads.run(job)
+        self._start(job())
 
-    def _tell(self, error: BaseException, place: str) -> None:
+    def _tell(self, error: BaseException, place: str) -> Plan[None]:
         if self._functions.on_error is None:
             _log.error("%s: %s", place, error, exc_info=None if isinstance(error, ClusterKitError) else error)
             return
         try:
-            self._functions.on_error(error)
+            yield Call(partial(self._functions.on_error, error))
+        except GeneratorExit:
+            raise
         except BaseException:
             _log.exception("%s: on_error(%r)", place, error)

@@ -3,35 +3,57 @@
 from __future__ import annotations
 
 import threading
-import time
+from abc import ABC, abstractmethod
 from collections.abc import Callable
+from typing import Generic, Protocol, TypeVar
+
+from clusterkit.clock import lease_clock
+from clusterkit.forks import Process
 
 HIGHEST_LOAD = 1e18
 
-_CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+
+class Flag(Protocol):
+    """An Event of threading or of asyncio."""
+
+    def set(self) -> None: ...
+
+    def is_set(self) -> bool: ...
 
 
-def lease_clock() -> float:
-    """Seconds. It goes on during a suspend, where the system has such a clock."""
-    return time.clock_gettime(_CLOCK)
+F = TypeVar("F", bound=Flag, covariant=True)
 
 
-class Grant:
-    """Thread-safe. `epoch` is the fencing number: each later grant of the partition has a higher one."""
+class GrantWith(ABC, Generic[F]):
+    """`epoch` is the fencing number: each later grant of the partition has a higher one.
+
+    The child of a fork hears of no renewal: there `held` and `stopping` raise Forked, and fence() works.
+    """
 
     def __init__(self, group: str, partition: str, epoch: int, stops_at: Callable[[], float]) -> None:
         self.group, self.partition, self.epoch = group, partition, epoch
-        self.stopping = threading.Event()  # set when the work has to end; never cleared
         self.ran_out = False  # `held` has said so; a late renewal does not undo that
+        self._stopping = self._new_flag()
         self._stops_at = stops_at
         self._load: float | None = None
+        self._process = Process()
+
+    @abstractmethod
+    def _new_flag(self) -> F:
+        """For `stopping`."""
+
+    @property
+    def stopping(self) -> F:
+        """Set when the work has to end; never cleared."""
+        self._process.require("the worker of this grant")
+        return self._stopping
 
     @property
     def held(self) -> bool:
         """Whether the work may go on. It reads the clock, so it is right also just after a standstill."""
         if lease_clock() >= self._stops_at():
             self.ran_out = True
-        return not self.ran_out and not self.stopping.is_set()
+        return not self.stopping.is_set() and not self.ran_out
 
     @property
     def load(self) -> float | None:
@@ -40,6 +62,7 @@ class Grant:
 
     @load.setter
     def load(self, load: float | None) -> None:
+        self._process.require("the worker of this grant")
         if load is not None and not 0 <= load <= HIGHEST_LOAD:  # a refused renewal would cost the lease
             raise ValueError(f"load {load!r}: allowed is a number from 0 to 1e18")
         self._load = None if load is None else float(load)
@@ -50,3 +73,13 @@ class Grant:
 
     def __repr__(self) -> str:
         return f"Grant(group={self.group!r}, partition={self.partition!r}, epoch={self.epoch})"
+
+
+class Grant(GrantWith[threading.Event]):
+    """Thread-safe."""
+
+    def _new_flag(self) -> threading.Event:
+        return threading.Event()
+
+
+G = TypeVar("G", bound=GrantWith[Flag])

@@ -3,13 +3,33 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from clusterkit.calls import Calls
-from clusterkit.errors import ClusterKitError
+from clusterkit.errors import Closed, ClusterKitError
 from clusterkit.groups.followed_group import FollowedGroup
-from clusterkit.groups.group_map import Owner
-from clusterkit.groups.requests import JSON, duration_text, group_path
+from clusterkit.groups.group_map import GroupMap, Owner
+from clusterkit.messages import JSON, duration_text
+from clusterkit.plans import Plan
+
+
+def set_group(
+    group: FollowedGroup,
+    numbers: Mapping[str, int | None],
+    lists: Mapping[str, Iterable[str] | None],
+    times: Mapping[str, float | None],
+) -> Plan[bool]:
+    body: dict[str, object] = {name: number for name, number in numbers.items() if number is not None}
+    for name, names in lists.items():
+        if names is not None:
+            body[name] = [names] if isinstance(names, str) else list(names)
+    body |= {name: duration_text(name, time) for name, time in times.items() if time is not None}
+    answer = yield from group.nodes.change("PUT", group.path, json.dumps(body).encode(), JSON)
+    return bool(answer.json()["created"])
+
+
+def delete_group(group: FollowedGroup, force: bool) -> Plan[bool]:
+    return group.nodes.remove(group.path + ("?force=true" if force else ""))
 
 
 class Group:
@@ -17,7 +37,7 @@ class Group:
 
     def __init__(self, calls: Calls, followed: FollowedGroup) -> None:
         self.name = followed.name
-        self._calls, self._followed, self._path = calls, followed, group_path(followed.name)
+        self._calls, self._followed = calls, followed
 
     @property
     def problem(self) -> ClusterKitError | None:
@@ -26,11 +46,11 @@ class Group:
 
     def owner(self, key: str) -> Owner:
         """In a group of tasks, the key is a task's name. Raises `not_found` without such a task or group."""
-        return self._followed.get().owner(key)
+        return self._map().owner(key)
 
     def owners(self) -> dict[str, Owner]:
         """By partition."""
-        return dict(self._followed.get().owners)
+        return dict(self._map().owners)
 
     def set(
         self,
@@ -49,19 +69,14 @@ class Group:
         numbers = {"partitions": partitions, "tolerance": tolerance}
         lists = {"tasks": tasks, "add_tasks": add_tasks, "remove_tasks": remove_tasks}
         times = {"grace": grace, "delay": delay, "max_ttl": max_ttl, "release_timeout": release_timeout}
-        body: dict[str, object] = {name: number for name, number in numbers.items() if number is not None}
-        for name, names in lists.items():
-            if names is not None:
-                body[name] = [names] if isinstance(names, str) else list(names)
-        body |= {name: duration_text(name, time) for name, time in times.items() if time is not None}
-        return bool(self._calls.change("PUT", self._path, json.dumps(body).encode(), JSON).json()["created"])
+        return self._calls.run(set_group(self._followed, numbers, lists, times))
 
     def delete(self, *, force: bool = False) -> bool:
         """False: there was no group. Raises `group_in_use` while it has workers; `force` evicts them."""
-        try:
-            self._calls.change("DELETE", self._path + ("?force=true" if force else ""))
-        except ClusterKitError as error:
-            if error.code == "not_found":
-                return False
-            raise
-        return True
+        return self._calls.run(delete_group(self._followed, force))
+
+    def _map(self) -> GroupMap:
+        if self._calls.closed:
+            raise Closed()
+        self._calls.follow(self._followed)
+        return self._followed.get()

@@ -1,62 +1,64 @@
-"""A worker's own thread: it renews the lease, starts and stops work, and leaves."""
+"""The life of a worker: it renews the lease, starts and stops work, and leaves."""
 
 from __future__ import annotations
 
 import math
-import queue
 import random
-import threading
+from abc import ABC, abstractmethod
 from collections.abc import Callable
 from functools import partial
+from typing import Generic
 
-from clusterkit.calls import Calls
-from clusterkit.connections import NoAnswer, Request
-from clusterkit.errors import ClusterKitError, Outcome, Unreachable
+from clusterkit.clock import LONGEST_SLEEP, lease_clock
+from clusterkit.errors import Closed, ClusterKitError, Outcome, Unreachable
+from clusterkit.forks import Process
 from clusterkit.groups.callbacks import Callbacks, UserFunctions
-from clusterkit.groups.grant import Grant, lease_clock
+from clusterkit.groups.grant import Flag, G
 from clusterkit.groups.requests import LONGEST_WAIT, Run, response_in
 from clusterkit.groups.worker_state import Report, Response, WorkerState
+from clusterkit.messages import NoAnswer, Request
+from clusterkit.nodes import Nodes
+from clusterkit.plans import Call, Plan
 from clusterkit.retrying import Refused, pause_before
 
 _RUN_IS_OVER = ("worker_ended", "worker_runs", "not_found", "group_in_use")
 _MENDED_BY_WAITING = ("worker_ended", "worker_runs", "group_in_use")
 _LONGEST_PAUSE = 0.25  # seconds, between attempts that may succeed any moment
 _HOPELESS_PAUSE = 1.0  # seconds, between attempts that need an operator
-_LONGEST_SLEEP = 0.5  # seconds; the clock of a sleep stands still during a suspend
 
 
-class _Lane:
-    """One request at a time, on a thread of its own."""
+class Lane:
+    """One request at a time."""
 
     def __init__(self) -> None:
         self.free_at = 0.0  # infinite while a request is under way
         self.failures = 0  # in a row
-        self.jobs: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
-
-    def serve(self) -> None:
-        while job := self.jobs.get():
-            job()
 
 
-class Renewals:
-    """Other threads may call start() and leave(), and read the public fields.
+class Renewals(ABC, Generic[G]):
+    """A subclass runs live() on a thread or as a task. Others may call leave(), and read the public fields.
 
     One lane always has a request that waits for a change. The other lane tells of releases and of a leave,
     and does not wait. A release changes the grants and so ends the wait: no request is ever abandoned.
     """
 
-    def __init__(self, calls: Calls, run: Run, stop_time: float, functions: UserFunctions) -> None:
-        self._inbox: queue.SimpleQueue[Callable[[], None]] = queue.SimpleQueue()
-        self.callbacks = Callbacks(f"worker {run.id} of group {run.group}", functions, self._inbox.put)
+    decided: Flag  # it has joined, or has ended
+
+    def __init__(
+        self, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[G], grant: type[G]
+    ) -> None:
+        name = f"worker {run.id} of group {run.group}"
+        self.callbacks: Callbacks[G] = Callbacks(name, functions, self._post, self._start_callback)
         self.problem: ClusterKitError | None = None  # of the last request
         self.failure: BaseException | None = None  # what has ended the worker before its leave
         self.was_answered = False  # by any node
-        self.decided = threading.Event()  # it has joined, or has ended
-        self.left = threading.Event()
         self.reports = False  # False while the start raises the errors
-        self._calls, self._run, self._stop_time = calls, run, stop_time
-        self._state = WorkerState(stop_time)
-        self._waiting, self._urgent = _Lane(), _Lane()
+        self.run, self.timeout, self.process = run, nodes.timeout, Process()
+        self._nodes = Nodes(nodes.addresses, nodes.timeout, nodes.preferred)
+        self._grant: type[G] = grant
+        self._stop_time = run.checked_stop_time(stop_time)
+        self._state = WorkerState(self._stop_time)
+        self._waiting, self._urgent = Lane(), Lane()
         self._stops_at = -math.inf  # for the grants
         self._makes_group = True
         self._may_have_joined = False
@@ -64,30 +66,50 @@ class Renewals:
         self._reported = ""  # the code of the last refusal that the user was told
         self._overrun = -math.inf  # the last end of a lease that the user was told
 
-    def start(self) -> None:
-        for target in (self._waiting.serve, self._urgent.serve, self.callbacks.threads.serve, self._live):
-            threading.Thread(target=target, name="clusterkit-worker", daemon=True).start()
+    @abstractmethod
+    def _post(self, job: Callable[[], None]) -> None:
+        """Has _do_posted() do it."""
+
+    @abstractmethod
+    def _do_posted(self, timeout: float) -> object:
+        """Waits for a job, and does all that are there. It may be a coroutine."""
+
+    @abstractmethod
+    def _start_request(self, lane: Lane, plan: Plan[None]) -> None:
+        """Never waits."""
+
+    @abstractmethod
+    def _start_callback(self, plan: Plan[None]) -> None:
+        """Never waits."""
 
     def leave(self) -> None:
-        self._inbox.put(self._state.leave)
+        self._post(self._state.leave)
 
-    def _live(self) -> None:
+    def live(self) -> Plan[None]:
         try:
             while self._advance():
                 self._send_what_is_due()
-                self._sleep()
-            self._say_goodbye()
-        except Exception as error:  # without renewals no work may go on
+                yield Call(partial(self._do_posted, self._time_to_sleep()))
+            yield from self._say_goodbye()
+        except Exception as error:
             self.failure = error
-            for grant in self.callbacks.grants():
+        finally:  # without renewals no work may go on
+            for grant in self.callbacks.grants() if self.process.is_current else ():
                 grant.stopping.set()
-        finally:
-            self._calls.connections.close()
-            self._waiting.jobs.put(None)
-            self._urgent.jobs.put(None)
-            self.callbacks.threads.close(self._run.patience)  # the last errors are told
-            self.decided.set()
-            self.left.set()
+
+    def conclude_join(self, is_closed: bool) -> None:
+        """After the wait for `decided`. Raises what join() raises."""
+        is_decided = self.decided.is_set()
+        if not is_decided and not self.was_answered:
+            raise self.problem or Unreachable("no address answered")
+        self.reports = True
+        if self.failure is not None:
+            raise self.failure
+        if is_closed:
+            raise Closed()
+        if not is_decided and (problem := self.problem) is not None:
+            message = f"it has not joined yet, and goes on asking: {problem}"
+            self.callbacks.report(ClusterKitError(problem.code, message))
 
     def _advance(self) -> bool:
         """False: it leaves, and all work has ended."""
@@ -117,20 +139,14 @@ class Renewals:
         self._stops_at = self._state.lease_end - self._stop_time
         for kind, partition, epoch in steps:
             if kind == "start":
-                self.callbacks.start(Grant(self._run.group, partition, epoch, lambda: self._stops_at))
+                self.callbacks.start(self._grant(self.run.group, partition, epoch, lambda: self._stops_at))
 
-    def _sleep(self) -> None:
+    def _time_to_sleep(self) -> float:
         now = lease_clock()
-        times = (self._state.stops_at, self._waiting.free_at, self._urgent.free_at, now + _LONGEST_SLEEP)
-        until = min(time for time in times if time > now)
         if self._waiting.free_at <= now or self._state.stops_at <= now:
-            until = now
-        try:
-            self._inbox.get(timeout=until - now)()
-        except queue.Empty:
-            return
-        for _ in range(self._inbox.qsize()):
-            self._inbox.get()()
+            return 0.0
+        times = (self._state.stops_at, self._waiting.free_at, self._urgent.free_at, now + LONGEST_SLEEP)
+        return min(time for time in times if time > now) - now
 
     def _send_what_is_due(self) -> None:
         now = lease_clock()
@@ -139,28 +155,30 @@ class Renewals:
         elif now >= self._urgent.free_at and (self._repeats_news or self._state.has_news()):
             self._send(self._urgent, now)
 
-    def _send(self, lane: _Lane, now: float) -> None:
+    def _send(self, lane: Lane, now: float) -> None:
         is_urgent = lane.failures > 0 or self._repeats_news or self._state.has_news()
         report = self._state.request(now)
         wait = 0.0 if is_urgent else min(report.wait, LONGEST_WAIT)
         loads = {one.partition: load for one in self.callbacks.grants() if (load := one.load) is not None}
-        request = self._run.request(report, wait, self._makes_group, loads)
+        request = self.run.request(report, wait, self._makes_group, loads)
         lane.free_at, self._repeats_news = math.inf, False
-        lane.jobs.put(partial(self._ask, lane, report, request, self._calls.preferred, wait))
+        self._start_request(lane, self._ask(lane, report, request, self._nodes.preferred, wait))
 
-    def _ask(self, lane: _Lane, report: Report, request: Request, place: int, wait: float) -> None:
-        """On the lane's thread."""
+    def _ask(self, lane: Lane, report: Report, request: Request, place: int, wait: float) -> Plan[None]:
+        """Runs beside live()."""
         try:
-            response = response_in(self._calls.ask(place, request, wait + self._run.patience))
+            response = response_in((yield from self._nodes.ask(place, request, wait + self.run.patience)))
+        except Closed:
+            pass  # the worker has ended
         except NoAnswer as silence:
             outcome = Outcome.UNKNOWN if silence.reached else Outcome.NOT_APPLIED
-            self._inbox.put(partial(self._failed, lane, place, Unreachable(str(silence), outcome)))
+            self._post(partial(self._failed, lane, place, Unreachable(str(silence), outcome)))
         except Refused as refusal:
-            self._inbox.put(partial(self._refused, lane, place, report, refusal))
+            self._post(partial(self._refused, lane, place, report, refusal))
         else:
-            self._inbox.put(partial(self._heard, lane, report, response))
+            self._post(partial(self._heard, lane, report, response))
 
-    def _heard(self, lane: _Lane, report: Report, response: Response) -> None:
+    def _heard(self, lane: Lane, report: Report, response: Response) -> None:
         now = lease_clock()
         self.was_answered, self._may_have_joined, self._makes_group = True, True, False
         if not self._state.heard(report, response, now):
@@ -172,14 +190,14 @@ class Renewals:
         self.problem, self._reported, self.reports = None, "", True
         self.decided.set()
 
-    def _refused(self, lane: _Lane, place: int, report: Report, refusal: Refused) -> None:
+    def _refused(self, lane: Lane, place: int, report: Report, refusal: Refused) -> None:
         error = refusal.error
         self.was_answered |= error.code != "unexpected_answer"
         if refusal.passing:
             return self._failed(lane, place, error, refusal.retry_after)
         if error.code in _RUN_IS_OVER:
             self._state.ended(report)
-        if error.code == "not_found" and self._run.partitions is not None and not self._makes_group:
+        if error.code == "not_found" and self.run.partitions is not None and not self._makes_group:
             self._makes_group = True
             return self._failed(lane, place, error)
         is_hopeless = error.code not in _MENDED_BY_WAITING
@@ -191,24 +209,24 @@ class Renewals:
             self.callbacks.report(error)
         self._failed(lane, place, error, _HOPELESS_PAUSE if is_hopeless else _LONGEST_PAUSE / 2)
 
-    def _failed(self, lane: _Lane, place: int, problem: ClusterKitError, least_pause: float = 0.0) -> None:
+    def _failed(self, lane: Lane, place: int, problem: ClusterKitError, least_pause: float = 0.0) -> None:
         self.problem = problem
         self._may_have_joined |= problem.outcome == Outcome.UNKNOWN
         self._repeats_news |= lane is self._urgent
-        count = len(self._calls.addresses)
-        if self._calls.preferred == place:  # otherwise the other lane has moved on
-            self._calls.preferred = (place + 1) % count
+        count = len(self._nodes.addresses)
+        if self._nodes.preferred == place:  # otherwise the other lane has moved on
+            self._nodes.preferred = (place + 1) % count
         lane.failures += 1
-        longest = min(_LONGEST_PAUSE, self._run.patience / 2)
+        longest = min(_LONGEST_PAUSE, self.run.patience / 2)
         pause = min(pause_before(lane.failures, count, random.random()), longest)
         lane.free_at = lease_clock() + max(pause, least_pause)
 
-    def _say_goodbye(self) -> None:
+    def _say_goodbye(self) -> Plan[None]:
         if not self._may_have_joined and self._waiting.free_at < math.inf:
             return
-        timeout = min(self._calls.timeout, self._run.patience * (len(self._calls.addresses) + 1))
+        timeout = min(self._nodes.timeout, self.run.patience * (len(self._nodes.addresses) + 1))
         try:
-            self._calls.change("DELETE", f"{self._run.path}?run={self._run.name}", timeout=timeout)
+            yield from self._nodes.change("DELETE", f"{self.run.path}?run={self.run.name}", timeout=timeout)
         except ClusterKitError as error:
             if self.reports and error.code not in _RUN_IS_OVER:
                 message = f"the leave is not confirmed; the partitions move when the lease is over: {error}"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import math
 import re
 import secrets
 import socket
@@ -11,11 +10,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from urllib.parse import quote
 
-from clusterkit.connections import Answer, Request
 from clusterkit.groups.worker_state import Granted, Report, Response
+from clusterkit.messages import JSON, Answer, Request, duration_text
 from clusterkit.retrying import not_from_a_node
 
-JSON = {"Content-Type": "application/json"}
 LONGEST_WAIT = 30.0  # seconds; proxies end requests that are silent for long
 
 
@@ -23,14 +21,6 @@ def group_path(group: str) -> str:
     if not group:  # there would be no such path
         raise ValueError("a group needs a name")
     return f"/v1/groups/{quote(group, safe='')}"
-
-
-def duration_text(name: str, seconds: float) -> str:
-    if not isinstance(seconds, int | float):
-        raise TypeError(f"{name} {seconds!r}: allowed is a number of seconds")
-    if not 0 <= seconds < math.inf:
-        raise ValueError(f"{name} {seconds!r}: allowed is a number of seconds, 0 or more")
-    return f"{round(seconds * 1000)}ms"
 
 
 def new_id() -> str:
@@ -55,6 +45,13 @@ class Run:
             raise ValueError(f"ttl {self.ttl!r}: allowed are 1 to 86400 seconds")
         if not self.id:
             raise ValueError("the id of a worker cannot be empty")
+
+    def checked_stop_time(self, stop_time: float | None) -> float:
+        stop_time = self.ttl / 5 if stop_time is None else stop_time
+        duration_text("stop_time", stop_time)
+        if stop_time > self.ttl / 3:
+            raise ValueError(f"stop_time {stop_time!r}: allowed is 0 to a third of ttl, {self.ttl / 3:g}")
+        return stop_time
 
     @property
     def path(self) -> str:

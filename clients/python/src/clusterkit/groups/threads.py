@@ -8,6 +8,8 @@ import time
 from collections import deque
 from collections.abc import Callable
 
+from clusterkit.forks import Process
+
 _PAUSE = 1.0  # seconds, after the system has refused a thread
 
 _log = logging.getLogger("clusterkit")
@@ -58,8 +60,11 @@ class Threads:
 
     def _work(self) -> None:
         self._here.runs_jobs = True
+        process = Process()
         while job := self._next():
             job()
+            if not process.is_current:  # the job has forked, and the other jobs are the parent's
+                return
             with self._finished:
                 self._unfinished -= 1
                 self._finished.notify_all()

@@ -2,74 +2,146 @@
 
 from __future__ import annotations
 
+import queue
+import threading
 from collections.abc import Callable
+from functools import partial
 from types import TracebackType
+from typing import Generic
 
+from clusterkit.access import Access
 from clusterkit.calls import Calls
-from clusterkit.errors import Closed, ClusterKitError, Unreachable
+from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.groups.callbacks import UserFunctions
-from clusterkit.groups.grant import Grant
-from clusterkit.groups.renewals import Renewals
-from clusterkit.groups.requests import Run, duration_text
+from clusterkit.groups.grant import G, Grant
+from clusterkit.groups.renewals import Lane, Renewals
+from clusterkit.groups.requests import Run
+from clusterkit.groups.threads import Threads
+from clusterkit.nodes import Nodes
+from clusterkit.plans import Plan
 
 
-class Worker:
-    """One run of a worker, from join() to leave(). Thread-safe. Client.worker() makes one."""
+class RenewalThreads(Renewals[Grant]):
+    """A thread for the worker itself, one for each lane, and those of the callbacks."""
+
+    decided: threading.Event
 
     def __init__(
-        self,
-        calls: Calls,
-        run: Run,
-        stop_time: float | None,
-        functions: UserFunctions,
-        on_join: Callable[[Worker], None],
+        self, access: Access, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[Grant]
     ) -> None:
-        stop_time = run.ttl / 5 if stop_time is None else stop_time
-        duration_text("stop_time", stop_time)
-        if stop_time > run.ttl / 3:
-            raise ValueError(f"stop_time {stop_time!r}: allowed is 0 to a third of ttl, {run.ttl / 3:g}")
-        self.group, self.id = run.group, run.id
-        self._calls, self._on_join = calls, on_join
-        self._renewals = Renewals(calls.apart(), run, stop_time, functions)
+        super().__init__(nodes, run, stop_time, functions, Grant)
+        self.decided, self.left, self.threads = threading.Event(), threading.Event(), Threads()
+        self._calls = Calls(access)  # closed by the worker itself, after its leave
+        self._inbox: queue.SimpleQueue[Callable[[], None]] = queue.SimpleQueue()
+        self._requests: dict[Lane, queue.SimpleQueue[Plan[None] | None]] = {
+            lane: queue.SimpleQueue() for lane in (self._waiting, self._urgent)
+        }
+
+    def start(self) -> None:
+        lanes = [partial(self._serve, lane) for lane in self._requests]
+        for target in (*lanes, self.threads.serve, self._live):
+            threading.Thread(target=target, name="clusterkit-worker", daemon=True).start()
+
+    def _live(self) -> None:
+        try:
+            self._calls.run(self.live())
+        finally:
+            self._calls.close()
+            for requests in self._requests.values():
+                requests.put(None)
+            self.threads.close(self.run.patience)  # the last errors are told
+            self.decided.set()
+            self.left.set()
+
+    def _serve(self, lane: Lane) -> None:
+        while plan := self._requests[lane].get():
+            self._calls.run(plan)
+
+    def _post(self, job: Callable[[], None]) -> None:
+        self._inbox.put(job)
+
+    def _do_posted(self, timeout: float) -> None:
+        try:
+            self._inbox.get(timeout=timeout)()
+        except queue.Empty:
+            return
+        for _ in range(self._inbox.qsize()):
+            self._inbox.get()()
+
+    def _start_request(self, lane: Lane, plan: Plan[None]) -> None:
+        self._requests[lane].put(plan)
+
+    def _start_callback(self, plan: Plan[None]) -> None:
+        self.threads.run(partial(self._calls.run, plan))
+
+
+class WorkerView(Generic[G]):
+    """What a worker knows without a request.
+
+    After a fork the worker stays with the parent. In the child leave() does nothing; other calls raise Forked.
+    """
+
+    def __init__(self, renewals: Renewals[G]) -> None:
+        self.group, self.id = renewals.run.group, renewals.run.id
+        self._known: Renewals[G] = renewals
+        self._process = renewals.process
         self._has_begun = False
 
     @property
     def problem(self) -> ClusterKitError | None:
         """Why the last request has failed. None after a success."""
-        return self._renewals.problem
+        return self._known.problem if self._process.is_current else Forked("this Worker")
+
+    def grants(self) -> dict[str, G]:
+        """Those that are held now, by partition."""
+        self._process.require("this Worker")
+        return {grant.partition: grant for grant in self._known.callbacks.grants() if grant.held}
+
+    def holds(self, partition: str) -> bool:
+        self._process.require("this Worker")
+        grant = self._known.callbacks.grant(partition)
+        return grant is not None and grant.held
+
+    def _begin(self, is_closed: bool) -> None:
+        # Also if it has not joined yet: all children would be one run, and hold the same partitions.
+        self._process.require("this Worker")
+        if self._has_begun:
+            raise RuntimeError("a Worker joins once: make another one")
+        if is_closed:
+            raise Closed()
+        self._has_begun = True
+
+
+class Worker(WorkerView[Grant]):
+    """One run of a worker, from join() to leave(). Thread-safe. Client.worker() makes one."""
+
+    def __init__(self, calls: Calls, renewals: RenewalThreads, on_join: Callable[[Worker], None]) -> None:
+        super().__init__(renewals)
+        self._calls, self._renewals, self._on_join = calls, renewals, on_join
 
     @property
     def has_left(self) -> bool:
+        self._process.require("this Worker")
         return self._renewals.left.is_set()
-
-    def grants(self) -> dict[str, Grant]:
-        """Those that are held now, by partition."""
-        return {grant.partition: grant for grant in self._renewals.callbacks.grants() if grant.held}
-
-    def holds(self, partition: str) -> bool:
-        grant = self._renewals.callbacks.grant(partition)
-        return grant is not None and grant.held
 
     def join(self) -> None:
         """Raises what waiting cannot mend, and Unreachable when no node answers within the client's timeout.
 
         After any other refusal it returns at that timeout, and the worker goes on asking: see `problem`.
         """
-        if self._has_begun:
-            raise RuntimeError("a Worker joins once: make another one")
-        if self._calls.connections.closed:
-            raise Closed()
-        self._has_begun = True
+        self._begin(self._calls.closed)
         self._renewals.start()
         try:
             self._on_join(self)
-            self._await_decision()
+            self._renewals.decided.wait(self._renewals.timeout)
+            self._renewals.conclude_join(self._calls.closed)
         except BaseException:
             self.leave()
             raise
 
     def wait(self, timeout: float | None = None) -> bool:
         """Until the worker has left. False: it still works after `timeout` seconds."""
+        self._process.require("this Worker")
         has_left = self._renewals.left.wait(timeout)
         if has_left and self._renewals.failure is not None:
             raise self._renewals.failure
@@ -80,10 +152,10 @@ class Worker:
 
         False: the leave goes on, because `timeout` seconds are over or because a callback is the caller.
         """
-        if not self._has_begun:
+        if not self._has_begun or not self._process.is_current:
             return True
         self._renewals.leave()
-        return self._renewals.left.wait(0 if self._renewals.callbacks.threads.is_current else timeout)
+        return self._renewals.left.wait(0 if self._renewals.threads.is_current else timeout)
 
     def __enter__(self) -> Worker:
         self.join()
@@ -93,19 +165,5 @@ class Worker:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.leave()
-        if error is None:
+        if error is None and self._process.is_current:
             self.wait(0)
-
-    def _await_decision(self) -> None:
-        renewals = self._renewals
-        is_decided = renewals.decided.wait(self._calls.timeout)
-        if not is_decided and not renewals.was_answered:
-            raise self.problem or Unreachable("no address answered")
-        renewals.reports = True
-        if renewals.failure is not None:
-            raise renewals.failure
-        if self._calls.connections.closed:
-            raise Closed()
-        if not is_decided and (problem := self.problem) is not None:
-            message = f"it has not joined yet, and goes on asking: {problem}"
-            renewals.callbacks.report(ClusterKitError(problem.code, message))

@@ -8,16 +8,18 @@ import uuid
 from collections.abc import Callable, Mapping
 
 from clusterkit.access import Access
+from clusterkit.addresses import checked_address
 from clusterkit.calls import Calls
 from clusterkit.cluster_map import Node, node_of
-from clusterkit.connections import NoAnswer, Request, checked_address
 from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.followed_map import keep_up
+from clusterkit.messages import JSON, NO_HEADERS, Answer, NoAnswer, Request
+from clusterkit.nodes import Nodes
+from clusterkit.plans import Call, Plan
 from clusterkit.retrying import Refused
 from clusterkit.sharding.ownership import OwnershipMap, ownership_of
 from clusterkit.sharding.reports import Report, Start, store_path
 
-_JSON = {"Content-Type": "application/json"}
 _HEARTBEAT_TIMEOUT = 1.0  # seconds
 
 
@@ -25,8 +27,8 @@ class Home:
     """All calls raise ClusterKitError."""
 
     def __init__(self, address: str, timeout: float, access: Access) -> None:
-        self._calls = Calls([checked_address(address)], timeout, access)
-        self.node: str = self._calls.read("/v1/status").json()["node"]["id"]
+        self._calls, self._node = Calls(access), Nodes([checked_address(address)], timeout)
+        self.node: str = self._read("/v1/status").json()["node"]["id"]
         self.nodes: Mapping[str, Node] = {}  # replaced, never changed
         self._follow: Callable[[OwnershipMap], object]
         self._watcher: threading.Thread | None = None
@@ -39,8 +41,9 @@ class Home:
         """Once, before the calls below. `follow` gets every map that is newer than the last one."""
         self._follow = follow
         self._refresh(0)
+        plan = keep_up(self._node, self._refresh_in_plan)
         self._watcher = threading.Thread(
-            target=keep_up, args=(self._calls, self._refresh), name="clusterkit-store-events", daemon=True
+            target=self._calls.run, args=(plan,), name="clusterkit-store-events", daemon=True
         )
         self._watcher.start()
 
@@ -51,7 +54,7 @@ class Home:
         if isinstance(report, Start) and body is None:
             return self._start_untracked(target)
         compact = json.dumps(body, separators=(",", ":")).encode()
-        self._refresh(self._calls.change("POST", target, compact, _JSON).index)
+        self._refresh(self._post(target, compact, JSON).index)
 
     def refresh(self) -> None:
         self._refresh(0)
@@ -59,24 +62,33 @@ class Home:
     def heartbeat(self, run: int) -> bytes | None:
         """Its answer is another one when the map has changed. None: the node is away, or too old for it."""
         body = json.dumps({"run": f"{run:x}"}).encode()
-        request = Request("POST", f"{store_path(self.node)}/heartbeat", body, _JSON)
+        request = Request("POST", f"{store_path(self.node)}/heartbeat", body, JSON)
         try:
-            return self._calls.ask(0, request, _HEARTBEAT_TIMEOUT).body
+            return self._calls.run(self._node.ask(0, request, _HEARTBEAT_TIMEOUT)).body
         except (NoAnswer, Refused, ClusterKitError):
             return None
 
     def catch_up(self) -> None:
-        self._refresh(self._calls.read("/v1/kv?limit=1").index)  # linearizable
+        self._refresh(self._read("/v1/kv?limit=1").index)  # linearizable
 
     def close(self) -> None:
-        self._calls.connections.close()
+        self._calls.close()
         if self._watcher:
             self._watcher.join()
+
+    def _read(self, target: str, at_least: int = 0, headers: Mapping[str, str] = NO_HEADERS) -> Answer:
+        return self._calls.run(self._node.read(target, at_least, headers))
+
+    def _post(self, target: str, body: bytes | None, headers: Mapping[str, str]) -> Answer:
+        return self._calls.run(self._node.change("POST", target, body, headers))
+
+    def _refresh_in_plan(self, at_least: int) -> Plan[bool]:
+        return bool((yield Call(lambda: self._refresh(at_least))))
 
     def _start_untracked(self, target: str) -> None:
         """A start that is told a second time, maybe late, would make all copies begin anew."""
         try:
-            self._refresh(self._calls.change("POST", target, headers={"Idempotency-Key": self._start}).index)
+            self._refresh(self._post(target, None, {"Idempotency-Key": self._start}).index)
         except ClusterKitError as error:
             if error.outcome == Outcome.NOT_APPLIED:
                 self._start = str(uuid.uuid4())  # the refusal would be repeated with the key
@@ -86,7 +98,7 @@ class Home:
     def _refresh(self, at_least: int) -> bool:
         with self._refreshing:
             known = {"If-None-Match": self._etag} if self._etag else {}
-            answer = self._calls.read("/cluster", at_least, known)
+            answer = self._read("/cluster", at_least, known)
             if answer.status == 304:
                 return True
             told = answer.json()

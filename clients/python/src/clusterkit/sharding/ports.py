@@ -8,9 +8,11 @@ from collections.abc import Callable
 from typing import Protocol, TypeVar
 
 from clusterkit.access import Access
+from clusterkit.addresses import checked_address
 from clusterkit.cluster_map import Node
-from clusterkit.connections import Connections, NoAnswer, Request, checked_address
+from clusterkit.connections import Connections
 from clusterkit.errors import ClusterKitError
+from clusterkit.messages import NoAnswer, Request
 from clusterkit.sharding.home import Home
 from clusterkit.sharding.lane import Lane
 from clusterkit.sharding.messages import StoreReply, StoreRequest

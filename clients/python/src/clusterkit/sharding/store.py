@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import logging
 import random
+import selectors
 import ssl
 import threading
 from collections.abc import Callable, Coroutine
@@ -17,7 +18,8 @@ from typing import Any, TypeVar
 
 from clusterkit.access import Access, File
 from clusterkit.cluster_map import Node
-from clusterkit.errors import Closed, ClusterKitError, Outcome
+from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
+from clusterkit.forks import Process
 from clusterkit.sharding.history_file import HistoryFile
 from clusterkit.sharding.home import Home
 from clusterkit.sharding.messages import Code, StoreReply, StoreRequest
@@ -42,7 +44,11 @@ class NotPrimary(ClusterKitError):
 
 
 class ShardedStore:
-    """Thread-safe. What other stores ask comes to your server as POST `path`; give the body to answer()."""
+    """Thread-safe. What other stores ask comes to your server as POST `path`; give the body to answer().
+
+    After a fork the store stays with the parent. In the child close() does nothing, and other calls raise
+    Forked.
+    """
 
     def __init__(
         self,
@@ -67,7 +73,7 @@ class ShardedStore:
         other stores speak TLS, too. The rest is as in Client; only the node is shown the token.
         `history_file`: a file of the library's own, on the disk that has the data and not in its backups.
         """
-        self._timeout = timeout
+        self._timeout, self._process = timeout, Process()
         self._history = HistoryFile(history_file) if history_file is not None else None
         access = Access(
             token=token,
@@ -78,7 +84,8 @@ class ShardedStore:
             context=context,
         )
         self._home = Home(node_address, timeout, access)
-        self._loop = asyncio.new_event_loop()
+        # A child of a fork shares an epoll with its parent, and would change it when it collects the loop.
+        self._loop = asyncio.SelectorEventLoop(selectors.PollSelector())
         self._end = asyncio.Event()
         self._ending = threading.Lock()  # held while something is given to the loop
         self._closed = False
@@ -101,6 +108,7 @@ class ShardedStore:
         and neither has one whose disk was wiped or comes from a backup. None: `history_file` tells.
         A store whose data is of another cluster raises an error with the code `foreign_data`.
         """
+        self._require_process()
         claim = self._claim(complete)
         started = self._begin(lambda: self._start(claim))
         try:
@@ -112,6 +120,7 @@ class ShardedStore:
 
     def primary_of(self, key: str) -> Node | None:
         """The one to ask for the key now. None: nobody serves it, and the partition waits for an owner."""
+        self._require_process()
         return self._home.nodes.get(self._rules.primary_of(key) or "")
 
     # Only at the primary of the key; elsewhere they raise NotPrimary.
@@ -130,6 +139,7 @@ class ShardedStore:
 
     def answer(self, request: bytes) -> bytes:
         """To another store: the body of its POST becomes the body of the answer."""
+        self._require_process()
         try:
             question = StoreRequest.decode(request)
         except ValueError:
@@ -138,6 +148,8 @@ class ShardedStore:
 
     def close(self) -> None:
         """Calls that are under way in other threads end, too. Raises nothing."""
+        if not self._process.is_current:
+            return
         with self._ending:
             if self._closed:
                 return
@@ -146,6 +158,10 @@ class ShardedStore:
         self._home.close()
         self._thread.join()
         self._ports.close()
+
+    def _require_process(self) -> None:
+        if not self._process.is_current:
+            raise Forked("this ShardedStore", Outcome.NOT_APPLIED)
 
     def _claim(self, complete: bool | None) -> Claim:
         if complete is None and self._history is None:
@@ -199,6 +215,7 @@ class ShardedStore:
         await self._end.wait()
 
     def _begin(self, work: Callable[[], Coroutine[Any, Any, T]]) -> Future[T]:
+        self._require_process()
         with self._ending:
             if self._closed:
                 raise Closed(Outcome.NOT_APPLIED)

@@ -1,0 +1,147 @@
+"""Takes the steps of plans on the running event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import logging
+from collections import defaultdict
+from collections.abc import Coroutine
+from typing import Any, TypeVar
+
+from clusterkit.access import Access
+from clusterkit.aio.connections import Connections
+from clusterkit.errors import Closed, Forked, Outcome
+from clusterkit.forks import Process
+from clusterkit.plans import Ask, Call, Followed, Pause, Plan, Sleep, Start, Step
+
+T = TypeVar("T")
+
+_log = logging.getLogger("clusterkit")
+
+
+async def wait_for(event: asyncio.Event, timeout: float | None) -> bool:
+    """False: the time is over. Unlike asyncio.timeout() of Python 3.11.2, it works after a cancellation."""
+    if not event.is_set():
+        waiting = asyncio.create_task(event.wait())
+        try:
+            await asyncio.wait([waiting], timeout=timeout)
+        finally:
+            waiting.cancel()
+    return event.is_set()
+
+
+class _OnLoop:
+    """What belongs to one event loop of one process."""
+
+    def __init__(self, access: Access) -> None:
+        self.loop, self.process = asyncio.get_running_loop(), Process()
+        self.connections = Connections(access)
+        self.closing = asyncio.Event()
+        self.tasks: set[asyncio.Task[None]] = set()
+        self.first_reads: defaultdict[Followed, asyncio.Lock] = defaultdict(asyncio.Lock)
+        self.followers: dict[Followed, asyncio.Task[None]] = {}
+
+
+class Calls:
+    """For one event loop at a time. It goes on in another one when that has ended, and after a fork."""
+
+    def __init__(self, access: Access) -> None:
+        self.access, self.closed = access, False
+        self._last: _OnLoop | None = None
+
+    @property
+    def is_in_task(self) -> bool:
+        """Whether the caller is a task of start()."""
+        return asyncio.current_task() in self._here().tasks
+
+    async def run(self, plan: Plan[T], woken: asyncio.Event | None = None) -> T:
+        """A plan is told of a cancellation, and may take more steps to clean up."""
+        here = self._here()
+        try:
+            step = next(plan)
+            while True:
+                try:
+                    if not here.process.is_current:
+                        raise Forked("a call that was under way", Outcome.UNKNOWN)
+                    result = await self._take(here, step, woken)
+                except BaseException as error:
+                    if isinstance(error, GeneratorExit) or (isinstance(step, Call) and _ends_task(error)):
+                        plan.close()
+                        raise
+                    step = plan.throw(error)
+                else:
+                    step = plan.send(result)
+        except StopIteration as end:
+            returned: T = end.value
+            return returned
+
+    def start(self, work: Coroutine[Any, Any, None], name: str) -> asyncio.Task[None]:
+        tasks, task = self._here().tasks, asyncio.create_task(work, name=name)
+        tasks.add(task)
+        task.add_done_callback(tasks.discard)
+        task.add_done_callback(_log_failure)
+        return task
+
+    async def follow(self, followed: Followed) -> None:
+        """The first call on a loop reads the map, and starts the task that keeps it fresh."""
+        here = self._here()
+        async with here.first_reads[followed]:
+            follower = here.followers.get(followed)
+            if follower is None or (follower.done() and not self.closed):  # somebody has cancelled all tasks
+                await self.run(followed.read())
+                here.followers[followed] = self.start(self.run(followed.keep_up()), "clusterkit-events")
+
+    async def close(self, timeout: float) -> None:
+        """Ends calls that are under way, and waits for the tasks of start() for `timeout` seconds at most."""
+        self.closed = True
+        here = self._here()
+        here.closing.set()
+        await here.connections.close()
+        if others := here.tasks - {asyncio.current_task()}:
+            await asyncio.wait(others, timeout=timeout)
+
+    def _here(self) -> _OnLoop:
+        last = self._last
+        if last is not None and last.process.is_current:
+            if last.loop is asyncio.get_running_loop():
+                return last
+            if not last.loop.is_closed():
+                raise RuntimeError("this client is in use on another event loop: make one for each loop")
+            last.connections.disown()
+        self._last = _OnLoop(self.access)
+        return self._last
+
+    async def _take(self, here: _OnLoop, step: Step, woken: asyncio.Event | None) -> object:
+        if self.closed and isinstance(step, Ask | Sleep):
+            raise Closed()
+        match step:
+            case Ask(address, request, timeout):
+                return await here.connections.ask(address, request, timeout)
+            case Pause(seconds):
+                if not self.closed:
+                    await wait_for(here.closing, seconds)
+            case Sleep(seconds):
+                assert woken is not None
+                await wait_for(woken, seconds)
+            case Start(plan, name):
+                alarm = asyncio.Event()
+                self.start(self.run(plan, alarm), name)
+                return alarm.set
+            case Call(function):
+                result = function()
+                return await result if inspect.isawaitable(result) else result
+        return None
+
+
+def _ends_task(error: BaseException) -> bool:
+    """False for a failure of the function that was called, which may have awaited a cancelled task."""
+    if isinstance(error, asyncio.CancelledError):
+        task = asyncio.current_task()
+        return task is None or task.cancelling() > 0
+    return isinstance(error, KeyboardInterrupt | SystemExit)
+
+
+def _log_failure(task: asyncio.Task[None]) -> None:
+    if not task.cancelled() and isinstance(error := task.exception(), Exception):
+        _log.error("the task %s has failed", task.get_name(), exc_info=error)

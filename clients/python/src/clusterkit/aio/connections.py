@@ -1,0 +1,146 @@
+"""One HTTP request to one node, over connections that are kept for the next one. For one event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import socket
+import ssl
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import Any
+
+from clusterkit.access import Access
+from clusterkit.addresses import Address
+from clusterkit.aio.exchange import FAILURES, exchange, head_of
+from clusterkit.connections import CONNECT_TIMEOUT, is_open
+from clusterkit.forks import Process, close_inherited, disown_at_fork
+from clusterkit.messages import Answer, NoAnswer, Request
+
+MOST_IDLE = 64  # for each address; a burst of tasks leaves no more connections behind
+
+# The child of a fork keeps them, because their finalizers would use the parent's loop.
+_inherited: list[Connections] = []
+
+
+@dataclass
+class _Connection:
+    raw: socket.socket
+    reader: asyncio.StreamReader
+    writer: asyncio.StreamWriter
+
+
+@dataclass
+class _Progress:
+    sent: bool = False
+
+
+class Connections:
+    def __init__(self, access: Access) -> None:
+        self._access, self._process = access, Process()
+        self._idle: defaultdict[Address, list[_Connection]] = defaultdict(list)
+        self._busy: set[asyncio.Task[Answer | NoAnswer]] = set()
+        self._sockets: set[socket.socket] = set()
+        disown_at_fork(self)
+
+    async def ask(self, address: Address, request: Request, timeout: float) -> Answer:
+        """Raises NoAnswer. A cancellation closes the connection, so no later request gets this response."""
+        progress = _Progress()
+        task = asyncio.create_task(self._ask(address, request, progress), name="clusterkit-request")
+        self._busy.add(task)
+        task.add_done_callback(self._busy.discard)
+        try:
+            await asyncio.wait([task], timeout=timeout)
+        finally:
+            is_late = task.cancel()
+        if is_late or task.cancelled():
+            raise NoAnswer(address, progress.sent, "timed out" if is_late else "the client is closed")
+        result = task.result()
+        if isinstance(result, NoAnswer):
+            raise result
+        return result
+
+    async def close(self) -> None:
+        """Ends the requests that are under way, too."""
+        for task in self._busy:
+            task.cancel()
+        for connections in self._idle.values():
+            while connections:
+                self._drop(connections.pop())
+        if self._busy:
+            await asyncio.wait(self._busy)
+        await asyncio.sleep(0)  # transports close their sockets
+
+    def disown(self) -> None:
+        """In the child of a fork, or after the end of the loop."""
+        for raw in self._sockets:
+            close_inherited(raw)
+        if not self._process.is_current:
+            _inherited.append(self)
+
+    async def _ask(self, address: Address, request: Request, progress: _Progress) -> Answer | NoAnswer:
+        connection, is_reusable = None, False
+        try:
+            context = self._access.context_for(address)
+            head = head_of(address, context is not None, request, self._access.headers())
+            connection = self._take_idle(address) or await self._connect(address, context)
+            progress.sent = True
+            body = bytes(request.body or b"")
+            answer, is_reusable = await exchange(connection.reader, connection.writer, head, body)
+            return answer
+        except FAILURES as error:
+            return NoAnswer(address, progress.sent, str(error) or type(error).__name__)
+        finally:
+            if connection is not None and is_reusable and len(self._idle[address]) < MOST_IDLE:
+                self._idle[address].append(connection)
+            elif connection is not None:
+                self._drop(connection)
+
+    def _take_idle(self, address: Address) -> _Connection | None:
+        idle = self._idle[address]
+        while idle:
+            connection = idle.pop()
+            if not connection.writer.is_closing() and is_open(connection.raw):
+                return connection
+            self._drop(connection)
+        return None
+
+    async def _connect(self, address: Address, context: ssl.SSLContext | None) -> _Connection:
+        *first, last = await _places_of(address)
+        for family, place in first:
+            try:
+                return await self._connect_to(family, place, address.host, context)
+            except OSError:
+                pass  # the error of the last place is told
+        return await self._connect_to(*last, address.host, context)
+
+    async def _connect_to(
+        self, family: int, place: Any, host: str, context: ssl.SSLContext | None
+    ) -> _Connection:
+        raw = socket.socket(family, socket.SOCK_STREAM, socket.IPPROTO_TCP)
+        self._sockets.add(raw)
+        try:
+            raw.setblocking(False)
+            async with asyncio.timeout(CONNECT_TIMEOUT):
+                await asyncio.get_running_loop().sock_connect(raw, place)
+                name = host if context else None
+                reader, writer = await asyncio.open_connection(sock=raw, ssl=context, server_hostname=name)
+        except BaseException:
+            self._sockets.discard(raw)
+            raw.close()
+            raise
+        return _Connection(raw, reader, writer)
+
+    def _drop(self, connection: _Connection) -> None:
+        self._sockets.discard(connection.raw)
+        if self._process.is_current and not connection.writer.is_closing():
+            connection.writer.transport.abort()
+
+
+async def _places_of(address: Address) -> list[tuple[int, Any]]:
+    """Only a name needs the loop's executor."""
+    host, port, stream = address.host, address.port, socket.SOCK_STREAM
+    try:
+        found = socket.getaddrinfo(host, port, type=stream, flags=socket.AI_NUMERICHOST)
+    except socket.gaierror:
+        found = await asyncio.get_running_loop().getaddrinfo(host, port, type=stream)
+    return [(family, place) for family, _, _, _, place in found]

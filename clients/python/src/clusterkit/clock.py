@@ -1,0 +1,14 @@
+"""The clock of leases and sessions."""
+
+from __future__ import annotations
+
+import time
+
+LONGEST_SLEEP = 0.5  # seconds; the clock of a sleep stands still during a suspend
+
+_CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+
+
+def lease_clock() -> float:
+    """Seconds. It goes on during a suspend, where the system has such a clock."""
+    return time.clock_gettime(_CLOCK)

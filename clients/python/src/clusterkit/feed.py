@@ -1,0 +1,118 @@
+"""Long polls that go on at another node when one fails: for events and for watches."""
+
+from __future__ import annotations
+
+import math
+import random
+import time
+from abc import ABC, abstractmethod
+from collections import deque
+from collections.abc import Iterator
+from typing import Generic, TypeVar
+
+from clusterkit.calls import Calls
+from clusterkit.errors import Closed, ClusterKitError, Unreachable
+from clusterkit.messages import Answer, NoAnswer, Request
+from clusterkit.nodes import Nodes
+from clusterkit.plans import Pause, Plan
+from clusterkit.retrying import Refused, pause_before
+
+LONGEST_POLL = 10.0  # seconds
+GRACE = 3.0  # for the answer to a poll that is over
+
+T = TypeVar("T")
+
+
+class Feed(ABC, Generic[T]):
+    """Plans, one at a time. A plan that is given up at any step has lost no item."""
+
+    def __init__(self, nodes: Nodes) -> None:
+        self.problem: ClusterKitError | None = None  # why the last poll had no answer
+        self._nodes = nodes
+        self._told: deque[T] = deque()  # and not yet taken by next()
+        self._place = self._failures = 0
+        self._last_news = time.monotonic()
+
+    def begin(self, timeout: float | None = None) -> Plan[None]:
+        try:
+            self._take((yield from self._nodes.read(self._target(0.0), timeout=timeout)))
+        except ClusterKitError as error:
+            if not self._mend(error):
+                raise
+        self._place = self._nodes.preferred
+
+    def next(self, timeout: float | None) -> Plan[T | None]:
+        deadline = math.inf if timeout is None else time.monotonic() + timeout
+        while not self._told:
+            left = max(deadline - time.monotonic(), 0.0)
+            yield from self._poll(min(left, LONGEST_POLL))
+            if not self._told and time.monotonic() >= deadline:
+                return None
+        return self._told.popleft()
+
+    @abstractmethod
+    def _target(self, wait: float) -> str:
+        """Of the next poll."""
+
+    @abstractmethod
+    def _take(self, answer: Answer) -> bool:
+        """Adds to `_told`. False: the node has no news."""
+
+    def _mend(self, refusal: ClusterKitError) -> bool:
+        """True: the feed goes on after this refusal."""
+        return False
+
+    def _poll(self, wait: float) -> Plan[None]:
+        try:
+            answer = yield from self._nodes.ask(self._place, Request("GET", self._target(wait)), wait + GRACE)
+        except NoAnswer as failure:
+            yield from self._go_on_elsewhere(Unreachable(str(failure)), 0.0, wait)
+        except Refused as refusal:
+            if refusal.passing:
+                yield from self._go_on_elsewhere(refusal.error, refusal.retry_after, wait)
+            elif not self._mend(refusal.error):
+                raise refusal.error from None
+        else:
+            self.problem, self._failures, now = None, 0, time.monotonic()
+            if self._take(answer):
+                self._last_news = now
+            elif now - self._last_news >= LONGEST_POLL:
+                # A node that is cut off from the cluster has no news either.
+                self._place, self._last_news = self._next_place(), now
+
+    def _go_on_elsewhere(self, problem: ClusterKitError, least: float, longest: float) -> Plan[None]:
+        self.problem = problem
+        self._failures += 1
+        self._place = self._next_place()
+        pause = max(pause_before(self._failures, len(self._nodes.addresses), random.random()), least)
+        yield Pause(min(pause, longest))
+
+    def _next_place(self) -> int:
+        return (self._place + 1) % len(self._nodes.addresses)
+
+
+class Reader(Generic[T]):
+    """For one thread at a time. In the child of a fork it goes on where the parent was."""
+
+    def __init__(self, calls: Calls, feed: Feed[T]) -> None:
+        self._calls, self._feed = calls, feed
+        calls.run(feed.begin())
+
+    @property
+    def problem(self) -> ClusterKitError | None:
+        """Why the last request had no answer."""
+        return self._feed.problem
+
+    def next(self, timeout: float | None = None) -> T | None:
+        """None when nothing came within `timeout` seconds, also while no node answers: see `problem`."""
+        return self._calls.run(self._feed.next(timeout))
+
+    def __iter__(self) -> Iterator[T]:
+        """Waits for each item. Ends when the client is closed."""
+        while True:
+            try:
+                item = self.next()
+            except Closed:
+                return
+            if item is not None:
+                yield item

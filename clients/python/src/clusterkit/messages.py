@@ -1,0 +1,61 @@
+"""A request to a node, and what comes of it. Pure."""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from types import MappingProxyType
+from typing import Any
+
+NO_HEADERS: Mapping[str, str] = MappingProxyType({})
+JSON: Mapping[str, str] = MappingProxyType({"Content-Type": "application/json"})
+
+
+def duration_text(name: str, seconds: float) -> str:
+    if not isinstance(seconds, int | float):
+        raise TypeError(f"{name} {seconds!r}: allowed is a number of seconds")
+    if not 0 <= seconds < math.inf:
+        raise ValueError(f"{name} {seconds!r}: allowed is a number of seconds, 0 or more")
+    return f"{round(seconds * 1000)}ms"
+
+
+@dataclass(frozen=True)
+class Request:
+    method: str
+    target: str  # percent-encoded
+    body: bytes | None = None
+    headers: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def changes(self) -> bool:
+        return self.method != "GET"
+
+
+@dataclass(frozen=True)
+class Answer:
+    status: int
+    headers: Mapping[str, str]  # names in lower case
+    body: bytes
+
+    def json(self) -> Any:
+        return json.loads(self.body)
+
+    def number(self, header: str) -> int:
+        """0 if it is not there."""
+        text = self.headers.get(header, "")
+        return int(text) if text.isdecimal() else 0
+
+    @property
+    def index(self) -> int:
+        """Up to here the node had applied the log."""
+        return self.number("x-clusterkit-index")
+
+
+class NoAnswer(Exception):
+    """`reached`: the node may have got the request."""
+
+    def __init__(self, address: object, reached: bool, why: object) -> None:
+        super().__init__(f"{address}: {why}")
+        self.reached = reached

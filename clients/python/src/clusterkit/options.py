@@ -1,0 +1,53 @@
+"""The options that all clients take."""
+
+from __future__ import annotations
+
+import ssl
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+
+from clusterkit.access import Access, File
+from clusterkit.addresses import checked_address
+from clusterkit.nodes import Nodes
+
+
+def listed(texts: str | Sequence[str]) -> list[str]:
+    return [texts] if isinstance(texts, str) else list(texts)
+
+
+class WithOptions(ABC):
+    def __init__(
+        self,
+        addresses: str | Sequence[str],
+        timeout: float = 10.0,
+        *,
+        token: str | None = None,
+        token_file: File | None = None,
+        authorities: File | None = None,
+        certificate: File | None = None,
+        key: File | None = None,
+        context: ssl.SSLContext | None = None,
+    ) -> None:
+        """`addresses` are HOST:PORT or http(s)://HOST[:PORT][/PATH] of one or more nodes.
+
+        The first one is asked until it fails, then the next. `token`, or the one in `token_file`, says who
+        asks. The other files are PEM: `authorities` may sign the nodes' certificates (else the system's may),
+        `certificate` and `key` are the client's own. A `context` stands in place of these three.
+        """
+        checked = [checked_address(address) for address in listed(addresses)]
+        if not checked:
+            raise ValueError("a client needs the address of a node")
+        access = Access(
+            token=token,
+            token_file=token_file,
+            authorities=authorities,
+            certificate=certificate,
+            key=key,
+            context=context,
+        )
+        self._nodes = Nodes(checked, timeout)
+        self._prepare(access)
+
+    @abstractmethod
+    def _prepare(self, access: Access) -> None:
+        """Asks nobody."""

@@ -1,0 +1,54 @@
+"""The values of a key or a prefix, and then each change, from whichever node answers."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, Literal
+from urllib.parse import urlencode
+
+from clusterkit.feed import Feed, Reader
+from clusterkit.messages import Answer
+from clusterkit.nodes import Nodes
+from clusterkit.transaction import data_in
+
+
+@dataclass(frozen=True)
+class Change:
+    """reset: forget all values. present: a value that is there. synced: you have all. Then set and deleted.
+
+    A reset comes first, and again whenever the cluster cannot tell each change.
+    """
+
+    kind: Literal["reset", "present", "synced", "set", "deleted"]
+    key: str = ""
+    data: bytes | None = None  # of present and set
+    version: int = 0
+    expired: bool = False  # deleted because its ttl was over
+
+
+def _change_in(told: Mapping[str, Any]) -> Change:
+    key, version, expired = told.get("key", ""), told.get("version", 0), told.get("expired", False)
+    return Change(told["change"], key, data_in(told), version, expired)
+
+
+class WatchFeed(Feed[Change]):
+    def __init__(self, nodes: Nodes, key: str | None, prefix: str | None) -> None:
+        super().__init__(nodes)
+        self._query = {name: text for name, text in (("key", key), ("prefix", prefix)) if text is not None}
+        if len(self._query) != 1:
+            raise TypeError("a watch needs either a key or a prefix")
+
+    def _target(self, wait: float) -> str:
+        return "/v1/watch?" + urlencode(self._query | {"wait": f"{int(wait * 1000)}ms"})
+
+    def _take(self, answer: Answer) -> bool:
+        told = answer.json()
+        changes = [_change_in(one) for one in told["changes"]]
+        self._query["cursor"] = told["cursor"]
+        self._told.extend(changes)
+        return bool(changes)
+
+
+class Watch(Reader[Change]):
+    """When a node fails, it goes on at another one: no change is missing or comes twice."""
