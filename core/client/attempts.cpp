@@ -65,7 +65,7 @@ ClientError Attempts::refused(const http::ClientAnswer& answer) const {
   return {refusal.code, refusal.message, unknown ? Applied::Unknown : Applied::No, refusal.condition};
 }
 
-ClientError Attempts::givenUp() const {
+OutageError Attempts::givenUp() const {
   return {code_, message_, maybeApplied_ ? Applied::Unknown : Applied::No};
 }
 

@@ -15,6 +15,12 @@ bool isFinal(const http::ClientAnswer& answer);
 // How long nobody should ask again: the node limits what this client may do.
 Duration pauseAfter(const http::ClientAnswer& answer);
 
+// The time was over, and no node had decided. A later request may succeed.
+class OutageError : public ClientError {
+ public:
+  using ClientError::ClientError;
+};
+
 class Attempts {
  public:
   explicit Attempts(bool changes) : changes_(changes) {}
@@ -27,7 +33,7 @@ class Attempts {
 
   // A refusal that decided(), with what the attempts before it may have done.
   ClientError refused(const http::ClientAnswer& answer) const;
-  ClientError givenUp() const;  // the time is over
+  OutageError givenUp() const;  // the time is over
 
  private:
   const bool changes_;

@@ -10,6 +10,7 @@
 #include "client/value_json.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
+#include "os/fork.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit {
@@ -65,7 +66,7 @@ struct Client::Parts {
       : options(std::move(chosen)),
         access(accessOf(options, addresses)),
         connections(addresses, access),
-        follower(addresses, access) {}
+        follower([this, addresses] { return std::make_unique<MapFollower>(addresses, access); }) {}
 
   http::ClientAnswer get(const std::string& target) {
     return ask(connections, {.target = target}, endOf(options.timeout), {404});
@@ -96,12 +97,12 @@ struct Client::Parts {
       after = "&after=" + http::percentEncode(*next);
     }
   }
-  std::shared_ptr<const Topology> map() { return follower.map(options.timeout); }
+  std::shared_ptr<const Topology> map() { return follower->map(options.timeout); }
 
   const ClientOptions options;
   const Access access;
   Connections connections;
-  MapFollower follower;
+  PerProcess<MapFollower> follower;
 };
 
 Client::Client(std::vector<std::string> addresses, ClientOptions options)
@@ -139,7 +140,7 @@ std::optional<Partition> Client::waitForOwners(const Partition& known, Duration 
   const auto changed = [&](const Topology& map) {
     return known.number < map.partitions.size() && map.partitions[known.number].epoch != known.epoch;
   };
-  const auto map = parts_->follower.mapThat(changed, wait);
+  const auto map = parts_->follower->mapThat(changed, wait);
   return map ? std::optional(map->partitions[known.number]) : std::nullopt;
 }
 

@@ -32,6 +32,16 @@ http::ClientAnswer sendBy(http::HttpClient& client, const NodeRequest& request) 
   return client.get(request.target, request.headers);
 }
 
+const std::vector<std::string>& checkedAddresses(const std::vector<std::string>& addresses) {
+  if (addresses.empty()) throw ClientError("bad_address", "a client needs the address of a node");
+  try {
+    for (const std::string& address : addresses) http::parseNodeUrl(address);
+  } catch (const std::invalid_argument& error) {
+    throw ClientError("bad_address", error.what());
+  }
+  return addresses;
+}
+
 }  // namespace
 
 Access accessOf(const ClientOptions& options, const std::vector<std::string>& addresses) {
@@ -43,68 +53,73 @@ Access accessOf(const ClientOptions& options, const std::vector<std::string>& ad
 }
 
 Connections::Connections(const std::vector<std::string>& addresses, Access access)
-    : access_(std::move(access)), rotation_(addresses.size()) {
-  if (addresses.empty()) throw ClientError("bad_address", "a client needs the address of a node");
-  for (const std::string& address : addresses) {
-    try {
-      http::parseNodeUrl(address);
-    } catch (const std::invalid_argument& error) {
-      throw ClientError("bad_address", error.what());
-    }
-    nodes_.push_back({address, {}});
-  }
+    : addresses_(checkedAddresses(addresses)),
+      access_(std::move(access)),
+      pool_([this] { return newPool(); }) {}
+
+std::unique_ptr<Connections::Pool> Connections::newPool() const {
+  auto pool = std::make_unique<Pool>(nodes());
+  if (aborted_) pool->abort->abort();
+  return pool;
 }
 
-std::unique_ptr<http::HttpClient> Connections::take(std::size_t node) {
-  auto& idle = nodes_[node].idle;
+std::unique_ptr<http::HttpClient> Connections::take(Pool& pool, std::size_t node) const {
+  auto& idle = pool.idle[node];
   std::erase_if(idle, [now = Clock::now()](const Idle& one) { return now - one.since > kIdle; });
   if (idle.empty())
-    return std::make_unique<http::HttpClient>(nodes_[node].address, http::ClientTimeouts{}, abort_, access_);
+    return std::make_unique<http::HttpClient>(addresses_[node], http::ClientTimeouts{}, pool.abort, access_);
   auto client = std::move(idle.back().client);
   idle.pop_back();
   return client;
 }
 
 http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limit) {
+  Pool& pool = pool_.get();
   std::size_t node = 0;
   std::unique_ptr<http::HttpClient> client;
   {
-    const std::lock_guard lock(mutex_);
-    node = rotation_.choose(Clock::now());
-    client = take(node);
+    const std::lock_guard lock(pool.mutex);
+    node = pool.rotation.choose(Clock::now());
+    client = take(pool, node);
   }
   client->setTimeouts(timeoutsOf(request, limit));
   try {
     http::ClientAnswer answer = sendBy(*client, request);
-    const std::lock_guard lock(mutex_);
-    if (!isFinal(answer)) rotation_.moveOn(node);
-    nodes_[node].idle.push_back({std::move(client), Clock::now()});
+    const std::lock_guard lock(pool.mutex);
+    if (!isFinal(answer)) pool.rotation.moveOn(node);
+    pool.idle[node].push_back({std::move(client), Clock::now()});
     return answer;
   } catch (const http::ClientError&) {
-    const std::lock_guard lock(mutex_);
-    if (!aborted()) rotation_.silent(node, Clock::now());
+    const std::lock_guard lock(pool.mutex);
+    if (!aborted()) pool.rotation.silent(node, Clock::now());
     throw;
   }
 }
 
 std::string Connections::current() {
-  const std::lock_guard guard(mutex_);
-  return nodes_[rotation_.choose(std::chrono::steady_clock::now())].address;
+  const std::lock_guard lock(pool_->mutex);
+  return addresses_[pool_->rotation.choose(Clock::now())];
 }
 
 void Connections::moveOn() {
-  const std::lock_guard lock(mutex_);
-  rotation_.moveOn(rotation_.choose(Clock::now()));
+  const std::lock_guard lock(pool_->mutex);
+  pool_->rotation.moveOn(pool_->rotation.choose(Clock::now()));
+}
+
+void Connections::abort() {
+  aborted_ = true;
+  pool_->abort->abort();
 }
 
 void Connections::resume() {
   if (!aborted()) return;
-  abort_ = std::make_shared<http::AbortSwitch>();
-  for (Node& node : nodes_) node.idle.clear();  // they have the old switch
+  pool_->abort = std::make_shared<http::AbortSwitch>();
+  aborted_ = false;
+  for (std::vector<Idle>& idle : pool_->idle) idle.clear();  // they have the old switch
 }
 
 void Connections::pause(Duration time) const {
-  pollfd aborted{abort_->descriptor(), POLLIN, 0};
+  pollfd aborted{pool_->abort->descriptor(), POLLIN, 0};
   ::poll(&aborted, 1, static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(time).count()));
 }
 

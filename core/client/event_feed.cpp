@@ -23,6 +23,17 @@ std::string eventsTarget(const std::vector<std::string>& types) {
 
 MonotonicTime endOf(Duration wait) { return Clock::now() + std::clamp<Duration>(wait, 0s, 24h * 365); }
 
+http::ClientAnswer longPoll(Connections& connections, const std::string& target, MonotonicTime until,
+                            std::initializer_list<int> also) {
+  const auto poll = [&] {
+    const Duration wait = std::clamp<Duration>(until - Clock::now(), 0s, EventFeed::kTurn);
+    const auto millis = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
+    return NodeRequest{.target = target + "&wait=" + std::to_string(millis) + "ms",
+                       .silence = wait + kAnswer};
+  };
+  return askAnew(connections, poll, until + kAnswer, also);
+}
+
 EventFeed::EventFeed(const std::vector<std::string>& addresses, const std::vector<std::string>& types,
                      Access access)
     : connections_(addresses, std::move(access)), target_(eventsTarget(types)) {}
@@ -34,14 +45,8 @@ LogIndex EventFeed::beginNow(MonotonicTime until) {
 }
 
 std::vector<NodeEvent> EventFeed::next(MonotonicTime until) {
-  const auto poll = [&] {
-    const Duration wait = std::clamp<Duration>(until - Clock::now(), 0s, kTurn);
-    const auto millis = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
-    return NodeRequest{.target = target_ + "&since=" + std::to_string(last_.value) +
-                                 "&wait=" + std::to_string(millis) + "ms",
-                       .silence = wait + kAnswer};
-  };
-  const http::ClientAnswer answer = askAnew(connections_, poll, until + kAnswer, {410});
+  const http::ClientAnswer answer =
+      longPoll(connections_, target_ + "&since=" + std::to_string(last_.value), until, {410});
   EventPage page = read([&] { return pageIn(answer, last_); });
   last_ = page.last;
   if (page.events.empty()) connections_.moveOn();

@@ -1,6 +1,7 @@
 // Follows the events by long polls, page by page, at whichever node answers. One thread, but for connections().abort().
 #pragma once
 
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +13,11 @@ namespace clusterkit {
 
 // When to give a wait up. Takes any wait, however long.
 MonotonicTime endOf(Duration wait);
+
+// One response to a GET that waits at the node until `until`, and for EventFeed::kTurn at most. `target` has a query. Throws
+// as ask().
+http::ClientAnswer longPoll(Connections& connections, const std::string& target, MonotonicTime until,
+                            std::initializer_list<int> also = {});
 
 class EventFeed {
  public:

@@ -6,12 +6,14 @@
 #include <iterator>
 
 #include "client/event_feed.hpp"
+#include "os/fork.hpp"
 
 namespace clusterkit {
 
 struct EventReader::Parts {
   EventFeed feed;
   std::deque<NodeEvent> untold;
+  EventSeq behindUntold = {};  // changes together with it, so that the child of a fork misses nothing
 };
 
 EventReader::EventReader(std::vector<std::string> addresses, EventOptions options, ClientOptions client)
@@ -20,6 +22,7 @@ EventReader::EventReader(std::vector<std::string> addresses, EventOptions option
     parts_->feed.beginAfter(*options.since);
   else
     parts_->feed.beginNow(endOf(client.timeout));
+  parts_->behindUntold = parts_->feed.last();
 }
 
 EventReader::~EventReader() = default;
@@ -28,15 +31,19 @@ EventReader& EventReader::operator=(EventReader&& other) noexcept = default;
 
 std::optional<NodeEvent> EventReader::next(Duration wait) {
   const MonotonicTime until = endOf(wait);
-  auto& [feed, untold] = *parts_;
+  auto& [feed, untold, behindUntold] = *parts_;
   while (!feed.connections().aborted()) {
     if (!untold.empty()) {
+      const ForkGuard whole;
       NodeEvent event = std::move(untold.front());
       untold.pop_front();
       return event;
     }
     try {
+      feed.beginAfter(behindUntold);
       std::vector<NodeEvent> page = feed.next(until);
+      const ForkGuard whole;
+      behindUntold = feed.last();
       std::move(page.begin(), page.end(), std::back_inserter(untold));
     } catch (const ClientError&) {
       if (!feed.connections().aborted()) throw;
@@ -48,7 +55,7 @@ std::optional<NodeEvent> EventReader::next(Duration wait) {
 
 EventSeq EventReader::position() const {
   const auto& untold = parts_->untold;
-  return untold.empty() ? parts_->feed.last() : EventSeq(untold.front().seq.value - 1);
+  return untold.empty() ? parts_->behindUntold : EventSeq(untold.front().seq.value - 1);
 }
 
 void EventReader::stop() { parts_->feed.connections().abort(); }

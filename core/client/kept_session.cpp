@@ -9,6 +9,7 @@
 #include "client/event_feed.hpp"
 #include "client/requests.hpp"
 #include "client/thread_without_signals.hpp"
+#include "os/alarm.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit {
@@ -16,6 +17,8 @@ namespace {
 
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
+
+constexpr Duration kLongestSleep = 500ms;  // the clock of a sleep stands still during a suspend
 
 std::string bodyFor(const LockOptions& options) {
   const std::string ttl = formatDuration(options.ttl);
@@ -60,7 +63,7 @@ KeptSession::~KeptSession() {
 }
 
 void KeptSession::create(MonotonicTime until) {
-  renewedAt_ = Clock::now();
+  renewedAt_ = bootNow();
   const NodeRequest request{.method = http::Method::post,
                             .target = "/v1/sessions",
                             .body = bodyFor(options_),
@@ -82,19 +85,25 @@ bool KeptSession::holds() const {
 
 bool KeptSession::lost() const {
   const std::lock_guard guard(mutex_);
-  return lost_ || Clock::now() >= renewedAt_ + options_.ttl;
+  return lost_ || bootNow() >= renewedAt_ + options_.ttl;
 }
 
 MonotonicTime KeptSession::livesUntil() const {
   const std::lock_guard guard(mutex_);
-  return renewedAt_ + options_.ttl;
+  const MonotonicTime now = Clock::now();
+  return now + (renewedAt_ + options_.ttl - bootNow());
 }
 
 // Renewed after a third of its time. After two thirds it is given up, so that its holder has the last one to stop.
 void KeptSession::keep() {
   std::unique_lock guard(mutex_);
-  while (!changed_.wait_until(guard, renewedAt_ + options_.ttl / 3, [this] { return ending_; })) {
-    const MonotonicTime begun = Clock::now(), last = renewedAt_ + options_.ttl * 2 / 3;
+  while (!ending_) {
+    const MonotonicTime begun = bootNow();
+    if (const Duration left = renewedAt_ + options_.ttl / 3 - begun; left > 0s) {
+      changed_.wait_for(guard, std::min(left, kLongestSleep));
+      continue;
+    }
+    const MonotonicTime last = endOf(renewedAt_ + options_.ttl * 2 / 3 - begun);
     const LogIndex lock = lock_;
     guard.unlock();
     const bool renewed = renew(lock, last);

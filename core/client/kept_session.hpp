@@ -28,7 +28,7 @@ class KeptSession {
   bool hold(LogIndex lock);  // from now on; false: the session was lost before
   bool holds() const;
   bool lost() const;  // it has ended, or cannot be renewed in time, or has lost its lock
-  MonotonicTime livesUntil() const;
+  MonotonicTime livesUntil() const;  // by the steady clock
 
  private:
   void create(MonotonicTime until);
@@ -42,7 +42,7 @@ class KeptSession {
   std::string id_;
   mutable std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;
-  MonotonicTime renewedAt_{};  // when the last request that renewed it was begun
+  MonotonicTime renewedAt_{};  // when the last request that renewed it was begun, by CLOCK_BOOTTIME
   LogIndex lock_;
   bool lost_ = false, ending_ = false;
   std::thread thread_;

@@ -2,6 +2,7 @@
 #include <clusterkit/lock.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "client/requests.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
+#include "os/fork.hpp"
 #include "os/random.hpp"
 
 namespace clusterkit {
@@ -20,6 +22,9 @@ namespace {
 
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
+
+constexpr Duration kLastRequest = 3s;  // for the request that begins when the wait is over
+constexpr Duration kOutagePause = 500ms;
 
 bool tellsOfRelease(const NodeEvent& event, const std::string& key) {
   if (event.type == "gap") return true;  // it may be among the lost ones
@@ -42,15 +47,20 @@ struct Lock::Parts {
     if (key.empty()) throw ClientError("invalid", "a key must have 1 to 512 bytes, this one has 0");
   }
 
+  // Of one request of acquire().
+  Duration limit() const {
+    return std::min(client.timeout, std::max<Duration>(last - Clock::now(), kGoodbye));
+  }
+
   void begin() {
-    auto begun = std::make_unique<KeptSession>(addresses, options, access, client.timeout);
-    const std::lock_guard guard(mutex);
-    session = std::move(begun);
+    auto begun = std::make_unique<KeptSession>(addresses, options, access, limit());
+    const std::lock_guard guard(own->mutex);
+    own->session = std::move(begun);
   }
   // From now on nothing is held. The session ends when the caller lets go of it.
   std::unique_ptr<KeptSession> takeSession() {
-    const std::lock_guard guard(mutex);
-    return std::move(session);
+    const std::lock_guard guard(own->mutex);
+    return std::move(own->session);
   }
 
   // `what`: "acquire" or "release". The value stays as it is.
@@ -62,11 +72,10 @@ struct Lock::Parts {
   }
 
   Attempt attempt() {
-    const http::ClientAnswer answer = put("acquire", session->id(), client.timeout);
+    const http::ClientAnswer answer = put("acquire", own->session->id(), limit());
     if (answer.status != 409) {
-      const std::lock_guard guard(mutex);
       index = LogIndex(answer.number(http::kLockIndexHeader).value_or(0));
-      return session->hold(index) ? Attempt::Acquired : Attempt::SessionEnded;
+      return own->session->hold(index) ? Attempt::Acquired : Attempt::SessionEnded;
     }
     const auto refusal = http::refusalIn(answer);
     const std::string code = refusal ? refusal->code : "";
@@ -89,10 +98,10 @@ struct Lock::Parts {
   }
 
   // Events are asked for only when the lock is not free, and then before the next attempt, so that no release is missed.
-  bool acquire(MonotonicTime until) {
+  bool contend(MonotonicTime until) {
     std::optional<EventFeed> feed;
     for (;;) {
-      if (!session || session->lost()) {
+      if (!own->session || own->session->lost()) {
         takeSession();
         begin();
       }
@@ -107,10 +116,30 @@ struct Lock::Parts {
         wait(*feed, until);
       } else {
         feed.emplace(addresses, std::vector<std::string>{"session_change"}, access);
-        feed->beginNow(endOf(client.timeout));
+        feed->beginNow(endOf(limit()));
       }
     }
   }
+
+  bool acquire(Duration wait) {
+    const MonotonicTime until = endOf(wait);
+    last = wait > 0s ? until + kLastRequest : MonotonicTime::max();
+    for (bool told = false;;) {
+      try {
+        return contend(until);
+      } catch (const OutageError& error) {
+        if (Clock::now() >= until) throw;
+        if (!std::exchange(told, true) && options.onOutage) options.onOutage(error);
+      }
+      connections.pause(std::clamp<Duration>(until - Clock::now(), 0s, kOutagePause));
+    }
+  }
+
+  // What the child of a fork does not inherit.
+  struct Own {
+    std::mutex mutex;  // guards the session, which only the caller's thread changes
+    std::unique_ptr<KeptSession> session;
+  };
 
   const std::vector<std::string> addresses;
   const std::string key;
@@ -119,9 +148,9 @@ struct Lock::Parts {
   const Access access;
   Connections connections;
   std::optional<MonotonicTime> delayed;  // nobody gets the lock before
-  mutable std::mutex mutex;              // guards what follows, which only the caller's thread changes
-  std::unique_ptr<KeptSession> session;
-  LogIndex index;
+  MonotonicTime last;                    // no request of acquire() goes on much longer
+  std::atomic<LogIndex> index = LogIndex();
+  PerProcess<Own> own;
 };
 
 Lock::Lock(std::vector<std::string> addresses, std::string key, LockOptions options, ClientOptions client)
@@ -138,8 +167,8 @@ Lock::~Lock() {
 
 bool Lock::acquire(Duration wait) {
   try {
-    if (parts_->acquire(endOf(wait))) return true;
-  } catch (const ClientError&) {
+    if (parts_->acquire(wait)) return true;
+  } catch (...) {
     parts_->takeSession();
     throw;
   }
@@ -160,20 +189,17 @@ bool Lock::release() {
 }
 
 bool Lock::held() const {
-  const std::lock_guard guard(parts_->mutex);
-  return parts_->session && parts_->session->holds() && !parts_->session->lost();
+  const std::lock_guard guard(parts_->own->mutex);
+  return parts_->own->session && parts_->own->session->holds() && !parts_->own->session->lost();
 }
 
-LogIndex Lock::index() const {
-  const std::lock_guard guard(parts_->mutex);
-  return parts_->index;
-}
+LogIndex Lock::index() const { return parts_->index; }
 
 WriteFence Lock::fence() const { return {{}, parts_->key, index().value}; }
 
 MonotonicTime Lock::heldUntil() const {
-  const std::lock_guard guard(parts_->mutex);
-  return parts_->session ? parts_->session->livesUntil() : MonotonicTime{};
+  const std::lock_guard guard(parts_->own->mutex);
+  return parts_->own->session ? parts_->own->session->livesUntil() : MonotonicTime{};
 }
 
 }  // namespace clusterkit

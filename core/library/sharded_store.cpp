@@ -3,8 +3,10 @@
 #include <clusterkit/sharded_store.hpp>
 
 #include <future>
+#include <tuple>
 
 #include "library/node_link_inside.hpp"
+#include "os/fork.hpp"
 #include "placement/partition_hash.hpp"
 #include "runtime/line_log.hpp"
 #include "runtime/thread_loop.hpp"
@@ -51,6 +53,12 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     home->follow([this](const OwnershipMap& map) { loop.loop().post([this, map] { rules.follow(map); }); });
   }
   ~Parts() override { loop.stop(); }  // before anything that the rules use
+
+  void refuseAfterFork() const {
+    if (!process.isThis())
+      throw StoreError(
+          "this ShardedStore belongs to the parent of this process: make a new one after the fork", 0);
+  }
 
   // --- StoreData ---
 
@@ -164,6 +172,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   StoreRequests requests;
   ThreadWorkers copies{{.threads = 4, .queued = kMaxPartitionCount}};
   StoreRules rules;
+  const OwningProcess process;
 };
 
 ShardedStore::ShardedStore(Node& node, StoreFunctions functions, StoreOptions options)
@@ -172,9 +181,12 @@ ShardedStore::ShardedStore(Node& node, StoreFunctions functions, StoreOptions op
 ShardedStore::ShardedStore(const std::string& nodeAddress, StoreFunctions functions, StoreOptions options)
     : parts_(std::make_unique<Parts>(linkBeside(nodeAddress, options), std::move(functions), options)) {}
 
-ShardedStore::~ShardedStore() = default;
+ShardedStore::~ShardedStore() {
+  if (!parts_->process.isThis()) std::ignore = parts_.release();  // its threads are the parent's
+}
 
 void ShardedStore::start(StoreHistory history, Duration limit) {
+  parts_->refuseAfterFork();
   const std::string& path = parts_->options.historyFile;
   const bool hasFile = !path.empty() && HistoryFile(path).exists();
   if (history == StoreHistory::FromFile && path.empty())
@@ -187,24 +199,28 @@ void ShardedStore::start(StoreHistory history, Duration limit) {
 }
 
 std::optional<ClusterNode> ShardedStore::primaryOf(const std::string& key) const {
+  parts_->refuseAfterFork();
   MemberId primary;
   parts_->loop.call([&] { primary = parts_->rules.primaryOf(key); });
   return parts_->home->nodeOf(primary);
 }
 
 void ShardedStore::set(const std::string& key, const std::string& bytes) {
+  parts_->refuseAfterFork();
   parts_->call([this, key, bytes](MonotonicTime deadline, StoreRules::Done done) {
     parts_->rules.write(key, bytes, deadline, std::move(done));
   });
 }
 
 void ShardedStore::remove(const std::string& key) {
+  parts_->refuseAfterFork();
   parts_->call([this, key](MonotonicTime deadline, StoreRules::Done done) {
     parts_->rules.write(key, std::nullopt, deadline, std::move(done));
   });
 }
 
 std::optional<std::string> ShardedStore::get(const std::string& key) {
+  parts_->refuseAfterFork();
   const StoreResult result = parts_->call([this, key](MonotonicTime deadline, StoreRules::Done done) {
     parts_->rules.read(key, deadline, std::move(done));
   });
@@ -212,6 +228,7 @@ std::optional<std::string> ShardedStore::get(const std::string& key) {
 }
 
 std::string ShardedStore::answer(const std::string& request) {
+  parts_->refuseAfterFork();
   auto question = decodeStoreRequest(request);
   if (!question) return encode(StoreReply{StoreReply::Code::NotReady, {}});
   auto promise = std::make_shared<std::promise<std::string>>();

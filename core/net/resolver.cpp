@@ -4,6 +4,8 @@
 #include <system_error>
 #include <thread>
 
+#include "os/fork.hpp"
+
 namespace clusterkit::net {
 
 struct Resolver::Question {
@@ -30,8 +32,10 @@ struct Resolver::Question {
 };
 
 Resolver& Resolver::system() {
-  static Resolver& one = *new Resolver;  // never destroyed: a lookup may be under way when the process ends
-  return one;
+  const ForkGuard whileMade;
+  // Never destroyed: a lookup may be under way when the process ends. One that is under way at a fork never ends there.
+  static const auto& one = *new PerProcess<Resolver>;
+  return one.get();
 }
 
 std::vector<SocketAddress> Resolver::resolve(const Address& address, const Cancellation& patience) {

@@ -6,6 +6,7 @@
 
 #include "base/json_body.hpp"
 #include "http/client/error_response.hpp"
+#include "http/client/node_url.hpp"
 #include "runtime/line_log.hpp"
 #include "runtime/workers.hpp"
 #include "sharding/cluster_map.hpp"
@@ -26,8 +27,12 @@ constexpr http::ClientTimeouts kHeartbeat{.connect = 1000ms, .answer = 1000ms, .
 using Access = std::shared_ptr<const http::ClientAccess>;
 
 const std::string& checkedAddress(const std::string& address) {
-  if (http::isAddress(address)) return address;
-  throw StoreError("'" + address + "' is no address like 127.0.0.1:8080", 0);
+  try {
+    http::parseNodeUrl(address);
+  } catch (const std::invalid_argument& error) {
+    throw StoreError(error.what(), 0);
+  }
+  return address;
 }
 
 std::string nodeIdAt(const std::string& address, const Access& access) {

@@ -4,6 +4,7 @@
 #include <future>
 #include <thread>
 
+#include "os/fork.hpp"
 #include "os/random.hpp"
 #include "placement/partition_hash.hpp"
 #include "sharding/client_rules.hpp"
@@ -20,10 +21,10 @@ using namespace std::chrono_literals;
 constexpr auto kPause = 50ms;  // between two attempts
 constexpr http::ClientTimeouts kAsk{.connect = 1000ms, .answer = 2000ms, .whole = 3000ms};
 
-}  // namespace
-
-struct ShardedStoreClient::Parts final : ClientPorts {
-  Parts(std::vector<std::string> addresses, ShardedStoreClientOptions chosen)
+// The client in one process. It writes under a name of its own.
+struct OwnersClient final : ClientPorts {
+  OwnersClient(const std::vector<std::string>& addresses, ShardedStoreClientOptions chosen,
+               const std::shared_ptr<const http::ClientAccess>& access)
       : options(std::move(chosen)),
         requests({.service = options.service,
                   .path = options.path,
@@ -33,11 +34,11 @@ struct ShardedStoreClient::Parts final : ClientPorts {
                   .https = options.https}),
         rules(*this, hex64(random64())) {
     if (addresses.empty()) throw StoreError("a client needs the address of a node", 0);
-    const auto access = storeAccessOf(options, addresses);
-    for (const std::string& address : addresses) {
-      if (!http::isAddress(address))
-        throw StoreError("'" + address + "' is no address like 127.0.0.1:8080", 0);
-      nodes.push_back(std::make_unique<http::HttpClient>(address, kAsk, nullptr, access));
+    try {
+      for (const std::string& address : addresses)
+        nodes.push_back(std::make_unique<http::HttpClient>(address, kAsk, nullptr, access));
+    } catch (const std::invalid_argument& error) {
+      throw StoreError(error.what(), 0);
     }
   }
 
@@ -112,21 +113,35 @@ struct ShardedStoreClient::Parts final : ClientPorts {
   ClientRules rules;
 };
 
+}  // namespace
+
+struct ShardedStoreClient::Parts {
+  Parts(std::vector<std::string> addresses, ShardedStoreClientOptions options)
+      : client([addresses, options, access = storeAccessOf(options, addresses)] {
+          return std::make_unique<OwnersClient>(addresses, options, access);
+        }) {}
+
+  PerProcess<OwnersClient> client;
+};
+
 ShardedStoreClient::ShardedStoreClient(std::vector<std::string> nodes, ShardedStoreClientOptions options)
     : parts_(std::make_unique<Parts>(std::move(nodes), std::move(options))) {}
 
 ShardedStoreClient::~ShardedStoreClient() = default;
 
 void ShardedStoreClient::set(const std::string& key, const std::string& bytes) {
-  parts_->call([&](ClientRules::Done done) { parts_->rules.write(key, bytes, std::move(done)); });
+  parts_->client->call(
+      [&](ClientRules::Done done) { parts_->client->rules.write(key, bytes, std::move(done)); });
 }
 
 void ShardedStoreClient::remove(const std::string& key) {
-  parts_->call([&](ClientRules::Done done) { parts_->rules.write(key, std::nullopt, std::move(done)); });
+  parts_->client->call(
+      [&](ClientRules::Done done) { parts_->client->rules.write(key, std::nullopt, std::move(done)); });
 }
 
 std::optional<std::string> ShardedStoreClient::get(const std::string& key) {
-  return parts_->call([&](ClientRules::Done done) { parts_->rules.read(key, std::move(done)); });
+  return parts_->client->call(
+      [&](ClientRules::Done done) { parts_->client->rules.read(key, std::move(done)); });
 }
 
 }  // namespace clusterkit

@@ -3,6 +3,7 @@
 #include <deque>
 #include <mutex>
 
+#include "os/fork.hpp"
 #include "tls/file_stamps.hpp"
 
 namespace clusterkit::tls {
@@ -19,6 +20,7 @@ struct Entry {
 }  // namespace
 
 std::shared_ptr<const Context> clientContext(const Files& files) {
+  const ForkGuard whileLocked;
   static std::mutex mutex;
   // Guarded by mutex; the newest first. Never destroyed: OpenSSL has cleaned up by then.
   static auto& entries = *new std::deque<Entry>;

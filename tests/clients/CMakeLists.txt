@@ -3,10 +3,17 @@ target_link_libraries(client_driver PRIVATE ClusterKit::client clusterkit_warnin
 set_target_properties(client_driver PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 clusterkit_test(clients_stories LABEL e2e TIMEOUT 120
-  SOURCES closed_cluster_test.cpp driver_process.cpp stories_test.cpp LINK clusterkit_e2e_support Poco::Net)
+  SOURCES closed_cluster_test.cpp driver_process.cpp values_stories_test.cpp stories_test.cpp LINK clusterkit_e2e_support Poco::Net)
 target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_CLIENT_DRIVER="$<TARGET_FILE:client_driver>")
 add_dependencies(clients_stories client_driver clusterkitd plugins)
 # Mostly waiting: so each language runs beside the others.
-set_tests_properties(clients_stories PROPERTIES ENVIRONMENT "GTEST_FILTER=-*/python")
+set_tests_properties(clients_stories PROPERTIES ENVIRONMENT "GTEST_FILTER=-*/python:*/asyncio")
 add_test(NAME clients_stories_python COMMAND clients_stories)
 set_tests_properties(clients_stories_python PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/python")
+add_test(NAME clients_stories_asyncio COMMAND clients_stories)
+set_tests_properties(clients_stories_asyncio PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/asyncio")
+
+# A test sets the clock that counts a suspend forward.
+clusterkit_test(clients_forks LABEL e2e SOURCES forks_test.cpp LINK clusterkit_e2e_support ClusterKit::client clusterkit_node)
+target_link_options(clients_forks PRIVATE LINKER:--wrap=clock_gettime)
+add_dependencies(clients_forks clusterkitd clusterkit_cli plugins)

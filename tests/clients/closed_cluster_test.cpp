@@ -7,7 +7,9 @@
 namespace clusterkit::test {
 namespace {
 
+using testing::AllOf;
 using testing::HasSubstr;
+using testing::Not;
 
 class ClosedCluster : public testing::TestWithParam<Language> {
  protected:
@@ -87,6 +89,63 @@ TEST_P(ClosedCluster, TakesTheTokenThatTheFileHasNow) {
   EXPECT_EQ(set(*writer, "app/k"), "unauthorized, not_applied");
   folder_->write("token", writer_);
   EXPECT_THAT(set(*writer, "app/k"), HasSubstr("version"));
+}
+
+TEST_P(ClosedCluster, TakesATokenAsPeopleSaveIt) {
+  const std::string mark = "\xEF\xBB\xBF";
+  folder_->write("saved", writer_);
+  const auto writer = client(authority() + field("token_file", file("saved")));
+  for (const std::string& saved :
+       {writer_ + "\n", mark + writer_ + "\r\n", "\n\t " + writer_ + " \r\n\r\n"}) {
+    folder_->write("saved", saved);
+    EXPECT_THAT(set(*writer, "app/k"), HasSubstr("version"));
+  }
+  const auto fromVariable = client(authority() + field("token", mark + writer_ + "\\r\\n"));
+  EXPECT_THAT(set(*fromVariable, "app/k"), HasSubstr("version"));
+}
+
+TEST_P(ClosedCluster, NamesATokenFileThatHasNoTokenWithoutShowingIt) {
+  DriverProcess driver(GetParam().command, GetParam().environment);
+  for (const std::string saved :
+       {"", "\r\n", "ck.secret two", "ck.secret\nck.secret\n", "ck.secret\xC2\xA0", "\xFF\xFEsecret"}) {
+    folder_->write("no-token", saved);
+    const auto answer = driver.ask(R"({"do":"connect","addresses":["127.0.0.1:1"])" +
+                                   field("token_file", file("no-token")) + "}");
+    EXPECT_TRUE(answer->has("error")) << saved;
+    EXPECT_THAT(answer->optValue<std::string>("message", ""),
+                AllOf(HasSubstr("no-token"), Not(HasSubstr("secret"))));
+  }
+}
+
+// The cluster's authority, signed by a company's root that the client does not know.
+TEST_P(ClosedCluster, TrustsAnIntermediateAuthority) {
+  const Finished root =
+      runToEnd({"openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                "-subj", "/CN=root", "-out", file("root.pem"), "-keyout", file("root.key")});
+  ASSERT_EQ(root.exitCode, 0) << root.output;
+  const Finished signing = runToEnd({"openssl", "x509", "-in", file("authority.pem"), "-CA", file("root.pem"),
+                                     "-CAkey", file("root.key"), "-out", file("intermediate.pem")});
+  ASSERT_EQ(signing.exitCode, 0) << signing.output;
+  const auto writer = client(field("authorities", file("intermediate.pem")) + field("token", writer_));
+  EXPECT_THAT(set(*writer, "app/k"), HasSubstr("version"));
+}
+
+TEST_P(ClosedCluster, HearsThatAValueIsTooLargeWhileItIsStillSendingIt) {
+  const auto writer = client(authority() + field("token", writer_));
+  const std::string request =
+      R"({"do":"set","key":"app/large")" + field("value", std::string(20 << 20, 'x')) + "}";
+  EXPECT_EQ(refusal(writer->ask(request)), "too_large, not_applied");
+  EXPECT_THAT(set(*writer, "app/k"), HasSubstr("version"));
+}
+
+TEST_P(ClosedCluster, WatchesWithTheRuleForThePrefixAlone) {
+  const auto watcher = client(authority() + field("token", writer_));
+  EXPECT_EQ(text(watcher->ask(R"({"do":"watch","prefix":"app/"})")), R"({"ok":true})");
+  EXPECT_EQ(text(watcher->ask(R"({"do":"change","wait_ms":50000})")), R"({"change":"reset"})");
+  auto answer = watcher->ask(R"({"do":"watch","prefix":"other/"})");
+  if (!answer->has("error"))
+    answer = watcher->ask(R"({"do":"change","wait_ms":50000})");  // it may ask only now
+  EXPECT_EQ(refusal(answer), "forbidden, n/a");
 }
 
 TEST_P(ClosedCluster, IsToldNothingByAClientThatDoesNotTrustIt) {

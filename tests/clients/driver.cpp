@@ -7,9 +7,12 @@
 #include <clusterkit/client.hpp>
 #include <clusterkit/lock.hpp>
 #include <clusterkit/services.hpp>
+#include <clusterkit/watch.hpp>
 #include <functional>
 #include <iostream>
 #include <map>
+#include <optional>
+#include <set>
 
 namespace {
 
@@ -31,6 +34,48 @@ std::vector<std::string> texts(const Object& request, const std::string& name) {
   return all;
 }
 
+std::vector<Object::Ptr> objects(const Object& request, const std::string& name) {
+  std::vector<Object::Ptr> all;
+  if (const Array::Ptr list = request.getArray(name))
+    for (unsigned i = 0; i < list->size(); ++i) all.push_back(list->getObject(i));
+  return all;
+}
+
+std::optional<clusterkit::Duration> ttlIn(const Object& request) {
+  if (!request.has("ttl_ms")) return std::nullopt;
+  return std::chrono::milliseconds(request.getValue<std::int64_t>("ttl_ms"));
+}
+
+void addCondition(clusterkit::Transaction& transaction, const Object& one) {
+  const auto text = [&](const char* name) { return one.getValue<std::string>(name); };
+  const auto number = [&](const char* name) { return one.getValue<std::uint64_t>(name); };
+  if (one.has("lock")) transaction.ifHeld({"", text("lock"), number("lock_index")});
+  if (one.has("group")) transaction.ifHeld({text("group"), text("partition"), number("epoch")});
+  if (one.has("version")) transaction.ifVersion(text("key"), number("version"));
+  if (one.has("exists"))
+    one.getValue<bool>("exists") ? transaction.ifExists(text("key")) : transaction.ifAbsent(text("key"));
+}
+
+void addOperation(clusterkit::Transaction& transaction, const Object& one) {
+  const auto text = [&](const char* name) { return one.getValue<std::string>(name); };
+  if (one.has("put")) transaction.put(text("put"), text("value"), ttlIn(one));
+  if (one.has("delete")) transaction.remove(text("delete"));
+  if (one.has("delete_prefix")) transaction.removePrefix(text("delete_prefix"));
+  if (one.has("get")) transaction.get(text("get"));
+}
+
+Object resultOf(const Object& operation, const clusterkit::OperationResult& result) {
+  Object told;
+  if (operation.has("put") || operation.has("get"))
+    told.set("version", result.version);
+  else
+    told.set("deleted", result.deleted);
+  if (operation.has("get")) told.set("value", result.bytes ? *result.bytes : Poco::Dynamic::Var());
+  return told;
+}
+
+const std::set<std::string> kChanges = {"set", "delete", "delete_prefix", "transact", "offer", "report"};
+
 class Driver {
  public:
   Object answerTo(const Object& request) {
@@ -38,22 +83,38 @@ class Driver {
     try {
       return (this->*calls().at(what))(request);
     } catch (const ClientError& error) {
-      const bool changes = what == "set" || what == "delete" || what == "offer" || what == "report";
+      const bool changes = kChanges.contains(what);
       const std::string applied = error.applied() == clusterkit::Applied::No ? "not_applied" : "unknown";
-      return refused(error.code(), changes ? applied : "n/a", error.what());
+      Object answer = refused(error.code(), changes ? applied : "n/a", error.what());
+      if (const auto condition = error.condition()) answer.set("condition", *condition);
+      return answer;
     }
   }
 
  private:
   using Call = Object (Driver::*)(const Object&);
   static const std::map<std::string, Call>& calls() {
-    static const std::map<std::string, Call> all = {
-        {"connect", &Driver::connect},   {"set", &Driver::set},       {"get", &Driver::get},
-        {"delete", &Driver::remove},     {"list", &Driver::list},     {"owners", &Driver::owners},
-        {"nodes", &Driver::nodes},       {"follow", &Driver::follow}, {"next", &Driver::next},
-        {"offer", &Driver::offer},       {"report", &Driver::report}, {"find", &Driver::find},
-        {"withdraw", &Driver::withdraw}, {"lock", &Driver::lock},     {"release", &Driver::release},
-        {"quit", &Driver::quit}};
+    static const std::map<std::string, Call> all = {{"connect", &Driver::connect},
+                                                    {"set", &Driver::set},
+                                                    {"get", &Driver::get},
+                                                    {"delete", &Driver::remove},
+                                                    {"list", &Driver::list},
+                                                    {"owners", &Driver::owners},
+                                                    {"nodes", &Driver::nodes},
+                                                    {"follow", &Driver::follow},
+                                                    {"next", &Driver::next},
+                                                    {"offer", &Driver::offer},
+                                                    {"report", &Driver::report},
+                                                    {"find", &Driver::find},
+                                                    {"withdraw", &Driver::withdraw},
+                                                    {"lock", &Driver::lock},
+                                                    {"release", &Driver::release},
+                                                    {"values", &Driver::values},
+                                                    {"delete_prefix", &Driver::deletePrefix},
+                                                    {"transact", &Driver::transact},
+                                                    {"watch", &Driver::watch},
+                                                    {"change", &Driver::change},
+                                                    {"quit", &Driver::quit}};
     return all;
   }
 
@@ -88,6 +149,7 @@ class Driver {
   }
   Object set(const Object& request) {
     const auto key = request.getValue<std::string>("key"), value = request.getValue<std::string>("value");
+    if (const auto ttl = ttlIn(request)) return with("version", client_->setDataFor(key, value, *ttl));
     if (!request.has("cas")) return with("version", client_->setData(key, value));
     const auto change = client_->setDataIf(key, value, request.getValue<std::uint64_t>("cas"));
     return change.applied ? with("version", change.version) : conflict(change);
@@ -110,6 +172,56 @@ class Driver {
     return with("keys", listOf(client_->listData(request.getValue<std::string>("prefix")),
                                &clusterkit::DataEntry::key));
   }
+  Object values(const Object& request) {
+    Object values;
+    for (const clusterkit::NamedValue& value : client_->listValues(request.getValue<std::string>("prefix")))
+      values.set(value.key, value.bytes);
+    return with("values", values);
+  }
+  Object deletePrefix(const Object& request) {
+    return with("deleted", client_->deletePrefix(request.getValue<std::string>("prefix")));
+  }
+  Object transact(const Object& request) {
+    clusterkit::Transaction transaction;
+    const std::vector<Object::Ptr> operations = objects(request, "then");
+    for (const Object::Ptr& condition : objects(request, "if")) addCondition(transaction, *condition);
+    for (const Object::Ptr& operation : operations) addOperation(transaction, *operation);
+    const clusterkit::TransactionResult result = client_->transact(transaction);
+    if (!result.applied)
+      throw ClientError("version_conflict", "a condition has failed", clusterkit::Applied::No,
+                        result.failedCondition);
+    Array::Ptr results = new Array;
+    for (std::size_t i = 0; i < result.results.size(); ++i)
+      results->add(resultOf(*operations.at(i), result.results[i]));
+    Object answer = with("index", result.index.value);
+    answer.set("results", results);
+    return answer;
+  }
+  Object watch(const Object& request) {
+    using clusterkit::Watch;
+    watch_ = std::make_unique<Watch>(
+        request.has("key") ? Watch::ofKey(addresses_, request.getValue<std::string>("key"), options_)
+                           : Watch::ofPrefix(addresses_, request.getValue<std::string>("prefix"), options_));
+    return with("ok", true);
+  }
+  Object change(const Object& request) {
+    using Kind = clusterkit::WatchedChange::Kind;
+    static const std::map<Kind, std::string> words = {{Kind::Reset, "reset"},
+                                                      {Kind::Present, "present"},
+                                                      {Kind::Synced, "synced"},
+                                                      {Kind::Set, "set"},
+                                                      {Kind::Deleted, "deleted"}};
+    const auto change = watch_->next(std::chrono::milliseconds(request.getValue<std::int64_t>("wait_ms")));
+    if (!change) return with("change", {});
+    Object answer = with("change", words.at(change->kind));
+    if (change->key.empty()) return answer;
+    answer.set("key", change->key);
+    answer.set("version", change->version);
+    if (change->kind != Kind::Deleted) answer.set("value", change->bytes);
+    if (change->expired) answer.set("expired", true);
+    return answer;
+  }
+
   Object owners(const Object& request) {
     const clusterkit::Partition partition = client_->getPartition(request.getValue<std::string>("key"));
     const auto primary = client_->getPrimary(partition);
@@ -180,6 +292,7 @@ class Driver {
   std::unique_ptr<clusterkit::Services> services_;
   std::unique_ptr<clusterkit::EventReader> events_;
   std::unique_ptr<clusterkit::Lock> lock_;
+  std::unique_ptr<clusterkit::Watch> watch_;
 };
 
 }  // namespace

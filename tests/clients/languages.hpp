@@ -27,6 +27,7 @@ inline const std::string kPython = CLUSTERKIT_SOURCE_DIR "/clients/python/";
 inline const Language kLanguages[] = {
     {"cpp", {CLUSTERKIT_CLIENT_DRIVER}, {}},
     {"python", {"python3", kPython + "tests/driver.py"}, {{"PYTHONPATH", kPython + "src"}}},
+    {"asyncio", {"python3", kPython + "tests/driver_asyncio.py"}, {{"PYTHONPATH", kPython + "src"}}},
 };
 
 inline std::string text(const Poco::JSON::Object::Ptr& answer) {

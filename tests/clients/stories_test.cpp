@@ -7,9 +7,8 @@
 
 #include <sstream>
 
-#include "clients/languages.hpp"
 #include "clients/lost_answers.hpp"
-#include "e2e/support/test_cluster.hpp"
+#include "clients/shared_cluster.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -17,46 +16,7 @@ namespace {
 using Poco::JSON::Object;
 using testing::HasSubstr;
 
-class Clients : public testing::TestWithParam<Language> {
- protected:
-  // Three nodes for all stories of a run; a story that ends one of them starts it again.
-  static void SetUpTestSuite() {
-    cluster_ = std::make_unique<TestCluster>();
-    cluster_->startThree();
-  }
-  static void TearDownTestSuite() { cluster_.reset(); }
-
-  void SetUp() override {
-    ASSERT_TRUE(eventually([] { return cluster().allActive(3); }));
-  }
-
-  static TestCluster& cluster() { return *cluster_; }
-
-  // A client that asks these nodes in this order.
-  static std::unique_ptr<DriverProcess> clientOf(const std::vector<std::string>& addresses) {
-    return connected(GetParam(), addresses);
-  }
-  static std::unique_ptr<DriverProcess> clientOfAll() { return clientBeginningWith(cluster().node(1)); }
-  static std::unique_ptr<DriverProcess> clientBeginningWith(const TestNode& first) {
-    std::vector<std::string> addresses = {first.address()};
-    for (std::size_t number = 1; number <= cluster().size(); ++number)
-      if (cluster().node(number).id() != first.id()) addresses.push_back(cluster().node(number).address());
-    return clientOf(addresses);
-  }
-
- private:
-  inline static std::unique_ptr<TestCluster> cluster_;
-};
-
 INSTANTIATE_TEST_SUITE_P(Languages, Clients, testing::ValuesIn(kLanguages), nameOfLanguage);
-
-#define EXPECT_ANSWER(client, request, expected) EXPECT_EQ(text((client)->ask(request)), expected)
-
-// "12" of {"version":12}
-std::string versionOf(const Object::Ptr& answer) {
-  EXPECT_TRUE(answer->has("version")) << text(answer);
-  return answer->optValue<std::string>("version", "none");
-}
 
 TEST_P(Clients, WritesValuesThatEveryOtherClientReads) {
   const auto one = clientOfAll(), other = clientBeginningWith(cluster().node(3));
@@ -215,8 +175,11 @@ TEST_P(Clients, SaysWhetherAChangeMayHaveHappenedWhenNoNodeAnswers) {
   TestCluster frozen;
   TestNode& node = frozen.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
-  const auto writer = clientOf({node.address()}), reader = clientOf({node.address()});
-  const auto lonely = clientOf({"127.0.0.1:" + std::to_string(freePort())});
+  const auto hurried = [](const std::string& address) {
+    return connected(GetParam(), {address}, R"(,"timeout_ms":2000)");
+  };
+  const auto writer = hurried(node.address()), reader = hurried(node.address());
+  const auto lonely = hurried("127.0.0.1:" + std::to_string(freePort()));
   node.process().freeze();
   writer->send(R"({"do":"set","key":"k","value":"v"})");
   reader->send(R"({"do":"get","key":"k"})");

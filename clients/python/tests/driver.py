@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Callable
+from types import SimpleNamespace
 from typing import Any
 
 import clusterkit
@@ -12,8 +13,39 @@ import clusterkit
 Words = dict[str, Any]
 
 
+def ttl_in(asked: Words) -> float | None:
+    return asked["ttl_ms"] / 1000 if "ttl_ms" in asked else None
+
+
+def transaction_in(asked: Words) -> clusterkit.Transaction:
+    transaction = clusterkit.Transaction()
+    for one in asked.get("if", ()):
+        if "key" not in one:
+            transaction.if_held(SimpleNamespace(fence=lambda: {name: str(one[name]) for name in one}))
+        elif "version" in one:
+            transaction.if_version(one["key"], one["version"])
+        else:
+            (transaction.if_exists if one["exists"] else transaction.if_absent)(one["key"])
+    for one in asked["then"]:
+        if "put" in one:
+            transaction.put(one["put"], one["value"], ttl=ttl_in(one))
+        else:
+            [(operation, key)] = one.items()
+            getattr(transaction, operation)(key)
+    return transaction
+
+
+def result_of(operation: Words, result: clusterkit.Result) -> Words:
+    if "get" in operation:
+        return {"version": result.version, "value": None if result.data is None else result.data.decode()}
+    return {"version": result.version} if "put" in operation else {"deleted": result.deleted}
+
+
 class Driver:
-    def __init__(self) -> None:
+    def __init__(self, package: Any) -> None:
+        """`package` has Client and Services."""
+        self.package = package
+        self.changes: clusterkit.Watch
         self.client: clusterkit.Client
         self.services: clusterkit.Services
         self.events: clusterkit.Events
@@ -22,12 +54,17 @@ class Driver:
     def connect(self, asked: Words) -> Words:
         known = ("do", "addresses", "timeout_ms")
         access = {name: value for name, value in asked.items() if name not in known}
-        self.client = clusterkit.Client(asked["addresses"], asked.get("timeout_ms", 10_000) / 1000, **access)
-        self.services = clusterkit.Services(asked["addresses"], **access)
+        timeout = asked.get("timeout_ms", 10_000) / 1000
+        try:
+            self.client = self.package.Client(asked["addresses"], timeout, **access)
+            self.services = self.package.Services(asked["addresses"], **access)
+        except (ValueError, OSError) as error:
+            raise clusterkit.ClusterKitError("bad_option", str(error)) from None
         return {"ok": True}
 
     def set(self, asked: Words) -> Words:
-        return {"version": self.client.set(asked["key"], asked["value"], cas=asked.get("cas"))}
+        version = self.client.set(asked["key"], asked["value"], cas=asked.get("cas"), ttl=ttl_in(asked))
+        return {"version": version}
 
     def get(self, asked: Words) -> Words:
         value = self.client.get(asked["key"], local=asked.get("local", False))
@@ -38,6 +75,28 @@ class Driver:
 
     def list(self, asked: Words) -> Words:
         return {"keys": list(self.client.keys(asked["prefix"]))}
+
+    def values(self, asked: Words) -> Words:
+        return {"values": {key: value.data.decode() for key, value in self.client.items(asked["prefix"])}}
+
+    def delete_prefix(self, asked: Words) -> Words:
+        return {"deleted": self.client.delete_prefix(asked["prefix"])}
+
+    def transact(self, asked: Words) -> Words:
+        done = self.client.transact(transaction_in(asked))
+        return {"index": done.index, "results": [*map(result_of, asked["then"], done.results)]}
+
+    def watch(self, asked: Words) -> Words:
+        self.changes = self.client.watch(asked.get("key"), prefix=asked.get("prefix"))
+        return {"ok": True}
+
+    def change(self, asked: Words) -> Words:
+        change = self.changes.next(asked["wait_ms"] / 1000)
+        if change is None or not change.key:
+            return {"change": change and change.kind}
+        told: Words = {"change": change.kind, "key": change.key, "version": change.version}
+        told |= {} if change.data is None else {"value": change.data.decode()}
+        return told | ({"expired": True} if change.expired else {})
 
     def owners(self, asked: Words) -> Words:
         owners = self.client.owners(asked["key"])
@@ -87,8 +146,9 @@ class Driver:
         return {"ok": True}
 
     def quit(self, _: Words) -> Words:
-        self.services.close()
-        self.client.close()
+        if hasattr(self, "services"):
+            self.services.close()
+            self.client.close()
         return {"ok": True}
 
 
@@ -96,11 +156,12 @@ def answer(do: Callable[[Words], Words], asked: Words) -> Words:
     try:
         return do(asked)
     except clusterkit.ClusterKitError as error:
-        return {"error": error.code, "outcome": error.outcome, "message": error.message}
+        told: Words = {"error": error.code, "outcome": error.outcome, "message": error.message}
+        return told | ({} if error.condition is None else {"condition": error.condition})
 
 
-def main() -> None:
-    driver = Driver()
+def main(package: Any) -> None:
+    driver = Driver(package)
     for line in sys.stdin:
         asked = json.loads(line)
         print(json.dumps(answer(getattr(driver, asked["do"]), asked)), flush=True)
@@ -109,4 +170,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    main(clusterkit)

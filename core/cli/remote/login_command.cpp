@@ -8,6 +8,7 @@
 #include "cli/common/hidden_input.hpp"
 #include "cli/common/node_access.hpp"
 #include "cli/output/printable.hpp"
+#include "http/client/checked_access.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -18,7 +19,7 @@ std::string readToken(const Session& session) {
     standardError().exact() << "token for " + printable(session.client.address()) + ": " << std::flush;
   std::string line;
   std::getline(session.in, line);
-  return std::string(trimmed(line));
+  return http::tokenIn(line).value_or(std::string(trimmed(line)));  // what is none is refused later
 }
 
 std::vector<std::string> keptAs(const Session& session) {

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <clusterkit/lock.hpp>
-#include <set>
 #include <utility>
 
 #include "base/units.hpp"
@@ -45,24 +44,6 @@ std::string holderName() {
   char host[256] = "";
   ::gethostname(host, sizeof host - 1);
   return std::string(host) + ", process " + std::to_string(::getpid());
-}
-
-// A cluster that is away for a while is waited for, as a holder is.
-bool acquireInTime(Lock& held, const LockWish& wish) {
-  static const std::set<std::string> outages = {"unreachable", "no_leader", "not_leader",     "not_ready",
-                                                "unavailable", "timeout",   "outcome_unknown"};
-  const MonotonicTime begin = std::chrono::steady_clock::now();
-  const auto left = [&] {
-    return std::max<Duration>(wish.wait - (std::chrono::steady_clock::now() - begin), {});
-  };
-  for (bool told = false;;) {
-    try {
-      return held.acquire(left());
-    } catch (const ClientError& error) {
-      if (!outages.contains(error.code()) || left() == Duration{}) throw;
-      if (!std::exchange(told, true)) say("still waiting for the lock '" + wish.key + "': " + error.what());
-    }
-  }
 }
 
 // The command has the time until another program may have the lock, but for a little.
@@ -107,9 +88,12 @@ void lock(const Session& session, const Arguments& arguments) {
   const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   LockOptions options{.ttl = wish.ttl, .name = holderName()};
   options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };
+  options.onOutage = [&wish](const ClientError& error) {
+    say("still waiting for the lock '" + wish.key + "': " + error.what());
+  };
   Lock held(nodesOf(session).addresses, wish.key, std::move(options),
             optionsOf(session.client.access().get()));
-  if (!acquireInTime(held, wish))
+  if (!held.acquire(wish.wait))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");
   ChildProcess command(arguments.values("--"), "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),

@@ -4,6 +4,7 @@
 
 #include "base/units.hpp"
 #include "cli/common/answers.hpp"
+#include "http/client/node_url.hpp"
 
 namespace clusterkit::cli {
 
@@ -29,7 +30,7 @@ KnownNodes nodesOf(const Session& session) {
   if (answer.status == 401 || answer.status == 403)
     return {addresses, "that needs a token with the rule nodes=read"};
   if (answer.status != 200) return {addresses, "status " + std::to_string(answer.status)};
-  const std::string scheme = client.address().starts_with("https://") ? "https://" : "";
+  const std::string scheme = http::namesTls(client.address()) ? "https://" : "";
   for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) add(scheme + cell(node, "ip"));
   return {addresses};
 }

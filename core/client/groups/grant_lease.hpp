@@ -5,12 +5,15 @@
 #include <mutex>
 
 #include "os/alarm.hpp"
+#include "os/fork.hpp"
 
 namespace clusterkit {
 
 class GrantLease {
  public:
   GrantLease(MonotonicTime stopsAt, MonotonicTime endsAt) : stopsAt_(stopsAt), endsAt_(endsAt) {}
+
+  bool isInherited() const { return !process_.isThis(); }  // then nothing else may be called
 
   // Once false, it stays false: the caller has ended its work.
   bool held() {
@@ -36,6 +39,7 @@ class GrantLease {
   }
 
  private:
+  const OwningProcess process_;
   mutable std::mutex mutex_;  // guards what follows
   MonotonicTime stopsAt_, endsAt_;
   bool over_ = false;

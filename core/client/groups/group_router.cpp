@@ -13,6 +13,7 @@
 #include "client/requests.hpp"
 #include "client/thread_without_signals.hpp"
 #include "http/common/query.hpp"
+#include "os/fork.hpp"
 
 namespace clusterkit {
 namespace {
@@ -23,18 +24,17 @@ constexpr Duration kMapWait = 3s, kMapPatience = 2s;
 constexpr Duration kMapPause = 250ms;     // after an older map, and while there is no group
 constexpr Duration kMapFailedPause = 1s;  // after a refusal
 
-}  // namespace
-
-struct GroupRouter::Parts {
-  Parts(const std::vector<std::string>& addresses, const std::string& group, const ClientOptions& client)
-      : path("/v1/groups/" + http::percentEncode(group)),
-        connections(addresses, accessOf(client, addresses)) {
+// The map, and the thread that follows it.
+struct FollowedGroup {
+  FollowedGroup(const std::vector<std::string>& addresses, const std::string& group, Access access,
+                Duration timeout)
+      : path("/v1/groups/" + http::percentEncode(group)), connections(addresses, std::move(access)) {
     // Without a name the path would be another one.
     if (group.empty()) throw ClientError("invalid", "a group's name must not be empty");
-    refresh(endOf(client.timeout));
+    refresh(endOf(timeout));
     thread = threadWithoutSignals([this] { follow(); });
   }
-  ~Parts() {
+  ~FollowedGroup() {
     connections.abort();
     thread.join();
   }
@@ -91,27 +91,38 @@ struct GroupRouter::Parts {
   std::thread thread;
 };
 
+}  // namespace
+
+struct GroupRouter::Parts {
+  Parts(const std::vector<std::string>& addresses, const std::string& group, const ClientOptions& client)
+      : followed([addresses, group, access = accessOf(client, addresses), timeout = client.timeout] {
+          return std::make_unique<FollowedGroup>(addresses, group, access, timeout);
+        }) {}
+
+  PerProcess<FollowedGroup> followed;
+};
+
 GroupRouter::GroupRouter(std::vector<std::string> addresses, std::string group, ClientOptions client)
     : parts_(std::make_unique<Parts>(addresses, group, client)) {}
 
 GroupRouter::~GroupRouter() = default;
 
 std::optional<GroupOwner> GroupRouter::owner(std::string_view key, Duration wait) const {
-  std::unique_lock guard(parts_->mutex);
+  std::unique_lock guard(parts_->followed->mutex);
   std::optional<GroupOwner> found;
-  const auto isHeld = [&] { return (found = parts_->map.owner(key)).has_value(); };
-  if (!isHeld() && wait > Duration{}) parts_->changed.wait_until(guard, endOf(wait), isHeld);
+  const auto isHeld = [&] { return (found = parts_->followed->map.owner(key)).has_value(); };
+  if (!isHeld() && wait > Duration{}) parts_->followed->changed.wait_until(guard, endOf(wait), isHeld);
   return found;
 }
 
 std::optional<std::string> GroupRouter::partitionOf(std::string_view key) const {
-  const std::lock_guard guard(parts_->mutex);
-  return parts_->map.partitionOf(key);
+  const std::lock_guard guard(parts_->followed->mutex);
+  return parts_->followed->map.partitionOf(key);
 }
 
 std::optional<ClientError> GroupRouter::problem() const {
-  const std::lock_guard guard(parts_->mutex);
-  return parts_->problem;
+  const std::lock_guard guard(parts_->followed->mutex);
+  return parts_->followed->problem;
 }
 
 }  // namespace clusterkit

@@ -8,12 +8,14 @@
 #include <optional>
 #include <set>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 #include "base/text.hpp"
 #include "client/groups/callback_threads.hpp"
 #include "client/groups/grant_lease.hpp"
 #include "client/groups/kept_worker.hpp"
+#include "os/fork.hpp"
 
 namespace clusterkit {
 namespace {
@@ -36,12 +38,23 @@ std::optional<std::string> failureOf(const Callback& callback, const Argument& a
   }
 }
 
+void refuseIf(bool isInherited, const char* what) {
+  if (isInherited)
+    throw ClientError("forked", std::string(what) +
+                                    " belongs to the parent of this process: make a new one after the fork");
+}
+
 }  // namespace
 
-bool Grant::held() const { return lease && lease->held(); }
+bool Grant::held() const {
+  if (!lease) return false;
+  refuseIf(lease->isInherited(), "the worker of this grant");
+  return lease->held();
+}
 
 MonotonicTime Grant::heldUntil() const {
   if (!lease) return {};
+  refuseIf(lease->isInherited(), "the worker of this grant");
   const MonotonicTime now = std::chrono::steady_clock::now();
   return now + (lease->endsAt() - bootNow());
 }
@@ -111,6 +124,7 @@ struct Worker::Parts {
                      oneLine(problem.what()) + " (" + problem.code() + ")\n";
   }
 
+  const OwningProcess process;
   const std::string group;
   const WorkerOptions options;
   KeptWorker kept;
@@ -129,9 +143,13 @@ Worker::Worker(std::vector<std::string> addresses, std::string group, WorkerOpti
   parts_->dispatcher = std::thread([parts = parts_.get()] { parts->dispatch(); });
 }
 
-Worker::~Worker() { leave(); }
+Worker::~Worker() {
+  leave();
+  if (!parts_->process.isThis()) std::ignore = parts_.release();  // its threads are the parent's
+}
 
 void Worker::leave() {
+  if (!parts_->process.isThis()) return;
   parts_->kept.leave();
   if (parts_->callbacks.isCurrent()) return;
   const std::lock_guard guard(parts_->leaving);
@@ -141,9 +159,13 @@ void Worker::leave() {
 
 const std::string& Worker::id() const { return parts_->kept.id(); }
 
-std::vector<Grant> Worker::grants() const { return parts_->kept.grants(); }
+std::vector<Grant> Worker::grants() const {
+  refuseIf(!parts_->process.isThis(), "this Worker");
+  return parts_->kept.grants();
+}
 
 void Worker::setLoad(const std::string& partition, double load) {
+  refuseIf(!parts_->process.isThis(), "this Worker");
   if (!(load >= 0 && load <= kHighestWorkerLoad))
     throw ClientError("invalid", "the load of " + inQuotes(partition) +
                                      " must be a number from 0 to 1e18, it is " + std::to_string(load));

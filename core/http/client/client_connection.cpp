@@ -9,6 +9,8 @@
 #include <system_error>
 #include <utility>
 
+#include "os/fork.hpp"
+
 namespace clusterkit::http {
 namespace {
 
@@ -19,6 +21,13 @@ void switchOn(const net::Socket& socket, int tcpOption) {
   ::setsockopt(socket.descriptor(), IPPROTO_TCP, tcpOption, &yes, sizeof yes);  // only slower if it fails
 }
 
+// OpenSSL has mutexes of the whole process, which the child of a fork must find unlocked.
+template <class Step>
+auto inOpenSsl(const Step& step) {
+  const ForkGuard guard;
+  return step();
+}
+
 }  // namespace
 
 ClientConnection::ClientConnection(net::Socket connected, const ResponseParser::Options& options)
@@ -27,14 +36,21 @@ ClientConnection::ClientConnection(net::Socket connected, const ResponseParser::
 }
 
 ClientConnection::~ClientConnection() {
-  if (tls_) tls_->end();
+  if (!tls_) return;
+  inOpenSsl([this] {
+    tls_->end();
+    tls_.reset();
+  });
 }
 
 void ClientConnection::secure(std::shared_ptr<const tls::Context> context, const std::string& host,
                               const WaitLimits& limits) {
-  tls_ = std::make_unique<tls::Stream>(std::move(context), socket_.descriptor(), tls::Stream::Host{host});
-  TlsState state = tls_->shakeHands();
-  for (; state == TlsState::Blocked; state = tls_->shakeHands()) awaitSealed(limits);
+  tls_ = inOpenSsl([&] {
+    return std::make_unique<tls::Stream>(std::move(context), socket_.descriptor(), tls::Stream::Host{host});
+  });
+  const auto shakeHands = [this] { return tls_->shakeHands(); };
+  TlsState state = inOpenSsl(shakeHands);
+  for (; state == TlsState::Blocked; state = inOpenSsl(shakeHands)) awaitSealed(limits);
   if (state == TlsState::Ready) return;
   if (state == TlsState::Ended)
     throw ExchangeError(Cause::TlsRefused, "it ended the connection during the TLS handshake");
@@ -77,7 +93,7 @@ void ClientConnection::send(std::string_view bytes, const WaitLimits& limits) {
     limits.await(socket_.descriptor(), POLLOUT);
     if (tls_) {
       const iovec piece{const_cast<char*>(bytes.data()), bytes.size()};
-      const tls::Stream::Moved moved = tls_->write({&piece, 1});
+      const tls::Stream::Moved moved = inOpenSsl([&] { return tls_->write({&piece, 1}); });
       if (moved.state == TlsState::Failed) sendError_ = tls_->failure().text;
       bytes.remove_prefix(moved.bytes);
       continue;
@@ -115,7 +131,8 @@ std::size_t ClientConnection::receivePlain(const WaitLimits& limits) {
 
 std::size_t ClientConnection::receiveSealed(const WaitLimits& limits) {
   for (limits.check();; awaitSealed(limits)) {
-    const tls::Stream::Moved moved = tls_->read(received_.get(), tls::Stream::kRoom);
+    const tls::Stream::Moved moved =
+        inOpenSsl([this] { return tls_->read(received_.get(), tls::Stream::kRoom); });
     if (moved.state == TlsState::Blocked) continue;
     if (moved.state != TlsState::Failed) return moved.bytes;
     // With TLS 1.3 a server judges the client's certificate after the handshake.

@@ -24,6 +24,8 @@ struct LockOptions {
   // The lock cannot be kept: stop what needs it before heldUntil(). Called once for each acquisition, on another thread;
   // it must not call the lock's functions but those that are tagged [any].
   std::function<void()> onLost = {};
+  // The cluster does not respond, and acquire() goes on waiting. Called once for each acquire(), on its thread.
+  std::function<void(const ClientError&)> onOutage = {};
 };
 
 // One thread at a time, but for what is tagged [any]. After a fork() the parent keeps what it holds. The child's object holds
@@ -38,7 +40,7 @@ class Lock {
   Lock& operator=(const Lock&) = delete;
 
   // Waits until nobody else holds the lock, also while the cluster does not respond. False: somebody held it all the time.
-  // Throws ClientError for a refusal, and when the cluster has not responded 3 s after the end of `wait`. Without a wait it
+  // Throws ClientError for a refusal, and when the cluster has not responded a few seconds after `wait`. Without a wait it
   // tries once, for as long as ClientOptions::timeout says.
   bool acquire(Duration wait);
   // Another program can have it at once. False: it was not held any more. Throws ClientError; then others can have it

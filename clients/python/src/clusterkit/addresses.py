@@ -51,6 +51,8 @@ def _server_in(authority: str, usual_port: int) -> tuple[str, int] | None:
         host, digits = authority, ""
     if host.startswith("[") and host.endswith("]"):
         host = host[1:-1]
+    elif ":" in host:
+        return None
     if not authority or not re.fullmatch("[0-9]{0,9}", digits) or re.search(r"[][,]", host):
         return None
     port = int(digits) if digits else usual_port

@@ -38,8 +38,8 @@ class RenewalThreads(Renewals[Grant]):
         }
 
     def start(self) -> None:
-        lanes = [partial(self._serve, lane) for lane in self._requests]
-        for target in (*lanes, self.threads.serve, self._live):
+        lanes: list[Callable[[], None]] = [partial(self._serve, lane) for lane in self._requests]
+        for target in [*lanes, self.threads.serve, self._live]:
             threading.Thread(target=target, name="clusterkit-worker", daemon=True).start()
 
     def _live(self) -> None:
@@ -72,13 +72,14 @@ class RenewalThreads(Renewals[Grant]):
         self._requests[lane].put(plan)
 
     def _start_callback(self, plan: Plan[None]) -> None:
-        self.threads.run(partial(self._calls.run, plan))
+        self.threads.run(lambda: self._calls.run(plan))
 
 
 class WorkerView(Generic[G]):
     """What a worker knows without a request.
 
-    After a fork the worker stays with the parent. In the child leave() does nothing; other calls raise Forked.
+    After a fork the worker stays with the parent. In the child leave() does nothing, and other calls raise
+    Forked.
     """
 
     def __init__(self, renewals: Renewals[G]) -> None:

@@ -1,0 +1,54 @@
+// The fixture of the stories that share one cluster.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "clients/languages.hpp"
+#include "e2e/support/test_cluster.hpp"
+
+namespace clusterkit::test {
+
+class Clients : public testing::TestWithParam<Language> {
+ protected:
+  // Three nodes for all stories of a run; a story that ends one of them starts it again.
+  static void SetUpTestSuite() {
+    cluster_ = std::make_unique<TestCluster>();
+    cluster_->startThree();
+  }
+  static void TearDownTestSuite() { cluster_.reset(); }
+
+  void SetUp() override {
+    ASSERT_TRUE(eventually([] { return cluster().allActive(3); }));
+  }
+
+  static TestCluster& cluster() { return *cluster_; }
+
+  // A client that asks these nodes in this order.
+  static std::unique_ptr<DriverProcess> clientOf(const std::vector<std::string>& addresses) {
+    return connected(GetParam(), addresses);
+  }
+  static std::unique_ptr<DriverProcess> clientOfAll() { return clientBeginningWith(cluster().node(1)); }
+  static std::unique_ptr<DriverProcess> clientBeginningWith(const TestNode& first) {
+    std::vector<std::string> addresses = {first.address()};
+    for (std::size_t number = 1; number <= cluster().size(); ++number)
+      if (cluster().node(number).id() != first.id()) addresses.push_back(cluster().node(number).address());
+    return clientOf(addresses);
+  }
+
+ private:
+  inline static std::unique_ptr<TestCluster> cluster_;
+};
+
+#define EXPECT_ANSWER(client, request, expected) EXPECT_EQ(text((client)->ask(request)), expected)
+
+// "12" of {"version":12}
+inline std::string versionOf(const Poco::JSON::Object::Ptr& answer) {
+  EXPECT_TRUE(answer->has("version")) << text(answer);
+  return answer->optValue<std::string>("version", "none");
+}
+
+}  // namespace clusterkit::test

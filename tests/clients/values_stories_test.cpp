@@ -1,0 +1,201 @@
+// More of the table of stories: transactions, watches and times to live, and a node behind a proxy.
+#include <gmock/gmock.h>
+
+#include "clients/lost_answers.hpp"
+#include "clients/shared_cluster.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+using Poco::JSON::Object;
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::Not;
+
+const std::string kNextChange = R"({"do":"change","wait_ms":50000})";
+
+std::string setBy(DriverProcess& client, const std::string& key, const std::string& value) {
+  return versionOf(client.ask(R"({"do":"set","key":")" + key + R"(","value":")" + value + "\"}"));
+}
+
+// "version_conflict, not_applied at 1"
+std::string failedCondition(const Object::Ptr& answer) {
+  return refusal(answer) + " at " + answer->optValue<std::string>("condition", "none");
+}
+
+std::string changeText(const std::string& kind, const std::string& key, const std::string& value,
+                       const std::string& version) {
+  const std::string data = kind == "deleted" ? "" : R"(,"value":")" + value + "\"";
+  return R"({"change":")" + kind + R"(","key":")" + key + "\"" + data + R"(,"version":)" + version + "}";
+}
+
+class PathProxy {
+ public:
+  std::string url() const { return "HTTP://127.0.0.1:" + port_ + "/team/clusterkit/"; }
+  void start(const TestNode& node) {
+    const auto log = folder_.path() / "log";
+    process_ = std::make_unique<Process>(
+        Process::Command{{"python3", CLUSTERKIT_SOURCE_DIR "/tests/clients/path_proxy.py", port_,
+                          "/team/clusterkit", node.address()},
+                         log,
+                         {}});
+    ASSERT_TRUE(eventually([&] { return readFile(log).starts_with("listening"); })) << readFile(log);
+  }
+
+ private:
+  const std::string port_ = std::to_string(freePort());
+  TempDir folder_;
+  std::unique_ptr<Process> process_;
+};
+
+TEST_P(Clients, ChangesSeveralValuesTogetherOrNotAtAll) {
+  const auto client = clientOfAll();
+  const std::string from = setBy(*client, "bank/from", "100"), kept = setBy(*client, "bank/kept", "é");
+  setBy(*client, "bank/old", "x");
+  setBy(*client, "bank/tmp/1", "x");
+  setBy(*client, "bank/tmp/2", "x");
+  const std::string move =
+      R"({"do":"transact","if":[{"key":"bank/kept","exists":true},{"key":"bank/from","version":)" + from +
+      R"(},{"key":"bank/to","exists":false}],"then":[{"put":"bank/from","value":"90"},{"put":"bank/to","value":""},)"
+      R"({"delete":"bank/old"},{"delete_prefix":"bank/tmp/"},{"get":"bank/kept"},{"get":"bank/old"},{"get":"bank/to"}]})";
+  const Object::Ptr done = client->ask(move);
+  const std::string index = done->optValue<std::string>("index", "none");
+  EXPECT_EQ(text(done), R"({"index":)" + index + R"(,"results":[{"version":)" + index + R"(},{"version":)" +
+                            index + R"(},{"deleted":1},{"deleted":2},{"value":"é","version":)" + kept +
+                            R"(},{"value":null,"version":0},{"value":"","version":)" + index + "}]}");
+
+  setBy(*client, "bank/old", "again");
+  EXPECT_EQ(failedCondition(client->ask(move)), "version_conflict, not_applied at 1");
+  EXPECT_ANSWER(client, R"({"do":"values","prefix":"bank/"})",
+                R"({"values":{"bank/from":"90","bank/kept":"é","bank/old":"again","bank/to":""}})");
+  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"bank/"})", R"({"deleted":4})");
+  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"bank/"})", R"({"deleted":0})");
+  EXPECT_ANSWER(client, R"({"do":"values","prefix":"bank/"})", R"({"values":{}})");
+}
+
+TEST_P(Clients, FencesATransactionByALock) {
+  const auto client = clientOfAll();
+  const auto index =
+      client->ask(R"({"do":"lock","key":"fence","wait_ms":50000})")->getValue<std::string>("lock");
+  const std::string write =
+      R"({"do":"transact","if":[{"key":"nothing","version":0},{"lock":"fence","lock_index":)" + index +
+      R"(}],"then":[{"put":"fenced","value":"x"}]})";
+  EXPECT_THAT(text(client->ask(write)), HasSubstr("results"));
+  EXPECT_ANSWER(client, R"({"do":"release"})", R"({"ok":true})");
+  EXPECT_EQ(failedCondition(client->ask(write)), "fenced, not_applied at 1");
+}
+
+TEST_P(Clients, GetsTheFirstResultsWhenTheAnswerToATransactionIsLost) {
+  const LostAnswers between(cluster().node(1).address());
+  const auto unlucky = [&] { return clientOf({between.address(), cluster().node(2).address()}); };
+  // Made anew, each request would meet what its first attempt has done.
+  const Object::Ptr done = unlucky()->ask(R"({"do":"transact","if":[{"key":"lost/a","version":0}],)"
+                                          R"("then":[{"get":"lost/a"},{"put":"lost/a","value":"x"}]})");
+  EXPECT_THAT(text(done), HasSubstr(R"("results":[{"value":null,"version":0},{"version":)"));
+  EXPECT_ANSWER(unlucky(), R"({"do":"delete_prefix","prefix":"lost/"})", R"({"deleted":1})");
+}
+
+TEST_P(Clients, ReadsAllPagesOfTheValuesBelowAPrefix) {
+  const auto client = clientOfAll();
+  constexpr int kEach = 120, kTransactions = 9;  // a page has 1000
+  for (int i = 0; i < kTransactions; ++i) {
+    std::string puts;
+    for (int n = i * kEach; n < (i + 1) * kEach; ++n)
+      puts += R"(,{"put":"pages/a b+)" + std::to_string(n) + R"(","value":"v)" + std::to_string(n) + "\"}";
+    ASSERT_THAT(text(client->ask(R"({"do":"transact","then":[)" + puts.substr(1) + "]}")),
+                HasSubstr("results"));
+  }
+  const Object::Ptr values = client->ask(R"({"do":"values","prefix":"pages/a b+"})")->getObject("values");
+  ASSERT_FALSE(values.isNull());
+  EXPECT_EQ(values->size(), std::size_t{kEach * kTransactions});
+  for (const auto& [key, value] : *values) ASSERT_EQ(value.toString(), "v" + key.substr(10));
+  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"pages/a b+"})", R"({"deleted":1080})");
+}
+
+TEST_P(Clients, WatchesAKeyUntilItsTimeToLiveIsOver) {
+  const auto client = clientOfAll();
+  EXPECT_ANSWER(client, R"({"do":"watch","key":"brief"})", R"({"ok":true})");
+  EXPECT_ANSWER(client, kNextChange, R"({"change":"reset"})");
+  EXPECT_ANSWER(client, kNextChange, R"({"change":"synced"})");
+  setBy(*client, "briefer", "another key");
+  const std::string version =
+      versionOf(client->ask(R"({"do":"set","key":"brief","value":"x","ttl_ms":1000})"));
+  EXPECT_ANSWER(client, kNextChange, changeText("set", "brief", "x", version));
+  EXPECT_THAT(text(client->ask(kNextChange)),
+              HasSubstr(R"({"change":"deleted","expired":true,"key":"brief")"));
+  EXPECT_ANSWER(client, R"({"do":"get","key":"brief"})", R"({"value":null})");
+  EXPECT_ANSWER(client, R"({"do":"change","wait_ms":0})", R"({"change":null})");
+  client->ask(R"({"do":"transact","then":[{"put":"brief","value":"x","ttl_ms":60000}]})");
+  const auto listed = cluster().node(1).get("/v1/kv?prefix=brief").body;
+  EXPECT_THAT(listed, HasSubstr(R"("ttl":"1m")"));
+  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"brief"})", R"({"deleted":2})");
+}
+
+TEST_P(Clients, WatchesAPrefixWithoutAGapWhenItsNodeIsKilled) {
+  TestNode& dying = cluster().follower();
+  const auto watcher = clientBeginningWith(dying), writer = clientBeginningWith(dying);
+  const std::string first = setBy(*writer, "seen/a", "1");
+  EXPECT_ANSWER(watcher, R"({"do":"watch","prefix":"seen/"})", R"({"ok":true})");
+  EXPECT_ANSWER(watcher, kNextChange, R"({"change":"reset"})");
+  EXPECT_ANSWER(watcher, kNextChange, changeText("present", "seen/a", "1", first));
+  EXPECT_ANSWER(watcher, kNextChange, R"({"change":"synced"})");
+
+  watcher->send(kNextChange);
+  dying.kill9();
+  const Object::Ptr done =
+      writer->ask(R"({"do":"transact","then":[{"put":"unseen","value":"x"},{"put":"seen/b","value":"2"}]})");
+  EXPECT_EQ(text(watcher->answer()),
+            changeText("set", "seen/b", "2", done->optValue<std::string>("index", "none")));
+  const std::string second = setBy(*writer, "seen/a", "3");
+  EXPECT_ANSWER(watcher, kNextChange, changeText("set", "seen/a", "3", second));
+  EXPECT_ANSWER(writer, R"({"do":"delete_prefix","prefix":"seen/"})", R"({"deleted":2})");
+  for (const std::string key : {"seen/a", "seen/b"})
+    EXPECT_THAT(text(watcher->ask(kNextChange)), HasSubstr(R"({"change":"deleted","key":")" + key));
+  dying.start();
+  EXPECT_TRUE(eventually([&] { return dying.ready(); }));
+}
+
+TEST_P(Clients, WaitsForALockUntilItsNodeAppearsBelowThePathOfAProxy) {
+  PathProxy proxy;
+  const std::string hurried = R"(,"timeout_ms":500)";
+  const auto waiter = connected(GetParam(), {proxy.url()}, hurried),
+             other = connected(GetParam(), {proxy.url()}, hurried);
+  waiter->send(R"({"do":"lock","key":"patient/)" + GetParam().name + R"(","wait_ms":55000})");
+  for (int i = 0; i < 2; ++i)  // so the timeout of the waiter's calls is over, too
+    EXPECT_EQ(refusal(other->ask(R"({"do":"get","key":"k"})")), "unreachable, n/a");
+  proxy.start(cluster().node(1));
+  EXPECT_GT(waiter->answer()->optValue<std::uint64_t>("lock", 0), 0U);
+
+  const auto client = clientOf({proxy.url()});
+  const std::string version = setBy(*client, "behind/a b", "x");
+  EXPECT_ANSWER(client, R"({"do":"values","prefix":"behind/"})", R"({"values":{"behind/a b":"x"}})");
+  EXPECT_TRUE(client->ask(R"({"do":"owners","key":"k"})")->has("primary"));
+  EXPECT_ANSWER(client, R"({"do":"watch","prefix":"behind/"})", R"({"ok":true})");
+  EXPECT_ANSWER(client, kNextChange, R"({"change":"reset"})");
+  EXPECT_ANSWER(client, kNextChange, changeText("present", "behind/a b", "x", version));
+  const Finished command = runToEnd({cliPath(), "--address", proxy.url(), "kv", "get", "behind/a b"});
+  EXPECT_EQ(command.exitCode, 0) << command.output;
+  waiter->ask(R"({"do":"release"})");
+}
+
+TEST_P(Clients, SaysWhatIsWrongWithAnAddressWithoutShowingASecret) {
+  DriverProcess driver(GetParam().command, GetParam().environment);
+  const auto connect = [&](const std::string& address) {
+    return driver.ask(R"({"do":"connect","addresses":[")" + address + "\"]}");
+  };
+  const std::map<std::string, std::string> refused = {
+      {"https://ann:secret@localhost/a", "user"}, {"http://localhost/a?token=secret", "query"},
+      {"http://localhost:1#top", "fragment"},     {"localhost", "localhost"},
+      {"localhost:1/path", "localhost:1/path"},   {"ftp://localhost:1", "ftp"},
+      {"http://localhost:65536", "65536"}};
+  for (const auto& [address, word] : refused)
+    EXPECT_THAT(connect(address)->optValue<std::string>("message", ""),
+                AllOf(HasSubstr(word), Not(HasSubstr("secret"))))
+        << address;
+  for (const std::string address :
+       {"http://localhost", "HTTPS://localhost/a/b/", "[::1]:8080", "http://[::1]/a"})
+    EXPECT_EQ(text(connect(address)), R"({"ok":true})") << address;
+}
+
+}  // namespace
+}  // namespace clusterkit::test
