@@ -14,6 +14,6 @@ add_test(NAME clients_stories_asyncio COMMAND clients_stories)
 set_tests_properties(clients_stories_asyncio PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/asyncio")
 
 # A test sets the clock that counts a suspend forward.
-clusterkit_test(clients_forks LABEL e2e SOURCES forks_test.cpp LINK clusterkit_e2e_support ClusterKit::client clusterkit_node)
+clusterkit_test(clients_forks LABEL e2e SOURCES forks_test.cpp LINK clusterkit_e2e_support ClusterKit::client ClusterKit::node)
 target_link_options(clients_forks PRIVATE LINKER:--wrap=clock_gettime)
 add_dependencies(clients_forks clusterkitd clusterkit_cli plugins)

@@ -1,6 +1,8 @@
 import json
 import unittest
+from unittest import mock
 
+from clusterkit.clock import lease_clock
 from fake_node import Asked, Reply, refusal
 from story import Gate, Story
 
@@ -66,6 +68,30 @@ class LockTest(Story):
 
     def test_is_given_up_when_others_keep_it(self) -> None:
         self.assertFalse(self.client(self.node(Cluster()).address).lock("job").acquire(timeout=0))
+
+    def test_is_waited_for_while_the_cluster_has_no_leader(self) -> None:
+        cluster = Cluster()
+        cluster.free.open()
+        with self.assertLogs("clusterkit") as log:  # it has a line once a call's time is over
+            node = self.node(lambda asked: cluster(asked) if log.output else refusal(503, "no_leader"))
+            self.assertTrue(self.client(node.address, timeout=0.2).lock("job", ttl=3600).acquire())
+        self.assertIn("still waiting for the lock 'job'", log.output[0])
+
+    def test_raises_an_outage_that_outlasts_the_wait_and_a_refusal_at_once(self) -> None:
+        away = self.client(self.nobody(), timeout=0.05).lock("job")
+        with mock.patch("clusterkit.lock._log"):
+            self.assertEqual(self.refused(lambda: away.acquire(0.2)).code, "unreachable")
+        closed = self.client(self.node(lambda _: refusal(403, "forbidden")).address).lock("job")
+        self.assertEqual(self.refused(closed.acquire).code, "forbidden")
+
+    def test_is_lost_after_a_suspend_that_is_longer_than_its_ttl(self) -> None:
+        cluster, lost = Cluster(), Gate()
+        cluster.free.open()
+        lock = self.client(self.node(cluster).address).lock("job", ttl=3600, on_lost=lost.open)
+        self.assertTrue(lock.acquire())
+        with mock.patch("clusterkit.session.lease_clock", lambda: lease_clock() + 3600):
+            self.assertFalse(lock.held)
+            lost.wait()
 
     def test_stays_held_while_it_is_renewed(self) -> None:
         cluster = Cluster()

@@ -1,0 +1,21 @@
+"""For gunicorn --preload: the master has used all of these before it forks its workers."""
+
+import atexit
+import os
+
+import clusterkit
+
+cluster = clusterkit.Client(os.environ["NODE"], 30, authorities=os.environ["AUTHORITIES"])
+atexit.register(cluster.close)  # each worker runs it, too
+cluster.owners("k")
+lock = cluster.lock("master", ttl=600)
+lock.acquire()
+atexit.register(lock.release)
+cluster.worker("master", partitions=1, ttl=60).join()
+
+
+def app(request, start_response):
+    key = request["PATH_INFO"][1:]
+    told = b"%s %s %d" % (cluster.get(key).data, cluster.owners(key).partition.encode(), os.getpid())
+    start_response("200 OK", [("Content-Length", str(len(told)))])
+    return [told]
