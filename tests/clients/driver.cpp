@@ -70,7 +70,8 @@ Object resultOf(const Object& operation, const clusterkit::OperationResult& resu
     told.set("version", result.version);
   else
     told.set("deleted", result.deleted);
-  if (operation.has("get")) told.set("value", result.bytes ? *result.bytes : Poco::Dynamic::Var());
+  if (operation.has("get"))
+    told.set("value", result.bytes ? Poco::Dynamic::Var(*result.bytes) : Poco::Dynamic::Var());
   return told;
 }
 
