@@ -119,12 +119,13 @@ TEST_P(ClosedCluster, NamesATokenFileThatHasNoTokenWithoutShowingIt) {
 
 // The cluster's authority, signed by a company's root that the client does not know.
 TEST_P(ClosedCluster, TrustsAnIntermediateAuthority) {
-  const Finished root =
-      runToEnd({"openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-                "-subj", "/CN=root", "-out", file("root.pem"), "-keyout", file("root.key")});
+  const Finished root = runToEnd({"/usr/bin/openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt",
+                                  "ec_paramgen_curve:P-256", "-subj", "/CN=root", "-out", file("root.pem"),
+                                  "-keyout", file("root.key")});
   ASSERT_EQ(root.exitCode, 0) << root.output;
-  const Finished signing = runToEnd({"openssl", "x509", "-in", file("authority.pem"), "-CA", file("root.pem"),
-                                     "-CAkey", file("root.key"), "-out", file("intermediate.pem")});
+  const Finished signing =
+      runToEnd({"/usr/bin/openssl", "x509", "-in", file("authority.pem"), "-CA", file("root.pem"), "-CAkey",
+                file("root.key"), "-out", file("intermediate.pem")});
   ASSERT_EQ(signing.exitCode, 0) << signing.output;
   const auto writer = client(field("authorities", file("intermediate.pem")) + field("token", writer_));
   EXPECT_THAT(set(*writer, "app/k"), HasSubstr("version"));

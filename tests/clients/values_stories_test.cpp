@@ -35,7 +35,7 @@ class PathProxy {
   void start(const TestNode& node) {
     const auto log = folder_.path() / "log";
     process_ = std::make_unique<Process>(
-        Process::Command{{"python3", CLUSTERKIT_SOURCE_DIR "/tests/clients/path_proxy.py", port_,
+        Process::Command{{"/usr/bin/python3", CLUSTERKIT_SOURCE_DIR "/tests/clients/path_proxy.py", port_,
                           "/team/clusterkit", node.address()},
                          log,
                          {}});

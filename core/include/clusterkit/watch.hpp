@@ -1,4 +1,4 @@
-// The values of a key or a prefix, and then each change, whichever node dies meanwhile. It needs feature level 2.
+// The values of a key or a prefix, and then each change, whichever node dies meanwhile.
 //
 //   auto watch = clusterkit::Watch::ofPrefix({"10.0.0.1:8080", "10.0.0.2:8080"}, "config/");
 //   std::map<std::string, std::string> config;
