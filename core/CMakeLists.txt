@@ -72,6 +72,7 @@ clusterkit_folder(sharding USES runtime cluster/model client LINK Poco::Foundati
 
 # Front ends
 clusterkit_folder(facade USES controller)
+clusterkit_folder(explain PURE USES facade)
 clusterkit_folder(services/agent USES services/checks facade)
 clusterkit_folder(join USES http/client http/server facade)
 clusterkit_folder(api/common IN api USES http/server facade)
@@ -79,7 +80,8 @@ clusterkit_folder(api/groups IN api USES api/common)
 clusterkit_folder(api/values IN api USES api/common)
 clusterkit_folder(api/data IN api USES api/groups)
 clusterkit_folder(api/admin IN api USES join api/groups LINK prometheus-cpp::core)
-clusterkit_folder(api USES api/values api/data api/admin)
+clusterkit_folder(api/explain IN api USES diagnosis explain join api/common)
+clusterkit_folder(api USES api/explain api/values api/data api/admin)
 clusterkit_folder(consul/filter PURE USES pattern)
 clusterkit_folder(consul/wire IN consul USES discovery api/common)
 clusterkit_folder(consul USES consul/filter consul/wire)

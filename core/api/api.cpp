@@ -2,6 +2,7 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/data/routes.hpp"
+#include "api/explain/routes.hpp"
 #include "api/groups/routes.hpp"
 #include "api/values/routes.hpp"
 #include "http/server/origin_check.hpp"
@@ -17,7 +18,7 @@ bool takesContent(const Route& route) { return route.bodyLimit > 0 || route.meth
 }  // namespace
 
 Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpFormat ipFormat,
-         std::shared_ptr<AccessControl> access)
+         std::shared_ptr<AccessControl> access, std::shared_ptr<Inquiries> inquiries)
     : cluster_(backends.cluster),
       allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
       gate_(cluster_.reader, access),
@@ -47,6 +48,15 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addSinksRoutes(router_, backends);
   addReloadRoutes(router_, backends);
   addServicesRoutes(router_, backends);
+  if (!inquiries) inquiries = makeInquiries(backends, nullptr);
+  addCheckRoutes(router_, gate_, inquiries);
+  addExplainRoutes(router_, backends, inquiries);
+  addSimulateRoutes(router_, backends, inquiries);
+}
+
+std::shared_ptr<Inquiries> Api::makeInquiries(const Backends& backends, const PeerClient* peers) {
+  return std::make_shared<Inquiries>(backends.cluster, peers,
+                                     [backends] { return std::make_unique<Api>(backends); });
 }
 
 void Api::allowHosts(std::vector<std::string> names) {
@@ -77,7 +87,8 @@ void Api::handle(const Request& request, Responder& responder) {
   if (!takesContent(*route) && !request.body.empty() && request.body != "{}")
     refuseRequest("this request takes no content; allowed is an empty body or {}");
   const std::vector<std::string> path = Router::parameters(*route, request.path);
-  const std::string by = AccessGate::callerOf(*route, request);
+  const bool nodeReads = betweenNodes && route->method == Method::get && memberGate_->hasSecret();
+  const std::string by = nodeReads ? std::string(kByNode) : AccessGate::callerOf(*route, request);
   Call call{request, path, responder, by, route->need.ruleFor(request, path)};
   route->endpoint(call);
 }

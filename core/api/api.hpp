@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -12,7 +13,13 @@
 #include "join/peer_auth_filter.hpp"
 #include "runtime/metrics.hpp"
 
+namespace clusterkit {
+class PeerClient;
+}
+
 namespace clusterkit::http {
+
+class Inquiries;
 
 class Api : public RequestHandler {
  public:
@@ -21,7 +28,10 @@ class Api : public RequestHandler {
   // IP addresses and localhost; empty: every name passes.
   explicit Api(const Backends& backends, std::vector<std::string> allowedHosts = {},
                IpFormat ipFormat = IpFormat::Address,
-               std::shared_ptr<AccessControl> access = std::make_shared<AccessControl>());
+               std::shared_ptr<AccessControl> access = std::make_shared<AccessControl>(),
+               std::shared_ptr<Inquiries> inquiries = nullptr);
+  // One for all Apis of a node. `peers` outlives it; null, as for an Api that is given none: no other node is asked.
+  static std::shared_ptr<Inquiries> makeInquiries(const Backends& backends, const PeerClient* peers);
 
   // [any, one thread at a time] Counts from the next request on.
   void allowHosts(std::vector<std::string> names);

@@ -15,14 +15,14 @@ namespace {
 using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
-constexpr std::size_t kAtOnce = 32;
+constexpr std::size_t kAtOnce = 128;
 
 // Empty where the node does not have it: an older version, or one without a cluster.
 JsonBody askIfThere(Source& client, const std::string& target) {
   const http::ClientAnswer answer = client.get(target);
   if (answer.status == 401 || answer.status == 403)
     checked(answer);  // throws: it is there, but not for this token
-  return answerIn(answer.status == 200 ? answer.body : "{}");
+  return client.parse(answer.status == 200 ? answer.body : "{}");
 }
 
 // How far a clock is ahead of ours, when it said `time` between these two moments.
@@ -74,7 +74,9 @@ void askNode(NodeAnswer& node, const Connect& connect) {
     const http::ClientAnswer answer = client->get("/v1/status");
     const WallTime after = std::chrono::system_clock::now();
     readStatus(answerIn(checked(answer)), before, after, node);
-    for (const JsonBody& sink : askIfThere(*client, "/v1/sinks").objects("sinks"))
+    const JsonBody sinks = askIfThere(*client, "/v1/sinks");
+    node.sinksKnown = sinks.has("sinks");
+    for (const JsonBody& sink : sinks.objects("sinks"))
       node.sinks.push_back({textIn(sink, "name"), textIn(sink, "state"), textIn(sink, "last_error"),
                             sink.requiredNumber("lag"), sink.number("restarts_total").value_or(0),
                             sink.number("crashed_at").value_or(0), sink.number("delivered").value_or(0),
@@ -188,7 +190,7 @@ bool tryCluster(const NodeAnswer& node, const Connect& connect, ClusterAnswer& c
 
 }  // namespace
 
-ClusterAnswer askCluster(Source& client, const Connect& connect) {
+ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topology) {
   const JsonBody status = answerIn(checked(client.get("/v1/status")));
   ClusterAnswer cluster;
   for (const JsonBody& node : askIfThere(client, "/nodes?limit=1000").objects("nodes")) {
@@ -207,10 +209,16 @@ ClusterAnswer askCluster(Source& client, const Connect& connect) {
   const auto leader = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
                                    [&](const NodeAnswer& node) { return node.id == cluster.leader; });
   const auto leaderAt = static_cast<std::size_t>(leader - cluster.nodes.begin());
-  if (leader == cluster.nodes.end() || !tryCluster(*leader, connect, cluster)) readCluster(client, cluster);
+  if (topology == Topology::OfFirstNode || leader == cluster.nodes.end() ||
+      !tryCluster(*leader, connect, cluster))
+    readCluster(client, cluster);
   askAll(cluster.nodes, [&connect](NodeAnswer& node) { askNode(node, connect); });
   askForCommonHash(cluster.nodes, connect);
-  if (leaderAt < cluster.nodes.size()) askLeaderForEvenness(cluster.nodes[leaderAt], connect, cluster);
+  if (leaderAt >= cluster.nodes.size()) return cluster;
+  if (topology == Topology::OfLeader)
+    askLeaderForEvenness(cluster.nodes[leaderAt], connect, cluster);
+  else if (cluster.nodes[leaderAt].silence.empty())
+    cluster.evenness = askEvenness(client);
   return cluster;
 }
 

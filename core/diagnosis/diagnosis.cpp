@@ -220,8 +220,9 @@ Subject clocksOf(const ClusterAnswer& cluster) {
 
 Subject sinksOf(const ClusterAnswer& cluster) {
   Subject subject{"sinks", "", {}};
-  std::size_t sinks = 0, restarts = 0;
+  std::size_t sinks = 0, restarts = 0, unknown = 0;
   for (const NodeAnswer& node : cluster.nodes) {
+    unknown += node.sinksKnown ? 0 : 1;
     sinks += node.sinks.size();
     for (const SinkAnswer& sink : node.sinks) {
       const std::string name = "sink " + sink.name + " of " + node.id;
@@ -257,6 +258,7 @@ Subject sinksOf(const ClusterAnswer& cluster) {
       sinks == 0 ? "none"
                  : std::to_string(sinks) + ", " + std::to_string(subject.findings.size()) + " in trouble";
   if (restarts != 0) subject.summary += ", " + count(restarts, "restart");
+  if (unknown != 0) subject.summary += ", not known at " + count(unknown, "node");
   return subject;
 }
 

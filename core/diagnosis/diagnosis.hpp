@@ -47,6 +47,7 @@ struct NodeAnswer {
   std::optional<std::chrono::milliseconds> clock;  // how far it is ahead of the asker's
   std::chrono::milliseconds answerTime{};          // the clock is known no better than this
   std::vector<SinkAnswer> sinks;
+  bool sinksKnown = true;  // an older version does not tell them to another node
   std::optional<EngineAnswer> engine;
   std::string clusterId;
   std::map<std::uint64_t, std::string> stateHashes;  // by log index

@@ -14,7 +14,7 @@ constexpr std::size_t kNamedAtMost = 5;  // nodes or pins in one finding
 // Empty where the node does not have it: an older version, or a leader that was just elected.
 JsonBody optionalAnswer(Source& client, const std::string& target) {
   const http::ClientAnswer answer = client.get(target);
-  return answerIn(answer.status == 200 ? answer.body : "{}");
+  return client.parse(answer.status == 200 ? answer.body : "{}");
 }
 
 std::vector<std::string> ownersIn(const JsonBody& partition) {

@@ -60,7 +60,7 @@ void explain(const JsonBody& map, IdleGroup& idle) {
   else if (!takes)
     idle.reason = "no worker runs; start one (docs/workers.md), or clusterkit group delete " + name;
   else if (map.number("without_worker") == map.number("partition_count") &&
-           parseDuration(textIn(map, "delay")) >= kHandOver)
+           parseDuration(textIn(map, "delay")) > 2 * kBetweenLooks)
     idle.reason = "the first plan waits for more workers; wait, or lower delay=" + textIn(map, "delay") +
                   " by clusterkit group set " + name;
   else

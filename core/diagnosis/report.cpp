@@ -19,4 +19,24 @@ void writeSubjects(JsonText& json, const std::vector<Subject>& subjects) {
   json.endArray();
 }
 
+void writeNodeAnswers(JsonText& json, const ClusterAnswer& cluster) {
+  json.key("nodes").beginArray();
+  for (const NodeAnswer& node : cluster.nodes) {
+    const bool answers = node.silence.empty();
+    json.beginObject().field("id", node.id).field("address", node.address).field("status", node.status);
+    json.flag("answers", answers).field("silence", node.silence).field("problem", node.problem);
+    json.key("warnings").beginArray();
+    for (const std::string& warning : node.warnings) json.string(warning);
+    json.endArray().field("applied_index", node.appliedIndex);
+    json.field("lag", answers ? cluster.commitIndex - std::min(cluster.commitIndex, node.appliedIndex) : 0);
+    json.flag("sinks_known", answers && node.sinksKnown).key("sinks").beginArray();
+    for (const SinkAnswer& sink : node.sinks) {
+      json.beginObject().field("name", sink.name).field("state", sink.state).field("lag", sink.lag);
+      json.field("last_error", sink.lastError).endObject();
+    }
+    json.endArray().endObject();
+  }
+  json.endArray();
+}
+
 }  // namespace clusterkit::diagnosis

@@ -11,5 +11,7 @@ namespace clusterkit::diagnosis {
 bool isWell(const std::vector<Subject>& subjects);
 // The fields `well` and `subjects`, into an open object.
 void writeSubjects(JsonText& json, const std::vector<Subject>& subjects);
+// The field `nodes`, likewise.
+void writeNodeAnswers(JsonText& json, const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::diagnosis

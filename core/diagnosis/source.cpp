@@ -19,6 +19,8 @@ JsonBody answerIn(const std::string& body) {
   return JsonBody(body, JsonBody::Names::Exact, kDeepest);
 }
 
+JsonBody Source::parse(const std::string& body) { return answerIn(body); }
+
 std::string textIn(const JsonBody& object, const char* name) { return object.text(name).value_or(""); }
 
 }  // namespace clusterkit::diagnosis

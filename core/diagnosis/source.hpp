@@ -14,6 +14,8 @@ class Source {
   // Blocks for a bounded time. Throws when there is no response.
   virtual http::ClientAnswer get(const std::string& target) = 0;
   virtual std::string address() const = 0;
+  // Throws JsonError. A source that is asked again and again may keep what it has parsed.
+  virtual JsonBody parse(const std::string& body);
 };
 
 // The body of a 2xx response. Anything else is thrown as std::runtime_error, with the API's own message.

@@ -4,12 +4,16 @@
 
 #include <functional>
 #include <string>
+#include <string_view>
 
 #include "base/published.hpp"
 #include "http/server/responder.hpp"
 #include "join/peer_auth.hpp"
 
 namespace clusterkit::http {
+
+// Call::by of a GET that has proved the secret.
+inline constexpr std::string_view kByNode = "node";
 
 class PeerAuthFilter {
  public:
@@ -25,6 +29,7 @@ class PeerAuthFilter {
 
   // [any] False: the request is answered. True, also when there is no secret: its handler may go on.
   bool admits(const Request& request, Responder& responder) const;
+  bool hasSecret() const { return !secrets_.read()->empty(); }  // [any]
 
  private:
   Response challenge(std::string message) const;

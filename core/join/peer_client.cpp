@@ -19,6 +19,7 @@ constexpr http::ClientTimeouts kJoinTimeouts{.connect = 1s, .answer = 4s, .whole
 constexpr http::ClientTimeouts kLookTimeouts{.connect = 500ms, .answer = 1s, .whole = 2s};
 
 constexpr const char* kStatus = "/v1/status";
+constexpr const char* kUnnamed = "unnamed";  // an asker that the other node does not take note of
 constexpr std::size_t kNonceBytes = 16;
 
 // The message of the API's error shape, or the body as it is.
@@ -26,11 +27,6 @@ std::string reasonIn(const http::ClientAnswer& answer) {
   if (const auto refusal = http::refusalIn(answer)) return refusal->message;
   return "status " + std::to_string(answer.status) + ": " + answer.body.substr(0, 200);
 }
-
-// A node answers that does not belong to this one's cluster, or not yet.
-struct Stranger : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
 
 struct Question {
   http::Method method = http::Method::get;
@@ -47,19 +43,19 @@ http::ClientAnswer send(http::HttpClient& client, const Question& question,
 // Asked as nobody: a node without a secret must not take in who will not believe its answer.
 std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
   const http::ClientAnswer answer =
-      send(client, {.target = kStatus, .asker = "unnamed"}, {{http::kNonceHeader, nonce}});
+      send(client, {.target = kStatus, .asker = kUnnamed}, {{http::kNonceHeader, nonce}});
   if (const std::string* challenge = answer.headers.find(http::kChallengeHeader)) return *challenge;
   if (answer.status == 200 && sightingIn(client.address(), answer.body))
     throw Stranger("it does not know the secret of this node: set cluster.secret_file there");
   throw Stranger(answer.status == 200 ? "another program answers there" : reasonIn(answer));
 }
 
-// Throws Stranger for an answer that is not proved.
+// Throws Stranger for an answer that is not proved. `challenge`: of an earlier request; an empty one is fetched.
 http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& secrets,
-                       const Question& question) {
+                       const Question& question, std::string& challenge) {
   if (secrets.empty()) return send(client, question);
   const std::string nonce = hexOfBytes(randomBytes(kNonceBytes));
-  const std::string challenge = challengeOf(client, nonce);
+  if (challenge.empty()) challenge = challengeOf(client, nonce);
   const std::string proofs = http::proofsOf(secrets, {.method = question.method,
                                                       .target = question.target,
                                                       .asker = question.asker,
@@ -76,7 +72,25 @@ http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& sec
   throw Stranger("it has another secret: compare the files in cluster.secret_file of both nodes");
 }
 
+http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& secrets,
+                       const Question& question) {
+  std::string challenge;
+  return ask(client, secrets, question, challenge);
+}
+
 }  // namespace
+
+http::ClientAnswer PeerReader::get(const std::string& target, const http::ClientTimeouts& timeouts) {
+  client_->setTimeouts(timeouts);
+  return ask(*client_, secrets_, {.target = target, .asker = kUnnamed}, challenge_);
+}
+
+PeerReader PeerClient::readerOf(const std::string& address,
+                                std::shared_ptr<const http::AbortSwitch> abort) const {
+  Means means = this->means();
+  return {std::make_unique<http::HttpClient>(address, kLookTimeouts, std::move(abort), means.access),
+          std::move(means.secrets)};
+}
 
 PeerClient::PeerClient(http::ClientAccess access, http::ClusterSecrets secrets)
     : means_(meansOf(std::move(access), std::move(secrets))) {}

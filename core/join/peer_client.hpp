@@ -3,7 +3,9 @@
 #pragma once
 
 #include <memory>
+#include <stdexcept>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -25,9 +27,29 @@ struct JoinRefusal {
   std::string reason;
 };
 
+// A node answers that does not belong to this one's cluster, or not yet.
+struct Stranger : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 struct NobodyThere {
   std::string reason;
   bool isStranger = false;  // a node answers, and one of the two lacks the other's secret
+};
+
+// GETs to one node over one connection, within the ten seconds for which a challenge is good. One thread at a time.
+class PeerReader {
+ public:
+  PeerReader(std::unique_ptr<http::HttpClient> client, http::ClusterSecrets secrets)
+      : client_(std::move(client)), secrets_(std::move(secrets)) {}
+
+  // Throws ClientError, and Stranger for a response that does not prove the secret.
+  http::ClientAnswer get(const std::string& target, const http::ClientTimeouts& timeouts);
+
+ private:
+  std::unique_ptr<http::HttpClient> client_;
+  http::ClusterSecrets secrets_;
+  std::string challenge_;
 };
 
 class PeerClient {
@@ -44,6 +66,8 @@ class PeerClient {
   // Who is there?
   std::variant<ScannedPeer, NobodyThere> lookAt(const std::string& address, const Asker& asker,
                                                 std::shared_ptr<const http::AbortSwitch> abort) const;
+  // Does not block. Throws std::invalid_argument for what is no address.
+  PeerReader readerOf(const std::string& address, std::shared_ptr<const http::AbortSwitch> abort) const;
 
  private:
   struct Means {

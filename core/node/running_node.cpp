@@ -40,6 +40,7 @@ void RunningNode::start() {
                     base_.coordinator,
                     base_.metrics,
                     peers_.filter,
+                    peers_.client,
                     member_->accessMemory().wasClosed()});
   base_.loop.post([this] { entry_->enter(); });
 }

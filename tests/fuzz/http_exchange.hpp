@@ -42,10 +42,13 @@ class NotedApi : public http::RequestHandler {
     return api_.admit(head);
   }
   void handle(const http::Request& request, http::Responder& responder) override {
+    for (const char* path : {"/v1/check", "/v1/explain", "/v1/simulate"})
+      usesThreads_ = usesThreads_ || request.path == path;
     api_.handle(request, responder);
   }
   http::Position position() const override { return api_.position(); }
   const std::vector<http::Method>& methods() const { return methods_; }
+  bool usesThreads() const { return usesThreads_; }  // so a response may come late
 
  private:
   facade::Backends withTwoSinks(const facade::Backends& all) {
@@ -56,6 +59,7 @@ class NotedApi : public http::RequestHandler {
   TwoSinks sinks_;
   http::Api api_;
   std::vector<http::Method> methods_;
+  bool usesThreads_ = false;
 };
 
 class HttpExchange {
@@ -68,7 +72,7 @@ class HttpExchange {
 
   const std::string& answered() const { return answered_; }
   const std::vector<http::Method>& methods() const { return api_.methods(); }
-  bool waited() const { return waited_; }  // for an event, at any time
+  bool waited() const { return waited_ || api_.usesThreads(); }  // for an event or a thread, at any time
   const ClusterState& state() const { return *cluster_.state(); }
 
  private:

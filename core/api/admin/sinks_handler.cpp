@@ -4,6 +4,7 @@
 #include "api/common/api_answers.hpp"
 #include "base/json_text.hpp"
 #include "http/common/query.hpp"
+#include "join/peer_auth_filter.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -53,7 +54,7 @@ class SinksHandler {
 };
 
 void SinksHandler::addTo(Router& router) {
-  router.add({Method::get, "/v1/sinks", RequiredAccess::read(AccessArea::Admin), 0,
+  router.add({Method::get, "/v1/sinks", RequiredAccess::read(AccessArea::Admin).orAnotherNode(), 0,
               [this](Call& call) { list(call); }});
   router.add({Method::get, "/v1/sinks/{name}", RequiredAccess::read(AccessArea::Admin), 0,
               [this](Call& call) { show(call); }});
@@ -77,7 +78,14 @@ void SinksHandler::addTo(Router& router) {
 
 void SinksHandler::list(Call& call) const {
   const Query none(call.request.query, {});
-  sinks_.listSinks(answerTo<std::vector<SinkView>>(call.responder, sinksResponse));
+  // Without a secret anybody can claim to be a node, and errors may name receivers.
+  const bool unproved = call.request.headers.find(kAskerHeader) != nullptr && call.by != kByNode &&
+                        cluster_.reader.state()->accessClosed;
+  sinks_.listSinks(answerTo<std::vector<SinkView>>(call.responder, [unproved](std::vector<SinkView> sinks) {
+    if (unproved)
+      for (SinkView& sink : sinks) sink.lastError = sink.lastExit = {};
+    return sinksResponse(sinks);
+  }));
 }
 
 void SinksHandler::show(Call& call) const {

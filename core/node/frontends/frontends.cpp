@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "api/explain/inquiries.hpp"
 #include "base/version.hpp"
 #include "node/frontends/access_control.hpp"
 #include "node/frontends/listening.hpp"
@@ -14,9 +15,11 @@ Frontends::Frontends(const Settings& settings, Log& log)
 
 void Frontends::start(const Parts& parts) {
   access_ = makeAccessControl(settings_, parts.accessWasClosed, log_);
+  inquiries_ = http::Api::makeInquiries(parts.backends, &parts.peers);
   std::vector<http::RequestHandler*> handlers;
   for (std::uint64_t i = 0; i < settings_.http.threads; ++i) {
-    http::Api& api = apis_.emplace_back(parts.backends, allowedHosts(), settings_.http.ipFormat, access_);
+    http::Api& api =
+        apis_.emplace_back(parts.backends, allowedHosts(), settings_.http.ipFormat, access_, inquiries_);
     api.guardBy(parts.peerAuth);
     api.measure(parts.metrics);
     handlers.push_back(&api);
@@ -53,6 +56,7 @@ void Frontends::reconfigure(std::shared_ptr<tls::ServerContext> tls) {
 }
 
 void Frontends::stop() {
+  if (inquiries_) inquiries_->stop();
   if (server_) server_->stop();
   if (consul_) consul_->stop();
   dns_.reset();

@@ -22,6 +22,7 @@ class Frontends {
     const Coordinator& coordinator;
     MetricsSink& metrics;
     const http::PeerAuthFilter& peerAuth;
+    const PeerClient& peers;
     bool accessWasClosed = false;  // see AccessMemory
   };
 
@@ -43,6 +44,7 @@ class Frontends {
   Log& log_;
   std::shared_ptr<tls::ServerContext> tls_;  // until start()
   std::shared_ptr<http::AccessControl> access_;
+  std::shared_ptr<http::Inquiries> inquiries_;
   std::deque<http::Api> apis_;  // one for each thread of the server
   std::unique_ptr<http::HttpServer> server_;
   std::unique_ptr<consul::Api> consulApi_;  // these three are null when they are off

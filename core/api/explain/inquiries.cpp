@@ -1,0 +1,118 @@
+#include "api/explain/inquiries.hpp"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <chrono>
+#include <exception>
+
+#include "api/explain/own_routes.hpp"
+#include "http/common/errors.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kMostCheckWaiters = 4096;
+constexpr ThreadWorkers::Limits kChecker{.threads = 1, .queued = 1}, kExplainers{.threads = 2, .queued = 16};
+// A round serves for four times what it took, within these limits: a cheap check is new, and a costly one is rare.
+constexpr Duration kRoundServesAtLeast = std::chrono::milliseconds(200),
+                   kRoundServesAtMost = std::chrono::seconds(1);
+constexpr int kServesPerCost = 4;
+
+Error busyError(const char* why) { return {ErrorCode::unavailable, why, Applied::no}; }
+
+void respondOrFail(Responder& responder, const std::function<Response()>& respond) {
+  try {
+    responder.respond(respond());
+  } catch (const RequestError& refused) {
+    responder.fail(refused.error());
+  } catch (const std::exception& broken) {
+    responder.fail({ErrorCode::internal, broken.what(), Applied::no});
+  }
+}
+
+// A request that is dropped from the queue tells its client to ask another node.
+struct QueuedInquiry {
+  explicit QueuedInquiry(Responder& taken) : responder(std::move(taken)) {}
+  ~QueuedInquiry() { responder.fail(busyError("this node is busy with such requests, or stops")); }
+  QueuedInquiry(const QueuedInquiry&) = delete;
+  QueuedInquiry& operator=(const QueuedInquiry&) = delete;
+
+  Responder responder;
+};
+
+}  // namespace
+
+void Inquiries::start(std::unique_ptr<ThreadWorkers>& threads, ThreadWorkers::Limits limits) {
+  if (stopped_) throw RequestError(busyError("this node stops"));
+  if (!abort_) abort_ = std::make_shared<AbortSwitch>();
+  if (!threads) threads = std::make_unique<ThreadWorkers>(limits);
+}
+
+void Inquiries::answer(Responder& responder, Work work) {
+  const std::lock_guard lock(mutex_);
+  start(explainers_, kExplainers);
+  explainers_->tryRun([this, queued = std::make_shared<QueuedInquiry>(responder), work = std::move(work)] {
+    pthread_setname_np(pthread_self(), "ck-explain");
+    respondOrFail(queued->responder, [&] { return work(*abort_); });
+  });
+}
+
+void Inquiries::check(Responder& responder, Report report) {
+  std::unique_lock lock(mutex_);
+  start(checker_, kChecker);
+  if (last_ && std::chrono::steady_clock::now() < lastIsGoodUntil_) {
+    const auto round = last_;
+    lock.unlock();
+    return responder.respond(report(*round));
+  }
+  if (waiters_.size() >= kMostCheckWaiters) throw RequestError(busyError("too many wait for the check"));
+  waiters_.push_back({std::move(responder), std::move(report)});
+  if (waiters_.size() == 1) checker_->tryRun([this] { runRound(); });
+}
+
+void Inquiries::runRound() {
+  pthread_setname_np(pthread_self(), "ck-check");
+  std::shared_ptr<const CheckRound> round;
+  std::string failure;
+  try {
+    if (!own_) own_ = std::make_unique<OwnRoutes>(cluster_, makeRoutes_(), abort_);
+    round =
+        std::make_shared<const CheckRound>(makeCheckRound(*own_, cluster_.local.node().id, peers_, abort_));
+  } catch (const std::exception& error) {
+    failure = std::string("the check has failed: ") + error.what();
+  }
+  std::vector<Waiter> waiters;
+  {
+    const std::lock_guard lock(mutex_);
+    waiters.swap(waiters_);
+    last_ = round;
+    if (round) {
+      const Duration took = std::chrono::steady_clock::now() - round->begunAt;
+      lastIsGoodUntil_ =
+          round->begunAt + std::clamp(took * kServesPerCost, kRoundServesAtLeast, kRoundServesAtMost);
+    }
+  }
+  for (Waiter& waiter : waiters) {
+    if (round)
+      respondOrFail(waiter.responder, [&] { return waiter.report(*round); });
+    else
+      waiter.responder.fail({ErrorCode::unavailable, failure, Applied::no});
+  }
+}
+
+// The waiters go first: the round that is cut short would tell them that no node answers.
+void Inquiries::stop() {
+  std::vector<Waiter> waiters;
+  {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(stopped_, true)) return;
+    waiters.swap(waiters_);
+  }
+  for (Waiter& waiter : waiters) waiter.responder.fail(busyError("this node stops"));
+  if (abort_) abort_->abort();
+  if (checker_) checker_->finish();
+  if (explainers_) explainers_->finish();
+}
+
+}  // namespace clusterkit::http

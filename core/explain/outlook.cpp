@@ -1,0 +1,205 @@
+#include "explain/outlook.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "base/units.hpp"
+#include "cluster/model/command.hpp"
+#include "controller/placement_view.hpp"
+#include "controller/primaries/primary_return.hpp"
+#include "explain/past.hpp"
+#include "explain/sentences.hpp"
+#include "facade/cluster_health.hpp"
+
+namespace clusterkit::explain {
+namespace {
+
+bool mayOwn(const PlacementNode& node) { return node.standing == NodeStanding::Available && node.weight > 0; }
+
+bool changesCopies(const Move& move) { return !move.added().empty() || !move.removed().empty(); }
+
+std::vector<NodeId> nodesThatAre(const ClusterState& state, NodeStatus status) {
+  std::vector<NodeId> ids;
+  for (const auto& entry : state.nodes)
+    if (entry.value->status == status) ids.push_back(entry.key);
+  return ids;
+}
+
+}  // namespace
+
+std::optional<Wait> waitForLeader(const Situation& situation) {
+  if (situation.membership.leader) return std::nullopt;
+  return Wait{
+      "The asked node knows no leader. Without one no owner changes, and what this node knows may be old.",
+      std::nullopt, "clusterkit check says what the cluster lacks."};
+}
+
+WallTime countedFrom(const ClusterState& state, WallTime since) {
+  return state.leader ? std::max(since, state.leader->electedAt) : since;
+}
+
+// The nodes as the leader's rebalancer sees them, with the stamps of the state in the place of its clock.
+Outlook::Outlook(const Situation& situation)
+    : situation_(situation),
+      state_(situation.state),
+      policy_(state_.rebalancePolicy.value_or(RebalancePolicy())) {
+  Absences absences;
+  absences.observe(state_, policy_.follow, {});
+  nodes_ = placementNodes(state_, absences, FlapDamping(), Duration::max(), {});
+  std::erase_if(nodes_,
+                [this](const PlacementNode& node) { return graceIsOver(*state_.findNode(node.member)); });
+  const std::vector<PlacementNode> serving = nodes_;
+  for (const HeldNode& held : situation.news.heldBack)
+    for (PlacementNode& node : nodes_)
+      if (node.member == held.node && node.standing == NodeStanding::Available)
+        node.standing = NodeStanding::Absent;
+  const PlacementStrategy* strategy = findPlacementStrategy(state_.facts->strategy);
+  if (strategy == nullptr || state_.rebalance) return;
+  plan_ = planRebalance(*state_.partitions, nodes_, *strategy, state_.facts->replicationFactor, serving);
+  std::erase_if(plan_.moves, [this](const Move& move) {
+    return move.to.empty() ||
+           (tracksStores(state_) && !move.from.empty() && state_.copiesOf(move.partition).whole().empty());
+  });
+}
+
+bool Outlook::graceIsOver(const NodeRecord& node) const {
+  return !isLive(node.status) && situation_.now >= countedFrom(state_, node.absentSince) + policy_.grace;
+}
+
+std::size_t Outlook::nodesThatMayOwn() const {
+  return static_cast<std::size_t>(std::ranges::count_if(nodes_, mayOwn));
+}
+
+std::size_t Outlook::zonesThatMayOwn() const {
+  std::set<std::string> zones;
+  for (const PlacementNode& node : nodes_)
+    if (mayOwn(node)) zones.insert(node.zone);
+  return zones.size();
+}
+
+std::string Outlook::shareOf(const NodeRecord& node) const {
+  const std::string& id = node.spec.id;
+  if (node.spec.weight == 0) return id + " has the weight 0, so it is given no partitions.";
+  if (state_.facts->strategy != "balanced")
+    return "The strategy " + state_.facts->strategy +
+           " orders the nodes for each partition by a hash of their ids, so shares are not even.";
+  std::uint64_t total = node.spec.weight;
+  for (const PlacementNode& other : nodes_) total += mayOwn(other) && other.id != id ? other.weight : 0;
+  return "Each node gets its share by weight, with as few moves as possible: " + id + " has the weight " +
+         std::to_string(node.spec.weight) + " of " + std::to_string(total) + ".";
+}
+
+Wait Outlook::waitForAbsent(const NodeRecord& node) const {
+  const std::string& id = node.spec.id;
+  if (node.status == NodeStatus::Left)
+    return {id + " has left the cluster on purpose.", node.absentSince,
+            "Start it again or run clusterkit undrain " + id + "; clusterkit remove " + id +
+                " takes it out for good."};
+  std::string what = id + " is down.";
+  if (!state_.partitions->ownsAny(node.spec.member))
+    what += " It owns nothing, and gets its share when it is back.";
+  else if (!state_.rebalancePolicy || !situation_.membership.leader)
+    what += " It keeps its copies until a leader has counted its grace time.";
+  else if (graceIsOver(node))
+    what += " Its grace time of " + formatDuration(policy_.grace) + " is over.";
+  else
+    what += " It keeps its copies for the grace time of " + formatDuration(policy_.grace) + ", which ends " +
+            whenFrom(situation_.now, countedFrom(state_, node.absentSince) + policy_.grace) + ".";
+  return {what, node.absentSince,
+          "Start " + id + " again, or run clusterkit remove " + id + " if it is lost."};
+}
+
+std::optional<Wait> Outlook::troubleOf(const NodeRecord& node) const {
+  const std::string& id = node.spec.id;
+  if (!isLive(node.status)) return waitForAbsent(node);
+  if (node.status == NodeStatus::Suspect)
+    return Wait{id + " does not answer the leader. It keeps what it owns until other nodes miss it, too.",
+                node.lastSeenAt, "Look at its process and the network."};
+  if (node.status == NodeStatus::Joining)
+    return Wait{id + " is joining: it is given nothing before it has caught up with the log.",
+                node.lastSeenAt, "clusterkit check tells how far behind it is."};
+  if (!storeWorks(state_, node.spec.member))
+    return Wait{
+        id + " is given nothing, because " + problemOf(state_, *state_.findStore(node.spec.member)) + ".",
+        std::nullopt, "clusterkit stores shows all stores."};
+  const auto none = facade::whyNoPartitions(state_, node, situation_.news);
+  if (!none) return std::nullopt;
+  if (none->until)
+    return Wait{id + " is given nothing new, because " + none->reason + ". That ends " +
+                whenFrom(situation_.now, *none->until) + "."};
+  return Wait{
+      id + " gives its primaries away, and after the grace time its copies, because " + none->reason + ".",
+      std::nullopt, "clusterkit service list " + policy_.follow + " shows the check."};
+}
+
+// The leader plans again as soon as nodes, pins or settings change.
+bool Outlook::isCancelled() const {
+  const auto& last = state_.lastRebalance;
+  if (!last || last->outcome != RebalanceOutcome::Cancelled) return false;
+  for (const auto& node : state_.nodes)
+    if (std::max(node.value->absentSince, node.value->lastSeenAt) > last->finishedAt) return false;
+  return true;
+}
+
+Wait Outlook::waitForPlan(const Move& move, const std::string& what) const {
+  if (isCancelled())
+    return {
+        what +
+            " But the last rebalance was cancelled, and the next one begins only when nodes or pins change.",
+        state_.lastRebalance->finishedAt, "clusterkit rebalance starts it now."};
+  if (std::ranges::none_of(plan_.moves, changesCopies)) return waitForPrimary(move, what);
+  for (const NodeStatus status : {NodeStatus::Suspect, NodeStatus::Joining})
+    if (const auto ids = nodesThatAre(state_, status); !ids.empty())
+      return {what + " The rebalance waits a moment for " + listOf(ids) + " (" +
+              std::string(toString(status)) + ")."};
+  return {what + " The rebalance begins when the nodes have not changed for " +
+              formatDuration(policy_.delay) + ".",
+          std::nullopt, "clusterkit rebalance plan shows all its moves."};
+}
+
+// As PrimaryReturn::dueAt().
+Wait Outlook::waitForPrimary(const Move& move, const std::string& what) const {
+  const NodeRecord& heir = *state_.findNode(move.to.front());
+  const std::string now = "clusterkit rebalance does it now.";
+  const auto isWhole = [&](MemberId owner) { return state_.holdsLiveCopy(owner, move.partition); };
+  if (!move.changesPrimary()) return {what + " Only the order of the replicas changes.", std::nullopt, now};
+  if (isSafe(state_) && !std::ranges::all_of(move.to, isWhole))
+    return {what + " With handoff = safe a primary goes back only while all owners are whole."};
+  if (isForNewPin(state_, move)) return {what + " The rebalance for the new pin begins in a moment."};
+  const PrimaryPin* pin = state_.findPin(move.partition);
+  const bool pinned = pin != nullptr && pin->node == heir.spec.id;
+  for (const PlacementNode& node : nodes_)
+    if (!pinned && !state_.isLiveMember(node.member))
+      return {what + " Primaries are not evened out while " + node.id + " is away within its grace time.",
+              state_.findNode(node.member)->absentSince, now};
+  const Duration wait = pinned && policy_.evenAfter == Duration{} ? kDefaultEvenAfter : policy_.evenAfter;
+  if (wait == Duration{})
+    return {what + " But primaries do not go back by themselves: even_after is off.", std::nullopt,
+            "clusterkit rebalance does it now; clusterkit rebalance settings even_after=1m switches it on."};
+  const WallTime since = countedFrom(state_, heir.lastSeenAt);
+  return {what + " That happens when " + heir.spec.id + " has been up and whole for " + formatDuration(wait) +
+              " (even_after), at the earliest " + whenFrom(situation_.now, since + wait) + ".",
+          since, now};
+}
+
+// As Rebalancer::movesToBegin().
+Wait Outlook::waitForTurn(const OwnerChange& move, const std::string& what) const {
+  const Rebalance& rebalance = *state_.rebalance;
+  if (rebalance.phase == RebalancePhase::Paused)
+    return {what + " The rebalance is paused.", timeOfLastAction(state_, ControlRebalance::name, ""),
+            "clusterkit rebalance resume lets it go on."};
+  for (const MemberId member : move.owners) {
+    const NodeRecord& node = *state_.findNode(member);
+    if (!isPlaceable(node.status) && !state_.partitions->owns(member, move.partition))
+      return {
+          what + " It cannot begin while " + node.spec.id + " is " + std::string(toString(node.status)) + ".",
+          rebalance.startedAt};
+  }
+  if (state_.handoffs.empty()) return {what + " Its turn comes in a moment.", rebalance.startedAt};
+  return {what + " It waits for its turn: a node takes part in at most " + countOf(policy_.maxMoves, "move") +
+              " at a time, and the rebalance waits for " + countOf(state_.handoffs.size(), "hand-over") + ".",
+          rebalance.startedAt,
+          "clusterkit rebalance show names them; clusterkit rebalance settings max_moves=N allows more."};
+}
+
+}  // namespace clusterkit::explain
