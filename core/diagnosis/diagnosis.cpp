@@ -195,18 +195,18 @@ Subject disksOf(const ClusterAnswer& cluster) {
 }
 
 Subject clocksOf(const ClusterAnswer& cluster) {
-  std::vector<milliseconds> clocks;
+  std::vector<std::pair<milliseconds, milliseconds>> clocks;  // each with its answerTime
   for (const NodeAnswer& node : cluster.nodes)
-    if (node.clock) clocks.push_back(*node.clock);
+    if (node.clock) clocks.emplace_back(*node.clock, node.answerTime);
   if (clocks.empty()) return {"clocks", "not known", {}};
   std::sort(clocks.begin(), clocks.end());
-  const milliseconds middle = clocks[(clocks.size() - 1) / 2];
+  const auto [middle, middleTime] = clocks[(clocks.size() - 1) / 2];
   Subject subject{"clocks", "", {}};
   milliseconds most{};
   for (const NodeAnswer& node : cluster.nodes) {
     if (!node.clock) continue;
     const milliseconds apart = std::chrono::abs(*node.clock - middle);
-    const milliseconds certain = std::max(milliseconds(), apart - node.answerTime);
+    const milliseconds certain = std::max(milliseconds(), apart - std::max(node.answerTime, middleTime));
     most = std::max(most, certain);
     if (certain > kClockDrift)
       subject.findings.push_back("the clock of " + node.id + " is " + std::to_string(apart.count()) + " ms " +

@@ -1,12 +1,26 @@
 #include "cluster/model/owner_history.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace clusterkit {
 
+// An enum that may be 0.
+template <int number, auto member>
+struct WordOrNone : fields::Word<number, member> {
+  static FeatureLevel level(const auto&) { return 0; }
+};
+
+struct StoredOwners : PastOwners {};
+auto tableOf(fields::Type<StoredOwners>)
+    -> fields::Table<fields::Varint<1, &PastOwners::at>, fields::Varint<2, &PastOwners::index>,
+                     fields::Varint<3, &PastOwners::epoch>, fields::Message<4, &PastOwners::owners>,
+                     WordOrNone<5, &PastOwners::mark>, WordOrNone<6, &PastOwners::reason>,
+                     WordOrNone<7, &PastOwners::trigger>, fields::Data<8, &PastOwners::triggerNode>>;
+
 struct OwnerChanges {
-  std::vector<PastOwners> changes;
+  std::vector<StoredOwners> changes;
 };
 auto tableOf(fields::Type<OwnerChanges>) -> fields::Table<fields::Message<1, &OwnerChanges::changes>>;
 
@@ -27,7 +41,7 @@ std::string_view firstChanges(std::string_view changes, std::size_t count) {
 std::vector<PastOwners> decodedChanges(std::string_view bytes) {
   OwnerChanges all;
   if (!fields::decode(bytes, all)) return {};
-  return std::move(all.changes);
+  return {std::make_move_iterator(all.changes.begin()), std::make_move_iterator(all.changes.end())};
 }
 
 }  // namespace
@@ -54,7 +68,7 @@ OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change) {
   if (const auto newest = newestIn(history); newest && newest->index == change.index)
     older.remove_prefix(firstChanges(older, 1).size());
   older = firstChanges(older, kKeptOwnerChanges - 1);
-  const std::string first = fields::encode(OwnerChanges{{change}});
+  const std::string first = fields::encode(OwnerChanges{{StoredOwners{change}}});
   std::string all;
   all.reserve(first.size() + older.size());
   all.append(first).append(older);
