@@ -107,6 +107,16 @@ func TestEndsACallWithItsContextOrWithTheClient(t *testing.T) {
 	expect.Error(t, expect.ErrorOf(c.Join(background, "g", WorkerOptions{})), ErrClosed)
 }
 
+// Otherwise the refusal races with the failing write, and the outcome is sometimes unknown.
+func TestAsksBeforeItSendsALargeBody(t *testing.T) {
+	c := newTestClient(t, time.Hour, closedPort())
+	for size, expectation := range map[int]string{largeBody: "", largeBody + 1: "100-continue"} {
+		r := request{method: http.MethodPut, body: make([]byte, size)}
+		out := expect.Must(c.calls.connections.prepare(background, c.calls.bases[0], r))
+		expect.Equal(t, out.Header.Get("Expect"), expectation)
+	}
+}
+
 func TestPausesOnlyBetweenRoundsAndNeverForLong(t *testing.T) {
 	for attempt, pause := range map[int]time.Duration{0: 0, 2: 0, 3: firstPause, 4: 0, 6: 2 * firstPause, 3000: time.Second} {
 		expect.Equal(t, pauseBefore(attempt, 3, 1), pause)

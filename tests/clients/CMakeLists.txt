@@ -7,11 +7,13 @@ clusterkit_test(clients_stories LABEL e2e TIMEOUT 120
 target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_CLIENT_DRIVER="$<TARGET_FILE:client_driver>")
 add_dependencies(clients_stories client_driver clusterkitd plugins)
 # Mostly waiting: so each language runs beside the others.
-set_tests_properties(clients_stories PROPERTIES ENVIRONMENT "GTEST_FILTER=-*/python:*/asyncio")
+set_tests_properties(clients_stories PROPERTIES ENVIRONMENT "GTEST_FILTER=-*/python:*/asyncio:*/go")
 add_test(NAME clients_stories_python COMMAND clients_stories)
 set_tests_properties(clients_stories_python PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/python")
 add_test(NAME clients_stories_asyncio COMMAND clients_stories)
 set_tests_properties(clients_stories_asyncio PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/asyncio")
+add_test(NAME clients_stories_go COMMAND clients_stories)  # ../clients-go builds its driver
+set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
 # A test sets the clock that counts a suspend forward.
 clusterkit_test(clients_forks LABEL e2e SOURCES forks_test.cpp LINK clusterkit_e2e_support ClusterKit::client ClusterKit::node)

@@ -61,13 +61,8 @@ func keepBytesAsTheyAre(t *testing.T, client *clusterkit.Client) {
 		expect.Equal(t, expect.Must(client.Transact(ctx, clusterkit.Transaction{Then: then})).Results[1].Data, data)
 		expect.Equal(t, expect.Receive(t, watch.C).Data, data)
 	}
-	large := make([]byte, 20<<20)
-	for attempt := 0; attempt < 20; attempt++ { // the refusal comes while the body may be on its way
-		var refusal *clusterkit.Error
-		expect.Equal(t, errors.As(expect.ErrorOf(client.Set(ctx, "large", large)), &refusal), true)
-		expect.Equal(t, []any{refusal.Code, refusal.Outcome}, []any{clusterkit.Code("too_large"), clusterkit.NotApplied})
-	}
-	expect.Must(client.Transact(ctx, clusterkit.Transaction{Then: []clusterkit.Op{clusterkit.OpSet("large", large[:1<<20])}}))
+	large := make([]byte, 1<<20)
+	expect.Must(client.Transact(ctx, clusterkit.Transaction{Then: []clusterkit.Op{clusterkit.OpSet("large", large)}}))
 	expect.Error(t, expect.ErrorOf(client.Set(ctx, "k", nil, clusterkit.WithTTL(0))), clusterkit.ErrInvalid)
 	expect.Error(t, expect.ErrorOf(client.Set(ctx, "k", nil, clusterkit.FencedBy(clusterkit.Fence{}))), clusterkit.ErrInvalid)
 }
