@@ -16,6 +16,11 @@ NODES = list(PIDS)
 PATIENCE = 60  # seconds
 
 
+def read(client, target):
+    """What the client has no call for."""
+    return client._calls.run(client._nodes.read(target)).json()
+
+
 class Story(unittest.TestCase):
     def setUp(self):
         self.name = "app-" + self._testMethodName[5:50]
@@ -69,7 +74,7 @@ class Groups(Story):
         self.assertEqual((len(self.losses), self.errors), (16, []))
         for key in ("user:123", "ä", "partition-1"):
             query = f"/v1/lookup?group={self.name}&key={key.replace('ä', '%C3%A4')}"
-            told, owner = self.root._calls.read(query).json()["keys"][0], self.router.owner(key)
+            told, owner = read(self.root, query)["keys"][0], self.router.owner(key)
             self.assertEqual(owner.partition, told["partition"])
             self.assertEqual(owner.worker, clusterkit.Holder("ann", "10.0.0.7:9000", "a"))
 
@@ -142,7 +147,7 @@ class LeaderFaults(Story):
 
     def leader_at(self, node):
         try:
-            return self.client("root", node)._calls.read("/consensus/leader").json()["leader_id"]
+            return read(self.client("root", node), "/consensus/leader")["leader_id"]
         except clusterkit.ClusterKitError:
             return None
 

@@ -64,7 +64,7 @@ void addOperation(clusterkit::Transaction& transaction, const Object& one) {
   if (one.has("get")) transaction.get(text("get"));
 }
 
-Object resultOf(const Object& operation, const clusterkit::OperationResult& result) {
+Object resultOf(const Object& operation, const clusterkit::TransactionResult::Operation& result) {
   Object told;
   if (operation.has("put") || operation.has("get"))
     told.set("version", result.version);

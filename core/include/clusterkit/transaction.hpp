@@ -41,17 +41,17 @@ class Transaction {
   std::vector<std::string> conditions_, operations_;  // JSON objects
 };
 
-struct OperationResult {
-  std::uint64_t version = 0;         // of put and get; 0: get has found no value
-  std::uint64_t deleted = 0;         // how many values remove or removePrefix has deleted
-  std::optional<std::string> bytes;  // of get
-};
-
 struct TransactionResult {
+  struct Operation {
+    std::uint64_t version = 0;         // of put and get; 0: get has found no value
+    std::uint64_t deleted = 0;         // how many values remove or removePrefix has deleted
+    std::optional<std::string> bytes;  // of get
+  };
+
   bool applied = false;                  // false: a condition on a value has failed, and nothing was changed
   std::size_t failedCondition = 0;       // then its place among the conditions, from 0
   LogIndex index;                        // the version of all values that were put
-  std::vector<OperationResult> results;  // one for each operation
+  std::vector<Operation> results;        // in their order
 };
 
 }  // namespace clusterkit
