@@ -20,7 +20,7 @@ func TestRepeatsAChangeElsewhereWithItsKeyAndTheIndexFromBefore(t *testing.T) {
 	c := newTestClient(t, time.Hour, first+"/behind/", second)
 	result := setInBackground(background, c)
 	earlier := expect.Receive(t, atFirst)
-	earlier.respond(200, "", indexHeader, "41", "Connection", "close")
+	earlier.respond(200, "", indexHeader, "41")
 	expect.NoError(t, expect.Receive(t, result))
 
 	result = setInBackground(background, c)
@@ -52,6 +52,20 @@ func TestKnowsTheOutcomeAfterALostResponseOnlyIfTheLogHasDecided(t *testing.T) {
 		expect.Equal(t, failure.Outcome, outcome)
 		c.Close()
 	}
+}
+
+// net/http would repeat it by itself on a new connection, and tell only of the refusal.
+func TestKnowsOfALostResponseOnAConnectionThatWasUsedBefore(t *testing.T) {
+	node, calls := scriptedNode(t)
+	c := newTestClient(t, time.Hour, node)
+	result := setInBackground(background, c)
+	expect.Receive(t, calls).respond(200, "")
+	expect.NoError(t, expect.Receive(t, result))
+
+	result = setInBackground(background, c)
+	expect.Receive(t, calls).hangUp()
+	expect.Receive(t, calls).refuse(403, ErrForbidden)
+	expect.Equal(t, details(expect.Receive(t, result)).Outcome, Unknown)
 }
 
 func TestPassesOverWhatIsNoNodeAndFollowsNoRedirect(t *testing.T) {

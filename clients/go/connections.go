@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -143,8 +144,10 @@ func (c *connections) prepare(ctx context.Context, base string, r request) (*htt
 		return nil, err
 	}
 	for name, value := range r.header {
+		// In lower case, because net/http silently repeats a change that has "Idempotency-Key". Its outcome would
+		// then be that of the last attempt alone.
 		if value != "" {
-			out.Header.Set(name, value)
+			out.Header[strings.ToLower(name)] = []string{value}
 		}
 	}
 	if r.json != nil {
