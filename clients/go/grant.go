@@ -21,6 +21,9 @@ type Grant struct {
 	lease   *lease.Context // ends when no work may run any more
 	ordered chan struct{}  // is closed when the rules have stopped the work
 	load    atomic.Pointer[float64]
+
+	leaseEnd lease.Time
+	isLate   bool // its callbacks have outlasted the lease; only for the goroutine of the renewals
 }
 
 // Context ends when the work has to stop. Its Done and Err read a clock that counts a suspend of the machine, so

@@ -42,14 +42,12 @@ type renewals struct {
 	waiting, urgent lane
 	exchanges       chan exchange
 	ended           chan string // partitions whose callbacks have ended
-	leaseEnd        lease.Time  // for the grants
 
 	hasJoined     bool
 	mayHaveJoined bool
 	makesGroup    bool
 	repeatsNews   bool
-	reported      Code          // the last refusal that the user was told
-	overrun       time.Duration // the last end of a lease that the user was told
+	reported      Code // the last refusal that the user was told
 }
 
 func newRenewals(w *Worker) *renewals {
@@ -95,26 +93,36 @@ func (r *renewals) advance() bool {
 		r.grants[one.Partition].work.Cancel()
 		close(r.grants[one.Partition].ordered)
 	}
-	end := r.leaseEnd.Load()
-	if r.overrun < end && end <= now && len(r.grants) > 0 {
-		r.overrun = end
-		for _, grant := range r.grants {
-			grant.lease.Err() // tells those that wait
-		}
-		const format = "the lease is over, and the work of %d grants has not ended"
-		r.report(newError(ErrLeaseOverrun, NoChange, format, len(r.grants)))
-	}
-	r.leaseEnd.Store(r.rules.LeaseEnd()) // grants that are gone must not see the longer lease, and new ones must
+	r.passOnLease(now)
 	for _, one := range start {
 		r.start(one)
 	}
 	return !r.rules.IsDone()
 }
 
+// passOnLease gives the present lease to the grants that the cluster still counts. The others keep the end they have.
+func (r *renewals) passOnLease(now time.Duration) {
+	late := 0
+	for _, grant := range r.grants {
+		if !grant.isLate && grant.leaseEnd.Load() <= now {
+			grant.isLate = true
+			grant.lease.Cancel()
+			late++
+		}
+		if r.rules.Has(grant.Partition, grant.Epoch) {
+			grant.leaseEnd.Store(r.rules.LeaseEnd())
+		}
+	}
+	if late > 0 {
+		r.report(newError(ErrLeaseOverrun, NoChange, "the lease is over, and the work of %d grants has not ended", late))
+	}
+}
+
 func (r *renewals) start(granted lease.Grant) {
 	grant := &Grant{Group: r.group, Partition: granted.Partition, Epoch: granted.Epoch, ordered: make(chan struct{})}
-	grant.work = lease.NewContext(r.clock, func() time.Duration { return r.leaseEnd.Load() - r.options.StopTime })
-	grant.lease = lease.NewContext(r.clock, r.leaseEnd.Load)
+	grant.leaseEnd.Store(r.rules.LeaseEnd())
+	grant.work = lease.NewContext(r.clock, func() time.Duration { return grant.leaseEnd.Load() - r.options.StopTime })
+	grant.lease = lease.NewContext(r.clock, grant.leaseEnd.Load)
 	r.mutex.Lock()
 	r.grants[granted.Partition] = grant
 	r.mutex.Unlock()

@@ -99,6 +99,34 @@ func TestAWorkerKnowsAtOnceAfterASuspendThatItHoldsNothing(t *testing.T) {
 	expect.Error(t, expect.Receive(t, s.errors), ErrLeaseOverrun)
 }
 
+// As after a restore: the worker has joined anew, and the cluster knows nothing of its grant.
+func TestALaterLeaseWithoutAGrantGivesItsLostNoMoreTime(t *testing.T) {
+	s := newStory(t, WorkerOptions{})
+	_, waiting := s.join()
+	s.pass(30 * time.Minute)
+	grantTo(waiting, 2, "")
+	lost := expect.Receive(t, s.lost)
+	grantTo(s.next(), 2, "")
+	s.next()
+	s.pass(30*time.Minute - 1)
+	expect.NoError(t, lost.Err())
+	s.pass(1)
+	expect.Error(t, lost.Err(), context.Canceled)
+	expect.Error(t, expect.Receive(t, s.errors), ErrLeaseOverrun)
+}
+
+func TestALaterLeaseWithAGrantGivesItsLostMoreTime(t *testing.T) {
+	s := newStory(t, WorkerOptions{})
+	_, waiting := s.join()
+	s.pass(30 * time.Minute)
+	grantTo(waiting, 2, grantARelease)
+	lost := expect.Receive(t, s.lost)
+	grantTo(s.next(), 2, grantARelease)
+	s.next()
+	s.pass(time.Hour - 1)
+	expect.NoError(t, lost.Err())
+}
+
 func TestAWorkerStopsItsWorkAndMakesItsGroupAgainAfterADeletion(t *testing.T) {
 	s := newStory(t, WorkerOptions{Partitions: 4})
 	first, waiting := s.join()

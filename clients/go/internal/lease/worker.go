@@ -145,6 +145,12 @@ func (w *Worker) Leave() { w.leaving = true }
 // IsDone reports whether the worker leaves, and all work has ended.
 func (w *Worker) IsDone() bool { return w.leaving && len(w.work) == 0 }
 
+// Has reports whether the last response has named this grant, also with the order to release it.
+func (w *Worker) Has(partition string, epoch uint64) bool {
+	grant, ok := w.grants[partition]
+	return ok && grant.Epoch == epoch
+}
+
 // LeaseEnd is the time beyond which no work may run.
 func (w *Worker) LeaseEnd() time.Duration { return w.leaseEnd }
 
