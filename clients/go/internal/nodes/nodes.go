@@ -11,11 +11,23 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 
 	"clusterkit/internal/expect"
 )
+
+// A run has 30 ports. Clusters of parallel tests each take a slot of them, which is enough for four nodes.
+const slots, portsOfASlot = 6, 5
+
+var freeSlots = func() chan int {
+	free := make(chan int, slots)
+	for slot := 0; slot < slots; slot++ {
+		free <- slot
+	}
+	return free
+}()
 
 // A Cluster is the daemons of one test, numbered from 1. They end with the test.
 type Cluster struct {
@@ -28,12 +40,11 @@ type Cluster struct {
 }
 
 // Start returns when count nodes vote. Settings are KEY=VALUE for all nodes.
-// It skips the test unless tests/clients-go/run has said where the daemon is, and which ports are free.
 func Start(t *testing.T, count int, settings ...string) *Cluster {
-	ports, err := strconv.Atoi(os.Getenv("NODES_PORTS"))
-	if err != nil {
-		t.Skip("needs real nodes: run it with tests/clients-go/run")
-	}
+	ports := needNodes(t)
+	slot := <-freeSlots
+	t.Cleanup(func() { freeSlots <- slot })
+	ports += slot * portsOfASlot
 	c := &Cluster{t, t.TempDir(), os.Getenv("NODES_DAEMON"), ports, settings, map[int]*exec.Cmd{}}
 	t.Cleanup(c.end)
 	for number := 1; number <= count; number++ {
@@ -44,6 +55,15 @@ func Start(t *testing.T, count int, settings ...string) *Cluster {
 		return c.Get(1, "/v1/status", &status) && len(status.Voters) == count
 	})
 	return c
+}
+
+// needNodes skips the test unless tests/clients-go/run has said where the daemon is, and which ports are free.
+func needNodes(t *testing.T) (ports int) {
+	ports, err := strconv.Atoi(os.Getenv("NODES_PORTS"))
+	if err != nil {
+		t.Skip("needs real nodes: run it with tests/clients-go/run")
+	}
+	return ports
 }
 
 // ID returns the id of a node.
@@ -66,9 +86,9 @@ func (c *Cluster) ServiceAddress(number int) string { return c.Address(2000 + nu
 // Start starts a new node, or one that was killed, and waits until it is ready.
 func (c *Cluster) Start(number int) {
 	settings := append([]string{
-		"node.id=" + ID(number), "node.data_dir=" + filepath.Join(c.folder, ID(number)),
+		"node.id=" + ID(number), "node.data_dir=" + c.Path(ID(number)),
 		"http.listen=" + c.Address(number), "service.kv.address=" + c.ServiceAddress(number),
-		"health.interval=200ms", "health.threshold=15", // a busy machine is no dead node
+		"health.threshold=7", // 3.5 s: a busy machine is no dead node
 	}, c.settings...)
 	for other := range c.processes {
 		settings = append(settings, "cluster.seeds="+c.Address(other))
@@ -85,6 +105,23 @@ func (c *Cluster) Start(number int) {
 	expect.NoError(c.t, command.Start())
 	c.processes[number] = command
 	expect.Eventually(c.t, ID(number)+" is ready", func() bool { return c.Get(number, "/ready", new(any)) })
+}
+
+// Path returns that of a file in the test's folder. The data folder of a node has its id as the name.
+func (c *Cluster) Path(name string) string { return filepath.Join(c.folder, name) }
+
+// Command runs the command clusterkit, which must succeed, and returns its output.
+func Command(t *testing.T, arguments ...string) string {
+	t.Helper()
+	needNodes(t)
+	var complaints strings.Builder
+	command := exec.Command(filepath.Join(filepath.Dir(os.Getenv("NODES_DAEMON")), "clusterkit"), arguments...)
+	command.Env, command.Stderr = []string{"HOME=" + t.TempDir()}, &complaints // without a login of the user
+	output, err := command.Output()
+	if err != nil {
+		t.Fatalf("%v: %v: %s", command, err, &complaints)
+	}
+	return string(output)
 }
 
 // Kill ends a node at once.

@@ -59,6 +59,7 @@ func (d *diary) keep(ck *clusterkit.ClusterKit) {
 }
 
 func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
+	t.Parallel()
 	cluster := nodes.Start(t, 1, "cluster.partition_count=3", "rebalance.grace=1h", "http.ip_format=port")
 	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Address(1)}))
 	defer ck.Stop()

@@ -21,11 +21,16 @@ import (
 var ctx = context.Background()
 
 func connect(t *testing.T, addresses []string) *clusterkit.Client {
-	client := expect.Must(clusterkit.NewClient(clusterkit.Config{Addresses: addresses, Timeout: expect.Patience}))
+	return connectWith(t, clusterkit.Config{Addresses: addresses, Timeout: expect.Patience})
+}
+
+func connectWith(t *testing.T, config clusterkit.Config) *clusterkit.Client {
+	client := expect.Must(clusterkit.NewClient(config))
 	t.Cleanup(func() { expect.NoError(t, client.Close()) })
 	return client
 }
 
+// Not parallel, because it looks for goroutines that are left.
 func TestThreeNodes(t *testing.T) {
 	cluster := nodes.Start(t, 3)
 	for _, story := range []struct {
@@ -222,6 +227,7 @@ func keepGrantsWhenTheLeaderDies(t *testing.T, cluster *nodes.Cluster) {
 }
 
 func TestALockAndAGrantEndWhenTheNodeFreezesAndTheWorkerJoinsAgain(t *testing.T) {
+	t.Parallel()
 	cluster := nodes.Start(t, 1)
 	client := connect(t, cluster.Addresses(1))
 	grants := make(chan *clusterkit.Grant, 100)
