@@ -105,10 +105,10 @@ TEST(Compaction, ALargeStateIsWrittenLessOftenAndLeastWhileItGrows) {
   EXPECT_EQ(entriesAfterSnapshotOf(node, 0), 10U) << "a host that tells no size";
 }
 
-TEST(Compaction, TheLargestStateLeavesHalfOfTheLogForTheTimeOfItsSnapshot) {
+TEST(Compaction, TheLogBetweenTwoSnapshotsOfTheLargestStateCanBeKeptForAFollower) {
   SnapshotSchedule schedule;
   schedule.resume(std::uint64_t{16} << 30);
-  EXPECT_EQ(schedule.limits(Options{}).bytes, Options{}.maxLogBytes / 2);
+  EXPECT_LT(schedule.limits(Options{}).bytes, Options{}.maxLogBytes / 2);
 }
 
 // Each snapshot takes as long to send as the next one takes to come: without the entries between them it

@@ -137,7 +137,7 @@ void Raft::installSnapshot() {
     configurationChanged();
   }
   snapshot_ = std::move(meta);
-  snapshotSchedule_.note(snapshot_.totalSize);
+  snapshotSchedule_.resume(snapshot_.totalSize);
   verified_ = std::max(verified_, snapshot_.index);
   if (handedOut_ < snapshot_.index) {  // else the state machine is as far or further
     restoring_ = true;

@@ -23,10 +23,11 @@ class SnapshotSchedule {
     size_ = size;
   }
 
-  // The configured limits, once for each 64 MiB. Half of the log's room stays for the time that the snapshot takes.
+  // The configured limits, once for each 64 MiB. They stay below the half of the log that compactLog() keeps for a
+  // follower, or one that is being sent a snapshot would have to begin again after the next.
   Limits limits(const Options& options) const {
     const std::uint64_t times = std::max<std::uint64_t>(weight_ / kPlainSize, 1);
-    const std::uint64_t mostBytes = std::max(options.snapshotBytes, options.maxLogBytes / 2);
+    const std::uint64_t mostBytes = std::max(options.snapshotBytes, options.maxLogBytes / 8 * 3);
     return {options.snapshotEntries * times, std::min(options.snapshotBytes * times, mostBytes)};
   }
 
