@@ -66,6 +66,21 @@ Outcome delayed(Duration left, const std::string& why, Duration pause) {
           why + ": nobody gets the lock for another " + std::to_string(millis(left)) + " ms"};
 }
 
+// A session must be able to end at any time, so its delays are refused when it takes the locks.
+std::optional<Outcome> noRoomForDelay(const ClusterState& state, const SessionKeeper& keeper,
+                                      const LockWish& wish, MonotonicTime now) {
+  const Session* session = state.sessions.find(wish.session);
+  const bool holdsIt = !wish.freedBefore && state.findLock(wish.space, wish.key) != nullptr;
+  if (session == nullptr || holdsIt || keeper.hasRoomForDelay(session->spec.lockDelay, now))
+    return std::nullopt;
+  const char* kind = session->spec.lockDelay > kShortLockDelay ? "more than" : "up to";
+  return Outcome{OutcomeCode::QuotaExceeded,
+                 {},
+                 0,
+                 std::to_string(kMaxLockDelays) + " locks of ended sessions are in a lock delay of " + kind +
+                     " 1m already; release locks before their session ends, or give it a shorter lock delay"};
+}
+
 }  // namespace
 
 LeaderSessions::LeaderSessions(EventLoop& loop, Log& log, Coordinator& coordinator)
@@ -171,6 +186,7 @@ std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const 
       refusal = delayed(wait, "the cluster was restored, and a holder from before may still run", kAskAgain);
     if (!refusal && delay > Duration{})
       refusal = delayed(delay, "the session that held the lock has just ended", delay);
+    if (!refusal) refusal = noRoomForDelay(state, keeper_, wish, loop_.now());
     if (!refusal) continue;
     refusal->index = state.appliedIndex;
     if (wish.place) refusal->version = *wish.place;

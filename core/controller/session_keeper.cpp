@@ -7,8 +7,9 @@
 namespace clusterkit {
 
 void SessionKeeper::onState(const ClusterState& state, Events events, MonotonicTime now) {
-  while (delays_.takeDue(now)) {
-  }
+  seed_ = state.facts->seed;
+  for (Delays* delays : {&shortDelays_, &longDelays_})
+    while (delays->oneIsOver(now)) delays->erase(delays->byEnd.begin()->second);
   if (events.empty() && nextEvent_ != state.nextEvent) catchUp(state, now);
   for (const auto& event : events)
     if (const auto* change = std::get_if<SessionChange>(&event->body)) take(state, *change, now);
@@ -30,16 +31,33 @@ void SessionKeeper::take(const ClusterState& state, const SessionChange& change,
       if (const Session* session = state.sessions.find(change.session); session && leads_)
         countFrom(change.session, *session, now);
       return;
-    case SessionChange::Kind::Acquired: return delays_.erase(lockName(change.space, change.key));
+    case SessionChange::Kind::Acquired: return setDelay(change, now);
     case SessionChange::Kind::Released:
-      if (change.lockDelay > Duration{})
-        delays_.set(lockName(change.space, change.key), now + change.lockDelay);
+      if (change.lockDelay > Duration{}) setDelay(change, now);
       return;
     case SessionChange::Kind::Ended:
       expiry_.erase(change.session);
       ending_.erase(change.session);
       return;
   }
+}
+
+void SessionKeeper::Delays::erase(std::uint64_t lock) {
+  const auto known = ends.find(lock);
+  if (known == ends.end()) return;
+  byEnd.erase({known->second, lock});
+  ends.erase(known);
+}
+
+// An acquisition has none.
+void SessionKeeper::setDelay(const SessionChange& change, MonotonicTime now) {
+  const std::uint64_t lock = sipHash(seed_, lockName(change.space, change.key));
+  shortDelays_.erase(lock);
+  longDelays_.erase(lock);
+  if (change.lockDelay == Duration{}) return;
+  Delays& delays = change.lockDelay > kShortLockDelay ? longDelays_ : shortDelays_;
+  delays.ends.emplace(lock, now + change.lockDelay);
+  delays.byEnd.emplace(now + change.lockDelay, lock);
 }
 
 // From a snapshot. What is over by the stamps of the leaders is over here.
@@ -90,8 +108,17 @@ std::vector<std::string> SessionKeeper::takeExpired(MonotonicTime now, std::size
 }
 
 Duration SessionKeeper::delayOf(LockSpace space, std::string_view key, MonotonicTime now) const {
-  const auto until = delays_.find(lockName(space, key));
-  return until && *until > now ? *until - now : Duration{};
+  const std::uint64_t lock = sipHash(seed_, lockName(space, key));
+  for (const Delays* delays : {&shortDelays_, &longDelays_})
+    if (const auto end = delays->ends.find(lock); end != delays->ends.end())
+      return std::max(Duration{}, end->second - now);
+  return {};
+}
+
+// Those that are over go with the next state.
+bool SessionKeeper::hasRoomForDelay(Duration lockDelay, MonotonicTime now) const {
+  const Delays& delays = lockDelay > kShortLockDelay ? longDelays_ : shortDelays_;
+  return lockDelay == Duration{} || delays.ends.size() < kMaxLockDelays || delays.oneIsOver(now);
 }
 
 }  // namespace clusterkit

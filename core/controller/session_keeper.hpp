@@ -6,16 +6,26 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
+#include <cstdint>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/deadlines.hpp"
 #include "cluster/model/state.hpp"
 
 namespace clusterkit {
+
+// So many lock delays may run before further locks are refused: of those up to kShortLockDelay, and of longer ones. The two
+// count apart, so that days of long ones keep no usual session from its locks.
+inline constexpr std::size_t kMaxLockDelays = 100'000;
+inline constexpr Duration kShortLockDelay = std::chrono::minutes(1);
 
 class SessionKeeper {
  public:
@@ -43,8 +53,20 @@ class SessionKeeper {
 
   // How long nobody gets this lock yet; 0: it may be had.
   Duration delayOf(LockSpace space, std::string_view key, MonotonicTime now) const;
+  // Whether a session with this lock delay may take a further lock. Those that are held get their delays in any case.
+  bool hasRoomForDelay(Duration lockDelay, MonotonicTime now) const;
 
  private:
+  // Locks by a keyed hash of their names: about 100 bytes each, however long the key is.
+  struct Delays {
+    std::unordered_map<std::uint64_t, MonotonicTime> ends;
+    std::set<std::pair<MonotonicTime, std::uint64_t>> byEnd;
+
+    bool oneIsOver(MonotonicTime now) const { return !byEnd.empty() && byEnd.begin()->first <= now; }
+    void erase(std::uint64_t lock);
+  };
+
+  void setDelay(const SessionChange& change, MonotonicTime now);
   void take(const ClusterState& state, const SessionChange& change, MonotonicTime now);
   void catchUp(const ClusterState& state, MonotonicTime now);
   void countFrom(const std::string& id, const Session& session, MonotonicTime now);
@@ -52,7 +74,8 @@ class SessionKeeper {
   bool leads_ = false;
   Deadlines expiry_;                           // by session, on the leader
   std::set<std::string, std::less<>> ending_;  // expired, and the end is not applied yet
-  Deadlines delays_;                           // by lockName()
+  Delays shortDelays_, longDelays_;
+  HashSeed seed_;
   EventSeq nextEvent_;
   MonotonicTime waitsUntil_ = {}, resumesAt_ = MonotonicTime::max();  // on the leader
 };
