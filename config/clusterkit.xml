@@ -56,6 +56,8 @@
     <!-- <max_connections_per_source>1024</max_connections_per_source> -->
     <!-- Request bodies in memory at one time (1MiB to 64GiB). Can be reloaded. -->
     <!-- <max_body_memory>256MiB</max_body_memory> -->
+    <!-- Responses of 64 KiB and more that clients have not read yet; one client address gets half of it (1MiB to 64GiB). Can be reloaded. -->
+    <!-- <max_response_memory>256MiB</max_response_memory> -->
     <!-- Bytes that a stream of events may have sent and its client not yet read; then it waits for the client (16KiB to 64MiB). Can be reloaded. -->
     <!-- <max_stream_backlog>256KiB</max_stream_backlog> -->
     <!-- Requests per client address and second that change something; 0: no limit (0 to 1000000). Can be reloaded. -->
@@ -70,7 +72,7 @@
     <!-- <idle_timeout>60s</idle_timeout> -->
   </http>
 
-  <!-- The cluster this node starts or joins. A new cluster begins with replication_factor, max_voters, value_quota and idempotency_retain; from then on 'clusterkit settings' changes them. -->
+  <!-- The cluster this node starts or joins. A new cluster begins with replication_factor, max_voters, value_quota, service_quota and idempotency_retain; from then on 'clusterkit settings' changes them. -->
   <cluster>
     <!-- Name of the cluster; nodes of another name are refused. -->
     <!-- <name>clusterkit</name> -->
@@ -90,6 +92,8 @@
     <!-- <value_quota>64MiB</value_quota> -->
     <!-- Results remembered for repeated requests (100 to 1000000). -->
     <!-- <idempotency_retain>10000</idempotency_retain> -->
+    <!-- All services together, with their checks and about 1 KiB for each (1MiB to 16GiB). -->
+    <!-- <service_quota>128MiB</service_quota> -->
   </cluster>
 
   <!-- Where plugins are, and which ones run the node. -->

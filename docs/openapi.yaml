@@ -2828,13 +2828,14 @@ components:
         replication_factor: {type: integer, minimum: 1, maximum: 16}
         max_voters: {type: integer, minimum: 1, maximum: 15, description: 'An odd number. Where nodes do not vote it is absent, and cannot be set.'}
         value_quota: {type: string, description: 'A size with a unit: `64MiB`'}
+        service_quota: {type: string, description: 'A size with a unit. It can be set from feature level 2 on.'}
         idempotency_retain: {type: integer, minimum: 100, maximum: 1000000}
         events.retain: {type: integer, minimum: 100, maximum: 1000000}
     ClusterSettings:
       allOf:
         - $ref: '#/components/schemas/ClusterSettingsChange'
         - type: object
-          required: [replication_factor, value_quota, idempotency_retain, events.retain, version]
+          required: [replication_factor, value_quota, idempotency_retain, events.retain, service_quota, version]
           properties: {version: {$ref: '#/components/schemas/Version'}}
     AccessRule:
       type: string
@@ -2990,6 +2991,16 @@ components:
         age_ms: *age
         uptime_ms: {type: integer, format: int64}
         time: {$ref: '#/components/schemas/Time', description: By the clock of the node}
+        quotas:
+          type: array
+          items:
+            type: object
+            required: [of, used_bytes, quota_bytes]
+            properties:
+              of: {enum: [values, services, sessions, locks, tokens, queries]}
+              used_bytes: {type: integer, format: int64}
+              quota_bytes: {type: integer, format: int64}
+              setting: {type: string, description: The setting of the cluster that raises it}
         disk:
           type: object
           description: The file system with the data of the node

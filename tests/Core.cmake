@@ -22,6 +22,7 @@ clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
   LINK clusterkit_services_checks simulated_loop clusterkit_test_support test_authority)
 
 clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply LINK clusterkit_state replicated_proto)
+clusterkit_test(quota_test LABEL unit FOLDERS cluster/quota LINK clusterkit_controller scripted_cluster)
 clusterkit_test(groups_test LABEL unit FOLDERS groups LINK clusterkit_groups)
 clusterkit_test(replication_test LABEL unit FOLDERS cluster/replication LINK scripted_cluster)
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)

@@ -123,6 +123,10 @@ void readConsensus(const JsonBody& status, ClusterAnswer& cluster) {
   cluster.commitIndex = status.requiredNumber("commit_index");
   cluster.voters = status.texts("voters");
   cluster.engine = engineIn(status);
+  cluster.quotas.clear();
+  for (const JsonBody& quota : status.objects("quotas"))
+    cluster.quotas.push_back({textIn(quota, "of"), textIn(quota, "setting"),
+                              quota.requiredNumber("used_bytes"), quota.requiredNumber("quota_bytes")});
 }
 
 void readPartitions(Source& client, ClusterAnswer& cluster) {

@@ -15,6 +15,7 @@ using std::chrono::milliseconds;
 constexpr std::uint64_t kFarBehind = 1000;  // entries of the log, or events of a sink
 constexpr std::uint64_t kManyAttempts = 5;  // at one event; a short outage of a receiver takes fewer
 constexpr std::uint64_t kLittleRoom = std::uint64_t{1} << 30;
+constexpr std::uint64_t kAlmostUsedPercent = 80;  // of a quota, as for the alerts
 constexpr milliseconds kClockDrift{1000};
 
 std::string count(std::size_t number, const std::string& what) {
@@ -317,6 +318,20 @@ Subject versionsOf(const ClusterAnswer& cluster) {
   return subject;
 }
 
+Subject quotasOf(const ClusterAnswer& cluster) {
+  Subject subject{"quotas", "", {}};
+  for (const QuotaAnswer& quota : cluster.quotas) {
+    if (quota.usedBytes * 100 <= quota.quotaBytes * kAlmostUsedPercent) continue;
+    subject.findings.push_back(
+        quota.of + " take " + roundSize(quota.usedBytes) + " of " + roundSize(quota.quotaBytes) +
+        ", and more than that is refused: remove what nobody needs" +
+        (quota.setting.empty() ? "" : ", or raise " + quota.setting + " by clusterkit settings") +
+        " (docs/limits.md)");
+  }
+  subject.summary = std::to_string(subject.findings.size()) + " almost used up";
+  return subject;
+}
+
 }  // namespace
 
 std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
@@ -325,6 +340,7 @@ std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
   if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));
   all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster), sinksOf(cluster),
                          partitionsOf(cluster), versionsOf(cluster)});
+  if (Subject quotas = quotasOf(cluster); !quotas.findings.empty()) all.push_back(std::move(quotas));
   return all;
 }
 

@@ -53,6 +53,11 @@ struct NodeAnswer {
   std::map<std::uint64_t, std::string> stateHashes;  // by log index
 };
 
+struct QuotaAnswer {
+  std::string of, setting;  // "services", and what raises it; empty: nothing does
+  std::uint64_t usedBytes = 0, quotaBytes = 0;
+};
+
 struct ClusterAnswer {
   std::string leader;  // empty: none is known
   std::uint64_t term = 0;
@@ -71,6 +76,7 @@ struct ClusterAnswer {
   std::set<std::string> failingAt;  // nodes at which it is critical
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
+  std::vector<QuotaAnswer> quotas;
 };
 
 struct Subject {
@@ -78,7 +84,8 @@ struct Subject {
   std::vector<std::string> findings;  // each one sentence: what is wrong, and which command or page helps
 };
 
-// Always the same subjects in the same order. "engine" is there for a consensus that has one, "voters" where nodes vote.
+// Always the same subjects in the same order. "engine" is there for a consensus that has one, "voters" where nodes vote,
+// "quotas" while one is almost used up.
 std::vector<Subject> diagnose(const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::diagnosis

@@ -184,6 +184,14 @@ groups:
           summary: 'The replicated values take {{ $value | humanizePercentage }} of their quota, says the leader {{ $labels.instance }}'
           runbook: docs/monitoring.md#clusterkitquotaalmostused
 
+      - alert: ClusterKitOtherQuotaAlmostUsed
+        expr: clusterkit_quota_used_bytes / clusterkit_quota_bytes > 0.8 and ignoring (of) clusterkit_is_leader == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The {{ $labels.of }} take {{ $value | humanizePercentage }} of their quota, says the leader {{ $labels.instance }}'
+          runbook: docs/monitoring.md#clusterkitotherquotaalmostused
+
       - alert: ClusterKitSinkBehind
         expr: >-
           clusterkit_sink_lag_events > 1000

@@ -243,8 +243,12 @@ TEST_F(ApiTest, StatusHasTheHashOfTheState) {
                      {"sink", "audit", "script", "1.0", "script.so", "failed", "no such command"}};
   const std::string hash = hex64(stateHash(*cluster_.state()));
   const std::string index = std::to_string(cluster_.state()->appliedIndex.value);
+  const std::string body = get("/v1/status").body;
+  EXPECT_THAT(
+      body,
+      HasSubstr(R"("quota_bytes":134217728,"setting":"service_quota"},{"of":"sessions","used_bytes":0,)"));
   EXPECT_EQ(
-      get("/v1/status").body,
+      body.substr(0, body.find(R"(,"quotas":)")) + "}",
       R"({"node":{"id":"node-1","name":"Node 1","member":"0000000000000001","ip":"127.0.0.1:8001"},)"
       R"("peer":{"transport_address":"","transport_key":"","boot":"0000000000000000","previous_boot":"0000000000000000"},)"
       R"("role":"leader","term":3,"leader":{"id":"node-1","member":"0000000000000001"},"commit_index":8,)"

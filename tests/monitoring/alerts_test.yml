@@ -275,6 +275,25 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'clusterkit_quota_used_bytes{instance="bad", of="services"}', values: '90x20'}
+      - {series: 'clusterkit_quota_bytes{instance="bad", of="services"}', values: '100x20'}
+      - {series: 'clusterkit_quota_used_bytes{instance="bad", of="locks"}', values: '50x20'}
+      - {series: 'clusterkit_quota_bytes{instance="bad", of="locks"}', values: '100x20'}
+      - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x60'}
+      - {series: 'clusterkit_quota_used_bytes{instance="good", of="services"}', values: '90x20'}
+      - {series: 'clusterkit_quota_bytes{instance="good", of="services"}', values: '100x20'}
+      - {series: 'clusterkit_is_leader{instance="good"}', values: '0x60'}
+    alert_rule_test:
+      - alertname: ClusterKitOtherQuotaAlmostUsed
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, of: services}
+            exp_annotations:
+              summary: The services take 90% of their quota, says the leader bad
+              runbook: docs/monitoring.md#clusterkitotherquotaalmostused
+
+  - interval: 1m
+    input_series:
       - {series: 'clusterkit_sink_lag_events{instance="bad", sink="audit"}', values: '3x20'}
       - {series: 'clusterkit_sink_delivered_total{instance="bad", sink="audit"}', values: '5x20'}
       - {series: 'clusterkit_sink_lag_events{instance="good", sink="audit"}', values: '3x20'}

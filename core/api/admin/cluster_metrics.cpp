@@ -4,6 +4,7 @@
 
 #include "api/common/backends.hpp"
 #include "api/groups/group_metrics.hpp"
+#include "cluster/quota/quotas.hpp"
 #include "facade/store_health.hpp"
 
 namespace clusterkit::http {
@@ -136,6 +137,21 @@ void addRebalance(Gauges& gauges, const ClusterState& state) {
              rebalance.partitionsMoved + rebalance.partitionsDropped);
 }
 
+void addQuotas(Gauges& gauges, const ClusterState& state) {
+  using Type = MetricFamily::Type;
+  MetricFamily used{"clusterkit_quota_used_bytes",
+                    "What the records of one kind count against their quota.",
+                    Type::Gauge,
+                    {}};
+  MetricFamily most{"clusterkit_quota_bytes", "What they may take at most.", Type::Gauge, {}};
+  for (const Quota& quota : allQuotas(state)) {
+    used.samples.push_back({{{"of", std::string(quota.of)}}, static_cast<double>(quota.used), 0, {}});
+    most.samples.push_back({{{"of", std::string(quota.of)}}, static_cast<double>(quota.most), 0, {}});
+  }
+  gauges.add(std::move(used));
+  gauges.add(std::move(most));
+}
+
 }  // namespace
 
 std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeView& node,
@@ -159,9 +175,10 @@ std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeVi
   addRebalance(gauges, state);
   gauges.add("clusterkit_values", "Replicated values.", static_cast<double>(state.values.size()));
   gauges.add("clusterkit_value_bytes", "Bytes of all keys and values, and 128 for each; with a ttl, more.",
-             static_cast<double>(state.values.weight() + state.valueTtls.weight()));
+             static_cast<double>(state.valueBytes()));
   gauges.add("clusterkit_value_quota_bytes", "What they may take at most: cluster.value_quota.",
              static_cast<double>(state.facts->valueQuotaBytes));
+  addQuotas(gauges, state);
   for (MetricFamily& family : groupMetrics(state)) gauges.add(std::move(family));
   return gauges.take();
 }

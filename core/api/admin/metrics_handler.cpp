@@ -48,6 +48,12 @@ std::vector<MetricFamily> serverFamilies(const HttpStats& stats) {
                        number(stats.tlsFailures)));
   all.push_back(family("clusterkit_http_timeouts_total", "Requests or answers that took too long.",
                        Type::Counter, number(stats.timeouts)));
+  all.push_back(family("clusterkit_http_response_bytes",
+                       "Large responses that their clients have not read yet.", Type::Gauge,
+                       number(stats.responseBytes)));
+  all.push_back(family("clusterkit_http_refused_responses_total",
+                       "Responses refused because of http.max_response_memory.", Type::Counter,
+                       number(stats.refusedResponses)));
   return all;
 }
 

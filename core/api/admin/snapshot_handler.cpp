@@ -4,17 +4,22 @@
 #include <charconv>
 #include <chrono>
 #include <memory>
+#include <string>
+#include <string_view>
 
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "cluster/codec/snapshot.hpp"
 #include "http/common/query.hpp"
+#include "http/server/response_memory.hpp"
 
 namespace clusterkit::http {
 namespace {
 
 // One that is read more slowly than this is ended; the state it keeps costs memory.
 constexpr std::chrono::minutes kLongest{10};
+// So a backup needs nothing of http.max_response_memory, and no other client can make it fail.
+constexpr std::size_t kLongestPiece = kLargeResponse - 1024;
 
 // Ends a copy's share of kMostSnapshots.
 class Place {
@@ -43,7 +48,9 @@ class SnapshotStream : public StreamSource {
 
   Next take(OutputQueue& out) override {
     if (std::chrono::steady_clock::now() > until_) return Next::End;
-    const std::string piece = writer_.next(kStreamPiece);
+    if (rest_.empty()) rest_ = written_ = writer_.next(kStreamPiece);
+    const std::string_view piece = rest_.substr(0, kLongestPiece);
+    rest_.remove_prefix(piece.size());
     if (chunked_) {
       std::array<char, 16> size{};
       const char* end = std::to_chars(size.data(), size.data() + size.size(), piece.size(), 16).ptr;
@@ -60,6 +67,8 @@ class SnapshotStream : public StreamSource {
  private:
   const std::unique_ptr<Place> place_;
   SnapshotWriter writer_;
+  std::string written_;
+  std::string_view rest_;  // of it
   const bool chunked_;
   const MonotonicTime until_ = std::chrono::steady_clock::now() + kLongest;
 };

@@ -6,6 +6,7 @@
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
+#include "cluster/quota/quotas.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -66,6 +67,18 @@ void writeCluster(JsonText& json, const ClusterState& state, HealthStatus health
   json.field("generation", generationOf(state.facts->id));
   json.field("map_epoch", state.mapEpoch().value).field("nodes", state.nodes.size());
   json.field("health", toString(health)).field("feature_level", state.level).endObject();
+}
+
+void writeQuotas(JsonText& json, const ClusterState& state) {
+  const auto write = [&json](const Quota& quota) {
+    json.beginObject().field("of", quota.of).field("used_bytes", quota.used).field("quota_bytes", quota.most);
+    if (!quota.setting.empty()) json.field("setting", quota.setting);
+    json.endObject();
+  };
+  json.key("quotas").beginArray();
+  write({"values", "value_quota", state.valueBytes(), state.facts->valueQuotaBytes});
+  for (const Quota& quota : allQuotas(state)) write(quota);
+  json.endArray();
 }
 
 void writePlugins(JsonText& json, const std::vector<PluginView>& plugins) {
@@ -143,6 +156,7 @@ void StatusHandler::status(Call& call) const {
         .flag("full", node.storeFull)
         .endObject();
   writePlugins(json, api_.local.plugins());
+  writeQuotas(json, *state);
   json.endObject();
   Response response = jsonResponse(json.take());
   response.position = positionOf(*state);

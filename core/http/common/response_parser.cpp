@@ -8,6 +8,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <boost/version.hpp>
 #include <limits>
 #include <optional>
 #include <utility>
@@ -97,6 +98,9 @@ class ResponseParser::Beast final : public boost::beast::http::basic_parser<fals
   }
   void on_request_impl(boost::beast::http::verb, Text, Text, int, Code&) override {}
   void on_field_impl(boost::beast::http::field, Text, Text, Code&) override {}
+#if BOOST_VERSION >= 109000
+  void on_trailer_field_impl(boost::beast::http::field, Text, Text, Code&) override {}
+#endif
   void on_header_impl(Code&) override {}
   void on_body_init_impl(const boost::optional<std::uint64_t>&, Code&) override {}
   void on_chunk_header_impl(std::uint64_t size, Text, Code&) override { chunkLeft_ = size; }

@@ -7,6 +7,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <boost/version.hpp>
 #include <limits>
 
 #include "base/text.hpp"
@@ -75,6 +76,12 @@ class Collector final : public beast::http::basic_parser<true> {
     trailerBytes_ += name.size() + value.size() + 4;
     if (trailerBytes_ > kTrailerBytes) ec = beast::http::error::header_limit;
   }
+#if BOOST_VERSION >= 109000
+  void on_trailer_field_impl(beast::http::field field, beast::string_view name, beast::string_view value,
+                             error_code& ec) override {
+    on_field_impl(field, name, value, ec);
+  }
+#endif
   void on_header_impl(error_code&) override {
     headDone_ = true;
   }  // later fields are a trailer, which nobody reads

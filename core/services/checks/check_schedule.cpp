@@ -17,6 +17,8 @@ constexpr Duration kSlowRun = 1s;
 constexpr Duration kMissedAgain = 1s;
 constexpr CheckPace kPaces[] = {CheckPace::Quick, CheckPace::Untried, CheckPace::Slow};
 constexpr const char* kLifeIsOver = "TTL expired";
+constexpr std::size_t kUntoldOutput =
+    256;  // kept of a result that the cluster need not be told: no quota counts it
 
 std::size_t descriptorsOf(const CheckSpec& check) { return check.kind == CheckKind::Script ? 3 : 1; }
 
@@ -180,6 +182,8 @@ void CheckSchedule::judge(const std::string& name, Check& check, MonotonicTime n
     changed_.insert(name);
   else
     changed_.erase(name);
+  if (check.found && check.found->output.size() > kUntoldOutput && !changed_.contains(name))
+    std::string(cutUtf8(check.found->output, kUntoldOutput - 3) + "...").swap(check.found->output);
   const Duration patience = check.known.spec.deregisterAfter;
   const bool ends = status == CheckStatus::Critical && check.hadItsChance && patience > Duration{};
   if (!ends)

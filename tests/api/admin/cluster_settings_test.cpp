@@ -26,12 +26,12 @@ class ClusterSettingsApi : public ApiTest {
 TEST_F(ClusterSettingsApi, AreShownAndChangedByTheirNamesInTheConfiguration) {
   EXPECT_EQ(get(kClusterSettings).body,
             R"({"replication_factor":2,"max_voters":5,"value_quota":"64MiB","idempotency_retain":10000,)"
-            R"("events.retain":200,"version":0})");
+            R"("events.retain":200,"service_quota":"128MiB","version":0})");
   const RawResponse changed = patch(R"({"value_quota":"1GiB","events.retain":5000,"replication_factor":3})");
   EXPECT_EQ(changed.status, 200);
   EXPECT_EQ(changed.body,
             R"({"replication_factor":3,"max_voters":5,"value_quota":"1GiB","idempotency_retain":10000,)"
-            R"("events.retain":5000,"version":)" +
+            R"("events.retain":5000,"service_quota":"128MiB","version":)" +
                 std::to_string(cluster_.state()->facts->settingsVersion) + "}");
   EXPECT_EQ(get(kClusterSettings).body, changed.body);
 }

@@ -45,7 +45,8 @@ TEST_F(SettingsCommand, ChangesTheQuotasOfARunningCluster) {
             "max_voters          3\n"
             "value_quota         1GiB\n"
             "idempotency_retain  10000\n"
-            "events.retain       5000\n");
+            "events.retain       5000\n"
+            "service_quota       128MiB\n");
 }
 
 TEST_F(SettingsCommand, SaysWhatIsWrong) {

@@ -93,7 +93,7 @@ TEST_F(ClusterSettingsStory, WhatIsWrongChangesNothing) {
   EXPECT_EQ(refusal({kQuota}, {.valueQuotaBytes = 1}), "value_quota is out of range");
   EXPECT_EQ(refusal({kEvents}, {.eventsRetain = 99}), "events.retain is out of range");
   EXPECT_EQ(refusal({}, {}), "no setting is named");
-  EXPECT_EQ(refusal({6}, {}), "there is no field 6");
+  EXPECT_EQ(refusal({7}, {}), "there is no field 7");
   EXPECT_EQ(state().facts->settingsVersion, 0U);
 }
 
@@ -116,14 +116,14 @@ TEST(ClusterSettingsBelowLevel1, AreRefusedWithTheNodesToUpgrade) {
 }
 
 TEST(ClusterOptions, AreReadAsTheyAreWritten) {
-  const ChangeableFacts facts{2, 7, 32 * kMiB, 200, 300};
+  const ChangeableFacts facts{2, 7, 32 * kMiB, 200, 300, 8 * kMiB};
   ChangeableFacts copy, defaults;
   for (std::size_t i = 0; i < kClusterOptions; ++i) {
     setClusterOption(copy, i, clusterOptionText(facts, i));
     setClusterOption(defaults, i, clusterOptions()[i].fallback);
   }
   EXPECT_EQ(copy, facts);
-  EXPECT_EQ(defaults, ChangeableFacts());
+  EXPECT_EQ(defaults, ChangeableFacts{.serviceQuotaBytes = ChangeableFacts().serviceQuota()});
 }
 
 }  // namespace

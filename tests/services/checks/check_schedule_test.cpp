@@ -248,6 +248,16 @@ TEST_F(Schedule, AStatusWithoutATimeToLiveStays) {
   EXPECT_EQ(schedule_.nextWake(), std::nullopt);
 }
 
+TEST_F(Schedule, OfAResultThatIsNoNewsOnlyTheBeginningIsKept) {
+  const std::string said(kMaxCheckOutput, 'o');
+  put(ttl("a", 10s));
+  schedule_.report("a", {CheckStatus::Warning, said}, now_);
+  EXPECT_EQ(schedule_.changes(1).at(0).result.output, said);
+  schedule_.report("a", {CheckStatus::Passing, said}, now_);
+  put(ttl("a", 10s, CheckStatus::Warning));
+  EXPECT_EQ(schedule_.changes(1).at(0).result.output, said.substr(0, 253) + "...");
+}
+
 TEST_F(Schedule, AServiceThatIsCriticalForTooLongIsToBeRemoved) {
   CheckSchedule::Known check = ttl("a", 0s, CheckStatus::Critical);
   check.spec.deregisterAfter = 60s;

@@ -1,0 +1,76 @@
+// Lock delays are not replicated, so the leader keeps them few.
+#include <gmock/gmock.h>
+
+#include <optional>
+
+#include "cluster/codec/command_codec.hpp"
+#include "cluster/replication/scripted_cluster.hpp"
+#include "controller/leader_sessions.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+using namespace std::chrono_literals;
+
+class ManyLockDelays : public testing::Test {
+ protected:
+  void SetUp() override {
+    cluster_.found();
+    cluster_.finishUpgrade();
+    leader_.takeOffice();
+  }
+  const ClusterState& state() const { return node_.coordinator.current(); }
+  std::string session(Duration lockDelay) {
+    const auto fate = cluster_.propose(1, CreateSession{{.lockDelay = lockDelay}});
+    EXPECT_TRUE(cluster_.runUntil([&] { return fate->has_value(); }));
+    return sessionId(state().facts->seed, fate->value().outcome.index);
+  }
+  // Sessions have ended that held "ended-0" and so on.
+  void delay(std::size_t locks, Duration time) {
+    std::vector<std::shared_ptr<const ClusterEvent>> events;
+    for (std::size_t n = 0; n < locks; ++n) {
+      SessionChange change{SessionChange::Kind::Released, "gone", ""};
+      change.key = "ended-" + std::to_string(n);
+      change.lockDelay = time;
+      events.push_back(std::make_shared<const ClusterEvent>(ClusterEvent{{}, {}, std::move(change)}));
+    }
+    leader_.onState(state(), events);
+  }
+  OutcomeCode acquire(const std::string& key, const std::string& session) {
+    Command command;
+    command.body = AcquireLock{key, "", session};
+    std::optional<DutyResult> told;
+    leader_.acquire({encodeCommand(command)}, node_.loop.now() + 10s,
+                    [&](Result<DutyResult> result) { told = result.value(); });
+    EXPECT_TRUE(cluster_.runUntil([&] { return told.has_value(); }));
+    return static_cast<OutcomeCode>(told.value_or(DutyResult()).outcomeCode);
+  }
+
+  ScriptedCluster cluster_;
+  ScriptedNode& node_ = cluster_.start(1);
+  LeaderSessions leader_{node_.loop, node_.log, node_.coordinator};
+};
+
+TEST_F(ManyLockDelays, LongOnesRefuseFurtherLongOnesAndAllAreHonored) {
+  const std::string patient = session(48h);
+  EXPECT_EQ(acquire("held", patient), OutcomeCode::Applied);
+  delay(kMaxLockDelays + 10, 48h);
+  EXPECT_EQ(acquire("further", patient), OutcomeCode::QuotaExceeded);
+  EXPECT_EQ(acquire("held", patient), OutcomeCode::Applied) << "it is no further one";
+  const std::string usual = session(15s);
+  EXPECT_EQ(acquire("further", usual), OutcomeCode::Applied);
+  for (const std::size_t n : {std::size_t{0}, kMaxLockDelays + 9})
+    EXPECT_EQ(acquire("ended-" + std::to_string(n), usual), OutcomeCode::LockDelayed);
+}
+
+TEST_F(ManyLockDelays, MakeRoomWhenTheyAreOverAlthoughNothingIsWritten) {
+  const std::string usual = session(15s), hasty = session(0s);
+  delay(kMaxLockDelays, 1s);
+  EXPECT_EQ(acquire("a", usual), OutcomeCode::QuotaExceeded);
+  EXPECT_EQ(acquire("b", hasty), OutcomeCode::Applied);
+  cluster_.runFor(1s);
+  EXPECT_EQ(acquire("a", usual), OutcomeCode::Applied);
+}
+
+}  // namespace
+}  // namespace clusterkit::test

@@ -1,0 +1,25 @@
+// `clusterkit check` tells of a quota before it refuses anything.
+#include <gmock/gmock.h>
+
+#include "diagnosis/diagnosis.hpp"
+
+namespace clusterkit::diagnosis {
+namespace {
+
+TEST(QuotaDiagnosis, NamesEachThatIsAlmostUsedUpAndWhatRaisesIt) {
+  ClusterAnswer cluster;
+  cluster.quotas = {{"values", "value_quota", 800, 1000}};
+  EXPECT_NE(diagnose(cluster).back().name, "quotas");
+  cluster.quotas.push_back({"services", "service_quota", 3 << 20, 1 << 20});
+  cluster.quotas.push_back({"tokens", "", 801, 1000});
+  const Subject quotas = diagnose(cluster).back();
+  EXPECT_EQ(quotas.summary, "2 almost used up");
+  EXPECT_THAT(
+      quotas.findings,
+      testing::ElementsAre("services take 3 MiB of 1 MiB, and more than that is refused: remove what nobody "
+                           "needs, or raise service_quota by clusterkit settings (docs/limits.md)",
+                           testing::EndsWith("remove what nobody needs (docs/limits.md)")));
+}
+
+}  // namespace
+}  // namespace clusterkit::diagnosis
