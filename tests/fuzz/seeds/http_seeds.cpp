@@ -36,6 +36,21 @@ std::string joinReply() {
   return http::joinReplyBody(reply);
 }
 
+std::string transactions() {
+  const char* values =
+      R"({"if":[{"key":"a","version":0},{"key":"b","exists":false}],"then":[{"put":"a","value":"v","ttl":"5s"},)"
+      R"({"put":"b","value_base64":"/w=="},{"get":"b"},{"delete":"c"},{"delete_prefix":"d/"}]})";
+  const char* fences = R"({"if":[{"lock":"a","lock_index":1},{"group":"g","partition":"p","epoch":2}]})";
+  return request("POST /v1/kv", "Idempotency-Key: t1\r\n", values) + request("POST /v1/kv", "", fences) +
+         get("/v1/kv?values=true") + request("DELETE /v1/kv?prefix=a&limit=2");
+}
+
+std::string watches() {
+  return request("PUT /v1/kv/a?ttl=1s", "", "v") + get("/v1/watch?prefix=a&wait=0s") +
+         get("/v1/watch?key=a&cursor=c1.3.00000000.p61") +
+         get("/v1/watch?key=a", "Accept: text/event-stream\r\n");
+}
+
 }  // namespace
 
 std::vector<Seed> httpSeeds() {
@@ -63,18 +78,8 @@ std::vector<Seed> httpSeeds() {
                         request("DELETE /v1/kv/a%2Fb?cas=7", key)),
       seed("conditional", request("PUT /v1/kv/a?cas=0", "Expect: 100-continue\r\n", "v") +
                               get("/v1/kv/a?consistency=local") + request("HEAD /v1/kv/a")),
-      seed(
-          "transaction",
-          request(
-              "POST /v1/kv", key,
-              R"({"if":[{"key":"a","version":0},{"key":"b","exists":false}],"then":[{"put":"a","value":"v","ttl":"5s"},)"
-              R"({"put":"b","value_base64":"/w=="},{"get":"b"},{"delete":"c"},{"delete_prefix":"d/"}]})") +
-              request("POST /v1/kv", "",
-                      R"({"if":[{"lock":"a","lock_index":1},{"group":"g","partition":"p","epoch":2}]})") +
-              get("/v1/kv?values=true") + request("DELETE /v1/kv?prefix=a&limit=2")),
-      seed("watch", request("PUT /v1/kv/a?ttl=1s", "", "v") + get("/v1/watch?prefix=a&wait=0s") +
-                        get("/v1/watch?key=a&cursor=c1.3.00000000.p61") +
-                        get("/v1/watch?key=a", "Accept: text/event-stream\r\n")),
+      seed("transaction", transactions()),
+      seed("watch", watches()),
       seed("chunked",
            "PUT /v1/kv/c HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n5;x=\"y\"\r\nhello\r\n"
            "1\r\n!\r\n0\r\nTrailer: t\r\n\r\n" +

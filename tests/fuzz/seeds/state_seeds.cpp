@@ -13,20 +13,34 @@ struct History {
   ClusterState last;
 };
 
+void append(History& history, const Command& command) {
+  const std::string bytes = encodeCommand(command);
+  history.commands += '\0';
+  history.commands += static_cast<char>(bytes.size() & 0xff);
+  history.commands += static_cast<char>(bytes.size() >> 8);
+  history.commands += bytes;
+  history.last = apply(history.last, LogIndex(history.last.appliedIndex.value + 1), Term(1), command).state;
+}
+
 History historyOf(unsigned seed) {
   History history;
   RandomCommands random(seed);
-  StateBuilder builder{ClusterState()};
-  for (std::uint64_t i = 1; i <= kCommands; ++i) {
-    const Command command = random.next(builder.state());
-    const std::string bytes = encodeCommand(command);
-    history.commands += '\0';
-    history.commands += static_cast<char>(bytes.size() & 0xff);
-    history.commands += static_cast<char>(bytes.size() >> 8);
-    history.commands += bytes;
-    builder.apply(LogIndex(i), Term(1), command);
-  }
-  history.last = builder.state();
+  for (std::uint64_t i = 1; i <= kCommands; ++i) append(history, random.next(history.last));
+  return history;
+}
+
+History historyOfValues() {
+  using Kind = ValueOperation::Kind;
+  CreateCluster creation{clusterFacts(), nodeSpec(1), 2};
+  creation.firstNode.version = versionWithLevel("0.3.0", 2);
+  const ChangeValues transaction{
+      {{"a", 2}, {"b", 0}},
+      {{Kind::Put, "b", "2", 5s}, {Kind::Get, "a"}, {Kind::Delete, "c"}, {Kind::DeletePrefix, "d/"}}};
+  History history;
+  append(history, {{}, {}, {}, creation});
+  append(history, {{}, {}, {}, SetValue{"a", "1", {}, {}, 1s}});
+  append(history, {{}, {}, Idempotency{"once", {}}, transaction});
+  append(history, {{}, {}, {}, ExpireValues{{{"a", 2}}}});
   return history;
 }
 
@@ -39,6 +53,9 @@ std::vector<Seed> stateSeeds() {
     seeds.push_back({"command", "history-" + std::to_string(seed), history.commands});
     seeds.push_back({"snapshot", "history-" + std::to_string(seed), writeSnapshot(history.last)});
   }
+  const History values = historyOfValues();
+  seeds.push_back({"command", "values", values.commands});
+  seeds.push_back({"snapshot", "values", writeSnapshot(values.last)});
   return seeds;
 }
 
