@@ -187,7 +187,8 @@ class ExitTest(Story):
 
     def run_program(self, text):
         head = f"import asyncio, os, sys, clusterkit, clusterkit.aio\nNODE, ACCESS = {NODE!r}, {ACCESS!r}\n"
-        command = [sys.executable, "-c", head + textwrap.dedent(text)]
+        quiet = "-Wignore:This process"  # Python 3.12 warns of each fork beside threads
+        command = [sys.executable, quiet, "-c", head + textwrap.dedent(text)]
         done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
         self.assertEqual((done.returncode, done.stderr), (0, ""), done.stderr)
 

@@ -205,7 +205,10 @@ TEST_F(Forks, LeaveTheShardedStoreWithTheParent) {
   EXPECT_NO_THROW(store->primaryOf("k"));
 }
 
-using Suspend = Forks;
+class Suspend : public Forks {
+  void SetUp() override {}  // no fork, so also under the sanitizers
+  void TearDown() override { secondsSuspended = 0; }
+};
 
 TEST_F(Suspend, EndsALockWhoseTimeHasPassedMeanwhile) {
   std::atomic<bool> isTold = false;

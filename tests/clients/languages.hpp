@@ -27,8 +27,8 @@ inline const std::string kPython = CLUSTERKIT_SOURCE_DIR "/clients/python/";
 inline const Language kLanguages[] = {
     {"cpp", {CLUSTERKIT_CLIENT_DRIVER}, {}},
     {"go", {CLUSTERKIT_GO_DRIVER}, {}},
-    {"python", {"python3", kPython + "tests/driver.py"}, {{"PYTHONPATH", kPython + "src"}}},
-    {"asyncio", {"python3", kPython + "tests/driver_asyncio.py"}, {{"PYTHONPATH", kPython + "src"}}},
+    {"python", {"/usr/bin/python3", kPython + "tests/driver.py"}, {{"PYTHONPATH", kPython + "src"}}},
+    {"asyncio", {"/usr/bin/python3", kPython + "tests/driver_asyncio.py"}, {{"PYTHONPATH", kPython + "src"}}},
 };
 
 inline std::string text(const Poco::JSON::Object::Ptr& answer) {
