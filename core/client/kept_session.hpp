@@ -27,7 +27,7 @@ class KeptSession {
   const std::string& id() const { return id_; }
   bool hold(LogIndex lock);  // from now on; false: the session was lost before
   bool holds() const;
-  bool lost() const;  // it has ended, or cannot be renewed in time, or has lost its lock
+  bool lost() const;                 // it has ended, or cannot be renewed in time, or has lost its lock
   MonotonicTime livesUntil() const;  // by the steady clock
 
  private:

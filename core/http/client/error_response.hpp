@@ -11,7 +11,7 @@ namespace clusterkit::http {
 
 struct ErrorResponse {
   std::string code, message, outcome;
-  std::optional<std::uint64_t> version;  // the present one, when the request named another
+  std::optional<std::uint64_t> version;         // the present one, when the request named another
   std::optional<std::uint64_t> condition = {};  // of a transaction: the place of the one that has failed
 };
 

@@ -48,10 +48,10 @@ struct TransactionResult {
     std::optional<std::string> bytes;  // of get
   };
 
-  bool applied = false;                  // false: a condition on a value has failed, and nothing was changed
-  std::size_t failedCondition = 0;       // then its place among the conditions, from 0
-  LogIndex index;                        // the version of all values that were put
-  std::vector<Operation> results;        // in their order
+  bool applied = false;             // false: a condition on a value has failed, and nothing was changed
+  std::size_t failedCondition = 0;  // then its place among the conditions, from 0
+  LogIndex index;                   // the version of all values that were put
+  std::vector<Operation> results;   // in their order
 };
 
 }  // namespace clusterkit
