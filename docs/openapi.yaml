@@ -12,6 +12,7 @@ info:
     * HEAD is possible wherever GET is.
     * An unknown query parameter is refused, and so is one that is given twice. Exception: `key` of `/v1/lookup` may be repeated.
     * An explicit status of an operation counts more than `4XX` and `5XX`.
+    * `/ui/` is a page for browsers, and `/` leads a client there that accepts `text/html`. Its files need no token, and are no operations.
 
     `docs/http-api.md` explains how to use the API.
 servers:
@@ -821,6 +822,40 @@ paths:
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/locks:
+    get:
+      tags: [locks]
+      operationId: listLocks
+      summary: The locks that are held, page by page
+      parameters:
+        - {name: after, in: query, description: '`next_after` of the page before', schema: {type: string}}
+        - {name: limit, in: query, description: Locks in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - $ref: '#/components/parameters/Consistency'
+      responses:
+        '200':
+          description: One page of locks, in the order of their keys. Those of Consul's API come last.
+          headers: *readPosition
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [locks, has_more]
+                properties:
+                  locks:
+                    type: array
+                    items:
+                      type: object
+                      required: [key, space, session, name, index]
+                      properties:
+                        key: {type: string}
+                        space: {type: string, enum: [values, consul]}
+                        session: {type: string}
+                        name: {type: string, description: of the session}
+                        index: {type: integer, description: the fencing number}
+                  has_more: {type: boolean}
+                  next_after: {type: string}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/locks/resume:
     post:
       tags: [locks]
@@ -1122,6 +1157,48 @@ paths:
       tags: [events]
       operationId: skipSinkEvent
       summary: Gives up the event at which the hook sink has crashed this node twice
+      responses: *changedSink
+  /v1/sinks/{name}/dead-letters:
+    parameters: [{$ref: '#/components/parameters/SinkName'}]
+    get:
+      tags: [events]
+      operationId: listDeadLetters
+      summary: The events that the hook sink has given up on this node. A token also needs `events=read`
+      parameters:
+        - {name: offset, in: query, description: Newer letters to leave out, schema: {type: integer, minimum: 0, default: 0}}
+        - {name: limit, in: query, description: Letters in one answer, schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
+      responses:
+        '200':
+          description: The letters, the newest first. A damaged line of the file has only `reason`.
+          headers: *position
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [total, letters]
+                properties:
+                  total: {type: integer}
+                  letters:
+                    type: array
+                    items:
+                      type: object
+                      required: [reason]
+                      properties:
+                        given_up_at: {type: string, format: date-time}
+                        attempts: {type: integer}
+                        reason: {type: string}
+                        event: {$ref: '#/components/schemas/Event'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/sinks/{name}/dead-letters/{seq}/send:
+    parameters:
+      - $ref: '#/components/parameters/SinkName'
+      - {name: seq, in: path, required: true, description: '`seq` of the event in the letter', schema: {type: integer}, example: 7}
+    post:
+      tags: [events]
+      operationId: sendDeadLetter
+      summary: Delivers one dead letter once more, and removes it if the hook sink takes it
       responses: *changedSink
   /v1/sinks/{name}/replay:
     parameters: [{$ref: '#/components/parameters/SinkName'}]
@@ -1631,6 +1708,41 @@ paths:
           description: What has changed in the configuration, and what of it counts.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/Reload'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/load:
+    get:
+      tags: [operation]
+      operationId: getLoad
+      summary: Writes, latency and lag of this node in its last five minutes
+      responses:
+        '200':
+          description: A sample for about every 2 s, the oldest first. A node that has just started has none.
+          headers: *position
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [samples]
+                properties:
+                  samples:
+                    type: array
+                    items:
+                      type: object
+                      required: [at, length_ms, entries, writes, reads, commits, apply_lag, sink_lag]
+                      properties:
+                        at: {type: string, format: date-time, description: its end}
+                        length_ms: {type: integer}
+                        entries: {type: integer, description: log entries that the node has applied}
+                        writes: &timedCalls
+                          type: object
+                          description: Writes and linearizable reads that the node has answered, and commits as the leader.
+                          required: [count, time_us]
+                          properties: {count: {type: integer}, time_us: {type: integer, description: of all together}}
+                        reads: *timedCalls
+                        commits: *timedCalls
+                        apply_lag: {type: integer, description: entries in its log that it has not applied}
+                        sink_lag: {type: integer, description: events that its slowest hook sink is behind}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/plugins:

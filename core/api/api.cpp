@@ -4,6 +4,7 @@
 #include "api/data/routes.hpp"
 #include "api/explain/routes.hpp"
 #include "api/groups/routes.hpp"
+#include "api/page/page.hpp"
 #include "api/values/routes.hpp"
 #include "http/server/origin_check.hpp"
 
@@ -28,6 +29,7 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addClusterRoutes(router_, backends, topology_);
   addConsensusRoutes(router_, backends);
   addMetricsRoutes(router_, backends, meters_);
+  addLoadRoutes(router_, backends);
   addJoinRoutes(router_, backends);
   addKvRoutes(router_, backends);
   addWatchRoutes(router_, backends);
@@ -70,6 +72,7 @@ void Api::attach(const HttpServer& server) {
 
 std::variant<BodyLimit, Response> Api::admit(const Request& head) {
   if (const auto refused = checkOrigin(head, *allowedHosts_.read())) return errorResponse(*refused);
+  if (asksForPage(head)) return BodyLimit{0};
   auto found = router_.resolve(head);
   if (auto* refusal = std::get_if<Response>(&found)) return std::move(*refusal);
   const Route& route = *std::get<const Route*>(found);
@@ -78,6 +81,7 @@ std::variant<BodyLimit, Response> Api::admit(const Request& head) {
 }
 
 void Api::handle(const Request& request, Responder& responder) {
+  if (asksForPage(request)) return responder.respond(pageResponseTo(request));
   auto found = router_.resolve(request);
   if (auto* refusal = std::get_if<Response>(&found)) return responder.respond(std::move(*refusal));
   const Route* route = std::get<const Route*>(found);

@@ -213,6 +213,7 @@ class RealNodes(unittest.TestCase):
             self.ask("POST /v1/sinks/{name}/" + name)
         self.ask("POST /v1/sinks/{name}/replay", query={"since": 1})
         self.ask("POST /v1/sinks/{name}/skip", 409)
+        self.ask("POST /v1/sinks/{name}/dead-letters/{seq}/send", 404)
         self.ask("POST /v1/node/reload")
 
     def change_the_leader(self):

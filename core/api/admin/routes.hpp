@@ -23,6 +23,7 @@ void addClusterRoutes(Router& router, const Backends& backends, TopologyCache& t
 void addConsensusRoutes(Router& router, const Backends& backends);
 void addHealthRoutes(Router& router, const Backends& backends, TopologyCache& topology);
 void addJoinRoutes(Router& router, const Backends& backends);
+void addLoadRoutes(Router& router, const Backends& backends);
 void addMetricsRoutes(Router& router, const Backends& backends, const ServerMeters& meters);
 void addNodesRoutes(Router& router, const Backends& backends);
 void addOpenApiRoutes(Router& router);

@@ -1,7 +1,8 @@
 // The hook sinks of this node: GET /v1/sinks, GET /v1/sinks/{name}, POST .../pause, .../resume,
-// .../replay?since=SEQ, .../reload, .../skip.
+// .../replay?since=SEQ, .../reload, .../skip; GET .../dead-letters, POST .../dead-letters/{seq}/send.
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/stream_authorization.hpp"
 #include "base/json_text.hpp"
 #include "http/common/query.hpp"
 #include "join/peer_auth_filter.hpp"
@@ -38,6 +39,13 @@ Response sinksResponse(const std::vector<SinkView>& sinks) {
   return jsonResponse(json.take());
 }
 
+Response deadLettersResponse(const DeadLetterPage& page) {
+  JsonText json;
+  json.beginObject().field("total", page.total).key("letters").beginArray();
+  for (const std::string& letter : page.letters) json.raw(letter);
+  return jsonResponse(json.endArray().endObject().take());
+}
+
 class SinksHandler {
  public:
   SinksHandler(const Cluster& cluster, SinkApi& sinks) : cluster_(cluster), sinks_(sinks) {}
@@ -47,6 +55,8 @@ class SinksHandler {
   void list(Call& call) const;
   void show(Call& call) const;
   void replay(Call& call) const;
+  void listLetters(Call& call) const;
+  void sendLetter(Call& call) const;
   void control(Call& call, SinkControl control) const;
 
   const Cluster& cluster_;
@@ -74,6 +84,10 @@ void SinksHandler::addTo(Router& router) {
               plain(SkipEvent{})});
   router.add({Method::post, "/v1/sinks/{name}/replay", RequiredAccess::write(AccessArea::Admin), 0,
               [this](Call& call) { replay(call); }});
+  router.add({Method::get, "/v1/sinks/{name}/dead-letters", RequiredAccess::read(AccessArea::Admin), 0,
+              [this](Call& call) { listLetters(call); }});
+  router.add({Method::post, "/v1/sinks/{name}/dead-letters/{seq}/send",
+              RequiredAccess::write(AccessArea::Admin), 0, [this](Call& call) { sendLetter(call); }});
 }
 
 void SinksHandler::list(Call& call) const {
@@ -106,6 +120,28 @@ void SinksHandler::replay(Call& call) const {
   if (*since > newest)
     refuseRequest("since = " + std::to_string(*since) + ": the newest event is " + std::to_string(newest));
   control(call, ReplaySink{EventSeq(*since)});
+}
+
+void SinksHandler::listLetters(Call& call) const {
+  constexpr std::uint64_t kUsualLetters = 20, kMostLetters = 100;
+  const Query query(call.request.query, {"offset", "limit"});
+  const std::uint64_t offset = query.number("offset").value_or(0);
+  const std::uint64_t limit = query.number("limit", kUsualLetters, 1, kMostLetters);
+  const auto state = cluster_.reader.state();
+  const AccessToken* token = tokenOf(call.by, *state);
+  if (token != nullptr && !permits(token->rules, {AccessArea::Events, AccessRight::Read}))
+    throw RequestError(ErrorCode::forbidden,
+                       "dead letters are events: " + std::string(call.by) + " lacks the rule events=read");
+  std::string name = call.path[0];
+  sinks_.listDeadLetters(std::move(name), offset, limit,
+                         answerTo<DeadLetterPage>(call.responder, deadLettersResponse));
+}
+
+void SinksHandler::sendLetter(Call& call) const {
+  const Query none(call.request.query, {});
+  const auto seq = parseDecimal(call.path[1]);
+  if (!seq) refuseRequest("a dead letter is named by the number of its event");
+  control(call, SendLetter{EventSeq(*seq)});
 }
 
 void SinksHandler::control(Call& call, SinkControl control) const {

@@ -1,4 +1,4 @@
-// POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; POST /v1/locks/resume.
+// POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; GET /v1/locks; POST /v1/locks/resume.
 #include "api/common/api_answers.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/state_reads.hpp"
@@ -77,6 +77,39 @@ Response pageResponse(const ClusterState& state, const std::string& after, std::
   return response;
 }
 
+// A lock is named SPACE/KEY in `after`.
+std::string lockNameIn(const std::string& after) {
+  if (after.empty()) return {};
+  for (const LockSpace space : {LockSpace::Values, LockSpace::Consul})
+    if (const std::string word = std::string(toString(space)) + '/'; after.starts_with(word))
+      return lockName(space, after.substr(word.size()));
+  refuseRequest("after must be the next_after of a response, such as values/jobs/backup");
+}
+
+Response locksResponse(const ClusterState& state, const std::string& after, std::uint64_t limit) {
+  JsonText json;
+  json.beginObject().key("locks").beginArray();
+  std::string last;
+  auto entry = state.locks.after(after);
+  for (; limit > 0 && entry; --limit, ++entry) {
+    const LockRecord& lock = entry->value;
+    const Session* session = state.sessions.find(lock.session);
+    json.beginObject()
+        .field("key", lock.key)
+        .field("space", toString(lock.space))
+        .field("session", lock.session);
+    json.field("name", session != nullptr ? session->spec.name : "")
+        .field("index", lock.index.value)
+        .endObject();
+    last = std::string(toString(lock.space)) + '/' + lock.key;
+  }
+  json.endArray().flag("has_more", static_cast<bool>(entry));
+  if (entry) json.field("next_after", last);
+  Response response = jsonResponse(json.endObject().take());
+  response.position = positionOf(state);
+  return response;
+}
+
 class SessionsHandler {
  public:
   explicit SessionsHandler(const Cluster& api) : api_(api) {}
@@ -88,6 +121,7 @@ class SessionsHandler {
   void show(Call& call) const;
   void renew(Call& call) const;
   void end(Call& call) const;
+  void listLocks(Call& call) const;
   void resumeLocks(Call& call) const;
 
   const Cluster& api_;
@@ -101,6 +135,7 @@ void SessionsHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/sessions/{id}", reads, 0, [this](Call& call) { show(call); }});
   router.add({Method::del, "/v1/sessions/{id}", writes, 0, [this](Call& call) { end(call); }});
   router.add({Method::post, "/v1/sessions/{id}/renew", writes, 0, [this](Call& call) { renew(call); }});
+  router.add({Method::get, "/v1/locks", reads, 0, [this](Call& call) { listLocks(call); }});
   router.add({Method::post, "/v1/locks/resume", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { resumeLocks(call); }});
 }
@@ -136,6 +171,14 @@ void SessionsHandler::renew(Call& call) const {
                        answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
                          return sessionResponse(*api_.reader.state(), id);
                        }));
+}
+
+void SessionsHandler::listLocks(Call& call) const {
+  const Query query(call.request.query, {"after", "limit", "consistency"});
+  answerFromState(api_, call, query,
+                  [after = lockNameIn(query.text("after").value_or("")),
+                   limit = query.number("limit", kDefaultEntries, 1, kMostEntries)](
+                      const ClusterState& state) { return locksResponse(state, after, limit); });
 }
 
 void SessionsHandler::resumeLocks(Call& call) const {

@@ -25,6 +25,7 @@ const std::map<std::string, std::string> kRules = {
     {"GET /partitions/stats", "nodes=read"},
     {"GET /health/detailed", "nodes=read"},
     {"GET /metrics", "nodes=read"},
+    {"GET /v1/load", "nodes=read"},
     {"GET /consensus/leader", "nodes=read"},
     {"GET /consensus/stats", "nodes=read"},
     {"GET /v1/lookup", "nodes=read; with group: groups:{group}=read"},
@@ -88,6 +89,7 @@ const std::map<std::string, std::string> kRules = {
     {"POST /v1/nodes/{id}/store/sync", "services=write"},
     {"POST /v1/partitions/{id}/ready", "services=write"},
     {"GET /v1/sessions", "services=read"},
+    {"GET /v1/locks", "services=read"},
     {"GET /v1/sessions/{id}", "services=read"},
     {"POST /v1/sessions", "services=write"},
     {"POST /v1/sessions/{id}/renew", "services=write"},
@@ -104,6 +106,7 @@ const std::map<std::string, std::string> kRules = {
     {"GET /v1/plugins", "admin=read"},
     {"GET /v1/sinks", "admin=read or another node"},
     {"GET /v1/sinks/{name}", "admin=read"},
+    {"GET /v1/sinks/{name}/dead-letters", "admin=read"},
     {"POST /v1/access/close", "admin=write"},
     {"POST /v1/access/open", "admin=write"},
     {"PUT /v1/tokens/{name}", "admin=write"},
@@ -117,6 +120,7 @@ const std::map<std::string, std::string> kRules = {
     {"POST /v1/sinks/{name}/reload", "admin=write"},
     {"POST /v1/sinks/{name}/replay", "admin=write"},
     {"POST /v1/sinks/{name}/skip", "admin=write"},
+    {"POST /v1/sinks/{name}/dead-letters/{seq}/send", "admin=write"},
     {"POST /v1/upgrade/finish", "admin=write"},
 };
 

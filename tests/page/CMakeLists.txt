@@ -1,0 +1,7 @@
+file(GLOB stories CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.js)
+foreach(file ${stories})
+  string(REGEX REPLACE "(.*)_test.js$" "page_\\1" entry ${file})
+  add_test(NAME ${entry} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_page ${CMAKE_BINARY_DIR} ${file})
+  # One browser at a time.
+  set_tests_properties(${entry} PROPERTIES LABELS "e2e;page" TIMEOUT 1200 RESOURCE_LOCK browser)
+endforeach()

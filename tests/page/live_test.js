@@ -1,0 +1,120 @@
+// What the page shows while the cluster changes. Where polling is off, only an event can have changed the view.
+import assert from 'node:assert/strict';
+import { button, link, misses, row, sees, stories, visit } from './support/browser.js';
+import { eventually } from './support/cluster.js';
+
+const NOTICES_DEATHS = { health: { threshold: 3 } };
+
+stories('Live', {
+  async ShowsAJoinARebalanceAndAKillByTheirEvents({ cluster, window }) {
+    const nodes = await cluster({ ...NOTICES_DEATHS, rebalance: { delay: '0s', grace: '1h' } }).start(3);
+    await nodes.send('PATCH', '/v1/rebalance/settings', { handoff: 'acknowledged', handoff_timeout: '1h' });
+    const { open } = await window({ polling: false });
+    const [list, picture] = [await open(`${nodes.url()}/ui/#/nodes`), await open(`${nodes.url()}/ui/#/partitions`)];
+    await sees(list, '3 of 3 nodes active');
+    await sees(picture, '64 active');
+
+    nodes.launch(4);
+    await sees(row(list, 'node-4'), 'active');
+    await sees(picture.getByRole('table', { name: 'Moves under way' }), 'node-4 to report the copy');
+    await picture.locator('.lane', { hasText: 'node-4' }).locator('.arriving').first().waitFor();
+    await eventually('all copies are reported', async () => {
+      const { rebalance } = await nodes.get('/v1/rebalance');
+      for (const { partition, waiting } of rebalance?.handoffs ?? []) await nodes.post(`/v1/partitions/${partition}/ready`, { node: waiting[0] });
+      return !rebalance;
+    });
+    await misses(picture, 'under way');
+    await sees(picture.locator('.lane', { hasText: 'node-4' }), 'of 48 copies');
+
+    await visit(picture, '#/');
+    await nodes.kill(4);
+    await sees(row(list, 'node-4'), /^down$/);
+    await sees(picture.locator('.list'), 'node-4 is down');
+  },
+
+  async SaysWhatToDoAsTheCommandDoes({ cluster, window }) {
+    const nodes = await cluster(NOTICES_DEATHS).start(3);
+    const page = await (await window()).open(nodes.url());
+    await sees(page, 'All is well');
+    await nodes.kill(3);
+    await sees(page, /needs? your attention/);
+    await sees(page.locator('.findings'), 'node-3 is down: start it again');
+  },
+
+  async PlotsWhatHappenedBeforeItWasOpened({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    await eventually('a sample has writes', async () => {
+      await nodes.put('/v1/kv/counter', '1');
+      return (await nodes.get('/v1/load')).samples.some(({ entries, writes }) => entries > 0 && writes.count > 0 && writes.time_us > 0);
+    });
+    const page = await (await window({ polling: false })).open(nodes.url());
+    for (const title of ['Writes', 'Latency']) await sees(page.locator('.plot', { hasText: title }), /peak (?!0 )/);
+  },
+
+  async SaysThatItsDataIsOldAndOffersAnotherNodeWhenItsOwnDies({ cluster, window }) {
+    const nodes = await cluster().start(3);
+    const page = await (await window()).open(`${nodes.url(3)}/ui/#/nodes?q=node`);
+    await sees(row(page, 'node-2'), 'active');
+    await sees(page, 'at node-3');
+    nodes.signal(3, 'SIGSTOP');
+    await sees(page, 'node-3 does not answer.');
+    nodes.signal(3, 'SIGCONT');
+    await misses(page, 'node-3 does not answer.');
+    await nodes.kill(3);
+    await sees(page, /node-3 does not answer. What you see is \d+ \w+ old/);
+    await sees(row(page, 'node-2'), 'active');
+    await link(page.locator('.banner'), 'node-2').click();
+    await sees(page, /^at node-2$/);
+    assert.equal(page.url(), `${nodes.url(2)}/ui/#/nodes?q=node`);
+  },
+
+  async ShowsWhatTheNodeHasWithoutAMajority({ cluster, window }) {
+    const nodes = await cluster().start(3);
+    await nodes.put('/v1/kv/color', 'red');
+    await nodes.put('/v1/groups/mail', { partitions: 2 });
+    await nodes.put('/v1/services/web/web-1', {});
+    await nodes.post('/v1/sessions', { name: 'backup', ttl: '1h' });
+    await Promise.all([nodes.kill(2), nodes.kill(3)]);
+    const page = await (await window()).open(nodes.url());
+    await sees(page, /node-1 has no contact with a leader. You see what it has, which may be \d+ \w+ old/);
+    await sees(page.locator('.findings'), 'node-2');
+    const views = {
+      nodes: 'node-3', partitions: 'partition-1', values: 'color', 'values/color': '3 bytes', 'groups/mail': 'partition-1', services: 'web', locks: 'backup', events: 'color',
+    };
+    for (const [place, text] of Object.entries(views)) {
+      await visit(page, `#/${place}`);
+      await sees(page.locator('.card'), text);
+    }
+  },
+
+  async FiltersAndPausesTheEvents({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const page = await (await window({ polling: false })).open(`${nodes.url()}/ui/#/events`);
+    await sees(page, 'node-1 founded the cluster');
+    await button(page, 'Values').click();
+    await sees(page, 'No event fits');
+    for (const key of ['apple', 'pear']) await nodes.put(`/v1/kv/${key}`, '1');
+    await sees(page, 'pear was set');
+    await page.getByRole('searchbox').fill('APP');
+    await misses(page, 'pear was set');
+    await sees(page, 'apple was set');
+    await button(page, 'Pause').click();
+    await nodes.put('/v1/kv/apple-pie', '1');
+    await page.reload();
+    await sees(page, 'apple was set');
+    assert.equal(await page.getByText('apple-pie').count(), 0);
+    await button(page, 'Follow').click();
+    await sees(page, 'apple-pie was set');
+  },
+
+  async EightTabsLeaveEachOtherConnections({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const { open } = await window();
+    const tabs = [];
+    while (tabs.length < 8) tabs.push(await open(`${nodes.url()}/ui/#/values`));
+    for (const tab of tabs) await sees(tab, 'No values yet');
+    for (const tab of tabs.slice(2)) await tab.waitForRequest(/v1\/events.*wait=0s/);
+    await nodes.put('/v1/kv/color', 'red');
+    for (const tab of tabs) await sees(tab, 'color');
+  },
+});

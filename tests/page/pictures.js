@@ -1,0 +1,48 @@
+// pictures.js FOLDER: a screenshot of each view, light, dark and on a phone. FOLDER/page.png is the picture of the README.
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { launch, newWindow, PHONE, question, sees, visit } from './support/browser.js';
+import { Cluster } from './support/cluster.js';
+import { scene, SETTINGS } from './support/scene.js';
+
+const LOOKS = { light: {}, dark: { colorScheme: 'dark' }, phone: PHONE };
+const folder = process.argv[2] ?? 'build/pictures';
+mkdirSync(folder, { recursive: true });
+
+const nodes = new Cluster({ ...SETTINGS, health: { threshold: 3 }, rebalance: { grace: '1h' } });
+const places = await scene(nodes, 4);
+
+// A minute of traffic for the plots.
+for (let step = 0; step < 240; step++) {
+  for (let writes = Math.round(3 + 2 * Math.sin(step / 14) + Math.sin(step / 5)); writes > 0; writes--) await nodes.put(`/v1/kv/counters/${writes}`, String(step));
+  await nodes.get('/v1/kv/motd');
+  await sleep(250);
+}
+
+const browser = await launch();
+const pages = {};
+for (const [look, options] of Object.entries(LOOKS)) pages[look] = await (await newWindow(browser, options)).open(nodes.url());
+
+async function shoot(name, place, prepare = () => {}) {
+  for (const [look, page] of Object.entries(pages)) {
+    await visit(page, place);
+    await prepare(page);
+    await page.screenshot({ path: join(folder, `${name}-${look}.png`), fullPage: name !== 'events' && name !== 'question', animations: 'disabled' });
+    await page.keyboard.press('Escape');
+  }
+}
+
+for (const [name, place] of Object.entries(places)) await shoot(name, place);
+await shoot('question', places.nodes, (page) => question(page, 'Drain node-4', 'Nodes afterwards'));
+
+await nodes.send('PATCH', '/v1/rebalance/settings', { handoff: 'acknowledged', max_moves: 4 });
+nodes.launch(5, { node: { zone: 'ams' } });
+await shoot('moves', '#/partitions', (page) => sees(page, 'to report the copy'));
+await visit(pages.light, '#/');
+await pages.light.screenshot({ path: join(folder, 'page.png'), animations: 'disabled' });
+await nodes.kill(3);
+await shoot('trouble', '#/', (page) => sees(page.locator('.findings'), 'node-3 is down'));
+await nodes.stop();
+await shoot('no-contact', '#/', (page) => sees(page, 'node-1 does not answer.'));
+await browser.close();

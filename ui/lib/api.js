@@ -1,0 +1,96 @@
+// Requests to the node that has served the page. The token goes into a header, and lives as long as the tab.
+
+const TOKEN = 'clusterkit.token';
+const TIMEOUT_MS = 15000; // the node gives the cluster 10 s
+
+/** @typedef {{ method?: string, json?: unknown, body?: BodyInit, key?: string, etag?: string, signal?: AbortSignal, timeout?: number }} Options */
+
+export class ApiError extends Error {
+  /** @param {number} status @param {{ code?: string, message: string, outcome?: string }} error */
+  constructor(status, { code = '', message, outcome = 'unknown' }) {
+    super(message);
+    this.status = status;
+    this.code = code;
+    this.outcome = outcome;
+  }
+}
+
+/** @param {unknown} error @returns {Failure} */
+export const failureOf = (error) =>
+  error instanceof ApiError ? error : new ApiError(400, { message: error instanceof Error ? error.message : String(error) });
+
+/** @param {'sessionStorage' | 'localStorage'} kind @param {string} name @param {string} [value] to store; empty removes it */
+export function stored(kind, name, value) {
+  try {
+    if (value) window[kind].setItem(name, value);
+    else if (value === '') window[kind].removeItem(name);
+    return window[kind].getItem(name) ?? '';
+  } catch {
+    return value ?? ''; // the browser allows no storage, so it lasts until a reload
+  }
+}
+
+let token = stored('sessionStorage', TOKEN);
+/** @type {(why: Failure) => void} */
+let refused = () => {};
+
+export const hasToken = () => token !== '';
+
+/** @param {string} text */
+export function setToken(text) {
+  token = stored('sessionStorage', TOKEN, text);
+}
+
+/** @param {typeof refused} handler hears of each 401 */
+export function onUnauthorized(handler) {
+  refused = handler;
+}
+
+/** A template for paths, which encodes each name: path`v1/nodes/${id}`. @param {TemplateStringsArray} fixed @param {(string | number)[]} names */
+export function path(fixed, ...names) {
+  const dots = names.find((name) => name === '.' || name === '..');
+  if (dots) throw new Error(`A browser cannot ask for the name "${dots}". The command clusterkit can.`);
+  return String.raw(fixed, ...names.map(encodeURIComponent));
+}
+
+/** @param {Response} response @param {Uint8Array} bytes */
+function errorOf(response, bytes) {
+  try {
+    return new ApiError(response.status, JSON.parse(new TextDecoder().decode(bytes)).error);
+  } catch {
+    const message = `Something in front of the node answered ${response.status} ${response.statusText}`;
+    return new ApiError(response.status >= 502 ? 0 : response.status, { message });
+  }
+}
+
+/** @param {string} target relative to the root of the API @param {Options} [options] @throws {ApiError} */
+export async function request(target, { method = 'GET', json, body, key, etag, signal, timeout = TIMEOUT_MS } = {}) {
+  const shown = token;
+  const headers = new Headers();
+  if (shown) headers.set('Authorization', `Bearer ${shown}`);
+  if (key) headers.set('Idempotency-Key', key);
+  if (method !== 'GET') headers.set('X-ClusterKit-Same-Origin', '1'); // a proxy may have changed Host
+  if (etag) headers.set('If-None-Match', etag);
+  if (json) headers.set('Content-Type', 'application/json');
+  const limit = AbortSignal.timeout(timeout);
+  let response, bytes;
+  try {
+    // Without 'no-store' a browser makes equal requests of several tabs wait for each other.
+    response = await fetch(`../${target}`, {
+      method, headers, cache: 'no-store', body: json ? JSON.stringify(json) : body, signal: signal ? AbortSignal.any([signal, limit]) : limit,
+    });
+    bytes = new Uint8Array(await response.arrayBuffer());
+  } catch {
+    throw new ApiError(0, { message: 'The node does not answer' });
+  }
+  if (response.ok || response.status === 304) return { status: response.status, headers: response.headers, bytes };
+  const error = errorOf(response, bytes);
+  if (error.status === 401 && shown === token) refused(error);
+  throw error;
+}
+
+/** @param {string} target @param {Options} [options] @returns {Promise<any>} the JSON of the response */
+export const call = async (target, options) => JSON.parse(new TextDecoder().decode((await request(target, options)).bytes));
+
+/** @param {string} target @param {string} key an Idempotency-Key */
+export const post = (target, key) => call(target, { method: 'POST', key });

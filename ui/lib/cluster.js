@@ -1,0 +1,55 @@
+// What several views read of the cluster. The node answers all of it from its own state, also without a majority.
+import { may } from './access.js';
+import { call } from './api.js';
+import { queryOf } from './route.js';
+import { read, use } from './store.js';
+
+const MOST_PAGES = 20;
+
+/** @returns {Resource<Status>} */
+export const status = () => (may('nodes') ? read('v1/status') : { at: 0 });
+
+/** @returns {Resource<{ nodes: Member[] }>} */
+export const members = () => (may('nodes') ? read('nodes?limit=1000') : { at: 0 });
+
+/** @returns {Resource<Shares>} */
+export const shares = () => read('partitions/stats');
+
+/** @returns {Resource<{ partitions: Partition[] }>} */
+export const partitions = () => read('partitions');
+
+/** @returns {Resource<Rebalance>} */
+export const rebalance = () => read('v1/rebalance');
+
+/** @returns {Resource<{ services: Service[] }>} */
+export const serviceList = () => read('v1/services');
+
+/** @returns {Resource<Check>} */
+export const check = () => read('v1/check');
+
+/**
+ * All pages of a list, up to 20,000 entries.
+ * @template T
+ * @param {string} name of the route below /v1, and of its array @param {string[]} [prefixes]
+ * @returns {Resource<T[]>}
+ */
+export function wholeList(name, prefixes = ['']) {
+  return use(`list ${name} ${prefixes}`, async (signal) => {
+    const all = [];
+    for (const prefix of prefixes) {
+      for (let pages = 0, after = ''; pages < MOST_PAGES; pages++) {
+        const page = await call(`v1/${name}${queryOf({ prefix, after, limit: 1000, consistency: 'local' })}`, { signal });
+        all.push(...page[name]);
+        if (!page.has_more) break;
+        after = page.next_after;
+      }
+    }
+    return all;
+  });
+}
+
+/** The number for a name that users choose, such as "constructor". @param {Record<string, number> | undefined} numbers @param {string} name */
+export const numberFor = (numbers, name) => (numbers && Object.hasOwn(numbers, name) ? numbers[name] : undefined);
+
+/** @param {Member} node @returns {string} this place in the page of another node */
+export const pageAt = (node, place = location.hash) => `${location.protocol}//${node.ip}/ui/${place}`;

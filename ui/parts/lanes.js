@@ -1,0 +1,83 @@
+// The partitions as a picture: a lane for each node, and a cell for each copy on it. Tables beside it say the same in words.
+import { h, memo } from '../lib/dom.js';
+import { go, href } from '../lib/route.js';
+import { compare, count, number, spoken } from '../lib/words.js';
+import { badge, faint, nodeLink } from './basics.js';
+
+/** @typedef {{ partition: Partition, kind: string, primary: boolean }} Copy */
+
+const MOST_NUMBERED = 800; // cells; more are drawn small
+const KINDS = { primary: 'primary', replica: 'replica', arriving: 'is being copied here', leaving: 'will leave', lost: 'its node is down', offline: 'nobody serves it' };
+
+/** @type {Map<string, Set<string>>} the cells of each lane when it was drawn last: new ones light up */
+let before = new Map();
+
+/** @param {Member[]} nodes @param {Partition[]} partitions @param {Handoff[]} handoffs @returns {Map<string, Copy[]>} */
+function copiesOf(nodes, partitions, handoffs) {
+  const moving = new Map(handoffs.map((handoff) => [handoff.partition, handoff]));
+  const down = new Set(nodes.filter((node) => node.status === 'down').map((node) => node.id));
+  /** @type {Map<string, Copy[]>} */
+  const lanes = new Map(nodes.map((node) => [node.id, []]));
+  for (const partition of partitions) {
+    const handoff = moving.get(partition.id);
+    const owners = [partition.primary_node, ...partition.replica_nodes];
+    for (const node of new Set([...owners, ...(handoff?.target ?? [])])) {
+      const primary = node === partition.primary_node;
+      let kind = primary ? 'primary' : 'replica';
+      if (handoff && !handoff.target.includes(node)) kind = 'leaving';
+      if (!owners.includes(node) || partition.filling?.some((one) => one.node === node)) kind = 'arriving';
+      if (down.has(node)) kind = 'lost';
+      if (partition.state === 'offline') kind = 'offline';
+      lanes.get(node)?.push({ partition, kind, primary });
+    }
+  }
+  return lanes;
+}
+
+/** @param {Member} node @param {Copy[]} copies @param {boolean} numbered */
+function lane(node, copies, numbered) {
+  const known = before.get(node.id) ?? (before.size ? new Set() : undefined);
+  const primaries = copies.filter((copy) => copy.primary);
+  const cell = (/** @type {Copy} */ { partition: { id, state }, kind }) =>
+    h('i', { key: id, class: known && !known.has(id + kind) ? `${kind} fresh` : kind, 'data-id': id, title: `${id}: ${spoken(state)}` },
+      numbered && id.slice('partition-'.length));
+  return h('div.lane', { key: node.id },
+    h('div', {},
+      h('div.row', {}, nodeLink(node.id), node.status !== 'active' && badge(node.status)),
+      faint(`${number(primaries.length)} primary of ${count(copies.length, 'copy', 'copies')}`)),
+    h('div.cells', { 'aria-hidden': 'true' }, [...primaries, ...copies.filter((copy) => !copy.primary)].map(cell)));
+}
+
+/** @param {Event} event */
+const partitionAt = (event) => /** @type {HTMLElement} */ (event.target).dataset.id;
+
+/** @param {Event} event */
+function lightSiblings(event) {
+  const picture = /** @type {Element} */ (event.currentTarget);
+  for (const cell of picture.querySelectorAll('[data-lit]')) cell.removeAttribute('data-lit');
+  const id = partitionAt(event);
+  if (id) for (const cell of picture.querySelectorAll(`[data-id="${CSS.escape(id)}"]`)) cell.setAttribute('data-lit', '');
+}
+
+/** @param {Event} event */
+function open(event) {
+  const id = partitionAt(event);
+  if (id) go(href(['partitions', id]));
+}
+
+export const lanes = memo((
+  /** @type {Member[]} */ nodes, /** @type {Partition[]} */ partitions, /** @type {Handoff[] | undefined} */ handoffs, /** @type {string} */ only,
+) => {
+  const copies = copiesOf(nodes, partitions, handoffs ?? []);
+  const drawn = nodes.filter((node) => !only || node.id === only).sort((a, b) => compare(a.id, b.id));
+  const cells = drawn.flatMap((node) => copies.get(node.id) ?? []);
+  const numbered = cells.length <= MOST_NUMBERED;
+  const kinds = new Set(['primary', 'replica', ...cells.map((copy) => copy.kind)]);
+  const picture = [
+    h('div.lanes', { class: numbered && 'numbered', onclick: open, onmouseover: lightSiblings, onmouseleave: lightSiblings },
+      drawn.map((node) => lane(node, copies.get(node.id) ?? [], numbered))),
+    h('p.legend.padded', {}, Object.entries(KINDS).map(([kind, meaning]) => kinds.has(kind) && h('span.cells', {}, h('i', { class: kind }), meaning))),
+  ];
+  before = new Map([...copies].map(([node, all]) => [node, new Set(all.map((copy) => copy.partition.id + copy.kind))]));
+  return picture;
+});

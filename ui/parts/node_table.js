@@ -1,0 +1,46 @@
+// The nodes with role, health, lag and share.
+import { check, members, numberFor, shares } from '../lib/cluster.js';
+import { h } from '../lib/dom.js';
+import { number } from '../lib/words.js';
+import { badge, bar, code, faint, nodeLink, shown, urgency } from './basics.js';
+import { nodeActions } from './node_actions.js';
+import { table } from './table.js';
+
+/** @param {Member} node @param {CheckedNode} [checked] @returns {string[]} */
+export const troublesOf = (node, checked) =>
+  [checked?.silence && `does not answer: ${checked.silence}`, checked?.problem, ...(checked?.warnings ?? []), node.no_partitions?.reason].flatMap((text) => text || []);
+
+/** @param {boolean} brief for the overview: the first few, those in trouble first */
+export function nodeTable(brief) {
+  const checked = new Map(check().data?.nodes.map((node) => [node.id, node]));
+  const { data: share } = shares();
+  const primaries = (/** @type {Member} */ node) => numberFor(share?.partitions_per_node, node.id) ?? 0;
+  const copies = (/** @type {Member} */ node) => primaries(node) + (numberFor(share?.replicas_per_node, node.id) ?? 0);
+  const lag = (/** @type {Member} */ node) => (checked.get(node.id)?.answers ? checked.get(node.id)?.lag : undefined) ?? -1;
+  return shown(members(), ({ nodes }) => {
+    const most = Math.max(1, ...nodes.map(copies));
+    /** @type {(Column<Member> | false)[]} */
+    const columns = [
+      { title: 'Node', cell: (node) => nodeLink(node.id), sort: (node) => node.id },
+      {
+        title: 'Health', sort: (node) => urgency(node.status),
+        cell: (node) => [badge(node.status), !brief && troublesOf(node, checked.get(node.id)).map((text) => h('p.trouble', {}, text))],
+      },
+      { title: 'Role', cell: (node) => (node.role === 'leader' ? badge('leader', 'info') : faint(node.role)), sort: (node) => node.role ?? '' },
+      !brief && { title: 'Address', cell: (node) => code(node.ip), style: 'wide' },
+      !brief && nodes.some((node) => node.zone) && { title: 'Zone', cell: (node) => node.zone, sort: (node) => node.zone, style: 'wide' },
+      { title: 'Lag', cell: (node) => (lag(node) < 0 ? faint('–') : number(lag(node))), sort: lag, style: brief ? 'number wide' : 'number' },
+      {
+        title: 'Primaries / copies', sort: copies, style: 'grow',
+        cell: (node) => h('span.share', {},
+          bar(most, [primaries(node), 'primary'], [copies(node) - primaries(node), 'replica']), `${number(primaries(node))} / ${number(copies(node))}`),
+      },
+      !brief && { title: 'Actions', cell: (node) => nodeActions(node, 'small'), style: 'buttons wide' },
+    ];
+    return table({
+      label: 'Nodes', rows: nodes, key: (node) => node.id, columns: columns.filter((column) => column !== false),
+      order: brief && nodes.length > 8 ? 'Health' : 'Node', size: brief ? 8 : 100,
+      text: (node) => `${node.id} ${node.name} ${node.status} ${node.role} ${node.ip} ${node.zone}`,
+    });
+  });
+}

@@ -1,0 +1,83 @@
+// Tables that draw one page of their rows. Filter, order and page are parameters of the URL.
+import { h, typed } from '../lib/dom.js';
+import { amend, hrefWith, param } from '../lib/route.js';
+import { compare, number } from '../lib/words.js';
+import { empty } from './basics.js';
+
+/**
+ * @template T
+ * @typedef {object} Table
+ * @property {string} label
+ * @property {T[]} rows
+ * @property {Column<T>[]} columns
+ * @property {(row: T) => string | number} key
+ * @property {Child} [none] in the place of a table without rows
+ * @property {(row: T) => string} [text] what the parameter `q` searches
+ * @property {string} [order] the title of the column that sorts by default
+ * @property {string} [scope] goes before `sort` and `page`, for a second table of a view
+ * @property {number} [size]
+ */
+
+/** @type {WeakMap<object, { by: string, rows: any[] }>} 10,000 rows are sorted when they change, not for each frame */
+const arranged = new WeakMap();
+
+/** @template T @param {Table<T>} table @param {string} order '-' before the title: descending @returns {T[]} */
+function arrange({ label, rows, columns, text, key }, order) {
+  const words = text ? param('q').toLowerCase().split(/\s+/).filter(Boolean) : [];
+  const by = JSON.stringify([label, words, order]);
+  const known = arranged.get(rows);
+  if (known?.by === by && rows.length > 1000) return known.rows;
+  const found = rows.filter((row) => words.every((word) => text?.(row).toLowerCase().includes(word)));
+  const sort = columns.find((column) => column.title === order.replace(/^-/, ''))?.sort;
+  const sign = order.startsWith('-') ? -1 : 1;
+  if (sort) found.sort((a, b) => sign * compare(sort(a), sort(b)) || compare(key(a), key(b)));
+  arranged.set(rows, { by, rows: found });
+  return found;
+}
+
+/** @template T @param {Column<T>} column @param {string} order @param {string} scope */
+function head({ title, sort, style }, order, scope) {
+  const direction = order === title ? 'ascending' : order === `-${title}` ? 'descending' : undefined;
+  const onclick = () => amend({ [`${scope}sort`]: direction === 'ascending' ? `-${title}` : title, [`${scope}page`]: '' });
+  return h('th', { scope: 'col', class: style, 'aria-sort': direction },
+    sort ? h('button', { type: 'button', onclick }, title) : h('span', { class: style?.includes('buttons') && 'unseen' }, title));
+}
+
+/** @param {string} text @param {string | false} target */
+export const pageLink = (text, target) => target && h('a.button.small', { href: target, key: text }, text);
+
+/** @param {string} name of the parameter @param {number} page from 1 @param {number} size @param {number} total */
+export function pager(name, page, size, total) {
+  return (total > size || page > 1) && h('div.pager', {},
+    `${number(Math.min(total, (page - 1) * size + 1))}–${number(Math.min(total, page * size))} of ${number(total)}`,
+    pageLink('Previous', page > 1 && hrefWith({ [name]: page - 1 })),
+    pageLink('Next', page * size < total && hrefWith({ [name]: page + 1 })));
+}
+
+/** @param {string} name */
+export const pageIn = (name) => Math.max(1, Number.parseInt(param(name), 10) || 1);
+
+/** @template T @param {Table<T>} options @returns {Child} */
+export function table(options) {
+  const { label, columns, key, none, scope = '', size = 50 } = options;
+  if (!options.rows.length) return none;
+  const order = param(`${scope}sort`) || (options.order ?? '');
+  const rows = arrange(options, order);
+  if (!rows.length) return empty('Nothing fits the filter');
+  const page = Math.min(pageIn(`${scope}page`), Math.ceil(rows.length / size));
+  return [
+    h('div.scrolls', { role: 'group', 'aria-label': label, tabindex: 0 },
+      h('table', { 'aria-label': label },
+        h('thead', {}, h('tr', {}, columns.map((column) => head(column, order, scope)))),
+        h('tbody', {}, rows.slice((page - 1) * size, page * size).map((row) =>
+          h('tr', { key: key(row) }, columns.map((column) => h('td', { class: column.style }, column.cell(row)))))))),
+    pager(`${scope}page`, page, size, rows.length),
+  ];
+}
+
+/** The field that the key "/" leads to. @param {string} label @param {string} [name] of the parameter */
+export const filter = (label, name = 'q') =>
+  h('input', {
+    type: 'search', 'aria-label': label, placeholder: label, 'aria-keyshortcuts': '/', spellcheck: 'false', autocapitalize: 'off', value: param(name),
+    oninput: (/** @type {Event} */ event) => amend({ [name]: typed(event), page: '', after: '' }),
+  });

@@ -1,0 +1,125 @@
+// Groups, their workers with their loads, and who holds what.
+import { may, readable } from '../lib/access.js';
+import { path, post } from '../lib/api.js';
+import { numberFor, wholeList } from '../lib/cluster.js';
+import { h } from '../lib/dom.js';
+import { read } from '../lib/store.js';
+import { count, number, rounded } from '../lib/words.js';
+import { badge, bar, button, card, code, empty, faint, heading, link, shown, urgency } from '../parts/basics.js';
+import { ask } from '../parts/dialog.js';
+import { explanation } from '../parts/explain.js';
+import { filter, table } from '../parts/table.js';
+
+const CONTROLS = {
+  drain: ['Drain', 'Its partitions go to the other workers, if there are any. It gets none until you undrain it.', 'is being drained'],
+  undrain: ['Undrain', 'It gets its share of the partitions again.', 'takes partitions again'],
+  evict: ['Evict', 'Its lease is not renewed, and its partitions move when the lease is over. A process that still runs then joins again.', 'is evicted'],
+};
+
+/** @param {string} group @param {string} worker @param {keyof CONTROLS} action */
+function control(group, worker, action) {
+  const [verb, effect, done] = CONTROLS[action];
+  return button(verb, () => ask({
+    title: `${verb} worker ${worker}?`, verb, danger: action !== 'undrain', body: () => h('p', {}, effect),
+    run: (key) => post(path`v1/groups/${group}/workers/${worker}/${action}`, key).then(() => `${worker} ${done}.`),
+  }), { style: 'small', about: worker });
+}
+
+function list() {
+  const held = (/** @type {Group} */ group) => group.partition_count - group.without_worker;
+  return [
+    heading('Groups', { below: 'A group spreads partitions or tasks over your processes.' }, filter('Filter groups')),
+    h('div.card', {}, shown(wholeList('groups', readable('groups')), (/** @type {Group[]} */ rows) => table({
+      label: 'Groups', rows, key: (group) => group.name, text: (group) => group.name,
+      none: empty('No groups', 'The first worker makes one: ', code('clusterkit work mail --partitions 8 -- COMMAND')),
+      columns: [
+        { title: 'Group', cell: (group) => link(['groups', group.name]), sort: (group) => group.name },
+        {
+          title: 'State', sort: (group) => -group.without_worker,
+          cell: (group) => (group.without_worker ? badge(`${number(group.without_worker)} without worker`, 'warn') : badge(group.state)),
+        },
+        { title: 'Spread by', cell: (group) => faint(group.by_load ? 'load' : 'number'), style: 'wide' },
+        { title: 'Workers', cell: (group) => number(group.worker_count), sort: (group) => group.worker_count, style: 'number' },
+        {
+          title: 'Held', sort: (group) => group.partition_count, style: 'grow',
+          cell: (group) => h('span.share', {},
+            bar(group.partition_count, [held(group), 'primary'], [group.without_worker, 'warn']), `${number(held(group))} of ${number(group.partition_count)}`),
+        },
+      ],
+    }))),
+  ];
+}
+
+/** @param {number | undefined} load @param {number} most */
+const loadCell = (load, most) => (load === undefined ? faint('–') : h('span.share', {}, bar(most, [load, 'primary']), rounded(load)));
+
+/** @param {Record<string, number> | undefined} loads */
+const highest = (loads) => Object.values(loads ?? {}).reduce((a, b) => Math.max(a, b), 0);
+
+/** @param {GroupMap} group @param {Loads} [loads] */
+function workerTable({ name, workers }, loads) {
+  const most = highest(loads?.workers);
+  const load = (/** @type {GroupWorker} */ worker) => numberFor(loads?.workers, worker.id);
+  const stateOf = (/** @type {GroupWorker} */ worker) => (worker.drained && worker.status === 'active' ? 'drained' : worker.status);
+  return table({
+    label: 'Workers', rows: workers, key: (worker) => worker.id, order: 'Worker', scope: 'workers-', size: 20,
+    none: empty('No worker runs', 'Start one: ', code(`clusterkit work ${name} -- COMMAND`)),
+    columns: [
+      { title: 'Worker', cell: (worker) => link(['groups', name], worker.id, { q: worker.id }), sort: (worker) => worker.id },
+      { title: 'State', cell: (worker) => badge(stateOf(worker)), sort: (worker) => urgency(stateOf(worker)) },
+      { title: 'Address', cell: (worker) => [worker.address && code(worker.address), ' ', faint(worker.zone)], style: 'wide' },
+      { title: 'Weight', cell: (worker) => worker.weight, style: 'number wide' },
+      { title: 'Holds', cell: (worker) => number(worker.grants), sort: (worker) => worker.grants, style: 'number' },
+      { title: 'Load', cell: (worker) => loadCell(load(worker), most), sort: (worker) => load(worker) ?? -1, style: 'grow' },
+      {
+        title: 'Actions', style: 'buttons',
+        cell: ({ id, drained, status }) => may('groups', 'write', name) && [control(name, id, drained ? 'undrain' : 'drain'), status !== 'evicted' && control(name, id, 'evict')],
+      },
+    ],
+  });
+}
+
+/** @param {GroupMap} group @param {Loads} [loads] */
+function grantTable({ name, partitions }, loads) {
+  const most = highest(loads?.partitions);
+  const load = (/** @type {Grant} */ grant) => numberFor(loads?.partitions, grant.partition);
+  return table({
+    label: 'Partitions of the group', rows: partitions, key: (grant) => grant.partition, order: 'State', none: empty('The group has no tasks'),
+    text: (grant) => `${grant.partition} ${grant.state} ${grant.worker}`,
+    columns: [
+      { title: 'Partition', cell: (grant) => link(['groups', name, grant.partition]), sort: (grant) => grant.partition },
+      { title: 'State', cell: (grant) => badge(grant.state), sort: (grant) => urgency(grant.state) },
+      {
+        title: 'Worker', sort: (grant) => grant.worker,
+        cell: (grant) => [grant.worker || faint('none'), grant.next_worker && ` → ${grant.next_worker}`, grant.pinned_to && faint(` pinned to ${grant.pinned_to}`)],
+      },
+      { title: 'Epoch', cell: (grant) => grant.epoch, style: 'number wide' },
+      { title: 'Load', cell: (grant) => loadCell(load(grant), most), sort: (grant) => load(grant) ?? -1, style: 'grow wide' },
+    ],
+  });
+}
+
+/** @param {string} name */
+function one(name) {
+  /** @type {Resource<GroupMap>} */
+  const found = read(path`v1/groups/${name}?consistency=local`);
+  const group = found.data;
+  /** @type {Loads | undefined} only the leader knows them */
+  const loads = group && read(path`v1/groups/${name}/load`).data;
+  const below = group && [
+    count(group.partition_count, group.kind === 'tasks' ? 'task' : 'partition'), ' on ', count(group.worker_count, 'worker'), `, spread by ${group.by_load ? 'load' : 'number'}.`,
+  ];
+  return [
+    heading(name, { above: [link(['groups'], 'Groups')], beside: group && badge(group.state), below }),
+    shown(found, (map) => [card('Workers', workerTable(map, loads)), card('Partitions', grantTable(map, loads), filter('Filter partitions'))]),
+  ];
+}
+
+/** @param {string} group @param {string} partition */
+const grant = (group, partition) => [heading(partition, { above: [link(['groups'], 'Groups'), link(['groups', group])] }), explanation({ group, partition })];
+
+/** @type {View} */
+export const groups = {
+  title: 'Groups', icon: 'groups', area: 'groups', events: () => ['group_change', 'admin_action'],
+  draw: (name, partition) => (partition ? grant(name, partition) : name ? one(name) : list()),
+};

@@ -1,0 +1,112 @@
+// Where the partitions are, what moves, and why one is where it is.
+import { path } from '../lib/api.js';
+import { members, partitions as partitionMap, rebalance } from '../lib/cluster.js';
+import { h, submitted, typed } from '../lib/dom.js';
+import { MAP_EVENTS } from '../lib/event_log.js';
+import { amend, param, queryOf } from '../lib/route.js';
+import { read } from '../lib/store.js';
+import { count, number, spoken } from '../lib/words.js';
+import { ago, badge, card, empty, facts, faint, heading, link, nodeLink, nodeLinks, padded, shown, toneOf, urgency } from '../parts/basics.js';
+import { recentEvents } from '../parts/event_list.js';
+import { explanation } from '../parts/explain.js';
+import { lanes } from '../parts/lanes.js';
+import { rebalanceButton, rebalanceCard } from '../parts/rebalance.js';
+import { filter, table } from '../parts/table.js';
+
+/** @param {Partition} partition */
+const numberOf = ({ id }) => Number(id.slice('partition-'.length));
+
+/** @param {Partition[]} all */
+function states(all) {
+  /** @type {Map<string, number>} */
+  const counts = new Map();
+  for (const { state } of all) counts.set(state, (counts.get(state) ?? 0) + 1);
+  return [...counts].sort(([a], [b]) => urgency(b) - urgency(a)).map(([state, n]) => badge(`${number(n)} ${state}`, toneOf(state)));
+}
+
+/** @param {Partition[]} rows */
+const partitionTable = (rows) => table({
+  label: 'Partitions', rows, key: numberOf, order: 'State', size: 16,
+  text: (row) => `${row.id} ${spoken(row.state)} ${row.primary_node} ${row.replica_nodes.join(' ')}`,
+  columns: [
+    { title: 'Partition', cell: (row) => link(['partitions', row.id]), sort: numberOf },
+    { title: 'State', cell: (row) => badge(row.state), sort: (row) => urgency(row.state) },
+    { title: 'Primary', cell: (row) => [nodeLink(row.primary_node), row.pinned_to && faint(` pinned to ${row.pinned_to}`)], sort: (row) => row.primary_node },
+    { title: 'Replicas', cell: (row) => nodeLinks(row.replica_nodes), style: 'grow wide' },
+    { title: 'Epoch', cell: (row) => row.epoch, sort: (row) => row.epoch, style: 'number wide' },
+  ],
+});
+
+function lookup() {
+  const key = param('key');
+  return card('Who has a key?', padded(
+    h('form.row', { onsubmit: submitted((field) => amend({ key: field('key') })) },
+      h('input.grow', { name: 'key', 'aria-label': 'Key', placeholder: 'user:123', value: key }), h('button', {}, 'Look up')),
+    h('div', { role: 'status' }, key && shown(read(`v1/lookup${queryOf({ key })}`), ({ keys: [found] }) => facts({
+      Partition: link(['partitions', found.partition]),
+      Primary: nodeLink(found.primary?.id),
+      Replicas: nodeLinks(found.replicas.map((/** @type {Member} */ node) => node.id)),
+    })))));
+}
+
+function list() {
+  const map = partitionMap();
+  const nodes = members();
+  const { data: moves } = rebalance();
+  const last = moves?.last;
+  const below = last && ['The last rebalance moved ', count(last.partitions_moved, 'partition'), ', and was ', last.outcome, ' ', ago(last.finished_at), '.'];
+  return [
+    heading('Partitions', { beside: map.data && states(map.data.partitions), below }, rebalanceButton(moves)),
+    card('Copies on each node', shown(map, ({ partitions }) => shown(nodes, (all) => lanes(all.nodes, partitions, moves?.rebalance?.handoffs, '')))),
+    moves && rebalanceCard(moves, true),
+    h('div.halves', {},
+      card('Owners', shown(map, ({ partitions }) => partitionTable(partitions)), filter('Filter partitions')),
+      h('div.stack', {}, lookup(), recentEvents('Latest moves', { types: ['partition_change'], count: 12 }))),
+  ];
+}
+
+/** @param {string} id */
+function owners(id) {
+  const at = param('at');
+  const time = new Date(at);
+  const local = Number.isNaN(time.getTime()) ? '' : new Date(time.getTime() - time.getTimezoneOffset() * 60000).toISOString().slice(0, 19);
+  const onchange = (/** @type {Event} */ event) => amend({ at: typed(event) && new Date(typed(event)).toISOString() });
+  return card(at ? 'Owners at that time' : 'Owners over time',
+    shown(read(path`v1/partitions/${id}/owners` + queryOf({ at })), (/** @type {{ changes: OwnerChange[] }} */ { changes }) => table({
+      label: 'Changes of owners', rows: changes, key: (change) => `${change.epoch} ${change.at} ${change.replicas}`, none: empty('No change is recorded'),
+      columns: [
+        { title: 'Since', cell: (change) => [new Date(change.at).toLocaleString(), ' ', faint(ago(change.at))] },
+        { title: 'Primary', cell: (change) => nodeLink(change.primary) },
+        { title: 'Replicas', cell: (change) => nodeLinks(change.replicas) },
+        { title: 'Why', cell: (change) => [change.cause, !change.certain && faint(' (a restore may have lost later changes)')], style: 'grow' },
+        { title: 'Epoch', cell: (change) => change.epoch, style: 'number' },
+      ],
+    })),
+    h('label.row', {}, 'At', h('input', { type: 'datetime-local', step: 1, value: local, onchange })), at && link(['partitions', id], 'All changes'));
+}
+
+/** @param {string} id */
+function one(id) {
+  /** @type {Resource<PartitionDetail>} */
+  const found = read(path`v1/partitions/${id}`);
+  const some = (/** @type {string[] | undefined} */ nodes) => (nodes?.length ? nodeLinks(nodes) : null);
+  return [
+    heading(id, { above: [link(['partitions'], 'Partitions')], beside: found.data && badge(found.data.state) }),
+    shown(found, (partition) => [
+      h('div.card', {}, padded(facts({
+        Primary: nodeLink(partition.primary_node),
+        Replicas: nodeLinks(partition.replica_nodes),
+        Epoch: partition.epoch,
+        'Pinned to': partition.pinned_to && nodeLink(partition.pinned_to),
+        'Moves to': some(partition.handoff?.target ?? partition.planned),
+        'Being copied to': some(partition.filling?.map((owner) => owner.node)),
+        'Out of sync': some(partition.out_of_sync),
+      }))),
+      explanation({ partition: partition.id }),
+      owners(partition.id),
+    ]),
+  ];
+}
+
+/** @type {View} */
+export const partitions = { title: 'Partitions', icon: 'partitions', area: 'nodes', events: () => MAP_EVENTS, draw: (id) => (id ? one(id) : list()) };

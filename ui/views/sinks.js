@@ -1,0 +1,146 @@
+// Plugins and hook sinks. Sinks belong to a node, so those of other nodes lead to the page of their node.
+import { may } from '../lib/access.js';
+import { path, post } from '../lib/api.js';
+import { check, members, pageAt, status } from '../lib/cluster.js';
+import { h } from '../lib/dom.js';
+import { href } from '../lib/route.js';
+import { read } from '../lib/store.js';
+import { count, number } from '../lib/words.js';
+import { ago, badge, button, card, code, empty, facts, faint, heading, link, nodeLink, note, padded, shown, urgency } from '../parts/basics.js';
+import { ask } from '../parts/dialog.js';
+import { eventSentence } from '../parts/event_list.js';
+import { pageIn, pager, table } from '../parts/table.js';
+
+const LETTERS = 20;
+
+const CONTROLS = {
+  pause: ['Pause', 'No new delivery begins, also after a restart. Events wait while the cluster keeps them.', 'is paused'],
+  resume: ['Resume', 'The sink goes on with the events that have waited.', 'goes on'],
+  skip: ['Unblock', 'The event at which the sink has crashed the node becomes a dead letter, and the sink goes on.', 'goes on'],
+};
+
+const here = () => status().data?.node.id ?? 'this node';
+
+/** A sink in standby does not know whether the leader's is paused. @param {Sink} sink @param {string} [style] */
+function controls({ name, state, scope, crashed_at: crashed }, style) {
+  /** @param {keyof CONTROLS} action */
+  const control = (action) => {
+    const [verb, effect, done] = CONTROLS[action];
+    return button(verb, () => ask({
+      title: `${verb} sink ${name}?`, verb,
+      body: () => h('p', {}, `${effect} This holds ${scope === 'leader' ? 'for the whole cluster' : `on ${here()} only`}.`),
+      run: (key) => post(path`v1/sinks/${name}/${action}`, key).then(() => `Sink ${name} ${done}.`),
+    }), { style, about: name });
+  };
+  return may('admin', 'write') && [
+    crashed !== undefined && control('skip'),
+    ['running', 'stuck', 'restarting', 'standby'].includes(state) && control('pause'),
+    ['paused', 'standby'].includes(state) && control('resume'),
+  ];
+}
+
+/** @param {{ state: string, last_error: string }} sink */
+const stateCell = (sink) => [badge(sink.state), sink.last_error && h('p.trouble', {}, sink.last_error)];
+
+/** @param {{ state: string, lag: number }} sink */
+const lagCell = (sink) => (sink.state === 'standby' ? faint('–') : number(sink.lag));
+
+/** @param {{ sinks: Sink[] }} found */
+const ownSinks = ({ sinks: rows }) => table({
+  label: 'Sinks', rows, key: (sink) => sink.name,
+  none: empty('This node has no sinks', 'A section ', code('[sink.NAME]'), ' of its configuration sends each event to a script, a file or a webhook.'),
+  columns: [
+    { title: 'Sink', cell: (sink) => link(['sinks', sink.name]) },
+    { title: 'Plugin', cell: (sink) => faint(sink.plugin), style: 'wide' },
+    { title: 'State', cell: stateCell, style: 'grow' },
+    { title: 'Lag', cell: lagCell, style: 'number' },
+    { title: 'Delivered', cell: (sink) => number(sink.delivered_total), style: 'number wide' },
+    {
+      title: 'Given up', style: 'number wide',
+      cell: ({ name, dead_letters_total: letters }) => (letters ? link(['sinks', name], count(letters, 'dead letter')) : 0),
+    },
+    { title: 'Actions', cell: (sink) => controls(sink, 'small'), style: 'buttons' },
+  ],
+});
+
+/** @param {Check} checked */
+function otherSinks({ nodes }) {
+  const rows = nodes.filter((node) => node.id !== here()).flatMap((node) => node.sinks.map((sink) => ({ ...sink, node: node.id })));
+  const all = members().data?.nodes;
+  const atItsNode = (/** @type {(typeof rows)[0]} */ { node, name }) => {
+    const member = all?.find(({ id }) => id === node);
+    return member ? h('a', { href: pageAt(member, href(['sinks', name])), title: `In the page of ${node}` }, name) : name;
+  };
+  return table({
+    label: 'Sinks of other nodes', rows, key: (sink) => `${sink.node} ${sink.name}`, order: 'State', size: 20, none: empty('No other node has a sink'),
+    columns: [
+      { title: 'Sink', cell: atItsNode, sort: (sink) => sink.name },
+      { title: 'Node', cell: (sink) => nodeLink(sink.node), sort: (sink) => sink.node },
+      { title: 'State', cell: stateCell, sort: (sink) => urgency(sink.state) - (sink.last_error ? 0.5 : 0), style: 'grow' },
+      { title: 'Lag', cell: lagCell, sort: (sink) => sink.lag, style: 'number' },
+    ],
+  });
+}
+
+/** @param {{ plugins: LoadedPlugin[] }} found */
+const pluginTable = ({ plugins: rows }) => table({
+  label: 'Plugins', rows, key: (plugin) => `${plugin.kind} ${plugin.instance}`, scope: 'plugins-',
+  columns: [
+    { title: 'Plugin', cell: (plugin) => plugin.id },
+    { title: 'Kind', cell: (plugin) => faint(plugin.kind, ' ', plugin.instance) },
+    { title: 'State', cell: (plugin) => badge(plugin.state) },
+    { title: 'Version', cell: (plugin) => plugin.version, style: 'wide' },
+    { title: 'File', cell: (plugin) => code(plugin.file), style: 'grow wide' },
+  ],
+});
+
+const list = () => [
+  heading('Sinks and plugins', { below: 'A sink hands each event to a script or a server. Lag counts the events that wait.' }),
+  card(`Sinks of ${here()}`, shown(read('v1/sinks'), ownSinks)),
+  may('nodes') && card('Sinks of other nodes', shown(check(), otherSinks)),
+  card(`Plugins of ${here()}`, shown(read('v1/plugins'), pluginTable)),
+];
+
+/** @param {string} sink @param {ClusterEvent} event */
+const sendButton = (sink, { seq }) => may('admin', 'write') && button('Send again', () => ask({
+  title: `Send event ${seq} again?`, verb: 'Send',
+  body: () => h('p', {}, `Sink ${sink} gets this one event now, after newer ones that it has had. If it takes the event, the dead letter is removed.`),
+  run: (key) => post(path`v1/sinks/${sink}/dead-letters/${seq}/send`, key).then(() => `Event ${seq} is delivered.`),
+}), { style: 'small', about: `event ${seq}` });
+
+/** @param {Sink} sink */
+function deadLetters({ name }) {
+  if (!may('events')) return empty('Your token may not read them', 'They are events, and need the rule events=read.');
+  const page = pageIn('page');
+  const found = read(path`v1/sinks/${name}/dead-letters?offset=${(page - 1) * LETTERS}&limit=${LETTERS}`, { every: 5000 });
+  return shown(found, (/** @type {{ total: number, letters: Letter[] }} */ { total, letters }) => [
+    total === 0 && empty('No dead letters', 'Events that the sink refuses for good, or fails on too often, are kept here.'),
+    h('ol.list.letters', {}, letters.map(({ event, reason, attempts, given_up_at: at }, i) => h('li', { key: at ? `${at} ${event?.seq}` : i },
+      h('div.grow', {},
+        event && eventSentence(event),
+        h('p.trouble', {}, reason),
+        event && h('details', {}, h('summary', {}, `Event ${event.seq}, given up after ${count(attempts ?? 0, 'attempt')}`), h('pre', {}, JSON.stringify(event, null, 2)))),
+      at && faint(ago(at)), event && sendButton(name, event)))),
+    pager('page', page, LETTERS, total),
+  ]);
+}
+
+/** @param {string} name */
+function one(name) {
+  /** @type {Resource<Sink>} */
+  const found = read(path`v1/sinks/${name}`);
+  return [
+    heading(name, { above: [link(['sinks'], 'Sinks')], beside: found.data && badge(found.data.state) }, found.data && controls(found.data)),
+    shown(found, (sink) => [
+      sink.last_error && note('warn', h('strong', {}, 'Last error: '), sink.last_error),
+      h('div.card', {}, padded(facts({
+        Plugin: sink.plugin, Runs: sink.scope === 'leader' ? 'on the leader' : `on ${here()}`, Isolation: sink.isolation, Lag: lagCell(sink),
+        Delivered: number(sink.delivered_total), Retries: number(sink.retries_total), 'Given up': number(sink.dead_letters_total), 'Last exit': sink.last_exit,
+      }))),
+      card('Dead letters', deadLetters(sink)),
+    ]),
+  ];
+}
+
+/** @type {View} */
+export const sinks = { title: 'Sinks', icon: 'sinks', area: 'admin', events: () => ['admin_action'], draw: (name) => (name ? one(name) : list()) };
