@@ -25,11 +25,11 @@ RUN apt-get update \
  && install --directory --owner=10001 --group=10001 /data
 COPY --from=build /src/clusterkit/build/release/bin /usr/local/bin
 COPY --from=build /src/clusterkit/build/release/lib/clusterkit /usr/local/lib/clusterkit
-COPY packaging/image/entrypoint /usr/local/bin/
+COPY packaging/image/entrypoint packaging/image/clusterkit-probe /usr/local/bin/
 USER 10001:10001
 WORKDIR /data
 VOLUME /data
 EXPOSE 8080 9080
 # tini takes note of the end of processes that hook scripts have left behind.
 ENTRYPOINT ["tini", "--", "entrypoint"]
-HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["entrypoint", "clusterkit", "status"]
+HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["entrypoint", "clusterkit-probe", "/livez"]

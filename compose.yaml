@@ -1,19 +1,18 @@
 # A cluster of three nodes: docker compose up --wait
-# They answer at ports 8081, 8082 and 8083 of this machine only: the HTTP API has no login.
+# They answer at ports 8081, 8082 and 8083 of this machine only: the HTTP API has no login. packaging/image/compose.tls.yaml adds TLS.
 # Three nodes on etcd, at ports 8091 to 8093: docker compose --profile etcd up --wait etcd-node-1 etcd-node-2 etcd-node-3
 x-node: &node
-  build: .
   image: clusterkit
+  pull_policy: never  # the first node builds it: several builds of one tag collide
   restart: unless-stopped
   healthcheck:
-    test: [CMD, entrypoint, clusterkit, wait, 0s]
+    test: [CMD, entrypoint, clusterkit-probe, /readyz]
     interval: 2s
     start_period: 30s
 x-seeds: &seeds node-1:8080,node-2:8080,node-3:8080
 x-etcd-node: &etcd-node
   <<: *node
   profiles: [etcd]
-  build: {context: ., args: {WITH_ETCD: "yes"}}
   image: clusterkit-etcd
   depends_on: [etcd]
 x-on-etcd: &on-etcd
@@ -24,6 +23,7 @@ x-on-etcd: &on-etcd
 services:
   node-1:
     <<: *node
+    build: .
     hostname: node-1
     environment: {NODE_ID: node-1, JOIN_ADDR: *seeds}
     ports: ["127.0.0.1:8081:8080"]
@@ -51,6 +51,7 @@ services:
     volumes: ["etcd:/data"]
   etcd-node-1:
     <<: *etcd-node
+    build: {context: ., args: {WITH_ETCD: "yes"}}
     hostname: etcd-node-1
     environment: {<<: *on-etcd, NODE_ID: etcd-node-1}
     ports: ["127.0.0.1:8091:8080"]

@@ -6,7 +6,7 @@ info:
   license: {name: MIT, identifier: MIT}
   description: |
     Every node answers every request. A write finds the leader by itself. While access is closed, each request needs a token that has the
-    rule for it. Exceptions: `/health`, `/ready`, and what nodes ask each other.
+    rule for it. Exceptions: `/health`, `/ready`, `/livez`, `/readyz`, this description, and what nodes ask each other.
 
     * Paths without `/v1` are those of the original ClusterKit library, and keep their meaning.
     * HEAD is possible wherever GET is.
@@ -65,12 +65,58 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
         '503':
           description: This node cannot serve now. `message` says why.
-          headers:
+          headers: &retryLater
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             Retry-After: {$ref: '#/components/headers/RetryAfter'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /livez:
+    get:
+      tags: [health]
+      operationId: getLiveness
+      summary: Whether the node loop runs, for orchestrators
+      description: A port with TLS answers this without TLS, too.
+      parameters:
+        - {name: silence, in: query, description: 'How long the loop may be blocked, 1s to 1h; four times as long while it computes', schema: {type: string, default: 30s}}
+      responses:
+        '200':
+          description: The node loop runs.
+          headers: *position
+          content: &liveProbe
+            application/json:
+              schema:
+                type: object
+                required: [live]
+                properties: {live: {type: boolean}, message: {type: string, description: Why not}}
+        '503':
+          description: The node loop hangs.
+          headers: *retryLater
+          content: *liveProbe
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /readyz:
+    get:
+      tags: [health]
+      operationId: getReadiness
+      summary: Whether this node can serve, whatever some partition does
+      description: A port with TLS answers this without TLS, too.
+      responses:
+        '200':
+          description: This node can serve.
+          headers: *position
+          content: &readyProbe
+            application/json:
+              schema:
+                type: object
+                required: [ready]
+                properties: {ready: {type: boolean}, message: {type: string, description: Why not}}
+        '503':
+          description: This node cannot serve now.
+          headers: *retryLater
+          content: *readyProbe
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /health/detailed:
@@ -151,6 +197,28 @@ paths:
       tags: [owners]
       operationId: listPartitions
       summary: All partitions with their owners
+      parameters: [{$ref: '#/components/parameters/IfNoneMatch'}]
+      responses:
+        '200':
+          description: All partitions, in the order of their numbers.
+          headers: *cached
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [partitions, count]
+                properties:
+                  partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}}
+                  count: {$ref: '#/components/schemas/Count'}
+        '304': {description: The client has the present partitions., headers: *cached}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/partitions:
+    get:
+      tags: [owners]
+      operationId: listPartitionsV1
+      summary: All partitions with their owners
+      description: The same as `/partitions`.
       parameters: [{$ref: '#/components/parameters/IfNoneMatch'}]
       responses:
         '200':
@@ -301,6 +369,25 @@ paths:
       tags: [nodes]
       operationId: listNodes
       summary: All nodes, page by page
+      parameters:
+        - {name: limit, in: query, description: Nodes in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
+        - name: offset
+          in: query
+          description: The number of nodes to pass over
+          schema: {type: integer, minimum: 0, maximum: 1000000000, default: 0}
+      responses:
+        '200':
+          description: One page of nodes.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/NodePage'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/nodes:
+    get:
+      tags: [nodes]
+      operationId: listNodesV1
+      summary: All nodes, page by page
+      description: The same as `/nodes`.
       parameters:
         - {name: limit, in: query, description: Nodes in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
         - name: offset
@@ -1676,6 +1763,34 @@ paths:
         '409': {$ref: '#/components/responses/Conflict', description: The node leads already.}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /openapi.yaml:
+    get:
+      tags: [operation]
+      operationId: getDescription
+      summary: This description, as it was when the node was built
+      parameters: [{$ref: '#/components/parameters/IfNoneMatch'}]
+      responses:
+        '200':
+          description: The description.
+          headers: *cached
+          content: {application/yaml: {schema: {type: string}}}
+        '304': {description: The client has this description., headers: *cached}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/openapi.yaml:
+    get:
+      tags: [operation]
+      operationId: getDescriptionV1
+      summary: This description, as it was when the node was built
+      parameters: [{$ref: '#/components/parameters/IfNoneMatch'}]
+      responses:
+        '200':
+          description: The description.
+          headers: *cached
+          content: {application/yaml: {schema: {type: string}}}
+        '304': {description: The client has this description., headers: *cached}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/status:
     get:
       tags: [operation]
@@ -2015,7 +2130,7 @@ components:
                           - forbidden
                           - method_not_allowed  # 405
                           - request_timeout  # 408
-                          - length_required  # 411
+                          - length_required  # 411, only from nodes before 0.3.0
                           - too_large  # 413
                           - value_too_large  # 413
                           - target_too_long  # 414
@@ -3060,6 +3175,20 @@ components:
             previous_boot: {$ref: '#/components/schemas/Hex64'}
         problem: {type: string, description: Why this node takes no part in its cluster}
         warnings: *warnings
+        expiries:
+          type: array
+          description: What ends by itself. Absent when nothing does.
+          items:
+            type: object
+            required: [what, seconds_left, soon]
+            properties:
+              what:
+                enum: [certificate, authority, admin_token]
+                description: "This node's certificate, the first of its authorities to end, or with closed access the last token with `admin=write`"
+              port: {enum: [http, transport]}
+              name: {type: string, description: The name in the certificate}
+              seconds_left: {type: integer, minimum: 0}
+              soon: {type: boolean, description: It is time to renew it}
         forming:
           type: object
           description: Only while this node waits for its first cluster

@@ -8,6 +8,7 @@ clusterkit_test(base_test LABEL unit FOLDERS base os options runtime
   LINK scripted_cluster clusterkit_test_support Poco::Foundation Poco::JSON)
 clusterkit_test(net_test LABEL unit FOLDERS net LINK clusterkit_net name_service)
 clusterkit_test(tls_test LABEL unit FOLDERS tls LINK clusterkit_tls test_authority)
+target_include_directories(tls_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 clusterkit_test(placement_test LABEL unit FOLDERS placement LINK clusterkit_placement)
 
 set_source_files_properties(host/instance/runtime_tokens_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # its "self" is another's, too

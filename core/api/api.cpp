@@ -26,6 +26,8 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
       topology_(cluster_.reader, ipFormat),
       meters_{access->limits} {
   addHealthRoutes(router_, backends, topology_);
+  addProbeRoutes(router_, backends);
+  addOpenApiRoutes(router_);
   addClusterRoutes(router_, backends, topology_);
   addConsensusRoutes(router_, backends);
   addMetricsRoutes(router_, backends, meters_);

@@ -63,7 +63,7 @@ void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& 
   const MonotonicTime end = behind == LogIndex() ? now : now + wait;
   const auto state = api.reader.state();
   std::optional<http::StreamAuthorization> permit;
-  if (call.rule) permit.emplace(call.by, *state, *call.rule);
+  if (call.rule) permit.emplace(call, *state);
   auto query = std::make_unique<BlockingQuery>(api, behind, std::move(subject), std::move(permit));
   const auto age = parameters.has("max_stale") ? api.local.node().age() : std::nullopt;
   if (parameters.consistency(age) == Parameters::Consistency::Local) {

@@ -24,6 +24,7 @@ constexpr Flag kFlags[] = {
     {"s", "set", "KEY=VALUE", "one key of it, for example node.id=node-1; repeatable", true},
     {"", "plugin-path", "FOLDER", "where to look for plugins first; repeatable", true},
     {"", "check-config", "", "check configuration and plugins, start nothing"},
+    {"", "reload", "SOCKET", "make the node with this CLUSTERKITD_RELOAD_SOCKET reload, and wait"},
     {"", "list-plugins", "", "what plugins there are and why some are refused"},
     {"", "json", "", "with --list-plugins: as JSON"},
     {"", "plugin-help", "KIND.ID", "a commented sample section, for example of consensus.raft"},
@@ -61,6 +62,9 @@ void take(CommandLine& out, const std::string& name, const std::string& value) {
   else if (name == "plugin-help") {
     out.action = Action::PluginHelp;
     out.pluginHelp = value;
+  } else if (name == "reload") {
+    out.action = Action::Reload;
+    out.reloadSocket = value;
   }
 }
 
@@ -107,7 +111,7 @@ std::string usage() {
   return out +
          "\n"
          "Exit codes: 0 clean stop, 2 bad configuration, 3 a plugin was refused or failed, 4 the store is "
-         "damaged or refuses, 5 a broken invariant, 6 the address is in use.\n";
+         "damaged or refuses, 5 a broken invariant, 6 the address is in use or not there.\n";
 }
 
 }  // namespace clusterkit

@@ -28,7 +28,8 @@ void stepAsideIfFirstProcess() {
   if (::getpid() != 1) return;
   sigset_t signals, before;
   sigemptyset(&signals);
-  for (const int number : {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGABRT}) sigaddset(&signals, number);
+  for (const int number : {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGQUIT, SIGABRT})
+    sigaddset(&signals, number);
   ::signal(SIGCHLD, SIG_DFL);  // inherited as ignored, it would lose the exit code
   ::sigprocmask(SIG_BLOCK, &signals, &before);
   const pid_t node = ::fork();

@@ -12,6 +12,7 @@
 #include "config/load_settings.hpp"
 #include "daemon/command_line.hpp"
 #include "daemon/first_process.hpp"
+#include "daemon/reload_socket.hpp"
 #include "daemon/signals.hpp"
 #include "daemon/start_check.hpp"
 #include "daemon/systemd_notify.hpp"
@@ -145,6 +146,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
                             PluginTrust::ofThisProcess(settings.plugins.allow));
   std::atomic<int> exitCode{0};
   SystemdNotifier manager(log);
+  ReloadSocket reloads;
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
                                         {&log, [&signals] { return signals.endIsWanted(); }});
   RunningNode node(settings, std::move(plugins), log,
@@ -157,12 +159,16 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   signals.started(leaveTime(settings.node));
   manager.ready();
   reportFrom(node.loop(), manager, [&node] { return readinessOf(node.cluster()); });
-  for (int number = SIGHUP; number == SIGHUP;) {
+  reloads.serve(node.loop(),
+                [&node](facade::Callback<facade::ReloadView> done) { node.reload(std::move(done)); });
+  for (int number = SIGHUP; !Signals::isEnd(number);) {
     number = signals.next();
     if (number == SIGHUP) {
       manager.reloading();
       reopen(log);
-      node.reload([&manager] { manager.ready(); });
+      node.reload([&manager](const facade::Answer<facade::ReloadView>&) { manager.ready(); });
+    } else if (number == SIGUSR1) {
+      reopen(log);
     } else if (number != Signals::kFailed) {
       log.info("stopping", {{"signal", number == SIGINT ? "INT" : "TERM"}});
     }
@@ -197,6 +203,7 @@ int act(const CommandLine& line) {
   switch (line.action) {
     case CommandLine::Action::Run: return run(line);
     case CommandLine::Action::CheckConfig: return checkConfig(line);
+    case CommandLine::Action::Reload: reloadNodeAt(line.reloadSocket); return 0;
     case CommandLine::Action::ListPlugins: return listPlugins(line);
     case CommandLine::Action::PluginHelp: return helpOnPlugin(line);
     case CommandLine::Action::Version: std::cout << "clusterkitd " << kVersion << "\n"; return 0;

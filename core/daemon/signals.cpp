@@ -12,7 +12,7 @@ namespace clusterkit {
 
 Signals::Signals(std::chrono::milliseconds patience) : patience_(patience) {
   sigemptyset(&set_);
-  for (const int number : {SIGINT, SIGTERM, SIGHUP, kFailed}) sigaddset(&set_, number);
+  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGUSR1, kFailed}) sigaddset(&set_, number);
   pthread_sigmask(SIG_BLOCK, &set_, nullptr);
   signal(SIGPIPE, SIG_IGN);
   // A parent that ignores it has handed that on, and then nobody learns how a child has ended.
@@ -40,7 +40,7 @@ int Signals::next() {
 
 bool Signals::endIsWanted() {
   const std::lock_guard lock(mutex_);
-  return !taken_.empty() && taken_.back() != SIGHUP;
+  return !taken_.empty() && isEnd(taken_.back());
 }
 
 void Signals::fail() { kill(getpid(), kFailed); }
@@ -57,7 +57,7 @@ std::chrono::milliseconds Signals::patience() {
 }
 
 void Signals::take() {
-  for (int number = SIGHUP; number == SIGHUP;) {
+  for (int number = SIGHUP; !isEnd(number);) {
     if (sigwait(&set_, &number) != 0) continue;
     const std::lock_guard lock(mutex_);
     if (ended_) return;

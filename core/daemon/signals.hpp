@@ -16,7 +16,8 @@ namespace clusterkit {
 
 class Signals {
  public:
-  static constexpr int kFailed = SIGUSR1;  // not from outside: the node cannot go on
+  static constexpr int kFailed = SIGSTKFLT;  // not from outside: the node cannot go on. Linux never sends it
+  static bool isEnd(int number) { return number != SIGHUP && number != SIGUSR1; }
 
   // Before any other thread exists: all of them inherit that these signals are not theirs. `patience`: how long
   // an end may take; a stop of a node takes 5 s at most, and started(…) more.
@@ -25,7 +26,7 @@ class Signals {
   Signals(const Signals&) = delete;
   Signals& operator=(const Signals&) = delete;
 
-  // The next one: SIGHUP, SIGINT, SIGTERM or kFailed.
+  // The next one: SIGHUP, SIGUSR1, SIGINT, SIGTERM or kFailed.
   int next();
   bool endIsWanted();  // next() would tell so; for a long step of the start [any]
   void fail();         // [any]

@@ -58,6 +58,9 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAns
   node.warnings = status.texts("warnings");
   node.appliedIndex = status.number("applied_index").value_or(0);
   node.engine = engineIn(status);
+  for (const JsonBody& one : status.objects("expiries"))
+    node.expiries.push_back({textIn(one, "what"), textIn(one, "port"), textIn(one, "name"),
+                             one.requiredNumber("seconds_left"), one.flag("soon") == true});
   if (const auto cluster = status.object("cluster")) node.clusterId = textIn(*cluster, "id");
   readStateHash(status, node);
   node.answerTime = duration_cast<milliseconds>(after - before);

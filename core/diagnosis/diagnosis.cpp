@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "diagnosis/expiry.hpp"
 
 namespace clusterkit::diagnosis {
 namespace {
@@ -341,6 +342,7 @@ std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
   all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster), sinksOf(cluster),
                          partitionsOf(cluster), versionsOf(cluster)});
   if (Subject quotas = quotasOf(cluster); !quotas.findings.empty()) all.push_back(std::move(quotas));
+  if (auto expiry = expiryOf(cluster)) all.push_back(*std::move(expiry));
   return all;
 }
 

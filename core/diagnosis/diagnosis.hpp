@@ -26,6 +26,12 @@ struct SinkAnswer {
   std::uint64_t attempts = 0;   // at the next event
 };
 
+struct ExpiryAnswer {
+  std::string what, port, name;  // "certificate", "authority" or "admin_token"; "http" or "transport"
+  std::uint64_t secondsLeft = 0;
+  bool soon = false;
+};
+
 // The outside engine of the consensus, as one node sees it.
 struct EngineAnswer {
   std::string name;
@@ -51,6 +57,7 @@ struct NodeAnswer {
   std::optional<EngineAnswer> engine;
   std::string clusterId;
   std::map<std::uint64_t, std::string> stateHashes;  // by log index
+  std::vector<ExpiryAnswer> expiries = {};
 };
 
 struct QuotaAnswer {
@@ -85,7 +92,7 @@ struct Subject {
 };
 
 // Always the same subjects in the same order. "engine" is there for a consensus that has one, "voters" where nodes vote,
-// "quotas" while one is almost used up.
+// "quotas" while one is almost used up, "expiry" where something ends.
 std::vector<Subject> diagnose(const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::diagnosis

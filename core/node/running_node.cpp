@@ -5,6 +5,7 @@
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
+#include "node/frontends/loop_pulse.hpp"
 #include "node/machine_metrics.hpp"
 #include "node/settings_view.hpp"
 
@@ -62,6 +63,7 @@ void RunningNode::assemble() {
   base_.coordinator.peers().setCluster(identity.cluster);
   base_.metrics.setSource([folder = settings_.node.dataDir] { return machineMetrics(folder); });
   member_ = std::make_unique<LocalMember>(base_, startup_, settings_, plugins_);
+  member_->status().readFrom({[this] { return frontends_.certificates(); }, watchPulseOf(base_.loop)});
   entry_ = std::make_unique<ClusterEntry>(base_, startup_, *member_, peers_.client, settings_,
                                           [this](const char* manner) { announceStart(manner); });
   Reload::Steps steps;

@@ -61,7 +61,7 @@ class RunningNode {
   // s.
   void stop();
   // Takes the configuration as it is now, and tells the log. `done` runs on the loop, also when it was refused. [any]
-  void reload(std::function<void()> done);
+  void reload(facade::Callback<facade::ReloadView> done) { reload_->reload({}, std::move(done)); }
 
   EventLoop& loop() { return base_.loop; }
   Log& log() { return base_.log; }

@@ -33,10 +33,6 @@ std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, cons
 
 }  // namespace
 
-void RunningNode::reload(std::function<void()> done) {
-  reload_->reload({}, [done = std::move(done)](const facade::Answer<facade::ReloadView>&) { done(); });
-}
-
 // On a worker's thread. Nobody else changes the settings meanwhile: this one has the turn.
 Reload::Prepared RunningNode::prepareReload() {
   Configuration fresh = extras_.source.read();

@@ -8,6 +8,8 @@
 #include "base/node_failure.hpp"
 #include "datadir/restore_mark.hpp"
 #include "datadir/store_faults.hpp"
+#include "net/listening.hpp"
+#include "net/lookup.hpp"
 #include "node/store_choice.hpp"
 
 namespace clusterkit {
@@ -15,9 +17,24 @@ namespace {
 
 constexpr std::chrono::seconds kLongestSearchForFault{10};
 
+// A transport calls an address invalid that this machine does not have. It may come, with a late network.
+bool lacksAddressOf(const ConfigSection& transport) {
+  const auto listen = transport.values.find("listen");
+  const auto address = listen != transport.values.end() ? parseAddress(listen->second.text) : std::nullopt;
+  try {
+    if (address) net::listenOn({address->host, 0}, 1);
+    return false;
+  } catch (const net::LookupError&) {
+    return true;
+  } catch (const std::system_error& error) {
+    return error.code() == std::errc::address_not_available;
+  }
+}
+
 // Of a transport that does not start: what its configuration says, or who else is there.
-int exitCodeOf(Status status) {
-  if (status == Status::Conflict) return kExitAddressInUse;
+int exitCodeOf(Status status, const ConfigSection& transport) {
+  if (status == Status::Conflict || (status == Status::Invalid && lacksAddressOf(transport)))
+    return kExitAddressInUse;
   return status == Status::Invalid ? kExitConfiguration : kExitPlugin;
 }
 
@@ -172,7 +189,7 @@ void Startup::startTransport() {
   try {
     transport_ = stack_.startTransport(identity_.member);
   } catch (const PluginError& error) {
-    return base_.fail(exitCodeOf(error.status()), error.what());
+    return base_.fail(exitCodeOf(error.status(), settings_.transport), error.what());
   }
   opened_();
 }

@@ -53,12 +53,20 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   void expose(const Exposure& exposure) { exposure_.publish(std::make_unique<const Exposure>(exposure)); }
   // [loop] `seen` hears of each node that asks for this one's status.
   void onSeen(std::function<void(const std::string& asker)> seen) { seen_ = std::move(seen); }
+  // [loop] Before the first request. Both are called on any thread.
+  struct Sources {
+    std::function<std::vector<facade::CertificateEnd>()> httpCertificates;
+    std::function<facade::LoopPulse()> pulse;
+  };
+  void readFrom(Sources sources) { sources_ = std::move(sources); }
 
   facade::NodeView node() const override;
   std::optional<facade::DiskRoom> disk() const override;
   std::vector<facade::PluginView> plugins() const override { return self_.plugins; }
   std::vector<MetricFamily> metrics() const override { return metrics_.families(); }
   std::vector<facade::LoadSample> recentLoad() const override { return load_.samples(); }
+  std::vector<facade::CertificateEnd> certificates() const override;
+  facade::LoopPulse pulse() const override { return sources_.pulse ? sources_.pulse() : facade::LoopPulse{}; }
   bool caughtUp() const { return caughtUp_; }  // see facade::NodeView
   void seenBy(const std::string& asker) override;
   void storeHeartbeat(std::uint64_t run) override { storeWatch_.heartbeat(run); }
@@ -95,6 +103,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   Notices present_;     // the loop's own copy of it
   bool ended_ = false;  // what it says as its problem stays
   std::function<void(const std::string&)> seen_;
+  Sources sources_;
   TimerId refreshing_;
   Lifetime lifetime_;
 };

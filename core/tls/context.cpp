@@ -96,7 +96,15 @@ std::shared_ptr<const Context> Context::forServer(const Files& files, ClientCert
   ssl.SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol<kHttp11>, nullptr);
   constexpr std::string_view kSessions = "clusterkit";
   ssl.SSL_CTX_set_session_id_context(out->raw(), bytes(kSessions), kSessions.size());
-  if (clients == ClientCertificates::None) return out;
+  if (clients == ClientCertificates::None) {
+    // The node trusts them when it asks other nodes, and that client reports what is wrong with the file.
+    try {
+      if (!files.authorities.empty()) out->trust(files.authorities, false);
+    } catch (const FileError&) {
+      ssl.ERR_clear_error();
+    }
+    return out;
+  }
   out->trust(files.authorities, true);
   limitTicketsByCertificate(out->raw());
   const int must = clients == ClientCertificates::Required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
@@ -166,7 +174,9 @@ void Context::trust(const std::string& file, bool tellClients) {
   const OpenSsl& ssl = openssl();
   const std::vector<Owned<X509>> all = readCertificates(FileError::Of::Authorities, file);
   for (const Owned<X509>& authority : all) {
-    ssl.X509_STORE_add_cert(ssl.SSL_CTX_get_cert_store(raw()), authority.get());
+    // A server that asks for no certificate verifies none, and only watches their ends.
+    if (tellClients || !ofServer())
+      ssl.X509_STORE_add_cert(ssl.SSL_CTX_get_cert_store(raw()), authority.get());
     if (tellClients) ssl.SSL_CTX_add_client_CA(raw(), authority.get());
     if (side_ != Side::Client && !isRenewed(authority.get(), all))
       known_.push_back({periodOf(authority.get()), signsChainOf(raw(), authority.get())});

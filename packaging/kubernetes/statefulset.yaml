@@ -48,15 +48,16 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: transport, containerPort: 9080}
+          # The node answers these three without TLS and without a token, whatever it asks of other clients.
           startupProbe:  # the node answers when it has read its store
             httpGet: {path: /health, port: http}
             periodSeconds: 1
             failureThreshold: 600
-          livenessProbe:
-            httpGet: {path: /health, port: http}
+          livenessProbe:  # fails when the node loop has hung for 30 s
+            httpGet: {path: /livez, port: http}
             timeoutSeconds: 5
-          readinessProbe:
-            httpGet: {path: /ready, port: http}
+          readinessProbe:  # about this pod, whatever some partition does
+            httpGet: {path: /readyz, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
           resources:

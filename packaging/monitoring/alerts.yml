@@ -71,6 +71,14 @@ groups:
           summary: 'The disk of {{ $labels.instance }} is full'
           runbook: docs/monitoring.md#clusterkitdiskfull
 
+      - alert: ClusterKitCertificateEnded
+        expr: clusterkit_certificate_seconds_left <= 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The {{ $labels.kind }} of the {{ $labels.port }} port of {{ $labels.instance }} has ended'
+          runbook: docs/monitoring.md#clusterkitcertificateended
+
       # These can wait for the working day.
       - alert: ClusterKitNodeDown
         expr: up{job=~"clusterkit.*"} == 0
@@ -161,7 +169,8 @@ groups:
           runbook: docs/monitoring.md#clusterkitenginewarning
 
       - alert: ClusterKitDiskSlow
-        expr: histogram_quantile(0.99, rate(clusterkit_store_commit_seconds_bucket[5m])) > 0.1
+        expr: >-
+          histogram_quantile(0.99, sum without (plugin, exported_instance) (rate(clusterkit_store_commit_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -225,6 +234,23 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses connections'
           runbook: docs/monitoring.md#clusterkitconnectionsrefused
+
+      # The last fifth of its life, and at most 30 days. This one and the next go on firing after the end.
+      - alert: ClusterKitCertificateEnds
+        expr: clusterkit_certificate_seconds_left < clamp_max(clusterkit_certificate_lifetime_seconds / 5, 30 * 86400)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The {{ $labels.kind }} of the {{ $labels.port }} port of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}'
+          runbook: docs/monitoring.md#clusterkitcertificateends
+
+      - alert: ClusterKitAdminTokenEnds
+        expr: clusterkit_admin_token_seconds_left < 14 * 86400 and clusterkit_is_leader == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The last token with the rule admin=write ends in {{ $value | humanizeDuration }}, says the leader {{ $labels.instance }}'
+          runbook: docs/monitoring.md#clusterkitadmintokenends
 
       - alert: ClusterKitClockWrong
         expr: abs(clusterkit_clock_seconds - timestamp(clusterkit_clock_seconds)) > 10

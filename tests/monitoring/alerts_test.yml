@@ -226,9 +226,9 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'clusterkit_store_commit_seconds_bucket{instance="bad", le="0.1"}', values: '0x20'}
-      - {series: 'clusterkit_store_commit_seconds_bucket{instance="bad", le="0.25"}', values: '0+100x20'}
-      - {series: 'clusterkit_store_commit_seconds_bucket{instance="bad", le="+Inf"}', values: '0+100x20'}
+      - {series: 'clusterkit_store_commit_seconds_bucket{instance="bad", exported_instance="store", plugin="sqlite", le="0.1"}', values: '0x20'}
+      - {series: 'clusterkit_store_commit_seconds_bucket{instance="bad", exported_instance="store", plugin="sqlite", le="0.25"}', values: '0+100x20'}
+      - {series: 'clusterkit_store_commit_seconds_bucket{instance="bad", exported_instance="store", plugin="sqlite", le="+Inf"}', values: '0+100x20'}
       - {series: 'clusterkit_store_commit_seconds_bucket{instance="good", le="0.1"}', values: '0+100x20'}
       - {series: 'clusterkit_store_commit_seconds_bucket{instance="good", le="0.25"}', values: '0+100x20'}
       - {series: 'clusterkit_store_commit_seconds_bucket{instance="good", le="+Inf"}', values: '0+100x20'}
@@ -433,6 +433,50 @@ tests:
               summary: 'warned warns of etcd: nearly_full'
               remedy: Compact and defragment etcd, or raise its quota.
               runbook: docs/monitoring.md#clusterkitenginewarning
+
+  - interval: 1m
+    input_series:
+      - {series: 'clusterkit_certificate_seconds_left{instance="year", port="http", kind="certificate"}', values: '2505600x5'}
+      - {series: 'clusterkit_certificate_lifetime_seconds{instance="year", port="http", kind="certificate"}', values: '31536000x5'}
+      - {series: 'clusterkit_certificate_seconds_left{instance="year-good", port="http", kind="certificate"}', values: '2678400x5'}
+      - {series: 'clusterkit_certificate_lifetime_seconds{instance="year-good", port="http", kind="certificate"}', values: '31536000x5'}
+      - {series: 'clusterkit_certificate_seconds_left{instance="day", port="http", kind="authority"}', values: '14400x5'}
+      - {series: 'clusterkit_certificate_lifetime_seconds{instance="day", port="http", kind="authority"}', values: '86400x5'}
+      - {series: 'clusterkit_certificate_seconds_left{instance="day-good", port="http", kind="certificate"}', values: '21600x5'}
+      - {series: 'clusterkit_certificate_lifetime_seconds{instance="day-good", port="http", kind="certificate"}', values: '86400x5'}
+      - {series: 'clusterkit_certificate_seconds_left{instance="over", port="transport", kind="certificate"}', values: '-5x5'}
+      - {series: 'clusterkit_admin_token_seconds_left{instance="bad"}', values: '86400x5'}
+      - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x5'}
+      - {series: 'clusterkit_admin_token_seconds_left{instance="follower"}', values: '86400x5'}
+      - {series: 'clusterkit_is_leader{instance="follower"}', values: '0x5'}
+      - {series: 'clusterkit_admin_token_seconds_left{instance="good"}', values: '1296000x5'}
+      - {series: 'clusterkit_is_leader{instance="good"}', values: '1x5'}
+    alert_rule_test:
+      - alertname: ClusterKitCertificateEnds
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: year, port: http, kind: certificate}
+            exp_annotations:
+              summary: The certificate of the http port of year ends in 29d 0h 0m 0s
+              runbook: docs/monitoring.md#clusterkitcertificateends
+          - exp_labels: {severity: warning, instance: day, port: http, kind: authority}
+            exp_annotations:
+              summary: The authority of the http port of day ends in 4h 0m 0s
+              runbook: docs/monitoring.md#clusterkitcertificateends
+      - alertname: ClusterKitCertificateEnded
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: over, port: transport, kind: certificate}
+            exp_annotations:
+              summary: The certificate of the transport port of over has ended
+              runbook: docs/monitoring.md#clusterkitcertificateended
+      - alertname: ClusterKitAdminTokenEnds
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations:
+              summary: The last token with the rule admin=write ends in 1d 0h 0m 0s, says the leader bad
+              runbook: docs/monitoring.md#clusterkitadmintokenends
 
   # What follows from a problem of the engine is no alert of its own.
   - interval: 1m

@@ -1,6 +1,7 @@
 // /v1/access and /v1/tokens: who may do what. A token's secret is in one answer only: that which makes the token.
 #include <stdexcept>
 
+#include "api/admin/expiries.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/stream_authorization.hpp"
@@ -16,7 +17,6 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::size_t kLargestToken = 128 * 1024;
-constexpr std::chrono::hours kSoon{14 * 24};
 
 WallTime wallNow() { return std::chrono::system_clock::now(); }
 
@@ -57,7 +57,7 @@ Response accessResponse(const ClusterState& state) {
             ? "no token has the rule admin=write any more; make one with a node's operator.token"
             : "everybody may do everything; to change that, make a token with the rule admin=write, and "
               "close access");
-  else if (*until - wallNow() < kSoon)
+  else if (*until - wallNow() < kTokenWarning)
     json.field("warning", "the last token with the rule admin=write ends at " + rfc3339Seconds(*until) +
                               "; make another one");
   else if (!state.accessClosed)

@@ -1,4 +1,4 @@
-// GET /cluster, /nodes, /partitions, /partitions/stats.
+// GET /cluster, /nodes, /partitions, /partitions/stats; /v1/nodes, /v1/partitions.
 #include <algorithm>
 
 #include "api/admin/routes.hpp"
@@ -39,10 +39,12 @@ class ClusterHandler {
 void ClusterHandler::addTo(Router& router) {
   router.add({Method::get, "/cluster", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { cluster(call); }});
-  router.add({Method::get, "/nodes", RequiredAccess::read(AccessArea::Nodes), 0,
-              [this](Call& call) { nodes(call); }});
-  router.add({Method::get, "/partitions", RequiredAccess::read(AccessArea::Nodes), 0,
-              [this](Call& call) { partitions(call); }});
+  for (const std::string prefix : {"", "/v1"}) {
+    router.add({Method::get, prefix + "/nodes", RequiredAccess::read(AccessArea::Nodes), 0,
+                [this](Call& call) { nodes(call); }});
+    router.add({Method::get, prefix + "/partitions", RequiredAccess::read(AccessArea::Nodes), 0,
+                [this](Call& call) { partitions(call); }});
+  }
   router.add({Method::get, "/partitions/stats", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { partitionStats(call); }});
 }

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "api/admin/cluster_metrics.hpp"
+#include "api/admin/expiries.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/client_limits.hpp"
@@ -160,6 +161,7 @@ std::string MetricsHandler::text() const {
     }
   };
   addNew(clusterMetrics(*api_.reader.state(), api_.local.node(), *api_.reader.membership()));
+  addNew(expiryMetrics(api_.local.certificates(), *api_.reader.state(), std::chrono::system_clock::now()));
   if (stats_ != nullptr) addNew(serverFamilies(*stats_));
   addNew(limitFamilies(limits_));
   return prometheusText(all);

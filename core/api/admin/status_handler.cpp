@@ -1,5 +1,6 @@
 // GET /v1/status: this node, its consensus and the hash of its state; GET /v1/plugins.
 #include "api/admin/consensus_json.hpp"
+#include "api/admin/expiries.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/cluster_generation.hpp"
@@ -155,6 +156,7 @@ void StatusHandler::status(Call& call) const {
         .field("size", disk->size)
         .flag("full", node.storeFull)
         .endObject();
+  writeExpiries(json, api_.local.certificates(), *state, node.wallTime);
   writePlugins(json, api_.local.plugins());
   writeQuotas(json, *state);
   json.endObject();

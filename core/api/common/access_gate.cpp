@@ -63,6 +63,11 @@ AccessGate::Caller AccessGate::everybody(const ClusterState& state) const {
 
 AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState& state) const {
   if (const std::string* credentials = credentialsIn(head)) return ownerOf(textIn(*credentials), head, state);
+  if (!head.certificateFault.empty())
+    refuse(ErrorCode::unauthorized, "this certificate " + head.certificateFault + ", or a token beside it");
+  if (head.certificateEnds <= std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()))
+    refuse(ErrorCode::unauthorized,
+           "certificate " + inQuotes(head.certificate) + " has expired since this connection began");
   if (head.certificate.empty() || !state.exists()) return everybody(state);
   Caller caller{"certificate " + inQuotes(head.certificate)};
   const AccessToken* rights = state.tokens.find(std::string(kCertificateToken) + head.certificate);

@@ -19,6 +19,9 @@ StreamAuthorization::StreamAuthorization(std::string_view by, const ClusterState
 }
 
 bool StreamAuthorization::holds(const ClusterState& state) const {
+  if (ends_ != std::chrono::sys_seconds::max() &&
+      ends_ <= std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()))
+    return false;
   if (kind_ == Kind::Operator) return true;
   if (kind_ == Kind::Everybody) return !state.accessClosed;
   const AccessToken* token = tokenOf(by_, state);

@@ -1,6 +1,7 @@
 // Whether somebody who was let in may go on: tokens end, and are revoked, while a stream goes on.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -17,7 +18,9 @@ class StreamAuthorization {
   // `by`: as in Call, of a request that was let in because of this rule.
   StreamAuthorization(std::string_view by, const ClusterState& state, AccessRule rule);
   StreamAuthorization(const Call& call, const ClusterState& state)
-      : StreamAuthorization(call.by, state, call.rule.value_or(AccessRule())) {}
+      : StreamAuthorization(call.by, state, call.rule.value_or(AccessRule())) {
+    ends_ = call.request.certificateEnds;
+  }
 
   bool holds(const ClusterState& state) const;
   void require(const ClusterState& state) const;  // throws RequestError 401 unless it holds
@@ -29,6 +32,7 @@ class StreamAuthorization {
   AccessRule rule_;
   Kind kind_;
   std::string secretHash_;  // of a token: one that took its name is another one
+  std::chrono::sys_seconds ends_ = std::chrono::sys_seconds::max();  // of the client's certificate
 };
 
 }  // namespace clusterkit::http

@@ -59,7 +59,9 @@ std::string_view jsonIn(const Request& request) {
   const std::string* type = request.headers.find("Content-Type");
   if (type != nullptr && !request.body.empty()) {
     const std::string_view media = std::string_view(*type).substr(0, type->find(';'));
-    if (!equalsIgnoreCase(media.substr(0, media.find_last_not_of(" \t") + 1), kJson))
+    const std::string_view name = media.substr(0, media.find_last_not_of(" \t") + 1);
+    // The second is what `curl -d` says of any body. Forms of other sites are refused by their origin.
+    if (!equalsIgnoreCase(name, kJson) && !equalsIgnoreCase(name, "application/x-www-form-urlencoded"))
       throw RequestError(ErrorCode::unsupportedMediaType, "the body must be application/json", Applied::no);
   }
   return request.body;

@@ -9,6 +9,10 @@
 namespace clusterkit::http {
 namespace {
 
+// Browsers send Sec-Fetch-Site only to https:// and to localhost. A page of another origin cannot send this header
+// instead: its browser asks first (CORS), and no response allows it.
+constexpr std::string_view kSameOriginHeader = "X-ClusterKit-Same-Origin";
+
 // "name:8080" or "[::1]:8080" without port and brackets.
 std::string_view hostName(std::string_view host) {
   if (host.starts_with('[')) return host.substr(1, std::min(host.find(']'), host.size()) - 1);
@@ -53,12 +57,20 @@ std::optional<Error> checkOrigin(const Request& head, const std::vector<std::str
     return Error{ErrorCode::forbidden, "this host name is not in http.allowed_hosts", Applied::no};
   const bool reads =
       head.method == Method::get || head.method == Method::head || head.method == Method::options;
+  if (reads) return std::nullopt;
+  const Error foreign{ErrorCode::forbidden, "changes from pages of another origin are refused", Applied::no};
+  const std::string* site = head.headers.find("Sec-Fetch-Site");
+  if (site != nullptr && *site == "same-origin") return std::nullopt;
+  if (site != nullptr && *site != "none") return foreign;
   const std::string* origin = head.headers.find("Origin");
-  if (reads || origin == nullptr) return std::nullopt;
+  if (origin == nullptr) return std::nullopt;
   const std::string_view from = hostOfOrigin(*origin);
   const auto same = [&](std::string_view name) { return equalsIgnoreCase(from, name); };
   if (host != nullptr && everyHost(same)) return std::nullopt;
-  return Error{ErrorCode::forbidden, "changes from pages of another origin are refused", Applied::no};
+  if (head.headers.find(kSameOriginHeader) == nullptr) return foreign;
+  // A proxy has changed Host, so only Origin shows a name that was rebound.
+  if (allowedHosts.empty() || known(from)) return std::nullopt;
+  return Error{ErrorCode::forbidden, "the host name of this page is not in http.allowed_hosts", Applied::no};
 }
 
 }  // namespace clusterkit::http

@@ -10,7 +10,7 @@
 namespace clusterkit::http {
 
 // DNS rebinding: with a list, the Host must be an IP address, localhost or listed. Cross-site requests: one
-// that changes something and carries an Origin must come from the page of this very host.
+// that changes something and comes from a browser must come from a page of the same origin.
 std::optional<Error> checkOrigin(const Request& head, const std::vector<std::string>& allowedHosts);
 
 }  // namespace clusterkit::http

@@ -24,8 +24,7 @@ void Frontends::start(const Parts& parts) {
     api.measure(parts.metrics);
     handlers.push_back(&api);
   }
-  const auto tls = std::exchange(tls_, nullptr);
-  server_ = listenFor(serverOptions(settings_.http, tls), handlers);
+  server_ = listenFor(serverOptions(settings_.http, tls_), handlers);
   if (settings_.consul.listen) {
     const auto ignored = [this](const std::string& registration, const std::string& fields) {
       log_.warn("consul_fields_ignored", {{"registration", registration}, {"fields", fields}});
@@ -33,7 +32,7 @@ void Frontends::start(const Parts& parts) {
     consulApi_ = std::make_unique<consul::Api>(
         parts.backends.cluster, parts.backends.services,
         consul::Options{settings_.consul.datacenter, kVersion, ignored}, access_, allowedHosts());
-    consul_ = listenFor(consulServerOptions(settings_, tls), {consulApi_.get()}, "[consul] listen: ");
+    consul_ = listenFor(consulServerOptions(settings_, tls_), {consulApi_.get()}, "[consul] listen: ");
     consulApi_->attach(*consul_);
   }
   if (settings_.dns.listen) dns_ = dnsServer(settings_, parts.coordinator, log_);
@@ -46,6 +45,10 @@ void Frontends::start(const Parts& parts) {
 }
 
 void Frontends::reconfigure(std::shared_ptr<tls::ServerContext> tls) {
+  {
+    const std::lock_guard lock(tlsMutex_);
+    tls_ = tls;
+  }
   if (consul_) {
     consul_->limit(consulServerOptions(settings_, tls));
     consulApi_->allowHosts(allowedHosts());
@@ -60,6 +63,21 @@ void Frontends::stop() {
   if (server_) server_->stop();
   if (consul_) consul_->stop();
   dns_.reset();
+}
+
+std::vector<facade::CertificateEnd> Frontends::certificates() const {
+  std::unique_lock lock(tlsMutex_);
+  const auto tls = tls_;
+  lock.unlock();
+  if (!tls) return {};
+  const auto context = tls->at(std::chrono::steady_clock::now());
+  std::vector<facade::CertificateEnd> all;
+  if (const auto& own = context->own())
+    all.push_back({"http", "certificate", own->name, own->begins, own->ends});
+  const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  if (const auto next = context->nextAuthority(now))
+    all.push_back({"http", "authority", next->name, next->begins, next->ends});
+  return all;
 }
 
 std::vector<std::string> Frontends::allowedHosts() const {

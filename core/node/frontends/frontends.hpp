@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -36,13 +37,15 @@ class Frontends {
   void stop();
 
   const http::HttpStats& httpStats() const { return server_->stats(); }
+  std::vector<facade::CertificateEnd> certificates() const;  // [any] those that new clients meet
 
  private:
   std::vector<std::string> allowedHosts() const;
 
   const Settings& settings_;
   Log& log_;
-  std::shared_ptr<tls::ServerContext> tls_;  // until start()
+  mutable std::mutex tlsMutex_;
+  std::shared_ptr<tls::ServerContext> tls_;  // guarded by tlsMutex_ after start()
   std::shared_ptr<http::AccessControl> access_;
   std::shared_ptr<http::Inquiries> inquiries_;
   std::deque<http::Api> apis_;  // one for each thread of the server

@@ -2,6 +2,7 @@
 
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
+#include "net/lookup.hpp"
 
 namespace clusterkit {
 namespace {
@@ -26,6 +27,7 @@ http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<
   out.listen = toString(settings.listen);
   out.tls = std::move(tls);
   out.alsoPlain = settings.alsoPlain;
+  out.plainPaths = {"/health", "/livez", "/readyz"};  // an orchestrator has no certificate to show
   out.parser.targetBytes = settings.maxTargetSize;
   out.parser.headerBytes = settings.maxHeaderSize;
   out.parser.headerCount = settings.maxHeaders;
@@ -46,6 +48,7 @@ http::ServerOptions consulServerOptions(const Settings& settings, std::shared_pt
   http::ServerOptions out = serverOptions(settings.http, settings.consul.tls ? std::move(tls) : nullptr);
   out.listen = toString(settings.consul.listen.value_or(Address{"localhost"}));
   out.alsoPlain = false;
+  out.plainPaths.clear();
   out.maxConnectionsPerSource = out.maxConnections;
   return out;
 }
@@ -56,8 +59,9 @@ std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
   try {
     return std::make_unique<http::HttpServer>(options, handlers);
   } catch (const http::ListenError& error) {
-    const bool inUse = error.reason() == http::ListenError::Reason::AddressInUse;
-    throw NodeFailure(inUse ? kExitAddressInUse : kExitConfiguration, where + error.what());
+    using Reason = http::ListenError::Reason;
+    const bool mayPass = error.reason() == Reason::AddressInUse || error.reason() == Reason::NotThere;
+    throw NodeFailure(mayPass ? kExitAddressInUse : kExitConfiguration, where + error.what());
   }
 }
 
@@ -71,8 +75,11 @@ std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinat
         },
         [&coordinator] { return dns::Zone::changedAt(*coordinator.state()); });
   } catch (const std::system_error& error) {
-    const bool inUse = error.code() == std::errc::address_in_use;
-    throw NodeFailure(inUse ? kExitAddressInUse : kExitConfiguration, where + error.code().message());
+    const bool mayPass =
+        error.code() == std::errc::address_in_use || error.code() == std::errc::address_not_available;
+    throw NodeFailure(mayPass ? kExitAddressInUse : kExitConfiguration, where + error.code().message());
+  } catch (const net::LookupError& error) {
+    throw NodeFailure(kExitAddressInUse, where + error.what());
   } catch (const std::runtime_error& error) {
     throw NodeFailure(kExitConfiguration, error.what());
   }

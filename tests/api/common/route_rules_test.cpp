@@ -16,12 +16,18 @@ using testing::StartsWith;
 const std::map<std::string, std::string> kRules = {
     {"GET /health", "nothing"},
     {"GET /ready", "nothing"},
+    {"GET /livez", "nothing"},
+    {"GET /readyz", "nothing"},
+    {"GET /openapi.yaml", "nothing"},
+    {"GET /v1/openapi.yaml", "nothing"},
     {"POST /join", "another node"},
     {"GET /v1/status", "nodes=read or another node"},
 
     {"GET /cluster", "nodes=read"},
     {"GET /nodes", "nodes=read"},
     {"GET /partitions", "nodes=read"},
+    {"GET /v1/nodes", "nodes=read"},
+    {"GET /v1/partitions", "nodes=read"},
     {"GET /partitions/stats", "nodes=read"},
     {"GET /health/detailed", "nodes=read"},
     {"GET /metrics", "nodes=read"},

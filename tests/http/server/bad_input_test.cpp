@@ -131,12 +131,9 @@ TEST_F(BadInput, UnknownHttpVersionIsAnswered505) {
   expectRefused("GET /hello HTTP/2.0\r\nHost: a\r\n\r\n", 505);
 }
 
-TEST_F(BadInput, PutWithoutLengthIsAnswered411) { expectRefused(put(""), 411); }
-
-TEST_F(BadInput, PostWithoutLengthIsAnswered411) {
-  const std::string request = "POST /store/a HTTP/1.1\r\nHost: a\r\n\r\n";
-  expectRefused(request, 411);
-  EXPECT_THAT(exchange(server_.port(), request).body, testing::HasSubstr("curl -d ''"));
+TEST_F(BadInput, ARequestWithoutLengthHasAnEmptyBody) {
+  EXPECT_EQ(exchange(server_.port(), "PUT /store/a HTTP/1.1\r\nHost: a\r\n\r\n").status, 200);
+  EXPECT_EQ(server_.handler().stored().at("a"), "");
 }
 
 TEST_F(BadInput, UnknownMethodIsAnswered501) {

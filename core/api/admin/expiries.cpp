@@ -1,0 +1,70 @@
+#include "api/admin/expiries.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace clusterkit::http {
+namespace {
+
+std::chrono::seconds timeLeft(const facade::CertificateEnd& certificate, WallTime now) {
+  return certificate.ends - std::chrono::floor<std::chrono::seconds>(now);
+}
+
+// Nothing while access is open, or a token never ends. 0: none is left.
+std::optional<std::chrono::seconds> administrationLeft(const ClusterState& state, WallTime now) {
+  if (!state.accessClosed) return std::nullopt;
+  const WallTime until = administeredUntil(state.tokens, now).value_or(now);
+  if (until == WallTime::max()) return std::nullopt;
+  return std::chrono::ceil<std::chrono::seconds>(until - now);
+}
+
+void endExpiry(JsonText& json, std::chrono::seconds left, std::chrono::seconds warning) {
+  json.field("seconds_left", static_cast<std::uint64_t>(std::max(left, std::chrono::seconds()).count()));
+  json.flag("soon", left <= warning).endObject();
+}
+
+}  // namespace
+
+void writeExpiries(JsonText& json, const std::vector<facade::CertificateEnd>& certificates,
+                   const ClusterState& state, WallTime now) {
+  const auto token = administrationLeft(state, now);
+  if (certificates.empty() && !token) return;
+  json.key("expiries").beginArray();
+  for (const facade::CertificateEnd& one : certificates) {
+    json.beginObject().field("what", one.kind).field("port", one.port);
+    if (!one.name.empty()) json.field("name", one.name);
+    endExpiry(json, timeLeft(one, now),
+              std::min<std::chrono::seconds>((one.ends - one.begins) / 5, kCertificateWarning));
+  }
+  if (token) endExpiry(json.beginObject().field("what", "admin_token"), *token, kTokenWarning);
+  json.endArray();
+}
+
+std::vector<MetricFamily> expiryMetrics(const std::vector<facade::CertificateEnd>& certificates,
+                                        const ClusterState& state, WallTime now) {
+  const auto sample = [](std::vector<MetricFamily::Label> labels, std::chrono::seconds time) {
+    return MetricFamily::Sample{std::move(labels), static_cast<double>(time.count()), 0, {}};
+  };
+  constexpr auto kGauge = MetricFamily::Type::Gauge;
+  MetricFamily left{
+      "clusterkit_certificate_seconds_left",
+      "Until this node's certificate ends, or the first of its authorities; negative after that.",
+      kGauge,
+      {}};
+  MetricFamily life{"clusterkit_certificate_lifetime_seconds", "From its beginning to its end.", kGauge, {}};
+  for (const facade::CertificateEnd& one : certificates) {
+    left.samples.push_back(sample({{"port", one.port}, {"kind", one.kind}}, timeLeft(one, now)));
+    life.samples.push_back(sample({{"port", one.port}, {"kind", one.kind}}, one.ends - one.begins));
+  }
+  std::vector<MetricFamily> all;
+  if (!certificates.empty()) all = {std::move(left), std::move(life)};
+  if (const auto token = administrationLeft(state, now))
+    all.push_back({"clusterkit_admin_token_seconds_left",
+                   "Until the last token with the rule admin=write ends, while access is closed.",
+                   kGauge,
+                   {sample({}, *token)}});
+  return all;
+}
+
+}  // namespace clusterkit::http

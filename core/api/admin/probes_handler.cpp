@@ -1,0 +1,73 @@
+// GET /livez, /readyz: about this node alone. They are served without TLS and token, so they tell nothing else.
+#include "api/admin/routes.hpp"
+#include "api/common/api_answers.hpp"
+#include "base/units.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::chrono::seconds kSilenceUntilDead{30};  // WatchdogSec of the Debian package
+constexpr std::chrono::seconds kSilenceUntilUnready{5};
+constexpr int kTimesLongerAtWork = 4;  // for a loop that computes, with a large state for example
+
+void answerProbe(Call& call, const char* field, const std::string& problem) {
+  JsonText json;
+  json.beginObject().flag(field, problem.empty());
+  if (!problem.empty()) json.field("message", problem);
+  Response response = jsonResponse(json.endObject().take());
+  if (!problem.empty()) {
+    response.status = 503;
+    response.with("Retry-After", "1");
+  }
+  call.responder.respond(std::move(response));
+}
+
+std::string silenceText(const LoopPulse& pulse) {
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(pulse.silence).count();
+  return "the node loop has been " + std::string(pulse.computes ? "busy with one task" : "blocked") +
+         " for " + std::to_string(seconds) + " s";
+}
+
+Duration allowedSilence(const Query& query) {
+  const auto text = query.text("silence");
+  if (!text) return kSilenceUntilDead;
+  const auto time = parseDuration(*text);
+  if (!time || *time < std::chrono::seconds(1) || *time > std::chrono::hours(1))
+    refuseRequest("silence: allowed is a time from 1s to 1h");
+  return *time;
+}
+
+void probeLife(const Cluster& api, Call& call) {
+  const Duration allowed = allowedSilence(Query(call.request.query, {"silence"}));
+  const LoopPulse pulse = api.local.pulse();
+  const bool hangs = pulse.silence > allowed * (pulse.computes ? kTimesLongerAtWork : 1);
+  answerProbe(call, "live", hangs ? silenceText(pulse) : "");
+}
+
+std::string whyCannotServe(const Cluster& api) {
+  if (const LoopPulse pulse = api.local.pulse(); pulse.silence > kSilenceUntilUnready)
+    return silenceText(pulse);
+  const auto state = api.reader.state();
+  // The reasons of /ready name other nodes and their addresses.
+  return whyNotReady(*state, state->partitions->partitionCount(), *api.reader.membership(), api.local.node())
+             ? "this node cannot serve now; GET /ready says why"
+             : "";
+}
+
+void probeReadiness(const Cluster& api, Call& call) {
+  const Query none(call.request.query, {});
+  answerProbe(call, "ready", whyCannotServe(api));
+}
+
+}  // namespace
+
+void addProbeRoutes(Router& router, const Backends& backends) {
+  const Cluster& api = backends.cluster;
+  router.add(
+      {Method::get, "/livez", RequiredAccess::nothing(), 0, [&api](Call& call) { probeLife(api, call); }});
+  router.add({Method::get, "/readyz", RequiredAccess::nothing(), 0,
+              [&api](Call& call) { probeReadiness(api, call); }});
+}
+
+}  // namespace clusterkit::http

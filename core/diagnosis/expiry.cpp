@@ -1,0 +1,66 @@
+#include "diagnosis/expiry.hpp"
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "base/text.hpp"
+
+namespace clusterkit::diagnosis {
+namespace {
+
+std::string whenText(std::uint64_t seconds) {
+  constexpr std::uint64_t kMinute = 60, kHour = 60 * kMinute, kDay = 24 * kHour;
+  if (seconds == 0) return " has ended";
+  if (seconds < 2 * kMinute) return " ends in " + std::to_string(seconds) + " s";
+  if (seconds < 2 * kHour) return " ends in " + std::to_string(seconds / kMinute) + " minutes";
+  if (seconds < 2 * kDay) return " ends in " + std::to_string(seconds / kHour) + " hours";
+  return " ends in " + std::to_string(seconds / kDay) + " days";
+}
+
+// What several nodes tell alike.
+struct SharedExpiry {
+  ExpiryAnswer first;  // to end
+  std::vector<std::string> nodes;
+
+  std::string text() const {
+    const std::string when = whenText(first.secondsLeft);
+    if (first.what == "admin_token") return "the last token with the rule admin=write" + when;
+    if (first.what == "certificate") return "the " + first.port + " certificate of " + joined(nodes) + when;
+    return (first.name.empty() ? "an authority" : "the authority " + inQuotes(first.name)) + " of the " +
+           first.port + " port of " + joined(nodes) + when;
+  }
+  std::string remedy() const {
+    if (first.what == "certificate") return "replace its files, which needs no restart";
+    if (first.what != "admin_token") return "renew it, or move to another authority and remove this one";
+    return first.secondsLeft == 0 ? "make another one with the file operator.token of a node"
+                                  : "make another one with clusterkit token new";
+  }
+};
+
+}  // namespace
+
+std::optional<Subject> expiryOf(const ClusterAnswer& cluster) {
+  std::map<std::tuple<std::string, std::string, std::string, bool>, SharedExpiry> all;
+  for (const NodeAnswer& node : cluster.nodes) {
+    for (const ExpiryAnswer& one : node.expiries) {
+      SharedExpiry& shared =
+          all[{one.what, one.port, one.what == "certificate" ? node.id : one.name, one.soon}];
+      if (shared.nodes.empty() || one.secondsLeft < shared.first.secondsLeft) shared.first = one;
+      shared.nodes.push_back(node.id);
+    }
+  }
+  Subject subject{"expiry", "", {}};
+  const SharedExpiry* next = nullptr;
+  for (const auto& [key, shared] : all) {
+    if (next == nullptr || shared.first.secondsLeft < next->first.secondsLeft) next = &shared;
+    if (shared.first.soon)
+      subject.findings.push_back(shared.text() + ": " + shared.remedy() + " (docs/security.md)");
+  }
+  if (next == nullptr) return std::nullopt;
+  subject.summary = next->text();
+  return subject;
+}
+
+}  // namespace clusterkit::diagnosis

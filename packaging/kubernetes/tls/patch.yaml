@@ -1,0 +1,22 @@
+# A JSON patch for statefulset.yaml: TLS and a secret, from the Secret `clusterkit`. docs/container.md makes it.
+- op: add
+  path: /spec/template/spec/containers/0/env/-
+  value: {name: CLUSTERKIT_HTTP_TLS_CERTIFICATE, value: /secrets/$(CLUSTERKIT_NODE_ID).pem}
+- op: add
+  path: /spec/template/spec/containers/0/env/-
+  value: {name: CLUSTERKIT_HTTP_TLS_KEY, value: /secrets/$(CLUSTERKIT_NODE_ID).key}
+- op: add
+  path: /spec/template/spec/containers/0/env/-
+  value: {name: CLUSTERKIT_HTTP_TLS_AUTHORITIES, value: /secrets/authority.pem}
+- op: add
+  path: /spec/template/spec/containers/0/env/-
+  value: {name: CLUSTERKIT_HTTP_TLS_CLIENTS, value: optional}
+- op: add
+  path: /spec/template/spec/containers/0/env/-
+  value: {name: CLUSTERKIT_CLUSTER_SECRET_FILE, value: /secrets/cluster.secret}
+- op: add
+  path: /spec/template/spec/containers/0/volumeMounts/-
+  value: {name: secrets, mountPath: /secrets, readOnly: true}
+- op: add
+  path: /spec/template/spec/volumes
+  value: [{name: secrets, secret: {secretName: clusterkit, defaultMode: 288}}]  # 0440
