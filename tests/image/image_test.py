@@ -1,14 +1,15 @@
 """The image, run as packaging/kubernetes and compose.yaml say: image_test.py IMAGE FOLDER."""
 
 import os
+import pathlib
 import subprocess
 import sys
+import tempfile
 import unittest
 
-import yaml
 from client import ask, eventually
 from containers import HERE, Containers
-from manifests import PodTemplate
+from manifests import PodTemplate, compose_services
 
 IMAGE, FOLDER = sys.argv[1:]
 
@@ -36,6 +37,28 @@ class Image(unittest.TestCase):
         for address in addresses:
             self.assertEqual(ask(address, "GET", "/v1/kv/greeting").text(), "hello")
 
+    def make_secrets(self, holders, group, mode):
+        """Returns a folder with the folder `secrets`, made by the command in the image."""
+        folder = tempfile.mkdtemp(dir=FOLDER)
+        script = f"cd /mnt && clusterkit new certificates secrets {' '.join(holders)}"
+        script += " && clusterkit new secret secrets/cluster.secret"
+        self.containers.call("run", "--rm", *HERE, "--user=0", f"--volume={folder}:/mnt", IMAGE, "sh", "-c", script)
+        os.chmod(f"{folder}/secrets", 0o755)
+        for file in pathlib.Path(folder, "secrets").iterdir():
+            os.chown(file, 0, group)
+            file.chmod(mode)
+        return folder
+
+    def close_access(self, name):
+        def succeeds(*words):
+            return self.containers.succeeds(name, "entrypoint", "clusterkit", *words)
+
+        operator = ("--token-file", "/data/operator.token")
+        self.eventually("there is a token", lambda: succeeds("token", "new", "root", "admin=write", "--replace"))
+        self.eventually("access is closed", lambda: succeeds(*operator, "access", "close"))
+        self.assertFalse(succeeds("nodes"))
+        self.assertTrue(succeeds(*operator, "nodes"))
+
 
 class Pods(Image):
     """Each has an address of its own on the loopback, where a pod would listen on all of its addresses."""
@@ -45,9 +68,10 @@ class Pods(Image):
         self.template = PodTemplate()
         self.names = self.template.names()
         self.addresses = {}
+        self.volumes = tempfile.mkdtemp(dir=FOLDER)
 
-    def start(self, name, address):
-        data = f"{FOLDER}/data-{name}"
+    def start(self, name, address, secrets=None):
+        data = f"{self.volumes}/data-{name}"
         if not os.path.exists(data):  # as the orchestrator prepares a volume for fsGroup
             os.mkdir(data)
             os.chown(data, 0, self.template.group)
@@ -56,7 +80,8 @@ class Pods(Image):
         self.addresses[name] = f"{address}:{port}"
         environment = {**self.template.environment(name), "CLUSTERKIT_HTTP_LISTEN": self.addresses[name]}
         host = self.template.host(name)
-        self.containers.start(name, host, address, environment, self.template.options(name, data))
+        options = self.template.options(name, {"data": data, "secrets": secrets})
+        self.containers.start(name, host, address, environment, options)
 
     def expect_ready(self):
         for kind in ("startupProbe", "livenessProbe", "readinessProbe"):
@@ -73,6 +98,18 @@ class Pods(Image):
     def has_all_copies(self):
         partitions = ask(self.addresses[self.names[0]], "GET", "/partitions").json()["partitions"]
         return all(len(one["replica_nodes"]) == 2 and one["state"] == "active" for one in partitions)
+
+    def test_pass_their_probes_with_tls_and_closed_access(self):
+        self.template = PodTemplate(secured=True)
+        [volume] = self.template.pod["volumes"]
+        holders = [f"{name}={self.template.host(name)}" for name in self.names]
+        folder = self.make_secrets(holders, self.template.group, volume["secret"]["defaultMode"])
+        for number, name in enumerate(self.names, 1):
+            self.start(name, f"127.0.5.{number}", f"{folder}/secrets")
+        self.expect_ready()
+        self.close_access(self.names[0])
+        self.expect_ready()
+        self.assertFalse(answers(self.addresses[self.names[0]], "/nodes"))
 
     def test_keep_their_place_when_their_addresses_change(self):
         for number, name in enumerate(self.names, 1):
@@ -99,8 +136,24 @@ class Pods(Image):
 class ComposeFile(Image):
     def setUp(self):
         super().setUp()
-        with open("compose.yaml", encoding="utf-8") as file:
-            self.services = yaml.safe_load(file)["services"]
+        self.services = compose_services()
+
+    def test_builds_each_image_once(self):
+        built = [one["image"] for one in self.services.values() if "build" in one]
+        self.assertEqual(sorted(built), ["clusterkit", "clusterkit-etcd"])
+
+    def test_starts_healthy_nodes_with_tls_and_closed_access(self):
+        services, group = compose_services(secured=True), 4711
+        folder = self.make_secrets(services, group, 0o640)
+
+        def options_of(service):
+            files = [f"--volume={folder}/{one}" for one in service["volumes"] if one.startswith("./")]
+            return [f"--group-add={group}", *files]
+
+        self.start(services, options_of)
+        self.expect_healthy(services)
+        self.close_access("node-1")
+        self.expect_healthy(services)
 
     def test_starts_three_nodes_that_are_one_cluster(self):
         self.expect_one_cluster({name: one for name, one in self.services.items() if "profiles" not in one})
@@ -116,18 +169,25 @@ class ComposeFile(Image):
         self.expect_one_cluster({name: one for name, one in self.services.items() if "profiles" in one})
         self.assertEqual(ask("127.0.4.1:8080", "GET", "/v1/status").json()["engine"]["name"], "etcd")
 
-    def expect_one_cluster(self, services):
+    def start(self, services, options_of=lambda _: []):
         addresses = []
         for number, (name, service) in enumerate(services.items(), 1):
             addresses.append(f"127.0.4.{number}:8080")
             environment = {**service["environment"], "CLUSTERKIT_HTTP_LISTEN": addresses[-1]}
-            options = ["--hostname", service["hostname"]]
+            options = ["--hostname", service["hostname"], *options_of(service)]
             self.containers.start(name, service["hostname"], f"127.0.4.{number}", environment, options)
+        return addresses
+
+    def expect_healthy(self, services):
         for name, service in services.items():
             test = service["healthcheck"]["test"]
             self.assertEqual(test[0], "CMD")
             self.eventually(f"{name} is healthy", lambda: self.containers.succeeds(name, *test[1:]))
             self.containers.call("healthcheck", "run", name)  # that of the image
+
+    def expect_one_cluster(self, services):
+        addresses = self.start(services)
+        self.expect_healthy(services)
         self.assertEqual(len(ask(addresses[0], "GET", "/nodes").json()["nodes"]), 3)
         self.expect_value_everywhere(addresses)
 

@@ -1,4 +1,4 @@
-"""The pods of packaging/kubernetes, as a container runtime gets them."""
+"""The pods of packaging/kubernetes and the services of compose.yaml, as a container runtime gets them."""
 
 import glob
 import re
@@ -6,14 +6,49 @@ import re
 import yaml
 
 
+def load(name):
+    with open(name, encoding="utf-8") as file:
+        return yaml.safe_load(file)
+
+
+def compose_services(secured=False):
+    """`secured`: only those that compose.tls.yaml adds to, merged as Compose does it."""
+    services = load("compose.yaml")["services"]
+    if not secured:
+        return services
+    merged = load("packaging/image/compose.tls.yaml")["services"]
+    for name, more in merged.items():
+        base = services[name]
+        merged[name] = base | more | {"environment": base["environment"] | more["environment"]}
+        merged[name]["volumes"] = base["volumes"] + more["volumes"]
+    return merged
+
+
+def apply_patch(document, patch):
+    """A JSON patch (RFC 6902) that only adds."""
+    for step in patch:
+        assert step["op"] == "add"
+        *way, last = step["path"].split("/")[1:]
+        place = document
+        for key in way:
+            place = place[int(key) if isinstance(place, list) else key]
+        if last == "-":
+            place.append(step["value"])
+        else:
+            assert last not in place
+            place[last] = step["value"]
+
+
 class PodTemplate:
-    def __init__(self):
+    def __init__(self, secured=False):
         self.kinds = {}
         for name in glob.glob("packaging/kubernetes/*.yaml"):
             with open(name, encoding="utf-8") as file:
                 for document in yaml.safe_load_all(file):
                     self.kinds.setdefault(document["kind"], []).append(document)
         [self.set] = self.kinds["StatefulSet"]
+        if secured:
+            apply_patch(self.set, load("packaging/kubernetes/tls/patch.yaml"))
         self.pod = self.set["spec"]["template"]["spec"]
         [self.container] = self.pod["containers"]
         self.group = self.pod["securityContext"]["fsGroup"]
@@ -38,12 +73,14 @@ class PodTemplate:
             values[entry["name"]] = value
         return values
 
-    def options(self, name, data):
-        """Those of `podman run`; `data` is the folder that stands for the claimed volume."""
+    def options(self, name, folders):
+        """Those of `podman run`; `folders` stand for the volumes, by their names."""
         pod, container = self.pod["securityContext"], self.container["securityContext"]
-        [mount] = self.container["volumeMounts"]
         options = ["--hostname", name, "--user", f"{pod['runAsUser']}:{pod['runAsGroup']}"]
-        options += ["--group-add", str(self.group), "--volume", f"{data}:{mount['mountPath']}"]
+        options += ["--group-add", str(self.group)]
+        for mount in self.container["volumeMounts"]:
+            mode = "ro" if mount.get("readOnly") else "rw"
+            options += ["--volume", f"{folders[mount['name']]}:{mount['mountPath']}:{mode}"]
         options += [f"--cap-drop={capability.lower()}" for capability in container["capabilities"]["drop"]]
         options += ["--read-only", "--read-only-tmpfs=false"] if container["readOnlyRootFilesystem"] else []
         options += [] if container["allowPrivilegeEscalation"] else ["--security-opt=no-new-privileges"]

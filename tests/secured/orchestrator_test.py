@@ -1,0 +1,118 @@
+"""Probes and variables of manifests, compose files and image, on nodes without containers."""
+
+import contextlib
+import ctypes
+import json
+import os
+import pathlib
+import re
+
+from client import eventually
+from manifests import PodTemplate, compose_services
+from nodes import NodeTest, run
+
+PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
+HEALTHCHECK = json.loads(re.search("^HEALTHCHECK.* CMD (.*)", pathlib.Path("Dockerfile").read_text(), re.MULTILINE)[1])
+PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT, ANY_KIND_OF_CHILD = 17, 0x4206, 0x4207, 0x40000000
+
+
+class Orchestrator(NodeTest):
+    def start_all(self, environments, mounts):
+        """`mounts` gives the file here for a path in the container of a node."""
+        nodes = [self.node(number) for number in range(1, len(environments) + 1)]
+        self.authority.file = str(self.folder / "secrets/authority.pem")
+        self.assertEqual(run("clusterkit", "new", "certificates", self.folder / "secrets", *environments).returncode, 0)
+        self.assertEqual(run("clusterkit", "new", "secret", self.folder / "secrets/cluster.secret").returncode, 0)
+        for node, (name, environment) in zip(nodes, environments.items()):
+            node.variables |= {key: mounts(name, value) if value.startswith("/") else value
+                               for key, value in environment.items()}
+            node.variables |= {"CLUSTERKIT_NODE_ID": name, "CLUSTERKIT_HTTP_ADVERTISE": node.address,
+                               "CLUSTERKIT_CLUSTER_SEEDS": ",".join(one.address for one in nodes)}
+            node.spawn("entrypoint")
+        for node in nodes:
+            node.await_ready()
+        return nodes
+
+    def expect_success(self, node, *command):
+        done = run(*command, environment=node.variables)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_finds_pods_well_with_tls_and_closed_access_also_while_a_partition_is_offline(self):
+        pod = PodTemplate(secured=True)
+        more = {"CLUSTERKIT_CLUSTER_REPLICATION_FACTOR": "1"}
+        nodes = self.start_all({name: pod.environment(name) | more for name in pod.names()},
+                               lambda _, path: f"{self.folder}{path}")
+        token = self.close_access(nodes[0])
+
+        def ask(path):
+            return nodes[0].ask(path, self.tls(), headers=token)
+
+        def primaries_of_the_last():
+            return ask("/partitions/stats").json()["partitions_per_node"].get(pod.names()[-1], 0)
+
+        eventually("the last pod has its share", lambda: primaries_of_the_last() > 20)
+        eventually("handoff is safe", lambda: nodes[0].ask("/v1/rebalance/settings", self.tls(), "PATCH",
+                                                           '{"handoff":"safe"}', token).status == 200)
+        nodes.pop().end()
+        eventually("a partition is offline", lambda: "no live primary" in ask("/ready").text())
+        for node in nodes:
+            for kind in PROBES:
+                eventually(f"the {kind} passes", lambda: node.passes(pod.probe(kind)[1]))
+        self.assertEqual(ask("/ready").status, 503)
+
+    def test_finds_the_nodes_of_compose_healthy_with_tls_and_closed_access(self):
+        services = compose_services(secured=True)
+
+        def mounted(name, path):
+            [source] = [one.split(":")[0] for one in services[name]["volumes"] if one.split(":")[1] == path]
+            return str(self.folder / source)
+
+        nodes = self.start_all({name: one["environment"] for name, one in services.items()}, mounted)
+        self.close_access(nodes[0])
+        for node, service in zip(nodes, services.values()):
+            check = service["healthcheck"]["test"][1:]
+            eventually("it is healthy", lambda: run(*check, environment=node.variables).returncode == 0)
+            self.expect_success(node, *HEALTHCHECK)
+
+    def test_needs_no_certificate_where_all_other_clients_do(self):
+        node = self.start(**self.tls_settings(clients="required"), http_advertise=self.node().address)
+        self.expect_success(node, *HEALTHCHECK)
+        self.expect_success(node, "entrypoint", "clusterkit", "wait", "30s")
+        for path in ("/ready", "/nodes", "/health/detailed", "/livez/../nodes"):
+            self.assertIn("this port speaks TLS", node.ask(path).text())
+        with contextlib.closing(node.connect()) as connection:
+            connection.connect()
+            connection.sock.sendall(b"GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET /nodes HTTP/1.1\r\nHost: a\r\n\r\n")
+            self.assertEqual(b"".join(iter(lambda: connection.sock.recv(65536), b"")).count(b"HTTP/1.1 "), 1)
+        node.end()
+        self.assertEqual(run(*HEALTHCHECK, environment=node.variables).returncode, 1)
+
+    def test_finds_a_node_without_a_cluster_alive_and_not_ready(self):
+        node = self.node(cluster_seeds=self.node(2).address)
+        node.spawn()
+        eventually("it lives", lambda: node.passes("/livez"))
+        self.assertEqual(node.ask("/readyz").status, 503)
+        self.assertEqual(run("entrypoint", "clusterkit-probe", "/readyz", environment=node.variables).returncode, 1)
+        self.assertEqual(node.ask("/livez?silence=0s").status, 400)
+
+    def test_finds_a_node_dead_while_its_loop_hangs(self):
+        node = self.start()
+        threads = pathlib.Path(f"/proc/{node.process.pid}/task").iterdir()
+        [loop] = [int(one.name) for one in threads if (one / "comm").read_text() == "ck-loop\n"]
+
+        def ptrace(request):
+            return ctypes.CDLL(None).ptrace(ctypes.c_long(request), ctypes.c_long(loop), None, None) == 0
+
+        if not ptrace(PTRACE_SEIZE):
+            self.skipTest("this machine does not let a test stop a thread of its child")
+        ptrace(PTRACE_INTERRUPT)
+        os.waitpid(loop, ANY_KIND_OF_CHILD)
+        try:
+            eventually("it is dead", lambda: node.ask("/livez?silence=1s").status == 503)
+            self.assertIn("the node loop has been", node.ask("/livez?silence=1s").json()["message"])
+            self.assertTrue(node.passes("/livez?silence=1h"))
+            eventually("it is not ready", lambda: not node.passes("/readyz"))
+        finally:
+            ptrace(PTRACE_DETACH)
+        eventually("it lives again", lambda: node.passes("/livez?silence=1s"))
+        node.await_ready()
