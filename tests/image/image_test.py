@@ -194,7 +194,7 @@ class ComposeFile(Image):
 
 class Programs(Image):
     def test_have_all_their_libraries(self):
-        files = ("/usr/local/bin/clusterkit* /usr/local/lib/clusterkit/clusterkit-sink"
+        files = ("/usr/local/bin/clusterkit /usr/local/bin/clusterkitd /usr/local/lib/clusterkit/clusterkit-sink"
                  " /usr/local/lib/clusterkit/plugins/*")
         libraries = self.containers.call("run", "--rm", *HERE, IMAGE, "sh", "-c", f"ldd {files}")
         self.assertNotIn("not found", libraries)
