@@ -54,11 +54,16 @@ clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends library da
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
-clusterkit_test(cli_test LABEL unit FOLDERS diagnosis cli/common cli/groups cli/remote cli/local SOURCES cli/usage_test.cpp
+clusterkit_test(cli_test LABEL unit FOLDERS diagnosis cli/output cli/common cli/groups cli/remote cli/values cli/local
+  SOURCES cli/usage_test.cpp cli/help_test.cpp
   LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support)
 target_include_directories(cli_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 add_test(NAME cli_shared_openssl COMMAND ${CMAKE_NM} --dynamic --undefined-only $<TARGET_FILE:clusterkit_cli>)
 set_tests_properties(cli_shared_openssl PROPERTIES LABELS unit PASS_REGULAR_EXPRESSION "X509_sign")
+foreach(name terminal stories)
+  add_test(NAME cli_${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_LIST_DIR}/cli/${name}_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(cli_${name} PROPERTIES LABELS e2e TIMEOUT 480)
+endforeach()
 
 # The same servers again, with threads that share the clients, and with limits that come while they run.
 foreach(suite http_server_test api_test values_test)

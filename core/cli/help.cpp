@@ -170,16 +170,13 @@ void printTopic(Printer& out, const std::vector<std::string>& topic) {
   printFamily(out, topic[0]);
 }
 
-// Scripts have always been able to set any key to any value. A person at a terminal wants help, and no write.
-std::optional<int> printHelpOfPut(const Named& put, Printer& out, Printer& error) {
-  if (!out.terminal().present) return std::nullopt;
-  printCommand(out, *put.command);
-  out.flush();
-  error.line();
-  error.line(
-      {"Nothing was written. To write this, type: clusterkit kv put -- " + put.rest[0] + " " + put.rest[1],
-       Tone::Warning});
-  return 2;
+// The key and value of a `kv put` that has --help or -h for one of them; empty for any other line.
+std::vector<std::string> dataOfPut(const Named& named) try {
+  const Command& command = *named.command;
+  if (std::string_view(command.name) != "kv put" || named.rest.size() < 2) return {};
+  return Arguments(command.name, command.syntax, command.words, named.rest).words();
+} catch (const UsageError&) {
+  return {};
 }
 
 }  // namespace
@@ -201,10 +198,17 @@ std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& 
     return asked ? 0 : 2;
   }
   if (!Arguments::wantHelp(named.command->syntax, named.rest)) return std::nullopt;
-  if (std::string_view(named.command->name) == "kv put" && named.rest.size() > 1)
-    return printHelpOfPut(named, out, error);
+  // A script must be able to set any key to any value. A person at a terminal wants help, and no write.
+  const std::vector<std::string> data = dataOfPut(named);
+  if (!data.empty() && !out.terminal().present) return std::nullopt;
   printCommand(out, *named.command);
-  return 0;
+  if (data.empty()) return 0;
+  out.flush();
+  std::string advice = "Nothing was written. To write this, type: clusterkit kv put --";
+  for (const std::string& word : data) advice += " " + word;
+  error.line();
+  error.line({advice, Tone::Warning});
+  return 2;
 }
 
 }  // namespace clusterkit::cli

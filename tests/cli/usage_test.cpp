@@ -3,6 +3,7 @@
 
 #include "base/text.hpp"
 #include "cli/invocation.hpp"
+#include "cli/table/habits.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -19,15 +20,43 @@ TEST(Commands, NoneHidesAnotherOne) {
   for (const Command& command : commands())
     EXPECT_THAT(outcomeOf(splitTrimmed(command.name, ' ')), testing::HasSubstr(command.name));
   EXPECT_EQ(outcomeOf({"rebalance", "settings"}), "rebalance settings");
-  EXPECT_EQ(outcomeOf({"kv", "take"}), "'kv take' is no command; see clusterkit help");
 }
 
-TEST(Commands, AreListedForTheirFirstWord) {
-  EXPECT_THAT(outcomeOf({"group"}), testing::HasSubstr("\n  group add GROUP"));
-  EXPECT_EQ(outcomeOf({"group", "--help"}), outcomeOf({"group"}));
-  EXPECT_THAT(outcomeOf({"kv"}), testing::HasSubstr("\n  kv get KEY"));
-  EXPECT_THAT(outcomeOf({"kv"}), testing::Not(testing::HasSubstr("group add")));
-  EXPECT_EQ(outcomeOf({"gro"}), "'gro' is no command; see clusterkit help");
+std::string outcomeOfLine(const std::string& line) { return outcomeOf(splitTrimmed(line, ' ')); }
+
+TEST(Commands, NameTheNearestWordForAWrongOne) {
+  EXPECT_EQ(outcomeOfLine("stauts"), "'stauts' is no command; did you mean status?");
+  EXPECT_EQ(outcomeOfLine("gruop lsit"), "'gruop lsit' is no command; did you mean group list?");
+  EXPECT_EQ(outcomeOfLine("kv gte a"), "'kv gte' is no command; did you mean kv get?");
+  EXPECT_EQ(outcomeOfLine("access clsoe"), "'access clsoe' is no command; did you mean access close?");
+  EXPECT_EQ(outcomeOfLine("export"), "'export' is no command; did you mean kv export?");
+  EXPECT_EQ(outcomeOfLine("xyzzy"), "'xyzzy' is no command; see clusterkit help");
+  EXPECT_THAT(outcomeOfLine("kv take"), testing::HasSubstr("kv has get, put"));
+  EXPECT_THAT(outcomeOfLine("drain n3 --dry-rn"), testing::HasSubstr("did you mean --dry-run?"));
+  EXPECT_THAT(outcomeOfLine("nodes -format=json"), testing::HasSubstr("did you mean --json?"));
+}
+
+TEST(Commands, TakeTheHabitsOfConsulAndEtcdctlOrNameOurs) {
+  for (const Habit& habit : otherNames()) {
+    const Command* command = commandNamedBy(splitTrimmed(habit.typed, ' ')).command;
+    ASSERT_NE(command, nullptr) << habit.typed;
+    EXPECT_EQ(command->name, habit.ours);
+  }
+  for (const Habit& habit : relatedNames()) {
+    EXPECT_THAT(outcomeOf(splitTrimmed(habit.typed, ' ')),
+                testing::EndsWith(std::string("help ").append(habit.ours)));
+    EXPECT_NE(commandNamedBy(splitTrimmed(habit.ours, ' ')).command, nullptr) << habit.ours;
+  }
+  using Typed = std::vector<std::string>;
+  EXPECT_EQ(inOurWords({"get", "app/", "--prefix"}), (Typed{"kv", "list", "app/", "--values"}));
+  EXPECT_EQ(inOurWords({"kv", "get", "-keys", "app/"}), (Typed{"kv", "list", "app/"}));
+  EXPECT_EQ(inOurWords({"kv", "del", "-recurse", "app/"}), (Typed{"kv", "delete", "app/", "--prefix"}));
+}
+
+TEST(Commands, TakeOneArgumentAloneForAKey) {
+  for (const char* verb : {"get", "delete"})
+    for (const char* key : {"-recurse", "--prefix", "--"})
+      EXPECT_THAT(invocationOf({"kv", verb, key}).arguments.words(), testing::ElementsAre(key));
 }
 
 TEST(Commands, SayWhereTheTasksOfAWorkerAreNamed) {

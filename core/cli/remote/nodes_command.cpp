@@ -6,6 +6,7 @@
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -58,12 +59,17 @@ void printCostOfDrain(const Session& session, const std::string& body) {
 void awaitDrain(const Session& session, const Arguments& arguments, const http::ClientAnswer& begun,
                 Duration longest) {
   const std::string& id = arguments.word(0);
-  std::uint64_t most = copiesOf(answerIn(checked(begun)));
+  const auto refusal = http::refusalIn(begun);
+  const bool mayHaveLeft = refusal && refusal->code == "illegal_transition";  // by an earlier drain
+  std::uint64_t most = mayHaveLeft ? 0 : copiesOf(answerIn(checked(begun)));
   const auto judge = [&](const http::ClientAnswer& response) -> std::optional<Standing> {
     const JsonBody node = answerIn(checked(response));
-    if (node.flag("drain_requested") == false) throw RequestRefused("the drain of " + id + " was taken back");
     const std::uint64_t left = copiesOf(node);
-    if (left == 0 && node.text("status") == "left") return std::nullopt;
+    const bool hasLeft = node.text("status") == "left";  // that ends the request
+    if (hasLeft && left == 0) return std::nullopt;
+    if (!hasLeft) checked(begun);
+    if (!hasLeft && node.flag("drain_requested") == false)
+      throw RequestRefused("the drain of " + id + " was taken back");
     most = std::max(most, left);
     return Standing{id + " is " + cell(node, "status") + " and has " + counted(left, "partition"),
                     most - left, most};
@@ -107,10 +113,8 @@ void drain(const Session& session, const Arguments& arguments) {
   const auto node = shownUnlessForPeople(session, checked(answer));
   if (!node) return;
   const std::string& id = arguments.word(0);
-  session.out.line(node->text("status") == "left"
-                       ? id + " has left"
-                       : id + " gives away " + counted(copiesOf(*node), "partition") +
-                             "; to follow it: clusterkit drain " + id + " --wait");
+  session.out.line(id + " gives away " + counted(copiesOf(*node), "partition") +
+                   "; to follow it: clusterkit drain " + id + " --wait");
 }
 
 void undrain(const Session& session, const Arguments& arguments) {

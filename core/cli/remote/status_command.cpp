@@ -74,10 +74,10 @@ Table statusForPeople(const JsonBody& status) {
   if (const auto engine = status.object("engine"); engine && engine->flag("up") == false)
     add("engine", {cell(*engine, "name") + ": " + cell(*engine, "message", "it does not answer"), Tone::Bad});
   if (const auto forming = status.object("forming"))
-    add("forming", {"waits for " + cell(*forming, "waits_for", "-"), Tone::Warning});
+    add("forming", {cell(*forming, "waits_for", "-"), Tone::Warning});
   if (const auto exposure = status.text("exposure")) add("exposure", {*exposure, Tone::Warning});
   for (const JsonBody& expiry : status.objects("expiries"))
-    add("expiry", {cell(expiry, "what") + " " + cell(expiry, "name") + ": " +
+    add("expiry", {cell(expiry, "what") + (expiry.has("port") ? " of " + cell(expiry, "port") : "") + ": " +
                        timeSpan(cell(expiry, "ends_at")).forPeople,
                    expiry.flag("soon") == true ? Tone::Warning : Tone::Plain});
   if (const auto problem = status.text("problem")) add("problem", {*problem, Tone::Bad});

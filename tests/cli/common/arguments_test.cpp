@@ -59,7 +59,26 @@ TEST(Arguments, LetKeysAndValuesLookLikeFlags) {
   const Arguments both = row.read({"--cas", "--cas", "--cas", "7"});
   EXPECT_THAT(both.words(), ElementsAre("--cas", "--cas"));
   EXPECT_EQ(both.value("--cas"), "7");
-  EXPECT_EQ(row.problemOf({"--cas", "7", "key"}), "usage: clusterkit do KEY [VALUE] [--cas VERSION]");
+}
+
+TEST(Arguments, AreReadFreelyWhenTheyDoNotFitLiterally) {
+  const Row row{"KEY [VALUE] [--cas VERSION]", Words::Keys};
+  for (const Typed& typed :
+       {Typed{"--cas", "7", "k", "-5"}, Typed{"k", "-5", "--cas=7"}, Typed{"-cas=7", "--", "k", "-5"}}) {
+    EXPECT_THAT(row.read(typed).words(), ElementsAre("k", "-5"));
+    EXPECT_EQ(row.read(typed).value("--cas"), "7");
+  }
+  EXPECT_THAT(row.read({"--", "--help"}).words(), ElementsAre("--help"));
+  EXPECT_THAT(row.read({"--", "value"}).words(), ElementsAre("--", "value"));
+  EXPECT_THAT(row.problemOf({"k", "v", "--cass", "7"}),
+              testing::StartsWith("'--cass' is no option: did you mean --cas?"));
+}
+
+TEST(Arguments, TakeATimeBehindAFlagOnlyIfThereIsOne) {
+  const Row row{"NODE [--wait [TIME]]"};
+  EXPECT_EQ(row.read({"--wait", "n1"}).value("--wait"), "");
+  EXPECT_EQ(row.read({"--wait", "5m", "n1"}).value("--wait"), "5m");
+  EXPECT_EQ(row.read({"10.0.0.1", "--wait"}).word(0), "10.0.0.1");
 }
 
 TEST(Arguments, TakeTheFirstArgumentAsAWordWhereTheRowSaysSo) {

@@ -52,6 +52,13 @@ TEST(CommandLine, TakesTheNodesOfAWorkerOnlyForAnAddressAmongThem) {
   EXPECT_THROW(nodesOf({"status"}, "a:1", "a:1,nowhere"), UsageError);
 }
 
+TEST(CommandLine, TakesSeveralAddressesFromTheLastOption) {
+  const Request request = parse({"--address", "a:1", "status", "--address", "b:1, c:1"});
+  EXPECT_EQ(request.address, "b:1");
+  EXPECT_THAT(request.nodes, ElementsAre("b:1", "c:1"));
+  EXPECT_THAT(refusalOf({"--address", "a:1,", "status"}), testing::StartsWith("an address is empty"));
+}
+
 TEST(CommandLine, TakesTheTokenThatStandsNearest) {
   const std::map<std::string, std::string> variables = {{"CLUSTERKIT_TOKEN", "t"},
                                                         {"CLUSTERKIT_TOKEN_FILE", "file"}};
@@ -68,7 +75,8 @@ TEST(CommandLine, LeavesKeysAndValuesThatLookLikeOptionsAlone) {
 TEST(CommandLine, NamesWhatIsMissing) {
   EXPECT_EQ(refusalOf({"--token-file"}), "--token-file needs FILE");
   EXPECT_EQ(refusalOf({"status", "--address"}), "--address needs HOST:PORT");
-  EXPECT_EQ(refusalOf({"--token", "t", "status"}), "'--token' is no option");
+  EXPECT_EQ(refusalOf({"--token", "t", "status"}), "'--token' is no option: did you mean --token-file?");
+  EXPECT_EQ(refusalOf({"-http-addr=a:1", "status"}), "'-http-addr' is no option: did you mean --address?");
 }
 
 }  // namespace

@@ -35,9 +35,9 @@ TEST_F(KvCommand, WithoutAValueStandardInputIsTheValue) {
 
 TEST_F(KvCommand, SaysWhatItTakes) {
   EXPECT_THAT(refusalOf<UsageError>("kv put", {"lock", "me", "now"}),
-              testing::StartsWith("usage: clusterkit kv put KEY [VALUE] [--cas VERSION] [--epoch N]"));
+              testing::StartsWith("usage: clusterkit kv put KEY [VALUE] [--cas VERSION] [--ttl TIME]"));
   EXPECT_THAT(refusalOf<UsageError>("kv delete", {"lock", "now"}),
-              testing::StartsWith("usage: clusterkit kv delete KEY [--cas VERSION] [--epoch N]"));
+              testing::StartsWith("usage: clusterkit kv delete KEY [--cas VERSION] [--prefix]"));
 }
 
 TEST_F(KvCommand, RefusesAFenceThatIsIncompleteOrTooNewForTheCluster) {

@@ -1,0 +1,204 @@
+"""The command as people use it, with real nodes: colors, several addresses, watching, waiting, exports."""
+from __future__ import annotations
+
+import base64
+import json
+import os
+import re
+import unittest
+from pathlib import Path
+
+from terminal_support import Response, Story, ask, eventually, free_port
+
+
+class Output(Story):
+    def test_has_colors_only_at_a_terminal_that_wants_them(self) -> None:
+        self.add_node()
+        self.assertIn(b"\x1b[32mactive\x1b[0m", self.at_terminal("nodes").out)
+        for plain in (self.at_terminal("nodes", NO_COLOR="1"), self.at_terminal("nodes", TERM="dumb"),
+                      self.at_terminal("nodes --json"), self.piped("nodes")):
+            self.assertIn(b"active", plain.out)
+            self.assertNotIn(b"\x1b", plain.out)
+
+    def test_stays_in_a_pipe_and_with_json_what_scripts_know(self) -> None:
+        node = self.add_node()
+        self.assertRegex(self.done("kv put a", b"x" * 2048), r'^\{"key":"a","version":\d+,"index":\d+\}\n$')
+        self.assertRegex(self.done("kv list"), r"^KEY  VERSION  SIZE\na +\d+ +2048\n$")
+        self.assertEqual(self.done("sessions"), "SESSION  NAME  TTL  NODE\n")
+        self.assertRegex(self.done("status"), r"^FIELD +VALUE\n(.*\n)*node\.id +n1\n")
+        for line, target in (("lookup a", "/v1/lookup?key=a"), ("rebalance show", "/v1/rebalance")):
+            body = ask(node.address, "GET", target)[1].decode() + "\n"
+            self.assertEqual(self.done(line), body)
+            self.assertEqual(self.at_terminal(line + " --json").text, body)
+
+    def test_of_kv_get_is_exact(self) -> None:
+        self.add_node()
+        value = b"\x1b[2J\xc2\x9b\xff\x00"
+        self.done("kv put a", value)
+        self.assertEqual(self.piped("kv get a").out, value)
+        self.assertEqual(self.at_terminal("kv get a").out, value)
+
+    def test_is_help_and_no_write_when_a_person_types_help_for_a_value(self) -> None:
+        self.add_node()
+        self.done("kv put a before")
+        asked = self.at_terminal("kv put a --help")
+        self.assertEqual(asked.code, 2)
+        self.assertRegex(asked.text, r"Example:(.*\n)*Nothing was written.*kv put -- a --help")
+        self.assertEqual(self.done("kv get a"), "before")
+        self.done("kv put a --help")
+        self.assertEqual(self.done("kv get a"), "--help")
+        self.assertEqual(self.at_terminal("kv put -- --help -h").code, 0)
+        self.assertEqual(self.done("kv get -- --help"), "-h")
+        self.assertIn("Example:", self.done("kv get --help"))
+
+    def test_is_drawn_anew_by_watch_also_after_an_outage(self) -> None:
+        node = self.add_node()
+        watching = self.begin("kv list --watch")
+        watching.until("no values")
+        node.kill()
+        watching.until("does not answer")
+        node.start()
+        self.done("wait")
+        self.done("kv import", json.dumps([{"key": f"k{n:02}", "value": ""} for n in range(30)]).encode())
+        watching.until(r"\x1b\[H(.*\n)*.*k18.*\n.*and 11 more lines")
+
+
+class Addresses(Story):
+    def test_go_on_to_the_next_node_and_send_a_write_once(self) -> None:
+        node, dead = self.add_node(), f"127.0.0.1:{free_port()}"
+        proxy = self.stand_in(lambda *_: (502, b"Bad Gateway"))
+        self.done(f"--address {dead},{proxy},{node.address} kv put a one")
+        self.assertEqual(self.piped("kv get a", CLUSTERKIT_ADDRESS=f"{dead}, {node.address}").text, "one")
+
+        def hang_up_after_a_write(method: str, target: str, body: bytes) -> Response | None:
+            response = ask(node.address, method, target, body)
+            return response if method == "GET" else None
+
+        unsure = self.piped(f"--address {self.stand_in(hang_up_after_a_write)},{node.address} kv put a two")
+        self.assertEqual(unsure.code, 1)
+        self.assertEqual(self.done("events 0 value_change").count("key=a "), 2)
+        self.assertEqual(self.piped(f"--address {node.address},nowhere status").code, 2)
+
+    def test_let_a_watch_outlive_its_node_without_a_gap(self) -> None:
+        node, broken = self.add_node(), list[bool]()
+        first = self.stand_in(lambda *request: None if broken else ask(node.address, *request))
+        watching = self.begin(f"--address {first},{node.address} watch --prefix app/")
+        watching.until("waiting for changes")
+        broken.append(True)
+        for line in ("put app/a 1", "put other 2", "put app/b 3 --ttl 1ms", "del app/a"):
+            self.done(line)
+        watching.until(r"set +app/a = 1(.*\n)*.*set +app/b = 3(.*\n)*.*deleted +app/a")
+        watching.until("expired +app/b")
+        self.assertIn(b"asking again", watching.seen)
+        self.assertNotIn(b"other", watching.seen)
+
+
+class Waits(Story):
+    def report_copies(self) -> bool:
+        present = self.nodes[0].json("/v1/rebalance")["rebalance"]
+        for handoff in present["handoffs"] if present else []:
+            for node in handoff["waiting"]:
+                ask(self.nodes[0].address, "POST", f"/v1/partitions/{handoff['partition']}/ready", {"node": node})
+        return present is None
+
+    def test_show_what_a_rebalance_and_a_drain_wait_for(self) -> None:
+        self.add_node({"rebalance.handoff": "acknowledged", "cluster.replication_factor": "1"})
+        self.add_node()
+        moving = self.begin("rebalance show --watch")
+        moving.until(r"is running: 0 of 4 partitions moved(.*\n)*.*partition-\d +n2, n1 +n2")
+        late = self.piped("rebalance --wait 200ms")
+        self.assertEqual((late.code, late.out), (1, b""))
+        self.assertRegex(late.error.decode(), r"^clusterkit: the rebalance goes on after 200ms: .* waits for n2\n$")
+        waiting = self.begin("rebalance show --wait")
+        waiting.until(r"\[\.{20}\] 0 of 4 partitions moved")
+        eventually(self.report_copies)
+        self.assertEqual(waiting.finish().code, 0)
+
+        self.assertIn(b"the drain goes on after 0s: n2 is draining", self.piped("drain n2 --wait 0s").error)
+        draining = self.begin("drain n2 --wait")
+        draining.until("n2 is draining and has 4 partitions")
+        eventually(lambda: self.report_copies() and draining.process.poll() is not None)
+        self.assertRegex(draining.finish().text, r"\r\x1b\[Kn2 has left and owns nothing: you can stop it\n$")
+        self.assertEqual(json.loads(self.done("drain n2 --wait"))["status"], "left")
+
+    def test_fail_when_somebody_takes_the_work_back(self) -> None:
+        self.add_node({"rebalance.handoff": "acknowledged"})
+        self.add_node()
+        eventually(lambda: self.nodes[0].json("/v1/rebalance")["state"] == "running")
+        waiting = self.begin("rebalance --wait")
+        waiting.until("waits for n2")
+        self.done("rebalance cancel")
+        self.assertEqual(waiting.finish().code, 1)
+        draining = self.begin("drain n1 --wait")
+        draining.until("n1 is draining")
+        self.done("undrain n1")
+        self.assertRegex(draining.finish().text, "the drain of n1 was taken back")
+
+    def test_follow_a_change_of_the_store_in_the_data_folder(self) -> None:
+        node = self.add_node()
+        self.assertIn(b"runs with the store sqlite", self.piped("store wait other --wait 0s").error)
+        node.kill()
+        record = node.folder / "folder.json"
+        before = record.read_text()
+        record.write_text(json.dumps({**json.loads(before), "leftovers": ["store-other.data"]}))
+        (node.folder / "store-other.data").mkdir()
+        (node.folder / "store-other.data" / "part").write_bytes(bytes(4096))
+        self.begin("store wait other n1").until(r"\] copies and verifies: other has 4\.0 KiB, sqlite ")
+        waiting = self.begin("store wait sqlite n1")
+        waiting.until("does not answer")
+        node.start()
+        self.assertRegex(waiting.finish().text, "is ready, with the store sqlite")
+
+
+class Values(Story):
+    def test_come_back_from_an_export_with_their_bytes_and_ttls(self) -> None:
+        self.add_node()
+        large = os.urandom(1 << 20)
+        self.done("kv put app/large", large)
+        self.done("kv put app/ü '' --ttl 1h")
+        many = [{"key": f"n/{n}", "flags": n % 2, "value": base64.b64encode(b"%d" % n).decode()} for n in range(5100)]
+        (self.folder / "consul.json").write_text(json.dumps(many, indent="\t"))
+        imported = self.piped("kv import -prefix=app/ @consul.json")
+        self.assertEqual(imported.text, "imported 5100 values\n")
+        self.assertIn(b"the flags of 2550 values are not imported", imported.error)
+        export = self.done("kv export app/")
+        self.assertEqual(json.loads(export)[-1], {"key": "app/ü", "flags": 0, "value": "", "ttl": "1h"})
+        self.assertEqual(self.piped("kv delete --prefix ''").code, 2)
+        self.assertEqual(json.loads(self.done("kv delete -recurse app/"))["deleted"], 5102)
+        self.assertEqual(json.loads(self.done("kv export")), [])
+        self.assertEqual(self.piped("kv import", export[:-3].encode()).code, 2)
+        self.done("kv import", export.encode())
+        self.assertEqual(self.done("kv export app/"), export)
+        self.assertEqual(self.piped("kv get app/large").out, large)
+
+    def test_change_together_or_not_at_all(self) -> None:
+        self.add_node()
+        version = json.loads(self.done("kv put a one"))["version"]
+        lines = f'mod("a") = "{version}"\ncreate("b") = "0"\n\nput b "two words"\ndel a\n'.encode()
+        self.done("txn", lines)
+        self.assertRegex(self.done("get '' --prefix"), r"VALUE\nb +\d+ +9 +two words\n$")
+        again = self.piped("txn", lines)
+        self.assertEqual(again.code, 1)
+        self.assertIn(b"version_conflict", again.error)
+        read = json.loads(self.done("txn --json", b'{"then":[{"get":"b"}]}'))
+        self.assertEqual(read["results"][0]["value"], "two words")
+
+
+class Lock(Story):
+    def test_ends_its_command_by_a_clock_that_goes_on_during_a_suspend(self) -> None:
+        self.add_node()
+        holder = self.begin("lock job -- sh -c 'echo supervisor $PPID.; exec sleep 600'")
+        holder.until(r"supervisor \d+\.")
+        descriptors = Path("/proc") / re.findall(r"supervisor (\d+)", holder.seen.decode())[0] / "fdinfo"
+
+        def clocks() -> list[str]:
+            try:
+                return re.findall(r"clockid: (\d+)", "".join(one.read_text() for one in descriptors.iterdir()))
+            except FileNotFoundError:  # it is closing what it has inherited
+                return []
+
+        eventually(lambda: clocks() == ["7"])  # CLOCK_BOOTTIME
+
+
+if __name__ == "__main__":
+    unittest.main()
