@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <chrono>
 #include <sstream>
+#include <string_view>
 #include <thread>
 #include <utility>
 
 #include "cli/common/arguments.hpp"
+#include "cli/output/printable.hpp"
 #include "cli/output/words.hpp"
 
 namespace clusterkit::cli {
@@ -34,7 +36,22 @@ Look lookOnce(const Terminal& terminal, bool isFirst, const std::function<void(P
   return {text.str(), {}};
 }
 
-// In one write, with long lines cut by the terminal. So Ctrl-C leaves nothing to restore.
+// A printer's line, whose only escape sequences are colors.
+std::string cutLine(std::string_view line, std::size_t columns) {
+  std::string out;
+  for (;;) {
+    const std::string_view words = line.substr(0, line.find('\x1b'));
+    if (columnsOf(words) > columns)
+      return out + cutToColumns(words, columns) + (out.empty() ? "" : "\x1b[0m");
+    if (words.size() == line.size()) return out.append(words);
+    const std::size_t length = line.find('m', words.size()) + 1;
+    out += line.substr(0, length);
+    line.remove_prefix(length);
+    columns -= columnsOf(words);
+  }
+}
+
+// It sets no mode of the terminal, so Ctrl-C leaves nothing to restore.
 std::string frameOf(const Look& look, const Terminal& terminal) {
   std::ostringstream whole;
   Printer printer(whole, terminal);
@@ -44,13 +61,15 @@ std::string frameOf(const Look& look, const Terminal& terminal) {
   const std::size_t room = std::max<std::size_t>(terminal.rows, 5) - 3;  // the cursor needs a line, too
   const auto count = static_cast<std::size_t>(std::ranges::count(look.text, '\n'));
   std::size_t end = 0;
-  for (std::size_t lines = count > room ? room - 1 : count; lines > 0; --lines)
+  for (std::size_t left = count > room ? room - 1 : count; left > 0; --left)
     end = look.text.find('\n', end) + 1;
   whole << look.text.substr(0, end);
   if (count > room) printer.line({"and " + counted(count - room + 1, "more line"), Tone::Faint});
-  std::string frame = "\x1b[?7l\x1b[H\x1b[K";
-  for (const char c : whole.str()) c == '\n' ? frame += "\n\x1b[K" : frame += c;
-  return frame + "\x1b[J\x1b[?7h";
+  std::istringstream lines(whole.str());
+  std::string frame = "\x1b[H";
+  for (std::string line; std::getline(lines, line);)
+    frame += cutLine(line, terminal.columns - 1) + "\x1b[K\n";
+  return frame + "\x1b[J";
 }
 
 }  // namespace

@@ -59,8 +59,8 @@ class Output(Story):
         watching.until("does not answer")
         node.start()
         self.done("wait")
-        self.done("kv import", json.dumps([{"key": f"k{n:02}", "value": ""} for n in range(30)]).encode())
-        watching.until(r"\x1b\[H(.*\n)*.*k18.*\n.*and 11 more lines")
+        self.done("kv import", json.dumps([{"key": f"k{n:02}" * 40, "value": ""} for n in range(30)]).encode())
+        watching.until(r"\x1b\[H(.*\n)*(k18){32}\.\.\.\x1b\[K\r\nand 11 more lines")
 
 
 class Addresses(Story):
@@ -143,7 +143,7 @@ class Waits(Story):
         record.write_text(json.dumps({**json.loads(before), "leftovers": ["store-other.data"]}))
         (node.folder / "store-other.data").mkdir()
         (node.folder / "store-other.data" / "part").write_bytes(bytes(4096))
-        self.begin("store wait other n1").until(r"\] copies and verifies: other has 4\.0 KiB, sqlite ")
+        self.begin("store wait other n1").until(r"\] has copied 4\.0 KiB of about ")
         waiting = self.begin("store wait sqlite n1")
         waiting.until("does not answer")
         node.start()

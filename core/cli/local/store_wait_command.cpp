@@ -47,9 +47,7 @@ class ChangeInFolder {
     copiedAt_ = now;
     const auto place = placeOf(folder_, *record);
     const std::uint64_t done = bytesBelow(folder_ / draft), old = place ? bytesBelow(folder_ / *place) : 0;
-    return Standing{"copies and verifies: " + wanted_ + " has " + sizeInWords(done) + ", " + record->store +
-                        " " + sizeInWords(old),
-                    done, old};
+    return Standing{"has copied " + sizeInWords(done) + " of about " + sizeInWords(old), done, old};
   }
 
  private:

@@ -50,6 +50,18 @@ std::string adminActionOf(const JsonBody& event) {
   return text + changes;
 }
 
+Span healthChangeOf(const JsonBody& event) {
+  const auto partitions = [&event](const char* field, const char* state) {
+    const std::uint64_t count = event.number(field).value_or(0);
+    return count == 0 ? "" : ", " + counted(count, "partition") + state;
+  };
+  return {cell(event, "status") + ": " + cell(event, "healthy_nodes") + " of " +
+              counted(event.number("total_nodes").value_or(0), "node") + " well" +
+              partitions("partitions_offline", " offline") +
+              partitions("partitions_under_replicated", " short of copies"),
+          stateSpan(cell(event, "status")).tone};
+}
+
 // Empty for a type that this version does not know.
 Span sentenceOf(const JsonBody& event) {
   const std::string type = cell(event, "type"), change = cell(event, "change");
@@ -75,10 +87,7 @@ Span sentenceOf(const JsonBody& event) {
   if (type == "partition_ready") return field("partition_id") + ": " + nodeOfEvent(event) + " has its copy";
   if (type == "partition_released")
     return field("partition_id") + ": " + nodeOfEvent(event) + " is no owner any more";
-  if (type == "cluster_health_change")
-    return {field("status") + ": " + field("healthy_nodes") + " of " +
-                counted(event.number("total_nodes").value_or(0), "node") + " well",
-            stateSpan(field("status")).tone};
+  if (type == "cluster_health_change") return healthChangeOf(event);
   if (type == "value_change")
     return field("key") + " " + change +
            (change == "set" ? ", " + sizeInWords(event.number("size").value_or(0)) : "");

@@ -1,4 +1,5 @@
 // `clusterkit status` and `clusterkit plugins`: what the asked node is.
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -101,10 +102,14 @@ void plugins(const Session& session, const Arguments&) {
   const auto answer = shown(session, checked(session.client.get("/v1/plugins")));
   if (!answer) return;
   const std::vector<JsonBody> all = answer->objects("plugins");
-  std::vector<Column> columns{{"KIND", "kind"},       {"PLUGIN", "id"},
-                              {"VERSION", "version"}, {"STATE", "state", Column::State},
-                              {"FILE", "file"},       {"SINK", "instance"}};
-  if (session.forPeople()) std::swap(columns[4], columns[5]);  // the long column comes last
+  std::vector<Column> columns{{"KIND", "kind"},
+                              {"PLUGIN", "id"},
+                              {"VERSION", "version"},
+                              {"STATE", "state", Column::State},
+                              {"FILE", "file"}};
+  // For people the long column comes last.
+  if (std::ranges::any_of(all, [](const JsonBody& plugin) { return plugin.text("kind") == "sink"; }))
+    columns.insert(columns.end() - (session.forPeople() ? 1 : 0), {"SINK", "instance"});
   session.out.table(tableOf(all, columns));
   if (!session.forPeople()) return;
   for (const JsonBody& plugin : all)
