@@ -151,26 +151,67 @@ std::vector<Command> lockRows() {
   };
 }
 
+Command workRow() {
+  return {
+      "work",
+      "GROUP [--partitions N] [--id ID] [--ttl 10s] {[--weight 1] [--advertise HOST:PORT] [--zone ZONE] "
+      "[--stop-timeout 30s] [--node HOST:PORT]...} -- COMMAND...",
+      "runs a command for each partition that it gets",
+      "mail --partitions 8 -- ./send-mail.sh",
+      work,
+      {{"--partitions", "makes the group with so many, if it is not there"},
+       {"--id", "the name of this worker"},
+       {"--ttl", "its partitions move when this process is silent for so long"},
+       {"--weight", "its share beside other workers"},
+       {"--advertise", "where routers reach this worker"},
+       {"--zone", "the zone of this worker"},
+       {"--stop-timeout", "from SIGTERM to SIGKILL, when a partition has to go"},
+       {"--node", "a further node to ask, in place of those that the asked node lists"}},
+      Words::Names,
+      Asks::Node,
+      "COMMAND gets CLUSTERKIT_PARTITION and CLUSTERKIT_EPOCH. All behind -- belongs to it, also --help."};
+}
+
+std::vector<Command> workerControlRows() {
+  return {
+      {"group drain",
+       "GROUP WORKER",
+       "moves all partitions away from a worker",
+       "mail pod-1",
+       drainWorker,
+       {},
+       Words::NoFlags},
+      {"group undrain",
+       "GROUP WORKER",
+       "takes the drain of a worker back",
+       "mail pod-1",
+       undrainWorker,
+       {},
+       Words::NoFlags},
+      {"group evict",
+       "GROUP WORKER",
+       "renews a worker's lease no more",
+       "mail pod-1",
+       evictWorker,
+       {},
+       Words::NoFlags},
+      {"group pin", "GROUP PARTITION WORKER", "keeps a partition or a task with one worker",
+       "mail partition-3 pod-1", pinToWorker},
+      {"group unpin", "GROUP PARTITION", "takes a pin back", "mail partition-3", unpinFromWorker},
+      {"group resume",
+       "GROUP",
+       "after a restore: grants again, because no worker from before runs",
+       "mail",
+       resumeGroup,
+       {},
+       Words::NoFlags},
+  };
+}
+
 std::vector<Command> workerRows() {
   const Flag file{"--file", "one task in each line; - is standard input"};
-  return {
-      {"work",
-       "GROUP [--partitions N] [--id ID] [--ttl 10s] {[--weight 1] [--advertise HOST:PORT] [--zone ZONE] "
-       "[--stop-timeout 30s] [--node HOST:PORT]...} -- COMMAND...",
-       "runs a command for each partition that it gets",
-       "mail --partitions 8 -- ./send-mail.sh",
-       work,
-       {{"--partitions", "makes the group with so many, if it is not there"},
-        {"--id", "the name of this worker"},
-        {"--ttl", "its partitions move when this process is silent for so long"},
-        {"--weight", "its share beside other workers"},
-        {"--advertise", "where routers reach this worker"},
-        {"--zone", "the zone of this worker"},
-        {"--stop-timeout", "from SIGTERM to SIGKILL, when a partition has to go"},
-        {"--node", "a further node to ask, in place of those that the asked node lists"}},
-       Words::Names,
-       Asks::Node,
-       "COMMAND gets CLUSTERKIT_PARTITION and CLUSTERKIT_EPOCH. All behind -- belongs to it, also --help."},
+  std::vector<Command> rows{
+      workRow(),
       {"group list",
        "[PREFIX] [--watch]",
        "groups of workers, and how many partitions have none",
@@ -215,38 +256,10 @@ std::vector<Command> workerRows() {
        deleteGroup,
        {{"--force", "evicts its workers"}},
        Words::NoFlags},
-      {"group drain",
-       "GROUP WORKER",
-       "moves all partitions away from a worker",
-       "mail pod-1",
-       drainWorker,
-       {},
-       Words::NoFlags},
-      {"group undrain",
-       "GROUP WORKER",
-       "takes the drain of a worker back",
-       "mail pod-1",
-       undrainWorker,
-       {},
-       Words::NoFlags},
-      {"group evict",
-       "GROUP WORKER",
-       "renews a worker's lease no more",
-       "mail pod-1",
-       evictWorker,
-       {},
-       Words::NoFlags},
-      {"group pin", "GROUP PARTITION WORKER", "keeps a partition or a task with one worker",
-       "mail partition-3 pod-1", pinToWorker},
-      {"group unpin", "GROUP PARTITION", "takes a pin back", "mail partition-3", unpinFromWorker},
-      {"group resume",
-       "GROUP",
-       "after a restore: grants again, because no worker from before runs",
-       "mail",
-       resumeGroup,
-       {},
-       Words::NoFlags},
   };
+  const std::vector<Command> controls = workerControlRows();
+  rows.insert(rows.end(), controls.begin(), controls.end());
+  return rows;
 }
 
 }  // namespace
