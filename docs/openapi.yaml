@@ -269,6 +269,70 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/partitions/{id}/owners:
+    parameters: [{$ref: '#/components/parameters/PartitionId'}]
+    get:
+      tags: [owners]
+      operationId: getPastOwners
+      summary: The last 16 changes of the owners of the partition
+      parameters:
+        - name: at
+          in: query
+          description: Only the change that held then; 404 if that is older than what is kept.
+          schema: {$ref: '#/components/schemas/Time'}
+      responses:
+        '200':
+          description: The changes, newest first.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/OwnerHistory'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the history begins at feature level 2.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/explain:
+    get:
+      tags: [owners]
+      operationId: explain
+      summary: Why a partition, a node or a partition of a group is as it is, and what it waits for
+      parameters:
+        - {name: partition, in: query, description: 'This partition; with `group`, a partition or a task of that group.', schema: {type: string}, example: partition-7}
+        - {name: node, in: query, description: This node. Not with the other two., schema: {$ref: '#/components/schemas/NodeId'}}
+        - {name: group, in: query, description: The group of `partition`., schema: {type: string}}
+      responses:
+        '200':
+          description: Sentences for people, from the state of the asked node.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/simulate:
+    post:
+      tags: [owners]
+      operationId: simulate
+      summary: What would move if nodes failed, came or were removed. Changes nothing
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                fail: {$ref: '#/components/schemas/NodeIds'}
+                fail_zones: {type: array, items: {type: string}}
+                add:
+                  type: array
+                  items:
+                    type: object
+                    required: [id]
+                    properties: {id: {$ref: '#/components/schemas/NodeId'}, weight: {type: integer, default: 1}, zone: {type: string}}
+                remove: {$ref: '#/components/schemas/NodeIds'}
+      responses:
+        '200':
+          description: The way from the live map to the map at rest.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/Simulation'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/partitions/{id}/ready:
     parameters: [{$ref: '#/components/parameters/PartitionId'}]
     post:
@@ -1791,6 +1855,18 @@ paths:
         '304': {description: The client has this description., headers: *cached}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/check:
+    get:
+      tags: [operation]
+      operationId: check
+      summary: Is all well, and what helps? This node asks all others
+      responses:
+        '200':
+          description: Also when something is wrong.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/Diagnosis'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/status:
     get:
       tags: [operation]
@@ -2203,6 +2279,111 @@ components:
       description: '`degraded`: anything is not whole. `critical`: data without a live owner, or half of the nodes are gone.'
       enum: [healthy, degraded, critical]
     Handoff: {enum: [immediate, acknowledged, safe], description: When a new owner counts}
+
+    Sentences: {type: array, items: {type: string}}
+    Since: {type: [string, 'null'], format: date-time, description: 'null: not known'}
+    Diagnosis:
+      type: object
+      required: [well, subjects, age_ms, nodes]
+      properties:
+        well: {type: boolean}
+        subjects:
+          type: array
+          items:
+            type: object
+            required: [subject, well, summary, findings]
+            properties: {subject: {type: string}, well: {type: boolean}, summary: {type: string}, findings: {$ref: '#/components/schemas/Sentences'}}
+        age_ms: {type: integer, description: Since the nodes were asked}
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [id, address, status, answers, silence, problem, warnings, applied_index, lag, sinks_known, sinks]
+            properties:
+              id: {$ref: '#/components/schemas/NodeId'}
+              address: {type: string}
+              status: {type: string, description: Empty for a node that is in no cluster yet}
+              answers: {type: boolean}
+              silence: {type: string, description: Why it does not answer}
+              problem: {type: string}
+              warnings: {$ref: '#/components/schemas/Sentences'}
+              applied_index: {type: integer}
+              lag: {type: integer, description: Log entries behind what the asked node knows to be committed}
+              sinks_known: {type: boolean}
+              sinks:
+                type: array
+                items:
+                  type: object
+                  required: [name, state, lag, last_error]
+                  properties:
+                    name: {type: string}
+                    state: {type: string}
+                    lag: {type: integer}
+                    last_error: {type: string, description: 'Empty without the rule `admin=read`'}
+    Explanation:
+      type: object
+      required: [subject, kind, summary, since, reasons, waiting]
+      properties:
+        subject: {type: string}
+        kind: {enum: [partition, node, group_partition]}
+        summary: {type: string}
+        since: {$ref: '#/components/schemas/Since'}
+        reasons: {$ref: '#/components/schemas/Sentences'}
+        waiting:
+          type: array
+          items:
+            type: object
+            required: [for, since, remedy]
+            properties: {for: {type: string}, since: {$ref: '#/components/schemas/Since'}, remedy: {type: string}}
+    Simulation:
+      type: object
+      required: [summary, findings, copies_moved, moves, nodes, offline, last_copies]
+      properties:
+        summary: {type: string}
+        findings: {$ref: '#/components/schemas/Sentences'}
+        copies_moved: {type: integer}
+        moves:
+          type: array
+          items:
+            type: object
+            required: [partition, from, to]
+            properties:
+              partition: {$ref: '#/components/schemas/PartitionId'}
+              from: {$ref: '#/components/schemas/NodeIds'}
+              to: {$ref: '#/components/schemas/NodeIds'}
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [id, zone, weight, change, before, after]
+            properties:
+              id: {$ref: '#/components/schemas/NodeId'}
+              zone: {type: string}
+              weight: {type: integer}
+              change: {enum: ['', added, removed, failed]}
+              before: &nodeShare {type: object, required: [primaries, copies], properties: {primaries: {type: integer}, copies: {type: integer}}}
+              after: *nodeShare
+        offline: {$ref: '#/components/schemas/PartitionIds', description: Without a live copy before anything is copied}
+        last_copies: {$ref: '#/components/schemas/PartitionIds', description: 'With only one then, where the cluster wants more'}
+    OwnerHistory:
+      type: object
+      required: [partition, changes]
+      properties:
+        partition: {$ref: '#/components/schemas/PartitionId'}
+        changes:
+          type: array
+          items:
+            type: object
+            required: [at, until, epoch, primary, replicas, reason, cause, certain]
+            properties:
+              at: {$ref: '#/components/schemas/Time'}
+              until: {type: [string, 'null'], format: date-time, description: null for the present owners}
+              epoch: {type: integer}
+              primary: {type: string, description: 'Empty: there was no owner'}
+              replicas: {$ref: '#/components/schemas/NodeIds'}
+              reason: {type: string, description: 'As in the event `partition_change`; or `upgrade`, `restore`'}
+              cause: {type: string, description: The reason in words}
+              certain: {type: boolean, description: 'false: a restore follows, and other owners may have come in between'}
 
     Readiness:
       type: object

@@ -27,6 +27,7 @@ clusterkit_test(quota_test LABEL unit FOLDERS cluster/quota LINK clusterkit_cont
 clusterkit_test(groups_test LABEL unit FOLDERS groups LINK clusterkit_groups)
 clusterkit_test(replication_test LABEL unit FOLDERS cluster/replication LINK scripted_cluster)
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)
+clusterkit_test(explain_test LABEL unit FOLDERS explain LINK clusterkit_explain)
 clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)
 set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
 clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation simulated_loop)

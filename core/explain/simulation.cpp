@@ -207,9 +207,11 @@ class Simulator {
       return !move.to.empty() && (move.from.empty() || move.from.front() != move.to.front());
     };
     const auto primaries = static_cast<std::size_t>(std::ranges::count_if(out_.moves, changesPrimary));
-    out_.summary = out_.moves.empty() ? "No owner would change"
-                                      : copiesInWords(out_.copiesMoved) + " would be made, and " +
-                                            countOf(primaries, "partition") + " would get another primary";
+    out_.summary = out_.moves.empty()
+                       ? "No owner would change"
+                       : (out_.copiesMoved == 0 ? "No copy" : copiesInWords(out_.copiesMoved)) +
+                             " would be made, and " + countOf(primaries, "partition") +
+                             " would get another primary";
     if (!out_.offline.empty())
       out_.summary += "; " + countOf(out_.offline.size(), "partition") + " would be offline.";
     else if (!out_.lastCopies.empty())

@@ -114,6 +114,7 @@ class RealNodes(unittest.TestCase):
         self.ask("GET /metrics", headers={"Accept": "application/json"})
         self.ask("GET /v1/events", query={"since": 0, "limit": 1000})
         self.ask("GET /cluster", 304, headers={"If-None-Match": "*"})
+        self.ask("POST /v1/simulate", body={"add": [{"id": "node-9", "zone": "b"}], "fail": ["node-2"]})
         self.control_the_sink()
         self.change_the_leader()
         self.ask("PATCH /v1/cluster/settings", body={"max_voters": 3, "events.retain": 20000})

@@ -7,6 +7,7 @@ CommandBody adopt, cancelRebalance, changeClusterSettings, changeRebalanceSettin
     listStores, lookup, movePrimary, nodes, partitions, pauseRebalance, planRebalance, promote, reload,
     removeNode, resumeRebalance, showRebalance, startRebalance, status, transfer, undrain, unpinPrimary,
     upgrade, waitUntilReady;
+CommandBody explainSubject, pastOwners, simulateChanges;
 
 namespace {
 
@@ -107,10 +108,34 @@ std::vector<Command> partitionRows() {
   };
 }
 
+std::vector<Command> whyRows() {
+  return {
+      {"explain", "SUBJECT [--watch]",
+       "why a partition, a node or GROUP/PARTITION is as it is, and what it waits for", "partition-7",
+       explainSubject},
+      {"simulate",
+       "[--remove NODE]... [--add NODE]... [--fail NODE]... [--fail-zone ZONE]... [--all]",
+       "what would move, and which data would be at risk; changes nothing",
+       "--remove node-3 --add node-5:weight=2,zone=b",
+       simulateChanges,
+       {{"--remove", "as by clusterkit remove"},
+        {"--add", "a new node: ID, or ID:weight=2,zone=b"},
+        {"--fail", "the node dies, and does not come back"},
+        {"--fail-zone", "all nodes of the zone do"},
+        {"--all", "lists all moves, not only ten"}}},
+      {"owners",
+       "PARTITION [--at TIME]",
+       "the last 16 changes of a partition's owners",
+       "partition-7 --at 12:03",
+       pastOwners,
+       {{"--at", "only who had it then: 12:03 by this machine's clock, 10m ago, or 2026-01-31T12:03:00Z"}}},
+  };
+}
+
 }  // namespace
 
 std::vector<CommandGroup> clusterRows() {
-  return {{"Look", lookRows()}, {"Nodes", nodeRows()}, {"Partitions", partitionRows()}};
+  return {{"Look", lookRows()}, {"Why", whyRows()}, {"Nodes", nodeRows()}, {"Partitions", partitionRows()}};
 }
 
 }  // namespace clusterkit::cli

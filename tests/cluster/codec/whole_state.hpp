@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/text.hpp"
+#include "cluster/codec/whole_history.hpp"
 #include "cluster/consul/spelling_key.hpp"
 #include "cluster/model/services.hpp"
 
@@ -92,6 +93,7 @@ inline std::string faultOf(const ClusterState& state) {
       if (!state.findNode(owner)) return "an owner is no member";
     }
   }
+  if (std::string fault = faultOfOwnerHistory(state); !fault.empty()) return fault;
   const bool moves = !state.pendingMoves.empty() || !state.handoffs.empty();
   if (state.rebalance.has_value() != moves) return "moves and rebalance do not belong together";
   if (state.oldestEvent().value + state.events.size() != state.nextEvent.value) return "events have a gap";

@@ -83,6 +83,7 @@ void Oracle::state(MemberId member, const ClusterState& state, std::uint64_t has
   stateHashes_.state(member, state.appliedIndex, hash, verdict_);
   events_.state(member, state, events, verdict_);
   epochs_.state(member, state, verdict_);
+  ownerHistory_.state(member, state, verdict_);
   if (watchesSinks) sinks_.state(member, state, events, verdict_);
   if (onState) onState(member, events);
 }

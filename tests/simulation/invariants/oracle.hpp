@@ -79,6 +79,7 @@ class Oracle final : public Witness {
   StateHashesEqual stateHashes_;
   EventsDenseAndInOrder events_;
   EpochsNeverOwnedTwice epochs_;
+  HistoryFollowsTheMap ownerHistory_;
   SinkDeliveries sinks_;
 };
 

@@ -1,6 +1,9 @@
 #include "simulation/invariants/state_invariants.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include "cluster/codec/whole_history.hpp"
 
 namespace clusterkit::sim {
 namespace {
@@ -60,6 +63,13 @@ void EpochsNeverOwnedTwice::state(MemberId member, const ClusterState& state, Ve
     if (!fresh && !std::equal(owners.begin(), owners.end(), known->second.begin(), known->second.end()))
       verdict.broken("EpochsNeverOwnedTwice", "partition " + text(p) + ", epoch " + text(epoch.value));
   }
+}
+
+void HistoryFollowsTheMap::state(MemberId member, const ClusterState& state, Verdict& verdict) {
+  const std::pair seen(state.mapEpoch(), state.ownerHistory.hash());
+  if (std::exchange(last_[member], seen) == seen) return;
+  if (const std::string fault = faultOfOwnerHistory(state); !fault.empty())
+    verdict.broken("HistoryFollowsTheMap", "member " + text(member.value) + ": " + fault);
 }
 
 }  // namespace clusterkit::sim

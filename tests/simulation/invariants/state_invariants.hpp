@@ -50,4 +50,14 @@ class EpochsNeverOwnedTwice {
   std::map<MemberId, std::shared_ptr<const PartitionMap>> last_;  // already looked at
 };
 
+// The newest change in each partition's history names the owners of the map, and the changes are in order.
+class HistoryFollowsTheMap {
+ public:
+  void state(MemberId member, const ClusterState& state, Verdict& verdict);
+
+ private:
+  std::map<MemberId, std::pair<Epoch, std::uint64_t>>
+      last_;  // of the map and the history that were looked at
+};
+
 }  // namespace clusterkit::sim

@@ -1,0 +1,127 @@
+// A simulation says what the cluster then really does.
+#include "explain/simulation.hpp"
+
+#include "explain/sentences.hpp"
+#include "explain/situation_fixture.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+using explain::Simulation;
+using explain::WhatIf;
+using testing::Contains;
+using testing::HasSubstr;
+
+void expectMapOf(const Simulation& simulation, const ClusterState& before, const ClusterState& after) {
+  std::map<PartitionId, std::vector<NodeId>> simulated, real;
+  for (const Simulation::Move& move : simulation.moves) simulated[move.partition] = move.to;
+  for (PartitionId p; before.partitions->contains(p); ++p.value)
+    if (!std::ranges::equal(before.partitions->ownersOf(p), after.partitions->ownersOf(p)))
+      real[p] = explain::idsOf(after, after.partitions->ownersOf(p));
+  EXPECT_FALSE(real.empty());
+  EXPECT_EQ(simulated, real);
+}
+
+// node-1 to node-6 in the zones "", b, c, a, b, c.
+class SimulatedForReal : public testing::TestWithParam<HandoffMode> {
+ protected:
+  SimulatedForReal() {
+    for (std::uint64_t n = 2; n <= 6; ++n) sim_.join(n, std::string(1, "cab"[n % 3]));
+    runAndCopy(sim_, seconds(10));
+  }
+  void expectSameMoves(const WhatIf& changes, const std::function<void()>& forReal) {
+    const explain::Situation before = situationIn(sim_);
+    const Simulation simulation = simulate(before, changes);
+    EXPECT_EQ(stateHash(before.state), stateHash(sim_.state()));
+    forReal();
+    runAndCopy(sim_, seconds(30));
+    expectMapOf(simulation, before.state, sim_.state());
+  }
+
+  ClusterSim sim_{newestOptions(GetParam(), 3)};
+};
+
+TEST_P(SimulatedForReal, AddingAndRemovingGiveTheSameMoves) {
+  expectSameMoves({.remove = {"node-3"}, .add = {{"node-7", 2, "b"}}}, [this] {
+    NodeSpec spec = ClusterSim::spec(7);
+    spec.weight = 2;
+    spec.zone = "b";
+    spec.version = sim_.node(1).spec.version;
+    sim_.apply(AddNode{spec});
+    sim_.apply(RemoveNode{MemberId(3)});
+  });
+}
+
+TEST_P(SimulatedForReal, AFailedZoneGivesTheSameMoves) {
+  expectSameMoves({.failZones = {"b"}}, [this] {
+    sim_.kill(2);
+    sim_.kill(5);
+  });
+}
+
+TEST_P(SimulatedForReal, ANodeThatIsDownAlreadyStaysDown) {
+  sim_.kill(4);
+  runAndCopy(sim_, seconds(3));
+  expectSameMoves({}, [] {});
+}
+
+INSTANTIATE_TEST_SUITE_P(Modes, SimulatedForReal,
+                         testing::Values(HandoffMode::Immediate, HandoffMode::Acknowledged,
+                                         HandoffMode::Safe));
+
+TEST(WhatIf, NamesThePartitionsThatLoseCopies) {
+  const ClusterSim sim(newestOptions(), 5);
+  const Simulation simulation = simulate(situationIn(sim), {.fail = {"node-1", "node-2"}});
+  std::vector<PartitionId> offline, last;
+  for (PartitionId p; sim.map().contains(p); ++p.value) {
+    const int lost = (sim.map().owns(MemberId(1), p) ? 1 : 0) + (sim.map().owns(MemberId(2), p) ? 1 : 0);
+    if (lost > 0) (lost == 2 ? offline : last).push_back(p);
+  }
+  EXPECT_FALSE(offline.empty());
+  EXPECT_EQ(simulation.offline, offline);
+  EXPECT_EQ(simulation.lastCopies, last);
+  EXPECT_THAT(simulation.findings, Contains(HasSubstr("they go to other nodes without their data")));
+  EXPECT_EQ(simulation.nodes[0].change, "failed");
+  EXPECT_EQ(simulation.nodes[0].after.copies, 0U);
+}
+
+TEST(WhatIf, MovesNothingWithoutAMajorityUnlessAnEngineHasTheQuorum) {
+  ClusterSimOptions options = newestOptions(HandoffMode::Immediate, 3);
+  const WhatIf two{.fail = {"node-1", "node-2"}};
+  const Simulation stuck = simulate(situationIn(ClusterSim(options, 3)), two);
+  EXPECT_THAT(stuck.summary, HasSubstr("No majority"));
+  EXPECT_TRUE(stuck.moves.empty());
+  options.quorumOutside = true;
+  EXPECT_EQ(simulate(situationIn(ClusterSim(options, 3)), two).nodes[2].after.primaries, 32U);
+}
+
+TEST(WhatIf, DrainsANodeWhoseRemovalIsRefusedForLastCopies) {
+  const ClusterSim sim(newestOptions(HandoffMode::Immediate, 1), 3);
+  const Simulation simulation = simulate(situationIn(sim), {.remove = {"node-1"}});
+  EXPECT_THAT(simulation.findings, Contains(HasSubstr("clusterkit drain node-1")));
+  EXPECT_TRUE(simulation.offline.empty());
+  EXPECT_EQ(simulation.copiesMoved, sim.copiesOf(1));
+}
+
+TEST(WhatIf, WorksBelowEveryFeatureLevel) {
+  const ClusterSim sim({}, 3);
+  EXPECT_EQ(simulate(situationIn(sim), {.add = {{"node-4"}}}).nodes[3].after.copies, 24U);
+}
+
+TEST(WhatIf, RefusesWrongNamesAndTooMany) {
+  const explain::Situation situation = situationIn(ClusterSim(newestOptions(), 2));
+  const auto expectRefusal = [&](const WhatIf& changes, const char* line) {
+    EXPECT_THAT([&] { simulate(situation, changes); },
+                testing::ThrowsMessage<std::invalid_argument>(HasSubstr(line)));
+  };
+  expectRefusal({.remove = {"nod-2"}}, "there is no node 'nod-2'; did you mean 'node-2'?");
+  expectRefusal({.fail = {"x"}}, "there is no node 'x'; the cluster has node-1 and node-2");
+  expectRefusal({.failZones = {"b"}}, "there is no zone 'b'; the cluster has none");
+  expectRefusal({.add = {{"node-2"}}}, "there is a node 'node-2' already");
+  expectRefusal({.add = {{"a"}, {"a"}}}, "node 'a' is named twice");
+  expectRefusal({.add = {{"a", 2'000'000}}}, "a weight may be 1000000 at most");
+  expectRefusal({.remove = std::vector<NodeId>(201)}, "at most 200 nodes");
+}
+
+}  // namespace
+}  // namespace clusterkit::test
