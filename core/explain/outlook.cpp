@@ -170,7 +170,8 @@ Wait Outlook::waitForPrimary(const Move& move, const std::string& what) const {
   const bool pinned = pin != nullptr && pin->node == heir.spec.id;
   for (const PlacementNode& node : nodes_)
     if (!pinned && !state_.isLiveMember(node.member))
-      return {what + " Primaries are not evened out while " + node.id + " is away within its grace time.",
+      return {what + " But primaries are not evened out while " + node.id +
+                  " is away within its grace time, and the plan may change then.",
               state_.findNode(node.member)->absentSince, now};
   const Duration wait = pinned && policy_.evenAfter == Duration{} ? kDefaultEvenAfter : policy_.evenAfter;
   if (wait == Duration{})

@@ -181,7 +181,9 @@ TEST_F(ExplainGrant, FollowsAPartitionFromWorkerToWorker) {
               AllOf(HasSubstr("held by the worker bob"), HasSubstr("by the loads that workers report")));
   sim_.apply(EndWorker{"mail", "bob", "1"});
   EXPECT_THAT(words(), AllOf(HasSubstr("reserved for bob"), HasSubstr("grace=30s, which ends in about 29s")));
+  join("cid");
   sim_.apply(PinPartition{"mail", "partition-0", "cid"});
+  sim_.apply(EndWorker{"mail", "cid", "1"});
   EXPECT_THAT(words(false),
               AllOf(HasSubstr("pinned it to cid"), HasSubstr("Start a worker with the id cid")));
 }

@@ -52,11 +52,21 @@ TEST_P(SimulatedForReal, AddingAndRemovingGiveTheSameMoves) {
   });
 }
 
-TEST_P(SimulatedForReal, AFailedZoneGivesTheSameMoves) {
-  expectSameMoves({.failZones = {"b"}}, [this] {
-    sim_.kill(2);
-    sim_.kill(5);
-  });
+TEST_P(SimulatedForReal, AFailureGivesTheSameMoves) {
+  expectSameMoves({.fail = {"node-2"}}, [this] { sim_.kill(2); });
+}
+
+// Which partition goes where depends on the order in which the leader notices the deaths.
+TEST_P(SimulatedForReal, AFailedZoneGivesTheSameShares) {
+  const Simulation simulation = simulate(situationIn(sim_), {.failZones = {"b"}});
+  EXPECT_EQ(simulation.copiesMoved, sim_.copiesOf(2) + sim_.copiesOf(5));
+  sim_.kill(2);
+  sim_.kill(5);
+  runAndCopy(sim_, seconds(30));
+  for (std::uint64_t n = 1; n <= 6; ++n) {
+    EXPECT_EQ(simulation.nodes[n - 1].after.copies, sim_.copiesOf(n)) << n;
+    EXPECT_EQ(simulation.nodes[n - 1].after.primaries, sim_.primariesOf(n)) << n;
+  }
 }
 
 TEST_P(SimulatedForReal, ANodeThatIsDownAlreadyStaysDown) {
@@ -101,6 +111,18 @@ TEST(WhatIf, DrainsANodeWhoseRemovalIsRefusedForLastCopies) {
   EXPECT_THAT(simulation.findings, Contains(HasSubstr("clusterkit drain node-1")));
   EXPECT_TRUE(simulation.offline.empty());
   EXPECT_EQ(simulation.copiesMoved, sim.copiesOf(1));
+}
+
+TEST(WhatIf, ComesToRestWithAHundredNodes) {
+  ClusterSim sim(newestOptions(HandoffMode::Safe, 3, 1024));
+  sim.run(seconds(1));
+  WhatIf changes;
+  for (int n = 2; n <= 100; ++n)
+    changes.add.push_back({"node-" + std::to_string(n), 1, std::to_string(n % 4)});
+  const Simulation simulation = simulate(situationIn(sim), changes);
+  EXPECT_THAT(simulation.findings, testing::Not(Contains(HasSubstr("cut short"))));
+  for (const Simulation::Node& node : simulation.nodes)
+    EXPECT_THAT(node.after.copies, testing::AnyOf(30U, 31U)) << node.id;
 }
 
 TEST(WhatIf, WorksBelowEveryFeatureLevel) {

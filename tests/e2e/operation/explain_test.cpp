@@ -53,21 +53,20 @@ TEST(CheckRoute, WorksInAClosedClusterAndShowsATokenOnlyWhatItMayRead) {
                        {"cluster.secret_file", secret}});
   cluster.add().start();
   cluster.add({{"sink.bad.plugin", "script"}, {"sink.bad.command", "/bin/false"}}).start();
-  const std::string story = R"(set -e; cd $DIR
+  const std::string story = R"sh(set -e; cd $DIR
     ck() { $CLI --authorities $CA --certificate $CERT --key $KEY --address https://$NODE "$@"; }
-    as() { curl -s --cacert $CA --cert $CERT --key $KEY -H "Authorization: Bearer $(cat $1)" https
-      :  //$NODE/v1/check; }
-         ck wait 60s > &2;
-  ck token new root admin = write nodes = read groups = read > root;
-  ck token new low nodes = read > low ck group set mail-- partitions 1 > made;
-  ck-- token - file root access close > made until as root | grep - q '"last_error":"[^"]';
-  do sleep 0.1;
-  done until as low | tee shown | grep - q '"name":"bad"';
-  do sleep 0.1;
-  done; cat shown)";
+    as() { curl -sS --cacert $CA --cert $CERT --key $KEY -H "Authorization: Bearer $(cat $1)" https://$NODE/v1/check; }
+    ck wait 60s >made; ck token new root admin=write nodes=read groups=read >root; ck token new low nodes=read >low
+    ck group set mail --partitions 1 >made; ck --token-file root access close >made
+    await() { for _ in $(seq 300); do as $1 >shown 2>&1 && grep -q "$2" shown && return; sleep 0.1; done; cat shown; exit 1; }
+    await root '"last_error":"exit'; await low '"name":"bad"'; cat shown)sh";
   const Finished low = runToEnd({"/bin/sh", "-c", story}, std::chrono::seconds(120),
-                                {{"CLI", cliPath()}, {"CA", authority.file()}, {"CERT", own.certificate}, {"KEY", own.key},
-                                 {"NODE", cluster.node(1).address()}, {"DIR", cluster.folder()}});
+                                {{"CLI", cliPath()},
+                                 {"CA", authority.file()},
+                                 {"CERT", own.certificate},
+                                 {"KEY", own.key},
+                                 {"NODE", cluster.node(1).address()},
+                                 {"DIR", cluster.folder()}});
   ASSERT_EQ(low.exitCode, 0) << low.output;
   EXPECT_THAT(low.output, testing::AllOf(HasSubstr("2 of 2 answer"), HasSubstr(R"("last_error":"")"),
                                          HasSubstr("lacks the rule groups=read"), Not(HasSubstr("mail"))));
