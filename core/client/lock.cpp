@@ -91,8 +91,8 @@ struct Lock::Parts {
   void wait(EventFeed& feed, MonotonicTime until) const {
     const MonotonicTime end = std::min(until, delayed.value_or(until));
     const auto isFree = [this](const NodeEvent& event) { return tellsOfRelease(event, key); };
-    while (Clock::now() < end) {
-      const std::vector<NodeEvent> events = feed.next(end);
+    while (Clock::now() < end && !own->session->lost()) {
+      const std::vector<NodeEvent> events = feed.next(std::min(end, endOf(options.ttl)));
       if (!delayed && std::any_of(events.begin(), events.end(), isFree)) return;
     }
   }
@@ -103,6 +103,7 @@ struct Lock::Parts {
     for (;;) {
       if (!own->session || own->session->lost()) {
         takeSession();
+        feed.reset();  // a cluster that was founded anew numbers its events anew
         begin();
       }
       const Attempt made = attempt();

@@ -178,6 +178,26 @@ TEST_P(Clients, WaitsForALockUntilItsNodeAppearsBelowThePathOfAProxy) {
   waiter->ask(R"({"do":"release"})");
 }
 
+// No event tells of that release, and the new events have lower numbers than those that the waiter has seen.
+TEST_P(Clients, GetsTheLockThatItWaitsForWhenTheClusterIsFoundedAnew) {
+  TestCluster lonely;
+  TestNode& node = lonely.addStarted();
+  ASSERT_TRUE(eventually([&] { return node.ready(); })) << node.log();
+  const auto holder = clientOf({node.address()}), waiter = clientOf({node.address()});
+  const std::string lock = R"({"do":"lock","key":"job","wait_ms":600000})";
+  ASSERT_GT(holder->ask(lock)->optValue<std::uint64_t>("lock", 0), 0U);
+  waiter->send(lock);
+  ASSERT_TRUE(eventually([&] {
+    const auto sessions = node.json("/v1/sessions")->getArray("sessions");
+    return !sessions.isNull() && sessions->size() == 2;
+  }));
+  for (int i = 0; i < 20; ++i) setBy(*holder, "k", std::to_string(i));
+  node.kill9();
+  node.loseData();
+  node.start();
+  EXPECT_GT(waiter->answer()->optValue<std::uint64_t>("lock", 0), 0U);
+}
+
 TEST_P(Clients, SaysWhatIsWrongWithAnAddressWithoutShowingASecret) {
   DriverProcess driver(GetParam().command, GetParam().environment);
   const auto connect = [&](const std::string& address) {

@@ -12,7 +12,7 @@ from urllib.parse import quote
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError, LockDelayed
 from clusterkit.events import Event, EventFeed
-from clusterkit.feed import GRACE
+from clusterkit.feed import GRACE, LONGEST_POLL
 from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan
@@ -109,7 +109,9 @@ class LockPlans:
 
         events: EventFeed | None = None
         while True:
-            session = yield from self._living_session(limit)
+            former, session = self._session, (yield from self._living_session(limit))
+            if session is not former:
+                events = None  # a cluster that was founded anew numbers its events anew
             try:
                 session.may_hold = True
                 index = (yield from self._put("acquire", session, limit())).number("x-clusterkit-lock-index")
@@ -132,7 +134,8 @@ class LockPlans:
                 events = EventFeed(self._nodes, types="session_change")
                 yield from events.begin(limit())
             else:
-                yield from self._wait(events, min(deadline, time.monotonic() + delay), delay == math.inf)
+                until = min(deadline, time.monotonic() + delay)
+                yield from self._wait(events, session, until, delay == math.inf)
 
     def _living_session(self, limit: Callable[[], float]) -> Plan[Session]:
         if (session := self._session) is not None and session.lives:
@@ -147,9 +150,9 @@ class LockPlans:
         target = f"/v1/kv/{quote(self._key, safe='')}?{what}={session.id}"
         return self._nodes.change("PUT", target, timeout=timeout)
 
-    def _wait(self, events: EventFeed, until: float, for_release: bool) -> Plan[None]:
-        while (left := until - time.monotonic()) > 0:
-            event = yield from events.next(left)
+    def _wait(self, events: EventFeed, session: Session, until: float, for_release: bool) -> Plan[None]:
+        while session.lives and (left := until - time.monotonic()) > 0:
+            event = yield from events.next(min(left, self._ttl, LONGEST_POLL))
             if event is not None and for_release and self._is_release(event):
                 return
 
