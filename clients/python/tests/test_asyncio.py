@@ -208,6 +208,23 @@ class WorkerTest(AsyncStory):
         self.assertEqual([type(error) for error in errors], [asyncio.CancelledError])
         self.assertTrue(worker.has_left)
 
+    async def test_leaves_when_the_program_cancels_the_task_of_a_callback(self) -> None:
+        self.has_left, tasks, lost = self.gate(), [], mock.AsyncMock()
+
+        async def gained(grant: clusterkit.aio.Grant) -> None:
+            tasks.append(asyncio.current_task())
+            await asyncio.Future()
+
+        client = clusterkit.aio.Client(self.node(self.group).address)  # close() would wait for the leave
+        worker = client.worker("mail", ttl=600, gained=gained, lost=lost)
+        await worker.join()
+        await self.soon(lambda: tasks)
+        await worker.leave(0)
+        await self.cancel(tasks[0])
+        self.assertTrue(await worker.leave(PATIENCE))
+        lost.assert_awaited_once()
+        await client.close()
+
 
 if __name__ == "__main__":
     unittest.main()

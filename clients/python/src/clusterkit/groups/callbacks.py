@@ -106,7 +106,8 @@ class Callbacks(Generic[G]):
         def job() -> Plan[None]:
             try:
                 yield call
-            except GeneratorExit:
+            except GeneratorExit:  # its task was cancelled
+                self._post(lambda: returned(work, True))
                 raise
             except BaseException as error:  # also SystemExit, which would end only this thread
                 self._post(lambda: returned(work, True))
