@@ -2,6 +2,7 @@ package clusterkit
 
 import (
 	"fmt"
+	"net/netip"
 	"net/url"
 	"strconv"
 	"strings"
@@ -21,7 +22,7 @@ func baseURL(address string, usesTLS bool) (string, error) {
 	scheme = strings.ToLower(scheme)
 	host, path, _ := strings.Cut(rest, "/")
 	path = strings.TrimRight("/"+path, "/")
-	parsed, err := url.Parse(scheme + "://" + host + path)
+	parsed, err := url.Parse(scheme + "://" + hostInURL(host) + path)
 	isServer := err == nil && isHostAndPort(parsed, hasScheme)
 
 	shown, query := address, strings.IndexAny(address, "?#")
@@ -45,10 +46,24 @@ func baseURL(address string, usesTLS bool) (string, error) {
 	case !hasScheme && path != "":
 		return "", noAddress(shown, ": a path needs http:// or https:// before the host")
 	}
+	parsed.Host = strings.TrimSuffix(parsed.Host, ":")
 	if parsed.Hostname() == "" {
 		parsed.Host = "127.0.0.1:" + parsed.Port()
 	}
 	return parsed.String(), nil
+}
+
+// hostInURL gives an IPv6 address with a port the brackets, and its zone the encoding, that a URL needs.
+func hostInURL(host string) string {
+	if colon := strings.LastIndex(host, ":"); colon >= 0 && colon < len(host)-1 {
+		if ip, err := netip.ParseAddr(host[:colon]); err == nil && ip.Is6() {
+			host = "[" + host[:colon] + "]" + host[colon:]
+		}
+	}
+	if strings.HasPrefix(host, "[") && !strings.Contains(host, "%25") {
+		return strings.Replace(host, "%", "%25", 1)
+	}
+	return host
 }
 
 func isHostAndPort(parsed *url.URL, hasDefaultPort bool) bool {
@@ -57,7 +72,7 @@ func isHostAndPort(parsed *url.URL, hasDefaultPort bool) bool {
 		return false
 	}
 	if parsed.Port() == "" {
-		return hasDefaultPort && name != "" && !strings.HasSuffix(parsed.Host, ":")
+		return hasDefaultPort && name != ""
 	}
 	port, err := strconv.ParseUint(parsed.Port(), 10, 16)
 	return err == nil && port > 0

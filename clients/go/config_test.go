@@ -17,6 +17,9 @@ func TestTakesAddressesAsPeopleTypeThem(t *testing.T) {
 		"node:8080/":              "http://node:8080",
 		":8080":                   "http://127.0.0.1:8080",
 		"[::1]:8080":              "http://[::1]:8080",
+		"::1:8080":                "http://[::1]:8080",
+		"[fe80::1%lo]:8080":       "http://[fe80::1%25lo]:8080",
+		"http://node:":            "http://node",
 		"HTTPS://node":            "https://node",
 		"http://[::1]/a/b%20c@//": "http://[::1]/a/b%20c@",
 	} {
@@ -28,8 +31,7 @@ func TestTakesAddressesAsPeopleTypeThem(t *testing.T) {
 
 func TestSaysWhatIsWrongWithAnAddressAndShowsNoSecret(t *testing.T) {
 	for address, why := range map[string]string{
-		"": ";", "node": ";", "node:0": ";", "node:65536": ";", "::1:80": ";", "a:1,b:2": ";", "http://": ";",
-		"http://node:":             ";",
+		"": ";", "node": ";", "node:0": ";", "node:65536": ";", "::1": ";", "a:1,b:2": ";", "http://": ";",
 		"node:1/path":              ": a path needs",
 		"ftp://node:1":             ": its scheme",
 		"node :1":                  ": it has a blank",

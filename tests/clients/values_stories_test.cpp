@@ -213,7 +213,8 @@ TEST_P(Clients, SaysWhatIsWrongWithAnAddressWithoutShowingASecret) {
                 AllOf(HasSubstr(word), Not(HasSubstr("secret"))))
         << address;
   for (const std::string address :
-       {"http://localhost", "HTTPS://localhost/a/b/", "[::1]:8080", "http://[::1]/a"})
+       {"http://localhost", "HTTPS://localhost/a/b/", "[::1]:8080", "http://[::1]/a", "::1:8080",
+        "https://::1:8080/a", "[fe80::1%lo]:8080", ":8080", "http://localhost:"})
     EXPECT_EQ(text(connect(address)), R"({"ok":true})") << address;
 }
 

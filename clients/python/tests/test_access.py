@@ -1,3 +1,4 @@
+import asyncio
 import os
 import shutil
 import ssl
@@ -7,8 +8,10 @@ import threading
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 import clusterkit
+import clusterkit.aio
 from clusterkit import Outcome
 from clusterkit.access import Access
 from fake_node import HANG_UP, Asked, Reply, one_by_one, refusal
@@ -48,6 +51,9 @@ class TokenTest(Story):
         os.close(read)
         client.set("k", b"1")
         self.assertEqual(self.tokens(node.asked), ["Bearer t"])
+
+    def test_may_be_pasted_with_any_white_space(self) -> None:
+        self.assertEqual(Access(token="\u00a0t\u00a0\n").headers(), {"Authorization": "Bearer t"})
 
     def test_is_not_for_other_stores(self) -> None:
         self.assertEqual(Access(token="ck.ann.secret").without_token().headers(), {})
@@ -106,6 +112,35 @@ class TlsTest(Story):
         for address in (node.address, node.address.removeprefix("https://")):
             client = self.client(address, authorities=self.file("node.pem"))
             self.assertEqual([client.set("k", b"1"), client.set("k", b"2")], [5, 5])
+
+    def test_is_spoken_without_a_scheme_if_another_address_has_it(self) -> None:
+        node = self.node(one_by_one(STORED), self.server())
+        with mock.patch.dict(os.environ, SSL_CERT_FILE=self.file("node.pem")):
+            client = self.client(node.address.removeprefix("https://"), f"https://{self.nobody()}")
+            self.assertEqual(client.set("k", b"1"), 5)
+
+    def test_is_given_up_with_one_warning_for_such_an_address_that_has_none(self) -> None:
+        addresses = [self.node(one_by_one(STORED)).address, f"https://{self.nobody()}"]
+
+        async def write_twice() -> list[int]:
+            async with clusterkit.aio.Client(addresses) as other:
+                return [await other.set("k", b"1"), await other.set("k", b"2")]
+
+        client = self.client(*addresses)
+        with self.assertLogs("clusterkit") as log:
+            self.assertEqual([client.set("k", b"1"), client.set("k", b"2")], [5, 5])
+            self.assertEqual(asyncio.run(write_twice()), [5, 5])
+        self.assertEqual(["going on without TLS" in line for line in log.output], [True, True])
+
+    def test_is_never_given_up_if_the_address_or_an_option_asks_for_it(self) -> None:
+        node = self.node(one_by_one(STORED))
+        beside = (node.address, f"https://{self.nobody()}")
+        for client in (
+            self.client(f"https://{node.address}", timeout=0.3),
+            self.client(*beside, timeout=0.3, authorities=self.file("node.pem")),
+        ):
+            self.assertEqual(self.refused(lambda: client.get("k")).code, "unreachable")
+        self.assertEqual(node.asked, [])
 
     def test_shows_nothing_to_a_node_that_another_one_has_signed(self) -> None:
         node = self.node(one_by_one(STORED), self.server())

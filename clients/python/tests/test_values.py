@@ -67,7 +67,7 @@ class AddressTest(unittest.TestCase):
     def test_must_be_a_host_and_a_port(self) -> None:
         for good in ("127.0.0.1:8080", "[::1]:8080", "node.example:1", "https://127.0.0.1:8080/"):
             clusterkit.Client(good).close()
-        for bad in ("127.0.0.1", "::1:8080", "host:0", "host:65536", "ftp://host:1", "host:1/path", ""):
+        for bad in ("127.0.0.1", "::1", "host:0", "host:65536", "ftp://host:1", "host:1/path", ""):
             with self.subTest(bad), self.assertRaises(ValueError):
                 clusterkit.Client(bad)
 

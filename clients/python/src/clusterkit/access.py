@@ -33,17 +33,17 @@ class Access:
             raise ValueError("a certificate and its key belong together")
         if context is not None and (authorities or certificate):
             raise ValueError("a context has its own authorities and certificate: load them there")
-        self._token = None if token is None else _checked_token(token, "the token")
+        self._token = None if token is None else _checked_token(token.strip(), "the token")
         self._token_file = token_file
         self._authorities, self._certificate, self._key = authorities, certificate, key
         self._given = context
-        self._uses_tls = context is not None or authorities is not None or certificate is not None
+        self.uses_tls = context is not None or authorities is not None or certificate is not None
         self._made: tuple[object, ssl.SSLContext] | None = None  # of files in this state
         if token_file is not None:
             read = _token_in(token_file)
             if not Path(token_file).is_file():  # a pipe can be read once
                 self._token, self._token_file = read, None
-        if self._uses_tls:
+        if self.uses_tls:
             self._context()
 
     def without_token(self) -> Access:
@@ -59,7 +59,7 @@ class Access:
 
     def context_for(self, address: Address) -> ssl.SSLContext | None:
         """None: without TLS."""
-        is_over_tls = address.scheme == "https" if address.scheme else self._uses_tls
+        is_over_tls = address.scheme == "https" if address.scheme else self.uses_tls
         return self._context() if is_over_tls else None
 
     def _context(self) -> ssl.SSLContext:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import ipaddress
 import re
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 
 _PORTS = {"http": 80, "https": 443}
 _URL = re.compile(r"(?:([^:/?#]+)://)?([^/?#]*)(.*)", re.DOTALL)
@@ -15,6 +17,7 @@ class Address:
     host: str  # IPv6 without brackets
     port: int
     path: str  # goes before each route: empty, or "/a/b" without a "/" at its end
+    may_be_plain: bool = False  # it has https only from another address of its list
 
     @property
     def server(self) -> str:
@@ -45,13 +48,21 @@ def checked_address(text: str) -> Address:
     return Address(scheme, *server, path)
 
 
+def with_shared_tls(addresses: Iterable[Address]) -> list[Address]:
+    """If one address has https, those without a scheme get it, too."""
+    listed = list(addresses)
+    if all(one.scheme != "https" for one in listed):
+        return listed
+    return [one if one.scheme else replace(one, scheme="https", may_be_plain=True) for one in listed]
+
+
 def _server_in(authority: str, usual_port: int) -> tuple[str, int] | None:
     host, colon, digits = authority.rpartition(":")
     if not colon or authority.endswith("]"):
         host, digits = authority, ""
     if host.startswith("[") and host.endswith("]"):
         host = host[1:-1]
-    elif ":" in host:
+    elif ":" in host and not (digits and _is_ipv6(host)):
         return None
     if not authority or not re.fullmatch("[0-9]{0,9}", digits) or re.search(r"[][,]", host):
         return None
@@ -61,6 +72,14 @@ def _server_in(authority: str, usual_port: int) -> tuple[str, int] | None:
     except UnicodeError:
         return None
     return (ascii_host, port) if 1 <= port <= 65535 else None
+
+
+def _is_ipv6(host: str) -> bool:
+    try:
+        ipaddress.IPv6Address(host)
+    except ValueError:
+        return False
+    return True
 
 
 def _refusal(text: str, why: str) -> ValueError:

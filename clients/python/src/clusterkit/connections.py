@@ -70,7 +70,7 @@ class Connections:
             complete = is_whole
             return answer
         except (OSError, http.client.HTTPException) as error:
-            raise NoAnswer(address, sent, str(error) or type(error).__name__) from error
+            raise NoAnswer(address, sent, error) from error
         finally:
             self._release(pool, address, connection, complete)
 

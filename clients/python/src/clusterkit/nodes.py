@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import itertools
+import logging
 import random
 import time
 import uuid
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from clusterkit.addresses import Address
 from clusterkit.errors import Closed, ClusterKitError
@@ -14,12 +16,15 @@ from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.plans import Ask, Pause, Plan
 from clusterkit.retrying import Failures, Refused, not_from_a_node, pause_before, refusal_of
 
+_log = logging.getLogger("clusterkit")
+
 
 class Nodes:
     def __init__(self, addresses: Sequence[Address], timeout: float, preferred: int = 0) -> None:
         self.addresses = tuple(addresses)
         self.timeout = timeout
         self.preferred = preferred  # the place of the address that answered last
+        self._plain: set[Address] = set()  # those that may be, and have failed the handshake
 
     def read(
         self,
@@ -55,13 +60,34 @@ class Nodes:
 
     def ask(self, place: int, request: Request, timeout: float, at_least: int = 0) -> Plan[Answer]:
         """Once, and only this address. Raises NoAnswer, Refused and Closed."""
-        answer: Answer = yield Ask(self.addresses[place], request, timeout)
+        answer = yield from self._exchange(self.addresses[place], request, timeout)
         if answer.status >= 400:
             raise refusal_of(answer, request.changes)
         if "x-clusterkit-index" not in answer.headers:
             raise not_from_a_node(answer, request.changes)
         if answer.index < at_least:
             raise Refused(503, ClusterKitError("not_ready", "the node is behind the others"))
+        return answer
+
+    def _exchange(self, address: Address, request: Request, timeout: float) -> Plan[Answer]:
+        """Released programs name nodes without TLS beside https ones, and give them no scheme."""
+        answer: Answer
+        if address not in self._plain:
+            deadline = time.monotonic() + timeout
+            try:
+                answer = yield Ask(address, request, timeout)
+                return answer
+            except NoAnswer as failure:
+                timeout = deadline - time.monotonic()
+                if not (address.may_be_plain and failure.is_of_handshake and timeout > 0):
+                    raise
+                _log.warning("%s; going on without TLS: give this address http:// or https://", failure)
+            self._plain.add(address)
+        try:
+            answer = yield Ask(replace(address, scheme="http"), request, timeout)
+        except NoAnswer:
+            self._plain.discard(address)  # it may come back with TLS
+            raise
         return answer
 
     def _send(self, request: Request, at_least: int, timeout: float | None) -> Plan[Answer]:

@@ -7,7 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Sequence
 
 from clusterkit.access import Access, File
-from clusterkit.addresses import checked_address
+from clusterkit.addresses import checked_address, with_shared_tls
 from clusterkit.nodes import Nodes
 
 
@@ -45,7 +45,7 @@ class WithOptions(ABC):
             key=key,
             context=context,
         )
-        self._nodes = Nodes(checked, timeout)
+        self._nodes = Nodes(checked if access.uses_tls else with_shared_tls(checked), timeout)
         self._prepare(access)
 
     @abstractmethod

@@ -88,7 +88,7 @@ class Connections:
             answer, is_reusable = await exchange(connection.reader, connection.writer, head, body)
             return answer
         except FAILURES as error:
-            return NoAnswer(address, progress.sent, str(error) or type(error).__name__)
+            return NoAnswer(address, progress.sent, error)
         finally:
             if connection is not None and is_reusable and len(self._idle[address]) < MOST_IDLE:
                 self._idle[address].append(connection)
