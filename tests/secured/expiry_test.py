@@ -6,6 +6,7 @@ import re
 
 from authority import DAY, Authority
 from client import eventually
+from description import Description
 from nodes import NodeTest
 
 ALERTS = pathlib.Path("packaging/monitoring/alerts.yml").read_text()
@@ -65,6 +66,9 @@ class Expiry(NodeTest):
         self.assertEqual(days["admin_token_seconds_left"], 3)
         self.assertEqual({name.partition("{")[0] for name in days},
                          set(re.findall(r"clusterkit_((?:certificate|admin_token)_\w+)", ALERTS)))
+        operations = Description().operations
+        for path in ("/v1/status", "/openapi.yaml"):
+            self.assertEqual(operations[f"GET {path}"].faults_of(node.ask(path, self.tls(), headers=token)), [])
         self.command(node, "token", "new", "lasting", "admin=write")
         self.assertTrue(self.expiry(node)["well"])
         self.assertNotIn("admin_token_seconds_left", self.days(node, token))

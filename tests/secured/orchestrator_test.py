@@ -68,7 +68,13 @@ class Orchestrator(NodeTest):
             return str(self.folder / source)
 
         nodes = self.start_all({name: one["environment"] for name, one in services.items()}, mounted)
-        self.close_access(nodes[0])
+        token = self.close_access(nodes[0])
+
+        def expiry():
+            subjects = nodes[0].ask("/v1/check", self.tls(), headers=token).json().get("subjects", [])
+            return [one for one in subjects if one["subject"] == "expiry"]
+
+        self.assertTrue(eventually("the node tells what ends", expiry)[0]["well"])
         for node, service in zip(nodes, services.values()):
             check = service["healthcheck"]["test"][1:]
             eventually("it is healthy", lambda: run(*check, environment=node.variables).returncode == 0)
