@@ -58,6 +58,7 @@ function draw() {
   showDialog();
   follow(may('events') ? ['leader_change', ...(view?.events() ?? [])] : []);
 
+  if (!place) lastPlace &&= 'between two tokens';
   if (place === lastPlace || !place) return;
   if (lastPlace || closed) {
     scrollTo(0, 0);

@@ -3,11 +3,9 @@ import assert from 'node:assert/strict';
 import { button, link, misses, row, sees, stories, visit } from './support/browser.js';
 import { eventually } from './support/cluster.js';
 
-const NOTICES_DEATHS = { health: { threshold: 3 } };
-
 stories('Live', {
   async ShowsAJoinARebalanceAndAKillByTheirEvents({ cluster, window }) {
-    const nodes = await cluster({ ...NOTICES_DEATHS, rebalance: { delay: '0s', grace: '1h' } }).start(3);
+    const nodes = await cluster({ rebalance: { delay: '0s', grace: '1h' } }).start(3);
     await nodes.send('PATCH', '/v1/rebalance/settings', { handoff: 'acknowledged', handoff_timeout: '1h' });
     const { open } = await window({ polling: false });
     const [list, picture] = [await open(`${nodes.url()}/ui/#/nodes`), await open(`${nodes.url()}/ui/#/partitions`)];
@@ -20,23 +18,28 @@ stories('Live', {
     await picture.locator('.lane', { hasText: 'node-4' }).locator('.arriving').first().waitFor();
     await eventually('all copies are reported', async () => {
       const { rebalance } = await nodes.get('/v1/rebalance');
-      for (const { partition, waiting } of rebalance?.handoffs ?? []) await nodes.post(`/v1/partitions/${partition}/ready`, { node: waiting[0] });
-      return !rebalance;
+      for (const { partition, waiting } of rebalance?.handoffs ?? []) {
+        for (const node of waiting) await nodes.post(`/v1/partitions/${partition}/ready`, { node });
+      }
+      return !rebalance && (await nodes.get('/v1/rebalance?dry_run=true')).partitions_to_move === 0;
     });
     await misses(picture, 'under way');
     await sees(picture.locator('.lane', { hasText: 'node-4' }), 'of 48 copies');
 
     await visit(picture, '#/');
     await nodes.kill(4);
+    await nodes.noticeDeaths();
     await sees(row(list, 'node-4'), /^down$/);
     await sees(picture.locator('.list'), 'node-4 is down');
   },
 
   async SaysWhatToDoAsTheCommandDoes({ cluster, window }) {
-    const nodes = await cluster(NOTICES_DEATHS).start(3);
+    const nodes = await cluster().start(3);
     const page = await (await window()).open(nodes.url());
-    await sees(page, 'All is well');
+    await sees(page, '3 of 3 answer');
+    await eventually('the verdict is that of the node', async () => (await nodes.get('/v1/check')).well === (await page.getByText('All is well').isVisible()));
     await nodes.kill(3);
+    await nodes.noticeDeaths();
     await sees(page, /needs? your attention/);
     await sees(page.locator('.findings'), 'node-3 is down: start it again');
   },
@@ -78,6 +81,7 @@ stories('Live', {
     const page = await (await window()).open(nodes.url());
     await sees(page, /node-1 has no contact with a leader. You see what it has, which may be \d+ \w+ old/);
     await sees(page.locator('.findings'), 'node-2');
+    await sees(page.locator('.findings'), 'mail');
     const views = {
       nodes: 'node-3', partitions: 'partition-1', values: 'color', 'values/color': '3 bytes', 'groups/mail': 'partition-1', services: 'web', locks: 'backup', events: 'color',
     };

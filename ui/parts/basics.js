@@ -1,9 +1,11 @@
 // The small parts that all views are made of.
-import { readable } from '../lib/access.js';
+import { readable, self } from '../lib/access.js';
 import { status } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { href } from '../lib/route.js';
 import { sentence, span, spoken } from '../lib/words.js';
+
+const OLD_MS = 5000;
 
 /** @type {[Tone, string[]][]} */
 const TONES = [
@@ -95,5 +97,6 @@ export const bar = (whole, ...parts) =>
 export function shown({ data, error, at }, draw) {
   if (data === undefined && !error) return h('div.loading', {}, 'Loading…');
   if (data === undefined) return empty(error?.status === 404 ? 'Not found' : 'This cannot be shown now', sentence(error?.message ?? ''));
-  return [error && error.status > 0 && note('warn', `This is ${span(Date.now() - at)} old. ${sentence(error.message)}`), draw(data)];
+  const told = error && Date.now() - at > OLD_MS && !self().error;
+  return [told && note('warn', `This is ${span(Date.now() - at)} old. ${sentence(error.message)}`), draw(data)];
 }

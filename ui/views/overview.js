@@ -4,7 +4,7 @@ import { check, rebalance, serviceList } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { MAP_EVENTS, NODE_EVENTS, REBALANCE_EVENTS } from '../lib/event_log.js';
 import { count, span } from '../lib/words.js';
-import { card, faint, link, shown } from '../parts/basics.js';
+import { card, link, shown } from '../parts/basics.js';
 import { recentEvents } from '../parts/event_list.js';
 import { advice } from '../parts/explain.js';
 import { icon } from '../parts/icons.js';

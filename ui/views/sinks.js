@@ -71,8 +71,9 @@ function otherSinks({ nodes }) {
     const member = all?.find(({ id }) => id === node);
     return member ? h('a', { href: pageAt(member, href(['sinks', name])), title: `In the page of ${node}` }, name) : name;
   };
-  return table({
-    label: 'Sinks of other nodes', rows, key: (sink) => `${sink.node} ${sink.name}`, order: 'State', size: 20, none: empty('No other node has a sink'),
+  const unknown = nodes.filter((node) => !node.sinks_known).map((node) => node.id);
+  const known = table({
+    label: 'Sinks of other nodes', rows, key: (sink) => `${sink.node} ${sink.name}`, order: 'State', size: 20, none: !unknown.length && empty('No other node has a sink'),
     columns: [
       { title: 'Sink', cell: atItsNode, sort: (sink) => sink.name },
       { title: 'Node', cell: (sink) => nodeLink(sink.node), sort: (sink) => sink.node },
@@ -80,6 +81,7 @@ function otherSinks({ nodes }) {
       { title: 'Lag', cell: lagCell, sort: (sink) => sink.lag, style: 'number' },
     ],
   });
+  return [known, unknown.length > 0 && padded(faint(`The sinks of ${unknown.join(', ')} are not known.`))];
 }
 
 /** @param {{ plugins: LoadedPlugin[] }} found */

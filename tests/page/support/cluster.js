@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, openSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -28,9 +28,9 @@ export class Cluster {
   #processes = new Map();
   #settings;
 
-  /** `settings`: sections for all nodes. Without a section `health` a death is noticed very late, so a busy machine is none. */
+  /** `settings`: sections for all nodes. They are patient with each other, so that a busy machine is no death. */
   constructor(settings = {}) {
-    this.#settings = { health: { threshold: 100 }, ...settings };
+    this.#settings = { health: { threshold: 100 }, consensus: { election_timeout: '1s' }, ...settings };
     process.on('exit', () => this.#processes.forEach((child) => child.kill('SIGKILL')));
   }
 
@@ -61,6 +61,15 @@ export class Cluster {
   /** Until the partitions are where they belong. */
   settled = () => eventually('nothing is left to move', async () =>
     (await this.get('/v1/rebalance?dry_run=true')).partitions_to_move === 0 && (await this.get('/v1/rebalance')).state === 'idle');
+
+  /** From now on a dead node is declared down as early as by default. */
+  async noticeDeaths() {
+    for (const n of this.#processes.keys()) {
+      const config = join(this.folder, `node${n}.ini`);
+      writeFileSync(config, readFileSync(config, 'utf8').replace('threshold = 100', 'threshold = 3'));
+      await this.send('POST', '/v1/node/reload', '', n);
+    }
+  }
 
   signal = (n, name) => this.#processes.get(n).kill(name);
 
