@@ -69,7 +69,7 @@ const opening = (page, place, ready) => page.evaluate(async ([hash, selector]) =
 async function largeCluster() {
   const nodes = await new Cluster({ cluster: { partition_count: 4096 } }).start(1);
   for (let first = 0; first < 10000; first += 100) {
-    await Promise.all(Array.from({ length: 100 }, (_, i) => nodes.put(`/v1/services/web/web-${first + i}?node=rack-${i}`,
+    await Promise.all(Array.from({ length: 100 }, (_, i) => nodes.put(`/v1/services/web/web-${first + i}`,
       { address: `10.0.${first / 100}.${i}`, port: 80, tags: ['eu'] })));
   }
   const { context, open } = await newWindow(browser);

@@ -10,7 +10,7 @@ const LOOKS = { light: {}, dark: { colorScheme: 'dark' }, phone: PHONE };
 const folder = process.argv[2] ?? 'build/pictures';
 mkdirSync(folder, { recursive: true });
 
-const nodes = new Cluster({ ...SETTINGS, health: { threshold: 3 }, rebalance: { grace: '1h' } });
+const nodes = new Cluster({ ...SETTINGS, rebalance: { grace: '1h' } });
 const places = await scene(nodes, 4);
 
 // A minute of traffic for the plots.
@@ -33,16 +33,24 @@ async function shoot(name, place, prepare = () => {}) {
   }
 }
 
+await visit(pages.light, '#/');
+await pages.light.screenshot({ path: join(folder, 'page.png'), animations: 'disabled' });
 for (const [name, place] of Object.entries(places)) await shoot(name, place);
 await shoot('question', places.nodes, (page) => question(page, 'Drain node-4', 'Nodes afterwards'));
 
 await nodes.send('PATCH', '/v1/rebalance/settings', { handoff: 'acknowledged', max_moves: 4 });
 nodes.launch(5, { node: { zone: 'ams' } });
 await shoot('moves', '#/partitions', (page) => sees(page, 'to report the copy'));
-await visit(pages.light, '#/');
-await pages.light.screenshot({ path: join(folder, 'page.png'), animations: 'disabled' });
 await nodes.kill(3);
+await nodes.noticeDeaths();
 await shoot('trouble', '#/', (page) => sees(page.locator('.findings'), 'node-3 is down'));
-await nodes.stop();
+await nodes.kill(1);
 await shoot('no-contact', '#/', (page) => sees(page, 'node-1 does not answer.'));
+await nodes.stop();
+
+const closed = await new Cluster().start(1);
+await closed.put('/v1/tokens/root', { rules: ['admin=write'] });
+await closed.post('/v1/access/close');
+await shoot('sign-in', '#/', (page) => sees(page, 'wants a token'));
+await closed.stop();
 await browser.close();
