@@ -85,10 +85,11 @@ class EveryCommand(Story):
         yield Step(f"work jobs -- {shlex.quote(POISON)}", "cannot be started", 127)
 
     def sink_steps(self) -> Iterator[Step]:
-        eventually(lambda: self.nodes[0].json("/v1/sinks/picky")["dead_letters_total"] >= 1)
+        eventually(lambda: self.nodes[0].json("/v1/sinks/picky")["dead_letters_total"] == 2)
         yield Step("sink list", r"picky +script +running")
         yield Step("sink show picky", r"DEAD LETTER.*\n\d+ +node_join +(just now|.* ago) +1")
-        yield Step("sink send picky 999999", "not_found", 1)
+        (self.folder / "picky").write_text("#!/bin/sh\n")
+        yield Step("sink send picky 1", "has got event 1 again")
         yield Step("sink pause picky", "state paused")
         yield Step("sink replay picky 0", "goes on after event 0")
         yield Step("sink resume picky", "state running")
@@ -113,6 +114,9 @@ class EveryCommand(Story):
         for action in ("pause", "resume", "cancel"):
             yield Step("rebalance " + action, "no rebalance is under way", 1)
         yield Step("check", r"ok  nodes +2 of 2 answer", -1)
+        yield Step("explain partition-1", "partition-1")
+        yield Step("simulate --add n3", "n3")
+        yield Step("owners partition-1", "n1")
         yield Step("promote 1 --lose-writes", "not_waiting", 1)
         yield Step("adopt", "no handoff = safe", 1)
         yield Step("transfer n1", "conflict", 1)
@@ -186,7 +190,10 @@ class EveryCommand(Story):
             self.assertNotIn(b"\x1b", piped.out + piped.error)
 
     def test_prints_for_people_and_lets_no_control_character_through(self) -> None:
-        self.add_node({"sink.picky.plugin": "script", "sink.picky.command": "/bin/false", "sink.picky.start": "oldest",
+        picky = self.folder / "picky"
+        picky.write_text("#!/bin/sh\nexit 1\n")
+        picky.chmod(0o755)
+        self.add_node({"sink.picky.plugin": "script", "sink.picky.command": str(picky), "sink.picky.start": "oldest",
                        "sink.picky.events": "node_join", "sink.picky.max_attempts": "1"})
         self.add_node()
         eventually(lambda: all(one["replica_nodes"] for one in self.nodes[0].json("/partitions")["partitions"]))
