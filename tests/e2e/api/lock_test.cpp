@@ -197,7 +197,7 @@ TEST_F(LockCommand, SaysWhyACommandDoesNotRun) {
   EXPECT_THAT(missing.output, HasSubstr("'no-such-program' cannot be started: No such file or directory"));
   EXPECT_EQ(run({"job", "--ttl", "soon", "--", "true"}).exitCode, 2);
   EXPECT_EQ(run({"job", "true", "--"}).exitCode, 2);
-  EXPECT_THAT(run({"job", "--tll", "5s", "--", "true"}).output, HasSubstr("'--tll' is no option; usage:"));
+  EXPECT_THAT(run({"job", "--tll", "5s", "--", "true"}).output, HasSubstr("did you mean --ttl? usage:"));
   EXPECT_EQ(run({"--ttl", "5s", "job", "--", "true"}).exitCode, 0);
   EXPECT_EQ(run({"job", "--", "/bin/echo", "--json"}).output, "--json\n") << "what follows is the command's";
   Process holder = lock(node, "holder", kWork);
