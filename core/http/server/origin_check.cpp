@@ -68,8 +68,8 @@ std::optional<Error> checkOrigin(const Request& head, const std::vector<std::str
   const auto same = [&](std::string_view name) { return equalsIgnoreCase(from, name); };
   if (host != nullptr && everyHost(same)) return std::nullopt;
   if (head.headers.find(kSameOriginHeader) == nullptr) return foreign;
-  // A proxy has changed Host, so only Origin shows a name that was rebound.
-  if (allowedHosts.empty() || known(from)) return std::nullopt;
+  // A proxy has changed Host, so only Origin shows a name that was rebound. No list lets no name pass here.
+  if (known(from)) return std::nullopt;
   return Error{ErrorCode::forbidden, "the host name of this page is not in http.allowed_hosts", Applied::no};
 }
 

@@ -92,6 +92,18 @@ TEST(OriginCheck, ChangesFromOtherSitesAreRefused) {
   }
 }
 
+TEST(OriginCheck, BehindAProxyThatChangesHostOnlyKnownNamesChangeSomething) {
+  const auto ofPage = [](const char* origin) {
+    Request request = from(Method::put, "127.0.0.1:8080", origin);
+    request.headers.add("X-ClusterKit-Same-Origin", "1");
+    return request;
+  };
+  EXPECT_TRUE(checkOrigin(ofPage("http://rebound.example"), {}));
+  EXPECT_TRUE(checkOrigin(ofPage("null"), {}));
+  EXPECT_FALSE(checkOrigin(ofPage("http://10.0.0.1:8000"), {}));
+  EXPECT_FALSE(checkOrigin(ofPage("http://tools.example"), {"tools.example"}));
+}
+
 // The host of such a target takes the place of Host. What either of them forbids stays forbidden.
 TEST(OriginCheck, ATargetInAbsoluteFormOpensNothing) {
   const auto absolute = [](Method method, const std::string& target, const char* host, const char* origin) {
