@@ -334,6 +334,9 @@ void Connection::answer(Response response, MonotonicTime now) {
   if (!isBodiless(request_, response)) writeBody(std::move(response.body));
   claims_.endAt(output_.sent() + output_.size());
   endRequest(now);
+  // A slow reader has as long for its last response as for one on a connection that stays open.
+  if (phase_ == Phase::draining && !stopping_ && output_.size() >= kLargeOutput)
+    phaseDeadline_ = std::max(phaseDeadline_, now + environment_.options.idleTimeout);
 }
 
 void Connection::writeBody(Body body) {
@@ -393,7 +396,8 @@ void Connection::onEndOfInput(MonotonicTime now) {
 void Connection::flush(MonotonicTime now) {
   if (finished()) return;
   // The client's time to take its last response begins when the response may leave.
-  if (heldBack_ && phase_ == Phase::draining) phaseDeadline_ = now + environment_.options.drainTimeout;
+  if (heldBack_ && phase_ == Phase::draining)
+    phaseDeadline_ = std::max(phaseDeadline_, now + environment_.options.drainTimeout);
   if (socket_.unsent()) socket_.flush();
   switch (sendOutput()) {
     case OutputQueue::Flush::failed: phase_ = Phase::closed; return;
@@ -407,6 +411,7 @@ void Connection::flush(MonotonicTime now) {
   }
   writeDeadline_ = MonotonicTime::max();
   if (phase_ != Phase::draining) return;
+  phaseDeadline_ = std::min(phaseDeadline_, now + environment_.options.drainTimeout);
   // Closing with unread input would reset the connection and take the answer from the client: say that no
   // more comes, and read on for a while.
   if (inputEnded_ || stopping_) {
@@ -440,6 +445,8 @@ void Connection::beginDrain(MonotonicTime now) {
 void Connection::stopSoon(MonotonicTime now) {
   stopping_ = true;
   if (idle() || socket_.shakesHands() || (turnedAway_ && phase_ == Phase::reading)) phase_ = Phase::closed;
+  if (phase_ == Phase::draining)
+    phaseDeadline_ = std::min(phaseDeadline_, now + environment_.options.drainTimeout);
   if (poll_) giveUpPoll(now);
   if (stream_) {
     stream_->finish(output_);

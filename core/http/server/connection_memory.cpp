@@ -54,6 +54,8 @@ void Connection::yieldIfStalled(MonotonicTime now) {
   stalledAt_ = now + kStall;
   if (wanted) flush(now);
   const bool reads = std::exchange(sentAtLastLook_, output_.sent()) != output_.sent();
+  // A socket that has taken all is not watched, so nobody else would ask for the next piece.
+  if (output_.empty()) return feedStream(now);
   if (!wanted || reads || heldBack_) return;
   environment_.stats.timeouts.fetch_add(1, std::memory_order_relaxed);
   phase_ = Phase::closed;

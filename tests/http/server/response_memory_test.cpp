@@ -147,6 +147,38 @@ TEST_F(UnreadResponses, WhoStallsLosesItsRoomOnlyWhenOthersWantIt) {
   EXPECT_FALSE(slow.connection.finished());
 }
 
+TEST_F(UnreadResponses, ASlowReaderGetsAllOfTheResponseThatEndsItsConnection) {
+  const std::string request = "GET /own HTTP/1.1\r\nHost: test\r\nConnection: close\r\n\r\n";
+  Client& client = ask(request);
+  pass(2 * options_.drainTimeout);
+  ASSERT_FALSE(client.connection.finished());
+  std::size_t read = 0;
+  for (std::string some = client.readSome(); !some.empty(); some = client.readSome()) {
+    read += some.size();
+    client.connection.onWritable(now_);
+  }
+  EXPECT_GT(read, kOneResponse);
+  pass(options_.drainTimeout);
+  EXPECT_TRUE(client.connection.finished());
+
+  Client& atAStop = ask(request);
+  atAStop.connection.stopSoon(now_);
+  pass(options_.drainTimeout);
+  EXPECT_TRUE(atAStop.connection.finished());
+}
+
+TEST_F(UnreadResponses, AStreamGoesOnWhenItsPieceLeavesAtALookForStalls) {
+  options_.streamHeartbeat = std::chrono::hours(1);
+  Client& client = ask(get("/stream"));
+  for (std::size_t read = 0; read < 2 * kOneResponse;) {
+    const std::string some = client.readSome();
+    ASSERT_FALSE(some.empty()) << "after " << read << " bytes";
+    read += some.size();
+    load_.responses.wanted(now_);
+    pass(std::chrono::seconds(2));
+  }
+}
+
 TEST_F(UnreadResponses, ThePiecesOfStreamsCountToo) {
   EXPECT_FALSE(ask(get("/stream")).connection.finished());
   EXPECT_FALSE(ask(get("/stream")).connection.finished());
