@@ -26,6 +26,12 @@ std::string_view textIn(const std::string& credentials) {
   throw RequestError(code, std::move(message), Applied::no);
 }
 
+// Otherwise all certificates may do the same, so one that names nobody escapes no rules.
+bool namesMatter(const ClusterState& state) {
+  const auto first = state.tokens.from(kCertificateToken);
+  return state.accessClosed || (first && first->key.starts_with(kCertificateToken));
+}
+
 }  // namespace
 
 struct AccessGate::Caller {
@@ -63,7 +69,7 @@ AccessGate::Caller AccessGate::everybody(const ClusterState& state) const {
 
 AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState& state) const {
   if (const std::string* credentials = credentialsIn(head)) return ownerOf(textIn(*credentials), head, state);
-  if (!head.certificateFault.empty())
+  if (!head.certificateFault.empty() && namesMatter(state))
     refuse(ErrorCode::unauthorized, "this certificate " + head.certificateFault + ", or a token beside it");
   if (head.certificateEnds <= std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()))
     refuse(ErrorCode::unauthorized,

@@ -179,6 +179,21 @@ TEST_F(AccessGateStory, ACertificateHasTheRulesOfItsName) {
   EXPECT_THAT(answer(Method::get, "", "ck.certificate:Alice B..x"), HasSubstr("not known here"));
 }
 
+TEST_F(AccessGateStory, ACertificateThatNamesNobodyIsRefusedOnlyWhereNamesMatter) {
+  Request head;
+  head.method = Method::get;
+  head.path = "/v1/plugins";
+  head.certificateFault = "has several common names";
+  EXPECT_THROW(node_.api().admit(head), RequestError) << "another certificate has rules";
+  FakeCluster open;
+  open.upgrade();
+  ASSERT_TRUE(open.apply(CreateToken{"root", std::string(kSecretHashBytes, 'h'), everyRule()}).applied());
+  EveryRoute node(open, control_);
+  EXPECT_NO_THROW(node.api().admit(head));
+  ASSERT_TRUE(open.apply(SetAccess{true}).applied());
+  EXPECT_THROW(node.api().admit(head), RequestError);
+}
+
 TEST_F(AccessGateStory, ANodeThatStartsAgainIsAsClosedAsBefore) {
   FakeCluster starting(FakeCluster::Start::Empty);
   const auto control = std::make_shared<AccessControl>();
