@@ -71,9 +71,13 @@ bool ValueWatch::giveChanges(Turn& turn) {
   while (turn.room > 0 && cursor_.last < turn.newest()) {
     ValueHistory::Reading reading = history_.read(*interest_, turn.state, cursor_.last, turn.room);
     if (reading.lost) return false;
+    const bool reachedEnd = reading.changes.empty();
+    if (!cursor_.synced)  // these come as present values
+      std::erase_if(reading.changes, [this](const auto& kept) { return kept.change.key > cursor_.given; });
+    // Before any is given, so that nobody gets half a transaction.
+    for (auto& kept : reading.changes)
+      if (!completeBytes(kept.change, turn.state)) return false;
     for (auto& [seq, change] : reading.changes) {
-      if (!cursor_.synced && change.key > cursor_.given) continue;  // it comes as a present value
-      if (!completeBytes(change, turn.state)) return false;
       const std::string_view word = toString(change.kind);
       ClusterEvent event;
       event.seq = cursor_.last = seq;
@@ -81,7 +85,7 @@ bool ValueWatch::giveChanges(Turn& turn) {
       turn.give(word, items_.line(event));
     }
     cursor_.last = reading.upTo;
-    if (reading.changes.empty()) break;
+    if (reachedEnd) break;
   }
   return true;
 }

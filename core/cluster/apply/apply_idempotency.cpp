@@ -3,6 +3,7 @@
 // repetition. What transactions returned is also bounded in bytes.
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
+#include "cluster/values/kept_results.hpp"
 
 namespace clusterkit {
 namespace {
@@ -79,8 +80,9 @@ void rememberOutcome(ApplyStep& step, const Idempotency& request, std::uint64_t 
   const std::uint64_t sequence = state.nextIdempotencySequence++;
   put(state.idempotency, step.seed(), request.key, {digest, sequence, outcome});
   state.idempotencyOrder.set(BigEndianKey(sequence), request.key, 0);
-  if (outcome.results.empty()) return;
-  state.keptResults.set(BigEndianKey(sequence), request.key, 0, weightOfResults(outcome.results));
+  const std::uint64_t weight = weightOfLargeResults(outcome.results);
+  if (weight == 0) return;
+  state.keptResults.set(BigEndianKey(sequence), request.key, 0, weight);
   while (state.keptResults.weight() > kMaxKeptResultBytes) dropOldestResults(step);
 }
 

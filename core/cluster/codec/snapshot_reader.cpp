@@ -8,6 +8,7 @@
 #include "cluster/codec/snapshot_format.hpp"
 #include "cluster/model/consul_values.hpp"
 #include "cluster/model/services.hpp"
+#include "cluster/values/kept_results.hpp"
 
 namespace clusterkit {
 
@@ -177,7 +178,7 @@ class SnapshotReader::Parser {
   }
   bool admit(const EntryOf<IdempotencyRecord>& result) {
     const std::uint64_t sequence = result.value.sequence;
-    if (const std::uint64_t weight = weightOfResults(result.value.outcome.results); weight > 0)
+    if (const std::uint64_t weight = weightOfLargeResults(result.value.outcome.results); weight > 0)
       state_.keptResults.set(BigEndianKey(sequence), result.key, 0, weight);
     return sequence < state_.nextIdempotencySequence &&
            state_.idempotencyOrder.set(BigEndianKey(sequence), result.key, 0);

@@ -157,6 +157,10 @@ TEST_F(Watches, TakeLostBytesFromTheStateOrBeginAgain) {
   catchUp(node);
   EXPECT_EQ(poll(node), "reset present synced");
   EXPECT_EQ(known_, (Known{{"a/1", "z"}}));
+  commit(ChangeValues{{}, {toPut("a/1", "kept"), toPut("a/2", "lost")}});
+  commit(SetValue{"a/2", "z", {}});
+  catchUp(node);
+  EXPECT_EQ(poll(node), "reset present present synced") << "no half of the transaction";
 }
 
 TEST_F(Watches, GetATransactionInOnePieceAndWaitAtANodeThatIsBehind) {

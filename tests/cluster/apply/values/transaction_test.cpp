@@ -127,6 +127,8 @@ TEST_F(Transactions, GiveARepeatedRequestItsFirstResultsAlsoAfterASnapshot) {
 
 TEST_F(Transactions, ForgetTheOldestResultsBeyondALimitAndNothingElse) {
   const Outcome plain = run(SetValue{"a", std::string(kMaxValueBytes, 'v'), {}}, Idempotency{"plain", {}});
+  const ChangeValues writes{{}, {toPut("x", ""), toPut("y", "")}};
+  const Outcome written = run(writes, Idempotency{"writes", {}});
   const ChangeValues reads{{}, {toPut("count", ""), toGet("a"), toGet("a"), toGet("a"), toGet("a")}};
   for (int i = 0; i < 9; ++i) run(reads, Idempotency{"read-" + std::to_string(i), plain.index});
   EXPECT_LE(state().keptResults.weight(), kMaxKeptResultBytes);
@@ -134,6 +136,7 @@ TEST_F(Transactions, ForgetTheOldestResultsBeyondALimitAndNothingElse) {
   EXPECT_TRUE(events_.empty());
   EXPECT_EQ(run(reads, Idempotency{"read-2", plain.index}).results.size(), 5U);
   EXPECT_EQ(state().idempotency.find("plain")->outcome, plain);
+  EXPECT_EQ(run(writes, Idempotency{"writes", {}}), written);
   for (int i = 0; i < 20; ++i) run(SetValue{"b", "", {}}, Idempotency{"later-" + std::to_string(i), {}});
   EXPECT_TRUE(state().keptResults.empty()) << "they go with their records";
 }
