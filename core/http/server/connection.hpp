@@ -136,8 +136,8 @@ class Connection {
   std::string input_;  // received, not yet parsed
   OutputQueue output_;
   ResponseClaims claims_;  // for what is large in it
-  Request request_;     // the one being handled
-  bool silent_ = true;  // nothing has come yet
+  Request request_;        // the one being handled
+  bool silent_ = true;     // nothing has come yet
   bool keepAlive_ = true;
   bool lastRequest_ = false;  // of a probe without TLS, or of a client whose certificate ends
   bool inputEnded_ = false;

@@ -24,7 +24,7 @@ struct ServerOptions {
   std::size_t maxConnectionsPerSource = 1024;  // per client address
   std::size_t bodyBytesInFlight = 256 * 1024 * 1024;
   std::size_t responseBytes = 256 * 1024 * 1024;  // of large ones that clients have not read yet
-  std::size_t streamBacklogBytes = 256 * 1024;  // of a stream, sent but not yet read by its client
+  std::size_t streamBacklogBytes = 256 * 1024;    // of a stream, sent but not yet read by its client
   std::chrono::milliseconds requestTimeout{
       10000};  // from the first byte of a request to its last; of a TLS handshake
   std::chrono::milliseconds answerTimeout{30000};    // for a handler that does not say otherwise
