@@ -53,13 +53,18 @@ TEST(CheckRoute, WorksInAClosedClusterAndShowsATokenOnlyWhatItMayRead) {
                        {"cluster.secret_file", secret}});
   cluster.add().start();
   cluster.add({{"sink.bad.plugin", "script"}, {"sink.bad.command", "/bin/false"}}).start();
-  const std::string story = R"sh(set -e; cd $DIR
-    ck() { $CLI --authorities $CA --certificate $CERT --key $KEY --address https://$NODE "$@"; }
-    as() { curl -sS --cacert $CA --cert $CERT --key $KEY -H "Authorization: Bearer $(cat $1)" https://$NODE/v1/check; }
-    ck wait 60s >made; ck token new root admin=write nodes=read groups=read >root; ck token new low nodes=read >low
-    ck group set mail --partitions 1 >made; ck --token-file root access close >made
-    await() { for _ in $(seq 300); do as $1 >shown 2>&1 && grep -q "$2" shown && return; sleep 0.1; done; cat shown; exit 1; }
-    await root '"last_error":"exit'; await low '"name":"bad"'; cat shown)sh";
+  const std::string story =
+      "set -e; cd $DIR\n"
+      "ck() { $CLI --authorities $CA --certificate $CERT --key $KEY --address https://$NODE \"$@\"; }\n"
+      "as() { curl -sS --cacert $CA --cert $CERT --key $KEY -H \"Authorization: Bearer $(cat $1)\" "
+      "https://$NODE/v1/check; }\n"
+      "ck wait 60s >made; ck token new root admin=write nodes=read groups=read >root; ck token new low "
+      "nodes=read >low\n"
+      "ck group set mail --partitions 1 >made; ck --token-file root access close >made\n"
+      "await() { for _ in $(seq 300); do as $1 >shown 2>&1 && grep -q \"$2\" shown && return; sleep 0.1; "
+      "done\n"
+      "cat shown; exit 1; }\n"
+      "await root '\"last_error\":\"exit'; await low '\"name\":\"bad\"'; cat shown\n";
   const Finished low = runToEnd({"/bin/sh", "-c", story}, std::chrono::seconds(120),
                                 {{"CLI", cliPath()},
                                  {"CA", authority.file()},
