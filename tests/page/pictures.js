@@ -13,16 +13,9 @@ mkdirSync(folder, { recursive: true });
 const nodes = new Cluster({ ...SETTINGS, rebalance: { grace: '1h' } });
 const places = await scene(nodes, 4);
 
-// A minute of traffic for the plots.
-for (let step = 0; step < 240; step++) {
-  for (let writes = Math.round(3 + 2 * Math.sin(step / 14) + Math.sin(step / 5)); writes > 0; writes--) await nodes.put(`/v1/kv/counters/${writes}`, String(step));
-  await nodes.get('/v1/kv/motd');
-  await sleep(250);
-}
-
 const browser = await launch();
 const pages = {};
-for (const [look, options] of Object.entries(LOOKS)) pages[look] = await (await newWindow(browser, options)).open(nodes.url());
+for (const [look, options] of Object.entries(LOOKS)) pages[look] = await (await newWindow(browser, options)).open(`${nodes.url()}/ui/#/locks`);
 
 async function shoot(name, place, prepare = () => {}) {
   for (const [look, page] of Object.entries(pages)) {
@@ -33,10 +26,17 @@ async function shoot(name, place, prepare = () => {}) {
   }
 }
 
+// A minute of traffic for the plots.
+const began = Date.now();
+for (let step = 0; step < 240; step++) {
+  for (let writes = Math.round(3 + 2 * Math.sin(step / 14) + Math.sin(step / 5)); writes > 0; writes--) await nodes.put(`/v1/kv/counters/${writes}`, String(step));
+  await nodes.get('/v1/kv/motd');
+  await sleep(Math.max(0, began + 250 * step - Date.now()));
+}
 await visit(pages.light, '#/');
 await pages.light.screenshot({ path: join(folder, 'page.png'), animations: 'disabled' });
 for (const [name, place] of Object.entries(places)) await shoot(name, place);
-await shoot('question', places.nodes, (page) => question(page, 'Drain node-4', 'Nodes afterwards'));
+await shoot('question', places.node, (page) => question(page, 'Drain node-2', 'Nodes afterwards'));
 
 await nodes.send('PATCH', '/v1/rebalance/settings', { handoff: 'acknowledged', max_moves: 4 });
 nodes.launch(5, { node: { zone: 'ams' } });

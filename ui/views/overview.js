@@ -28,7 +28,7 @@ function findingsOf({ subject, findings }) {
 /** The checks are about the cluster, and not about what runs beside it. */
 function failingServices() {
   const failing = may('services') ? (serviceList().data?.services ?? []).filter((service) => service.critical).length : 0;
-  return failing > 0 && [' ', link(['services'], count(failing, 'service has', 'services have')), ' critical instances.'];
+  return failing > 0 && [' There are critical instances in ', link(['services'], count(failing, 'service')), '.'];
 }
 
 /** @param {Check} result */

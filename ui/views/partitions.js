@@ -75,11 +75,11 @@ function owners(id) {
     shown(read(path`v1/partitions/${id}/owners` + queryOf({ at })), (/** @type {{ changes: OwnerChange[] }} */ { changes }) => table({
       label: 'Changes of owners', rows: changes, key: (change) => `${change.epoch} ${change.at} ${change.replicas}`, none: empty('No change is recorded'),
       columns: [
-        { title: 'Since', cell: (change) => [new Date(change.at).toLocaleString(), ' ', faint(ago(change.at))] },
+        { title: 'Since', cell: (change) => [h('span.wide', {}, new Date(change.at).toLocaleString(), ' '), faint(ago(change.at))] },
         { title: 'Primary', cell: (change) => nodeLink(change.primary) },
-        { title: 'Replicas', cell: (change) => nodeLinks(change.replicas) },
+        { title: 'Replicas', cell: (change) => nodeLinks(change.replicas), style: 'wide' },
         { title: 'Why', cell: (change) => [change.cause, !change.certain && faint(' (a restore may have lost later changes)')], style: 'grow' },
-        { title: 'Epoch', cell: (change) => change.epoch, style: 'number' },
+        { title: 'Epoch', cell: (change) => change.epoch, style: 'number wide' },
       ],
     })),
     h('label.row', {}, 'At', h('input', { type: 'datetime-local', step: 1, value: local, onchange })), at && link(['partitions', id], 'All changes'));

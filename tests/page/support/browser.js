@@ -10,7 +10,7 @@ export const launch = () => tool('playwright-core').chromium.launch({
   executablePath: chromiumProgram(),
   timeout: PATIENCE_MS,
   args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
-    '--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1'],
+    '--disable-lcd-text', '--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1'],
 });
 
 /** The tabs of one user. `faults` gets each exception, each breach of the policy, and each request to another origin than the tab's. */
