@@ -34,10 +34,24 @@ stories('Views', {
       found.push(...(await violations(page)));
       if (await phone.evaluate(() => document.documentElement.scrollWidth > 390)) found.push(`${place} is wider than a phone`);
     }
+    await phone.close();
     await visit(page, places.nodes);
     await question(page, 'Drain node-2', 'Nodes afterwards');
     found.push(...(await violations(page)));
     await page.keyboard.press('Escape');
+
+    await nodes.post('/v1/sinks/billing/pause');
+    await nodes.send('PATCH', '/v1/rebalance/settings', { handoff: 'acknowledged' });
+    nodes.launch(3);
+    for (const [place, text] of [['#/partitions', 'to report the copy'], ['#/', 'your attention']]) {
+      await visit(page, place);
+      await sees(page, text);
+      found.push(...(await violations(page)));
+    }
+    nodes.signal(1, 'SIGSTOP');
+    await sees(page, 'node-1 does not answer.');
+    found.push(...(await violations(page)));
+    nodes.signal(1, 'SIGCONT');
     await nodes.put('/v1/tokens/root', { rules: ['admin=write'] });
     await nodes.post('/v1/access/close');
     await sees(page, 'wants a token');
