@@ -48,9 +48,9 @@ struct Error {
   ErrorCode code = ErrorCode::internal;
   std::string message;  // one line for people; escaped where it is written
   Applied applied = Applied::notApplicable;
-  std::chrono::seconds retryAfter{1};         // used by the codes that carry Retry-After
-  std::string_view name = {};                 // a literal that says more than nameOf(code); empty: that one
-  std::optional<std::uint64_t> version = {};  // the present one, when the request named another
+  std::chrono::seconds retryAfter{1};           // used by the codes that carry Retry-After
+  std::string_view name = {};                   // a literal that says more than nameOf(code); empty: that one
+  std::optional<std::uint64_t> version = {};    // the present one, when the request named another
   std::optional<std::uint32_t> condition = {};  // of a transaction: the one that does not hold
 };
 
