@@ -100,7 +100,8 @@ class RealNodes(unittest.TestCase):
     def read_everything(self):
         for name, operation in DESCRIPTION.operations.items():
             if operation.method == "GET":
-                query = {"key": "greeting"} if operation.path == "/v1/watch" else operation.example_of("query")
+                one_of_several = {"/v1/watch": {"key": "greeting"}, "/v1/explain": {"partition": "partition-7"}}
+                query = one_of_several.get(operation.path) or operation.example_of("query")
                 self.ask(name, path=self.made.get(operation.path), query=query)
 
     def test_answers_as_described(self):
