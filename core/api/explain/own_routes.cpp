@@ -39,7 +39,6 @@ class OwnExchange {
       woken_.lower();
       for (Delivery& delivery : mailbox_->takeRemote()) {
         if (auto* whole = std::get_if<WholeAnswer>(&delivery.what)) return std::move(whole->response);
-        if (auto* poll = std::get_if<PollBegin>(&delivery.what)) return poll->poll->giveUp();  // as it is now
         if (const auto* resumption = std::get_if<Resumption>(&delivery.what)) run(resumption->work);
         if (const auto* begin = std::get_if<PollBegin>(&delivery.what))
           run([begin](Responder& next) { next.respond(begin->poll->giveUp()); });  // as it is now
