@@ -120,7 +120,7 @@ std::vector<Command> backupRows() {
        {{"--wait", "at most so long; 1h"}},
        Words::NoFlags,
        Asks::Node,
-       "With the node's data folder it shows how far the copy is, and ends when the change has failed."},
+       "With the node's data folder it shows how far the copy is, and ends if that copy is given up."},
   };
 }
 
