@@ -179,6 +179,15 @@ std::vector<std::string> dataOfPut(const Named& named) try {
   return {};
 }
 
+// Whether -h stands where a key belongs, and --help nowhere.
+bool hasShortHelpForKey(const Named& named) {
+  const std::string_view name = named.command->name;
+  const bool takesKey = name == "kv get" || name == "kv put" || name == "kv delete" || name == "kv list" ||
+                        name == "lookup" || name == "lock";
+  return takesKey && named.rest.front() == "-h" &&
+         !Arguments::wantHelp(named.command->syntax, {named.rest.begin() + 1, named.rest.end()});
+}
+
 }  // namespace
 
 std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& out, Printer& error) {
@@ -200,7 +209,7 @@ std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& 
   if (!Arguments::wantHelp(named.command->syntax, named.rest)) return std::nullopt;
   // A script must be able to set any key to any value. A person at a terminal wants help, and no write.
   const std::vector<std::string> data = dataOfPut(named);
-  if (!data.empty() && !out.terminal().present) return std::nullopt;
+  if ((!data.empty() || hasShortHelpForKey(named)) && !out.terminal().present) return std::nullopt;
   printCommand(out, *named.command);
   if (data.empty()) return 0;
   out.flush();

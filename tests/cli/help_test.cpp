@@ -15,9 +15,9 @@ namespace {
 using testing::HasSubstr;
 
 // Empty: the words are a command to run.
-std::string helpFor(const std::string& line) {
+std::string helpFor(const std::string& line, const Terminal& terminal = {}) {
   std::ostringstream text;
-  Printer out(text);
+  Printer out(text, terminal);
   return printHelpFor(splitTrimmed(line, ' '), out, out) ? text.str() : "";
 }
 
@@ -37,7 +37,7 @@ TEST(Help, OfEveryCommandHasItsFlagsAndAnExample) {
     const std::string name = command.name, text = helpFor("help " + name);
     EXPECT_THAT(text, HasSubstr("Example:\n  clusterkit " + name));
     EXPECT_EQ(helpFor(name + " --help"), text);
-    EXPECT_EQ(helpFor(name + " -h"), text);
+    EXPECT_EQ(helpFor(name + " -h", {.present = true}), helpFor("help " + name, {.present = true}));
     std::vector<std::string> declared, explained;
     for (const std::string& usage : Arguments::flagsOf(command.syntax)) {
       EXPECT_THAT(text, HasSubstr("\n  " + usage)) << name;
@@ -59,8 +59,8 @@ TEST(Help, HasOnlyExamplesThatTheirCommandTakes) {
 }
 
 TEST(Help, LeavesKeysValuesAndOtherProgramsAlone) {
-  for (const char* line : {"kv get -- --help", "kv put key --help", "kv put -h value",
-                           "lock job -- tar --help", "service register web --tag --help"})
+  for (const char* line : {"kv get -- --help", "kv put key --help", "kv put -h value", "kv delete -h",
+                           "lock -h -- tar", "lock job -- tar --help", "service register web --tag --help"})
     EXPECT_EQ(helpFor(line), "") << line;
   for (const char* line :
        {"drain n3 --help", "lock job --help -- tar", "kv put key value --help", "members -h"})

@@ -51,6 +51,19 @@ class Output(Story):
         self.assertEqual(self.done("kv get -- --help"), "-h")
         self.assertIn("Example:", self.done("kv get --help"))
 
+    def test_in_a_script_takes_dashes_for_keys_and_values(self) -> None:
+        self.add_node()
+        for key, value in (("a", "--"), ("--", "--force"), ("-h", "one"), ("-recurse", "two")):
+            self.done(f"kv put {key} {value}")
+            self.assertEqual(self.done(f"kv get {key}"), value)
+            version = json.loads(self.done(f"kv put {key} {value}"))["version"]
+            version = json.loads(self.done(f"kv put {key} {value} --cas {version}"))["version"]
+            self.done(f"kv delete {key} --cas {version}")
+            self.assertEqual(self.piped(f"kv get {key}").code, 1)
+        self.done("kv put -- --help", b"three")
+        self.assertEqual(self.done("kv get -- --help"), "three")
+        self.assertIn("Example:", self.at_terminal("kv get -h").text)
+
     def test_is_drawn_anew_by_watch_also_after_an_outage(self) -> None:
         node = self.add_node()
         watching = self.begin("kv list --watch")

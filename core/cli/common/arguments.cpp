@@ -84,7 +84,12 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
   usage_ = "usage: clusterkit " + std::string(name) + (syntax.empty() ? "" : " ") + withoutBraces(syntax);
   const Declared declared(syntax);
   auto end = std::ranges::find(typed, "--");
-  const bool guardsFlag = typed.end() - end >= 2 && (end[1].starts_with("--") || isHelp(end[1]));
+  // In "KEY [VALUE] [--cas VERSION]" also "--" is a key or a value. Only the key --help cannot do without its guard.
+  const std::size_t ofCondition = typed.size() >= 3 && typed[typed.size() - 2] == "--cas" ? 2 : 0;
+  const bool isAllData = kind == Words::Keys && typed.size() - ofCondition <= declared.words.size() &&
+                         typed != std::vector<std::string>{"--", "--help"};
+  const bool guardsFlag =
+      !isAllData && typed.end() - end >= 2 && (end[1].starts_with("--") || isHelp(end[1]));
   if (declared.rest.empty()) end = typed.end();
   if (!declared.rest.empty() && typed.end() - end < 2) refuse("'" + declared.rest + "' is missing");
   const std::vector<std::string> own(typed.begin(), end);

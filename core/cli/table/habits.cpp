@@ -106,7 +106,7 @@ void translateFlags(std::vector<std::string>& words) {
     if (onlyKeys || several) words[1] = "list";
     if (several && !onlyKeys) addFlag("--values");
     if (!several) takeFlags(words, {"--print-value-only"});
-  } else if (wordsNaming("kv delete", words) > 0 && words.size() > 3) {
+  } else if (wordsNaming("kv delete", words) > 0 && words.size() > 3 && words[3] != "--cas") {
     if (takeFlags(words, {"-recurse", "--recurse"})) addFlag("--prefix");
   } else if (words[0] == "events" && takeFlags(words, {"--watch", "-f"})) {
     addFlag("--follow");
