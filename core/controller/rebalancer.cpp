@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "controller/cancellation.hpp"
 #include "controller/first_policy.hpp"
 
 namespace clusterkit {
@@ -139,32 +140,6 @@ std::vector<MemberId> participantsOf(const ClusterState& state, PartitionId part
     break;
   }
   return participants;
-}
-
-LogIndex lastPinOf(const ClusterState& state) {
-  LogIndex last;
-  for (const auto& entry : state.pins) last = std::max(last, entry.value.pinnedAt);
-  return last;
-}
-
-// For a leader that was not there when a rebalance was cancelled: is there something to do that the operator
-// did not mean? Settings or pins have changed since it began. Or a node went away since, came and has
-// nothing yet, or is drained by another plan than that one: then the leader before may have given the plan up
-// itself.
-bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last) {
-  const Rebalance& plan = last.rebalance;
-  if (state.facts->settingsVersion > plan.plan.value || lastPinOf(state) > plan.plan) return true;
-  for (const auto& entry : state.nodes) {
-    const NodeRecord& node = *entry.value;
-    const MemberId member = node.spec.member;
-    const bool wentAway = node.absentSince > last.finishedAt;
-    const bool isNew = node.lastSeenAt > last.finishedAt && isPlaceable(node.status) &&
-                       node.spec.weight > 0 && !state.partitions->ownsAny(member);
-    const bool drained = node.drainRequested &&
-                         !(plan.trigger == RebalanceTrigger::NodeLeave && plan.triggerNode == node.spec.id);
-    if (wentAway || isNew || drained) return true;
-  }
-  return false;
 }
 
 }  // namespace

@@ -25,6 +25,10 @@ void HookSink::replay(EventSeq seq, Answered answered, const std::string& by) {
 std::optional<Failure> HookSink::cannotSendAgain() const {
   const std::string state = status().state;
   if (state != "running" && state != "standby") return Failure{Status::Conflict, "the sink is " + state};
+  // In standby only the cluster's cursor knows of a pause.
+  if (const auto shared = state == "standby" ? cursors_->setByOthers(0) : std::nullopt;
+      shared && shared->paused)
+    return Failure{Status::Conflict, "the sink is paused"};
   if (!port_->ready()) return Failure{Status::Conflict, "the process of the sink does not run"};
   return std::nullopt;
 }

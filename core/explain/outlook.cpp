@@ -5,6 +5,7 @@
 
 #include "base/units.hpp"
 #include "cluster/model/command.hpp"
+#include "controller/cancellation.hpp"
 #include "controller/placement_view.hpp"
 #include "controller/primaries/primary_return.hpp"
 #include "explain/past.hpp"
@@ -17,6 +18,10 @@ namespace {
 bool mayOwn(const PlacementNode& node) { return node.standing == NodeStanding::Available && node.weight > 0; }
 
 bool changesCopies(const Move& move) { return !move.added().empty() || !move.removed().empty(); }
+
+bool lastWasCancelled(const ClusterState& state) {
+  return state.lastRebalance && state.lastRebalance->outcome == RebalanceOutcome::Cancelled;
+}
 
 std::vector<NodeId> nodesThatAre(const ClusterState& state, NodeStatus status) {
   std::vector<NodeId> ids;
@@ -135,7 +140,7 @@ std::optional<Wait> Outlook::troubleOf(const NodeRecord& node) const {
 // The leader plans again as soon as nodes, pins or settings change.
 bool Outlook::isCancelled() const {
   const auto& last = state_.lastRebalance;
-  if (!last || last->outcome != RebalanceOutcome::Cancelled) return false;
+  if (!lastWasCancelled(state_) || hasChangedSince(state_, *last)) return false;
   for (const auto& node : state_.nodes)
     if (std::max(node.value->absentSince, node.value->lastSeenAt) > last->finishedAt) return false;
   return true;
@@ -143,17 +148,20 @@ bool Outlook::isCancelled() const {
 
 Wait Outlook::waitForPlan(const Move& move, const std::string& what) const {
   if (isCancelled())
-    return {
-        what +
-            " But the last rebalance was cancelled, and the next one begins only when nodes or pins change.",
-        state_.lastRebalance->finishedAt, "clusterkit rebalance starts it now."};
+    return {what +
+                " But the last rebalance was cancelled, and the next one begins only when nodes, pins or "
+                "settings change.",
+            state_.lastRebalance->finishedAt, "clusterkit rebalance starts it now."};
   if (std::ranges::none_of(plan_.moves, changesCopies)) return waitForPrimary(move, what);
   for (const NodeStatus status : {NodeStatus::Suspect, NodeStatus::Joining})
     if (const auto ids = nodesThatAre(state_, status); !ids.empty())
       return {what + " The rebalance waits a moment for " + listOf(ids) + " (" +
               std::string(toString(status)) + ")."};
+  // The state does not tell whether a drain, a pin or a setting came before the cancellation or after it.
+  const std::string unless =
+      lastWasCancelled(state_) ? ", unless an operator has cancelled a rebalance since the last change" : "";
   return {what + " The rebalance begins when the nodes have not changed for " +
-              formatDuration(policy_.delay) + ".",
+              formatDuration(policy_.delay) + unless + ".",
           std::nullopt, "clusterkit rebalance plan shows all its moves."};
 }
 

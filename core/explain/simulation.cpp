@@ -145,17 +145,24 @@ class Simulator {
 
   void noteRisk() {
     const ClusterState& state = rehearsal_.state();
+    std::vector<PartitionId> waiting;
     for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
       const PartitionId partition(p);
       const auto live = std::ranges::count_if(state.partitions->ownersOf(partition), [&](MemberId owner) {
         return rehearsal_.isAlive(owner) && state.holdsLiveCopy(owner, partition);
       });
-      if (live == 0) out_.offline.push_back(partition);
+      if (live == 0) {
+        out_.offline.push_back(partition);
+        (state.partitions->ownersOf(partition).empty() ? ownerless_ : waiting).push_back(partition);
+      }
       if (live == 1 && state.facts->replicationFactor > 1) out_.lastCopies.push_back(partition);
     }
-    if (!out_.offline.empty())
-      say(countOf(out_.offline.size(), "partition") + " would have no live copy (" + listOf(out_.offline) +
-          "). " + fateOfOffline());
+    if (!ownerless_.empty())
+      say(countOf(ownerless_.size(), "partition") + " would have no owner left (" + listOf(ownerless_) +
+          "). Their data is lost.");
+    if (!waiting.empty())
+      say(countOf(waiting.size(), "partition") + " would have no live copy (" + listOf(waiting) + "). " +
+          fateOfOffline());
     if (!out_.lastCopies.empty())
       say(countOf(out_.lastCopies.size(), "partition") + " would have only one live copy (" +
           listOf(out_.lastCopies) + "): until more are made, one more failure loses data.");
@@ -212,8 +219,12 @@ class Simulator {
                        : (out_.copiesMoved == 0 ? "No copy" : copiesInWords(out_.copiesMoved)) +
                              " would be made, and " + countOf(primaries, "partition") +
                              " would get another primary";
-    if (!out_.offline.empty())
-      out_.summary += "; " + countOf(out_.offline.size(), "partition") + " would be offline.";
+    if (!ownerless_.empty())
+      out_.summary += "; the data of " + countOf(ownerless_.size(), "partition") + " would be lost";
+    if (const std::size_t waiting = out_.offline.size() - ownerless_.size(); waiting > 0)
+      out_.summary += "; " + countOf(waiting, "partition") + " would be offline.";
+    else if (!ownerless_.empty())
+      out_.summary += ".";
     else if (!out_.lastCopies.empty())
       out_.summary += "; " + countOf(out_.lastCopies.size(), "partition") + " would be down to one copy.";
     else
@@ -260,6 +271,7 @@ class Simulator {
   const std::set<MemberId> failing_;
   Rehearsal rehearsal_;
   std::map<NodeId, Simulation::Node> nodes_;
+  std::vector<PartitionId> ownerless_;  // among the offline ones
   std::uint64_t lastMember_ = 0;
   Simulation out_;
 };

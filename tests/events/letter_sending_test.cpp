@@ -47,6 +47,21 @@ TEST_F(LetterSending, IsRefusedWhenTheSinkStopsWhileItWaits) {
   EXPECT_EQ(sent_.value().failure().text, "the sink is stopped");
 }
 
+TEST_F(LetterSending, IsRefusedOnAFormerLeaderWhileTheSinkIsPaused) {
+  std::optional<Result<SinkStatus>> paused;
+  sink_->pause(remember(paused));
+  port_->answer();
+  sink_->setActive(false);
+  cursors_->foreign = cursors_->stored;
+  send(sent_);
+  EXPECT_EQ(sent_.value().failure().text, "the sink is paused");
+  EXPECT_THAT(port_->seen, testing::ElementsAre(1, 2));
+  cursors_->foreign.value().paused = false;
+  send(sent_);
+  EXPECT_THAT(port_->seen, testing::ElementsAre(1, 2, 1));
+  port_->answer();
+}
+
 TEST_F(LetterSending, ShowsTheSinkAsStuckWhenItHangs) {
   send(sent_);
   port_->answer();

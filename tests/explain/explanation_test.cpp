@@ -89,6 +89,23 @@ TEST(Explain, FollowsARebalanceThatIsPlannedThrottledPausedAndCancelled) {
   EXPECT_THAT(why(sim, pending), HasSubstr("the last rebalance was cancelled"));
 }
 
+TEST(Explain, AnnouncesTheRebalanceThatADrainOrASettingBeginsAfterACancellation) {
+  for (const CommandBody& change : {CommandBody(DrainNode{MemberId(2)}),
+                                    CommandBody(SetClusterSettings{{.replicationFactor = 3}, {1}})}) {
+    ClusterSim sim(newestOptions(HandoffMode::Acknowledged), 2);
+    runAndCopy(sim, seconds(3));
+    sim.join(3);
+    sim.run(seconds(1));
+    sim.apply(ControlRebalance{{}, ControlRebalance::Action::Cancel});
+    sim.run(seconds(1));
+    EXPECT_THAT(whyNode(sim, 3), HasSubstr("the last rebalance was cancelled"));
+    sim.apply(change);
+    EXPECT_THAT(whyNode(sim, 3), HasSubstr("The rebalance begins when"));
+    sim.run(seconds(1));
+    EXPECT_TRUE(sim.state().rebalance);
+  }
+}
+
 TEST(Explain, NamesTheStoreThatASafePartitionWaitsFor) {
   ClusterSim sim(newestOptions(HandoffMode::Safe), 3);
   EXPECT_THAT(why(sim, sim.state().handoffs.first()->value.partition),

@@ -113,6 +113,18 @@ TEST(WhatIf, DrainsANodeWhoseRemovalIsRefusedForLastCopies) {
   EXPECT_EQ(simulation.copiesMoved, sim.copiesOf(1));
 }
 
+TEST(WhatIf, SaysThatDataIsLostWhenItsOnlyOwnerFailsAndIsRemoved) {
+  for (const HandoffMode mode : {HandoffMode::Immediate, HandoffMode::Safe}) {
+    ClusterSim sim(newestOptions(mode, 1), 3);
+    runAndCopy(sim, seconds(10));
+    const Simulation simulation = simulate(situationIn(sim), {.remove = {"node-3"}, .fail = {"node-3"}});
+    const std::string lost = explain::countOf(sim.copiesOf(3), "partition");
+    EXPECT_THAT(simulation.summary, HasSubstr("the data of " + lost + " would be lost."));
+    EXPECT_THAT(simulation.findings, Contains(HasSubstr(lost + " would have no owner left")));
+    EXPECT_THAT(simulation.findings, testing::Not(Contains(HasSubstr("would have no live copy"))));
+  }
+}
+
 TEST(WhatIf, ComesToRestWithAHundredNodes) {
   ClusterSim sim(newestOptions(HandoffMode::Safe, 3, 1024));
   sim.run(seconds(1));

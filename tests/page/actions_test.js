@@ -56,7 +56,7 @@ stories('Actions', {
     appendFileSync(join(nodes.folder, 'node1/dead-letters/billing.jsonl'), 'damaged\n');
     const page = await (await window()).open(`${nodes.url()}/ui/#/sinks`);
     await sees(page.getByRole('table', { name: 'Plugins' }), 'raft');
-    await link(page, '2 dead letters').click();
+    await link(page, '3 dead letters').click(); // what is stored, not what this run has given up
     await sees(page, 'this line cannot be read');
 
     await confirm(await question(page, 'Pause billing', 'on node-1 only'), 'Pause');
@@ -74,6 +74,12 @@ stories('Actions', {
     await misses(page, 'bad/1 was set');
     await sees(page, 'bad/2 was set');
     assert.equal(readFileSync(join(nodes.folder, 'taken'), 'utf8'), 'good\nbad/1\n');
+
+    const [other] = (await nodes.get('/v1/sinks/billing/dead-letters')).letters.filter((letter) => letter.event).map(({ event }) => event.seq);
+    const late = await question(page, `Send again event ${other}`, 'gets this one event');
+    await nodes.post(`/v1/sinks/billing/dead-letters/${other}/send`);
+    await confirm(late, 'Send');
+    await sees(page, 'An earlier attempt may have delivered it');
   },
 
   async EndsASession({ cluster, window }) {

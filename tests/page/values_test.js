@@ -41,6 +41,15 @@ stories('Values', {
     await sees(page, 'No key begins with this');
   },
 
+  async WarnsThatDeletingALockedValueFreesItsLock({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const { id } = await nodes.post('/v1/sessions', { ttl: '1h' });
+    await nodes.put(`/v1/kv/job?acquire=${id}`, 'x');
+    const page = await (await window()).open(`${nodes.url()}/ui/#/values/job`);
+    await confirm(await question(page, 'Delete…', `Session ${id} loses the lock`), 'Delete');
+    assert.deepEqual((await nodes.get('/v1/locks')).locks, []);
+  },
+
   async OverwritesNothingThatTheOperatorHasNotSeen({ cluster, window }) {
     const nodes = await cluster().start(1);
     await nodes.put('/v1/kv/color', 'red');

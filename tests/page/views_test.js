@@ -106,6 +106,30 @@ stories('Views', {
     }
   },
 
+  async LinkToWhatOneNodeHasAndNotToThatOfALongerName({ cluster, window }) {
+    const nodes = await cluster({ cluster: { replication_factor: 1 } }).start(2, (n) => (n === 2 ? { node: { id: 'node-10' } } : {}));
+    await eventually('both have their share', async () => (await nodes.get('/v1/nodes/node-10')).partitions.primary.length === 32);
+    const page = await (await window()).open(`${nodes.url()}/ui/#/nodes/node-1`);
+    await link(page, 'As a list').click();
+    await sees(page, '1–16 of 32');
+    await visit(page, '#/events?type=node_join&q=%22node-1%22');
+    await sees(page.locator('main'), 'node-1');
+    await misses(page.locator('main'), 'node-10');
+  },
+
+  async SayThatALongListIsCut({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const { context, open } = await window();
+    await context.route(/\/v1\/locks\?/, (route) => {
+      const key = `${new URL(route.request().url()).searchParams.get('after') ?? ''}k`;
+      return route.fulfill({ json: { locks: [{ key, space: 'values', session: 's', name: 'n', index: 1 }], has_more: true, next_after: key } });
+    });
+    const page = await open(`${nodes.url()}/ui/#/locks`);
+    await sees(page, 'No sessions');
+    await sees(page, 'This list is cut after 20 entries');
+    assert.equal(await page.getByText('This list is cut').count(), 1);
+  },
+
   async AreUsedByKeyboardAlone({ cluster, window }) {
     const nodes = await cluster().start(2);
     const page = await (await window()).open(nodes.url());

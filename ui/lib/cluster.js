@@ -28,23 +28,25 @@ export const serviceList = () => read('v1/services');
 export const check = () => read('v1/check');
 
 /**
- * All pages of a list, up to 20,000 entries.
+ * All pages of a list, up to 20,000 entries for each prefix. `cut`: there are more.
  * @template T
  * @param {string} name of the route below /v1, and of its array @param {string[]} [prefixes]
- * @returns {Resource<T[]>}
+ * @returns {Resource<{ rows: T[], cut: boolean }>}
  */
 export function wholeList(name, prefixes = ['']) {
   return use(`list ${name} ${prefixes}`, async (signal) => {
-    const all = [];
+    const rows = [];
+    let cut = false;
     for (const prefix of prefixes) {
       for (let pages = 0, after = ''; pages < MOST_PAGES; pages++) {
         const page = await call(`v1/${name}${queryOf({ prefix, after, limit: 1000, consistency: 'local' })}`, { signal });
-        all.push(...page[name]);
+        rows.push(...page[name]);
         if (!page.has_more) break;
         after = page.next_after;
+        cut ||= pages === MOST_PAGES - 1;
       }
     }
-    return all;
+    return { rows, cut };
   });
 }
 

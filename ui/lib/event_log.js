@@ -2,6 +2,7 @@
 import { call, failureOf } from './api.js';
 import { queryOf } from './route.js';
 import { use } from './store.js';
+import { exactName } from './words.js';
 
 /** @typedef {{ types?: string[], text?: string, count: number, before?: number }} Filter */
 /** @typedef {{ events: ClusterEvent[], newest: number }} Tail the newest event first */
@@ -13,19 +14,20 @@ export const REBALANCE_EVENTS = ['rebalance_start', 'rebalance_complete'];
 export const PARTITION_EVENTS = ['partition_change', 'partition_ready', 'partition_released'];
 export const MAP_EVENTS = [...NODE_EVENTS, ...REBALANCE_EVENTS, ...PARTITION_EVENTS];
 
-/** @param {unknown} value @param {string} text in lower case @returns {boolean} */
-const mentions = (value, text) =>
-  typeof value === 'object' && value ? Object.values(value).some((part) => mentions(part, text)) : String(value).toLowerCase().includes(text);
+/** @param {unknown} value @param {(field: string) => boolean} fits @returns {boolean} */
+const mentions = (value, fits) => (typeof value === 'object' && value ? Object.values(value).some((part) => mentions(part, fits)) : fits(String(value)));
 
 /** @param {Filter} filter @param {number} since @param {number} until @param {AbortSignal} signal */
 async function between({ types, text = '' }, since, until, signal) {
   /** @type {ClusterEvent[]} */
   const found = [];
+  const name = exactName(text);
+  const fits = (/** @type {string} */ field) => (name ? field === name : field.toLowerCase().includes(text.toLowerCase()));
   while (since < until) {
     const limit = Math.min(1000, until - since);
     /** @type {EventPage} */
     const page = await call(`v1/events${queryOf({ since, types: types?.join(','), limit, wait: '0s' })}`, { signal });
-    found.push(...page.events.filter((event) => event.seq <= until && mentions({ ...event, id: '', timestamp: '' }, text.toLowerCase())));
+    found.push(...page.events.filter((event) => event.seq <= until && mentions({ ...event, id: '', timestamp: '' }, fits)));
     if (page.last_seq <= since) break;
     since = page.last_seq;
   }

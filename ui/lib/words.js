@@ -38,3 +38,9 @@ export const sentence = (text) => text.replace(NO_NAME, (word) => word[0].toUppe
 
 /** node-2 comes before node-10. @param {string | number} a @param {string | number} b */
 export const compare = (a, b) => (typeof a === 'number' && typeof b === 'number' ? a - b : collator.compare(String(a), String(b)));
+
+/** A filter for this name, and not for longer ones. @param {string} name */
+export const exactly = (name) => `"${name}"`;
+
+/** @param {string} filter @returns {string | undefined} the name, if the filter is exactly(name) */
+export const exactName = (filter) => /^"(.+)"$/.exec(filter)?.[1];

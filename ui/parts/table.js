@@ -1,8 +1,8 @@
 // Tables that draw one page of their rows. Filter, order and page are parameters of the URL.
 import { h, typed } from '../lib/dom.js';
 import { amend, hrefWith, param } from '../lib/route.js';
-import { compare, number } from '../lib/words.js';
-import { empty } from './basics.js';
+import { compare, exactName, number } from '../lib/words.js';
+import { empty, note, shown } from './basics.js';
 
 /**
  * @template T
@@ -21,13 +21,19 @@ import { empty } from './basics.js';
 /** @type {WeakMap<object, { by: string, rows: any[] }>} 10,000 rows are sorted when they change, not for each frame */
 const arranged = new WeakMap();
 
+/** @param {string} text @param {string} word */
+function fits(text, word) {
+  const name = exactName(word);
+  return name ? ` ${text} `.includes(` ${name} `) : text.toLowerCase().includes(word.toLowerCase());
+}
+
 /** @template T @param {Table<T>} table @param {string} order '-' before the title: descending @returns {T[]} */
 function arrange({ label, rows, columns, text, key }, order) {
-  const words = text ? param('q').toLowerCase().split(/\s+/).filter(Boolean) : [];
+  const words = (text && param('q').match(/"[^"]+"|\S+/g)) ?? [];
   const by = JSON.stringify([label, words, order]);
   const known = arranged.get(rows);
   if (known?.by === by && rows.length > 1000) return known.rows;
-  const found = rows.filter((row) => words.every((word) => text?.(row).toLowerCase().includes(word)));
+  const found = rows.filter((row) => words.every((word) => fits(text?.(row) ?? '', word)));
   const sort = columns.find((column) => column.title === order.replace(/^-/, ''))?.sort;
   const sign = order.startsWith('-') ? -1 : 1;
   if (sort) found.sort((a, b) => sign * compare(sort(a), sort(b)) || compare(key(a), key(b)));
@@ -74,6 +80,12 @@ export function table(options) {
     pager(`${scope}page`, page, size, rows.length),
   ];
 }
+
+/** @template T @param {Resource<{ rows: T[], cut: boolean }>} list of wholeList() @param {(rows: T[]) => Child} draw */
+export const shownList = (list, draw) => shown(list, ({ rows, cut }) => [
+  cut && note('warn', `This list is cut after ${number(rows.length)} entries. Filter and order cover only these; the HTTP API lists all.`),
+  draw(rows),
+]);
 
 /** The field that the key "/" leads to. @param {string} label @param {string} [name] of the parameter */
 export const filter = (label, name = 'q') =>

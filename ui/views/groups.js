@@ -4,11 +4,11 @@ import { path, post } from '../lib/api.js';
 import { numberFor, wholeList } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { read } from '../lib/store.js';
-import { count, number, rounded } from '../lib/words.js';
+import { count, exactly, number, rounded } from '../lib/words.js';
 import { badge, bar, button, card, code, empty, faint, heading, link, shown, urgency } from '../parts/basics.js';
 import { ask } from '../parts/dialog.js';
 import { explanation } from '../parts/explain.js';
-import { filter, table } from '../parts/table.js';
+import { filter, shownList, table } from '../parts/table.js';
 
 const CONTROLS = {
   drain: ['Drain', 'Its partitions go to the other workers, if there are any. It gets none until you undrain it.', 'is being drained'],
@@ -29,7 +29,7 @@ function list() {
   const held = (/** @type {Group} */ group) => group.partition_count - group.without_worker;
   return [
     heading('Groups', { below: 'A group spreads partitions or tasks over your processes.' }, filter('Filter groups')),
-    h('div.card', {}, shown(wholeList('groups', readable('groups')), (/** @type {Group[]} */ rows) => table({
+    h('div.card', {}, shownList(wholeList('groups', readable('groups')), (/** @type {Group[]} */ rows) => table({
       label: 'Groups', rows, key: (group) => group.name, text: (group) => group.name,
       none: empty('No groups', 'The first worker makes one: ', code('clusterkit work mail --partitions 8 -- COMMAND')),
       columns: [
@@ -65,7 +65,7 @@ function workerTable({ name, workers }, loads) {
     label: 'Workers', rows: workers, key: (worker) => worker.id, order: 'Worker', scope: 'workers-', size: 20,
     none: empty('No worker runs', 'Start one: ', code(`clusterkit work ${name} -- COMMAND`)),
     columns: [
-      { title: 'Worker', cell: (worker) => link(['groups', name], worker.id, { q: worker.id }), sort: (worker) => worker.id },
+      { title: 'Worker', cell: (worker) => link(['groups', name], worker.id, { q: exactly(worker.id) }), sort: (worker) => worker.id },
       { title: 'State', cell: (worker) => badge(stateOf(worker)), sort: (worker) => urgency(stateOf(worker)) },
       { title: 'Address', cell: (worker) => [worker.address && code(worker.address), ' ', faint(worker.zone)], style: 'wide' },
       { title: 'Weight', cell: (worker) => worker.weight, style: 'number wide' },

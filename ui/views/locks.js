@@ -7,7 +7,7 @@ import { read } from '../lib/store.js';
 import { count } from '../lib/words.js';
 import { button, card, code, empty, facts, faint, heading, link, nodeLink, note, padded, shown, tags } from '../parts/basics.js';
 import { ask } from '../parts/dialog.js';
-import { filter, table } from '../parts/table.js';
+import { filter, shownList, table } from '../parts/table.js';
 
 /** @param {string} id @param {string} name */
 const nameOf = (id, name) => name || id.slice(0, 8);
@@ -58,8 +58,8 @@ const sessionTable = (rows) => table({
 
 const list = () => [
   heading('Locks', { below: 'A session holds its locks while its program renews it.' }, filter('Filter locks and sessions')),
-  card('Held locks', shown(wholeList('locks'), lockTable)),
-  card('Sessions', shown(wholeList('sessions'), sessionTable)),
+  card('Held locks', shownList(wholeList('locks'), lockTable)),
+  card('Sessions', shownList(wholeList('sessions'), sessionTable)),
 ];
 
 /** @param {string} id */

@@ -5,7 +5,7 @@ import { h } from '../lib/dom.js';
 import { MAP_EVENTS, NODE_EVENTS } from '../lib/event_log.js';
 import { href } from '../lib/route.js';
 import { read } from '../lib/store.js';
-import { count, sentence } from '../lib/words.js';
+import { count, exactly, sentence } from '../lib/words.js';
 import { ago, badge, card, code, facts, heading, link, note, padded, shown } from '../parts/basics.js';
 import { recentEvents } from '../parts/event_list.js';
 import { explanation } from '../parts/explain.js';
@@ -42,8 +42,8 @@ function details(node) {
     }))),
     explanation({ node: node.id }),
     card('Partitions', shown(partitions(), (map) => shown(all, ({ nodes }) => lanes(nodes, map.partitions, moves?.handoffs, node.id))),
-      link(['partitions'], 'As a list', { q: node.id })),
-    recentEvents('What happened', { types: NODE_EVENTS, text: node.id, count: 6 }),
+      link(['partitions'], 'As a list', { q: exactly(node.id) })),
+    recentEvents('What happened', { types: NODE_EVENTS, text: exactly(node.id), count: 6 }),
   ];
 }
 

@@ -1,6 +1,6 @@
 // Plugins and hook sinks. Sinks belong to a node, so those of other nodes lead to the page of their node.
 import { may } from '../lib/access.js';
-import { path, post } from '../lib/api.js';
+import { call, failureOf, path, post } from '../lib/api.js';
 import { check, members, pageAt, status } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { href } from '../lib/route.js';
@@ -12,6 +12,7 @@ import { eventSentence } from '../parts/event_list.js';
 import { pageIn, pager, table } from '../parts/table.js';
 
 const LETTERS = 20;
+const SENDING_MS = 35000; // the node waits 30 s for the sink
 
 const CONTROLS = {
   pause: ['Pause', 'No new delivery begins, also after a restart. Events wait while the cluster keeps them.', 'is paused'],
@@ -45,6 +46,13 @@ const stateCell = (sink) => [badge(sink.state), sink.last_error && h('p.trouble'
 /** @param {{ state: string, lag: number }} sink */
 const lagCell = (sink) => (sink.state === 'standby' ? faint('–') : number(sink.lag));
 
+/** What is stored: dead_letters_total begins anew with each start. @param {Sink} sink */
+function lettersCell({ name }) {
+  /** @type {number | undefined} */
+  const total = may('events') ? read(path`v1/sinks/${name}/dead-letters?limit=1`, { every: 10000 }).data?.total : undefined;
+  return total === 0 ? 0 : link(['sinks', name], total ? count(total, 'dead letter') : 'dead letters');
+}
+
 /** @param {{ sinks: Sink[] }} found */
 const ownSinks = ({ sinks: rows }) => table({
   label: 'Sinks', rows, key: (sink) => sink.name,
@@ -55,10 +63,7 @@ const ownSinks = ({ sinks: rows }) => table({
     { title: 'State', cell: stateCell, style: 'grow' },
     { title: 'Lag', cell: lagCell, style: 'number' },
     { title: 'Delivered', cell: (sink) => number(sink.delivered_total), style: 'number wide' },
-    {
-      title: 'Given up', style: 'number wide',
-      cell: ({ name, dead_letters_total: letters }) => (letters ? link(['sinks', name], count(letters, 'dead letter')) : 0),
-    },
+    { title: 'Given up', cell: lettersCell, style: 'number wide' },
     { title: 'Actions', cell: (sink) => controls(sink, 'small'), style: 'buttons' },
   ],
 });
@@ -103,11 +108,23 @@ const list = () => [
   card(`Plugins of ${here()}`, shown(read('v1/plugins'), pluginTable)),
 ];
 
+/** @param {string} sink @param {number} seq @param {string} key */
+async function send(sink, seq, key) {
+  try {
+    await call(path`v1/sinks/${sink}/dead-letters/${seq}/send`, { method: 'POST', key, timeout: SENDING_MS });
+    return `Event ${seq} is delivered.`;
+  } catch (error) {
+    const { status: answer, message } = failureOf(error);
+    if (answer !== 404 || !message.includes('has no dead letter')) throw error;
+    return `Event ${seq} is no dead letter any more. An earlier attempt may have delivered it.`;
+  }
+}
+
 /** @param {string} sink @param {ClusterEvent} event */
 const sendButton = (sink, { seq }) => may('admin', 'write') && button('Send again', () => ask({
   title: `Send event ${seq} again?`, verb: 'Send',
   body: () => h('p', {}, `Sink ${sink} gets this one event now, after newer ones that it has had. If it takes the event, the dead letter is removed.`),
-  run: (key) => post(path`v1/sinks/${sink}/dead-letters/${seq}/send`, key).then(() => `Event ${seq} is delivered.`),
+  run: (key) => send(sink, seq, key),
 }), { style: 'small', about: `event ${seq}` });
 
 /** @param {Sink} sink */

@@ -54,10 +54,13 @@ function save(key, { text, ttl, base }) {
 }
 
 /** @param {string} key @param {Value} seen */
-function remove(key, { version }) {
+function remove(key, { version, session }) {
   ask({
     title: `Delete ${key}?`, verb: 'Delete', danger: true,
-    body: () => h('p', {}, `Version ${version} is deleted for good, unless somebody has changed the value meanwhile.`),
+    body: () => [
+      h('p', {}, `Version ${version} is deleted for good, unless somebody has changed the value meanwhile.`),
+      session && note('warn', `Session ${session} loses the lock of this key, and another one can take it. Its program is not stopped.`),
+    ],
     run: async (once) => {
       await call(path`v1/kv/${key}?cas=${version}`, { method: 'DELETE', key: once });
       keep(key);

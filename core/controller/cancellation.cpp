@@ -1,0 +1,29 @@
+#include "controller/cancellation.hpp"
+
+#include <algorithm>
+
+namespace clusterkit {
+
+LogIndex lastPinOf(const ClusterState& state) {
+  LogIndex last;
+  for (const auto& entry : state.pins) last = std::max(last, entry.value.pinnedAt);
+  return last;
+}
+
+bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last) {
+  const Rebalance& plan = last.rebalance;
+  if (state.facts->settingsVersion > plan.plan.value || lastPinOf(state) > plan.plan) return true;
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    const MemberId member = node.spec.member;
+    const bool wentAway = node.absentSince > last.finishedAt;
+    const bool isNew = node.lastSeenAt > last.finishedAt && isPlaceable(node.status) &&
+                       node.spec.weight > 0 && !state.partitions->ownsAny(member);
+    const bool drained = node.drainRequested &&
+                         !(plan.trigger == RebalanceTrigger::NodeLeave && plan.triggerNode == node.spec.id);
+    if (wentAway || isNew || drained) return true;
+  }
+  return false;
+}
+
+}  // namespace clusterkit
