@@ -79,16 +79,17 @@ func TestKeysStayReadableWhileNodesJoinAndStop(t *testing.T) {
 	cluster := nodes.Start(t, 3, "cluster.partition_count=16", "cluster.replication_factor=2", "rebalance.grace=1s")
 	stop := map[int]func(){}
 	for number := 1; number <= 3; number++ {
+		// A store that still had an older map would write past an owner that has copied already.
+		expect.Eventually(t, "the partitions are spread", func() bool {
+			var rebalance struct{ State string }
+			var stats struct {
+				Primaries map[string]int `json:"partitions_per_node"`
+			}
+			return cluster.Get(number, "/partitions/stats", &stats) && stats.Primaries["node-2"] > 0 &&
+				stats.Primaries["node-3"] > 0 && cluster.Get(number, "/v1/rebalance", &rebalance) && rebalance.State == "idle"
+		})
 		stop[number] = startStore(t, cluster, number)
 	}
-	expect.Eventually(t, "the partitions are spread", func() bool {
-		var rebalance struct{ State string }
-		var stats struct {
-			Primaries map[string]int `json:"partitions_per_node"`
-		}
-		return cluster.Get(1, "/partitions/stats", &stats) && stats.Primaries["node-3"] > 0 &&
-			cluster.Get(1, "/v1/rebalance", &rebalance) && rebalance.State == "idle"
-	})
 	for number := 0; number < keyCount; number++ {
 		key := keyOf(number)
 		expect.Equal(t, call("PUT", cluster.ServiceAddress(1+number%3), "/kv/"+key, "value of "+key), "200 ")
