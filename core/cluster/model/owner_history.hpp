@@ -53,11 +53,6 @@ std::optional<PastOwners> newestIn(const OwnerHistory& history);
 // `change` comes first. It replaces a change of the same log entry, which no reader has seen. The oldest may go.
 OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change);
 
-auto tableOf(fields::Type<PastOwners>)
-    -> fields::Table<fields::Varint<1, &PastOwners::at>, fields::Varint<2, &PastOwners::index>,
-                     fields::Varint<3, &PastOwners::epoch>, fields::Message<4, &PastOwners::owners>,
-                     fields::Varint<5, &PastOwners::mark>, fields::Varint<6, &PastOwners::reason>,
-                     fields::Varint<7, &PastOwners::trigger>, fields::Data<8, &PastOwners::triggerNode>>;
 auto tableOf(fields::Type<OwnerHistory>)
     -> fields::Table<fields::Varint<1, &OwnerHistory::partition>, fields::Data<2, &OwnerHistory::changes>>;
 
