@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: ClusterKit
-  version: 0.3.0
+  version: 0.4.0
   summary: Who owns which key, who is alive, and what the cluster agreed on.
   license: {name: MIT, identifier: MIT}
   description: |

@@ -10,7 +10,7 @@ namespace clusterkit {
 
 using FeatureLevel = std::uint32_t;
 // The highest that this version knows. One more with each release that replicates something new.
-inline constexpr FeatureLevel kNewestLevel = 2;
+inline constexpr FeatureLevel kNewestLevel = 3;
 
 inline constexpr FeatureLevel kFirstLevel = 1;  // that a command has raised: older versions have none
 
