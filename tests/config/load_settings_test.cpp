@@ -208,12 +208,12 @@ TEST(Samples, AreExactlyWhatTheTableOfKeysPrints) {
   if (std::getenv("CLUSTERKIT_WRITE_SAMPLES") != nullptr) {
     std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/clusterkit.ini") << sampleIni();
     std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/clusterkit.xml") << sampleXml();
-    std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/../docs/configuration-reference.md")
+    std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/../docs/reference/configuration.md")
         << referencePage();
   }
   EXPECT_EQ(fileText("clusterkit.ini"), sampleIni());
   EXPECT_EQ(fileText("clusterkit.xml"), sampleXml());
-  EXPECT_EQ(fileText("../docs/configuration-reference.md"), referencePage());
+  EXPECT_EQ(fileText("../docs/reference/configuration.md"), referencePage());
 }
 
 // Between ```ini and ``` in a document.

@@ -31,7 +31,7 @@ target_link_libraries(docs_worker PRIVATE ClusterKit::headers clusterkit_warning
 add_test(NAME docs_ownership COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_ownership ${CMAKE_CURRENT_BINARY_DIR}/sharded-stores)
 set_tests_properties(docs_ownership PROPERTIES LABELS e2e TIMEOUT 120)
 
-# The table of events in docs/logs.md against the sources, and the program that makes it.
+# The table of events in docs/reference/logs.md against the sources, and the program that makes it.
 add_test(NAME docs_log_table COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/log_table.py)
 add_test(NAME docs_log_table_reader COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/log_table_test.py)
 set_tests_properties(docs_log_table docs_log_table_reader PROPERTIES LABELS unit TIMEOUT 120)

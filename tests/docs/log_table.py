@@ -1,4 +1,4 @@
-"""log_table.py [--write]: compares the table of events in docs/logs.md with what core/ and plugins/ log.
+"""log_table.py [--write]: compares the table of events in docs/reference/logs.md with what core/ and plugins/ log.
 
 --write renews names, levels and fields. The meanings are written in the page, and stay.
 """
@@ -10,7 +10,7 @@ from pathlib import Path
 from logged_events import LEVELS, Call, Unreadable, calls_below
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = "docs/logs.md"
+PAGE = "docs/reference/logs.md"
 HEAD = "| event | level | fields | meaning |\n| --- | --- | --- | --- |\n"
 RENEW = "python3 -B tests/docs/log_table.py --write"
 

@@ -1,4 +1,4 @@
-// The log of a real run, as docs/logs.md describes it, in a file and in the journal of systemd.
+// The log of a real run, as docs/reference/logs.md describes it, in a file and in the journal of systemd.
 #include <Poco/JSON/Parser.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -47,7 +47,7 @@ class LogPage {
   std::map<std::string, std::vector<std::string>> details;  // their fields
 
   LogPage() {
-    std::ifstream in(CLUSTERKIT_SOURCE_DIR "/docs/logs.md");
+    std::ifstream in(CLUSTERKIT_SOURCE_DIR "/docs/reference/logs.md");
     std::string heading;
     for (std::string line; std::getline(in, line);) {
       if (line.starts_with("## ")) heading = line;
@@ -115,7 +115,7 @@ TEST(Log, OfARealRunIsAsThePageSays) {
        {"clusterkit", "addresses", "role", "node_joined", "setting_changed", "setting_waits",
         "setting_not_used", "reloaded", "reload_refused", "stopping", "stopped"}) {
     EXPECT_THAT(events, Contains(event));
-    EXPECT_TRUE(page.levels.contains(event)) << event << " is not in docs/logs.md";
+    EXPECT_TRUE(page.levels.contains(event)) << event << " is not in docs/reference/logs.md";
   }
 }
 
