@@ -91,7 +91,7 @@ void Api::handle(const Request& request, Responder& responder) {
   const bool betweenNodes = memberGate_ != nullptr && gate_.isBetweenNodes(*route, request);
   if (betweenNodes && !memberGate_->admits(request, responder)) return;
   if (!takesContent(*route) && !request.body.empty() && request.body != "{}")
-    refuseRequest("this request takes no content; allowed is an empty body or {}");
+    refuseRequest("this request takes no content; send an empty body or {}");
   const std::vector<std::string> path = Router::parameters(*route, request.path);
   const bool nodeReads = betweenNodes && route->method == Method::get && memberGate_->hasSecret();
   const std::string by = nodeReads ? std::string(kByNode) : AccessGate::callerOf(*route, request);
@@ -103,7 +103,8 @@ void Api::handle(const Request& request, Responder& responder) {
 void Api::measure(const Route& route, Responder& responder) {
   Timing*& timing = timings_[&route];
   if (timing == nullptr)
-    timing = &metricsSink_->timing("clusterkit_http_request_seconds", "From a whole request to its answer.",
+    timing = &metricsSink_->timing("clusterkit_http_request_seconds",
+                                   "Time from a complete request to its response.",
                                    {{"method", nameOf(route.method)}, {"route", route.pattern}});
   responder.beforeAnswer([timing, since = std::chrono::steady_clock::now()](Response&) {
     timing->observe(std::chrono::duration<double>(std::chrono::steady_clock::now() - since).count());

@@ -28,7 +28,7 @@ void checkShape(std::string_view text, std::size_t maxDepth) {
       continue;
     }
     const bool blank = c == ' ' || c == '\t' || c == '\r' || c == '\n';
-    if (ended && !blank) throw JsonError("the body goes on after its JSON object");
+    if (ended && !blank) throw JsonError("the body has data after its JSON object");
     if (c == '"') inString = true;
     if ((c == '{' || c == '[') && ++depth > maxDepth) {
       throw JsonError("the JSON is nested deeper than " + std::to_string(maxDepth));

@@ -82,7 +82,7 @@ std::vector<std::pair<std::string, std::string>> flagRowsOf(const Command& comma
     const std::string name = usage.substr(0, usage.find(' '));
     const auto flag =
         std::ranges::find_if(command.flags, [&name](const Flag& one) { return one.name == name; });
-    const char* usual = name == "--watch" ? "asks every second, and shows what has changed" : "";
+    const char* usual = name == "--watch" ? "refreshes the output every second" : "";
     rows.emplace_back(usage, flag != command.flags.end() ? flag->meaning : usual);
   }
   return rows;
@@ -100,11 +100,11 @@ void printAll(Printer& out) {
   out.line(kFirstLine);
   out.line("clusterkit --version");
   out.line();
-  row("--address HOST:PORT", std::string("the node to ask, with https:// over TLS; of several with commas, "
-                                         "the first that is ready; else CLUSTERKIT_ADDRESS, else ") +
+  row("--address HOST:PORT", std::string("the node to connect to (https:// for TLS); of a comma-separated "
+                                         "list, the first that is ready; default: CLUSTERKIT_ADDRESS, or ") +
                                  kDefaultAddress);
-  row("--json", "prints what the node answers");
-  std::string variables = "Variables do what options do:";
+  row("--json", "prints the node's JSON response");
+  std::string variables = "Environment variables that replace options:";
   for (const AccessOption& option : accessOptions()) {
     row(option.name + " FILE", option.about);
     variables.append(" ").append(option.variable);
@@ -115,14 +115,14 @@ void printAll(Printer& out) {
     for (const auto& [usage, meaning] : flagRowsOf(command)) row("    " + usage, meaning);
   }
   row("help [COMMAND] [--all]",
-      "one screen of all commands, or the flags and an example of one; --all: this text");
-  row("version", "the version of this program");
+      "lists all commands, or shows the flags and an example of one; --all prints this text");
+  row("version", "prints the version of the CLI");
   out.line();
-  out.line(variables + ", and CLUSTERKIT_TOKEN, which has the token itself.");
-  out.line("A terminal gets tables and colors; NO_COLOR switches the colors off. Scripts should use --json.");
+  out.line(variables + ", and CLUSTERKIT_TOKEN, which holds the token itself.");
+  out.line("A terminal gets tables and colors; NO_COLOR disables the colors. Scripts should use --json.");
   out.line(
-      "Exit codes: 0 done, 1 the node refused or did not answer, or the output could not be written, "
-      "2 wrong arguments. Of check: 0 all is well, 1 something is to be done, 2 nobody could be asked.");
+      "Exit codes: 0 success, 1 the node refused or did not respond, or the output could not be written, 2 "
+      "invalid arguments. For check: 0 healthy, 1 problems found, 2 no node could be reached.");
 }
 
 void printBelow(Printer& out, const std::string& word) {
@@ -155,7 +155,7 @@ void printCommand(Printer& out, const Command& command) {
 }
 
 void printFamily(Printer& out, const std::string& word) {
-  out.line("These commands begin with '" + word + "'; clusterkit help COMMAND tells more:");
+  out.line("These commands begin with '" + word + "'; run clusterkit help COMMAND for details:");
   out.line();
   printBelow(out, word);
 }

@@ -21,11 +21,12 @@ Arguments argumentsOf(const Command& command, const std::vector<std::string>& ty
     for (auto word = typed.begin(); word != typed.end() && *word != "--"; ++word) {
       if (*word == "--tasks" && std::string_view(command.name) == "work")
         throw UsageError(
-            "'--tasks' is no option of work; name the tasks first: clusterkit group set GROUP --tasks A,B");
+            "'--tasks' is not an option of work; name the tasks first: clusterkit group set GROUP --tasks "
+            "A,B");
       const std::string option = flagMeantBy(*word, options);
       if (!option.empty() &&
           (option == *word || std::string_view(error.what()).find("did you mean") == std::string_view::npos))
-        throw UsageError(option + " stands before the command: clusterkit " + option + " FILE " +
+        throw UsageError(option + " must come before the command: clusterkit " + option + " FILE " +
                          command.name);
     }
     throw;
@@ -84,7 +85,8 @@ std::vector<const Command*> commandsBelow(const std::string& word) {
 }
 
 void refuseCommand(const std::vector<std::string>& words) {
-  const std::string problem = "'" + words[0] + (words.size() > 1 ? " " + words[1] : "") + "' is no command; ";
+  const std::string problem =
+      "'" + words[0] + (words.size() > 1 ? " " + words[1] : "") + "' is not a command; ";
   if (const std::vector<const Command*> below = commandsBelow(words[0]); !below.empty()) {
     if (const std::string nearest = nearestBelow(words[0], words); nearest != words[0])
       throw UsageError(problem + "did you mean " + nearest + "?");

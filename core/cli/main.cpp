@@ -73,7 +73,7 @@ int guardedMain(int argc, const char* const* argv) {
   } catch (const StreamError& error) {
     return error.code() == std::errc::broken_pipe ? endByBrokenPipe() : fail(error.what(), 1);
   } catch (const JsonError& error) {
-    return fail(std::string("the answer cannot be read: ") + error.what(), 1);
+    return fail(std::string("the response cannot be read: ") + error.what(), 1);
   } catch (const std::exception& error) {
     return fail(error.what(), 1);
   }

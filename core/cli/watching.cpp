@@ -56,7 +56,7 @@ std::string frameOf(const Look& look, const Terminal& terminal) {
   std::ostringstream whole;
   Printer printer(whole, terminal);
   const WallTime now = std::chrono::system_clock::now();
-  printer.line({clockTimeOf(now, now) + "  every second; Ctrl-C ends it", Tone::Faint});
+  printer.line({clockTimeOf(now, now) + "  every second; Ctrl-C stops", Tone::Faint});
   printer.line({look.problem, Tone::Bad});
   const std::size_t room = std::max<std::size_t>(terminal.rows, 5) - 3;  // the cursor needs a line, too
   const auto count = static_cast<std::size_t>(std::ranges::count(look.text, '\n'));

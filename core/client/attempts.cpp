@@ -10,7 +10,7 @@ namespace {
 http::ErrorResponse told(const http::ClientAnswer& answer) {
   if (auto refusal = http::refusalIn(answer)) return *std::move(refusal);
   return {.code = "bad_answer",
-          .message = "no answer of a node: status " + std::to_string(answer.status) + ": " +
+          .message = "no response from a node: status " + std::to_string(answer.status) + ": " +
                      answer.body.substr(0, 200),
           .outcome = "unknown",
           .version = {}};

@@ -36,7 +36,7 @@ std::string withFence(const std::string& key, const WriteFence& fence,
 
 std::uint64_t versionOf(const http::ClientAnswer& answer) {
   if (const auto version = answer.number(http::kVersionHeader)) return *version;
-  throw ClientError("bad_answer", "the answer has no version", Applied::Unknown);
+  throw ClientError("bad_answer", "the response has no version", Applied::Unknown);
 }
 
 std::optional<DataValue> valueIn(http::ClientAnswer answer) {

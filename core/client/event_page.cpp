@@ -16,7 +16,7 @@ WallTime timeIn(const std::string& text) {
   unsigned long long fraction = 0;
   if (std::sscanf(text.c_str(), "%4d-%2u-%2uT%2u:%2u:%2u.%9lluZ", &year, &month, &day, &hour, &minute,
                   &second, &fraction) != 7)
-    throw JsonError("'" + text + "' is no time");
+    throw JsonError("'" + text + "' is not a time");
   const sys_days date(std::chrono::year(year) / static_cast<int>(month) / static_cast<int>(day));
   return WallTime(date) + hours(hour) + minutes(minute) + seconds(second) + nanoseconds(fraction);
 }

@@ -19,7 +19,7 @@ MapFollower::MapFollower(const std::vector<std::string>& addresses, Access acces
             {"node_join", "node_rejoin", "node_leave", "partition_change", "partition_released",
              "partition_ready", "service_change"},
             std::move(access)),
-      problem_("unreachable", "no node has answered yet") {}
+      problem_("unreachable", "no node has responded yet") {}
 
 MapFollower::~MapFollower() {
   {

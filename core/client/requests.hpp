@@ -29,7 +29,7 @@ auto read(const Parse& parse, Applied applied = Applied::No) {
   try {
     return parse();
   } catch (const JsonError& error) {
-    throw ClientError("bad_answer", std::string("no answer of a node: ") + error.what(), applied);
+    throw ClientError("bad_answer", std::string("no response from a node: ") + error.what(), applied);
   }
 }
 

@@ -26,7 +26,7 @@ ClusterId clusterIdIn(const std::string& text) {
   std::uint64_t id = 0;
   const char* const end = text.data() + text.size();
   if (std::from_chars(text.data(), end, id, 16).ptr != end)
-    throw JsonError("'" + text + "' is no id of a cluster");
+    throw JsonError("'" + text + "' is not a cluster id");
   return ClusterId(id);
 }
 
@@ -71,7 +71,7 @@ Topology topologyIn(const http::ClientAnswer& answer, const AskNode& ask) {
                                    .replicas = json->texts("replica_nodes"),
                                    .epoch = Epoch(json->number("epoch").value_or(0))});
   }
-  if (topology.partitions.empty()) throw JsonError("the answer has no partitions");
+  if (topology.partitions.empty()) throw JsonError("the response has no partitions");
   return topology;
 }
 

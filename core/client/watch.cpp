@@ -24,7 +24,7 @@ WatchedChange::Kind kindOfChange(const std::string& word) {
   if (word == "synced") return Kind::Synced;
   if (word == "set") return Kind::Set;
   if (word == "deleted") return Kind::Deleted;
-  throw JsonError(inQuotes(word) + " is no kind of change");
+  throw JsonError(inQuotes(word) + " is not a kind of change");
 }
 
 WatchedChange changeIn(const JsonBody& json) {

@@ -31,13 +31,13 @@ void readSection(std::string_view line, std::size_t number, SectionBuilder& out)
   if (end == std::string_view::npos) out.fail(number, inQuotes(line) + " has no closing ]");
   const std::string_view behind = line.substr(end + 1);
   if (behind.size() != commentBehind(behind).size())
-    out.fail(number, inQuotes(line) + " has text behind the ]");
+    out.fail(number, inQuotes(line) + " has text after the ]");
   const std::string_view name = line.substr(1, end - 1);
   const std::size_t dot = name.find('.');
   const std::string kind(name.substr(0, dot));
   const std::string instance(dot == std::string_view::npos ? "" : name.substr(dot + 1));
   if (dot != std::string_view::npos && instance.empty())
-    out.fail(number, inQuotes(line) + " has no name behind the dot");
+    out.fail(number, inQuotes(line) + " has no name after the dot");
   out.open(kind, instance, number);
 }
 
@@ -48,7 +48,7 @@ void readLine(std::string_view raw, std::size_t number, SectionBuilder& out) {
   const std::size_t equals = line.find('=');
   if (equals == std::string_view::npos)
     // Without the text: it may be half of a secret.
-    out.fail(number, "this line is no INI; allowed: [section], key = value, a comment after ; or #");
+    out.fail(number, "this line is not valid INI; allowed: [section], key = value, a comment after ; or #");
   const std::string_view value = trimmed(line.substr(equals + 1));
   out.add(std::string(trimmed(line.substr(0, equals))), std::string(value), number).comment =
       commentBehind(value);

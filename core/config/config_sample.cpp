@@ -10,6 +10,7 @@ namespace {
 std::string givenValue(const std::string& kind, const std::string& key) {
   if (kind == "node" && key == "id") return "node-1";
   if (kind == "http" && key == "listen") return "127.0.0.1:8080";
+  if (kind == "cluster" && key == "replication_factor") return "1";  // one node is healthy with one copy
   if (kind == "sink" && key == "plugin") return "script";
   if (kind == "service" && key == "address") return "127.0.0.1:7000";
   return "";
@@ -34,7 +35,7 @@ SectionSample sampleOf(const SectionSchema& schema, std::string_view pluginHelp)
   sample.instance = schema.named ? "example" : "";
   sample.about = schema.about;
   if (schema.owner != SectionOwner::Core)
-    sample.about += " Keys of the plugin itself: " + std::string(pluginHelp) + " " + schema.kind + "." +
+    sample.about += " For the plugin's own keys, see " + std::string(pluginHelp) + " " + schema.kind + "." +
                     (schema.kind == "sink" ? "script" : "<id>");
   sample.rows = schema.rows;
   sample.required = [kind = schema.kind](const std::string& key) { return givenValue(kind, key); };
@@ -48,13 +49,17 @@ SectionSample sampleOf(const SectionSchema& schema, std::string_view pluginHelp)
 
 std::string sampleIni() {
   std::string out =
-      "; Every key of clusterkitd with its default. A key behind a ; is not set; remove the ; to set it.\n"
-      "; Every key can also be set by the environment (CLUSTERKIT_NODE_ID for id in [node]) and by\n"
-      "; --set node.id=node-1; the order is command line, environment, this file, default.\n"
-      "; ${env:NAME} in a value is replaced. Paths are relative to the folder of this file.\n"
-      "; Behind a number, a path, an address or a word may stand a comment, after a blank. Free text, "
-      "secrets and\n"
-      "; arguments of commands are taken as they are written, with ; # and quotes.\n";
+      "; Every key of clusterkitd with its default. A line that starts with ; is a comment; remove the ; to "
+      "set the key.\n"
+      "; Each key can also be set by an environment variable (CLUSTERKIT_NODE_ID for id in [node]) or with\n"
+      "; --set node.id=node-1. Precedence: command line, environment, this file, default.\n"
+      "; ${env:NAME} in a value is expanded. Relative paths start at the directory of this file.\n"
+      "; A number, path, address or keyword may be followed by a space and a comment. Free text, secrets "
+      "and\n"
+      "; command arguments are taken literally, including ; # and quotes.\n"
+      ";\n"
+      "; This file starts a single node with replication_factor = 1. Once three nodes have joined, run\n"
+      "; 'clusterkit settings replication_factor=3', so that a partition survives the loss of a node.\n";
   for (const auto& schema : settingsSchema()) out += "\n" + iniSample(sampleOf(schema, helpInIni));
   return out;
 }

@@ -95,8 +95,8 @@ std::string readConfigBytes(const fs::path& path, const std::string& file) {
   if (opened.get() < 0) fail(file, "cannot be opened: " + errnoText());
   struct stat st {};
   if (::fstat(opened.get(), &st) != 0) fail(file, "cannot be examined: " + errnoText());
-  if (S_ISDIR(st.st_mode)) fail(file, "is a folder, not a configuration file");
-  if (!S_ISREG(st.st_mode)) fail(file, "is no regular file");
+  if (S_ISDIR(st.st_mode)) fail(file, "is a directory, not a configuration file");
+  if (!S_ISREG(st.st_mode)) fail(file, "is not a regular file");
   return readOpen(opened.get(), file);
 }
 

@@ -132,9 +132,9 @@ std::vector<ConfigSection> parseXml(std::string_view text, const std::string& fi
     parser.parseMemoryNP(text.data(), text.size());
   } catch (const Poco::XML::SAXParseException& e) {
     malformed.emplace(handler.builder().at(static_cast<std::size_t>(std::max(e.getLineNumber(), 0))) +
-                      ": is no XML: " + oneLine(e.message()));
+                      ": is not valid XML: " + oneLine(e.message()));
   } catch (const Poco::Exception& e) {
-    malformed.emplace(file + ": is no XML: " + oneLine(e.displayText()));
+    malformed.emplace(file + ": is not valid XML: " + oneLine(e.displayText()));
   }
   if (handler.firstError()) throw *handler.firstError();  // it came first
   if (malformed) throw *malformed;

@@ -23,24 +23,24 @@ void SectionBuilder::open(const std::string& kind, const std::string& instance, 
   if (kind.empty()) fail(line, "a section without a name; allowed: [node], [sink.audit] and so on");
   for (const auto& section : sections_) {
     if (section.kind == kind && section.instance == instance)
-      fail(line, sectionTitle(section) + ": this section is there twice, first at " + section.origin);
+      fail(line, sectionTitle(section) + ": this section is given twice, first at " + section.origin);
   }
   sections_.push_back({kind, instance, at(line), {}});
 }
 
 ConfigValue& SectionBuilder::add(const std::string& key, std::string value, std::size_t line) {
-  if (sections_.empty()) fail(line, "key " + inQuotes(key) + " stands before the first section");
+  if (sections_.empty()) fail(line, "key " + inQuotes(key) + " comes before the first section");
   ConfigSection& section = sections_.back();
   if (!isKey(key)) {
     const bool caseOnly = isKey(lowered(key));
     fail(line,
-         sectionTitle(section) + " " + inQuotes(key) + " is no key" +
+         sectionTitle(section) + " " + inQuotes(key) + " is not a key" +
              (caseOnly ? ", keys are lower-case: " + inQuotes(lowered(key)) : "; allowed: a-z, 0-9 and _"));
   }
   const auto [there, isNew] = section.values.try_emplace(key, ConfigValue{std::move(value), at(line)});
   if (!isNew)
     fail(line,
-         sectionTitle(section) + " " + key + ": this key is there twice, first at " + there->second.origin);
+         sectionTitle(section) + " " + key + ": this key is given twice, first at " + there->second.origin);
   return there->second;
 }
 

@@ -89,7 +89,7 @@ class SettingsReader {
     for (const auto& section : sections_) {
       schemaOf(section);
       if (!seen.emplace(section.kind, section.instance).second)
-        throw ConfigError(section.origin + ": " + sectionTitle(section) + ": this section is there twice");
+        throw ConfigError(section.origin + ": " + sectionTitle(section) + ": this section is given twice");
     }
   }
 

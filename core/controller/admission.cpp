@@ -81,7 +81,7 @@ void Admission::proposeNode(CommandBody body, std::string by, MonotonicTime dead
 
 void Admission::finishUpgrade(const FinishUpgradeDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
   if (isTakingIn())
-    return answerLater(std::move(answer), Failure{Status::Unavailable, "a node is just being taken in"});
+    return answerLater(std::move(answer), Failure{Status::Unavailable, "another node is joining"});
   propose(RaiseLevel{newestLevel(coordinator_.current())}, {{}, duty.by}, deadline, std::move(answer));
 }
 
@@ -91,7 +91,7 @@ void Admission::join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer an
     return answerLater(std::move(answer), Failure{Status::Invalid, "the join request cannot be read"});
   const ClusterState& state = coordinator_.current();
   if (!state.exists())
-    return answerLater(std::move(answer), Failure{Status::Unavailable, "the cluster is still being founded"});
+    return answerLater(std::move(answer), Failure{Status::Unavailable, "the cluster is still bootstrapping"});
   if (auto refusal = joinRefusal(state, command->node, duty))
     return answerLater(std::move(answer), Failure{refusal->status, "join refused: " + refusal->text});
   if (auto refusal = certificateRefusal(coordinator_.membership()->members, peerOf(command->node)))
@@ -111,7 +111,7 @@ void Admission::join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer an
   // Whoever claims the name of a member that answers must not cut its link.
   if (candidate->standing == Standing::Moved && transport_.isUp(peer.member))
     return answerLater(std::move(candidate->answer),
-                       Failure{Status::Conflict, "join refused: this member answers at another address"});
+                       Failure{Status::Conflict, "join refused: this member responds at another address"});
   // A member counts already, and it may be this node that it does not let in: it was away when this node
   // joined, and learns the members, with their keys, from the answer.
   if (candidate->standing == Standing::Member) {
@@ -162,7 +162,7 @@ void Admission::awaitReachable(std::shared_ptr<Candidate> candidate) {
   candidate->answer(Failure{
       Status::Conflict, "join refused: transport address " + node.transportAddress +
                             " cannot be reached from the leader" +
-                            (why.empty() ? ", or another member answers there" : ", which says: " + why)});
+                            (why.empty() ? ", or another member responds there" : ", which says: " + why)});
 }
 
 // A member that answers at a new address is first told to all, or only this leader would find it.

@@ -21,7 +21,7 @@ std::optional<std::string> claimRefusal(const ClusterFacts& facts, const JoinCla
     return "the node is of generation " + std::to_string(generationOf(*claims.cluster)) +
            " of the cluster (" + hex64(claims.cluster->value) + "), this is generation " +
            std::to_string(generationOf(facts.id)) + " (" + hex64(facts.id.value) +
-           ") since a recovery: it comes back with an empty data folder only";
+           ") since a recovery: it comes back with an empty data directory only";
   if (claims.cluster && *claims.cluster != facts.id)
     return differ("cluster id", hex64(claims.cluster->value), hex64(facts.id.value));
   if (claims.clusterName && *claims.clusterName != facts.name)
@@ -45,7 +45,7 @@ std::optional<std::string> nodeRefusal(const ClusterState& state, const NodeSpec
   if (known != nullptr && known->spec.member == node.member && node.boot < known->spec.boot)
     return "node '" + node.id + "' has been started again since: this is not its newest start";
   if (known != nullptr && isOlderCopy(known->spec, node, claims.previousBoot))
-    return "the data folder of node '" + node.id + "' is an older copy: it has run at " +
+    return "the data directory of node '" + node.id + "' is an older copy: it has run at " +
            known->spec.httpAddress + " since; it joins with an empty one";
   for (const auto& entry : state.nodes) {
     const NodeRecord& other = *entry.value;
@@ -68,7 +68,7 @@ std::optional<std::string> certificateRefusal(std::span<const Member> members, c
     const std::optional<std::string> known = net::nameInKey(member.peer.publicKey);
     if (shown && known && *shown != *known)
       return "its certificate is of " + inQuotes(*shown) + ", and the member is known as " +
-             inQuotes(*known) + "; it needs a certificate with that name, or an empty data folder";
+             inQuotes(*known) + "; it needs a certificate with that name, or an empty data directory";
   }
   return std::nullopt;
 }
@@ -80,7 +80,8 @@ std::optional<std::string> forgetfulVoterRefusal(std::span<const Member> members
     return m.peer.member == member && m.kind == MemberKind::Voter;
   };
   if (!claims.protocol || claims.cluster || std::ranges::none_of(members, votes)) return std::nullopt;
-  return "this member has a vote, and its data folder has no log: it joins with an empty data folder only";
+  return "this member has a vote, and its data directory has no log: it joins with an empty data directory "
+         "only";
 }
 
 bool isOlderCopy(const NodeSpec& known, const NodeSpec& node, std::optional<std::uint64_t> previousBoot) {
@@ -94,7 +95,7 @@ std::optional<Failure> joinRefusal(const ClusterState& state, const NodeSpec& no
   if (state.tombstones.find(BigEndianKey(node.member)) != nullptr)
     return Failure{Status::Stale,
                    "member " + hex64(node.member.value) +
-                       " was removed from the cluster: it comes back with an empty data folder only"};
+                       " was removed from the cluster: it comes back with an empty data directory only"};
   if (auto reason = nodeRefusal(state, node, claims)) return Failure{Status::Conflict, *reason};
   return std::nullopt;
 }

@@ -15,8 +15,8 @@ ProposalResult resultOf(const CallOutcome& outcome) {
 std::string whyNoVoterChange(const CallOutcome& outcome) {
   if (!outcome.text.empty()) return outcome.text;
   switch (outcome.status) {
-    case Status::Conflict: return "another change is under way, or the members are not ready for this one";
-    case Status::NotLeader: return "this node leads no longer";
+    case Status::Conflict: return "another change is in progress, or the members are not ready for this one";
+    case Status::NotLeader: return "this node is no longer the leader";
     case Status::Unavailable: return "there is no leader or no quorum";
     case Status::NoSpace: return "the disk is full";
     case Status::Timeout: return "it was not done in time";

@@ -58,7 +58,7 @@ void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer answer) 
   else if (manual_ && !sameAsPlanned)
     known = Failure{Status::Conflict, "a rebalance by hand is being planned"};
   else if (!manual_ && state.rebalance)
-    known = Failure{Status::Conflict, "a rebalance is under way"};
+    known = Failure{Status::Conflict, "a rebalance is in progress"};
   else if (!manual_ && controller_.dryRun(now()).empty())
     known = Failure{Status::Conflict, "nothing to move"};
   if (known) {

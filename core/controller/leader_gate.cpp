@@ -74,7 +74,7 @@ void LeaderGate::ask(Duty duty, MonotonicTime deadline, DutyAnswer answer) {
         else if (fields::decode(bytes.value(), result))
           answer(std::move(result));
         else
-          answer(Failure{Status::Unknown, "the leader's answer cannot be read"});
+          answer(Failure{Status::Unknown, "the leader's response cannot be read"});
       },
       settledBy(duty, coordinator_), neverDoneBy(duty, coordinator_));
 }

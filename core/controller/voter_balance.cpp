@@ -187,7 +187,7 @@ VoterChange takeAway(const ConsensusView& consensus, const ClusterState& state, 
 VoterChange promote(const ConsensusView& consensus, const ClusterState& state, MemberId member,
                     std::string reason) {
   if (!isUp(consensus, state, *consensus.find(member)))
-    return none("cannot promote " + nameOf(state, member) + " now: it does not answer");
+    return none("cannot promote " + nameOf(state, member) + " now: it does not respond");
   Count after = votersOf(consensus, state);
   ++after.voters;
   ++after.live;
@@ -221,9 +221,10 @@ std::string whyNotTransferWithoutVotes(MemberId to, const ConsensusView& consens
     return (!to || m.member == to) && mayTakeOver(consensus, state, m);
   };
   if (std::any_of(consensus.members.begin(), consensus.members.end(), able)) return {};
-  if (!to) return "no other node answers and stays in the cluster";
+  if (!to) return "no other node is up and stays in the cluster";
   const NodeRecord* node = state.findNode(to);
-  return nameOf(state, to) + (node != nullptr && !staysInCluster(*node) ? " is drained" : " does not answer");
+  return nameOf(state, to) +
+         (node != nullptr && !staysInCluster(*node) ? " is drained" : " does not respond");
 }
 
 // Of how many partitions nobody else who lives has a copy.

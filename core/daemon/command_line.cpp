@@ -20,14 +20,14 @@ struct Flag {
 
 // In the order of the help text, from which the manual page and the completion of shells are made.
 constexpr Flag kFlags[] = {
-    {"c", "config", "FILE", "the configuration, .ini or .xml"},
-    {"s", "set", "KEY=VALUE", "one key of it, for example node.id=node-1; repeatable", true},
-    {"", "plugin-path", "FOLDER", "where to look for plugins first; repeatable", true},
-    {"", "check-config", "", "check configuration and plugins, start nothing"},
-    {"", "reload", "SOCKET", "make the node with this CLUSTERKITD_RELOAD_SOCKET reload, and wait"},
-    {"", "list-plugins", "", "what plugins there are and why some are refused"},
+    {"c", "config", "FILE", "the configuration file, .ini or .xml"},
+    {"s", "set", "KEY=VALUE", "set one key, for example node.id=node-1; repeatable", true},
+    {"", "plugin-path", "DIR", "a directory to search for plugins first; repeatable", true},
+    {"", "check-config", "", "check the configuration and the plugins, and exit"},
+    {"", "reload", "SOCKET", "reload the node that has this CLUSTERKITD_RELOAD_SOCKET, and wait"},
+    {"", "list-plugins", "", "list the available plugins, and why any are refused"},
     {"", "json", "", "with --list-plugins: as JSON"},
-    {"", "plugin-help", "KIND.ID", "a commented sample section, for example of consensus.raft"},
+    {"", "plugin-help", "KIND.ID", "print a commented sample section, for example for consensus.raft"},
     {"", "version", "", "print the version"},
     {"h", "help", "", "print this text"},
 };
@@ -81,7 +81,7 @@ CommandLine parseCommandLine(int argc, const char* const* argv) {
       std::string name,
           value;  // an option whose value is the next argument comes out once that was processed
       if (!processor.process(argument, name, value))
-        throw ConfigError("'" + argument + "' is no option; see --help");
+        throw ConfigError("'" + argument + "' is not an option; see --help");
       if (!name.empty()) take(out, name, value);
     } catch (const Poco::Util::OptionException& error) {
       throw ConfigError("'" + argument + "': " + error.displayText() + "; see --help");
@@ -111,7 +111,7 @@ std::string usage() {
   return out +
          "\n"
          "Exit codes: 0 clean stop, 2 bad configuration, 3 a plugin was refused or failed, 4 the store is "
-         "damaged or refuses, 5 a broken invariant, 6 the address is in use or not there.\n";
+         "damaged or refuses, 5 a broken invariant, 6 the address is in use or not available.\n";
 }
 
 }  // namespace clusterkit

@@ -135,7 +135,8 @@ void reopen(LineLog& log) {
   try {
     log.reopen();
   } catch (const std::exception& error) {
-    log.error("log_not_reopened", {{"reason", error.what()}, {"effect", "the old file is written on"}});
+    log.error("log_not_reopened",
+              {{"reason", error.what()}, {"effect", "logging continues to the old file"}});
   }
 }
 

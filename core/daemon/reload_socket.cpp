@@ -93,7 +93,7 @@ ReloadSocket::ReloadSocket() {
     return;
   const std::string reason = std::generic_category().message(errno);
   throw ConfigError(std::string(kSocketVariable) + " = " + inQuotes(path_) + ": " + reason +
-                    "; allowed: a new file in a folder that this user may write");
+                    "; allowed: a new file in a directory that this user may write");
 }
 
 ReloadSocket::~ReloadSocket() {

@@ -181,13 +181,13 @@ std::string noteOfChange(const Settings& settings, const FolderRecord& record) {
   const fs::path& dataDir = settings.node.dataDir;
   return "plugins.store = " + settings.plugins.store + ": the next start changes the store of " +
          dataDir.string() + " from " + record.store + " to " + settings.plugins.store +
-         ", and needs room for both";
+         ", and needs space for both";
 }
 
 std::string noteOfLostStore(const Settings& settings) {
-  return "the data folder " + settings.node.dataDir.string() +
+  return "the data directory " + settings.node.dataDir.string() +
          " has been a member of a cluster, but its store " + settings.plugins.store +
-         " is empty or gone: the next start joins again by cluster.seeds, and founds no cluster";
+         " is empty or gone: the next start joins again by cluster.seeds, and does not bootstrap a cluster";
 }
 
 }  // namespace
@@ -231,7 +231,7 @@ std::vector<std::string> checkStart(Settings settings, const PluginCatalog& cata
     });
   else
     notes.push_back("what the store holds was not checked, because its option " + outside +
-                    " may name a place outside of the data folder");
+                    " may name a place outside of the data directory");
   return notes;
 }
 

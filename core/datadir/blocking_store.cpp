@@ -109,7 +109,7 @@ void BlockingStore::waitUntil(const std::function<bool()>& done, Wait wait) {
     nothing.size = sizeof nothing;
     if (wait == Wait::Writing) submit(nothing);
   }
-  refuse(Status::Timeout, "the plugin has not answered for " + std::to_string(limit.count()) + " s");
+  refuse(Status::Timeout, "the plugin has not responded for " + std::to_string(limit.count()) + " s");
 }
 
 CallOutcome BlockingStore::callTable(const char* function, Wait wait,

@@ -69,13 +69,13 @@ DataCopy::DataCopy(const fs::path& dataDir, const fs::path& place) : original_(d
   if (place == dataDir) removeAbandoned(dataDir);
   std::string pattern = (place / (std::string(kPrefix) + std::to_string(::getpid()) + "-XXXXXX")).string();
   if (::mkdtemp(pattern.data()) == nullptr)
-    throw fs::filesystem_error("no folder for a copy", place, {errno, std::generic_category()});
+    throw fs::filesystem_error("no directory for a copy", place, {errno, std::generic_category()});
   root_ = pattern;
   folder_ = root_ / "data";
   std::error_code error;
   if (fs::create_directory(folder_, root_, error)) return;
   ::rmdir(root_.c_str());
-  throw fs::filesystem_error("no folder for a copy", place, error);
+  throw fs::filesystem_error("no directory for a copy", place, error);
 }
 
 DataCopy::~DataCopy() {

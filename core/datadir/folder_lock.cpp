@@ -20,7 +20,7 @@ std::optional<FolderLock> FolderLock::take(const std::filesystem::path& path, Us
 
 FolderLock FolderLock::ofNode(const std::filesystem::path& dataDir) {
   if (auto lock = take(dataDir, Use::Change)) return *std::move(lock);
-  throw NodeFailure(kExitStore, "the data folder " + dataDir.string() +
+  throw NodeFailure(kExitStore, "the data directory " + dataDir.string() +
                                     " is in use by another process: a node, or a clusterkit command");
 }
 

@@ -48,10 +48,10 @@ std::string encodeRecord(const FolderRecord& record) {
 void checkNames(const FolderRecord& record) {
   for (const std::string& id : {record.store, record.consensus})
     if (id.find_first_not_of(kIdLetters) != std::string::npos)
-      throw JsonError(inQuotes(id) + " is no plugin id");
+      throw JsonError(inQuotes(id) + " is not a plugin id");
   for (const std::string& name : record.leftovers)
     if ((name != "store" && !name.starts_with("store-")) || name.find('/') != std::string::npos)
-      throw JsonError(inQuotes(name) + " is no leftover of a store");
+      throw JsonError(inQuotes(name) + " is not a leftover of a store");
 }
 
 FolderRecord decodeRecord(const JsonBody& json) {

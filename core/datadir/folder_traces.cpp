@@ -97,10 +97,10 @@ FolderRecord traced(const fs::path& dataDir, const WantedPlugins& wanted, bool i
   }
   const bool ours = wanted.store == kDefaultStore || wanted.store == kMemoryStore;
   if (ours && (!isVacant(usual) || isBarred(usual)))
-    throw NodeFailure(kExitStore, "the data folder " + dataDir.string() +
+    throw NodeFailure(kExitStore, "the data directory " + dataDir.string() +
                                       " holds files of another store than " + wanted.store +
                                       ", and no record that names it: name the plugin that " + "wrote " +
-                                      usual.string() + ", or empty the data folder");
+                                      usual.string() + ", or empty the data directory");
   record.member = hasRun && wanted.store != kMemoryStore && !loaded.stores.contains(kMemoryStore);
   return record;
 }
@@ -123,12 +123,12 @@ KnownFolder recognize(const fs::path& dataDir, const WantedPlugins& wanted) try 
 
 std::string holdsAnotherConsensus(const std::filesystem::path& dataDir, const FolderRecord& record,
                                   const std::string& wanted) {
-  return "plugins.consensus = " + wanted + ": the data folder " + dataDir.string() +
+  return "plugins.consensus = " + wanted + ": the data directory " + dataDir.string() +
          " holds the log of consensus " + record.consensus + "; allowed: " + record.consensus +
-         ", or an empty data folder. To change the consensus, " +
+         ", or an empty data directory. To change the consensus, " +
          "run clusterkit snapshot save, stop all nodes, and run clusterkit snapshot restore into an empty "
-         "folder " +
-         "(docs/etcd.md, \"Move a cluster\")";
+         "directory " +
+         "(docs/plugins/etcd.md)";
 }
 
 }  // namespace clusterkit

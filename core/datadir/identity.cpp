@@ -44,24 +44,24 @@ std::optional<Identity> decodeIdentity(std::string_view text) {
 
 std::string belongsToAnother(const std::filesystem::path& dataDir, const Identity& identity,
                              const std::string& nodeId) {
-  return "the data folder " + dataDir.string() + " belongs to node '" + identity.nodeId +
+  return "the data directory " + dataDir.string() + " belongs to node '" + identity.nodeId +
          "', the configuration says node.id = " + nodeId;
 }
 
 void loadIdentity(StorePort& store, UniqueFunction<void(Result<std::optional<Identity>>)> done) {
-  store.getMeta(std::string(kIdentityName),
-                [done = std::move(done)](Result<std::optional<std::string>> value) mutable {
-                  if (!value) {
-                    done(value.failure());
-                  } else if (!value.value()) {
-                    done(std::optional<Identity>());
-                  } else if (auto identity = decodeIdentity(*value.value())) {
-                    done(std::move(identity));
-                  } else {
-                    done(Failure{Status::Corrupt,
-                                 "the identity in the data folder cannot be read: '" + *value.value() + "'"});
-                  }
-                });
+  store.getMeta(
+      std::string(kIdentityName), [done = std::move(done)](Result<std::optional<std::string>> value) mutable {
+        if (!value) {
+          done(value.failure());
+        } else if (!value.value()) {
+          done(std::optional<Identity>());
+        } else if (auto identity = decodeIdentity(*value.value())) {
+          done(std::move(identity));
+        } else {
+          done(Failure{Status::Corrupt,
+                       "the identity in the data directory cannot be read: '" + *value.value() + "'"});
+        }
+      });
 }
 
 void saveIdentity(StorePort& store, const Identity& identity, CallHandler done) {

@@ -31,7 +31,7 @@ void checkDataFolder(const fs::path& folder) {
   std::error_code error;
   fs::path at = folder;
   while (!fs::exists(at, error) && at != at.parent_path()) at = at.parent_path();
-  if (!fs::is_directory(at, error)) refuse(folder, at.string() + " is no folder");
+  if (!fs::is_directory(at, error)) refuse(folder, at.string() + " is not a directory");
   checkAccess(folder, at, R_OK | W_OK | X_OK);
   // A start by another user may have left files that only that one can open.
   for (fs::directory_iterator file(folder / "store", error), end; !error && file != end;
@@ -45,7 +45,7 @@ PreparedFolder::PreparedFolder(const fs::path& folder) {
   std::error_code error;
   fs::create_directories(folder, error);
   if (error || !fs::is_directory(folder))
-    refuse(folder, "cannot be made: " + (error ? error.message() : "it is no folder"));
+    refuse(folder, "cannot be made: " + (error ? error.message() : "it is not a directory"));
   // A name that a power loss takes away takes everything below it along.
   for (fs::path at = made_.empty() ? fs::path() : folder; !at.empty(); at = at.parent_path()) {
     // Whoever can write above the folder can put another one in its place, whatever the umask says.

@@ -34,7 +34,7 @@ ConfigSection recordedSection(const fs::path& dataDir, const FolderRecord& recor
   const std::string origin = (dataDir / kRecordFile).string();
   if (!record.options.secrets.empty()) {
     const std::string& secret = record.options.secrets.front();
-    throw ConfigError("store " + record.store + " of the data folder " + dataDir.string() +
+    throw ConfigError("store " + record.store + " of the data directory " + dataDir.string() +
                       " needs its secret " + inQuotes(secret) +
                       ", and no secret is recorded: start the node once with plugins.store = " +
                       record.store + " and the secret in a file, [store] " + secret + "_file");

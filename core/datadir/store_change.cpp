@@ -90,7 +90,7 @@ void Changer::checkNewPlace() {
     if (row.type != CK_TYPE_PATH || path.empty()) continue;
     const fs::path rest = fs::weakly_canonical(path).lexically_relative(fs::canonical(dataDir_ / *place));
     if (!rest.empty() && *rest.begin() != "..")
-      refuse(std::string("[store] ") + row.name + " lies in the old store's folder, which is removed",
+      refuse(std::string("[store] ") + row.name + " lies in the old store's directory, which is removed",
              kExitConfiguration);
   }
 }
@@ -102,7 +102,7 @@ void Changer::checkOld(BlockingStore& old) {
   // Of another store than the default one, the options may be wrong.
   if (!identity && (record_.member || from_ != kDefaultStore))
     refuse("store " + from_ +
-           " is empty or gone; if its data is lost, empty the data folder and name other " +
+           " is empty or gone; if its data is lost, empty the data directory and name other " +
            "members in cluster.seeds");
   // The interface cannot tell a new store what is missing, and the node would vote as if it had everything.
   if (old.image().repairing())
@@ -119,7 +119,7 @@ std::vector<std::string> Changer::namesIn(BlockingStore& old) {
 
 // Only what the record lists is ever removed, so the record goes first.
 void Changer::makeDraft() {
-  if (!isVacant(draft_)) refuse(draft_.string() + " is in the way; move it out of the data folder");
+  if (!isVacant(draft_)) refuse(draft_.string() + " is in the way; move it out of the data directory");
   FolderRecord next = record_;
   next.leftovers = {ownFolderOf(to_)};
   if (isVacant(dataDir_ / usualFolderOf(to_))) next.leftovers.push_back(usualFolderOf(to_));
@@ -191,7 +191,7 @@ void Changer::undo() {
   // The commit may have failed behind its rename. Then nobody knows which record a power loss would leave.
   if (const auto found = readRecord(dataDir_); found && found->store == to_)
     throw NodeFailure(kExitStore, "the store was changed from " + from_ + " to " + to_ + ", but " +
-                                      dataDir_.string() + " cannot be synced; see to the disk, then start " +
+                                      dataDir_.string() + " cannot be synced; check the disk, then start " +
                                       "the node again");
   removeLeftovers(dataDir_, record_, log_);
 }

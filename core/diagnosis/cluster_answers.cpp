@@ -85,7 +85,7 @@ void askNode(NodeAnswer& node, const Connect& connect) {
                             sink.number("crashed_at").value_or(0), sink.number("delivered").value_or(0),
                             sink.number("attempts").value_or(0)});
   } catch (const JsonError& error) {
-    node.silence = std::string("its answer cannot be read: ") + error.what();
+    node.silence = std::string("its response cannot be read: ") + error.what();
   } catch (const std::exception& error) {
     node.silence = error.what();
   }

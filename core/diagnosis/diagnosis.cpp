@@ -63,7 +63,7 @@ std::optional<std::string> splitOf(const ClusterAnswer& cluster) {
       sides += (sides.empty() ? "" : "; ") + hash + " at " + allOf(nodes);
     return "the states differ at index " + std::to_string(place.second) + " (" + sides +
            "): stop the writers, save each side with clusterkit snapshot save --local, and restore the right "
-           "one (docs/recover.md)";
+           "one (docs/operate/recovery.md)";
   }
   return std::nullopt;
 }
@@ -74,17 +74,17 @@ Subject nodesOf(const ClusterAnswer& cluster) {
   for (const NodeAnswer& node : cluster.nodes) {
     answering += answers(node) ? 1 : 0;
     if (node.status == "down")
-      subject.findings.push_back(node.id + " is down: start it again, or replace it (docs/operations.md)");
+      subject.findings.push_back(node.id + " is down: restart it, or replace it (docs/operate/manage.md)");
     else if (!answers(node) && node.status != "left")
       subject.findings.push_back(node.id + ": " + node.silence +
-                                 "; look at its process, its log and the network");
+                                 "; check its process, its log and the network");
     if (!node.problem.empty()) subject.findings.push_back(node.id + ": " + node.problem);
     for (const std::string& warning : node.warnings)
       if (!node.engine || warning != node.engine->message)
         subject.findings.push_back(node.id + ": " + warning);
   }
   if (auto split = splitOf(cluster)) subject.findings.push_back(*std::move(split));
-  subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " answer";
+  subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " respond";
   if (const std::size_t left = withStatus(cluster, "left"); left > 0)
     subject.summary += ", " + std::to_string(left) + " left the cluster";
   return subject;
@@ -96,13 +96,13 @@ Subject leaderOf(const ClusterAnswer& cluster) {
   if (cluster.engine && cluster.engine->quorumOutside)
     return {"leader",
             "none",
-            {"no leader is known, so nothing can be written: a leader needs " + cluster.engine->name +
-             ", room on its disk, and contact with half of the nodes that hold a lease in " +
+            {"no leader is known, so writes are refused: a leader needs " + cluster.engine->name +
+             ", free disk space, and contact with half of the nodes that hold a lease in " +
              cluster.engine->name}};
   return {"leader",
           "none",
-          {"no leader is known, so nothing can be written: a majority of the voters must run and reach each "
-           "other; if it is lost for good, see docs/recover.md"}};
+          {"no leader is known, so writes are refused: a majority of the voters must be up and reach each "
+           "other; if the quorum is lost permanently, see docs/operate/recovery.md"}};
 }
 
 Subject votersOf(const ClusterAnswer& cluster) {
@@ -115,18 +115,18 @@ Subject votersOf(const ClusterAnswer& cluster) {
   }
   const std::size_t live = all - silent.size();
   const std::size_t spare = live > majority ? live - majority : 0;
-  Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
+  Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " respond, ", {}};
   subject.summary += spare == 0 ? "none may fail" : std::to_string(spare) + " may fail";
   if (silent.empty()) return subject;
-  const std::string who = allOf(silent) + (silent.size() == 1 ? " does not answer: " : " do not answer: ");
+  const std::string who = allOf(silent) + (silent.size() == 1 ? " does not respond: " : " do not respond: ");
   if (live < majority)
     subject.findings.push_back(who +
-                               "there is no majority, and nothing can be written until they are back; if "
-                               "they are lost, see docs/recover.md");
+                               "there is no quorum, and writes are refused until they are back; if they are "
+                               "lost, see docs/operate/recovery.md");
   else
     subject.findings.push_back(who +
                                (spare == 0 ? "no other voter" : "only " + std::to_string(spare) + " more") +
-                               " may fail until they are back or replaced (docs/operations.md)");
+                               " may fail until they are back or replaced (docs/operate/manage.md)");
   return subject;
 }
 
@@ -169,8 +169,8 @@ Subject lagOf(const ClusterAnswer& cluster) {
     most = std::max(most, behind);
     if (behind > kFarBehind)
       subject.findings.push_back(node.id + " is " + std::to_string(behind) +
-                                 " log entries behind the leader: if this does not shrink, look at its disk, "
-                                 "its processor and the network");
+                                 " log entries behind the leader: if the lag does not shrink, check its "
+                                 "disk, its CPU and the network");
   }
   return subject;
 }
@@ -184,14 +184,15 @@ Subject disksOf(const ClusterAnswer& cluster) {
     const std::string room = roundSize(disk.free) + " of " + roundSize(disk.size) + " free";
     if (!least || disk.free < *least) {
       least = disk.free;
-      subject.summary = "least room at " + node.id + ", " + room;
+      subject.summary = "least space on " + node.id + ", " + room;
     }
     if (disk.full)
-      subject.findings.push_back("the disk of " + node.id +
-                                 " is full, and writes wait: make room on the file system of node.data_dir");
+      subject.findings.push_back(
+          "the disk of " + node.id +
+          " is full, and writes wait: free up space on the file system of node.data_dir");
     else if (disk.free < std::min(kLittleRoom, disk.size / 10))
       subject.findings.push_back(node.id + " has " + room +
-                                 ": make room on the file system of node.data_dir");
+                                 ": free up space on the file system of node.data_dir");
   }
   return subject;
 }
@@ -211,10 +212,10 @@ Subject clocksOf(const ClusterAnswer& cluster) {
     const milliseconds certain = std::max(milliseconds(), apart - std::max(node.answerTime, middleTime));
     most = std::max(most, certain);
     if (certain > kClockDrift)
-      subject.findings.push_back("the clock of " + node.id + " is " + std::to_string(apart.count()) + " ms " +
-                                 (*node.clock > middle ? "ahead of" : "behind") +
-                                 " the others, and times in events are wrong: set it by NTP, with chrony for "
-                                 "example");
+      subject.findings.push_back(
+          "the clock of " + node.id + " is " + std::to_string(apart.count()) + " ms " +
+          (*node.clock > middle ? "ahead of" : "behind") +
+          " the others, and times in events are wrong: synchronize it with NTP, for example with chrony");
   }
   subject.summary = most.count() == 0 ? "agree" : "up to " + std::to_string(most.count()) + " ms apart";
   return subject;
@@ -233,27 +234,27 @@ Subject sinksOf(const ClusterAnswer& cluster) {
       if (sink.crashedAt != 0)
         subject.findings.push_back(
             name + " is failed (" + sink.lastError + "): POST " + control +
-            "skip gives the event up; or set isolation = process or mend the plugin, and POST " + control +
+            "skip skips the event; or set isolation = process or fix the plugin, and POST " + control +
             "reload (docs/hooks.md)");
       else if (sink.state == "restarting")
         subject.findings.push_back(name + " is restarting, " + count(sink.restarts, "time") + " so far (" +
-                                   sink.lastError + "): see the node's log and docs/hooks.md");
+                                   sink.lastError + "): see the node's log and docs/develop/hooks.md");
       else if (sink.state == "paused")
-        subject.findings.push_back(name + " is paused: POST " + control + "resume lets it go on");
+        subject.findings.push_back(name + " is paused: POST " + control + "resume resumes it");
       else if (sink.state == "failed" || sink.state == "stuck")
         subject.findings.push_back(
             name + " is " + sink.state + (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
-            ": see docs/hooks.md, and POST " + control + "reload after a mended setting");
+            ": see docs/develop/hooks.md, and POST " + control + "reload after fixing its settings");
       else if (sink.attempts >= kManyAttempts && sink.state == "running")
-        subject.findings.push_back(name + " is at attempt " + std::to_string(sink.attempts) + " of event " +
-                                   std::to_string(sink.delivered + 1) +
-                                   (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") + ", and is " +
-                                   count(sink.lag, "event") +
-                                   " behind: repair the receiver, or set max_attempts (docs/hooks.md)");
+        subject.findings.push_back(
+            name + " is at attempt " + std::to_string(sink.attempts) + " of event " +
+            std::to_string(sink.delivered + 1) + (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
+            ", and is " + count(sink.lag, "event") +
+            " behind: repair the receiver, or set max_attempts (docs/develop/hooks.md)");
       else if (sink.lag > kFarBehind && sink.state == "running")
         subject.findings.push_back(name + " is " + std::to_string(sink.lag) + " events behind" +
                                    (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
-                                   ": see docs/hooks.md, before events are lost to it");
+                                   ": see docs/develop/hooks.md, before it misses events");
     }
   }
   subject.summary =
@@ -267,15 +268,16 @@ Subject sinksOf(const ClusterAnswer& cluster) {
 std::string helpForCopies(const ClusterAnswer& cluster) {
   const std::size_t nodes = cluster.nodes.size() - withStatus(cluster, "left");
   if (cluster.replicationFactor > nodes)
-    return "add nodes (docs/operations.md), or want fewer copies: clusterkit settings replication_factor=" +
+    return "add nodes (docs/operate/manage.md), or lower the replication factor: clusterkit settings "
+           "replication_factor=" +
            std::to_string(nodes);
   if (withStatus(cluster, "down") > 0)
-    return "start the nodes that are down, or replace them (docs/operations.md)";
-  if (!cluster.storeProblems.empty()) return "make the stores well again, see clusterkit stores";
+    return "start the nodes that are down, or replace them (docs/operate/manage.md)";
+  if (!cluster.storeProblems.empty()) return "repair the application stores, see clusterkit stores";
   if (cluster.replicationFactor + cluster.failingAt.size() > nodes)
-    return "make service " + cluster.followed + " well again, or add nodes (docs/operations.md)";
+    return "make service " + cluster.followed + " healthy again, or add nodes (docs/operate/manage.md)";
   if (cluster.rebalance == "paused") return "the rebalance is paused: clusterkit rebalance resume";
-  return "the cluster makes them by itself, see clusterkit rebalance show";
+  return "the cluster creates them automatically, see clusterkit rebalance show";
 }
 
 Subject partitionsOf(const ClusterAnswer& cluster) {
@@ -287,10 +289,9 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
     subject.summary += ", a rebalance is " + cluster.rebalance;
   subject.findings = cluster.storeProblems;
   if (!cluster.awaited.empty())
-    subject.findings.push_back(
-        "some partitions wait for " + allOf(cluster.awaited) +
-        ", which alone has all their writes: start it again, or see clusterkit promote "
-        "in docs/replication.md");
+    subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) +
+                               ", which alone has all their writes: start it again, or see clusterkit "
+                               "promote in docs/concepts/replication.md");
   else if (cluster.offline > cluster.withoutWhole)
     subject.findings.push_back(count(cluster.offline - cluster.withoutWhole, "partition") +
                                " without a live owner: start the nodes that are down");
@@ -298,7 +299,7 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
     subject.findings.push_back(count(cluster.withFewCopies, "partition") +
                                " with too few live copies: " + helpForCopies(cluster));
   else if (cluster.rebalance == "paused")
-    subject.findings.push_back("a rebalance is paused: clusterkit rebalance resume lets it go on");
+    subject.findings.push_back("a rebalance is paused: run clusterkit rebalance resume");
   std::set<std::string> failing;
   for (const NodeAnswer& node : cluster.nodes)
     if (!isAway(node) && cluster.failingAt.contains(node.id)) failing.insert(node.id);
@@ -315,7 +316,7 @@ Subject versionsOf(const ClusterAnswer& cluster) {
   const std::set<std::string> older(cluster.notUpgraded.begin(), cluster.notUpgraded.end());
   subject.findings.push_back(
       older.empty() ? "all nodes are upgraded: clusterkit upgrade finish, or wait until the leader does it"
-                    : allOf(older) + " not upgraded yet: go on with docs/upgrade.md");
+                    : allOf(older) + " not upgraded yet: continue with docs/operate/upgrade.md");
   return subject;
 }
 
@@ -325,8 +326,8 @@ Subject quotasOf(const ClusterAnswer& cluster) {
     if (quota.usedBytes * 100 <= quota.quotaBytes * kAlmostUsedPercent) continue;
     subject.findings.push_back(
         quota.of + " take " + roundSize(quota.usedBytes) + " of " + roundSize(quota.quotaBytes) +
-        ", and more than that is refused: remove what nobody needs" +
-        (quota.setting.empty() ? "" : ", or raise " + quota.setting + " by clusterkit settings") +
+        ", and writes beyond that are refused: remove unused entries" +
+        (quota.setting.empty() ? "" : ", or raise " + quota.setting + " with clusterkit settings") +
         " (docs/limits.md)");
   }
   subject.summary = std::to_string(subject.findings.size()) + " almost used up";

@@ -55,8 +55,8 @@ std::string helpForPrimaries(const EvennessAnswer& map) {
   if (map.cancelled) return "the last rebalance was cancelled, and clusterkit rebalance starts another one";
   if (map.evenAfter.empty())
     return "clusterkit rebalance spreads them now, and with clusterkit rebalance settings even_after=1m the "
-           "cluster does it by itself";
-  return "they go back to a node that has been up and whole for " + map.evenAfter +
+           "cluster does it automatically";
+  return "they go back to a node that has been up and in sync for " + map.evenAfter +
          ", or now with clusterkit rebalance";
 }
 
@@ -98,8 +98,9 @@ std::vector<std::string> findingsOn(const EvennessAnswer& map) {
   for (const auto& pin : map.missedPins)
     pins.push_back(pin.partition + " is at " + pin.primary + " instead of " + pin.node);
   if (!pins.empty())
-    findings.push_back("pinned primaries are elsewhere (" + firstOf(pins) +
-                       "): they go back when their node is active and whole; clusterkit unpin lifts a pin");
+    findings.push_back(
+        "pinned primaries are elsewhere (" + firstOf(pins) +
+        "): they go back when their node is active and in sync; clusterkit unpin removes a pin");
   return findings;
 }
 

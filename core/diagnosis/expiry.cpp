@@ -12,11 +12,11 @@ namespace {
 
 std::string whenText(std::uint64_t seconds) {
   constexpr std::uint64_t kMinute = 60, kHour = 60 * kMinute, kDay = 24 * kHour;
-  if (seconds == 0) return " has ended";
-  if (seconds < 2 * kMinute) return " ends in " + std::to_string(seconds) + " s";
-  if (seconds < 2 * kHour) return " ends in " + std::to_string(seconds / kMinute) + " minutes";
-  if (seconds < 2 * kDay) return " ends in " + std::to_string(seconds / kHour) + " hours";
-  return " ends in " + std::to_string(seconds / kDay) + " days";
+  if (seconds == 0) return " has expired";
+  if (seconds < 2 * kMinute) return " expires in " + std::to_string(seconds) + " s";
+  if (seconds < 2 * kHour) return " expires in " + std::to_string(seconds / kMinute) + " minutes";
+  if (seconds < 2 * kDay) return " expires in " + std::to_string(seconds / kHour) + " hours";
+  return " expires in " + std::to_string(seconds / kDay) + " days";
 }
 
 // What several nodes tell alike.
@@ -26,16 +26,16 @@ struct SharedExpiry {
 
   std::string text() const {
     const std::string when = whenText(first.secondsLeft);
-    if (first.what == "admin_token") return "the last token with the rule admin=write" + when;
+    if (first.what == "admin_token") return "the last token with the permission admin=write" + when;
     if (first.what == "certificate") return "the " + first.port + " certificate of " + joined(nodes) + when;
-    return (first.name.empty() ? "an authority" : "the authority " + inQuotes(first.name)) + " of the " +
-           first.port + " port of " + joined(nodes) + when;
+    return (first.name.empty() ? "a CA" : "the CA " + inQuotes(first.name)) + " of the " + first.port +
+           " port of " + joined(nodes) + when;
   }
   std::string remedy() const {
     if (first.what == "certificate") return "replace its files, which needs no restart";
-    if (first.what != "admin_token") return "renew it, or move to another authority and remove this one";
-    return first.secondsLeft == 0 ? "make another one with the file operator.token of a node"
-                                  : "make another one with clusterkit token new";
+    if (first.what != "admin_token") return "renew it, or move to another CA and remove this one";
+    return first.secondsLeft == 0 ? "create another one with the file operator.token of a node"
+                                  : "create another one with clusterkit token new";
   }
 };
 

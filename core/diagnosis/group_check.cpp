@@ -58,7 +58,7 @@ void explain(const JsonBody& map, IdleGroup& idle) {
     idle.reason =
         "all its workers are drained; start another one, or clusterkit group undrain " + name + " " + drained;
   else if (!takes)
-    idle.reason = "no worker runs; start one (docs/workers.md), or clusterkit group delete " + name;
+    idle.reason = "no worker runs; start one (docs/develop/workers.md), or clusterkit group delete " + name;
   else if (map.number("without_worker") == map.number("partition_count") &&
            parseDuration(textIn(map, "delay")) > 2 * kBetweenLooks)
     idle.reason = "the first plan waits for more workers; wait, or lower delay=" + textIn(map, "delay") +
@@ -125,7 +125,7 @@ GroupsLook lookAtMetrics(Source& client) {
     look.reserved += reserved;
     if (without > reserved)
       look.idle[name] = {.count = without - reserved,
-                         .reason = "this token lacks the rule groups=read, which would show why",
+                         .reason = "this token lacks the permission groups=read, which would show why",
                          .mayPass = true};
   }
   return look;

@@ -115,7 +115,7 @@ void AsyncSink::answerLater(Answered answered, SinkAnswer answer) {
 void AsyncSink::settle(const SinkUpcall& call, SinkAnswer answer) {
   const auto found = underWay_.find(call.batch);
   if (found == underWay_.end())
-    return parts_.faults.report(host_->name(), call.function, "names no batch that is under way");
+    return parts_.faults.report(host_->name(), call.function, "names no batch that is in progress");
   const std::uint64_t seq = found->second.event->raw().seq;
   if (call.seq < seq)
     return parts_.faults.report(host_->name(), call.function, "names an event before those of its batch");

@@ -154,7 +154,7 @@ struct CallbackSink::Calls {
     } catch (const std::exception& error) {
       report(event, error.what());
     } catch (...) {
-      report(event, "something that is no std::exception");
+      report(event, "something that is not a std::exception");
     }
   }
   void report(const OutgoingEvent& event, const char* what) {

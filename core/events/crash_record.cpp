@@ -77,7 +77,8 @@ void appendCrash(const CrashWatch& watch, std::string_view line) {
   ::close(STDIN_FILENO);  // the sink may have used up all other descriptors
   const int fd = ::open(watch.file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (fd >= 0 && ::write(fd, line.data(), line.size()) == std::ssize(line)) return;
-  constexpr std::string_view complaint = "clusterkit: the sink's crash cannot be noted in the data folder\n";
+  constexpr std::string_view complaint =
+      "clusterkit: the sink's crash cannot be noted in the data directory\n";
   [[maybe_unused]] const auto written = ::write(STDERR_FILENO, complaint.data(), complaint.size());
 }
 

@@ -156,7 +156,7 @@ void EventJournal::putInPlace(Entry& entry, NewSink sink, HookSink::Answered ans
     entry.sink = std::move(fresh);
   } catch (const std::exception& error) {
     parts_.log.error("sink_not_replaced", {{"sink", entry.sink->name()}, {"reason", error.what()}});
-    return answered(Failure{Status::Invalid, error.what() + std::string("; the sink stands still")});
+    return answered(Failure{Status::Invalid, error.what() + std::string("; the sink is stopped")});
   }
   entry.plugin = std::move(plugin);
   setActivity();

@@ -105,7 +105,7 @@ void HookSink::change(const Edit& edit, const std::string& by, Answered answered
 void HookSink::changeElsewhere(const Edit& edit, const std::string& by, Answered answered) {
   cursors_->load([this, alive = lifetime_.watch(), edit, by,
                   answered = std::move(answered)](Result<std::optional<SinkCursor>> found) mutable {
-    if (alive.expired()) return answered(Failure{Status::Unavailable, "the node stops"});
+    if (alive.expired()) return answered(Failure{Status::Unavailable, "the node is stopping"});
     if (!found) return answered(found.failure());
     if (!found.value()) return answered(Failure{Status::Conflict, "the sink has not started yet"});
     SinkCursor wanted = *found.value();

@@ -15,7 +15,7 @@ void HookSink::watchCrashes() {
   const auto verdict = parts_.crashes->history().guiltyPlugin();
   if (!verdict) return;
   phase_ = Phase::Failed;
-  const std::string remedy = "set isolation = process or mend the plugin, then reload the sink";
+  const std::string remedy = "set isolation = process or fix the plugin, then reload the sink";
   lastError_ = verdict->reason + "; " + remedy;
   tellGuilt(*verdict, remedy);
 }
@@ -30,10 +30,9 @@ void HookSink::judge() {
   if (!verdict || (skipped_ && skipped_->seq == verdict->seq)) return;
   guilt_ = verdict;
   if (before) return;
-  tellGuilt(*verdict,
-            "POST /v1/sinks/" + rules_.name +
-                "/skip gives the event up, and resume tries it again; or set isolation = process or "
-                "mend the plugin, then reload the sink");
+  tellGuilt(*verdict, "POST /v1/sinks/" + rules_.name +
+                          "/skip skips the event, and resume retries it; or set isolation = process or fix "
+                          "the plugin, then reload the sink");
 }
 
 void HookSink::tellGuilt(const CrashHistory::Verdict& verdict, const std::string& remedy) {

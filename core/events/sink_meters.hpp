@@ -20,7 +20,7 @@ struct SinkMeters {
         down(metrics.gauge("clusterkit_sink_down",
                            "1 while a hook sink has failed, or its process starts again.", {{"sink", sink}})),
         seconds(metrics.timing("clusterkit_sink_delivery_seconds",
-                               "From handing an event over to its answer.", {{"sink", sink}})) {}
+                               "Time from handing an event to a sink until its result.", {{"sink", sink}})) {}
   Counter& delivered;
   Counter& retries;
   Counter& deadLetters;

@@ -23,7 +23,7 @@ class GrantExplainer {
     if (auto leader = waitForLeader(situation_)) out_.waiting.push_back(*std::move(leader));
     if (group_.deleting)
       out_.reasons.emplace_back(
-          "The group is being deleted, and goes when the leases of its workers are over.");
+          "The group is being deleted, and is removed when the leases of its workers expire.");
     if (group_.waits) addRestore();
     switch (partition_.state) {
       case GrantState::Held: addHeld(); break;
@@ -79,22 +79,22 @@ class GrantExplainer {
       weights += one.takesPartitions() ? one.weight : 0;
     });
     const std::string share = worker_->id + " holds " + std::to_string(held) + " of " +
-                              std::to_string(group_.partitions) + ", and has the weight " +
+                              std::to_string(group_.partitions) + ", and has weight " +
                               std::to_string(worker_->weight) + " of " + std::to_string(weights) + ".";
     if (!group_.byLoad) {
-      out_.reasons.push_back("The group shares its partitions by number, and moves as few as it can: " +
+      out_.reasons.push_back("The group distributes its partitions by count, and moves as few as possible: " +
                              share);
       return;
     }
-    out_.reasons.push_back("The group shares its partitions by the loads that workers report: " + share);
+    out_.reasons.push_back("The group distributes its partitions by the loads that workers report: " + share);
     out_.reasons.push_back("Partitions move when the busiest worker is more than " +
-                           std::to_string(group_.settings.tolerance) + " % above the best possible; " +
+                           std::to_string(group_.settings.tolerance) + " % above the target load; " +
                            command("show") + " has the loads.");
   }
 
   void addEviction() {
     out_.waiting.push_back({worker_->id +
-                            " is evicted. It may work until its lease is over, which takes at most " +
+                            " is evicted. It may work until its lease expires, which takes at most " +
                             formatDuration(worker_->ttl) + " under one leader."});
   }
 
@@ -102,21 +102,22 @@ class GrantExplainer {
     const std::string& id = worker_->id;
     const WorkerRecord* next = state_.findWorker(group_.name, partition_.next);
     const bool goesOn = next != nullptr && next->takesPartitions();
-    out_.summary = out_.subject + " is still held by the worker " + id + ", which is to release it" +
-                   (goesOn ? " for " + next->id : "") + ".";
+    out_.summary = out_.subject + " is still held by the worker " + id +
+                   ", which has been told to release it" + (goesOn ? " for " + next->id : "") + ".";
     if (partition_.removed)
-      out_.reasons.emplace_back("It was removed from the group, and goes when it is released.");
+      out_.reasons.emplace_back("It was removed from the group, and disappears when it is released.");
     else if (worker_->drained)
       out_.reasons.push_back(id + " is drained.");
     else if (partition_.pinnedTo.empty() && worker_->status == WorkerStatus::Active)
       out_.reasons.push_back(std::string("The leader has ordered that to even out the ") +
                              (group_.byLoad ? "loads" : "shares") +
-                             " of the workers, and never takes such an order back.");
+                             " of the workers, and never cancels such an order.");
     if (worker_->status == WorkerStatus::Evicted) return addEviction();
-    out_.waiting.push_back({"No other worker gets it before " + id + " has ended its work and said so. " +
-                                id + " is evicted when it releases nothing for release_timeout=" +
+    out_.waiting.push_back({"No other worker gets it before " + id +
+                                " has stopped working on it and reported that. " + id +
+                                " is evicted when it releases nothing for release_timeout=" +
                                 formatDuration(group_.settings.releaseTimeout) + ".",
-                            out_.since, "Look at the worker; " + command("evict", id) + " ends its lease."});
+                            out_.since, "Check the worker; " + command("evict", id) + " ends its lease."});
   }
 
   void addReserved() {
@@ -146,7 +147,7 @@ class GrantExplainer {
                               out_.since, command("set", "delay=TIME") + " changes that."});
     else if (takes)
       out_.waiting.push_back({"A worker can take it, and the leader grants it with its next plan.",
-                              out_.since, "If this lasts, clusterkit check says what the leader lacks."});
+                              out_.since, "If this persists, run clusterkit check."});
     else if (!drained.empty())
       out_.waiting.push_back({"All workers of the group are drained.", out_.since,
                               "Start another one, or " + command("undrain", drained) + "."});
@@ -159,14 +160,14 @@ class GrantExplainer {
     const std::string& id = partition_.pinnedTo;
     if (id.empty()) return;
     out_.reasons.push_back("An operator has pinned it to " + id + "; " + command("unpin", partition_.name) +
-                           " lifts the pin.");
+                           " removes the pin.");
     const WorkerRecord* pinned = state_.findWorker(group_.name, id);
     if (id == partition_.worker || (pinned != nullptr && pinned->takesPartitions())) return;
     const bool drained = pinned != nullptr && pinned->status == WorkerStatus::Active;
     out_.waiting.push_back(
-        {"It goes to " + id + " when that worker " + (drained ? "is drained no more." : "runs."),
+        {"It goes to " + id + " when that worker " + (drained ? "is no longer drained." : "runs."),
          std::nullopt,
-         drained ? command("undrain", id) + " takes the drain back."
+         drained ? command("undrain", id) + " cancels the drain."
                  : "Start a worker with the id " + id + "."});
   }
 

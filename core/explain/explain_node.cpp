@@ -51,8 +51,8 @@ class NodeExplainer {
     if (auto leader = waitForLeader(situation_)) out_.waiting.push_back(*std::move(leader));
     if (auto trouble = outlook_.troubleOf(node_)) out_.waiting.push_back(*std::move(trouble));
     if (std::ranges::count(situation_.news.fullDisks, member_) > 0)
-      out_.waiting.push_back({"The disk of " + id_ + " is full, and it takes no new entries of the log.",
-                              std::nullopt, "Make room on the file system of node.data_dir."});
+      out_.waiting.push_back({"The disk of " + id_ + " is full, and it accepts no new log entries.",
+                              std::nullopt, "Free up space on the file system of node.data_dir."});
     addCopying();
     addMoves();
     if (node_.drainRequested && isLive(node_.status)) addDrain();
@@ -103,9 +103,9 @@ class NodeExplainer {
     std::size_t staying = 0;
     for (const auto& entry : state_.nodes) staying += stays(*entry.value) ? 1 : 0;
     const std::size_t wanted = votersAmong(staying, state_.facts->maxVoters);
-    const std::string learner = id_ + " is a learner, which gets the log and has no vote";
+    const std::string learner = id_ + " is a learner, which receives the log and has no vote";
     if (!stays(node_))
-      out_.reasons.push_back(learner + ": a node that is drained gives its vote up.");
+      out_.reasons.push_back(learner + ": a drained node gives up its vote.");
     else if (voters < wanted)
       out_.reasons.push_back(learner + ": learners become voters when they have caught up, until there are " +
                              std::to_string(wanted) + ".");
@@ -117,9 +117,9 @@ class NodeExplainer {
 
   void addShare() {
     if (node_.drainRequested)
-      out_.reasons.push_back(node_.leaving ? id_ + " stops, and gives everything away first."
+      out_.reasons.push_back(node_.leaving ? id_ + " is stopping, and hands over its partitions first."
                                            : "An operator has drained " + id_ + "; clusterkit undrain " +
-                                                 id_ + " takes that back.");
+                                                 id_ + " cancels the drain.");
     else if (isLive(node_.status))
       out_.reasons.push_back(outlook_.shareOf(node_));
     if (!node_.spec.zone.empty())
@@ -130,7 +130,7 @@ class NodeExplainer {
       if (entry.value.node == id_) pinned.push_back(entry.value.partition);
     if (!pinned.empty())
       out_.reasons.push_back("An operator has pinned " + listOf(pinned) +
-                             " to it; pins count towards its share.");
+                             " to it; pins are part of its share.");
   }
 
   void addCopying() {
@@ -155,9 +155,9 @@ class NodeExplainer {
       out_.reasons.push_back("Only " + id_ + " has all writes of " + listOf(only) +
                              ": offline until it is back.");
     if (awaited.empty()) return;
-    out_.waiting.push_back({id_ + " has not reported a whole copy of " + listOf(awaited) + " yet.",
+    out_.waiting.push_back({id_ + " has not reported a complete copy of " + listOf(awaited) + " yet.",
                             oldest ? timeOfEntry(state_, *oldest) : since,
-                            "If it takes too long, look at the application on " + id_ + "."});
+                            "If it takes too long, check the application on " + id_ + "."});
   }
 
   void addMoves() {
@@ -168,8 +168,8 @@ class NodeExplainer {
              runs;
     if (runs)
       out_.waiting.push_back(
-          {"When the hand-overs under way have ended, " + id_ + " " + running.inWords() + ".",
-           state_.rebalance->startedAt, "clusterkit rebalance show tells who still copies."});
+          {"When the handoffs in progress have ended, " + id_ + " " + running.inWords() + ".",
+           state_.rebalance->startedAt, "clusterkit rebalance show lists the nodes that are still copying."});
     const OwnerChange* nextPending = nullptr;
     for (const auto& entry : state_.pendingMoves)
       if (pending.count(member_, state_.partitions->ownersOf(entry.value.partition), entry.value.owners) &&
@@ -199,8 +199,8 @@ class NodeExplainer {
                                                std::string(toString(state_.rebalance->phase)) + " now."
                                          : " that no other node can take now."),
                               out_.since,
-                              later ? "clusterkit rebalance show tells how far that is."
-                                    : "clusterkit check says what the cluster lacks."});
+                              later ? "clusterkit rebalance show shows its progress."
+                                    : "clusterkit check shows what the cluster lacks."});
     }
     if (copies_ > 0 || !votes(member_)) return;
     std::vector<NodeId> heirs;
@@ -209,7 +209,7 @@ class NodeExplainer {
         heirs.push_back(entry.key);
     if (heirs.empty())
       out_.waiting.push_back({id_ + " is empty. It leaves when the other voters have a majority without it.",
-                              out_.since, "clusterkit check counts the voters."});
+                              out_.since, "clusterkit check shows the voters."});
     else
       out_.waiting.push_back({id_ + " is empty, and keeps its vote until another node can take it.",
                               out_.since, "Start or remove " + listOf(heirs) + "."});

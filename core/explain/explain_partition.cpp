@@ -15,8 +15,7 @@ std::string changeInWords(const std::vector<NodeId>& from, const std::vector<Nod
   for (const NodeId& id : to)
     if (std::ranges::count(from, id) == 0) parts.push_back(id + (past ? " got a copy" : " gets a copy"));
   for (const NodeId& id : from)
-    if (std::ranges::count(to, id) == 0)
-      parts.push_back(id + (past ? " lost its copy" : " gives its copy up"));
+    if (std::ranges::count(to, id) == 0) parts.push_back(id + (past ? " lost its copy" : " drops its copy"));
   if (!to.empty() && (from.empty() || from.front() != to.front()))
     parts.push_back(to.front() + (past ? " became the primary" : " becomes the primary"));
   if (parts.empty()) return past ? "the replicas changed their order" : "the replicas change their order";
@@ -70,14 +69,13 @@ class PartitionExplainer {
     if (live < state_.facts->replicationFactor)
       text += "; it has " + std::to_string(live) + " of " + std::to_string(state_.facts->replicationFactor) +
               " live copies";
-    return text + (state_.findHandoff(partition_) != nullptr ? "; a hand-over runs." : ".");
+    return text + (state_.findHandoff(partition_) != nullptr ? "; a handoff is in progress." : ".");
   }
 
   void addHistory() {
     const OwnerHistory* history = state_.ownerHistory.find(BigEndianKey(partition_));
     if (history == nullptr) {
-      out_.reasons.emplace_back(
-          "How it came there is not known: the history of owners begins at feature level 2.");
+      out_.reasons.emplace_back("Its history is unknown: the history of owners needs feature level 2.");
       return;
     }
     const std::vector<PastOwners> changes = changesIn(*history);
@@ -105,7 +103,7 @@ class PartitionExplainer {
     const PrimaryPin* pin = state_.findPin(partition_);
     if (pin != nullptr)
       out_.reasons.push_back("An operator has pinned its primary to " + pin->node + "; clusterkit unpin " +
-                             name_ + " lifts the pin.");
+                             name_ + " removes the pin.");
     else if (isPlaceable(primary.status))
       out_.reasons.push_back(outlook_.shareOf(primary));
     const std::size_t zones = outlook_.zonesThatMayOwn();
@@ -125,7 +123,7 @@ class PartitionExplainer {
     else if (state_.facts->strategy == "balanced")
       out_.reasons.push_back(text + ": the nodes of the other zones have their shares already.");
     else
-      out_.reasons.push_back(text + ": this strategy does not look at zones.");
+      out_.reasons.push_back(text + ": this strategy ignores zones.");
   }
 
   void addOwners() {
@@ -137,9 +135,10 @@ class PartitionExplainer {
     }
     const std::size_t wanted = state_.facts->replicationFactor, nodes = outlook_.nodesThatMayOwn();
     if (owners_.size() >= wanted || nodes >= wanted) return;
-    out_.waiting.push_back({"The cluster wants " + copiesInWords(wanted) + ", and has " +
+    out_.waiting.push_back({"The cluster needs " + copiesInWords(wanted) + ", and has " +
                                 countOf(nodes, "node") + " that may own partitions.",
-                            std::nullopt, "Add nodes, or lower replication_factor by clusterkit settings."});
+                            std::nullopt,
+                            "Add nodes, or lower replication_factor with clusterkit settings."});
   }
 
   void addCopies() {
@@ -150,46 +149,52 @@ class PartitionExplainer {
     for (const FillingOwner& copier : copies.filling()) {
       const NodeId id(state_.nodeIdOf(copier.member));
       out_.waiting.push_back(
-          {id + (copies.whole().empty() ? " merges what the stores have." : " copies the data.") +
-               " With handoff = safe it counts only when its store reports a whole copy.",
+          {id +
+               (copies.whole().empty() ? " merges the data of the application stores."
+                                       : " copies the data.") +
+               " With handoff = safe it takes over only when its application store reports a complete copy.",
            timeOfEntry(state_, copier.order), reportRemedy(id)});
     }
     for (const MemberId owner : outOfSync(state_, partition_))
-      out_.waiting.push_back(
-          {"The store of " + NodeId(state_.nodeIdOf(owner)) + " does not take the primary's writes.",
-           std::nullopt, "Look at its process, its log and the network."});
+      out_.waiting.push_back({"The application store of " + NodeId(state_.nodeIdOf(owner)) +
+                                  " does not accept the primary's writes.",
+                              std::nullopt, "Check its process, its log and the network."});
   }
 
   void addLackOfWholeOwner(const PartitionCopies& copies) {
     const std::string promote = "clusterkit promote " + name_ + " --lose-writes";
     if (const std::vector<NodeId> awaited = waitsFor(state_, partition_); !awaited.empty())
       out_.waiting.push_back(
-          {"With handoff = safe only an owner with all writes may serve, so it waits for the store of " +
+          {"With handoff = safe only an owner with all writes may serve, so it waits for the application "
+           "store of " +
                listOf(awaited) + ".",
-           std::nullopt, "Start that store and its node; or go on without its writes by " + promote + "."});
+           std::nullopt,
+           "Start that application store and its node; or continue without its writes with " + promote +
+               "."});
     else if (copies.filling().empty())
-      out_.waiting.push_back({"No store is known to have all its writes, so it waits for an operator.",
-                              std::nullopt, promote + " goes on with what the running stores have."});
+      out_.waiting.push_back(
+          {"No application store is known to have all its writes, so it waits for an operator.", std::nullopt,
+           promote + " continues with the data of the running application stores."});
   }
 
   std::string reportRemedy(const std::string& nodes) const {
-    return "If it takes too long, look at the application on " + nodes +
-           ": it reports by POST /v1/partitions/" + name_ + "/ready.";
+    return "If it takes too long, check the application on " + nodes +
+           ": it reports with POST /v1/partitions/" + name_ + "/ready.";
   }
 
   void addHandoff() {
     if (const OwnerChange* unproven = state_.unproven.find(BigEndianKey(partition_)))
-      out_.reasons.push_back(
-          "The data of " + listOf(state_, unproven->owners) +
-          (isSafe(state_) ? " may lack writes: the partition went on without an owner that had all."
-                          : " may be incomplete: the time of a hand-over was up before it was reported."));
+      out_.reasons.push_back("The data of " + listOf(state_, unproven->owners) +
+                             (isSafe(state_)
+                                  ? " may lack writes: the partition continued without an in-sync owner."
+                                  : " may be incomplete: a handoff timed out before the copy was reported."));
     const Handoff* handoff = state_.findHandoff(partition_);
     if (handoff == nullptr) return;
     const std::string waiting = listOf(state_, handoff->waiting);
     const std::string move = "In " + runningRebalance() + ", " + moveInWords(handoff->target);
     if (isSafe(state_)) {
       out_.waiting.push_back(
-          {move + ". That waits for a whole copy on " + waiting + ".", handoff->startedAt});
+          {move + ". That waits for a complete copy on " + waiting + ".", handoff->startedAt});
       return;
     }
     const Duration timeout = outlook_.policy().handoffTimeout;
@@ -198,7 +203,7 @@ class PartitionExplainer {
             ? " " + whenFrom(situation_.now, countedFrom(state_, handoff->startedAt) + timeout)
             : " later";
     out_.waiting.push_back({move + ". The old owners serve until " + waiting +
-                                " has reported the data, or handoff_timeout ends" + limit + ".",
+                                " has reported the data, or handoff_timeout expires" + limit + ".",
                             handoff->startedAt, reportRemedy(waiting)});
   }
 
@@ -227,11 +232,11 @@ class PartitionExplainer {
     if (trouble || node.drainRequested || node.spec.weight == 0 || !state_.rebalance)
       out_.waiting.push_back({what + "when that node may own partitions again.",
                               trouble ? trouble->since : std::nullopt,
-                              "clusterkit explain " + pin->node + " says what that node waits for."});
+                              "clusterkit explain " + pin->node + " shows what that node waits for."});
     else
       out_.waiting.push_back(
           {what + "after the rebalance that is " + std::string(toString(state_.rebalance->phase)) + " now.",
-           timeOfEntry(state_, pin->pinnedAt), "clusterkit rebalance show tells how far that is."});
+           timeOfEntry(state_, pin->pinnedAt), "clusterkit rebalance show shows its progress."});
   }
 
   const Situation& situation_;

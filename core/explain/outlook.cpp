@@ -35,8 +35,8 @@ std::vector<NodeId> nodesThatAre(const ClusterState& state, NodeStatus status) {
 std::optional<Wait> waitForLeader(const Situation& situation) {
   if (situation.membership.leader) return std::nullopt;
   return Wait{
-      "The asked node knows no leader. Without one no owner changes, and what this node knows may be old.",
-      std::nullopt, "clusterkit check says what the cluster lacks."};
+      "This node knows no leader. Without a leader no owner changes, and this node's view may be stale.",
+      std::nullopt, "clusterkit check shows what the cluster lacks."};
 }
 
 WallTime countedFrom(const ClusterState& state, WallTime since) {
@@ -84,13 +84,13 @@ std::size_t Outlook::zonesThatMayOwn() const {
 
 std::string Outlook::shareOf(const NodeRecord& node) const {
   const std::string& id = node.spec.id;
-  if (node.spec.weight == 0) return id + " has the weight 0, so it is given no partitions.";
+  if (node.spec.weight == 0) return id + " has weight 0, so it is assigned no partitions.";
   if (state_.facts->strategy != "balanced")
     return "The strategy " + state_.facts->strategy +
            " orders the nodes for each partition by a hash of their ids, so shares are not even.";
   std::uint64_t total = node.spec.weight;
   for (const PlacementNode& other : nodes_) total += mayOwn(other) && other.id != id ? other.weight : 0;
-  return "Each node gets its share by weight, with as few moves as possible: " + id + " has the weight " +
+  return "Each node gets its share by weight, with as few moves as possible: " + id + " has weight " +
          std::to_string(node.spec.weight) + " of " + std::to_string(total) + ".";
 }
 
@@ -99,16 +99,17 @@ Wait Outlook::waitForAbsent(const NodeRecord& node) const {
   if (node.status == NodeStatus::Left)
     return {id + " has left the cluster on purpose.", node.absentSince,
             "Start it again or run clusterkit undrain " + id + "; clusterkit remove " + id +
-                " takes it out for good."};
+                " removes it permanently."};
   std::string what = id + " is down.";
   if (!state_.partitions->ownsAny(node.spec.member))
     what += " It owns nothing, and gets its share when it is back.";
   else if (!state_.rebalancePolicy || !situation_.membership.leader)
-    what += " It keeps its copies until a leader has counted its grace time.";
+    what += " It keeps its copies until a leader has timed its grace period.";
   else if (graceIsOver(node))
-    what += " Its grace time of " + formatDuration(policy_.grace) + " is over.";
+    what += " Its grace period of " + formatDuration(policy_.grace) + " is over.";
   else
-    what += " It keeps its copies for the grace time of " + formatDuration(policy_.grace) + ", which ends " +
+    what += " It keeps its copies for the grace period of " + formatDuration(policy_.grace) +
+            ", which ends " +
             whenFrom(situation_.now, countedFrom(state_, node.absentSince) + policy_.grace) + ".";
   return {what, node.absentSince,
           "Start " + id + " again, or run clusterkit remove " + id + " if it is lost."};
@@ -118,22 +119,23 @@ std::optional<Wait> Outlook::troubleOf(const NodeRecord& node) const {
   const std::string& id = node.spec.id;
   if (!isLive(node.status)) return waitForAbsent(node);
   if (node.status == NodeStatus::Suspect)
-    return Wait{id + " does not answer the leader. It keeps what it owns until other nodes miss it, too.",
-                node.lastSeenAt, "Look at its process and the network."};
+    return Wait{id + " does not respond to the leader. It keeps its partitions until other nodes cannot "
+                     "reach it either.",
+                node.lastSeenAt, "Check its process and the network."};
   if (node.status == NodeStatus::Joining)
-    return Wait{id + " is joining: it is given nothing before it has caught up with the log.",
-                node.lastSeenAt, "clusterkit check tells how far behind it is."};
+    return Wait{id + " is joining: it is assigned nothing until it has caught up with the log.",
+                node.lastSeenAt, "clusterkit check shows how far behind it is."};
   if (!storeWorks(state_, node.spec.member))
     return Wait{
-        id + " is given nothing, because " + problemOf(state_, *state_.findStore(node.spec.member)) + ".",
-        std::nullopt, "clusterkit stores shows all stores."};
+        id + " is assigned nothing, because " + problemOf(state_, *state_.findStore(node.spec.member)) + ".",
+        std::nullopt, "clusterkit stores lists the application stores."};
   const auto none = facade::whyNoPartitions(state_, node, situation_.news);
   if (!none) return std::nullopt;
   if (none->until)
-    return Wait{id + " is given nothing new, because " + none->reason + ". That ends " +
+    return Wait{id + " is assigned nothing new, because " + none->reason + ". That ends " +
                 whenFrom(situation_.now, *none->until) + "."};
   return Wait{
-      id + " gives its primaries away, and after the grace time its copies, because " + none->reason + ".",
+      id + " gives its primaries away, and after the grace period its copies, because " + none->reason + ".",
       std::nullopt, "clusterkit service list " + policy_.follow + " shows the check."};
 }
 
@@ -172,22 +174,23 @@ Wait Outlook::waitForPrimary(const Move& move, const std::string& what) const {
   const auto isWhole = [&](MemberId owner) { return state_.holdsLiveCopy(owner, move.partition); };
   if (!move.changesPrimary()) return {what + " Only the order of the replicas changes.", std::nullopt, now};
   if (isSafe(state_) && !std::ranges::all_of(move.to, isWhole))
-    return {what + " With handoff = safe a primary goes back only while all owners are whole."};
+    return {what + " With handoff = safe a primary moves back only while all owners are in sync."};
   if (isForNewPin(state_, move)) return {what + " The rebalance for the new pin begins in a moment."};
   const PrimaryPin* pin = state_.findPin(move.partition);
   const bool pinned = pin != nullptr && pin->node == heir.spec.id;
   for (const PlacementNode& node : nodes_)
     if (!pinned && !state_.isLiveMember(node.member))
       return {what + " But primaries are not evened out while " + node.id +
-                  " is away within its grace time, and the plan may change then.",
+                  " is away within its grace period, and the plan may change then.",
               state_.findNode(node.member)->absentSince, now};
   const Duration wait = pinned && policy_.evenAfter == Duration{} ? kDefaultEvenAfter : policy_.evenAfter;
   if (wait == Duration{})
-    return {what + " But primaries do not go back by themselves: even_after is off.", std::nullopt,
-            "clusterkit rebalance does it now; clusterkit rebalance settings even_after=1m switches it on."};
+    return {what + " But primaries do not move back automatically: even_after is off.", std::nullopt,
+            "clusterkit rebalance does it now; clusterkit rebalance settings even_after=1m enables it."};
   const WallTime since = countedFrom(state_, heir.lastSeenAt);
-  return {what + " That happens when " + heir.spec.id + " has been up and whole for " + formatDuration(wait) +
-              " (even_after), at the earliest " + whenFrom(situation_.now, since + wait) + ".",
+  return {what + " That happens when " + heir.spec.id + " has been up and in sync for " +
+              formatDuration(wait) + " (even_after), at the earliest " +
+              whenFrom(situation_.now, since + wait) + ".",
           since, now};
 }
 
@@ -196,7 +199,7 @@ Wait Outlook::waitForTurn(const OwnerChange& move, const std::string& what) cons
   const Rebalance& rebalance = *state_.rebalance;
   if (rebalance.phase == RebalancePhase::Paused)
     return {what + " The rebalance is paused.", timeOfLastAction(state_, ControlRebalance::name, ""),
-            "clusterkit rebalance resume lets it go on."};
+            "clusterkit rebalance resume resumes it."};
   for (const MemberId member : move.owners) {
     const NodeRecord& node = *state_.findNode(member);
     if (!isPlaceable(node.status) && !state_.partitions->owns(member, move.partition))

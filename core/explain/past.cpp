@@ -37,7 +37,8 @@ std::string failoverInWords(const PastOwners& change, const PastOwners* before) 
 std::string removalInWords(const PastOwners& change, const PastOwners* before) {
   std::vector<NodeId> gone = before != nullptr ? before->owners : std::vector<NodeId>();
   std::erase_if(gone, [&change](const NodeId& id) { return std::ranges::count(change.owners, id) > 0; });
-  return "when " + (gone.size() == 1 ? gone.front() : "an owner") + " was removed, or lost its data folder";
+  return "when " + (gone.size() == 1 ? gone.front() : "an owner") +
+         " was removed, or lost its data directory";
 }
 
 }  // namespace
@@ -95,19 +96,19 @@ std::string causeInWords(const PastOwners& change, const PastOwners* before) {
   if (change.mark == HistoryMark::Upgrade) return "before the upgrade with which the history begins";
   if (change.mark == HistoryMark::Restore) return "at a restore or a recovery";
   switch (change.reason) {
-    case ChangeReason::InitialAssignment: return "when the cluster was founded";
+    case ChangeReason::InitialAssignment: return "when the cluster was bootstrapped";
     case ChangeReason::Rebalance: return "in " + rebalanceInWords(change.trigger, change.triggerNode);
     case ChangeReason::HandoffCompleted:
-      if (change.trigger == RebalanceTrigger{}) return "when a copy became whole";
-      return "at the end of a hand-over, in " + rebalanceInWords(change.trigger, change.triggerNode);
+      if (change.trigger == RebalanceTrigger{}) return "when a copy caught up";
+      return "at the end of a handoff, in " + rebalanceInWords(change.trigger, change.triggerNode);
     case ChangeReason::Failover: return failoverInWords(change, before);
     case ChangeReason::NodeRemoved: return removalInWords(change, before);
     case ChangeReason::Rejoin: return "when an owner came back that may have missed writes";
-    case ChangeReason::StoreStart: return "when a store started";
+    case ChangeReason::StoreStart: return "when an application store started";
     case ChangeReason::HandoffMode: return "when the cluster changed to handoff = safe";
-    case ChangeReason::StoreFailure: return "when a store failed";
-    case ChangeReason::StoreReturn: return "when a store answered again";
-    case ChangeReason::Gathering: return "when the cluster gathered what the stores have";
+    case ChangeReason::StoreFailure: return "when an application store failed";
+    case ChangeReason::StoreReturn: return "when an application store recovered";
+    case ChangeReason::Gathering: return "when the cluster collected the data of the application stores";
   }
   return {};
 }

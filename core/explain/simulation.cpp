@@ -92,14 +92,14 @@ class Simulator {
   }
 
   void notePresent() {
-    if (!situation_.membership.leader) say("The asked node knows no leader, so its map may be old.");
+    if (!situation_.membership.leader) say("This node knows no leader, so its partition map may be stale.");
     if (live_.rebalance)
       say("A rebalance is " + std::string(toString(live_.rebalance->phase)) +
           ": the moves include the rest of it.");
     std::vector<NodeId> down;
     for (const auto& entry : live_.nodes)
       if (entry.value->status == NodeStatus::Down) down.push_back(entry.key);
-    if (!down.empty()) say("Down now, and taken to stay down: " + listOf(down) + ".");
+    if (!down.empty()) say("Down now, and assumed to stay down: " + listOf(down) + ".");
   }
 
   void add(const WhatIf::NewNode& node) {
@@ -174,7 +174,7 @@ class Simulator {
       return "They wait for an owner that has all writes, or for clusterkit promote.";
     const std::string grace =
         live_.rebalancePolicy ? " of " + formatDuration(live_.rebalancePolicy->grace) : "";
-    return "Unless an owner is back within the grace time" + grace +
+    return "Unless an owner is back within the grace period" + grace +
            ", they go to other nodes without their data.";
   }
 

@@ -24,14 +24,14 @@ std::string ageText(const NodeView& node) {
 
 std::string whyCommitsWait(const NodeView& node) {
   if (node.engine && node.engine->quorumOutside)
-    return "writes wait: " + node.engine->name + " has not taken them; look at its disks and the network";
-  return "writes wait: no majority of the voters has them on disk; look at the others' disks";
+    return "writes wait: " + node.engine->name + " has not taken them; check its disks and the network";
+  return "writes wait: no majority of the voters has them on disk; check the others' disks";
 }
 
 std::string clockText(const std::string& whose, Duration ahead) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(std::chrono::abs(ahead)).count();
   return "the clock of " + whose + " is " + std::to_string(seconds) + " s " +
-         (ahead > Duration() ? "ahead of" : "behind") + " the others; set it by NTP";
+         (ahead > Duration() ? "ahead of" : "behind") + " the others; synchronize it with NTP";
 }
 
 // What the leader says of the other nodes, and what this node has found out about its own clock.
@@ -80,7 +80,7 @@ std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t 
   if (!state.exists()) return notYetInCluster(node);
   if (!membership.leader) return "no leader is known";
   if (node.storeFull && node.appliedIndex < node.commitIndex)
-    return "the disk of this node is full; what is new does not get here";
+    return "the disk of this node is full; it receives no new writes";
   if (!node.caughtUp) return "this node is catching up with the cluster";
   // Until then the state shows it as it was before it stopped, also as the primary of what others serve by now.
   const NodeRecord* record = state.findNode(node.member);
@@ -110,7 +110,7 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
   if (!node.problem.empty()) reasons.push_back(node.problem);
   if (node.engineStopsWrites()) reasons.push_back(node.engine->text);
   reasons.insert(reasons.end(), node.warnings.begin(), node.warnings.end());
-  if (node.storeFull) reasons.push_back("the disk of this node is full; writes wait for room");
+  if (node.storeFull) reasons.push_back("the disk of this node is full; writes wait for space");
   if (node.commitsWait) reasons.push_back(whyCommitsWait(node));
   if (!state.exists()) reasons.push_back(notYetInCluster(node));
   if (!membership.leader) reasons.push_back("no leader is known" + ageText(node));
@@ -118,8 +118,8 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
   reasons.insert(reasons.end(), news.begin(), news.end());
   if (!membership.quorumOutside && membership.members.size() > 1 &&
       disksPerWriteNow(state, membership, node) == 1U)
-    reasons.push_back("each write is on one disk only, until another node answers");
-  for (const std::string& id : health.unhealthyNodeIds) reasons.push_back("node " + id + " does not answer");
+    reasons.push_back("each write is on one disk only, until another node is up");
+  for (const std::string& id : health.unhealthyNodeIds) reasons.push_back("node " + id + " does not respond");
   if (health.partitionsOffline > 0) {
     reasons.push_back(std::to_string(health.partitionsOffline) + " partitions have no live owner");
   }
@@ -134,7 +134,7 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
                       " has all writes of some partitions; they wait for it (handoff = safe)");
   if (isSafe(state) && !state.unproven.empty())
     reasons.push_back(std::to_string(state.unproven.size()) +
-                      " partitions may lack writes: nobody better was left");
+                      " partitions may lack writes: no in-sync owner was left");
   return reasons;
 }
 
@@ -161,7 +161,8 @@ std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const Nod
   if (node.status != NodeStatus::Active || node.drainRequested) return std::nullopt;
   for (const HeldNode& held : news.heldBack)
     if (held.node == node.spec.member) return NoPartitions{"it went down too often", held.until};
-  if (!storeWorks(state, node.spec.member)) return NoPartitions{"its store has failed", std::nullopt};
+  if (!storeWorks(state, node.spec.member))
+    return NoPartitions{"its application store has failed", std::nullopt};
   const std::string followed = state.rebalancePolicy ? state.rebalancePolicy->follow : "";
   if (followed.empty()) return std::nullopt;
   for (const ServiceView& instance : findInstances(state, {.service = followed, .node = node.spec.id}))

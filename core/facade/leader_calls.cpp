@@ -22,7 +22,7 @@ Callback<DutyResult> converted(Callback<T> done, Convert convert) {
 Answer<Outcome> outcomeOf(const DutyResult& result) {
   const auto code = static_cast<OutcomeCode>(std::min(result.outcomeCode, 255u));
   if (toString(code).empty())
-    return Failure{FailureKind::Unknown, "the leader answered with outcome " +
+    return Failure{FailureKind::Unknown, "the leader responded with outcome " +
                                              std::to_string(result.outcomeCode) +
                                              ", which this version does not know"};
   return Outcome{code, result.index, result.outcomeVersion, result.outcomeMessage};

@@ -29,7 +29,7 @@ void addOutOfSync(const ClusterState& state, std::vector<std::string>& problems)
   }
   for (const auto& [node, primaries] : primariesOf)
     problems.push_back("the store of node " + std::string(node) + " does not take the writes of " +
-                       listed(primaries) + ": look at its process, its log and the network");
+                       listed(primaries) + ": check its process, its log and the network");
 }
 
 void addWaiting(const ClusterState& state, std::vector<std::string>& problems) {
@@ -45,13 +45,13 @@ void addWaiting(const ClusterState& state, std::vector<std::string>& problems) {
   }
   if (forStores > 0)
     problems.push_back(partitionsWait(forStores) + " for what the stores of " + listed(awaited) +
-                       " have: start these stores, or go on without them by " + kPromoteAll);
+                       " have: start these stores, or continue without them by " + kPromoteAll);
   if (forMerges > 0)
     problems.push_back(partitionsWait(forMerges) + " while the stores of " + listed(mergers) +
                        " merge what other stores have");
   if (forOperator > 0)
     problems.push_back(partitionsWait(forOperator) + " because no store is known to have all writes: " +
-                       kPromoteAll + " goes on with what the running stores have");
+                       kPromoteAll + " continues with what the running stores have");
 }
 
 }  // namespace

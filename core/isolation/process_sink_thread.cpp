@@ -112,7 +112,8 @@ void ProcessSink::checkHang(SinkProcess& process) {
     if (hear(process, end)) isolation::refuseGarbage();
     if (steadyNow() < hangsAt()) return;
   }
-  throw ProcessEnded("its process hangs: no answer within the timeout of " + formatDuration(rules_.timeout));
+  throw ProcessEnded("its process hangs: no response within the timeout of " +
+                     formatDuration(rules_.timeout));
 }
 
 void ProcessSink::sendOrders(SinkProcess& process) {

@@ -55,7 +55,7 @@ fs::path findSinkProgram(const PluginCatalog& catalog) {
   for (const std::string& place : places)
     if (fs::exists(place, ignored)) return trustedProgram(place);
   refuse("isolation = process needs the program " + std::string(kSinkProgram) +
-         " beside a folder of plugins; looked for: " + oneLine(joined(places)));
+         " beside a directory of plugins; looked for: " + oneLine(joined(places)));
 }
 
 std::vector<std::string> sinkEnvironment(const std::vector<std::string>& secrets) {

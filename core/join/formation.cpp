@@ -24,13 +24,14 @@ std::optional<std::string> whyNotFound(std::span<const SeedAnswer> answers, cons
   const auto own = std::find_if(answers.begin(), answers.end(),
                                 [&](const SeedAnswer& each) { return isSelf(each, self); });
   if (own == answers.end())
-    return "no seed is part of a cluster yet, and this node founds none: it is not among its seeds";
+    return "no seed is part of a cluster yet, and this node does not bootstrap one: it is not among its "
+           "seeds";
   // A name of one address today may be one of many nodes tomorrow, and each would found a cluster.
   if (answers.size() == 1 && own->seed != self.address)
-    return own->seed + " is this node itself; name the other nodes, too, or none to found a cluster";
+    return own->seed + " is this node itself; name the other nodes, too, or none to bootstrap a cluster";
   const auto first = std::find_if(answers.begin(), answers.end(),
                                   [&](const SeedAnswer& each) { return each.seed == founder; });
-  if (!isSelf(*first, self)) return founder + ", the first of the seeds, has to found the cluster";
+  if (!isSelf(*first, self)) return founder + ", the first of the seeds, has to bootstrap the cluster";
   std::size_t present = 0;
   for (const SeedAnswer& answer : answers) {
     if (isSelf(answer, self)) {
@@ -38,13 +39,14 @@ std::optional<std::string> whyNotFound(std::span<const SeedAnswer> answers, cons
       continue;
     }
     if (!answer.seen) continue;
-    if (!answer.seen->founder) return answer.seed + " is part of a cluster, so this node founds none";
+    if (!answer.seen->founder)
+      return answer.seed + " is part of a cluster, so this node does not bootstrap one";
     if (*answer.seen->founder == answer.seed)
-      return answer.seed + " has other seeds and would found a cluster, too: give all nodes the same";
+      return answer.seed + " has other seeds and would bootstrap a cluster, too: give all nodes the same";
     ++present;
   }
   if (present * 2 > answers.size()) return std::nullopt;
-  return "a majority of the seeds has to answer before this node founds a cluster: " +
+  return "a majority of the seeds must respond before this node bootstraps a cluster: " +
          std::to_string(present) + " of " + std::to_string(answers.size()) + " do";
 }
 

@@ -123,7 +123,7 @@ facade::JoinRequest parseJoinRequest(const JsonBody& body) {
   // The others ask a node there: one that listens on port 0 must say in 'advertise' where that is.
   if (!isPeerAddress(spec.httpAddress))
     refuseRequest("field ip: '" + spec.httpAddress +
-                  "' is no address that others can ask; allowed is host:port");
+                  "' is not an address that others can ask; expected host:port");
   spec.name = node->text("name").value_or("");
   if (spec.name.empty()) spec.name = spec.id;
   spec.zone = node->text("zone").value_or("");

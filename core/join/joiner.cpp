@@ -81,11 +81,10 @@ bool Joiner::tryAll() {
     }
   }
   if (abort_->aborted()) return true;
-  auto why =
-      request_.mayFound
-          ? whyNotFound(answers, request_.self)
-          : std::optional<std::string>(
-                "this node was a member, so it founds no cluster: it waits for a seed that is part of one");
+  auto why = request_.mayFound ? whyNotFound(answers, request_.self)
+                               : std::optional<std::string>(
+                                     "this node was a member, so it does not bootstrap a cluster: it waits "
+                                     "for a seed that is part of one");
   if (!why) {
     answers_.founds();
     return true;

@@ -47,7 +47,7 @@ std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
   if (const std::string* challenge = answer.headers.find(http::kChallengeHeader)) return *challenge;
   if (answer.status == 200 && sightingIn(client.address(), answer.body))
     throw Stranger("it does not know the secret of this node: set cluster.secret_file there");
-  throw Stranger(answer.status == 200 ? "another program answers there" : reasonIn(answer));
+  throw Stranger(answer.status == 200 ? "another program responds there" : reasonIn(answer));
 }
 
 // Throws Stranger for an answer that is not proved. `challenge`: of an earlier request; an empty one is fetched.
@@ -128,9 +128,9 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
   } catch (const std::invalid_argument& error) {  // what a node advertises, or a seed, is no address
     return JoinRefusal{Kind::NoAnswer, error.what()};
   } catch (const JsonError& error) {
-    return JoinRefusal{Kind::NoAnswer, std::string("the answer cannot be read: ") + error.what()};
+    return JoinRefusal{Kind::NoAnswer, std::string("the response cannot be read: ") + error.what()};
   } catch (const http::RequestError& error) {
-    return JoinRefusal{Kind::NoAnswer, std::string("the answer cannot be read: ") + error.what()};
+    return JoinRefusal{Kind::NoAnswer, std::string("the response cannot be read: ") + error.what()};
   }
 }
 
@@ -142,7 +142,7 @@ std::variant<ScannedPeer, NobodyThere> PeerClient::lookAt(
     const http::ClientAnswer answer = ask(client, means.secrets, {.target = kStatus, .asker = toText(asker)});
     if (answer.status != 200) return NobodyThere{reasonIn(answer), answer.status == 401};
     if (auto seen = sightingIn(address, answer.body)) return *std::move(seen);
-    return NobodyThere{"another program answers there"};
+    return NobodyThere{"another program responds there"};
   } catch (const http::ClientError& error) {
     return NobodyThere{error.what()};
   } catch (const Stranger& error) {

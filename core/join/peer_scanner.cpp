@@ -178,7 +178,7 @@ void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
   auto misfit = pluginMismatch(seen.node, seen.plugins, "this node", self_.plugins);
   if (!misfit) misfit = certificateRefusal(membership->members, seen.peer);
   if (!misfit && !follow(seen))
-    return meet(target.address, "the data folder of " + seen.node + " at " + target.address +
+    return meet(target.address, "the data directory of " + seen.node + " at " + target.address +
                                     " is an older copy: it has run elsewhere since; empty it");
   // A node without a cluster is told when it asks to join.
   if (!misfit || !seen.cluster) return forget(target.address);
@@ -200,7 +200,8 @@ void PeerScanner::judgeTwin(const Target& target, const ScannedPeer& seen) {
     const auto caller = callers_.find(target.address);
     if (caller != callers_.end())
       caller->second.until = MonotonicTime::max();  // it has called once, and will not again
-    return meet(target.address, "a copy of this node's data folder runs at " + target.address + ": stop it");
+    return meet(target.address,
+                "a copy of this node's data directory runs at " + target.address + ": stop it");
   }
   if (!seen.takesPart) return;  // its last moments, before this one takes over
   stop();
@@ -218,8 +219,10 @@ void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller)
                                     " at this address: remove it there");
   // It lost its data, found no seeds in its configuration and began a cluster of its own.
   meet(caller.address,
-       "this node founded a cluster of its own, while the one that has it as " + expected + ", " + there +
-           ", lives: stop it, name that address in cluster.seeds, empty the data folder and start it again",
+       "this node bootstrapped a cluster of its own, while the one that has it as " + expected + ", " +
+           there +
+           ", is still running: stop it, name that address in cluster.seeds, empty the data directory and "
+           "start it again",
        true);
 }
 

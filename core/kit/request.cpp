@@ -79,10 +79,10 @@ Request parseRequest(const std::vector<std::string>& words) {
     } else if (repeated.contains(flag) || single.contains(flag)) {
       if (++word == words.end() || word->empty()) throw std::invalid_argument(flag + " has no value");
       if (single.contains(flag) && !seen.insert(flag).second)
-        throw std::invalid_argument(flag + " is there twice");
+        throw std::invalid_argument(flag + " is given twice");
       take(request, flag, *word);
     } else if (flag.starts_with("--")) {
-      throw std::invalid_argument(inQuotes(flag) + " is no option of check-plugin");
+      throw std::invalid_argument(inQuotes(flag) + " is not an option of check-plugin");
     } else if (request.file.empty()) {
       request.file = flag;
     } else {

@@ -116,7 +116,7 @@ RuleProcesses::RuleProcesses() {
   ::signal(SIGCHLD, SIG_DFL);  // where it is ignored, children leave no status
   signals_ = OwnedDescriptor(checked(::signalfd(-1, &watched, SFD_CLOEXEC | SFD_NONBLOCK), "signalfd"));
   std::string pattern = fs::absolute(fs::temp_directory_path() / "clusterkit-check-XXXXXX");
-  checked(::mkdtemp(pattern.data()) != nullptr ? 0 : -1, "cannot make the folder " + pattern);
+  checked(::mkdtemp(pattern.data()) != nullptr ? 0 : -1, "cannot make the directory " + pattern);
   folder_ = pattern;
   ::sigprocmask(SIG_BLOCK, &watched, &maskBefore_);
 }

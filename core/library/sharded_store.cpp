@@ -136,7 +136,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
       throw NotPrimary(home->nodeOf(result.primary), result.reason);
     if (result.code == StoreResult::Code::Done) return result;
     throw StoreError(
-        result.reason.empty() ? "an owner did not answer in time, or others own the key now" : result.reason,
+        result.reason.empty() ? "an owner did not respond in time, or others own the key now" : result.reason,
         0, result.code == StoreResult::Code::Unknown ? Applied::Unknown : Applied::No);
   }
 

@@ -14,7 +14,7 @@ namespace clusterkit::net {
 namespace {
 
 [[noreturn]] void refuse(std::string_view text, const char* why) {
-  throw Error(CK_INVALID, "'" + std::string(text) + "' is no address: " + why);
+  throw Error(CK_INVALID, "'" + std::string(text) + "' is not an address: " + why);
 }
 
 std::uint16_t parsePort(std::string_view text, std::string_view digits) {
@@ -69,7 +69,7 @@ Address parse(std::string_view text, std::string_view defaultHost, std::optional
   switch (const int reason = error.code().value()) {
     case EADDRINUSE: throw Error(CK_CONFLICT, address + " is in use by another process", EADDRINUSE);
     case EACCES: throw Error(CK_DENIED, "no permission to listen on " + address, EACCES);
-    case EADDRNOTAVAIL: throw Error(CK_INVALID, address + " is no address of this machine", reason);
+    case EADDRNOTAVAIL: throw Error(CK_INVALID, address + " is not an address of this machine", reason);
     default: throw Error(CK_IO, "cannot listen on " + address + ": " + error.code().message(), reason);
   }
 }

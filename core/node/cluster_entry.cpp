@@ -22,12 +22,13 @@ PluginNames pluginsOf(const Settings& settings) {
 
 std::string whatToDo(ClusterId own, ClusterId by) {
   if (own == by)
-    return "the data folder of this node is a copy of another's that runs: it takes no part; stop it, empty "
-           "its data folder, give it a node.id of its own and let it join the cluster (cluster.seeds)";
+    return "the data directory of this node is a copy of another's that runs: it takes no part; stop it, "
+           "empty its data directory, give it a node.id of its own and let it join the cluster "
+           "(cluster.seeds)";
   return "this node is of generation " + std::to_string(generationOf(own)) + " of the cluster, generation " +
          std::to_string(generationOf(by)) +
-         " goes on since a recovery: it takes no part any more; stop it, empty its data folder and let it "
-         "join the recovered cluster (cluster.seeds)";
+         " has replaced it since a recovery: this node no longer takes part; stop it, empty its data "
+         "directory and let it join the recovered cluster (cluster.seeds)";
 }
 
 }  // namespace

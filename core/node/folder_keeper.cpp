@@ -22,7 +22,7 @@ void FolderKeeper::take() {
   const std::filesystem::path home = homeOf(dataDir, record_);
   if ((!record_.store.empty() && record_.store != settings_.plugins.store) ||
       home != store_.options.config().data_dir)
-    throw NodeFailure(kExitStore, "another process has just changed the data folder " + dataDir.string());
+    throw NodeFailure(kExitStore, "another process has just changed the data directory " + dataDir.string());
   removeLeftovers(dataDir, record_, log_);
   onDisk_ = readRecord(dataDir);
   std::error_code error;  // the store tells why it cannot use the folder

@@ -43,10 +43,10 @@ std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
     all.push_back({name, help, type, {{{}, value, 0, {}}}});
   };
   all.push_back({"clusterkit_build_info",
-                 "1, with the version of this node.",
+                 "Always 1; the label has this node's version.",
                  Type::Gauge,
                  {{{{"version", kVersion}}, 1, 0, {}}}});
-  add("clusterkit_clock_seconds", "Time by this node's clock, since 1970.", Type::Gauge,
+  add("clusterkit_clock_seconds", "This node's clock, as Unix time.", Type::Gauge,
       std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()).count());
   struct statvfs disk {};
   // The store may have a disk of its own. A store in memory has no folder.
@@ -56,17 +56,17 @@ std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
   if ((!abandoned && ::statvfs((dataDir / "store").c_str(), &disk) == 0) ||
       ::statvfs(dataDir.c_str(), &disk) == 0) {
     const auto block = static_cast<double>(disk.f_frsize);
-    add("clusterkit_disk_size_bytes", "Size of the disk that has the data folder.", Type::Gauge,
+    add("clusterkit_disk_size_bytes", "Size of the file system that holds the data directory.", Type::Gauge,
         block * static_cast<double>(disk.f_blocks));
-    add("clusterkit_disk_free_bytes", "What is free of it for this node.", Type::Gauge,
-        block * static_cast<double>(disk.f_bavail));
+    add("clusterkit_disk_free_bytes", "Free space on the file system that holds the data directory.",
+        Type::Gauge, block * static_cast<double>(disk.f_bavail));
   }
   // Prometheus' own names, as every client library has them.
-  add("process_cpu_seconds_total", "Processor time that the process has used.", Type::Counter,
+  add("process_cpu_seconds_total", "CPU time used by the process.", Type::Counter,
       static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
   add("process_resident_memory_bytes", "Memory of the process.", Type::Gauge, residentBytes());
   add("process_open_fds", "Open files and sockets.", Type::Gauge, openFiles());
-  add("process_max_fds", "How many may be open.", Type::Gauge, mostOpenFiles());
+  add("process_max_fds", "Limit on open files and sockets.", Type::Gauge, mostOpenFiles());
   return all;
 }
 

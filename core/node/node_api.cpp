@@ -57,10 +57,10 @@ NodeApi::NodeApi(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, Me
     : loop_(loop),
       coordinator_(coordinator),
       gate_(gate),
-      writeSeconds_(
-          metrics.timing("clusterkit_write_seconds", "From a write at this node to its answer.", {})),
+      writeSeconds_(metrics.timing("clusterkit_write_seconds",
+                                   "Time from a write request on this node to its response.", {})),
       readSeconds_(metrics.timing("clusterkit_linearizable_read_seconds",
-                                  "From a linearizable read at this node to its answer.", {})),
+                                  "Time from a linearizable read request on this node to its response.", {})),
       lines_(lines),
       self_(std::move(self)) {
   coordinator_.addObserver(*this);
@@ -106,7 +106,7 @@ void NodeApi::readBarrier(MonotonicTime deadline, facade::Callback<LogIndex> don
         done(result.value());
       else if (result.failure().status == Status::Timeout && coordinator_.storeIsFull())
         done(facade::Failure{FailureKind::NoLeader,
-                             result.failure().text + "; the disk of this node is full, so ask another node"});
+                             result.failure().text + "; the disk of this node is full, so try another node"});
       else
         done(readFailureOf(result.failure(), coordinator_.current()));
     });

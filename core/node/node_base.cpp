@@ -10,9 +10,9 @@ namespace {
 
 std::string_view adviceFor(int exitCode) {
   if (exitCode == kExitStore)
-    return "the node stops; nothing was acknowledged that its disk did not take; see to the disk, then start "
-           "it again";
-  return "the node stops";
+    return "the node is stopping; every acknowledged write is on its disk; check the disk, then restart the "
+           "node";
+  return "the node is stopping";
 }
 
 }  // namespace

@@ -53,9 +53,9 @@ void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade
     return done(facade::Failure{facade::FailureKind::Unavailable, "the node is stopping"});
   const NodeRecord* record = base_.coordinator.current().findNode(startup_.identity().member);
   if (record == nullptr && prepared.settings.cluster.seeds.empty() && !settings_.cluster.seeds.empty())
-    return done(
-        facade::Failure{facade::FailureKind::NotReady,
-                        "[cluster] seeds = '': this node has not joined yet; restart it to found a cluster"});
+    return done(facade::Failure{
+        facade::FailureKind::NotReady,
+        "[cluster] seeds = '': this node has not joined yet; restart it to bootstrap a cluster"});
   NodeSpec self = member_->describe(prepared.settings);
   if (self == member_->self()) return takeSettings(prepared, std::move(done));
   if (record == nullptr || record->spec.boot != self.boot)

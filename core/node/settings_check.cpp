@@ -59,7 +59,7 @@ void SettingsCheck::warnOfQuota(const ClusterState& state) {
   if (!engine || engine->quotaBytes == 0 || state.facts->valueQuotaBytes <= engine->quotaBytes / 3) return;
   log_.warn("value_quota_too_large", {{"value_quota", state.facts->valueQuotaBytes},
                                       {"engine_quota", engine->quotaBytes},
-                                      {"advice", "the engine needs room for three times value_quota"}});
+                                      {"advice", "the engine needs space for three times value_quota"}});
 }
 
 void SettingsCheck::warnOfStrangers(const ClusterState& state) {

@@ -41,7 +41,7 @@ int exitCodeOf(Status status, const ConfigSection& transport) {
 // Of a store at the start. What else may be wrong with it, it says itself with what to do.
 std::string withAdvice(Status status, const std::string& reason) {
   const bool disk = status == Status::Io || status == Status::NoSpace;
-  return disk ? reason + "; see to the disk, then start the node again" : reason;
+  return disk ? reason + "; check the disk, then restart the node" : reason;
 }
 
 }  // namespace
@@ -103,10 +103,11 @@ void Startup::pluginFailed(const std::string& reason, PluginExit exit) {
 }
 
 void Startup::blameStore(const std::string& fault) {
-  base_.fail(kExitStore, "store " + settings_.plugins.store + " is at fault in the data folder " +
-                             settings_.node.dataDir.string() + ": " + fault +
-                             ". Empty the folder and join as a new member, or restore a copy made after its "
-                             "last stop");
+  base_.fail(
+      kExitStore,
+      "store " + settings_.plugins.store + " is at fault in the data directory " +
+          settings_.node.dataDir.string() + ": " + fault +
+          ". Empty the directory and join as a new member, or restore a copy made after its last stop");
 }
 
 void Startup::storeOpened(const StoreImage& image) {
@@ -134,13 +135,13 @@ bool Startup::refusesStore(const std::optional<Identity>& found) {
   const FolderRecord& record = folder_.record();
   if (!found && !image_.empty())
     base_.fail(kExitStore,
-               "the data folder " + settings_.node.dataDir.string() +
+               "the data directory " + settings_.node.dataDir.string() +
                    " holds a log but no identity: remove it and join as a new member, or restore a copy made "
                    "after its last stop");
   else if (!found && folder_.inDoubt())
     base_.fail(
         kExitStore,
-        "store " + settings_.plugins.store + " is empty, and the data folder " +
+        "store " + settings_.plugins.store + " is empty, and the data directory " +
             settings_.node.dataDir.string() +
             " holds data of store sqlite: start once with plugins.store = sqlite, then change the store");
   else if (found && found->nodeId != settings_.node.id)
@@ -200,9 +201,9 @@ bool Startup::refusesToFound() {
   const std::string lost = image_.repairing() ? " has lost its whole log"
                                               : " has been a member of a cluster, but its store " +
                                                     settings_.plugins.store + " is empty or gone";
-  base_.fail(kExitStore, "the data folder " + settings_.node.dataDir.string() + lost +
+  base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() + lost +
                              ": name other members in cluster.seeds to get it from them; of a cluster of one "
-                             "restore a copy; to found a new cluster, remove the data folder");
+                             "restore a copy; to bootstrap a new cluster, remove the data directory");
   return true;
 }
 

@@ -70,10 +70,10 @@ KnownFolder checkFolderPlugins(const Settings& settings, const PluginCatalog& ca
     throw NodeFailure(kExitConfiguration, ofAnotherConsensus(settings, record));
   }
   if (wanted.store == kMemoryStore)
-    throw NodeFailure(kExitConfiguration, "plugins.store = memory: the data folder " +
+    throw NodeFailure(kExitConfiguration, "plugins.store = memory: the data directory " +
                                               settings.node.dataDir.string() + " holds the data of store " +
                                               record.store + ", which would be lost; allowed: a store that " +
-                                              "keeps its data, or an empty data folder");
+                                              "keeps its data, or an empty data directory");
   return known;
 }
 
@@ -85,7 +85,7 @@ const ck_component& formerStore(const Settings& settings, const FolderRecord& re
                                 const PluginCatalog& catalog, PluginLibraries& libraries) try {
   return libraries.component(catalog, "store", record.store);
 } catch (const PluginRefused& refused) {
-  throw PluginRefused("the data folder " + settings.node.dataDir.string() + " holds the data of store " +
+  throw PluginRefused("the data directory " + settings.node.dataDir.string() + " holds the data of store " +
                       record.store + ", and the change to " + settings.plugins.store +
                       " needs that plugin: " + refused.what());
 }
@@ -97,7 +97,8 @@ void settleStore(const Settings& settings, FolderRecord record, ChosenPlugin& st
     const ck_component& former = formerStore(settings, record, catalog, libraries);
     const FolderLock lock = FolderLock::ofNode(dataDir);
     if (const auto now = readRecord(dataDir); now && now->store != kMemoryStore && *now != record)
-      throw NodeFailure(kExitStore, "another process has just changed the data folder " + dataDir.string());
+      throw NodeFailure(kExitStore,
+                        "another process has just changed the data directory " + dataDir.string());
     record = changeTo(store, former, settings, record, watch);
   }
   if (record.ownFolder) store.options = storeOptionsIn(homeOf(dataDir, record), settings, store.component);

@@ -46,10 +46,10 @@ std::optional<std::int64_t> parseNumber(const ck_option& row, const std::string&
 void readNumber(const ck_option& row, OptionValue& value) {
   const auto number = parseNumber(row, value.text);
   if (!number) {
-    const char* name = row.type == CK_TYPE_INT    ? "is no number"
-                       : row.type == CK_TYPE_SIZE ? "is no size"
+    const char* name = row.type == CK_TYPE_INT    ? "is not a number"
+                       : row.type == CK_TYPE_SIZE ? "is not a size"
                        : row.type == CK_TYPE_BOOL ? "is neither true nor false"
-                                                  : "is no duration";
+                                                  : "is not a duration";
     refuse(name, row);
   }
   if (hasRange(row) && (*number < row.min || *number > row.max)) refuse("is out of range", row);
@@ -112,7 +112,7 @@ std::string allowedText(const ck_option& row) {
     case CK_TYPE_DURATION: return "a duration with unit (ns, us, ms, s, m, h, d)" + inRange(row);
     case CK_TYPE_SIZE: return "a size with unit (B, KiB, MiB, GiB, kB, MB, GB)" + inRange(row);
     case CK_TYPE_ENUM: return "one of " + joined(choicesOf(row));
-    case CK_TYPE_PATH: return "a path, relative to the folder of the config file";
+    case CK_TYPE_PATH: return "a path, relative to the directory of the config file";
     case CK_TYPE_SECRET: return std::string("a secret, also from a file by ") + row.name + "_file";
     case CK_TYPE_LIST: return "a comma-separated list";
     default: return "text";

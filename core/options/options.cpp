@@ -170,7 +170,7 @@ OptionRows optionRows(const ck_option* first, std::uint32_t rowSize) {
     if (row.name == nullptr) return rows;
     if (rows.size() == kMaxRows) throw std::invalid_argument("options have more than 256 rows");
     checkRow(row);
-    if (!names.insert(row.name).second) refuseRow(row, "is there twice");
+    if (!names.insert(row.name).second) refuseRow(row, "is given twice");
     rows.push_back(row);
   }
 }

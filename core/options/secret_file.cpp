@@ -14,7 +14,7 @@ constexpr std::size_t kLargestSecretFile = 64 * 1024;
 
 std::string readSecretFile(const std::filesystem::path& path) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(path, error)) throw std::invalid_argument("is no regular file");
+  if (!std::filesystem::is_regular_file(path, error)) throw std::invalid_argument("is not a regular file");
   std::ifstream file(path, std::ios::binary);
   std::string secret(kLargestSecretFile + 1, '\0');
   file.read(secret.data(), static_cast<std::streamsize>(secret.size()));

@@ -75,7 +75,7 @@ std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
   if (goesOn != std::string::npos && isThere(baseFolder / value.text.substr(0, goesOn))) return value.text;
   if (isThere(baseFolder / value.text)) {
     if (meant == value.text || meant.empty() || !isThere(baseFolder / meant)) return value.text;
-    throw std::invalid_argument("is there under this whole name, and also as " + quoted(meant) +
+    throw std::invalid_argument("is there under this full name, and also as " + quoted(meant) +
                                 "; allowed: one of them, in quotes and without a comment: " + quoted(meant) +
                                 " or " + quoted(value.text));
   }
@@ -83,8 +83,8 @@ std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
     throw std::invalid_argument(
         "has a quote that does not end with the value; allowed: quotes around all of it");
   if (!isPlainComment(value.comment))
-    throw std::invalid_argument("may have a comment behind the path; allowed: " + quoted(value.text) +
-                                " for the whole name, or a blank after the ; or # of a comment");
+    throw std::invalid_argument("may have a comment after the path; allowed: " + quoted(value.text) +
+                                " for the full name, or a space after the ; or # of a comment");
   return meant;
 }
 

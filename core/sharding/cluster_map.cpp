@@ -45,7 +45,7 @@ ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpCl
       if (const auto json = partitions.object(known.id))
         map.ownership.partitions.push_back(ownershipOf(known, *json));
   } catch (const JsonError& error) {
-    throw std::runtime_error(std::string("what the node answers is no cluster: ") + error.what());
+    throw std::runtime_error(std::string("the node's response is not a cluster map: ") + error.what());
   }
   return map;
 }

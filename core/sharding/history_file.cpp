@@ -27,7 +27,7 @@ void HistoryFile::refuse(const std::string& problem) const {
 
 bool HistoryFile::exists() const {
   if (::access(path_.parent_path().c_str(), W_OK | X_OK) != 0)
-    refuse("its folder cannot be written: " + lastError());
+    refuse("its directory cannot be written: " + lastError());
   std::ifstream file(path_);
   if (!file && errno == ENOENT) return false;
   if (!file) refuse("cannot be read: " + lastError());

@@ -36,7 +36,7 @@ void InSyncWatch::report(MemberId owner, bool inSync) {
     if (inSync) return;
     known.backoff.failed(loop_.now());
     ports_.log().warn("store_out_of_sync",
-                      {{"node", map_.idOf(owner)}, {"effect", "writes go on without it"}});
+                      {{"node", map_.idOf(owner)}, {"effect", "writes continue without it"}});
   });
 }
 

@@ -41,7 +41,7 @@ std::string nodeIdAt(const std::string& address, const Access& access) {
     if (const auto refusal = http::refusalIn(answer)) throw std::runtime_error(refusal->message);
     return JsonBody(answer.body).object("node").value().requiredText("id");
   } catch (const std::exception& error) {
-    throw StoreError("no node answers at " + address + ": " + error.what(), 0);
+    throw StoreError("no node responds at " + address + ": " + error.what(), 0);
   }
 }
 

@@ -97,7 +97,7 @@ struct OwnersClient final : ClientPorts {
       again(std::chrono::steady_clock::now() < until);
     }
     if (!result.done)
-      throw StoreError("the owners of the key did not all answer in time" + lastProblem, 0,
+      throw StoreError("the owners of the key did not all respond in time" + lastProblem, 0,
                        result.value ? Applied::Unknown : Applied::No);
     return result.value ? result.value->bytes : std::nullopt;
   }

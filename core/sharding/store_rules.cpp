@@ -126,7 +126,7 @@ std::optional<StoreResult> StoreRules::whyNotPrimary(PartitionId partition) cons
   StoreResult result{StoreResult::Code::NotPrimary, primary};
   const std::vector<NodeId>& awaited = at(partition).waitsFor;
   if (!primary)
-    result.reason = toString(partition) + (awaited.empty() ? " has no whole owner: see 'clusterkit check'"
+    result.reason = toString(partition) + (awaited.empty() ? " has no in-sync owner: see 'clusterkit check'"
                                                            : " waits for the store of " + joined(awaited));
   return result;
 }

@@ -93,7 +93,7 @@ std::string whyAmbiguous(const X509* certificate) {
   const std::vector<std::string> names = commonNamesIn(openssl().X509_get_subject_name(certificate));
   if (names.size() < 2) return {};
   const auto shown = [](const std::string& name) {
-    return isPlain(name) ? "'" + name + "'" : "one that is no text";
+    return isPlain(name) ? "'" + name + "'" : "one that is not text";
   };
   return "has several common names (" + shown(names[0]) + ", " + shown(names[1]) +
          (names.size() > 2 ? ", …" : "") + "), so it names nobody; allowed: one common name";
@@ -134,7 +134,7 @@ std::vector<std::string> hostsOf(const X509* certificate) {
 
 std::string issuerOf(const X509* certificate) {
   const std::string name = commonNameIn(openssl().X509_get_issuer_name(certificate));
-  return isPlain(name) ? name : "an authority without a name";
+  return isPlain(name) ? name : "a CA without a name";
 }
 
 std::string toText(const ASN1_TIME* time) {

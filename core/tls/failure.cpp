@@ -15,8 +15,7 @@ std::string refusalIn(int reason) {
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
       return "it refuses the connection; it may want to see a certificate, or knows none of the offered "
              "ciphers";
-    case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-      return "it does not know the authority that signed the shown certificate";
+    case SSL_R_TLSV1_ALERT_UNKNOWN_CA: return "it does not know the CA that signed the shown certificate";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED: return "it says that the shown certificate has expired";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:

@@ -42,8 +42,7 @@ std::string objectionTo(X509_STORE_CTX* chain, const std::string& authorities, c
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-      return "its certificate was signed by " + issuerOf(certificate) +
-             ", which is not among the authorities " +
+      return "its certificate was signed by " + issuerOf(certificate) + ", which is not among the CAs " +
              (authorities.empty() ? "of this system; name a PEM file with it as 'authorities'"
                                   : "in " + authorities);
     default:

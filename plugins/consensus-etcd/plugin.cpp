@@ -18,7 +18,7 @@ LogSettings logSettingsOf(const Config& config) {
   if (settings.prefix.empty() || settings.prefix.size() > kLongestPrefix || !isVisibleAscii(settings.prefix))
     throw Error(CK_INVALID,
                 "prefix: '" + config.str("prefix").substr(0, 64) +
-                    "'; allowed: up to 256 characters of ASCII without blanks, such as /clusterkit");
+                    "'; allowed: up to 256 characters of ASCII without spaces, such as /clusterkit");
   settings.lease = std::chrono::duration_cast<std::chrono::seconds>(config.duration("lease"));
   if (settings.lease != config.duration("lease"))
     throw Error(CK_INVALID,
@@ -52,32 +52,33 @@ class EtcdConsensus final : public EngineConsensus {
   static constexpr ck_option options[] = {
       option(
           "endpoints", CK_TYPE_LIST, nullptr,
-          "needed: the client addresses of etcd, each HOST[:PORT] or a URL; the first that serves is used"),
-      option("prefix", CK_TYPE_STRING, "/clusterkit", "all keys in etcd begin with it; one for each cluster"),
-      option("lease", CK_TYPE_DURATION, "5s", "a dead leader is replaced after it; whole seconds", kS,
-             300 * kS),
-      option("timeout", CK_TYPE_DURATION, "1s", "silence after which the next endpoint is tried", 50 * kMs,
-             60 * kS),
-      option("user", CK_TYPE_STRING, nullptr, "a user of etcd who may read and write below the prefix"),
+          "required: the client endpoints of etcd, each HOST[:PORT] or a URL; the first healthy one is used"),
+      option("prefix", CK_TYPE_STRING, "/clusterkit",
+             "prefix of all keys in etcd; use one prefix per cluster"),
+      option("lease", CK_TYPE_DURATION, "5s",
+             "TTL of the etcd lease, after which a dead leader is replaced; whole seconds", kS, 300 * kS),
+      option("timeout", CK_TYPE_DURATION, "1s", "request timeout, after which the next endpoint is tried",
+             50 * kMs, 60 * kS),
+      option("user", CK_TYPE_STRING, nullptr, "an etcd user with read and write access to the prefix"),
       option("password", CK_TYPE_SECRET, nullptr, "the password of that user"),
       option("tls_authorities", CK_TYPE_PATH, nullptr,
-             "PEM file with the authorities that sign etcd's certificates; without it, those of the system"),
+             "PEM file with the CAs that sign etcd's certificates; the system's CAs if not set"),
       option("tls_certificate", CK_TYPE_PATH, nullptr,
              "PEM file with the client certificate; all three files are read again when they change"),
       option("tls_key", CK_TYPE_PATH, nullptr, "PEM file with the key of the client certificate"),
       option("max_request", CK_TYPE_SIZE, "1536KiB",
              "etcd's --max-request-bytes; a larger command is written in parts", 128 * kKi, 32 * kMi),
-      option(
-          "quota", CK_TYPE_SIZE, nullptr,
-          "etcd's --quota-backend-bytes, for the warning at 80 %; without it, what etcd 3.6 tells, or 2GiB",
-          kMi, 1024 * kKi * kMi),
+      option("quota", CK_TYPE_SIZE, nullptr,
+             "etcd's --quota-backend-bytes, for the warning at 80 %; without it, the quota that etcd 3.6 "
+             "reports, or 2GiB",
+             kMi, 1024 * kKi * kMi),
       option("compact", CK_TYPE_BOOL, "false",
              "compact etcd after old keys were deleted; this drops the history of all users of that etcd"),
       option("snapshot_entries", CK_TYPE_INT, "10000", "log entries after which a snapshot is taken", 10,
              100'000'000),
       option("snapshot_bytes", CK_TYPE_SIZE, "64MiB", "log bytes after which a snapshot is taken", 64 * kKi,
              1024 * kMi),
-      option("max_entry", CK_TYPE_SIZE, "4MiB", "a larger command is refused", 64 * kKi, 32 * kMi),
+      option("max_entry", CK_TYPE_SIZE, "4MiB", "maximum size of a log entry", 64 * kKi, 32 * kMi),
       option("max_uncommitted", CK_TYPE_SIZE, "64MiB",
              "proposals beyond this are refused until some are committed", kMi, 1024 * kMi),
       endOfOptions};
@@ -93,5 +94,5 @@ class EtcdConsensus final : public EngineConsensus {
 }  // namespace clusterkit::etcd
 
 CK_CONSENSUS(clusterkit::etcd::EtcdConsensus, "etcd", CLUSTERKIT_VERSION,
-             "The log and the election in an etcd cluster",
+             "Replicated log and leader election in an etcd cluster",
              CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT);

@@ -38,7 +38,7 @@ std::string folderOf(const std::string& path) {
 }
 
 std::string kindOf(mode_t mode) {
-  if (S_ISDIR(mode)) return "a folder";
+  if (S_ISDIR(mode)) return "a directory";
   if (S_ISFIFO(mode)) return "a pipe";
   if (S_ISSOCK(mode)) return "a socket";
   return "a device";
@@ -66,7 +66,7 @@ off_t endOfWholeLines(int fd, off_t end) {
 // A new name in a folder is on the disk when the folder is.
 void syncFolder(const std::string& path) {
   if (const int error = trySync(folderOf(path)); error != 0)
-    throw std::system_error(error, std::generic_category(), "its folder cannot be written");
+    throw std::system_error(error, std::generic_category(), "its directory cannot be written");
 }
 
 }  // namespace
@@ -81,7 +81,7 @@ void LineFile::check() const {
   }
   if (errno != ENOENT) fail("cannot be looked at");
   if (::faccessat(AT_FDCWD, folderOf(path_).c_str(), W_OK | X_OK, AT_EACCESS) != 0)
-    fail("no file can be made in its folder");
+    fail("no file can be made in its directory");
 }
 
 void LineFile::append(std::string_view line) {

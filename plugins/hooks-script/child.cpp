@@ -32,11 +32,11 @@ std::string reason(const Launch& launch, int error) {
   const std::string text = std::generic_category().message(error);
   std::error_code ignored;
   if (!std::filesystem::is_directory(launch.directory, ignored))
-    return "its working folder " + launch.directory + " is not there";
+    return "its working directory " + launch.directory + " is not there";
   switch (error) {
     case ENOENT: return text + " (the file is gone, or the interpreter that its first line names is missing)";
     case EACCES: return text + " (it, or the interpreter that its first line names, is not executable)";
-    case ENOEXEC: return text + " (it is no program, and its first line names no interpreter: #!/bin/sh)";
+    case ENOEXEC: return text + " (it is not a program, and its first line names no interpreter: #!/bin/sh)";
     default: return text;
   }
 }

@@ -68,10 +68,10 @@ std::vector<EventItem> itemsOf(const std::string& json) {
   try {
     Poco::JSON::Parser(Poco::JSON::Handler::Ptr(new Recorder(items))).parse(json);
   } catch (const Poco::Exception& e) {
-    throw Error(CK_INVALID, "the event is no JSON: " + e.displayText());
+    throw Error(CK_INVALID, "the event is not valid JSON: " + e.displayText());
   }
   if (items.empty() || items.front().kind != Kind::object)
-    throw Error(CK_INVALID, "the event is no JSON object");
+    throw Error(CK_INVALID, "the event is not a JSON object");
   return items;
 }
 

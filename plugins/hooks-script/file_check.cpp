@@ -13,7 +13,7 @@ namespace {
 
 using Stat = struct stat;  // the function of the same name hides it
 
-constexpr const char* kAllowed = "; allowed is a regular file that only its owner and group can write";
+constexpr const char* kAllowed = "; expected a regular file that only its owner and group can write";
 
 [[noreturn]] void refuseFile(const std::string& option, const std::string& path, const std::string& what) {
   throw Error(CK_INVALID, option + " = '" + path + "': " + what);
@@ -23,13 +23,13 @@ void check(const std::string& option, const std::string& path, int access, const
   Stat file, folder;
   if (::stat(path.c_str(), &file) != 0)
     refuseFile(option, path, std::generic_category().message(errno) + kAllowed);
-  if (!S_ISREG(file.st_mode)) refuseFile(option, path, std::string("is no regular file") + kAllowed);
+  if (!S_ISREG(file.st_mode)) refuseFile(option, path, std::string("is not a regular file") + kAllowed);
   if ((file.st_mode & S_IWOTH) != 0)
     refuseFile(option, path, std::string("everybody can write to it") + kAllowed);
   const std::string parent = std::filesystem::path(path).parent_path();
   if (::stat(parent.c_str(), &folder) == 0 && (folder.st_mode & S_IWOTH) != 0 &&
       (folder.st_mode & S_ISVTX) == 0)
-    refuseFile(option, path, std::string("everybody can write to its folder") + kAllowed);
+    refuseFile(option, path, std::string("everybody can write to its directory") + kAllowed);
   if (::faccessat(AT_FDCWD, path.c_str(), access, AT_EACCESS) != 0) refuseFile(option, path, lacks);
 }
 

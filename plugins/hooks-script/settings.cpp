@@ -45,7 +45,7 @@ std::map<std::string, std::string> variables(const std::vector<std::string>& lis
     const std::string name = entry.substr(0, equals);
     // Only the name is told: the value may be a secret.
     const std::string told = name.substr(0, name.find_first_of(" \t:"));
-    if (equals == std::string::npos || !isVariableName(name)) refuse("env", told, "allowed is NAME=value");
+    if (equals == std::string::npos || !isVariableName(name)) refuse("env", told, "expected NAME=value");
     if (name.starts_with("CLUSTERKIT_")) refuse("env", told, "names with CLUSTERKIT_ are given by the node");
     if (!out.emplace(name, entry.substr(equals + 1)).second) refuse("env", told, "is set twice");
   }
@@ -57,7 +57,7 @@ std::string workingDirectory(const Config& config) {
   const auto path = std::filesystem::absolute(config.str("directory"));
   std::error_code error;
   if (!std::filesystem::is_directory(path, error))
-    refuse("directory", path, "allowed is a folder that exists");
+    refuse("directory", path, "expected a directory that exists");
   return path;
 }
 
@@ -76,7 +76,7 @@ void readLuaOptions(const Config& config, const std::string& mode, Settings& s) 
   s.maxMemory = config.size("max_memory");
   s.maxInstructions = config.size("max_instructions");
   for (const std::string& library : config.list("allow")) {
-    if (library != "os" && library != "io") refuse("allow", library, "allowed are os and io");
+    if (library != "os" && library != "io") refuse("allow", library, "expected os and io");
     (library == "os" ? s.allowOs : s.allowIo) = true;
   }
 }

@@ -46,7 +46,7 @@ inline constexpr ck_option kOptions[] = {
     option("env", CK_TYPE_LIST, nullptr,
            "per-event, stream: NAME=value, added to the otherwise clean environment"),
     option("directory", CK_TYPE_PATH, nullptr,
-           "per-event, stream: working directory of the command; when not set, the node's data folder"),
+           "per-event, stream: working directory of the command; when not set, the node's data directory"),
     option("kill_after", CK_TYPE_DURATION, "2s",
            "per-event, stream: time between SIGTERM and SIGKILL, after the deadline", 0, 60'000 * kMs),
     choiceOption("on_failure", "retry|dead_letter", "retry",

@@ -94,7 +94,7 @@ void StreamChild::run() {
       end(settings_.killAfter,
           "deadline of event " + std::to_string(*seq) + " exceeded, the script is restarted");
     } else if (badInARow_ > kMostBadLines) {
-      end(settings_.killAfter, "the script wrote what is no answer, it is restarted");
+      end(settings_.killAfter, "the script wrote an invalid response, and is restarted");
     }
   }
 }

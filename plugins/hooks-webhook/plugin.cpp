@@ -2,4 +2,4 @@
 #include "webhook_sink.hpp"
 
 CK_CONCURRENT_SINK(clusterkit::webhook::WebhookSink, "webhook", CLUSTERKIT_VERSION,
-                   "POSTs each event to a URL, signed if wanted");
+                   "POSTs each event to a URL, optionally signed");

@@ -14,7 +14,7 @@ namespace {
 }  // namespace
 
 Url parseTarget(const std::string& url) {
-  if (!isVisibleAscii(url)) refuse("holds a blank, a control or a non-ASCII character; percent-encode it");
+  if (!isVisibleAscii(url)) refuse("holds a space, a control or a non-ASCII character; percent-encode it");
   UrlParts parts(url);
   const std::string scheme = lowered(parts.scheme), authority = lowered(parts.authority);
   if (scheme.empty()) refuse("has no scheme");
@@ -26,7 +26,7 @@ Url parseTarget(const std::string& url) {
   parts.scheme = scheme;
   parts.authority = authority;
   const auto target = urlOf(parts);
-  if (!target || target->server.host.empty()) refuse("is no URL (bad host or port)");
+  if (!target || target->server.host.empty()) refuse("is not a URL (bad host or port)");
   return *target;
 }
 

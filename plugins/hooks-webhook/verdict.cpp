@@ -57,7 +57,7 @@ std::chrono::milliseconds waitAskedFor(const std::string& retryAfter, std::int64
 }
 
 Verdict verdictOf(const Answer& answer, const std::string& who, std::int64_t wallSeconds, Conflict conflict) {
-  const std::string text = who + ": answered " + named(answer.status);
+  const std::string text = who + ": responded with " + named(answer.status);
   const auto later = [&](const std::string& why) {
     return retry(why, waitAskedFor(answer.retryAfter, wallSeconds));
   };
@@ -68,7 +68,7 @@ Verdict verdictOf(const Answer& answer, const std::string& who, std::int64_t wal
     case 2: return ack();
     case 3: return reject(text + "; redirects are not followed, set url to where it leads");
     case 4: return reject(text);
-    default: return retry(text + ", which is no answer to a POST");
+    default: return retry(text + ", which is not a valid response to a POST");
   }
 }
 

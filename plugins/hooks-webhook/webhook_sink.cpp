@@ -50,7 +50,7 @@ WebhookSink::WebhookSink(const Setup& setup)
   if (settings_.target.secure && settings_.tls.anyServer)
     host_.log(CK_LOG_WARN, "webhook_unverified",
               {{"receiver", settings_.target.authority()},
-               {"meaning", "verify = none: events and signatures go to whoever answers"}});
+               {"meaning", "verify = none: events and signatures go to whoever responds"}});
 }
 
 Verdict WebhookSink::deliver(const Event& event) {
@@ -79,7 +79,7 @@ http::WaitLimits WebhookSink::limitsOf(const Event& event) const {
   const std::uint64_t left = event.deadline() - std::min(event.deadline(), host_.now());
   const std::chrono::nanoseconds time(std::min<std::uint64_t>(left, INT64_MAX / 2));
   return {http::WaitLimits::Clock::now() + (event.deadline() != 0 ? time : kDeadline),
-          "gave no complete answer in time", &stop_};
+          "gave no complete response in time", &stop_};
 }
 
 WebhookSink::Exchanged WebhookSink::exchange(const std::string& request, const http::WaitLimits& limits) {

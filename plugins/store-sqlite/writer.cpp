@@ -255,7 +255,7 @@ void Writer::maintain() {
   if (journal_.upgradeIsDue(format) && Clock::now() >= upgradeAt_) upgrade(format);
   if (!journal_.checkpointIsDue(idle ? Journal::Load::idle : Journal::Load::busy)) return;
   if (!journal_.checkpoint())
-    host_.log(CK_LOG_WARN, "store_checkpoint_put_off", {{"reason", "no room on the disk, or in memory"}});
+    host_.log(CK_LOG_WARN, "store_checkpoint_put_off", {{"reason", "no space on the disk, or no memory"}});
 }
 
 // Without room for it the log stays as it is, and serves so.
@@ -308,8 +308,7 @@ void Writer::finish(Group& group) {
     const ck_error why =
         alreadyFailed
             ? *failure_
-            : makeError(CK_NO_SPACE,
-                        "stopped without room on the disk, or in memory: the last batches are lost");
+            : makeError(CK_NO_SPACE, "stopped without disk space or memory: the last batches are lost");
     if (!alreadyFailed) upcalls_.durable(lastDurable_, &why);
     failTokens(group, why);
   }

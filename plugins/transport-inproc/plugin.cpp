@@ -15,7 +15,7 @@ class InprocTransport : public Transport {
       option("listen", CK_TYPE_STRING, nullptr, "name of this node on the hub; its member id when not set"),
       option("max_message", CK_TYPE_SIZE, "64MiB", "the largest message that is sent", 64 * 1024,
              1024 * 1024 * 1024),
-      option("queue", CK_TYPE_SIZE, "64MiB", "what may be under way to one peer per lane", 64 * 1024,
+      option("queue", CK_TYPE_SIZE, "64MiB", "what may be in progress to one peer per lane", 64 * 1024,
              4096ll * 1024 * 1024),
       endOfOptions};
 
@@ -30,7 +30,7 @@ class InprocTransport : public Transport {
   }
 
   Local start(std::uint64_t localMember) override {
-    if (localMember == 0) throw Error(CK_INVALID, "member id 0 is no member");
+    if (localMember == 0) throw Error(CK_INVALID, "member id 0 is not a member");
     if (station_ != nullptr) throw Error(CK_CONFLICT, "the transport has been started already");
     const std::string endpoint = listen_.empty() ? hex64(localMember) : listen_;
     auto station = std::make_shared<Station>(host_, hub_, limits_, localMember, endpoint);

@@ -110,7 +110,7 @@ void Station::recheck(std::uint64_t member, Remote& remote) {
     report(member, 0, CK_UNAVAILABLE, "the peer is gone");
   }
   if (there != nullptr && !right && !std::exchange(remote.strangerTold, true))
-    report(member, 0, CK_DENIED, "another member answers at this address");
+    report(member, 0, CK_DENIED, "another member responds at this address");
   if (!right || remote.up) return;
   remote.up = true;
   remote.strangerTold = false;

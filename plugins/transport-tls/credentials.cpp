@@ -118,8 +118,7 @@ void CredentialWatch::tellValidity() {
   if (validity == Validity::OutOfTime)
     host_.log(CK_LOG_ERROR, "transport_certificate_invalid",
               {{"certificate", files_.certificate},
-               {"reason", left.count() > 0 ? "it or its authority is not valid yet"
-                                           : "it or its authority has expired"},
+               {"reason", left.count() > 0 ? "it or its CA is not valid yet" : "it or its CA has expired"},
                {"effect", "other nodes refuse this node"}});
 }
 

@@ -63,7 +63,7 @@ void Inbound::refuseMessage() {
   if (links_.empty())
     wiring_.refusals.note(Refusal::Early, hello_.from, "this node has no peers yet");
   else if (claimed == links_.end() || claimed->second.name().empty() || hello_.to != wiring_.member)
-    wiring_.refusals.note(Refusal::Stranger, hello_.from, who + " is no peer");
+    wiring_.refusals.note(Refusal::Stranger, hello_.from, who + " is not a peer");
   else
     wiring_.refusals.note(Refusal::Impostor, hello_.from,
                           who + " speaks for the member that is known as '" + claimed->second.name() + "'");

@@ -32,15 +32,15 @@ bool Outbound::wants(FrameKind kind, std::size_t size) {
   unanswered_ = 0;
   if (welcomed_) return false;
   if (!greeted_ || kind != FrameKind::Welcome || size > kLargestGreeting)
-    throw Error(CK_DENIED, "another program answers there");
+    throw Error(CK_DENIED, "another program responds there");
   return true;
 }
 
 void Outbound::take(FrameKind, std::string payload) {
   const std::optional<Greeting> welcome = greetingIn(payload);
-  if (!welcome) throw Error(CK_DENIED, "another program answers there");
+  if (!welcome) throw Error(CK_DENIED, "another program responds there");
   if (welcome->from != peer_.member)
-    throw Error(CK_DENIED, "another member answers there: " + hex64(welcome->from));
+    throw Error(CK_DENIED, "another member responds there: " + hex64(welcome->from));
   welcomed_ = true;
 }
 
@@ -49,7 +49,7 @@ bool Outbound::overdue() const {
 }
 
 void Outbound::beat() {
-  if (unanswered_++ >= kMostUnanswered) throw Error(CK_UNAVAILABLE, "it does not answer heartbeats");
+  if (unanswered_++ >= kMostUnanswered) throw Error(CK_UNAVAILABLE, "it does not respond to heartbeats");
   connection_.stage(frameOf(FrameKind::Ping));
 }
 

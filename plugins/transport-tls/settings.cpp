@@ -17,29 +17,27 @@ auto readOption(const char* name, Read read) try {
 }  // namespace
 
 const ck_option options[] = {
-    requiredOption(
-        "certificate", CK_TYPE_PATH,
-        "PEM file with this node's certificate, then those up to its authority; read again when it "
-        "changes. Without these three files a node takes those of [http]"),
+    requiredOption("certificate", CK_TYPE_PATH,
+                   "PEM file with this node's certificate, then any intermediate CAs; read again when it "
+                   "changes. Without these three files a node takes those of [http]"),
     requiredOption("key", CK_TYPE_PATH,
                    "PEM file with the key of the certificate; read again when it changes"),
-    requiredOption(
-        "authorities", CK_TYPE_PATH,
-        "PEM file with the authorities that sign the nodes' certificates; read again when it changes"),
+    requiredOption("authorities", CK_TYPE_PATH,
+                   "PEM file with the CAs that sign the nodes' certificates; read again when it changes"),
     option("listen", CK_TYPE_STRING, "127.0.0.1:0",
            "host:port to accept other nodes on; without a host 127.0.0.1, port 0 takes a free one"),
     option("advertise", CK_TYPE_STRING, nullptr,
            "host or host:port that the others connect to; needed when listen is a wildcard"),
     option("max_message", CK_TYPE_SIZE, "64MiB", "the largest message that is sent or accepted", 64 * kKiB,
            1024 * kMiB),
-    option("control_queue", CK_TYPE_SIZE, "4MiB", "what may wait for one peer on the control lane", 64 * kKiB,
-           1024 * kMiB),
-    option("log_queue", CK_TYPE_SIZE, "64MiB", "what may wait for one peer on the log lane", 64 * kKiB,
+    option("control_queue", CK_TYPE_SIZE, "4MiB", "size of the send queue per peer for the control lane",
+           64 * kKiB, 1024 * kMiB),
+    option("log_queue", CK_TYPE_SIZE, "64MiB", "size of the send queue per peer for the log lane", 64 * kKiB,
            4096 * kMiB),
-    option("bulk_queue", CK_TYPE_SIZE, "64MiB", "what may wait for one peer on the bulk lane", 64 * kKiB,
-           4096 * kMiB),
+    option("bulk_queue", CK_TYPE_SIZE, "64MiB", "size of the send queue per peer for the bulk lane",
+           64 * kKiB, 4096 * kMiB),
     option("heartbeat_interval", CK_TYPE_DURATION, "500ms",
-           "a connection is probed this often and given up after three probes without a response",
+           "keepalive interval; a connection is closed after three probes without a response",
            50 * kMillisecond, 10 * kSecond),
     endOfOptions};
 

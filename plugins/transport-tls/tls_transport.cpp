@@ -14,7 +14,7 @@ TlsTransport::TlsTransport(const Setup& setup)
 TlsTransport::~TlsTransport() = default;
 
 Transport::Local TlsTransport::start(std::uint64_t localMember) {
-  if (localMember == 0) throw Error(CK_INVALID, "member id 0 is no member");
+  if (localMember == 0) throw Error(CK_INVALID, "member id 0 is not a member");
   if (started_) throw Error(CK_CONFLICT, "the transport has been started already");
   exchange_ = std::make_unique<Exchange>(host_, settings_, firstCredentials_, statistics_, localMember);
   started_ = true;

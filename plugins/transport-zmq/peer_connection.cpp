@@ -255,7 +255,7 @@ void PeerConnection::readReplies(std::uint64_t now) {
     const auto header = decode(static_cast<const std::uint8_t*>(reply.data()), reply.size());
     if (!header || header->kind != FrameKind::helloAck || header->sequence != nonce_) continue;
     if (header->from == peer_->member) return becomeUp(now);
-    fallDown(CK_DENIED, "another member answers at this address");
+    fallDown(CK_DENIED, "another member responds at this address");
     return closeAndTryOthers(now, refusedDelay);
   }
 }
@@ -315,7 +315,7 @@ void PeerConnection::reopenStuckLane(std::uint32_t lane, std::uint64_t now) {
 void PeerConnection::checkDeadlines(std::uint64_t now) {
   if (answerBy_ != 0 && now >= answerBy_) {
     const bool wasProbe = probing_;
-    fallDown(CK_TIMEOUT, "no answer to a hello");
+    fallDown(CK_TIMEOUT, "no response to a hello");
     wasProbe ? open(now) : closeAndTryOthers(now, retryDelay);
   }
   if (reopenAt_ != 0 && now >= reopenAt_) open(now);

@@ -23,16 +23,16 @@ const ck_option options[] = {
            "host or host:port that the others connect to; needed when listen is a wildcard"),
     option("max_message", CK_TYPE_SIZE, "64MiB", "the largest message that is sent or accepted", 64 * kib,
            1024 * mib),
-    option("control_queue", CK_TYPE_SIZE, "4MiB", "what may wait for one peer on the control lane", 64 * kib,
-           1024 * mib),
-    option("log_queue", CK_TYPE_SIZE, "64MiB", "what may wait for one peer on the log lane", 64 * kib,
+    option("control_queue", CK_TYPE_SIZE, "4MiB", "size of the send queue per peer for the control lane",
+           64 * kib, 1024 * mib),
+    option("log_queue", CK_TYPE_SIZE, "64MiB", "size of the send queue per peer for the log lane", 64 * kib,
            4096 * mib),
-    option("bulk_queue", CK_TYPE_SIZE, "64MiB", "what may wait for one peer on the bulk lane", 64 * kib,
+    option("bulk_queue", CK_TYPE_SIZE, "64MiB", "size of the send queue per peer for the bulk lane", 64 * kib,
            4096 * mib),
     option("receive_limit", CK_TYPE_SIZE, "256MiB",
-           "received but not yet processed per lane; what comes beyond it is dropped", mib, 16384 * mib),
+           "size of the receive queue per lane; further messages are dropped", mib, 16384 * mib),
     option("heartbeat_interval", CK_TYPE_DURATION, "500ms",
-           "a silent connection is probed this often and given up after three times as long", 50 * milli,
+           "keepalive interval; a connection is closed after three silent intervals", 50 * milli,
            10'000 * milli),
     option("public_key", CK_TYPE_STRING, nullptr,
            "CURVE key of this node, 40 characters (Z85); follows from secret_key when not set"),
@@ -41,8 +41,7 @@ const ck_option options[] = {
            "CURVE secret key of this node (Z85); turns encryption and authentication on"),
     option("secret_key_file", CK_TYPE_PATH, nullptr, "file whose first line is the secret key"),
     option("key_file", CK_TYPE_PATH, nullptr, "file with this node's key; made at the first start"),
-    option("plain_peers", CK_TYPE_BOOL, "false",
-           "members without a key are heard, until the last one has one"),
+    option("plain_peers", CK_TYPE_BOOL, "false", "accept members without a key, until all members have one"),
     option("authorized_keys", CK_TYPE_LIST, nullptr,
            "public keys of nodes that may connect before they are members"),
     endOfOptions};
@@ -68,7 +67,7 @@ Settings readSettings(const Config& config) {
     throw Error(CK_INVALID, "plain_peers has no meaning without key_file or secret_key");
   for (const std::string& key : config.list("authorized_keys")) {
     if (!isKey(key))
-      throw Error(CK_INVALID, "authorized_keys: '" + key + "' is no key of 40 characters (Z85)");
+      throw Error(CK_INVALID, "authorized_keys: '" + key + "' is not a key of 40 characters (Z85)");
     s.authorizedKeys.insert(key);
   }
   if (!s.authorizedKeys.empty() && !hasKeys)

@@ -14,7 +14,8 @@ struct ReasonText {
 ReasonText textOf(Refusal reason) {
   switch (reason) {
     case Refusal::malformed: return {"transport_malformed_total", "not a frame of ours"};
-    case Refusal::stranger: return {"transport_stranger_total", "the sender is no peer or has another key"};
+    case Refusal::stranger:
+      return {"transport_stranger_total", "the sender is not a peer or has another key"};
     case Refusal::early: return {"transport_stranger_total", "this node has no peers yet"};
     case Refusal::misrouted: return {"transport_misrouted_total", "it is for another member"};
     case Refusal::stale: return {"transport_stale_total", "a duplicate or out of order"};

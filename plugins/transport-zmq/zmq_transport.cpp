@@ -19,7 +19,7 @@ ZmqTransport::ZmqTransport(const Setup& setup)
 ZmqTransport::~ZmqTransport() = default;
 
 Transport::Local ZmqTransport::start(std::uint64_t localMember) {
-  if (localMember == 0) throw Error(CK_INVALID, "member id 0 is no member");
+  if (localMember == 0) throw Error(CK_INVALID, "member id 0 is not a member");
   if (io_ != nullptr) throw Error(CK_CONFLICT, "the transport has been started already");
   net::requireDialable(settings_.listen, settings_.advertise);
   if (!settings_.keyFile.empty()) settings_.keys = keysKeptIn(settings_.keyFile);

@@ -363,7 +363,7 @@ TEST_F(ApiTest, BodiesThatAreNoJsonAreRefused) {
               "not_applied");
   // Else the others would ask in vain, as long as the node is a member.
   EXPECT_NE(post("/join", R"({"node":{"id":"a","ip":"127.0.0.1:0"},"transport_address":"x"})")
-                .body.find("'127.0.0.1:0' is no address that others can ask"),
+                .body.find("'127.0.0.1:0' is not an address that others can ask"),
             std::string::npos);
   EXPECT_TRUE(cluster_.joins().empty());
 }
@@ -388,7 +388,7 @@ TEST_F(ApiTest, TheClientSpeaksToTheServer) {
     client.get("/health");
     FAIL() << "nobody answers";
   } catch (const ClientError& error) {
-    EXPECT_THAT(error.what(), HasSubstr("does not answer"));
+    EXPECT_THAT(error.what(), HasSubstr("does not respond"));
   }
   EXPECT_THROW(HttpClient("nonsense"), std::invalid_argument);
   EXPECT_THROW(HttpClient("host:0"), std::invalid_argument);

@@ -67,9 +67,9 @@ class Output(Story):
     def test_is_drawn_anew_by_watch_also_after_an_outage(self) -> None:
         node = self.add_node()
         watching = self.begin("kv list --watch")
-        watching.until("no values")
+        watching.until("no keys")
         node.kill()
-        watching.until("does not answer")
+        watching.until("does not respond")
         node.start()
         self.done("wait")
         self.done("kv import", json.dumps([{"key": f"k{n:02}" * 40, "value": ""} for n in range(30)]).encode())
@@ -102,7 +102,7 @@ class Addresses(Story):
             self.done(line)
         watching.until(r"set +app/a = 1(.*\n)*.*set +app/b = 3(.*\n)*.*deleted +app/a")
         watching.until("expired +app/b")
-        self.assertIn(b"asking again", watching.seen)
+        self.assertIn(b"retrying", watching.seen)
         self.assertNotIn(b"other", watching.seen)
 
 
@@ -121,13 +121,15 @@ class Waits(Story):
         moving.until(r"is running: 0 of 4 partitions moved(.*\n)*.*partition-\d +n2, n1 +n2")
         late = self.piped("rebalance --wait 200ms")
         self.assertEqual((late.code, late.out), (1, b""))
-        self.assertRegex(late.error.decode(), r"^clusterkit: the rebalance goes on after 200ms: .* waits for n2\n$")
+        self.assertRegex(
+            late.error.decode(), r"^clusterkit: the rebalance is still in progress after 200ms: .* waits for n2\n$")
         waiting = self.begin("rebalance show --wait")
         waiting.until(r"\[\.{20}\] 0 of 4 partitions moved")
         eventually(self.report_copies)
         self.assertEqual(waiting.finish().code, 0)
 
-        self.assertIn(b"the drain goes on after 0s: n2 is draining", self.piped("drain n2 --wait 0s").error)
+        self.assertIn(
+            b"the drain is still in progress after 0s: n2 is draining", self.piped("drain n2 --wait 0s").error)
         draining = self.begin("drain n2 --wait")
         draining.until("n2 is draining and has 4 partitions")
         eventually(lambda: self.report_copies() and draining.process.poll() is not None)
@@ -145,7 +147,7 @@ class Waits(Story):
         draining = self.begin("drain n1 --wait")
         draining.until("n1 is draining")
         self.done("undrain n1")
-        self.assertRegex(draining.finish().text, "the drain of n1 was taken back")
+        self.assertRegex(draining.finish().text, "the drain of n1 was cancelled")
 
     def test_follow_a_change_of_the_store_in_the_data_folder(self) -> None:
         node = self.add_node()
@@ -158,7 +160,7 @@ class Waits(Story):
         (node.folder / "store-other.data" / "part").write_bytes(bytes(4096))
         self.begin("store wait other n1").until(r"\] has copied 4\.0 KiB of about ")
         waiting = self.begin("store wait sqlite n1")
-        waiting.until("does not answer")
+        waiting.until("does not respond")
         node.start()
         self.assertRegex(waiting.finish().text, "is ready, with the store sqlite")
 

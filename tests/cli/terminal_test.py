@@ -39,7 +39,7 @@ class EveryCommand(Story):
         yield Step("partitions", r"partition-7 +n\d")
         yield Step("lookup user:1", r"'user:1' is in partition-\d, epoch \d+\n.*\nprimary +n\d")
         yield Step("plugins", r"store +sqlite")
-        yield Step("stores", "no application has reported a store")
+        yield Step("stores", "no application store has registered")
         yield Step("settings", r"value_quota +64MiB")
         yield Step("upgrade", "feature level of the cluster")
         yield Step("reload", "the configuration has not changed")
@@ -66,7 +66,7 @@ class EveryCommand(Story):
         session = json.loads(ask(self.nodes[0].address, "POST", "/v1/sessions", {"name": POISON, "ttl": "1h"})[1])
         yield Step("sessions", re.escape(r"\x1b[2J\x0d\x0aFORGED\x07\x7f\u009b\u202e"))
         yield Step(f"session end {session['id']}", "has ended")
-        yield Step("locks resume", "locks are given again")
+        yield Step("locks resume", "locks are granted again")
         yield Step("lock job -- echo got --help", "^got --help\n$")
 
     def group_steps(self) -> Iterator[Step]:
@@ -89,11 +89,11 @@ class EveryCommand(Story):
         yield Step("sink list", r"picky +script +running")
         yield Step("sink show picky", r"DEAD LETTER.*\n\d+ +node_join +(just now|.* ago) +1")
         (self.folder / "picky").write_text("#!/bin/sh\n")
-        yield Step("sink send picky 1", "has got event 1 again")
+        yield Step("sink send picky 1", "has received event 1 again")
         yield Step("sink pause picky", "state paused")
-        yield Step("sink replay picky 0", "goes on after event 0")
+        yield Step("sink replay picky 0", "continues after event 0")
         yield Step("sink resume picky", "state running")
-        yield Step("sink reload picky", "was made anew")
+        yield Step("sink reload picky", "was reloaded")
         yield Step("sink skip picky", "clusterkit: ", 1)
 
     def access_steps(self) -> Iterator[Step]:
@@ -108,12 +108,12 @@ class EveryCommand(Story):
 
     def move_steps(self) -> Iterator[Step]:
         yield Step("rebalance settings max_moves=4", r"max_moves +4")
-        yield Step("rebalance --wait", "no rebalance is under way\nthe last one was completed")
+        yield Step("rebalance --wait", "no rebalance is in progress\nthe last one was completed")
         yield Step("rebalance plan", "nothing to move")
         yield Step("rebalance show", r"\d of \d partitions? moved")
         for action in ("pause", "resume", "cancel"):
-            yield Step("rebalance " + action, "no rebalance is under way", 1)
-        yield Step("check", r"ok  nodes +2 of 2 answer", -1)
+            yield Step("rebalance " + action, "no rebalance is in progress", 1)
+        yield Step("check", r"ok  nodes +2 of 2 respond", -1)
         yield Step("explain partition-1", "partition-1")
         yield Step("simulate --add n3", "n3")
         yield Step("owners partition-1", "n1")
@@ -144,7 +144,7 @@ class EveryCommand(Story):
         yield Step("new sink mail", "mail/CMakeLists.txt")
         yield Step("new store mine", "mine/CMakeLists.txt")
         yield Step("check-plugin", "FILE is missing", 2)
-        yield Step(f"help {odd}", "is no command", 2)
+        yield Step(f"help {odd}", "is not a command", 2)
         yield Step("version", r"^clusterkit [\d.]+\n$")
 
     def assert_text(self, line: str, output: bytes) -> None:

@@ -25,12 +25,12 @@ TEST(Commands, NoneHidesAnotherOne) {
 std::string outcomeOfLine(const std::string& line) { return outcomeOf(splitTrimmed(line, ' ')); }
 
 TEST(Commands, NameTheNearestWordForAWrongOne) {
-  EXPECT_EQ(outcomeOfLine("stauts"), "'stauts' is no command; did you mean status?");
-  EXPECT_EQ(outcomeOfLine("gruop lsit"), "'gruop lsit' is no command; did you mean group list?");
-  EXPECT_EQ(outcomeOfLine("kv gte a"), "'kv gte' is no command; did you mean kv get?");
-  EXPECT_EQ(outcomeOfLine("access clsoe"), "'access clsoe' is no command; did you mean access close?");
-  EXPECT_EQ(outcomeOfLine("export"), "'export' is no command; did you mean kv export?");
-  EXPECT_EQ(outcomeOfLine("xyzzy"), "'xyzzy' is no command; see clusterkit help");
+  EXPECT_EQ(outcomeOfLine("stauts"), "'stauts' is not a command; did you mean status?");
+  EXPECT_EQ(outcomeOfLine("gruop lsit"), "'gruop lsit' is not a command; did you mean group list?");
+  EXPECT_EQ(outcomeOfLine("kv gte a"), "'kv gte' is not a command; did you mean kv get?");
+  EXPECT_EQ(outcomeOfLine("access clsoe"), "'access clsoe' is not a command; did you mean access close?");
+  EXPECT_EQ(outcomeOfLine("export"), "'export' is not a command; did you mean kv export?");
+  EXPECT_EQ(outcomeOfLine("xyzzy"), "'xyzzy' is not a command; see clusterkit help");
   EXPECT_THAT(outcomeOfLine("kv take"), testing::HasSubstr("kv has get, put"));
   EXPECT_THAT(outcomeOfLine("drain n3 --dry-rn"), testing::HasSubstr("did you mean --dry-run?"));
   EXPECT_THAT(outcomeOfLine("nodes -format=json"), testing::HasSubstr("did you mean --json?"));
@@ -67,7 +67,7 @@ TEST(Commands, SayWhereTheTasksOfAWorkerAreNamed) {
 
 TEST(Commands, SayWhereAnOptionOfTheProgramBelongs) {
   EXPECT_EQ(outcomeOf({"status", "--token-file", "f"}),
-            "--token-file stands before the command: clusterkit --token-file FILE status");
+            "--token-file must come before the command: clusterkit --token-file FILE status");
   EXPECT_EQ(outcomeOf({"kv", "get", "--token-file"}), "kv get");
   EXPECT_THAT(outcomeOf({"token", "new", "--certificate"}), testing::StartsWith("NAME is missing"));
 }

@@ -13,7 +13,7 @@ using http::ErrorCode;
 using Reached = http::ClientError::Reached;
 
 const http::ClientError kRefused(Reached::No, "connection refused"),
-    kCut(Reached::Possibly, "no whole answer");
+    kCut(Reached::Possibly, "no complete response");
 
 http::ClientAnswer answerWith(ErrorCode code, Applied applied, std::string_view name = {}) {
   http::ClientAnswer answer{http::statusOf(code), {}, {}};

@@ -68,7 +68,7 @@ Poco::JSON::Object::Ptr DriverProcess::answer(std::chrono::milliseconds limit) {
         std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
     pollfd wait{socket_, POLLIN, 0};
     if (left <= 0ms || ::poll(&wait, 1, static_cast<int>(left.count())) == 0)
-      throw std::runtime_error("the driver does not answer");
+      throw std::runtime_error("the driver does not respond");
     char buffer[4096];
     const ssize_t count = ::read(socket_, buffer, sizeof buffer);
     if (count <= 0) throw std::runtime_error("the driver has ended; its errors stand above");

@@ -83,22 +83,22 @@ TEST(ConfigIni, AMarkBehindABlankAndOutsideOfQuotesMayBeginAComment) {
 
 TEST(ConfigIni, WhatIsNoIniIsRefusedWithItsLine) {
   EXPECT_EQ(iniError("[node]\nid\n"),
-            "c.ini:2: this line is no INI; allowed: [section], key = value, a comment after ; or #");
+            "c.ini:2: this line is not valid INI; allowed: [section], key = value, a comment after ; or #");
   EXPECT_EQ(iniError("[node\nid = 1\n"), "c.ini:1: '[node' has no closing ]");
-  EXPECT_EQ(iniError("[node] x\n"), "c.ini:1: '[node] x' has text behind the ]");
+  EXPECT_EQ(iniError("[node] x\n"), "c.ini:1: '[node] x' has text after the ]");
   EXPECT_EQ(iniError("[]\n"), "c.ini:1: a section without a name; allowed: [node], [sink.audit] and so on");
-  EXPECT_EQ(iniError("[sink.]\n"), "c.ini:1: '[sink.]' has no name behind the dot");
-  EXPECT_EQ(iniError("id = 1\n"), "c.ini:1: key 'id' stands before the first section");
-  EXPECT_EQ(iniError("[node]\n= 1\n"), "c.ini:2: [node] '' is no key; allowed: a-z, 0-9 and _");
-  EXPECT_EQ(iniError("[node]\na b = 1\n"), "c.ini:2: [node] 'a b' is no key; allowed: a-z, 0-9 and _");
+  EXPECT_EQ(iniError("[sink.]\n"), "c.ini:1: '[sink.]' has no name after the dot");
+  EXPECT_EQ(iniError("id = 1\n"), "c.ini:1: key 'id' comes before the first section");
+  EXPECT_EQ(iniError("[node]\n= 1\n"), "c.ini:2: [node] '' is not a key; allowed: a-z, 0-9 and _");
+  EXPECT_EQ(iniError("[node]\na b = 1\n"), "c.ini:2: [node] 'a b' is not a key; allowed: a-z, 0-9 and _");
 }
 
 TEST(ConfigIni, KeysAreLowerCaseAndThereOnce) {
-  EXPECT_EQ(iniError("[node]\nId = 1\n"), "c.ini:2: [node] 'Id' is no key, keys are lower-case: 'id'");
+  EXPECT_EQ(iniError("[node]\nId = 1\n"), "c.ini:2: [node] 'Id' is not a key, keys are lower-case: 'id'");
   EXPECT_EQ(iniError("[node]\nid = 1\n\nid = 1\n"),
-            "c.ini:4: [node] id: this key is there twice, first at c.ini:2");
+            "c.ini:4: [node] id: this key is given twice, first at c.ini:2");
   EXPECT_EQ(iniError("[node]\n[http]\n[node]\n"),
-            "c.ini:3: [node]: this section is there twice, first at c.ini:1");
+            "c.ini:3: [node]: this section is given twice, first at c.ini:1");
 }
 
 TEST(ConfigXml, GivesTheSameSectionsAsIni) {
@@ -130,7 +130,7 @@ TEST(ConfigXml, OnlyTheShapeOfAConfigurationIsTaken) {
   EXPECT_THAT(xmlError("<clusterkit><node/>\n<node/></clusterkit>"),
               HasSubstr("c.xml:2: [node]: this section"));
   EXPECT_THAT(xmlError("<clusterkit><node><id>1</id><id>2</id></node></clusterkit>"),
-              HasSubstr("this key is there"));
+              HasSubstr("this key is given"));
   EXPECT_THAT(xmlError("<clusterkit><node><Id>1</Id></node></clusterkit>"), HasSubstr("keys are lower-case"));
   EXPECT_THAT(xmlError("<clusterkit/>"), HasSubstr("there is no section"));
   EXPECT_THAT(xmlError("<clusterkit><?php x?><node/></clusterkit>"),
@@ -138,11 +138,11 @@ TEST(ConfigXml, OnlyTheShapeOfAConfigurationIsTaken) {
 }
 
 TEST(ConfigXml, MalformedTextIsRefusedWithItsLine) {
-  EXPECT_THAT(xmlError("<clusterkit>\n<node>\n</clusterkit>"), HasSubstr("c.xml:3: is no XML"));
-  EXPECT_THAT(xmlError("<clusterkit>\n<node>"), HasSubstr("is no XML"));
-  EXPECT_THAT(xmlError("[node]\nid = 1\n"), HasSubstr("c.xml:1: is no XML"));
+  EXPECT_THAT(xmlError("<clusterkit>\n<node>\n</clusterkit>"), HasSubstr("c.xml:3: is not valid XML"));
+  EXPECT_THAT(xmlError("<clusterkit>\n<node>"), HasSubstr("is not valid XML"));
+  EXPECT_THAT(xmlError("[node]\nid = 1\n"), HasSubstr("c.xml:1: is not valid XML"));
   EXPECT_THAT(xmlError("<clusterkit><node><id>&nbsp;</id></node></clusterkit>"), HasSubstr("c.xml:1: "));
-  EXPECT_THAT(xmlError("<clusterkit/><clusterkit/>"), HasSubstr("is no XML"));
+  EXPECT_THAT(xmlError("<clusterkit/><clusterkit/>"), HasSubstr("is not valid XML"));
 }
 
 TEST(ConfigXml, DocumentTypesAndEntitiesAreRefused) {
@@ -225,9 +225,9 @@ TEST_F(ConfigFile, FilesThatAreNoneAreRefused) {
   EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "none.ini", {}); }),
               HasSubstr("none.ini: cannot be opened: No such file"));
   fs::create_directory(folder_ / "folder.ini");
-  EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "folder.ini", {}); }), HasSubstr("is a folder"));
+  EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "folder.ini", {}); }), HasSubstr("is a directory"));
   ASSERT_EQ(::mkfifo((folder_ / "pipe.ini").c_str(), 0600), 0);
-  EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "pipe.ini", {}); }), HasSubstr("is no regular file"));
+  EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "pipe.ini", {}); }), HasSubstr("is not a regular file"));
 }
 
 TEST_F(ConfigFile, ByteOrderMarkAndLargestFileAreTaken) {

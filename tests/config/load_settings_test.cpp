@@ -171,7 +171,7 @@ TEST_F(LoadSettings, WrongOverridesNameTheirSource) {
   EXPECT_THAT(
       errorOf({}, {{"CLUSTERKIT_NODE_IDD", "x"}}),
       HasSubstr("environment CLUSTERKIT_NODE_IDD: [node] idd = 'x': unknown key, did you mean 'id'?"));
-  EXPECT_THAT(errorOf({"health.interval=9"}), HasSubstr("--set: [health] interval = '9': is no duration"));
+  EXPECT_THAT(errorOf({"health.interval=9"}), HasSubstr("--set: [health] interval = '9': is not a duration"));
   EXPECT_THAT(errorOf({"helth.interval=9s"}),
               HasSubstr("--set: [helth]: unknown section, did you mean 'health'?"));
   EXPECT_THAT(errorOf({"node.id"}), HasSubstr("--set 'node.id': allowed: --set section.key=value"));

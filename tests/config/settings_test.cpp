@@ -40,7 +40,7 @@ TEST(Settings, TwoKeysAreEnoughAndTheRestHasDefaults) {
   EXPECT_EQ(s.node.weight, 1u);
   EXPECT_EQ(toString(s.http.listen), "127.0.0.1:8080");
   EXPECT_FALSE(s.http.advertise);
-  EXPECT_EQ(s.http.maxBodySize, 2u << 20);
+  EXPECT_EQ(s.http.maxBodySize, 64u << 20);
   EXPECT_EQ(s.http.requestTimeout, 10s);
   EXPECT_EQ(s.cluster.name, "clusterkit");
   EXPECT_TRUE(s.cluster.seeds.empty());
@@ -156,39 +156,41 @@ TEST_P(BadValues, GivesOneLineWithFileLineKeyValueAndWhatIsAllowed) {
 INSTANTIATE_TEST_SUITE_P(
     Each, BadValues,
     testing::Values(
-        BadValue{"node", "id = ", "is no node id; allowed: 1 to 128 letters"},
-        BadValue{"node", "id = ../etc", "is no node id"}, BadValue{"node", "id = .hidden", "is no node id"},
-        BadValue{"node", "id = a b", "is no node id"},
+        BadValue{"node", "id = ", "is not a node id; allowed: 1 to 128 letters"},
+        BadValue{"node", "id = ../etc", "is not a node id"},
+        BadValue{"node", "id = .hidden", "is not a node id"},
+        BadValue{"node", "id = a b", "is not a node id"},
         BadValue{"node", "weight = -1", "is out of range; allowed: a whole number, 0 to 1000000"},
-        BadValue{"node", "weight = 1.5", "is no number"},
+        BadValue{"node", "weight = 1.5", "is not a number"},
         BadValue{"node", "data_dir = ", "is empty; allowed: a path"},
         BadValue{"node", "leave_on_stop = maybe", "is neither true nor false; allowed: true or false"},
-        BadValue{"http", "listen = 8080", "is no address; allowed: host:port"},
-        BadValue{"http", "listen = localhost:99999", "is no address"},
-        BadValue{"http", "listen = 1.2.3:80", "is no address"},
-        BadValue{"http", "listen = ::1:80", "is no address"},
+        BadValue{"http", "listen = 8080", "is not an address; allowed: host:port"},
+        BadValue{"http", "listen = localhost:99999", "is not an address"},
+        BadValue{"http", "listen = 1.2.3:80", "is not an address"},
+        BadValue{"http", "listen = ::1:80", "is not an address"},
         BadValue{"http", "listen = 0.0.0.0:80", "'advertise' must say"},
         BadValue{"http", "advertise = 0.0.0.0:80", "cannot be reached by others"},
         BadValue{"http", "advertise = a:0", "cannot be reached by others"},
         BadValue{"http", "ip_format = :8080", "allowed: one of address, port"},
-        BadValue{"http", "max_body_size = 1", "is no size"},
+        BadValue{"http", "max_body_size = 1", "is not a size"},
         BadValue{"http", "max_body_size = 1B", "is out of range; allowed: a size with unit"},
-        BadValue{"http", "idle_timeout = 5", "is no duration; allowed: a duration with unit"},
+        BadValue{"http", "idle_timeout = 5", "is not a duration; allowed: a duration with unit"},
         BadValue{"http", "tls_certificate = n1.pem", "has no tls_key beside it"},
         BadValue{"http", "tls_key = n1.key", "has no tls_certificate beside it"},
         BadValue{"http", "tls_clients = some", "allowed: one of none, optional, required"},
         BadValue{"http", "tls_clients = required", "needs tls_certificate, tls_key and tls_authorities"},
         BadValue{"cluster", "seeds = a:1,,b:1", "has an empty list item"},
-        BadValue{"cluster", "seeds = a", "'a' is no address"},
+        BadValue{"cluster", "seeds = a", "'a' is not an address"},
         BadValue{"cluster", "partition_count = 0", "1 to 4096"},
         BadValue{"cluster", "replication_factor = 17", "1 to 16"},
         BadValue{"cluster", "max_voters = 4", "is even; allowed: an odd number"},
-        BadValue{"cluster", "name = ", "is empty"}, BadValue{"plugins", "store = SQLite", "is no plugin id"},
-        BadValue{"plugins", "allow = sha256:12", "is no hash; allowed: sha256:"},
+        BadValue{"cluster", "name = ", "is empty"},
+        BadValue{"plugins", "store = SQLite", "is not a plugin id"},
+        BadValue{"plugins", "allow = sha256:12", "is not a hash; allowed: sha256:"},
         BadValue{"health", "interval = 1ms", "10ms to 1h"}, BadValue{"health", "threshold = 0", "1 to 100"},
         BadValue{"rebalance", "strategy = random", "allowed: one of balanced, rendezvous-md5"},
-        BadValue{"rebalance", "delay = -1s", "is no duration"},
-        BadValue{"rebalance", "max_moves = 99999999999999999999", "is no number"},
+        BadValue{"rebalance", "delay = -1s", "is not a duration"},
+        BadValue{"rebalance", "max_moves = 99999999999999999999", "is not a number"},
         BadValue{"events", "retain = 1", "100 to 1000000"}, BadValue{"log", "file = ", "is empty"},
         BadValue{"log", "format = xml", "allowed: one of text, json"}));
 
@@ -197,10 +199,11 @@ TEST(Settings, RulesAcrossKeysOfSinksAndServicesHold) {
   EXPECT_THAT(errorOf(sink + "concurrency = 51\n"), HasSubstr("1 to 50"));
   EXPECT_THAT(errorOf(sink + "backoff = 2m\n"), HasSubstr("max_backoff = '1m': is shorter than 'backoff'"));
   EXPECT_THAT(errorOf(sink + "isolation = jail\n"), HasSubstr("allowed: one of inline, process"));
-  EXPECT_THAT(errorOf(kBase + "[sink.a]\nplugin = /x.so\n"), HasSubstr("is no plugin id"));
+  EXPECT_THAT(errorOf(kBase + "[sink.a]\nplugin = /x.so\n"), HasSubstr("is not a plugin id"));
   EXPECT_THAT(errorOf(kBase + "[service.a]\naddress = a:80\ncheck = icmp\n"),
-              HasSubstr("is no check; allowed: none"));
-  EXPECT_THAT(errorOf(kBase + "[service.a]\naddress = a:80\ncheck = http://a:x\n"), HasSubstr("is no check"));
+              HasSubstr("is not a check; allowed: none"));
+  EXPECT_THAT(errorOf(kBase + "[service.a]\naddress = a:80\ncheck = http://a:x\n"),
+              HasSubstr("is not a check"));
   EXPECT_THAT(errorOf(kBase + "[service.a]\naddress = a:0\n"), HasSubstr("cannot be reached"));
 }
 
@@ -348,7 +351,7 @@ TEST(Settings, RecursorsAreIpAddressesWithPort53UnlessAnotherIsGiven) {
   EXPECT_THAT(settingsOf(kBase + "[dns]\nrecursors = 10.0.0.53, fd00::53, [fd00::1]:5353\n").dns.recursors,
               ElementsAre(Address{"10.0.0.53", 53}, Address{"fd00::53", 53}, Address{"fd00::1", 5353}));
   for (const char* bad : {"resolver.example", "0.0.0.0", "10.0.0.53:0"})
-    EXPECT_THAT(errorOf(kBase + "[dns]\nrecursors = " + bad + "\n"), HasSubstr("is no resolver"));
+    EXPECT_THAT(errorOf(kBase + "[dns]\nrecursors = " + bad + "\n"), HasSubstr("is not a resolver"));
 }
 
 }  // namespace

@@ -229,7 +229,7 @@ TEST(Reads, S095_IsolatedFollowerKnowsItsAppliedIndexAndThatItHearsNoLeader) {
   EXPECT_EQ(cluster.node(alone).status().appliedIndex, applied);
   EXPECT_EQ(cluster.node(alone).status().leader, MemberId{}) << "so the age of the state is not bounded";
   const Handle read = cluster.barrier(alone);
-  EXPECT_EQ(cluster.await(read), OutcomeCode::Timeout) << "a linearizable read has no answer here";
+  EXPECT_EQ(cluster.await(read), OutcomeCode::Timeout) << "a linearizable read has no response here";
 }
 
 TEST(Reads, FollowerWhoseQuestionWasRefusedAsksAgainAtABoundedRate) {

@@ -51,7 +51,7 @@ TEST(FirstPolicy, BelowItsLevelSafeIsAcknowledged) {
   upgradeAtOnce(sim);
   sim.apply(RaiseLevel{1});
   sim.run(seconds(1));
-  EXPECT_FALSE(sim.state().rebalancePolicy) << "the mode cannot change while a rebalance is under way";
+  EXPECT_FALSE(sim.state().rebalancePolicy) << "the mode cannot change while a rebalance is in progress";
   sim.apply(ControlRebalance{{}, ControlRebalance::Action::Cancel});
   sim.run(seconds(1));
   EXPECT_TRUE(isSafe(sim.state()));

@@ -117,12 +117,12 @@ TEST_F(OutsideQuorum, LeadershipGoesToAnyNodeThatAnswersAndStays) {
   die(2);
   ASSERT_TRUE(sim.apply(DrainNode{MemberId(3)}).applied());
   EXPECT_EQ(sim.controller.whyNotTransfer(MemberId(1)), "node node-1 leads already");
-  EXPECT_EQ(sim.controller.whyNotTransfer(MemberId(2)), "node node-2 does not answer");
+  EXPECT_EQ(sim.controller.whyNotTransfer(MemberId(2)), "node node-2 does not respond");
   EXPECT_EQ(sim.controller.whyNotTransfer(MemberId(3)), "node node-3 is drained");
   EXPECT_EQ(sim.controller.whyNotTransfer(MemberId(4)), "");
   EXPECT_EQ(sim.controller.whyNotTransfer(MemberId()), "");
   die(4);
-  EXPECT_EQ(sim.controller.whyNotTransfer(MemberId()), "no other node answers and stays in the cluster");
+  EXPECT_EQ(sim.controller.whyNotTransfer(MemberId()), "no other node is up and stays in the cluster");
 }
 
 TEST_F(OutsideQuorum, ALeaderThatIsDrainedHandsOver) {

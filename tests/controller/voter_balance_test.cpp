@@ -90,7 +90,7 @@ TEST(VoterBalance, ADeadVoterKeepsItsVoteWhileTheLearnerThatIsToTakeItDoesNotAns
   for (ConsensusMember& member : cluster.sim.consensus.members)
     if (member.member == learner) member.contact = Contact::Silent;
   EXPECT_EQ(cluster.next().kind, Kind::None);
-  EXPECT_THAT(cluster.next().reason, HasSubstr("does not answer"));
+  EXPECT_THAT(cluster.next().reason, HasSubstr("does not respond"));
   for (ConsensusMember& member : cluster.sim.consensus.members)
     if (member.member == learner) member.contact = Contact::Heard;
   EXPECT_EQ(cluster.next().kind, Kind::Promote);
@@ -114,7 +114,7 @@ TEST(VoterBalance, AnHeirThatIsHeardAgainGetsTheVoteAtOnce) {
   cluster.sim.kill(victim);
   cluster.sim.run(seconds(4));
   ASSERT_TRUE(cluster.sim.voterChanges.empty());
-  ASSERT_THAT(cluster.sim.controller.voterReason(), HasSubstr("does not answer"));
+  ASSERT_THAT(cluster.sim.controller.voterReason(), HasSubstr("does not respond"));
   heirIs(Contact::Heard);
   cluster.sim.run(seconds(1));
   ASSERT_FALSE(cluster.sim.voterChanges.empty());

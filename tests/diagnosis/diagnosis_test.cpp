@@ -46,7 +46,7 @@ class Diagnosis : public testing::Test {
   }
   void stop(int number) {
     node(number).status = "down";
-    node(number).silence = node(number).address + " does not answer: connection refused";
+    node(number).silence = node(number).address + " does not respond: connection refused";
     node(number).disk = {};
     node(number).clock = {};
   }
@@ -61,11 +61,11 @@ TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
     EXPECT_THAT(subject.findings, IsEmpty()) << subject.name;
   }
   EXPECT_EQ(screen,
-            "nodes: 3 of 3 answer\n"
+            "nodes: 3 of 3 respond\n"
             "leader: n1, term 2\n"
-            "voters: 3 of 3 answer, 1 may fail\n"
+            "voters: 3 of 3 respond, 1 may fail\n"
             "lag: no node is behind\n"
-            "disks: least room at n1, 40 GiB of 50 GiB free\n"
+            "disks: least space on n1, 40 GiB of 50 GiB free\n"
             "clocks: agree\n"
             "sinks: none\n"
             "partitions: 64 with 3 copies each\n"
@@ -78,28 +78,27 @@ TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {
   cluster_.withFewCopies = 64;
   EXPECT_THAT(
       of("partitions").findings,
-      ElementsAre(HasSubstr("too few live copies: make service kv well again"), HasSubstr("fails at n1")));
+      ElementsAre(HasSubstr("too few live copies: make service kv healthy again"), HasSubstr("fails at n1")));
 }
 
 TEST_F(Diagnosis, ADeadNodeIsToBeStartedOrReplaced) {
   stop(2);
   cluster_.withFewCopies = 40;
   EXPECT_THAT(of("nodes").findings,
-              ElementsAre("n2 is down: start it again, or replace it (docs/operations.md)"));
+              ElementsAre("n2 is down: restart it, or replace it (docs/operate/manage.md)"));
   EXPECT_THAT(of("voters").findings,
-              ElementsAre(HasSubstr("n2 does not answer: no other voter may fail until")));
+              ElementsAre(HasSubstr("n2 does not respond: no other voter may fail until")));
   EXPECT_THAT(
       of("partitions").findings,
       ElementsAre(HasSubstr("40 partitions with too few live copies: start the nodes that are down")));
   EXPECT_THAT(of("lag").findings, IsEmpty()) << "said once";
   stop(3);
-  EXPECT_THAT(of("voters").findings, ElementsAre(HasSubstr("n2, n3 do not answer: there is no majority")));
+  EXPECT_THAT(of("voters").findings, ElementsAre(HasSubstr("n2, n3 do not respond: there is no quorum")));
 }
 
 TEST_F(Diagnosis, ANodeThatNobodyReachesByHttpIsNamedWithItsAddress) {
-  node(3).silence = "n3:8080 does not answer: timed out";
-  EXPECT_THAT(of("nodes").findings,
-              ElementsAre(HasSubstr("n3: n3:8080 does not answer: timed out; look at")));
+  node(3).silence = "n3:8080 does not respond: timed out";
+  EXPECT_THAT(of("nodes").findings, ElementsAre(HasSubstr("n3: n3:8080 does not respond: timed out; check")));
   node(3).status = "left";
   EXPECT_THAT(of("nodes").findings, IsEmpty()) << "it was drained";
 }
@@ -112,7 +111,7 @@ TEST_F(Diagnosis, WhatANodeSaysOfItselfIsPassedOn) {
 
 TEST_F(Diagnosis, WithoutALeaderThePageForALostMajorityIsNamed) {
   cluster_.leader.clear();
-  EXPECT_THAT(of("leader").findings, ElementsAre(HasSubstr("docs/recover.md")));
+  EXPECT_THAT(of("leader").findings, ElementsAre(HasSubstr("docs/operate/recovery.md")));
 }
 
 TEST_F(Diagnosis, ANodeFarBehindIsAFindingAndAFewEntriesAreNot) {
@@ -126,7 +125,7 @@ TEST_F(Diagnosis, ANodeFarBehindIsAFindingAndAFewEntriesAreNot) {
 TEST_F(Diagnosis, DisksWithLittleRoomAreNamed) {
   node(2).disk->free = kGiB / 2;
   node(3).disk->full = true;
-  EXPECT_THAT(of("disks").findings, ElementsAre(HasSubstr("n2 has 512 MiB of 50 GiB free: make room"),
+  EXPECT_THAT(of("disks").findings, ElementsAre(HasSubstr("n2 has 512 MiB of 50 GiB free: free up space"),
                                                 HasSubstr("the disk of n3 is full, and writes wait")));
   node(3).disk = node(2).disk = DiskAnswer{kGiB / 2, kGiB, false};
   EXPECT_THAT(of("disks").findings, IsEmpty()) << "a small disk, half empty";
@@ -159,7 +158,7 @@ TEST_F(Diagnosis, ASinkThatRepeatsOneEventIsNamedFromTheFifthAttemptOn) {
 
 TEST_F(Diagnosis, PartitionsSayWhatHelps) {
   cluster_.withFewCopies = 1;
-  EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("the cluster makes them by itself")));
+  EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("the cluster creates them automatically")));
   cluster_.rebalance = "paused";
   EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("clusterkit rebalance resume")));
   cluster_.replicationFactor = 5;
@@ -172,7 +171,7 @@ TEST_F(Diagnosis, AnUpgradeIsToBeFinished) {
   cluster_.newestLevel = 2;
   cluster_.notUpgraded = {"n3"};
   EXPECT_THAT(of("versions").findings,
-              ElementsAre(HasSubstr("n3 not upgraded yet: go on with docs/upgrade.md")));
+              ElementsAre(HasSubstr("n3 not upgraded yet: continue with docs/operate/upgrade.md")));
   cluster_.notUpgraded.clear();
   EXPECT_THAT(of("versions").findings, ElementsAre(HasSubstr("clusterkit upgrade finish")));
 }
@@ -223,7 +222,7 @@ TEST_F(DiagnosisOnAnEngine, OneSurvivorIsNoLossOfAMajority) {
     node(number).engine.reset();
   }
   EXPECT_EQ(of("engine").summary, "etcd serves 1 of 1 node, a write is on 2 disks, 1 GiB of 2 GiB used");
-  EXPECT_THAT(screen(), testing::Not(HasSubstr("nothing can be written")));
+  EXPECT_THAT(screen(), testing::Not(HasSubstr("writes are refused")));
   cluster_.leader.clear();
   for (const char* word : {"voter", "majority", "recover"})
     EXPECT_THAT(screen(), testing::Not(HasSubstr(word)));

@@ -14,11 +14,11 @@ TEST(QuotaDiagnosis, NamesEachThatIsAlmostUsedUpAndWhatRaisesIt) {
   cluster.quotas.push_back({"tokens", "", 801, 1000});
   const Subject quotas = diagnose(cluster).back();
   EXPECT_EQ(quotas.summary, "2 almost used up");
-  EXPECT_THAT(
-      quotas.findings,
-      testing::ElementsAre("services take 3 MiB of 1 MiB, and more than that is refused: remove what nobody "
-                           "needs, or raise service_quota by clusterkit settings (docs/limits.md)",
-                           testing::EndsWith("remove what nobody needs (docs/limits.md)")));
+  EXPECT_THAT(quotas.findings,
+              testing::ElementsAre(
+                  "services take 3 MiB of 1 MiB, and writes beyond that are refused: remove unused entries, "
+                  "or raise service_quota with clusterkit settings (docs/reference/limits.md)",
+                  testing::EndsWith("remove unused entries (docs/reference/limits.md)")));
 }
 
 }  // namespace

@@ -64,7 +64,7 @@ TEST_F(QueryNames, TakeTheExactNameThenTheLongestTemplate) {
   EXPECT_EQ(hostsOf("WEB"), "78");
   EXPECT_EQ(hostsOf("web-us"), "8");
   EXPECT_EQ(hostsOf("web-u"), "7");
-  EXPECT_EQ(ask("2.query.consul").code, Code::NoSuchName) << "a template has no answer for its id";
+  EXPECT_EQ(ask("2.query.consul").code, Code::NoSuchName) << "a template has no response for its id";
 }
 
 TEST_F(QueryNames, FailForATemplateThatThisNodeCannotRead) {

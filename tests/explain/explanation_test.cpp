@@ -29,7 +29,7 @@ TEST(Explain, AClusterAtRestWaitsForNothing) {
   const ClusterSim sim(newestOptions(), 4);
   EXPECT_THAT(why(sim, firstLedBy(sim, 2)),
               AllOf(HasSubstr("node-2 became its primary in the rebalance that gives"),
-                    HasSubstr("node-2 has the weight 1 of 4"), Not(HasSubstr("waits"))));
+                    HasSubstr("node-2 has weight 1 of 4"), Not(HasSubstr("waits"))));
   EXPECT_THAT(whyNode(sim, 4), AllOf(HasSubstr("copies of 16 of 32 partitions, and is the primary of 8"),
                                      HasSubstr("is a learner"), HasSubstr("4 nodes with max_voters=5 have 3"),
                                      Not(HasSubstr("waits"))));
@@ -40,12 +40,12 @@ TEST(Explain, TellsTheFailoverAndWhenTheGraceEnds) {
   const PartitionId partition = firstLedBy(sim, 2);
   sim.kill(2);
   sim.runUntil([&] { return sim.node(2).status == NodeStatus::Suspect; }, seconds(5));
-  EXPECT_THAT(why(sim, partition), HasSubstr("node-2 does not answer the leader"));
+  EXPECT_THAT(why(sim, partition), HasSubstr("node-2 does not respond to the leader"));
   sim.runUntil([&] { return sim.node(2).status == NodeStatus::Down; }, seconds(5));
   sim.run(seconds(3));
   EXPECT_THAT(why(sim, partition),
               AllOf(HasSubstr("1 of 2 live copies"), HasSubstr("by a failover from node-2"),
-                    HasSubstr("grace time of 10s, which ends in about 7s")));
+                    HasSubstr("grace period of 10s, which ends in about 7s")));
   EXPECT_EQ(explainPartition(situationIn(sim), partition).waiting.at(0).since, sim.node(2).absentSince);
   sim.run(milliseconds(7500));
   EXPECT_THAT(why(sim, partition), AllOf(HasSubstr("node-2 lost its copy"), Not(HasSubstr("waits"))));
@@ -59,7 +59,7 @@ TEST(Explain, TellsWhenPrimariesGoBack) {
   EXPECT_THAT(whyNode(sim, 2), HasSubstr("even_after is off"));
   sim.apply(SetRebalancePolicy{{.evenAfter = seconds(30)}});
   sim.run(seconds(9));
-  EXPECT_THAT(whyNode(sim, 2), HasSubstr("up and whole for 30s (even_after), at the earliest in about 2"));
+  EXPECT_THAT(whyNode(sim, 2), HasSubstr("up and in sync for 30s (even_after), at the earliest in about 2"));
   sim.run(seconds(19));
   EXPECT_EQ(sim.primariesOf(2), 0U);
   sim.run(seconds(2));
@@ -78,9 +78,9 @@ TEST(Explain, FollowsARebalanceThatIsPlannedThrottledPausedAndCancelled) {
   const PartitionId running = sim.state().handoffs.first()->value.partition,
                     pending = sim.state().pendingMoves.first()->value.partition;
   EXPECT_THAT(why(sim, running),
-              HasSubstr("until node-3 has reported the data, or handoff_timeout ends in about 5m"));
+              HasSubstr("until node-3 has reported the data, or handoff_timeout expires in about 5m"));
   EXPECT_THAT(why(sim, pending), HasSubstr("at most 8 moves at a time"));
-  EXPECT_THAT(whyNode(sim, 3), HasSubstr("has not reported a whole copy"));
+  EXPECT_THAT(whyNode(sim, 3), HasSubstr("has not reported a complete copy"));
   sim.apply(ControlRebalance{{}, ControlRebalance::Action::Pause});
   EXPECT_THAT(why(sim, pending), HasSubstr("is paused. => clusterkit rebalance resume"));
   EXPECT_EQ(explainPartition(situationIn(sim), pending).waiting.at(0).since, sim.nowPair().wall);
@@ -109,7 +109,7 @@ TEST(Explain, AnnouncesTheRebalanceThatADrainOrASettingBeginsAfterACancellation)
 TEST(Explain, NamesTheStoreThatASafePartitionWaitsFor) {
   ClusterSim sim(newestOptions(HandoffMode::Safe), 3);
   EXPECT_THAT(why(sim, sim.state().handoffs.first()->value.partition),
-              HasSubstr("counts only when its store reports a whole copy"));
+              HasSubstr("takes over only when its application store reports a complete copy"));
   runAndCopy(sim, seconds(5));
   sim.join(4);
   sim.join(5);
@@ -118,8 +118,9 @@ TEST(Explain, NamesTheStoreThatASafePartitionWaitsFor) {
   const PartitionId partition = firstLedBy(sim, 2);
   sim.kill(2);
   sim.run(seconds(20));
-  EXPECT_THAT(why(sim, partition), AllOf(HasSubstr("is offline"), HasSubstr("waits for the store of node-2"),
-                                         HasSubstr("--lose-writes")));
+  EXPECT_THAT(why(sim, partition),
+              AllOf(HasSubstr("is offline"), HasSubstr("waits for the application store of node-2"),
+                    HasSubstr("--lose-writes")));
   EXPECT_THAT(whyNode(sim, 2), HasSubstr("Only node-2 has all writes"));
 }
 
@@ -147,7 +148,7 @@ TEST(Explain, SaysWhatIsNotKnown) {
   explain::Situation situation = situationIn(ClusterSim({}, 2));
   situation.membership.leader = {};
   EXPECT_THAT(allWords(explainPartition(situation, PartitionId(0))),
-              AllOf(HasSubstr("begins at feature level 2"), HasSubstr("knows no leader")));
+              AllOf(HasSubstr("needs feature level 2"), HasSubstr("knows no leader")));
 }
 
 class ExplainGrant : public testing::Test {
@@ -191,8 +192,8 @@ TEST_F(ExplainGrant, FollowsAPartitionFromWorkerToWorker) {
   EXPECT_THAT(words(), AllOf(HasSubstr("held by the worker ann"), HasSubstr("ann holds 1 of 2"),
                              Not(HasSubstr("waits"))));
   give("bob", true);
-  EXPECT_THAT(words(), AllOf(HasSubstr("is to release it for bob"), HasSubstr("even out the loads"),
-                             HasSubstr("release_timeout=1m")));
+  EXPECT_THAT(words(), AllOf(HasSubstr("has been told to release it for bob"),
+                             HasSubstr("even out the loads"), HasSubstr("release_timeout=1m")));
   sim_.apply(EndWorker{"mail", "ann", "1"});
   EXPECT_THAT(words(),
               AllOf(HasSubstr("held by the worker bob"), HasSubstr("by the loads that workers report")));

@@ -34,7 +34,7 @@ TEST(Founding, IsTheFirstAddressesTaskOnly) {
   EXPECT_EQ(founderAmong(kSeeds), "a:1");
   const std::vector<SeedAnswer> all = {emptyAt("b:1"), emptyAt("a:1"), emptyAt("c:1")};
   EXPECT_EQ(waitsFor("a:1", all), "nothing");
-  EXPECT_THAT(waitsFor("b:1", all), HasSubstr("a:1, the first of the seeds, has to found the cluster"));
+  EXPECT_THAT(waitsFor("b:1", all), HasSubstr("a:1, the first of the seeds, has to bootstrap the cluster"));
   EXPECT_THAT(waitsFor("c:1", all), HasSubstr("a:1"));
 }
 

@@ -82,7 +82,7 @@ class Reports(WithFolder):
     def test_a_file_that_is_no_plugin_fails_the_first_rule(self) -> None:
         ended = run(__file__)
         self.assertEqual(ended.returncode, 1)
-        self.assertIn("FAILED   101 entry: the file is no ELF file", ended.stdout)
+        self.assertIn("FAILED   101 entry: the file is not an ELF file", ended.stdout)
 
     def test_no_rule_passes_when_the_file_does_not_load(self) -> None:
         self.assertRegex(ANY.run("other-version").stdout, r"\n0 passed, 1 failed, \d+ skipped\n$")
@@ -113,18 +113,18 @@ class Arguments(WithFolder):
             (["--rule", "store-kil"], "did you mean 'store-kill'?"),
             (["--rule", "301"], "--rule transport-messages is for another kind than clusterkit.store/1"),
             (["--seed", "x"], "--seed 'x'; allowed: a whole number"),
-            (["--seed", "1", "--seed", "2"], "--seed is there twice"),
+            (["--seed", "1", "--seed", "2"], "--seed is given twice"),
             (["--timeout", "5"], "--timeout '5'; allowed: a duration with unit"),
             (["--set", "novalue"], "allowed: KEY=VALUE"),
             (["--set", "9:key=value"], "with a node from 1 to 4"),
             (["--set", "sync_dely=1s"], "unknown key, did you mean 'sync_delay'?"),
-            (["--set", "sync_delay=long"], "sync_delay = 'long': is no duration"),
+            (["--set", "sync_delay=long"], "sync_delay = 'long': is not a duration"),
             (["--set", "3:sync_dely=1s", "--rule", "options"], "unknown key"),
             (["--wrong-key", "a=b"], "--wrong-key is for a transport"),
             (["--component", "disk"], "--component 'disk'; allowed: memory"),
             (["--junit", str(self.folder / "no/report.xml")], "cannot be written"),
             (["--list"], "--list takes no file"),
-            (["--fast"], "'--fast' is no option"),
+            (["--fast"], "'--fast' is not an option"),
         ]:
             with self.subTest(arguments=arguments):
                 self.expect_refused(run(of_tree("store-memory"), *arguments), reason)
@@ -135,7 +135,7 @@ class Arguments(WithFolder):
         ended = run(of_tree("hooks-webhook"), "--json")
         self.expect_refused(ended, "webhook cannot be checked: --set: [sink.check] key 'url' is missing")
         self.assertEqual(rules_of(ended.stdout)["sink-answers"]["result"], "skipped")
-        self.expect_refused(ANY.run("never-starts"), "create answered CK_CONFLICT (the name is taken)")
+        self.expect_refused(ANY.run("never-starts"), "create returned CK_CONFLICT (the name is taken)")
         self.expect_refused(ANY.run("never-starts", "--lenient"), "cannot be checked", 77)
 
     def test_a_required_path_is_a_file_of_the_kit(self) -> None:

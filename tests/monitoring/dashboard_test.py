@@ -38,7 +38,7 @@ def expect_answers(queries):
     end = time.monotonic() + PATIENCE
     while queries := [query for query in queries if not has_numbers(query)]:
         if time.monotonic() > end:
-            raise AssertionError("without an answer:\n" + "\n".join(queries))
+            raise AssertionError("without a response:\n" + "\n".join(queries))
         time.sleep(0.2)
 
 

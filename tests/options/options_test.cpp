@@ -100,12 +100,12 @@ TEST(Options, EachFaultIsOneLineWithOriginKeyValueAndWhatIsAllowed) {
   EXPECT_EQ(errorOf({{"path", "/p"}, {"count", "11"}}),
             "c.ini:3: [sink.audit] count = '11': is out of range; allowed: a whole number, 1 to 10");
   EXPECT_EQ(errorOf({{"path", "/p"}, {"count", "many"}}),
-            "c.ini:3: [sink.audit] count = 'many': is no number; allowed: a whole number, 1 to 10");
+            "c.ini:3: [sink.audit] count = 'many': is not a number; allowed: a whole number, 1 to 10");
   EXPECT_EQ(errorOf({{"path", "/p"}, {"wait", "2"}}),
-            "c.ini:3: [sink.audit] wait = '2': is no duration; allowed: a duration with unit (ns, us, ms, s, "
-            "m, h, d), "
-            "1ms to 1m");
-  EXPECT_THAT(errorOf({{"path", "/p"}, {"room", "-1B"}}), HasSubstr("is no size; allowed: a size with unit"));
+            "c.ini:3: [sink.audit] wait = '2': is not a duration; allowed: a duration with unit (ns, us, ms, "
+            "s, m, h, d), 1ms to 1m");
+  EXPECT_THAT(errorOf({{"path", "/p"}, {"room", "-1B"}}),
+              HasSubstr("is not a size; allowed: a size with unit"));
   EXPECT_THAT(errorOf({{"path", "/p"}, {"loud", "maybe"}}), HasSubstr("is neither true nor false"));
   EXPECT_EQ(
       errorOf({{"path", "/p"}, {"mode", "saef"}}),
@@ -115,8 +115,8 @@ TEST(Options, EachFaultIsOneLineWithOriginKeyValueAndWhatIsAllowed) {
   EXPECT_THAT(errorOf({{"path", "/p"}, {"args", "\"a\" b"}}),
               HasSubstr("between a closing quote and the next comma"));
   EXPECT_EQ(errorOf({}),
-            "c.ini:1: [sink.audit] key 'path' is missing (Where it goes); allowed: a path, relative to "
-            "the folder of the config file");
+            "c.ini:1: [sink.audit] key 'path' is missing (Where it goes); allowed: a path, relative to the "
+            "directory of the config file");
   EXPECT_THAT(errorOf({{"path", "/p"}, {"count", "1\n2"}}), HasSubstr("count = '1\\x0a2'"));
 }
 
@@ -164,8 +164,11 @@ TEST_F(SecretFiles, AFileThatHoldsNoSecretIsRefused) {
   EXPECT_THAT(errorOf([&] {
                 from({{"path", "/p"}, {"key_file", "none"}});
               }),
-              HasSubstr("is no regular file"));
-  EXPECT_THAT(errorOf([&] { from({{"path", "/p"}, {"key_file", "."}}); }), HasSubstr("is no regular file"));
+              HasSubstr("is not a regular file"));
+  EXPECT_THAT(errorOf([&] {
+                from({{"path", "/p"}, {"key_file", "."}});
+              }),
+              HasSubstr("is not a regular file"));
   folder_.write("empty", "\n");
   EXPECT_THAT(errorOf([&] { from({{"path", "/p"}, {"key_file", "empty"}}); }), HasSubstr("is empty"));
   folder_.write("large", std::string(65 * 1024, 'x'));

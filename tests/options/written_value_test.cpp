@@ -70,9 +70,8 @@ TEST_F(WrittenPath, QuotesAndACommentAreNoPartOfIt) {
 
 TEST_F(WrittenPath, WhatMayBePartOfTheNameIsRefusedWithBothWaysToWriteIt) {
   EXPECT_EQ(refusal("disk", " #2"),
-            "may have a comment behind the path; allowed: \"disk #2\" for the whole name, or a blank after "
-            "the ; or "
-            "# of a comment");
+            "may have a comment after the path; allowed: \"disk #2\" for the full name, or a space after the "
+            "; or # of a comment");
   EXPECT_EQ(meant("\"disk #2\""), "disk #2");
   EXPECT_THAT(refusal("\"ssd"), HasSubstr("has a quote that does not end with the value"));
 }

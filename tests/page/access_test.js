@@ -35,7 +35,7 @@ stories('Access', {
     for (const place of Object.values(places)) {
       await visit(page, place);
       assert.equal(await page.getByRole('button', { name: CHANGES }).count(), 0, place);
-      assert.doesNotMatch(await page.locator('main').innerText(), /lacks the rule/, place);
+      assert.doesNotMatch(await page.locator('main').innerText(), /lacks the permission/, place);
     }
     const secret = token.split('.').at(-1);
     assert.deepEqual([...urls, page.url()].filter((url) => url.includes(secret)), []);
@@ -64,11 +64,11 @@ stories('Access', {
     await visit(page, '#/values/shared/size');
     assert.equal(await page.getByRole('button', { name: CHANGES }).count(), 0);
     await visit(page, '#/nodes');
-    await sees(page, 'It lacks the rule nodes=read');
+    await sees(page, 'It lacks the permission nodes=read');
     await button(page, 'Sign out').click();
     await misses(page, 'token app');
 
     nodes.token = await newToken(nodes, 'auditor', ['admin=read']);
-    await assert.rejects(nodes.get('/v1/sinks/billing/dead-letters'), /403.*lacks the rule events=read/);
+    await assert.rejects(nodes.get('/v1/sinks/billing/dead-letters'), /403.*lacks the permission events=read/);
   },
 });

@@ -41,7 +41,7 @@ stories('Live', {
     await nodes.kill(3);
     await nodes.noticeDeaths();
     await sees(page, /needs? your attention/);
-    await sees(page.locator('.findings'), 'node-3 is down: start it again');
+    await sees(page.locator('.findings'), 'node-3 is down: restart it');
   },
 
   async PlotsWhatHappenedBeforeItWasOpened({ cluster, window }) {
@@ -60,11 +60,11 @@ stories('Live', {
     await sees(row(page, 'node-2'), 'active');
     await sees(page, 'at node-3');
     nodes.signal(3, 'SIGSTOP');
-    await sees(page, 'node-3 does not answer.');
+    await sees(page, 'node-3 does not respond.');
     nodes.signal(3, 'SIGCONT');
-    await misses(page, 'node-3 does not answer.');
+    await misses(page, 'node-3 does not respond.');
     await nodes.kill(3);
-    await sees(page, /node-3 does not answer. What you see is \d+ \w+ old/);
+    await sees(page, /node-3 does not respond. What you see is \d+ \w+ old/);
     await sees(row(page, 'node-2'), 'active');
     await link(page.locator('.banner'), 'node-2').click();
     await sees(page, /^at node-2$/);

@@ -45,12 +45,12 @@ await nodes.kill(3);
 await nodes.noticeDeaths();
 await shoot('trouble', '#/', (page) => sees(page.locator('.findings'), 'node-3 is down'));
 await nodes.kill(1);
-await shoot('no-contact', '#/', (page) => sees(page, 'node-1 does not answer.'));
+await shoot('no-contact', '#/', (page) => sees(page, 'node-1 does not respond.'));
 await nodes.stop();
 
 const closed = await new Cluster().start(1);
 await closed.put('/v1/tokens/root', { rules: ['admin=write'] });
 await closed.post('/v1/access/close');
-await shoot('sign-in', '#/', (page) => sees(page, 'wants a token'));
+await shoot('sign-in', '#/', (page) => sees(page, 'authentication is required'));
 await closed.stop();
 await browser.close();

@@ -65,6 +65,6 @@ stories('Serving', {
     assert.equal(String(await nodes.get('/v1/kv/color')), 'red');
     assert.deepEqual(urls.filter((url) => !url.startsWith(root)), []);
     await nodes.kill(1);
-    await sees(page, 'node-1 does not answer.');
+    await sees(page, 'node-1 does not respond.');
   },
 });

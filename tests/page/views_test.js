@@ -49,12 +49,12 @@ stories('Views', {
       found.push(...(await violations(page)));
     }
     nodes.signal(1, 'SIGSTOP');
-    await sees(page, 'node-1 does not answer.');
+    await sees(page, 'node-1 does not respond.');
     found.push(...(await violations(page)));
     nodes.signal(1, 'SIGCONT');
     await nodes.put('/v1/tokens/root', { rules: ['admin=write'] });
     await nodes.post('/v1/access/close');
-    await sees(page, 'wants a token');
+    await sees(page, 'authentication is required');
     assert.deepEqual([...found, ...(await violations(page))], []);
   },
 

@@ -27,7 +27,7 @@ class Expiry(NodeTest):
         old = self.authority.issue("n1", begins=-355 * DAY, ends=10 * DAY + 600)
         node = self.start(plugins_transport="tls", **self.tls_settings(old))
         self.assertEqual([finding.partition(":")[0] for finding in self.expiry(node)["findings"]],
-                         [f"the {port} certificate of n1 ends in 10 days" for port in ("http", "transport")])
+                         [f"the {port} certificate of n1 expires in 10 days" for port in ("http", "transport")])
         self.command(node, "check", status=1)
         days = self.days(node)
         for port in ("http", "transport"):
@@ -36,7 +36,7 @@ class Expiry(NodeTest):
             self.assertEqual(days[f'certificate_seconds_left{{port="{port}",kind="authority"}}'], 400)
         self.authority.issue("n1", ends=90 * DAY + 600)
         eventually("the warning ends", lambda: self.expiry(node)["well"])
-        self.assertRegex(self.expiry(node)["summary"], "certificate of n1 ends in 90 days")
+        self.assertRegex(self.expiry(node)["summary"], "certificate of n1 expires in 90 days")
 
     def test_of_an_authority_is_told_unless_it_is_renewed_or_unused(self):
         self.authority = Authority(self.folder, begins=-400 * DAY, ends=5 * DAY + 600)
@@ -45,7 +45,7 @@ class Expiry(NodeTest):
         bundle.write_text("".join(pathlib.Path(one.file).read_text() for one in (unused, self.authority)))
         node = self.start(**self.tls_settings(clients="none") | {"http_tls_authorities": bundle})
         [finding] = self.expiry(node)["findings"]
-        self.assertIn("the authority 'root' of the http port of n1 ends in 5 days", finding)
+        self.assertIn("the CA 'root' of the http port of n1 expires in 5 days", finding)
         bundle.write_text(bundle.read_text() + pathlib.Path(Authority(self.folder).file).read_text())
         eventually("the warning ends", lambda: self.expiry(node)["well"])
 
@@ -55,13 +55,13 @@ class Expiry(NodeTest):
         with open(certificate, "a", encoding="utf-8") as file:
             file.write(pathlib.Path(middle.file).read_text())
         node = self.start(**self.tls_settings((certificate, key)))
-        self.assertIn("'middle' of the http port of n1 ends in 3 days", self.expiry(node)["findings"][0])
+        self.assertIn("'middle' of the http port of n1 expires in 3 days", self.expiry(node)["findings"][0])
 
     def test_of_the_last_administrators_token_is_told_until_another_is_made(self):
         node = self.start(**self.tls_settings())
         token = self.close_access(node, "--expires", "73h")
         [finding] = self.expiry(node)["findings"]
-        self.assertIn("the last token with the rule admin=write ends in 3 days", finding)
+        self.assertIn("the last token with the permission admin=write expires in 3 days", finding)
         days = self.days(node, token)
         self.assertEqual(days["admin_token_seconds_left"], 3)
         self.assertEqual({name.partition("{")[0] for name in days},

@@ -21,7 +21,7 @@ struct Arguments {
 
 [[noreturn]] void usage(std::string_view wrong) {
   std::cerr << "clusterkit_sim: '" << wrong
-            << "': allowed are --seed S, --seeds N, --consensus raft|etcd, --until-broken and --trace\n";
+            << "': expected --seed S, --seeds N, --consensus raft|etcd, --until-broken and --trace\n";
   std::exit(2);
 }
 

@@ -134,8 +134,7 @@ int main(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     const std::size_t nodes = std::strtoull(argv[i], nullptr, 10);
     if (nodes < 2 || nodes >= MemberSet::kIds) {
-      std::cerr << "clusterkit_sim_size: '" << argv[i] << "': allowed are 2 to " << MemberSet::kIds - 1
-                << "\n";
+      std::cerr << "clusterkit_sim_size: '" << argv[i] << "': expected 2 to " << MemberSet::kIds - 1 << "\n";
       return 2;
     }
     ManyNodes(nodes).measure();

@@ -90,7 +90,7 @@ TEST_F(TlsRefusal, AClientWithoutACertificateIsToldToShowOne) {
 TEST_F(TlsRefusal, ACertificateOfAStrangerOrWithoutAUsableNameIsRefused) {
   const TestAuthority other("Another authority");
   TwoEnds ends(askingServer(ClientCertificates::Optional), client(other.issue("stranger")));
-  EXPECT_THAT(failureOf(ends).text, HasSubstr("does not know the authority"));
+  EXPECT_THAT(failureOf(ends).text, HasSubstr("does not know the CA"));
   for (const std::string& name :
        {std::string("two\nlines"), std::string("escape\x1b[2J"), std::string("\u0085")}) {
     const Certificate odd = authority_.issue("odd", {.commonName = name, .hosts = ""});

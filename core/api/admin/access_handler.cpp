@@ -54,14 +54,14 @@ Response accessResponse(const ClusterState& state) {
     json.field(
         "warning",
         state.accessClosed
-            ? "no token has the rule admin=write any more; make one with a node's operator.token"
-            : "everybody may do everything; to change that, make a token with the rule admin=write, and "
-              "close access");
+            ? "no token has the permission admin=write any more; create one with a node's operator.token"
+            : "authentication is disabled; to enable it, create a token with the permission admin=write and "
+              "run 'clusterkit access close'");
   else if (*until - wallNow() < kTokenWarning)
-    json.field("warning", "the last token with the rule admin=write ends at " + rfc3339Seconds(*until) +
-                              "; make another one");
+    json.field("warning", "the last token with the permission admin=write expires at " +
+                              rfc3339Seconds(*until) + "; create another one");
   else if (!state.accessClosed)
-    json.field("warning", "everybody may do everything until access is closed");
+    json.field("warning", "every client has full access until authentication is enabled");
   json.endObject();
   Response response = jsonResponse(json.take());
   response.position = positionOf(state);
@@ -83,12 +83,13 @@ CreateToken commandIn(const JsonBody& body, const std::string& name) {
     refuseRequest(fault.what());
   }
   if (command.rules.empty())
-    refuseRequest("name the rules of the token, such as {\"rules\":[\"nodes=read\",\"values:app/=write\"]}");
+    refuseRequest(
+        "specify the token's permissions, such as {\"rules\":[\"nodes=read\",\"values:app/=write\"]}");
   const auto lifetime = body.text("expires_in");
   if (!lifetime) return command;
   command.lifetime = parseDuration(*lifetime).value_or(Duration::zero());
   if (command.lifetime <= Duration::zero())
-    refuseRequest("expires_in " + inQuotes(*lifetime) + " is no time; allowed: such as 90d or 12h");
+    refuseRequest("expires_in " + inQuotes(*lifetime) + " is not a duration; use a value such as 90d or 12h");
   return command;
 }
 

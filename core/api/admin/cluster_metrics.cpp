@@ -26,8 +26,9 @@ class Gauges {
 };
 
 void addNode(Gauges& gauges, const NodeView& node, bool votes) {
-  gauges.add("clusterkit_is_leader", "1 on the node that leads.", node.role == ConsensusRole::Leader ? 1 : 0);
-  gauges.add("clusterkit_term", "Term of this node's consensus.", static_cast<double>(node.term.value));
+  gauges.add("clusterkit_is_leader", "1 on the leader, 0 on other nodes.",
+             node.role == ConsensusRole::Leader ? 1 : 0);
+  gauges.add("clusterkit_term", "Current consensus term on this node.", static_cast<double>(node.term.value));
   gauges.add("clusterkit_commit_index", "Newest committed log index.", node.commitIndex);
   gauges.add("clusterkit_applied_index", "Newest applied log index.", node.appliedIndex);
   gauges.add("clusterkit_durable_index", "Newest log index on this node's disk.", node.durableIndex);
@@ -36,27 +37,27 @@ void addNode(Gauges& gauges, const NodeView& node, bool votes) {
   const auto between = [](LogIndex newer, LogIndex older) {
     return LogIndex(newer.value - std::min(newer, older).value);
   };
-  gauges.add("clusterkit_unsynced_entries", "Log entries that this node's disk does not have yet.",
+  gauges.add("clusterkit_unsynced_entries", "Log entries not yet written to this node's disk.",
              between(node.lastIndex, node.durableIndex));
   gauges.add("clusterkit_uncommitted_entries",
-             votes ? "Log entries of this node that no majority has yet."
-                   : "Log entries of this node that the engine does not have yet.",
+             votes ? "Log entries on this node not yet stored by a majority."
+                   : "Log entries on this node not yet stored by the engine.",
              between(node.lastIndex, node.commitIndex));
   gauges.add("clusterkit_unapplied_entries", "Committed log entries that this node has yet to apply.",
              between(node.commitIndex, node.appliedIndex));
   gauges.add("clusterkit_clock_difference_seconds",
-             "How far this node's clock is ahead of the middle of the members' clocks.",
+             "Offset of this node's clock from the median of the members' clocks.",
              std::chrono::duration<double>(node.clockAhead).count());
   if (const auto age = node.age())
     gauges.add("clusterkit_contact_age_seconds",
-               votes ? "Time since this node heard the leader, or as it a majority."
-                     : "Time since the engine answered this node.",
+               votes ? "Time since the last contact with the leader; on the leader, with a majority."
+                     : "Time since the last response from the engine.",
                std::chrono::duration<double>(*age).count());
   gauges.add("clusterkit_commits_wait",
-             votes ? "1 while this node leads and no majority stores what is new."
-                   : "1 while this node leads and the engine does not store what is new.",
+             votes ? "1 while this node is the leader and no majority stores new entries."
+                   : "1 while this node is the leader and the engine does not store new entries.",
              node.commitsWait ? 1 : 0);
-  gauges.add("clusterkit_store_full", "1 while this node's disk has no room for writes.",
+  gauges.add("clusterkit_store_full", "1 while this node's disk has no space for writes.",
              node.storeFull ? 1 : 0);
   gauges.add("clusterkit_uptime_seconds", "Time since this node started.",
              std::chrono::duration<double>(node.uptime).count());
@@ -76,10 +77,10 @@ void addEngine(Gauges& gauges, const EngineStatus& engine) {
     gauges.add(
         {name, help, MetricFamily::Type::Gauge, {{std::move(labels), static_cast<double>(value), 0, {}}}});
   };
-  add("clusterkit_engine_up", "0 while a problem of the consensus' engine stops this node's writes.",
+  add("clusterkit_engine_up", "0 while a problem in the consensus engine blocks writes on this node.",
       engine.stopsWrites() ? 0 : 1);
   if (engine.problem != EngineProblem::None)
-    add("clusterkit_engine_problem", "1 for the present problem of the engine; absent without one.", 1,
+    add("clusterkit_engine_problem", "1 for the engine's current problem; absent if there is none.", 1,
         {{"problem", std::string(wordOf(engine.problem))}});
   if (engine.holders)
     add("clusterkit_engine_lease_holders", "Members that hold a lease in the engine.",
@@ -87,7 +88,7 @@ void addEngine(Gauges& gauges, const EngineStatus& engine) {
   if (engine.usedBytes != 0)
     add("clusterkit_engine_used_bytes", "Size of all data in the engine.", engine.usedBytes);
   if (engine.quotaBytes != 0)
-    add("clusterkit_engine_quota_bytes", "The size at which the engine is full.", engine.quotaBytes);
+    add("clusterkit_engine_quota_bytes", "Storage quota of the engine.", engine.quotaBytes);
 }
 
 // Partitions that wait for an owner to copy their data.
@@ -114,14 +115,15 @@ void addPartitions(Gauges& gauges, const ClusterState& state, MemberId self) {
   gauges.add("clusterkit_partitions", "Partitions of the cluster.", state.partitions->partitionCount());
   gauges.add("clusterkit_partitions_offline", "Partitions without a live owner.",
              state.health.partitionsOffline);
-  gauges.add("clusterkit_partitions_under_replicated", "Partitions with fewer live owners than asked for.",
+  gauges.add("clusterkit_partitions_under_replicated",
+             "Partitions with fewer live owners than the replication factor.",
              state.health.partitionsUnderReplicated);
   gauges.add("clusterkit_partitions_copying", "Partitions with an owner that has yet to report its copy.",
              static_cast<double>(partitionsCopying(state)));
-  gauges.add("clusterkit_partitions_unproven", "Partitions with an owner that counts, but may lack data.",
+  gauges.add("clusterkit_partitions_unproven", "Partitions with an active owner that may lack data.",
              static_cast<double>(state.unproven.size()));
   gauges.add("clusterkit_stores_failed",
-             "Applications' stores that are dead, cannot write or have foreign data.",
+             "Application stores that are down, cannot write, or hold another cluster's data.",
              static_cast<double>(failedStores(state).size()));
   gauges.add(partitionsOwned(*state.partitions, self));
 }
@@ -129,21 +131,19 @@ void addPartitions(Gauges& gauges, const ClusterState& state, MemberId self) {
 void addRebalance(Gauges& gauges, const ClusterState& state) {
   const Rebalance none;
   const Rebalance& rebalance = state.rebalance ? *state.rebalance : none;
-  gauges.add("clusterkit_rebalance_running", "1 while partitions are moved, also while that is paused.",
+  gauges.add("clusterkit_rebalance_running", "1 during a rebalance, even if it is paused.",
              state.rebalance ? 1 : 0);
-  gauges.add("clusterkit_rebalance_partitions", "Partitions that the present rebalance moves.",
+  gauges.add("clusterkit_rebalance_partitions", "Partitions that the current rebalance moves.",
              rebalance.partitionsToMove);
-  gauges.add("clusterkit_rebalance_partitions_done", "Of them, those that have moved, or need not any more.",
+  gauges.add("clusterkit_rebalance_partitions_done",
+             "Partitions of the current rebalance that have moved or no longer need to.",
              rebalance.partitionsMoved + rebalance.partitionsDropped);
 }
 
 void addQuotas(Gauges& gauges, const ClusterState& state) {
   using Type = MetricFamily::Type;
-  MetricFamily used{"clusterkit_quota_used_bytes",
-                    "What the records of one kind count against their quota.",
-                    Type::Gauge,
-                    {}};
-  MetricFamily most{"clusterkit_quota_bytes", "What they may take at most.", Type::Gauge, {}};
+  MetricFamily used{"clusterkit_quota_used_bytes", "Quota usage by kind of record.", Type::Gauge, {}};
+  MetricFamily most{"clusterkit_quota_bytes", "Quota by kind of record.", Type::Gauge, {}};
   for (const Quota& quota : allQuotas(state)) {
     used.samples.push_back({{{"of", std::string(quota.of)}}, static_cast<double>(quota.used), 0, {}});
     most.samples.push_back({{{"of", std::string(quota.of)}}, static_cast<double>(quota.most), 0, {}});
@@ -158,25 +158,27 @@ std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeVi
                                          const Membership& membership) {
   Gauges gauges;
   const bool ready = !whyNotReady(state, livePrimariesOf(state), membership, node);
-  gauges.add("clusterkit_ready", "1 while GET /ready answers 200.", ready ? 1 : 0);
-  gauges.add("clusterkit_has_leader", "1 while this node knows who leads.", membership.leader ? 1 : 0);
+  gauges.add("clusterkit_ready", "1 while GET /ready returns 200.", ready ? 1 : 0);
+  gauges.add("clusterkit_has_leader", "1 while this node knows a leader.", membership.leader ? 1 : 0);
   addNode(gauges, node, !membership.quorumOutside);
   if (!membership.quorumOutside) addVoters(gauges, membership);
   if (node.engine) addEngine(gauges, *node.engine);
   gauges.add("clusterkit_map_epoch", "Epoch of the partition map.",
              static_cast<double>(state.mapEpoch().value));
-  gauges.add("clusterkit_feature_level", "What the cluster may use; rises after an upgrade.", state.level);
+  gauges.add("clusterkit_feature_level", "Feature level of the cluster; rises after an upgrade.",
+             state.level);
   gauges.add("clusterkit_nodes", "Nodes of the cluster.", static_cast<double>(state.nodes.size()));
-  gauges.add("clusterkit_healthy_nodes", "Nodes that answer.", state.health.healthyNodes);
+  gauges.add("clusterkit_healthy_nodes", "Nodes that are up.", state.health.healthyNodes);
   if (const auto disks = disksPerWriteNow(state, membership, node))
-    gauges.add("clusterkit_disks_per_write", "How many disks have a write when it is answered.",
+    gauges.add("clusterkit_disks_per_write", "Number of disks that hold a write when it is acknowledged.",
                static_cast<double>(*disks));
   addPartitions(gauges, state, node.member);
   addRebalance(gauges, state);
-  gauges.add("clusterkit_values", "Replicated values.", static_cast<double>(state.values.size()));
-  gauges.add("clusterkit_value_bytes", "Bytes of all keys and values, and 128 for each; with a ttl, more.",
+  gauges.add("clusterkit_values", "Keys in the key-value store.", static_cast<double>(state.values.size()));
+  gauges.add("clusterkit_value_bytes",
+             "Bytes of all keys and values, plus 128 per key; more for a key with a TTL.",
              static_cast<double>(state.valueBytes()));
-  gauges.add("clusterkit_value_quota_bytes", "What they may take at most: cluster.value_quota.",
+  gauges.add("clusterkit_value_quota_bytes", "Quota of the key-value store (cluster.value_quota).",
              static_cast<double>(state.facts->valueQuotaBytes));
   addQuotas(gauges, state);
   for (MetricFamily& family : groupMetrics(state)) gauges.add(std::move(family));

@@ -49,10 +49,11 @@ std::vector<MetricFamily> expiryMetrics(const std::vector<facade::CertificateEnd
   constexpr auto kGauge = MetricFamily::Type::Gauge;
   MetricFamily left{
       "clusterkit_certificate_seconds_left",
-      "Until this node's certificate ends, or the first of its authorities; negative after that.",
+      "Time until this node's certificate, or its first CA certificate, expires; negative afterwards.",
       kGauge,
       {}};
-  MetricFamily life{"clusterkit_certificate_lifetime_seconds", "From its beginning to its end.", kGauge, {}};
+  MetricFamily life{
+      "clusterkit_certificate_lifetime_seconds", "Total validity period of the certificate.", kGauge, {}};
   for (const facade::CertificateEnd& one : certificates) {
     left.samples.push_back(sample({{"port", one.port}, {"kind", one.kind}}, timeLeft(one, now)));
     life.samples.push_back(sample({{"port", one.port}, {"kind", one.kind}}, one.ends - one.begins));
@@ -61,7 +62,8 @@ std::vector<MetricFamily> expiryMetrics(const std::vector<facade::CertificateEnd
   if (!certificates.empty()) all = {std::move(left), std::move(life)};
   if (const auto token = administrationLeft(state, now))
     all.push_back({"clusterkit_admin_token_seconds_left",
-                   "Until the last token with the rule admin=write ends, while access is closed.",
+                   "Time until the last token with the permission admin=write expires, while authentication "
+                   "is enabled.",
                    kGauge,
                    {sample({}, *token)}});
   return all;

@@ -30,24 +30,25 @@ double number(const std::atomic<std::uint64_t>& counter) {
 std::vector<MetricFamily> serverFamilies(const HttpStats& stats) {
   std::vector<MetricFamily> all;
   MetricFamily& answers = all.emplace_back();
-  answers = {"clusterkit_http_requests_total", "Requests answered, by class of status.", Type::Counter, {}};
+  answers = {"clusterkit_http_requests_total", "Responses sent, by status class.", Type::Counter, {}};
   for (std::size_t i = 2; i < stats.byClass.size(); ++i) {
     answers.samples.push_back({{{"class", std::to_string(i) + "xx"}}, number(stats.byClass[i]), 0, {}});
   }
   all.push_back(
       family("clusterkit_http_connections", "Client connections open now.", Type::Gauge, number(stats.open)));
-  all.push_back(family("clusterkit_http_watchers", "Of them, those with a long poll or a stream.",
+  all.push_back(family("clusterkit_http_watchers", "Client connections with a long poll or a stream.",
                        Type::Gauge, number(stats.waiting)));
   all.push_back(family("clusterkit_http_connections_total", "Client connections accepted.", Type::Counter,
                        number(stats.accepted)));
   all.push_back(family("clusterkit_http_refused_connections_total",
-                       "Client connections ended because of a cap.", Type::Counter, number(stats.refused)));
+                       "Client connections closed because of a limit.", Type::Counter,
+                       number(stats.refused)));
   all.push_back(family("clusterkit_http_malformed_requests_total", "Requests that the parser refused.",
                        Type::Counter, number(stats.malformed)));
   all.push_back(family("clusterkit_http_tls_failures_total",
-                       "TLS connections that did not come about, or broke.", Type::Counter,
+                       "TLS connections that failed during or after the handshake.", Type::Counter,
                        number(stats.tlsFailures)));
-  all.push_back(family("clusterkit_http_timeouts_total", "Requests or answers that took too long.",
+  all.push_back(family("clusterkit_http_timeouts_total", "Requests or responses that timed out.",
                        Type::Counter, number(stats.timeouts)));
   all.push_back(family("clusterkit_http_response_bytes",
                        "Large responses that their clients have not read yet.", Type::Gauge,
@@ -62,8 +63,8 @@ std::vector<MetricFamily> limitFamilies(const ClientLimits& limits) {
   const auto sample = [](const char* limit, std::uint64_t refused) {
     return MetricFamily::Sample{{{"limit", limit}}, static_cast<double>(refused), 0, {}};
   };
-  return {family("clusterkit_http_failed_logins_total", "Requests with a token that does not count.",
-                 Type::Counter, static_cast<double>(limits.failedLogins())),
+  return {family("clusterkit_http_failed_logins_total", "Requests with an invalid token.", Type::Counter,
+                 static_cast<double>(limits.failedLogins())),
           {"clusterkit_http_limited_requests_total",
            "Requests refused because their client was over a limit.",
            Type::Counter,

@@ -34,7 +34,7 @@ Duration allowedSilence(const Query& query) {
   if (!text) return kSilenceUntilDead;
   const auto time = parseDuration(*text);
   if (!time || *time < std::chrono::seconds(1) || *time > std::chrono::hours(1))
-    refuseRequest("silence: allowed is a time from 1s to 1h");
+    refuseRequest("silence must be a duration from 1s to 1h");
   return *time;
 }
 

@@ -36,7 +36,7 @@ std::size_t optionNamed(const SettingsGroup& group, const Membership& membership
   if (std::find(group.fixed.begin(), group.fixed.end(), name) != group.fixed.end())
     refuseRequest(given + " cannot be set: it was fixed when the cluster was created" + allowed);
   const std::string nearest = nearestName(name, names);
-  refuseRequest(given + " is no setting" +
+  refuseRequest(given + " is not a setting" +
                 (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") + allowed);
 }
 

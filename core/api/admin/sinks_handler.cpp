@@ -115,7 +115,8 @@ void SinksHandler::show(Call& call) const {
 void SinksHandler::replay(Call& call) const {
   const Query query(call.request.query, {"since"});
   const auto since = query.number("since");
-  if (!since) refuseRequest("since is missing: the number of the last event not to repeat");
+  if (!since)
+    refuseRequest("since is missing: the sequence number of the last event that should not be redelivered");
   const std::uint64_t newest = cluster_.reader.state()->nextEvent.value - 1;
   if (*since > newest)
     refuseRequest("since = " + std::to_string(*since) + ": the newest event is " + std::to_string(newest));
@@ -130,8 +131,8 @@ void SinksHandler::listLetters(Call& call) const {
   const auto state = cluster_.reader.state();
   const AccessToken* token = tokenOf(call.by, *state);
   if (token != nullptr && !permits(token->rules, {AccessArea::Events, AccessRight::Read}))
-    throw RequestError(ErrorCode::forbidden,
-                       "dead letters are events: " + std::string(call.by) + " lacks the rule events=read");
+    throw RequestError(ErrorCode::forbidden, "dead letters are events: " + std::string(call.by) +
+                                                 " lacks the permission events=read");
   std::string name = call.path[0];
   sinks_.listDeadLetters(std::move(name), offset, limit,
                          answerTo<DeadLetterPage>(call.responder, deadLettersResponse));

@@ -51,19 +51,20 @@ void AccessGate::checkRule(const Route& route, const Request& head) const {
   const Caller caller = identify(head, *state);
   if (caller.rules == nullptr && state->accessClosed)
     refuse(ErrorCode::unauthorized,
-           caller.name.empty() ? "this cluster wants a token; send it as 'Authorization: Bearer TOKEN'"
-                               : "this cluster wants a token, and has no rules for " + caller.name);
-  if (route.need.isOnlyForNodes()) refuse(ErrorCode::forbidden, "only another node may ask for this");
+           caller.name.empty()
+               ? "authentication is required; send a token as 'Authorization: Bearer TOKEN'"
+               : "authentication is required, and no permissions are defined for " + caller.name);
+  if (route.need.isOnlyForNodes()) refuse(ErrorCode::forbidden, "only another node may send this request");
   if (caller.rules == nullptr) return;
   const auto rule = route.need.ruleFor(head, Router::parameters(route, head.path));
   if (rule && !permits(*caller.rules, *rule))
-    refuse(ErrorCode::forbidden, caller.name + " lacks the rule " + textOf(*rule));
+    refuse(ErrorCode::forbidden, caller.name + " lacks the permission " + textOf(*rule));
 }
 
 // Without a state the node knows no token.
 AccessGate::Caller AccessGate::everybody(const ClusterState& state) const {
   if (!state.exists() && control_->wasClosed)
-    refuse(ErrorCode::notReady, "this node has just been started and does not know yet who may do what");
+    refuse(ErrorCode::notReady, "this node has just started and has not loaded the permissions yet");
   return {};
 }
 
@@ -80,7 +81,7 @@ AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState&
   if (rights == nullptr) return caller;
   if (rights->expired(std::chrono::system_clock::now()))
     refuse(ErrorCode::unauthorized,
-           "the rules of " + caller.name + " ended at " + rfc3339Seconds(rights->expiresAt));
+           "the permissions of " + caller.name + " ended at " + rfc3339Seconds(rights->expiresAt));
   caller.rules = &rights->rules;
   return caller;
 }
@@ -103,7 +104,7 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
                                            : std::string_view();
   if (wanted.empty() || !isSameHash(secretHash(shown.secret), wanted))
     fail(shown.name.starts_with(kOperatorToken)
-             ? "this operator's token is of another node, or of an earlier run: read operator.token again"
+             ? "this operator token belongs to another node or an earlier run: read operator.token again"
              : "this token is not known here; it may have been revoked or replaced");
   if (operates) return {"the operator", &everyRule()};
   if (token->expired(std::chrono::system_clock::now()))

@@ -39,7 +39,7 @@ std::string RequiredAccess::text() const {
     case Kind::Key: rule.prefix = "{key}"; break;
     case Kind::Prefix: rule.prefix = "{prefix}"; break;
     case Kind::KeyOrPrefix: rule.prefix = "{key or prefix}"; break;
-    case Kind::Body: return "the rule of each condition and operation";
+    case Kind::Body: return "the permission of each condition and operation";
     case Kind::Group: rule.prefix = "{group}"; break;
     case Kind::Owners: return textOf(rule) + "; with group: groups:{group}=read";
     case Kind::Area: break;

@@ -24,7 +24,7 @@ Duration durationIn(const JsonBody& body, std::string_view name, Duration fallba
   const auto duration = parseDuration(*text);
   if (!duration)
     refuseRequest("field checks[]." + std::string(name) + ": '" + *text +
-                  "' is no duration; allowed is 500ms, 10s, 5m");
+                  "' is not a duration; expected 500ms, 10s, 5m");
   return *duration;
 }
 
@@ -32,7 +32,7 @@ CheckStatus statusIn(const JsonBody& body) {
   const std::string text = body.text("status").value_or("critical");
   for (const CheckStatus status : {CheckStatus::Passing, CheckStatus::Warning, CheckStatus::Critical})
     if (text == toString(status)) return status;
-  refuseRequest("field checks[].status: '" + text + "'; allowed is passing, warning or critical");
+  refuseRequest("field checks[].status: '" + text + "'; expected passing, warning or critical");
 }
 
 // A check is of the kind that it names a target for.
@@ -54,7 +54,7 @@ void takeTarget(CheckSpec& spec, const JsonBody& body) {
   if (spec.kind == CheckKind::Script) {
     std::vector<std::string> command = body.texts("script");
     if (command.empty())
-      refuseRequest("field checks[].script is empty; allowed is [\"/path/of/program\", \"argument\"]");
+      refuseRequest("field checks[].script is empty; expected [\"/path/of/program\", \"argument\"]");
     spec.target = std::move(command.front());
     spec.arguments.assign(std::next(command.begin()), command.end());
   } else if (spec.kind != CheckKind::Ttl) {
@@ -197,7 +197,7 @@ void checkRegistration(const ServiceSpec& service) {
   const std::string& host = service.address;
   const bool ipv6 = host.find(':') != std::string::npos;
   if (!host.empty() && !parseAddress((ipv6 ? "[" + host + "]" : host) + ":0"))
-    refuseRequest("address '" + host + "' is no host; allowed is a name or an IP address, without a port");
+    refuseRequest("address '" + host + "' is not a host; expected a name or an IP address, without a port");
 }
 
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance) {

@@ -32,7 +32,7 @@ bool StreamAuthorization::holds(const ClusterState& state) const {
 void StreamAuthorization::require(const ClusterState& state) const {
   if (!holds(state))
     throw RequestError(ErrorCode::unauthorized,
-                       "this request may not go on: access was closed, or its token has ended");
+                       "this request cannot continue: authentication was enabled, or its token has expired");
 }
 
 }  // namespace clusterkit::http

@@ -22,7 +22,7 @@ std::uint32_t bitOf(std::string_view word) {
   for (const std::string_view type : types) allowed += (allowed.empty() ? "" : ", ") + std::string(type);
   throw RequestError(
       ErrorCode::invalid,
-      "'types' names '" + std::string(word) + "', which is no type of event; allowed: " + allowed,
+      "'types' names '" + std::string(word) + "', which is not a type of event; allowed: " + allowed,
       Applied::no);
 }
 

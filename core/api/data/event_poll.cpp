@@ -44,8 +44,8 @@ Response EventPoll::answer(const ClusterState& state, const std::vector<Bytes>& 
 
 Response historyCut(const ClusterState& state, EventSeq last) {
   const std::string oldest = std::to_string(state.oldestEvent().value);
-  Error error{ErrorCode::gone, "the events behind " + std::to_string(last.value) +
-                                   " are not kept any more; the oldest one is " + oldest};
+  Error error{ErrorCode::gone, "the events after " + std::to_string(last.value) +
+                                   " are no longer retained; the oldest one is " + oldest};
   error.name = "history_cut";
   Response response = errorResponse(error);
   response.with(kOldestSeqHeader, oldest).with("Vary", "Accept");

@@ -24,7 +24,8 @@ Response checkResponse(const CheckRound& round, CheckRights rights) {
     subjects.push_back({"groups", round.groups->summary, round.groups->findings});
     if (!rights.groups && !subjects.back().findings.empty())
       subjects.back().findings = {
-          "some partitions have no worker: this token lacks the rule groups=read, which would show why"};
+          "some partitions have no worker: this token lacks the permission groups=read, which would show "
+          "why"};
   }
   const auto age = std::chrono::steady_clock::now() - round.begunAt;
   JsonText json;

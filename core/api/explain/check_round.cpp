@@ -67,7 +67,7 @@ CheckRound makeCheckRound(diagnosis::Source& own, const NodeId& self, const Peer
                           const std::shared_ptr<const AbortSwitch>& abort) {
   const auto connect = [&](const diagnosis::NodeAnswer& node) -> std::unique_ptr<diagnosis::Source> {
     if (node.id == self) return std::make_unique<BorrowedSource>(own);
-    if (peers == nullptr) throw std::runtime_error("this node asks no others");
+    if (peers == nullptr) throw std::runtime_error("this node does not query other nodes");
     return std::make_unique<PeerSource>(peers->readerOf(node.address, abort), node.address);
   };
   CheckRound round{RoundClock::now(), {}, {}};

@@ -34,7 +34,7 @@ void respondOrFail(Responder& responder, const std::function<Response()>& respon
 // A request that is dropped from the queue tells its client to ask another node.
 struct QueuedInquiry {
   explicit QueuedInquiry(Responder& taken) : responder(std::move(taken)) {}
-  ~QueuedInquiry() { responder.fail(busyError("this node is busy with such requests, or stops")); }
+  ~QueuedInquiry() { responder.fail(busyError("this node is busy with such requests, or is stopping")); }
   QueuedInquiry(const QueuedInquiry&) = delete;
   QueuedInquiry& operator=(const QueuedInquiry&) = delete;
 
@@ -44,7 +44,7 @@ struct QueuedInquiry {
 }  // namespace
 
 void Inquiries::start(std::unique_ptr<ThreadWorkers>& threads, ThreadWorkers::Limits limits) {
-  if (stopped_) throw RequestError(busyError("this node stops"));
+  if (stopped_) throw RequestError(busyError("this node is stopping"));
   if (!abort_) abort_ = std::make_shared<AbortSwitch>();
   if (!threads) threads = std::make_unique<ThreadWorkers>(limits);
 }
@@ -66,7 +66,8 @@ void Inquiries::check(Responder& responder, Report report) {
     lock.unlock();
     return responder.respond(report(*round));
   }
-  if (waiters_.size() >= kMostCheckWaiters) throw RequestError(busyError("too many wait for the check"));
+  if (waiters_.size() >= kMostCheckWaiters)
+    throw RequestError(busyError("too many requests are waiting for the check"));
   waiters_.push_back({std::move(responder), std::move(report)});
   if (waiters_.size() == 1) checker_->tryRun([this] { runRound(); });
 }
@@ -109,7 +110,7 @@ void Inquiries::stop() {
     if (std::exchange(stopped_, true)) return;
     waiters.swap(waiters_);
   }
-  for (Waiter& waiter : waiters) waiter.responder.fail(busyError("this node stops"));
+  for (Waiter& waiter : waiters) waiter.responder.fail(busyError("this node is stopping"));
   if (abort_) abort_->abort();
   if (checker_) checker_->finish();
   if (explainers_) explainers_->finish();

@@ -64,7 +64,7 @@ Response simulationResponse(const Cluster& cluster, const explain::WhatIf& chang
                             const AbortSwitch& abort) try {
   const explain::Situation situation = situationOf(cluster);
   const auto goesOn = [&abort, deadline = clusterDeadline()] {
-    if (abort.aborted()) throw RequestError(ErrorCode::unavailable, "this node stops", Applied::no);
+    if (abort.aborted()) throw RequestError(ErrorCode::unavailable, "this node is stopping", Applied::no);
     return std::chrono::steady_clock::now() < deadline;
   };
   Response response = jsonResponse(simulationJson(simulate(situation, changes, goesOn)));

@@ -6,7 +6,7 @@ namespace clusterkit::http {
 
 std::vector<MetricFamily> groupMetrics(const GroupState& state) {
   std::vector<MetricFamily> all{{"clusterkit_groups",
-                                 "Groups of workers.",
+                                 "Worker groups.",
                                  MetricFamily::Type::Gauge,
                                  {{{}, static_cast<double>(state.groups.size()), 0, {}}}}};
   if (state.groups.empty()) return all;
@@ -17,11 +17,12 @@ std::vector<MetricFamily> groupMetrics(const GroupState& state) {
           {{{"group", group.key}}, static_cast<double>(std::invoke(value, group.value)), 0, {}});
   };
   add("clusterkit_group_partitions", "Partitions or tasks of a group.", &Group::partitions);
-  add("clusterkit_group_workers", "Workers of a group, also those within their grace time.", &Group::workers);
-  add("clusterkit_group_partitions_without_worker", "Partitions of a group that nobody holds.",
+  add("clusterkit_group_workers", "Workers of a group, including those within their grace period.",
+      &Group::workers);
+  add("clusterkit_group_partitions_without_worker", "Unassigned partitions of a group.",
       &Group::withoutWorker);
-  add("clusterkit_group_partitions_reserved", "Of them, those that wait for their worker's return.",
-      &Group::reserved);
+  add("clusterkit_group_partitions_reserved",
+      "Unassigned partitions that are reserved for their worker's return.", &Group::reserved);
   add("clusterkit_group_partitions_releasing", "Partitions of a group whose holder is told to release them.",
       &Group::releasing);
   return all;

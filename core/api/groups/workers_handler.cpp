@@ -140,7 +140,7 @@ void WorkersHandler::renew(Call& call) const {
     const auto state = api_.reader.state();
     // An older state may have grants that are over.
     if (state->appliedIndex < outcome.index)
-      throw RequestError(ErrorCode::unavailable, "this node is behind the leader: ask another one",
+      throw RequestError(ErrorCode::unavailable, "this node is behind the leader: try another node",
                          Applied::unknown);
     const WorkerRecord* worker = findRun(*state, run);
     const Duration longest = worker != nullptr ? worker->ttl / 3 : Duration{};

@@ -51,7 +51,7 @@ Response pageResponseTo(const Request& request) {
     Response redirect{.status = 302,
                       .contentType = kPlainText,
                       .headers = {},
-                      .body = "The page is at ui/\n",
+                      .body = "The web UI is at ui/\n",
                       .position = {}};
     return redirect.with("Location", "ui/");  // relative: a proxy may have a path before it
   }

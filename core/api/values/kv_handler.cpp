@@ -20,7 +20,8 @@ constexpr std::size_t kFewResultBytes = 16 * 1024;                     // are wr
 void refuseConditions(const Request& request) {
   for (const char* name : {"If-Match", "If-None-Match", "If-Unmodified-Since"})
     if (request.headers.find(name) != nullptr)
-      refuseRequest(std::string(name) + " is not understood here; ask with ?cas=VERSION, 0: must not exist");
+      refuseRequest(std::string(name) +
+                    " is not supported; use ?cas=VERSION, where 0 means that the key must not exist");
 }
 
 std::optional<Fence> fenceIn(const Query& query) {
@@ -115,7 +116,7 @@ void authorize(const Call& call, const ClusterState& state, const ChangeValues& 
   for (const AccessRule& rule : rulesFor(transaction)) {
     if (StreamAuthorization(call.by, state, rule).holds(state)) continue;
     const std::string who = call.by.empty() ? "this request" : std::string(call.by);
-    throw RequestError(ErrorCode::forbidden, who + " lacks the rule " + textOf(rule), Applied::no);
+    throw RequestError(ErrorCode::forbidden, who + " lacks the permission " + textOf(rule), Applied::no);
   }
 }
 
@@ -180,13 +181,14 @@ void KvHandler::put(Call& call) const {
   const std::string& key = checkedKey(call.path[0]);
   const auto taker = query.text("acquire"), holder = query.text("release");
   if (query.has("cas") + query.has("acquire") + query.has("release") > 1)
-    refuseRequest("of cas, acquire and release only one is possible");
+    refuseRequest("cas, acquire and release are mutually exclusive");
   std::optional<Fence> fence = fenceIn(query);
-  if (fence && (taker || holder)) refuseRequest("a fenced write goes with neither acquire nor release");
+  if (fence && (taker || holder)) refuseRequest("a fenced write cannot be combined with acquire or release");
   const Duration ttl = valueTtlIn(query.text("ttl"));
   if (query.has("ttl") && (taker || holder))
     refuseRequest(
-        "ttl goes with neither acquire nor release; a session with behavior delete ends its values");
+        "ttl cannot be combined with acquire or release; use a session with behavior delete to expire its "
+        "keys");
   const auto answer = [key](const Outcome& outcome) { return written(key, outcome); };
   if (taker) return acquire(call, {key, call.request.body, *taker});
   if (holder) return proposeFor(api_, call, ReleaseLock{key, call.request.body, *holder}, answer);
@@ -227,7 +229,7 @@ void KvHandler::removePrefix(Call& call) const {
   const Query query(call.request.query, {"prefix", "limit"});
   refuseConditions(call.request);
   const auto prefix = query.text("prefix");
-  if (!prefix) refuseRequest("query parameter 'prefix' must be given; an empty one deletes all values");
+  if (!prefix) refuseRequest("query parameter 'prefix' is required; an empty prefix deletes all keys");
   ValueOperation operation{ValueOperation::Kind::DeletePrefix, *prefix};
   operation.limit = query.number("limit", 0, 1, kMaxDeletedAtOnce);
   proposeFor(api_, call, ChangeValues{{}, {operation}}, [prefix = *prefix](const Outcome& outcome) {

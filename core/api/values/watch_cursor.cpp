@@ -33,9 +33,9 @@ WatchCursor watchCursorIn(std::string_view text, const WatchedKeys& keys) {
   const auto last = parseDecimal(parts[1]);
   const auto given = whole ? bytesOfHex(std::string_view(parts[3]).substr(1)) : std::nullopt;
   if (!cluster || !last || !given)
-    refuseRequest("the cursor " + inQuotes(text) + " is none that a watch has given; begin without one");
+    refuseRequest("the cursor " + inQuotes(text) + " was not issued by a watch; start without a cursor");
   if (parts[2] != markOf(keys) || (!given->empty() && !keys.covers(*given)))
-    refuseRequest("this cursor belongs to a watch of another key or prefix; begin without one");
+    refuseRequest("this cursor belongs to a watch of another key or prefix; start without a cursor");
   return {ClusterId(*cluster), EventSeq(*last), synced, *given};
 }
 

@@ -43,8 +43,9 @@ class WatchPoll final : public LongPoll {
 
   Response giveUp() override {
     if (hearsNoChanges(api_.local.node()))
-      throw RequestError(ErrorCode::noLeader,
-                         "this node gets no changes from a leader; ask another node with the same cursor");
+      throw RequestError(
+          ErrorCode::noLeader,
+          "this node receives no changes from a leader; try another node with the same cursor");
     return respond(*api_.reader.state(), {});
   }
 

@@ -14,14 +14,14 @@ std::string checked(const http::ClientAnswer& answer) {
   if (answer.status / 100 == 2) return answer.body;
   const auto refusal = http::refusalIn(answer);
   if (!refusal) throw RequestRefused("status " + std::to_string(answer.status) + ": " + answer.body);
-  const char* hint =
-      answer.status == 401 ? "; name its file by --token-file, or type it at clusterkit login" : "";
+  const char* hint = answer.status == 401 ? "; pass a token with --token-file, or run clusterkit login" : "";
   throw RequestRefused(refusal->message + " (" + refusal->code + ", " + refusal->outcome + ")" + hint);
 }
 
 std::string checked(const http::ClientAnswer& answer, const std::string& feature) {
   if (answer.status != 404) return checked(answer);
-  throw RequestRefused("this node runs a version without " + feature + ": upgrade it, or ask another one");
+  throw RequestRefused("this node runs a version without " + feature +
+                       ": upgrade it, or connect to another node");
 }
 
 JsonBody answerIn(const std::string& body, JsonBody::Names names) {
@@ -106,7 +106,7 @@ std::optional<std::vector<JsonBody>> shownPages(const Session& session, const st
 void failAsCutOff(const Session& session, const JsonBody& answer) {
   const auto age = answer.number("age_ms");
   const std::string old = age ? " " + std::to_string(*age / 1000) + " s ago" : "";
-  throw CommandFailed(1, session.client.address() + " knows no leader: this is what it heard last" + old);
+  throw CommandFailed(1, session.client.address() + " knows no leader: this is its last known state" + old);
 }
 
 }  // namespace clusterkit::cli

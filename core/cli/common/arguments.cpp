@@ -54,7 +54,8 @@ struct Arguments::Declared {
     std::vector<std::string> names{"--json", "--address", "--help"};
     for (const auto& flag : flags) names.push_back(flag.first);
     const std::string meant = flagMeantBy(word, names);
-    return meant.empty() || meant == word ? "" : "'" + word + "' is no option: did you mean " + meant + "?";
+    return meant.empty() || meant == word ? ""
+                                          : "'" + word + "' is not an option: did you mean " + meant + "?";
   }
 
   std::vector<std::string> words, required, usages;
@@ -101,7 +102,7 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
   if (count < most && !declared.words[count].starts_with('['))
     refuse(kind == Words::Names ? declared.words[count] + " is missing" : "");
   if (count > most && !declared.endless)
-    refuse(kind == Words::Names ? "'" + words_[most] + "' is one name too many" : "");
+    refuse(kind == Words::Names ? "'" + words_[most] + "' is one argument too many" : "");
   for (const std::string& flag : declared.required)
     if (!value(flag)) refuse();
 }
@@ -137,7 +138,7 @@ void Arguments::readFreely(const Declared& declared, Words kind, const std::vect
     const auto flag = declared.flags.find(name);
     if (flag == declared.flags.end()) {
       if (const std::string problem = declared.misspelling(word); !problem.empty()) refuse(problem);
-      if (word.starts_with("--")) refuse("'" + word + "' is no option");
+      if (word.starts_with("--")) refuse("'" + word + "' is not an option");
       takeWord(kind, word);
     } else if (equals == std::string::npos) {
       at += takeFlag(declared, name, typed, at + 1);
@@ -167,7 +168,7 @@ void Arguments::takeWord(Words kind, const std::string& word) {
 
 std::optional<std::string> Arguments::value(const std::string& flag) const {
   const std::vector<std::string> all = values(flag);
-  if (all.size() > 1) refuse(flag + " is there twice");
+  if (all.size() > 1) refuse(flag + " is given twice");
   return all.empty() ? std::nullopt : std::optional(all.front());
 }
 

@@ -13,12 +13,12 @@ namespace clusterkit::cli {
 const std::array<AccessOption, 4>& accessOptions() {
   static const std::array<AccessOption, 4> all = {{
       {"--token-file", variables::kTokenFile, &http::ClientAccess::tokenFile,
-       "the token that identifies you; else that of `clusterkit login`"},
+       "file with your token; default: the token saved by `clusterkit login`"},
       {"--authorities", variables::kAuthorities, &http::ClientAccess::authorities,
-       "who may sign the nodes' certificates (PEM); else the system's authorities"},
+       "CA certificates (PEM) that verify the nodes; default: the system's CAs"},
       {"--certificate", variables::kCertificate, &http::ClientAccess::certificate,
-       "your certificate, for nodes that want one (PEM)"},
-      {"--key", variables::kKey, &http::ClientAccess::key, "its key (PEM)"},
+       "client certificate (PEM), for nodes that require one"},
+      {"--key", variables::kKey, &http::ClientAccess::key, "private key (PEM) of the client certificate"},
   }};
   return all;
 }
@@ -41,7 +41,7 @@ std::vector<std::string> nodesFrom(const std::string& address, const std::string
   for (const std::string& node : nodes)
     if (!http::isAddress(node))
       throw UsageError(std::string(kWorkerNodes) + " has " + inQuotes(node) +
-                       ": allowed are addresses such as 127.0.0.1:8080, with commas between them");
+                       ": expected comma-separated addresses such as 127.0.0.1:8080");
   return nodes;
 }
 
@@ -50,8 +50,7 @@ void splitAddresses(Request& request) {
   if (request.address.find(',') == std::string::npos) return;
   for (const std::string& node : splitTrimmed(request.address, ',')) {
     if (node.empty())
-      throw UsageError(
-          "an address is empty: allowed are addresses such as 127.0.0.1:8080, with commas between them");
+      throw UsageError("an address is empty: expected comma-separated addresses such as 127.0.0.1:8080");
     request.nodes.push_back(node);
   }
   request.address = request.nodes.front();
@@ -63,7 +62,8 @@ void splitAddresses(Request& request) {
   // What stands behind '=' may be a secret.
   const std::string name = word.substr(0, word.find('=')), meant = flagMeantBy(name, all);
   if (meant == name) throw UsageError(name + " takes no '='");
-  throw UsageError("'" + name + "' is no option" + (meant.empty() ? "" : ": did you mean " + meant + "?"));
+  throw UsageError("'" + name + "' is not an option" +
+                   (meant.empty() ? "" : ": did you mean " + meant + "?"));
 }
 
 // What no option has said. A token in a variable of its own comes before one in a file.
@@ -121,7 +121,7 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
   }
   const std::string command = request.words.empty() ? "" : request.words[0];
   if (!ofNode.empty() && command != "store" && command != "recover" && command != "snapshot")
-    throw UsageError("'" + ofNode[0] + "' is no option");
+    throw UsageError("'" + ofNode[0] + "' is not an option");
   request.words.insert(request.words.end(), ofNode.begin(), ofNode.end());
   addVariables(request, variables);
   return request;

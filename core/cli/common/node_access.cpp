@@ -76,8 +76,8 @@ std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
   static std::atomic<bool> isSaid = false;
   const std::string node = withoutScheme(address);
   if (showsTokenInTheClear(address, access.get()) && !isSaid.exchange(true))
-    say("the token goes to " + node + " in the clear, and others may read it on its way; use " +
-        std::string(kTls) + node + " once the node has a certificate");
+    say("the token is sent to " + node + " unencrypted, so others may read it; use " + std::string(kTls) +
+        node + " once the node has a certificate");
   return std::make_unique<http::HttpClient>(address, timeouts, nullptr, std::move(access));
 }
 

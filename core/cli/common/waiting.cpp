@@ -41,7 +41,7 @@ std::optional<http::ClientAnswer> Reader::follow(const std::string& target) {
   } catch (const http::ClientError& error) {
     outage = error.what();
   }
-  if (!std::exchange(told_, true)) say(outage + "; asking again");
+  if (!std::exchange(told_, true)) say(outage + "; retrying");
   std::this_thread::sleep_for(kOutagePause);
   return std::nullopt;
 }
@@ -51,7 +51,7 @@ std::optional<Duration> waitIn(const Arguments& arguments) {
   if (!text) return std::nullopt;
   if (text->empty()) return kUsualWait;
   if (const auto time = parseDuration(*text)) return time;
-  throw UsageError("--wait '" + *text + "': allowed is a time such as 30s or 2m");
+  throw UsageError("--wait '" + *text + "': expected a time such as 30s or 2m");
 }
 
 Waited waitUntil(Duration longest, const std::function<std::optional<Standing>()>& look) {
@@ -82,7 +82,7 @@ http::ClientAnswer awaitChange(
     return judge(answer);
   });
   if (waited.done) return answer;
-  throw RequestRefused(what + " goes on after " + formatDuration(longest) + ": " + waited.last);
+  throw RequestRefused(what + " is still in progress after " + formatDuration(longest) + ": " + waited.last);
 }
 
 }  // namespace clusterkit::cli

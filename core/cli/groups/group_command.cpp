@@ -51,9 +51,9 @@ void writeSettings(JsonText& json, const Arguments& arguments) {
     const std::string name = word.substr(0, equals), value = word.substr(equals + 1);
     if (name == "partitions" || name == "tasks") throw UsageError(inQuotes(word) + ": write --" + name);
     if (equals == std::string::npos || std::ranges::find(known, name) == known.end())
-      throw UsageError(inQuotes(word) + ": allowed is NAME=VALUE, such as grace=30s, with one of " +
+      throw UsageError(inQuotes(word) + ": expected NAME=VALUE, such as grace=30s, with one of " +
                        joined(known));
-    if (!seen.insert(name).second) throw UsageError(inQuotes(name) + " is there twice");
+    if (!seen.insert(name).second) throw UsageError(inQuotes(name) + " is given twice");
     if (name == "tolerance")
       json.field(name, wholeNumber(name, value));
     else
@@ -185,7 +185,8 @@ void deleteGroup(const Session& session, const Arguments& arguments) {
       session.client.del(groupTarget(group) + (arguments.has("--force") ? "?force=true" : ""));
   tell(session, response, [&group](const JsonBody& deleted) {
     const bool gone = deleted.text("state") == "deleted";
-    return "group " + group + (gone ? " is deleted" : " goes when the leases of its workers are over");
+    return "group " + group +
+           (gone ? " is deleted" : " will be deleted when the leases of its workers expire");
   });
 }
 
@@ -200,7 +201,7 @@ void undrainWorker(const Session& session, const Arguments& arguments) {
 
 void evictWorker(const Session& session, const Arguments& arguments) {
   controlWorker(session, withNames(arguments), "evict",
-                "is evicted: its partitions move when its lease is over");
+                "is evicted: its partitions move when its lease expires");
 }
 
 void pinToWorker(const Session& session, const Arguments& arguments) {

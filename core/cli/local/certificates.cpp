@@ -110,9 +110,9 @@ CertifiedKey newCertificate(const CertifiedKey& authority, const Holder& holder)
   const Certificate issuer(readPem(PEM_read_bio_X509, authority.certificate));
   const Key issuerKey(readPem(PEM_read_bio_PrivateKey, authority.key));
   if (!issuer || !issuerKey || X509_check_private_key(issuer.get(), issuerKey.get()) != 1)
-    throw std::runtime_error("the authority's certificate and key do not belong together");
+    throw std::runtime_error("the CA's certificate and key do not match");
   if (X509_cmp_current_time(X509_get0_notAfter(issuer.get())) <= 0)
-    throw std::runtime_error("the authority's time is over");
+    throw std::runtime_error("the CA certificate has expired");
   const Key key(EVP_EC_gen("P-256"));
   const Certificate certificate = begin(holder.name, key.get(), 825);
   must(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer.get())) == 1);

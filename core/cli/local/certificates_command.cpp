@@ -43,8 +43,8 @@ bool isHost(const std::string& text) {
 void checkHolderName(const std::string& name) {
   if (name.empty() || name.size() > 64 || name[0] == '.' || name[0] == '-' || !consistsOf(name, ".-_:"))
     throw UsageError("new certificates: " + inQuotes(name) +
-                     ": allowed is a name of 1 to 64 letters, digits and . - _ :, not . or - first");
-  if (name == kAuthority) throw UsageError("new certificates: the authority itself has the name 'authority'");
+                     ": expected a name of 1 to 64 letters, digits and . - _ :, not . or - first");
+  if (name == kAuthority) throw UsageError("new certificates: the name 'authority' is reserved for the CA");
 }
 
 // "node-1" or "node-1=10.0.0.1,node1.example"; a server is also asked on its own machine.
@@ -57,7 +57,7 @@ Holder serverOf(const std::string& word) {
   for (const std::string& host : hosts) {
     if (!isHost(host))
       throw UsageError("new certificates: " + inQuotes(host) + " of " + server.name +
-                       " is no host name and no IP address");
+                       " is not a host name or an IP address");
     if (std::find(server.hosts.begin(), server.hosts.end(), host) == server.hosts.end())
       server.hosts.push_back(host);
   }
@@ -71,7 +71,7 @@ std::vector<Holder> holdersIn(const Arguments& arguments) {
     if (!flag.empty()) checkHolderName(name);
     holders.push_back(flag.empty() ? serverOf(name) : Holder{name, {}});
     if (!names.insert(holders.back().name).second)
-      throw UsageError("new certificates: '" + holders.back().name + "' is there twice");
+      throw UsageError("new certificates: '" + holders.back().name + "' is given twice");
   }
   return holders;
 }
@@ -90,7 +90,7 @@ void write(const Files& files, const CertifiedKey& made) {
 
 std::string contentOf(const fs::path& path) {
   std::ifstream in(path, std::ios::binary);
-  if (!in) throw RequestRefused(path.string() + " cannot be read; it belongs to the authority");
+  if (!in) throw RequestRefused(path.string() + " cannot be read; it belongs to the CA");
   return {std::istreambuf_iterator<char>(in), {}};
 }
 

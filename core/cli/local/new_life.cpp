@@ -23,7 +23,7 @@ std::string ofTokens(const ClusterState& copy) {
   std::vector<std::string> names;
   for (const auto& token : copy.tokens) names.push_back(token.key);
   const std::string since = " since " + rfc3339Seconds(copy.lastStamp);
-  return std::string(copy.accessClosed ? "access is closed" : "access is open to everybody") +
+  return std::string(copy.accessClosed ? "authentication is enabled" : "authentication is disabled") +
          "; tokens made" + since + " are unknown" +
          (names.empty() ? "" : "; these are valid, also if they were revoked since then: " + someOf(names));
 }
@@ -33,7 +33,7 @@ std::string ofLocks(const ClusterState& copy, const ClusterState& restored) {
   const std::string held = "; of " + std::to_string(copy.locks.size()) + " held locks " +
                            std::to_string(copy.locks.size() - kept) + " are released";
   if (restored.lockWait == Duration{})
-    return "locks are given at once, although a holder from before may still run" + held;
+    return "locks are granted immediately, although an earlier holder may still run" + held;
   const std::string wait = formatDuration(restored.lockWait);
   return "nobody gets a lock for " + wait + " after the start, because a holder from before may still run" +
          held + ". If a holder had a ttl above " + wait + ", give --lock-wait";
@@ -54,8 +54,9 @@ std::string ofGroups(const ClusterState& copy, const ClusterState& restored) {
     names.push_back(group.key);
     longest = std::max(longest, group.value.settings.maxTtl);
   }
-  return "all workers of " + someOf(names) + " join anew, and get nothing for their group's max_ttl (up to " +
-         formatDuration(longest) + ") after the start, because a worker from before may still run. " +
+  return "all workers of " + someOf(names) +
+         " join again, and get nothing for their group's max_ttl (up to " + formatDuration(longest) +
+         ") after the start, because a worker from before may still run. " +
          "If none does: clusterkit group resume GROUP. Groups and tasks made since " +
          rfc3339Seconds(copy.lastStamp) + " are unknown";
 }
@@ -68,14 +69,15 @@ std::string ofOldStores(const ClusterState& copy) {
     if (node.value->storeStart && (store == nullptr || store->run == 0)) nodes.push_back(node.key);
   }
   if (nodes.empty()) return {};
-  return ". Stores of version 0.2.0 would drop data, and those of " + someOf(nodes) +
+  return ". Application stores of version 0.2.0 would drop data, and those of " + someOf(nodes) +
          " may be such: stop them before you start a node, and start them built with this version";
 }
 
 std::string ofPartitions(const ClusterState& copy, const ClusterState& restored) {
   if (tracksStores(restored))
     return "all " + std::to_string(restored.partitions->partitionCount()) +
-           " wait until the stores that have their data offer it: start the nodes and stores of " +
+           " wait until the application stores that have their data offer it: start the nodes and stores "
+           "of " +
            someOf(awaitedStores(restored)) + ", and of nodes that joined later. For stores that are lost: " +
            "clusterkit promote --all --lose-writes" + ofOldStores(copy);
   if (restored.nodes.size() > 1)
@@ -95,7 +97,7 @@ LifeOptions lifeOptionsOf(const Arguments& arguments) {
   if (!value) return options;
   options.lockWait = parseDuration(*value);
   if (!options.lockWait || *options.lockWait > kLongestLockWait)
-    throw UsageError("--lock-wait " + inQuotes(*value) + ": allowed is a time from 0s to " +
+    throw UsageError("--lock-wait " + inQuotes(*value) + ": expected a time from 0s to " +
                      formatDuration(kLongestLockWait));
   return options;
 }

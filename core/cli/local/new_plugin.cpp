@@ -18,7 +18,7 @@ void checkName(const std::string& kind, const std::string& name) {
   const auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
   if (name.empty() || name.size() > 32 || name.starts_with('-') ||
       !std::all_of(name.begin(), name.end(), allowed))
-    throw UsageError(asked + "allowed is a name of 1 to 32 of a-z, 0-9 and -, not - first");
+    throw UsageError(asked + "expected a name of 1 to 32 of a-z, 0-9 and -, not - first");
   static constexpr std::array<std::string_view, 7> targets = {"all",     "clean",      "help", "install",
                                                               "package", "preinstall", "test"};
   if (std::find(targets.begin(), targets.end(), name) != targets.end())
@@ -65,7 +65,7 @@ std::vector<std::string> writePluginProject(const PluginTemplate& project, const
 
 void newSink(const Session& session, const Arguments& arguments) {
   const bool inC = arguments.value("--c").has_value(), inRust = arguments.value("--rust").has_value();
-  if (inC && inRust) throw UsageError("new sink: allowed is one of --c and --rust");
+  if (inC && inRust) throw UsageError("new sink: expected one of --c and --rust");
   writeProjectHere(session, inC ? "sink-file-c" : inRust ? "sink-file-rust" : "sink-file", arguments.word(0));
 }
 

@@ -1,4 +1,4 @@
-// `clusterkit recover FOLDER`: a cluster that lost its majority goes on with this node alone, in a new
+// `clusterkit recover DIR`: a cluster that lost its majority goes on with this node alone, in a new
 // generation.
 #include <algorithm>
 #include <chrono>
@@ -22,8 +22,8 @@ namespace clusterkit::cli {
 namespace {
 
 constexpr const char* kHowToConfirm =
-    "nothing was changed. Make sure that no other node of this cluster runs and that no other folder has a "
-    "newer log (clusterkit store inspect), then say it again with ";
+    "nothing was changed. Make sure that no other node of this cluster runs and that no other directory has "
+    "a newer log (clusterkit store inspect), then repeat the command with ";
 
 // The survivor's store, read from a copy, and what it means.
 class Patient {
@@ -120,7 +120,8 @@ void recover(const Session& session, const Arguments& arguments) {
   plan.life.options = options;
   const bool needed = !isWholeCluster(survivor, plan, patient.members());
   Facts facts = factsOf(survivor, plan);
-  facts.set("recovery", needed ? "not confirmed" : "not needed: start the node, it is the whole cluster");
+  facts.set("recovery",
+            needed ? "not confirmed" : "not needed: start the node, it is the only member of the cluster");
   const ClusterState restored = needed ? restoredState(survivor.state, plan.life) : ClusterState();
   if (needed) announce(session, differencesOf(survivor.state, restored), facts);
   if (needed && confirmed) {

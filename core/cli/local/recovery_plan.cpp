@@ -11,15 +11,15 @@ const Identity& identityOf(const Survivor& survivor) {
   const bool lost = survivor.identity && survivor.identity->cluster && survivor.image.repairing();
   if (lost && !survivor.state.exists())
     throw NothingToRecover(
-        "the folder has lost its whole log and every snapshot: recover another one's folder, or restore a "
-        "copy");
+        "the directory has lost its whole log and every snapshot: recover another one's directory, or "
+        "restore a copy");
   if (!survivor.identity || !survivor.identity->cluster || !survivor.state.exists())
     throw NothingToRecover(
-        "the folder has never been part of a cluster: start its node, or recover another one's folder");
+        "the directory has never been part of a cluster: start its node, or recover another one's directory");
   const Identity& identity = *survivor.identity;
   if (survivor.state.findNode(identity.member) == nullptr)
     throw NothingToRecover("node '" + identity.nodeId +
-                           "' is no member of its cluster: recover the folder of one that is");
+                           "' is not a member of its cluster: recover the directory of one that is");
   return identity;
 }
 
@@ -35,7 +35,7 @@ RecoveryPlan planRecovery(const Survivor& survivor, std::uint64_t random, WallTi
   // recovery of the wrong node.
   const ClusterId before = identity.supersededBy ? identity.supersededBy : state.facts->id;
   const std::optional<ClusterId> next = nextGeneration(before, random);
-  if (!next) throw NothingToRecover("the cluster has had 65535 generations: found a new one");
+  if (!next) throw NothingToRecover("the cluster has had 65535 generations: bootstrap a new one");
   RecoveryPlan plan;
   plan.identity = identity;
   plan.identity.cluster = *next;

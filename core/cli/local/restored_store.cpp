@@ -137,7 +137,7 @@ void refuseOtherStore(const StoppedNode& node) {
   if (unknown || !isVacant(dataDir / "store") || placeOf(dataDir, before) || placeOf(dataDir, planned) ||
       !isVacant(dataDir / ownFolderOf(planned.store)))
     throw StoreNotReadable(dataDir.string() +
-                           " holds a store already: name another folder, or remove it first");
+                           " holds a store already: name another directory, or remove it first");
 }
 
 // The record goes first. A node whose restore was cut short knows that it lacks a store, and founds no cluster.
@@ -145,7 +145,7 @@ void install(const Draft& draft, const fs::path& dataDir, FolderRecord record) {
   for (const fs::directory_entry& entry : fs::directory_iterator(draft.folder()))
     if (!isVacant(dataDir / entry.path().filename()))
       throw StoreNotReadable(dataDir.string() +
-                             " holds a store already: name another folder, or remove it first");
+                             " holds a store already: name another directory, or remove it first");
   writeRecord(dataDir, record);
   if (moveUp(draft.folder(), record.store)) return;
   record.ownFolder = true;

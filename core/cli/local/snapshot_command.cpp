@@ -68,7 +68,7 @@ class CopyReader {
     auto read = reader_.finish();
     progress_.clear();
     if (const auto* error = std::get_if<SnapshotError>(&read))
-      throw FileError(from, "is no whole snapshot: " + error->message);
+      throw FileError(from, "is not a complete snapshot: " + error->message);
     return {std::get<ClusterState>(std::move(read)), bytes_};
   }
 
@@ -129,7 +129,7 @@ std::string runningOf(const ClusterState& copy, const std::shared_ptr<const http
       // nobody there, somebody else, or a node that does not trust this command
     }
     if (isGuardedNode(node.httpAddress))
-      return "without a token or authorities that it accepts, " + who +
+      return "without a token or a CA that it accepts, " + who +
              " does not tell its cluster: it may be one of this cluster that still runs";
   }
   return {};
@@ -139,9 +139,8 @@ void refuseRunningCluster(const Session& session, const Copy& copy, const fs::pa
   if (const std::string runs = runningOf(copy.state, session.client.access()); !runs.empty())
     throw FileError(file,
                     runs +
-                        ", and would be superseded by the restored one. A node "
-                        "that lost its data joins with an empty folder; else stop all nodes first, or say "
-                        "--force");
+                        ", and would be superseded by the restored one. A node that lost its data joins with "
+                        "an empty directory; otherwise stop all nodes first, or pass --force");
 }
 
 const NodeSpec& nodeIn(const Copy& copy, const fs::path& file, const std::string& id) {
@@ -208,7 +207,7 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   const bool begins = node.member == first.member, mayHarm = begins && !forced;
   if (mayHarm && !onlyShows) refuseRunningCluster(session, copy, file);
   const auto next = nextGeneration(copy.state.facts->id, random64());
-  if (!next) throw FileError(file, "the cluster has had 65535 generations: found a new one");
+  if (!next) throw FileError(file, "the cluster has had 65535 generations: bootstrap a new one");
   stopped.planFolder(store, consensus);
   const NewLife life{*next, first.member, {}, {}, std::chrono::system_clock::now(), options};
   const Copy restoredCopy{restoredState(copy.state, life), copy.bytes};

@@ -31,7 +31,7 @@ PluginSettings pluginsOfEnvironment() try {
 
 fs::path dataDirOf(const Arguments& arguments, std::size_t at, const std::optional<Settings>& settings) {
   if (at < arguments.words().size()) return fs::absolute(arguments.word(at));
-  if (!settings) arguments.refuse("FOLDER or --config is missing");
+  if (!settings) arguments.refuse("DIR or --config is missing");
   return settings->node.dataDir;
 }
 
@@ -79,7 +79,7 @@ void StoppedNode::readFolder(const std::string& store, const std::string& consen
   record_ = known.record;
   if (record_.store.empty()) {
     if (isVacant(dataDir_ / "store"))
-      throw StoreNotReadable(dataDir_.string() + " is no data folder of a node: it holds no store");
+      throw StoreNotReadable(dataDir_.string() + " is not a node's data directory: it holds no store");
     record_.store = wanted.store;
     record_.consensus = wanted.consensus;
   }

@@ -1,4 +1,4 @@
-// `clusterkit store inspect|verify|dump [FOLDER [PLUGIN]]`: looks at the store of a node that does not run.
+// `clusterkit store inspect|verify|dump [DIR [PLUGIN]]`: looks at the store of a node that does not run.
 
 #include "base/base64.hpp"
 #include "base/cluster_generation.hpp"
@@ -105,7 +105,7 @@ void storeVerify(const Session& session, const Arguments& arguments) {
         !fault.empty() && node.record().consensus == kDefaultConsensus)
       throw StoreRefused("store " + node.record().store + " is at fault: " + fault);
     found.set("verdict", stateSpan(store.image().repairing() ? "repairing" : "whole"));
-    if (store.image().repairing()) problem = "acknowledged data is missing; the leader will make it whole";
+    if (store.image().repairing()) problem = "acknowledged data is missing; the leader will repair it";
     if (const std::string warnings = joined(store.warnings()); !warnings.empty())
       found.set("found", warnings);
     found.set("entries_read", readEveryEntry(store));

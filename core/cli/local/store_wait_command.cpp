@@ -1,4 +1,4 @@
-// `clusterkit store wait PLUGIN [FOLDER]`: waits until the asked node serves with another store. A node has no API while it
+// `clusterkit store wait PLUGIN [DIR]`: waits until the asked node serves with another store. A node has no API while it
 // copies its data, so only its data folder tells how far it is.
 #include <algorithm>
 #include <chrono>
@@ -35,7 +35,7 @@ class ChangeInFolder {
   std::optional<Standing> look() {
     const auto record = readRecord(folder_);
     if (!record)
-      throw CommandFailed(1, folder_.string() + " is no data folder of a node: it has no " + kRecordFile);
+      throw CommandFailed(1, folder_.string() + " is not a node's data directory: it has no " + kRecordFile);
     if (record->store == wanted_) return std::nullopt;
     const std::string draft = ownFolderOf(wanted_);
     const bool copies = std::ranges::find(record->leftovers, draft) != record->leftovers.end();

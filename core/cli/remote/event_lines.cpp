@@ -86,7 +86,7 @@ Span sentenceOf(const JsonBody& event) {
   if (type == "partition_change") return partitionChangeOf(event);
   if (type == "partition_ready") return field("partition_id") + ": " + nodeOfEvent(event) + " has its copy";
   if (type == "partition_released")
-    return field("partition_id") + ": " + nodeOfEvent(event) + " is no owner any more";
+    return field("partition_id") + ": " + nodeOfEvent(event) + " is no longer an owner";
   if (type == "cluster_health_change") return healthChangeOf(event);
   if (type == "value_change")
     return field("key") + " " + change +

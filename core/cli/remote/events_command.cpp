@@ -29,7 +29,7 @@ Wish wishOf(const Arguments& arguments) {
     if (const auto number = http::parseDecimal(word))
       wish.since = number;
     else if (word.starts_with("-"))
-      throw UsageError("events '" + word + "': allowed are --follow, a number, and types of events");
+      throw UsageError("events '" + word + "': expected --follow, a number, and types of events");
     else
       wish.types = word;
   }
@@ -87,7 +87,7 @@ class Follower {
     const auto oldest = answer.number(http::kOldestSeqHeader);
     if (!oldest) throw RequestRefused("the node does not say which event is the oldest");
     say("the events from " + std::to_string(*wish_.since + 1) + " to " + std::to_string(*oldest - 1) +
-        " are not kept any more");
+        " are no longer retained");
     wish_.since = *oldest - 1;
     return true;
   }

@@ -61,8 +61,7 @@ void writeNewNode(JsonText& json, const Arguments& arguments, const std::string&
     else if (option.starts_with("weight=") && weight)
       json.field("weight", *weight);
     else
-      arguments.refuse("--add " + inQuotes(text) +
-                       ": allowed behind the colon are weight=NUMBER and zone=NAME");
+      arguments.refuse("--add " + inQuotes(text) + ": after the colon, use weight=NUMBER and zone=NAME");
   }
   json.endObject();
 }
@@ -126,7 +125,7 @@ std::string momentIn(const Arguments& arguments, const std::string& text) {
   if (const auto time = lastTimeOfDay(text, now)) return rfc3339(*time);
   if (text.find('-') != 4)
     arguments.refuse("--at " + inQuotes(text) +
-                     ": allowed are a time of day (12:03), an age (10m), and 2026-01-31T12:03:00Z");
+                     ": expected a time of day (12:03), an age (10m), and 2026-01-31T12:03:00Z");
   return text;
 }
 

@@ -69,7 +69,7 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
     if (hasLeft && left == 0) return std::nullopt;
     if (!hasLeft) checked(begun);
     if (!hasLeft && node.flag("drain_requested") == false)
-      throw RequestRefused("the drain of " + id + " was taken back");
+      throw RequestRefused("the drain of " + id + " was cancelled");
     most = std::max(most, left);
     return Standing{id + " is " + cell(node, "status") + " and has " + counted(left, "partition"),
                     most - left, most};
@@ -136,7 +136,7 @@ void transfer(const Session& session, const Arguments& arguments) {
 
 void upgrade(const Session& session, const Arguments& arguments) {
   if (arguments.word(0, "finish") != "finish")
-    throw UsageError("upgrade '" + arguments.word(0) + "': allowed is finish, or nothing" +
+    throw UsageError("upgrade '" + arguments.word(0) + "': expected finish, or nothing" +
                      didYouMean(arguments.word(0), {"finish"}));
   const auto answer = arguments.words().empty() ? session.client.get("/v1/upgrade") : finishUpgrade(session);
   const auto levels = shown(session, checked(answer, "feature levels"));

@@ -34,7 +34,7 @@ void printRebalance(const Session& session, const std::string& body) {
     if (!handoffs.empty()) session.out.table(handoffs);
     return;
   }
-  session.out.line("no rebalance is under way");
+  session.out.line("no rebalance is in progress");
   if (const auto last = answer->object("last"))
     session.out.spans({"the last one was ", stateSpan(cell(*last, "outcome")), " ",
                        timeSpan(cell(*last, "finished_at")),
@@ -87,8 +87,7 @@ std::string copiesToMake(const JsonBody& move) {
 
 void startRebalance(const Session& session, const Arguments& arguments) {
   if (const std::string what = arguments.word(0, "start"); what != "start")
-    throw UsageError("rebalance '" + what +
-                     "': allowed are start, plan, show, pause, resume, cancel, settings" +
+    throw UsageError("rebalance '" + what + "': expected start, plan, show, pause, resume, cancel, settings" +
                      didYouMean(what, {"start", "plan", "show", "pause", "resume", "cancel", "settings"}));
   const auto longest = waitIn(arguments);
   const http::ClientAnswer answer = session.client.post(kRebalance, "");

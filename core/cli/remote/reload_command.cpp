@@ -38,7 +38,7 @@ void reload(const Session& session, const Arguments&) {
   }
   session.out.flush();
   if (const auto problems = changes.texts("problems"); !problems.empty())
-    throw RequestRefused("all is taken, but: " + problems.front());
+    throw RequestRefused("all changes were applied, but: " + problems.front());
 }
 
 }  // namespace clusterkit::cli

@@ -57,7 +57,7 @@ void writeCheckOption(JsonText& json, const CheckOption& option, const Arguments
     json.string(value);
   } else {
     const auto number = http::parseDecimal(value);
-    if (!number) arguments.refuse(option.flag + " '" + value + "' is no number");
+    if (!number) arguments.refuse(option.flag + " '" + value + "' is not a number");
     json.number(*number);
   }
 }
@@ -95,7 +95,7 @@ std::string serviceBody(const Arguments& arguments) {
   if (const auto address = arguments.value("--host")) json.field("address", *address);
   if (const auto port = arguments.value("--port")) {
     const auto number = http::parseDecimal(*port);
-    if (!number) arguments.refuse("--port '" + *port + "' is no number");
+    if (!number) arguments.refuse("--port '" + *port + "' is not a number");
     json.field("port", *number);
   }
   json.key("tags").beginArray();
@@ -105,9 +105,9 @@ std::string serviceBody(const Arguments& arguments) {
   for (const std::string& entry : arguments.values("--meta")) {
     const std::size_t equals = entry.find('=');
     if (equals == 0 || equals == std::string::npos)
-      arguments.refuse("--meta '" + entry + "': allowed is KEY=VALUE");
+      arguments.refuse("--meta '" + entry + "': expected KEY=VALUE");
     if (!meta.emplace(entry.substr(0, equals), entry.substr(equals + 1)).second)
-      arguments.refuse("--meta " + entry.substr(0, equals) + " is there twice");
+      arguments.refuse("--meta " + entry.substr(0, equals) + " is given twice");
   }
   for (const auto& [key, value] : meta) json.field(key, value);
   writeCheck(json.endObject(), arguments);

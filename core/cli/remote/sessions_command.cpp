@@ -17,7 +17,7 @@ void endSession(const Session& session, const Arguments& arguments) {
 }
 
 void resumeLocks(const Session& session, const Arguments&) {
-  printDone(session, checked(session.client.post("/v1/locks/resume", "")), "locks are given again");
+  printDone(session, checked(session.client.post("/v1/locks/resume", "")), "locks are granted again");
 }
 
 }  // namespace clusterkit::cli

@@ -14,10 +14,10 @@ std::string changeOf(const SettingsGroup& group, const std::vector<std::string>&
   for (const std::string& argument : arguments) {
     const std::size_t equals = argument.find('=');
     if (equals == 0 || equals == std::string::npos)
-      throw UsageError("'" + argument + "': allowed is NAME=VALUE, such as " + group.options[1].name + "=" +
+      throw UsageError("'" + argument + "': expected NAME=VALUE, such as " + group.options[1].name + "=" +
                        group.options[1].fallback);
     if (!values.emplace(argument.substr(0, equals), argument.substr(equals + 1)).second)
-      throw UsageError("'" + argument.substr(0, equals) + "' is there twice");
+      throw UsageError("'" + argument.substr(0, equals) + "' is given twice");
   }
   JsonText json;
   json.beginObject();

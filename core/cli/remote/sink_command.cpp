@@ -19,7 +19,7 @@ std::string sinkTarget(const Arguments& arguments) {
 
 std::string eventNumberIn(const Arguments& arguments) {
   if (!http::parseDecimal(arguments.word(1)))
-    arguments.refuse("'" + arguments.word(1) + "' is no number of an event");
+    arguments.refuse("'" + arguments.word(1) + "' is not an event number");
   return arguments.word(1);
 }
 
@@ -127,7 +127,7 @@ void showSink(const Session& session, const Arguments& arguments) {
 }
 
 void pauseSink(const Session& session, const Arguments& arguments) {
-  controlSink(session, arguments, "pause", "begins no more deliveries");
+  controlSink(session, arguments, "pause", "is paused");
 }
 
 void resumeSink(const Session& session, const Arguments& arguments) {
@@ -135,21 +135,21 @@ void resumeSink(const Session& session, const Arguments& arguments) {
 }
 
 void reloadSink(const Session& session, const Arguments& arguments) {
-  controlSink(session, arguments, "reload", "was made anew");
+  controlSink(session, arguments, "reload", "was reloaded");
 }
 
 void skipEventOfSink(const Session& session, const Arguments& arguments) {
-  controlSink(session, arguments, "skip", "has given up that event");
+  controlSink(session, arguments, "skip", "has skipped that event");
 }
 
 void replaySink(const Session& session, const Arguments& arguments) {
   const std::string since = eventNumberIn(arguments);
-  controlSink(session, arguments, "replay?since=" + since, "goes on after event " + since);
+  controlSink(session, arguments, "replay?since=" + since, "continues after event " + since);
 }
 
 void sendLetter(const Session& session, const Arguments& arguments) {
   const std::string seq = eventNumberIn(arguments);
-  controlSink(session, arguments, "dead-letters/" + seq + "/send", "has got event " + seq + " again");
+  controlSink(session, arguments, "dead-letters/" + seq + "/send", "has received event " + seq + " again");
 }
 
 }  // namespace clusterkit::cli

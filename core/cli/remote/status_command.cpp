@@ -73,7 +73,8 @@ Table statusForPeople(const JsonBody& status) {
   for (const JsonBody& plugin : status.objects("plugins")) plugins.push_back(cell(plugin, "id"));
   add("plugins", joined(plugins));
   if (const auto engine = status.object("engine"); engine && engine->flag("up") == false)
-    add("engine", {cell(*engine, "name") + ": " + cell(*engine, "message", "it does not answer"), Tone::Bad});
+    add("engine",
+        {cell(*engine, "name") + ": " + cell(*engine, "message", "it does not respond"), Tone::Bad});
   if (const auto forming = status.object("forming"))
     add("forming", {cell(*forming, "waits_for", "-"), Tone::Warning});
   if (const auto exposure = status.text("exposure")) add("exposure", {*exposure, Tone::Warning});

@@ -10,7 +10,7 @@ void printStores(const Session& session, const http::ClientAnswer& answer) {
   const auto stores = shown(session, checked(answer));
   if (!stores) return;
   session.out.table(tableOf(stores->objects("stores"), {{"NODE", "node"}, {"STORE", "state", Column::State}}),
-                    "no application has reported a store");
+                    "no application store has registered");
   for (const std::string& problem : stores->texts("problems")) {
     session.out.line();
     session.out.line({problem, Tone::Warning});
@@ -35,9 +35,10 @@ void promote(const Session& session, const Arguments& arguments) {
   const auto promoted = shownUnlessForPeople(
       session, checked(session.client.post("/v1/partitions" + partition + "/promote?lose_writes=true", "")));
   if (!promoted) return;
-  session.out.line(partition.empty() ? "the partitions go on without the stores that they have waited for"
-                                     : cell(*promoted, "id") + " goes on with the primary " +
-                                           cell(*promoted, "primary_node"));
+  session.out.line(partition.empty()
+                       ? "the partitions continue without the application stores that they were waiting for"
+                       : cell(*promoted, "id") + " continues with the primary " +
+                             cell(*promoted, "primary_node"));
 }
 
 }  // namespace clusterkit::cli

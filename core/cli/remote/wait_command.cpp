@@ -37,7 +37,7 @@ Readiness ask(Reader& reader) {
 void waitUntilReady(const Session& session, const Arguments& arguments) {
   const std::string longest = arguments.word(0, kLongest);
   const auto time = parseDuration(longest);
-  if (!time) throw UsageError("wait '" + longest + "': allowed is a time such as 30s or 2m");
+  if (!time) throw UsageError("wait '" + longest + "': expected a time such as 30s or 2m");
   session.client.setTimeouts({.connect = 2s, .answer = 2s, .whole = 2s});
   Reader reader(session);
   Readiness now{false, {}};

@@ -25,7 +25,7 @@ int millisUntil(MonotonicTime until) {
 ChildProcess::ChildProcess(const std::vector<std::string>& command, const std::string& variable,
                            MonotonicTime killAt)
     : command_(parent_, command, {variable}, killAt,
-               {.apart = false, .whenLate = "the time of the lock is over; the command is killed"}) {}
+               {.apart = false, .whenLate = "the lock has expired; the command is killed"}) {}
 
 std::optional<int> ChildProcess::wait(MonotonicTime until, int stop) {
   for (;;) {

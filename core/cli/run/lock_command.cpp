@@ -27,7 +27,7 @@ LockWish lockWishOf(const Arguments& arguments) {
   LockWish wish{arguments.word(0), timeIn(arguments, "--ttl", std::chrono::seconds(15)),
                 timeIn(arguments, "--wait", Duration::max())};
   if (wish.ttl < std::chrono::seconds(1) || wish.ttl > std::chrono::hours(48))
-    throw UsageError("--ttl '" + formatDuration(wish.ttl) + "': allowed are 1s to 48h");
+    throw UsageError("--ttl '" + formatDuration(wish.ttl) + "': expected 1s to 48h");
   return wish;
 }
 

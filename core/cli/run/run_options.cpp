@@ -11,7 +11,7 @@ namespace clusterkit::cli {
 Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time) {
   for (const std::string& text : arguments.values(flag)) {
     const auto given = parseDuration(text);
-    if (!given) throw UsageError(flag + " '" + text + "': allowed is a time such as 30s or 2m");
+    if (!given) throw UsageError(flag + " '" + text + "': expected a time such as 30s or 2m");
     time = *given;
   }
   return time;
@@ -28,7 +28,7 @@ KnownNodes nodesOf(const Session& session) {
   for (const std::string& node : session.nodes) add(node);
   if (answer.status != 200 && addresses.size() > 1) return {addresses};
   if (answer.status == 401 || answer.status == 403)
-    return {addresses, "that needs a token with the rule nodes=read"};
+    return {addresses, "that needs a token with the permission nodes=read"};
   if (answer.status != 200) return {addresses, "status " + std::to_string(answer.status)};
   const std::string scheme = http::namesTls(client.address()) ? "https://" : "";
   for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) add(scheme + cell(node, "ip"));

@@ -26,7 +26,7 @@ std::uint32_t countOfFlag(const Arguments& arguments, const std::string& flag, s
   if (!text) return otherwise;
   const std::int64_t count = parseInteger(*text).value_or(0);
   if (count < 1 || count > std::numeric_limits<std::uint32_t>::max())
-    throw UsageError(flag + " " + inQuotes(*text) + ": allowed is a whole number from 1");
+    throw UsageError(flag + " " + inQuotes(*text) + ": expected a whole number from 1");
   return static_cast<std::uint32_t>(count);
 }
 
@@ -34,8 +34,7 @@ Duration timeUpToADay(const Arguments& arguments, const std::string& flag, Durat
                       Duration least) {
   const Duration time = timeIn(arguments, flag, otherwise);
   if (time < least || time > 24h)
-    throw UsageError(flag + " '" + formatDuration(time) + "': allowed are " + formatDuration(least) +
-                     " to 24h");
+    throw UsageError(flag + " '" + formatDuration(time) + "': expected " + formatDuration(least) + " to 24h");
   return time;
 }
 
@@ -54,7 +53,7 @@ KnownNodes nodesToWorkWith(const Session& session, const Arguments& arguments) {
   std::vector<std::string> nodes{client.address()};
   for (const std::string& node : arguments.values("--node")) {
     if (!http::isAddress(node))
-      throw UsageError("--node " + inQuotes(node) + ": allowed is an address such as 127.0.0.1:8080");
+      throw UsageError("--node " + inQuotes(node) + ": expected an address such as 127.0.0.1:8080");
     if (node != client.address()) nodes.push_back(node);
   }
   return arguments.has("--node") ? KnownNodes{nodes} : nodesOf(session);

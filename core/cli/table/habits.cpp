@@ -72,8 +72,8 @@ constexpr Habit kRelatedNames[] = {{"member remove", "remove"},
                                    {"backup", "snapshot save"},
                                    {"restore", "snapshot restore"}};
 
-constexpr const char* kStartsANode = "a node is started, and joins, by clusterkitd; see clusterkitd --help";
-constexpr const char* kNeedsNoCare = "a node compacts its log by itself";
+constexpr const char* kStartsANode = "nodes are started and joined with clusterkitd; see clusterkitd --help";
+constexpr const char* kNeedsNoCare = "a node compacts its log automatically";
 constexpr Habit kWithoutCommand[] = {
     {"agent", kStartsANode},      {"join", kStartsANode},
     {"member add", kStartsANode}, {"validate", "clusterkitd --check-config checks a configuration"},

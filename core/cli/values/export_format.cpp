@@ -19,13 +19,13 @@ ExportedValue exportedValueIn(const JsonBody& entry, const std::string& prefix) 
   if (!entry.has("value")) throw JsonError("field value is missing");
   const std::string key = prefix + entry.requiredText("key"), ttl = entry.text("ttl").value_or("");
   auto bytes = consul::fromBase64(entry.text("value").value_or(""));
-  if (!bytes) throw JsonError("the value of " + inQuotes(key) + " is no Base64");
+  if (!bytes) throw JsonError("the value of " + inQuotes(key) + " is not valid Base64");
   if (key.size() > kMaxKeyBytes)
     throw JsonError("the key " + inQuotes(key) + " has more than " + std::to_string(kMaxKeyBytes) + " bytes");
   if (bytes->size() > kMaxValueBytes)
     throw JsonError("the value of " + inQuotes(key) + " has more than " + formatSize(kMaxValueBytes));
   if (!ttl.empty() && !parseDuration(ttl))
-    throw JsonError("ttl " + inQuotes(ttl) + ": allowed is a time such as 30s or 2m");
+    throw JsonError("ttl " + inQuotes(ttl) + ": expected a time such as 30s or 2m");
   return {key, *std::move(bytes), ttl};
 }
 

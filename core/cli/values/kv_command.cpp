@@ -52,7 +52,7 @@ void deletePrefix(const Session& session, const Arguments& arguments) {
     if (!given.flag.empty() && given.flag != "--prefix" && given.flag != "--force")
       arguments.refuse(given.flag + " does not go with --prefix");
   if (prefix.empty() && !arguments.has("--force"))
-    throw UsageError("the prefix is empty, so all values would be deleted; if you mean that, add --force");
+    throw UsageError("the prefix is empty, so all keys would be deleted; if you mean that, add --force");
   const std::string target = "/v1/kv?prefix=" + http::percentEncode(prefix);
   http::ClientAnswer response = session.client.del(target);
   const auto refusal = http::refusalIn(response);
@@ -103,7 +103,7 @@ void kvGet(const Session& session, const Arguments& arguments) {
   const http::ClientAnswer response = session.client.get(valueTarget(arguments));
   const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');
   if (response.status == 404 && meansSeveral && session.forPeople())
-    throw RequestRefused("there is no value '" + key +
+    throw RequestRefused("there is no key '" + key +
                          "'; to list several: clusterkit kv list [PREFIX] --values");
   session.out.exact() << checked(response);
 }
@@ -134,7 +134,7 @@ void kvList(const Session& session, const Arguments& arguments) {
       "/v1/kv?limit=1000&prefix=" + http::percentEncode(prefix) + (withValues ? "&values=true" : "");
   if (const auto entries = shownPages(session, target, "keys"))
     session.out.table(tableOfKeys(session, *entries, withValues),
-                      prefix.empty() ? "no values" : "no key begins with '" + prefix + "'");
+                      prefix.empty() ? "no keys" : "no key begins with '" + prefix + "'");
 }
 
 }  // namespace clusterkit::cli

@@ -21,7 +21,7 @@ Spans changeForPipe(const JsonBody& item) {
 
 Spans changeForPeople(const JsonBody& item, const Terminal& terminal) {
   const std::string change = cell(item, "change"), key = cell(item, "key");
-  if (change == "reset") return {{"changes may have been missed; all values follow anew", Tone::Warning}};
+  if (change == "reset") return {{"changes may have been missed; all keys are listed again", Tone::Warning}};
   if (change == "synced") return {{"waiting for changes; Ctrl-C ends it", Tone::Faint}};
   const WallTime now = std::chrono::system_clock::now();
   const Span time{clockTimeOf(now, now) + "  ", Tone::Faint};

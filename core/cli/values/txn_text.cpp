@@ -72,7 +72,7 @@ void addOperation(JsonText& json, std::string_view line) {
     const Arguments put("txn: put", "KEY VALUE [--ttl TIME]", Words::Keys, words);
     const auto ttl = put.value("--ttl");
     if (ttl && !parseDuration(*ttl))
-      throw UsageError("--ttl " + inQuotes(*ttl) + ": allowed is a time such as 30s or 2m");
+      throw UsageError("--ttl " + inQuotes(*ttl) + ": expected a time such as 30s or 2m");
     writeValueBytes(json.field("put", put.word(0)), put.word(1));
     if (ttl) json.field("ttl", *ttl);
   } else if (verb == "del" || verb == "delete") {
@@ -82,7 +82,7 @@ void addOperation(JsonText& json, std::string_view line) {
   } else if (verb == "get") {
     json.field("get", Arguments("txn: get", "KEY", Words::Keys, words).word(0));
   } else {
-    throw UsageError(inQuotes(verb) + " is no operation: allowed are put, del and get");
+    throw UsageError(inQuotes(verb) + " is not an operation: expected put, del and get");
   }
   json.endObject();
 }

@@ -184,9 +184,10 @@ void KeptWorker::sayGoodbye() {
     ask(connections_, request, endOf(worthIt), {404, 409});  // the run is gone already
   } catch (const ClientError& error) {
     guard.lock();
-    tell("leave", {error.code(), std::string("the leave was not confirmed, so the partitions move when "
-                                             "the lease is over: ") +
-                                     error.what()});
+    tell("leave",
+         {error.code(),
+          std::string("the leave was not confirmed, so the partitions move when the lease expires: ") +
+              error.what()});
   }
 }
 

@@ -34,7 +34,7 @@ std::optional<std::string> failureOf(const Callback& callback, const Argument& a
   } catch (const std::exception& error) {
     return error.what();
   } catch (...) {
-    return "an exception that is no std::exception";
+    return "an exception that is not a std::exception";
   }
 }
 

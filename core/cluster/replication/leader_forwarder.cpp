@@ -15,7 +15,7 @@ constexpr Duration kLeaderWait = 1500ms;
 constexpr Duration kSweep = 25ms;          // between two looks at what waits
 constexpr Duration kOutcomePause = 100ms;  // between two questions for outcomes
 
-const Failure kLeadsNoMore{Status::NotLeader, "this node does not lead any more"};
+const Failure kLeadsNoMore{Status::NotLeader, "this node is no longer the leader"};
 
 // Definite refusals after which another try makes sense: leadership moved, or nobody led.
 bool worthAnotherTry(Status status) {
@@ -38,8 +38,8 @@ LeaderForwarder::LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& 
                   const auto ticket = tickets_.find(sequence);
                   if (ticket != tickets_.end()) resolve(ticket, std::move(outcome));
                 }),
-      waitingWrites_(stack.parts().metrics.gauge("clusterkit_writes_waiting",
-                                                 "Writes at this node that have no answer yet.", {})) {
+      waitingWrites_(
+          stack.parts().metrics.gauge("clusterkit_writes_waiting", "Pending writes on this node.", {})) {
   peers_.on<CommandRefused>([this](MemberId, const CommandRefused& m) { onRefused(m); });
   peers_.on<LeaderAnswer>([this](MemberId from, const LeaderAnswer& m) { onAnswer(from, m); });
 }
@@ -68,7 +68,8 @@ void LeaderForwarder::ask(std::string request, MonotonicTime deadline, RequestAn
 void LeaderForwarder::take(std::variant<Write, Request> what, MonotonicTime deadline) {
   if (stopped_) return failLater(std::move(what), Fate::NotDone, {Status::Unavailable, kNodeStops});
   if (tickets_.size() >= kMaxTickets)
-    return failLater(std::move(what), Fate::NotDone, {Status::Unavailable, "too many writes are under way"});
+    return failLater(std::move(what), Fate::NotDone,
+                     {Status::Unavailable, "too many writes are in progress"});
   const std::uint64_t id = ++lastId_;
   Ticket ticket{std::move(what), deadline, std::min(deadline, loop_.now() + leaderWait()), {}};
   if (std::holds_alternative<Write>(ticket.what)) waitingWrites_.set(static_cast<double>(++writes_));
@@ -206,7 +207,7 @@ void LeaderForwarder::settle(Tickets::iterator ticket, Role role) {
   if (auto result = settledBy ? settledBy(role, leader_) : std::nullopt)
     return answer(ticket, *std::move(result));
   fail(ticket, Fate::Unknown,
-       {Status::Unknown, "the leader was lost before it answered; it may have done it"});
+       {Status::Unknown, "the leader was lost before it responded; the request may have been applied"});
 }
 
 void LeaderForwarder::committed(Term term) {
@@ -252,7 +253,7 @@ void LeaderForwarder::stateReplaced() {
     const auto present = ticket++;
     if (present->second.stage != Stage::Waiting && std::holds_alternative<Write>(present->second.what))
       fail(present, Fate::Unknown,
-           {Status::Unknown, "the state was replaced by a snapshot while the write was under way"});
+           {Status::Unknown, "the state was replaced by a snapshot while the write was in progress"});
   }
 }
 
@@ -265,7 +266,7 @@ void LeaderForwarder::stop() {
     if (first->second.stage == Stage::Waiting)
       fail(first, Fate::NotDone, {Status::Unavailable, kNodeStops});
     else
-      fail(first, Fate::Unknown, {Status::Unknown, "the node stopped while this was under way"});
+      fail(first, Fate::Unknown, {Status::Unknown, "the node stopped while this was in progress"});
   }
 }
 
@@ -284,7 +285,7 @@ void LeaderForwarder::sweep() {
       fail(present, Fate::NotDone, givenUp(t));
     else if (t.stage == Stage::Doubtful && now >= t.doubtsUntil)
       fail(present, Fate::Unknown,
-           {Status::Unknown, withEngineProblem("leadership changed while the write was under way")});
+           {Status::Unknown, withEngineProblem("leadership changed while the write was in progress")});
     else if (t.stage != Stage::Waiting && now >= t.deadline)
       fail(present, Fate::Unknown, overdue(t));
   }
@@ -309,7 +310,7 @@ void LeaderForwarder::askForOutcomes() {
 Failure LeaderForwarder::givenUp(const Ticket& ticket) const {
   const auto& [status, text] = ticket.refusal;
   if (leader_ && status == Status::Again)
-    return {status, text.empty() ? "too many writes are under way" : text};
+    return {status, text.empty() ? "too many writes are in progress" : text};
   if (leader_ && status == Status::Unavailable && !text.empty()) return {status, text};
   return {Status::NotLeader,
           withEngineProblem(leader_ ? "the leader cannot be reached" : "no leader is known")};
@@ -320,7 +321,7 @@ Failure LeaderForwarder::overdue(const Ticket& ticket) const {
     return {Status::Timeout, withEngineProblem("not applied in time; it may be applied later")};
   return {Status::Unknown, ticket.stage == Stage::Here
                                ? "not carried out in time; it may be done later"
-                               : "the leader has not answered in time; it may have done it"};
+                               : "the leader did not respond in time; the request may have been applied"};
 }
 
 // Also of an attempt that has become doubtful meanwhile: its one receiver says that it was not taken. Not one

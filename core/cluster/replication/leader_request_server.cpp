@@ -21,8 +21,8 @@ LeaderRequestServer::LeaderRequestServer(EventLoop& loop, PluginStack& stack, Pe
       clock_(clock),
       commitSeconds_(stack.parts().metrics.timing(
           "clusterkit_commit_seconds",
-          consensus_.quorumOutside() ? "From a proposal at this leader to its commit by the engine."
-                                     : "From a proposal at this leader to its commit by a majority.",
+          consensus_.quorumOutside() ? "Time from a proposal on the leader to its commit by the engine."
+                                     : "Time from a proposal on the leader to its commit by a majority.",
           {})) {
   peers_.on<ForwardCommand>([this](MemberId from, const ForwardCommand& m) { onCommand(from, m); });
   peers_.on<LeaderRequest>([this](MemberId from, const LeaderRequest& m) { onRequest(from, m); });
@@ -53,7 +53,7 @@ void LeaderRequestServer::onCommand(MemberId from, const ForwardCommand& message
       return refuse(from, refusal, failed(Status::Unknown, "it may have been taken before"));
     case ForwardIntake::Verdict::NotTaken: break;
   }
-  CallOutcome notLeading = failed(Status::NotLeader, "this node does not lead");
+  CallOutcome notLeading = failed(Status::NotLeader, "this node is not the leader");
   notLeading.value0 = leader_.value;
   refuse(from, refusal, notLeading);
 }
@@ -78,7 +78,7 @@ void LeaderRequestServer::onRequest(MemberId from, const LeaderRequest& request)
     case ForwardIntake::Verdict::Unsure:
       return reply(from, attempt, Failure{Status::Unknown, "it may have been done before"});
     case ForwardIntake::Verdict::NotTaken:
-      return reply(from, attempt, Failure{Status::NotLeader, "this node does not lead"});
+      return reply(from, attempt, Failure{Status::NotLeader, "this node is not the leader"});
   }
   carryOut(request.request, loop_.now() + kRemoteLimit,
            [this, alive = lifetime_.watch(), from, attempt = attempt](const Result<std::string>& result) {

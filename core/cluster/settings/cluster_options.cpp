@@ -11,16 +11,17 @@ namespace {
 constexpr std::int64_t kMiB = 1024 * 1024;
 
 constexpr ck_option kClusterRows[kClusterOptions] = {
-    option("replication_factor", CK_TYPE_INT, "3", "Owners of a partition, the primary included", 1, 16),
+    option("replication_factor", CK_TYPE_INT, "3", "Copies of each partition, including the primary", 1, 16),
     option("max_voters", CK_TYPE_INT, "5",
-           "Nodes that vote on the log, an odd number; more nodes only follow", 1, 15),
-    option("value_quota", CK_TYPE_SIZE, "64MiB", "All values and their keys together, and 128 bytes for each",
-           kMiB, 16 * 1024 * kMiB),
-    option("idempotency_retain", CK_TYPE_INT, "10000", "Results remembered for repeated requests", 100,
+           "Maximum number of voters, an odd number; further nodes are learners", 1, 15),
+    option("value_quota", CK_TYPE_SIZE, "64MiB",
+           "Quota of the key-value store: all keys and values, plus 128 bytes per key", kMiB,
+           16 * 1024 * kMiB),
+    option("idempotency_retain", CK_TYPE_INT, "10000", "Number of results kept for idempotent retries", 100,
            kMaxRetain),
-    option("events.retain", CK_TYPE_INT, "10000", "Events that are kept", 100, kMaxRetain),
+    option("events.retain", CK_TYPE_INT, "10000", "Number of events to retain", 100, kMaxRetain),
     option("service_quota", CK_TYPE_SIZE, "128MiB",
-           "All services together, with their checks and about 1 KiB for each", kMiB, 16 * 1024 * kMiB)};
+           "Quota for all services and their checks, plus about 1 KiB per service", kMiB, 16 * 1024 * kMiB)};
 constexpr std::size_t kMaxVoters = 1;
 
 constexpr OptionMembers<&ChangeableFacts::replicationFactor, &ChangeableFacts::maxVoters,

@@ -12,25 +12,24 @@ constexpr std::int64_t kSecond = 1'000'000'000;
 constexpr std::int64_t kHour = 3600 * kSecond;
 
 constexpr ck_option kOptions[kPolicyOptions] = {
-    option("delay", CK_TYPE_DURATION, "200ms", "Joins and leaves within this time are one rebalance", 0,
-           kHour),
-    option("grace", CK_TYPE_DURATION, "10s", "How long a node may be down before its copies are placed anew",
+    option("delay", CK_TYPE_DURATION, "200ms",
+           "Joins and leaves within this time are batched into one rebalance", 0, kHour),
+    option("grace", CK_TYPE_DURATION, "10s", "How long a node may be down before its copies are reassigned",
            0, 24 * kHour),
-    option("max_moves", CK_TYPE_INT, "8", "Moves per node that run at one time", 1, 10'000),
-    choiceOption("handoff", "immediate|acknowledged|safe", "immediate",
-                 "Whether a new owner counts at once, or when it has reported that it holds the data"),
-    option("handoff_timeout", CK_TYPE_DURATION, "5m", "Longest wait for the report of a new owner", kSecond,
-           168 * kHour),
+    option("max_moves", CK_TYPE_INT, "8", "Maximum concurrent moves per node", 1, 10'000),
     choiceOption(
-        "no_whole_owner", "wait|promote", "wait",
-        "What happens to a partition with handoff = safe when none of its whole owners lives: wait for "
-        "one, or promote another owner and lose writes"),
-    option(
-        "follow", CK_TYPE_STRING, "",
-        "A service that runs beside the nodes: where it fails its check, the node is no primary, and after "
-        "'grace' no owner; none: only the nodes themselves count"),
+        "handoff", "immediate|acknowledged|safe", "immediate",
+        "Whether a new owner takes over immediately, or once it has reported that it holds the data"),
+    option("handoff_timeout", CK_TYPE_DURATION, "5m", "Maximum wait for a new owner's report", kSecond,
+           168 * kHour),
+    choiceOption("no_whole_owner", "wait|promote", "wait",
+                 "With handoff = safe, what happens to a partition when no in-sync owner is up: wait for "
+                 "one, or promote another owner and lose writes"),
+    option("follow", CK_TYPE_STRING, "",
+           "Name of a service that runs next to each node. A node where its check fails loses its primaries, "
+           "and after 'grace' its copies; empty: only node health applies"),
     option("even_after", CK_TYPE_DURATION, "1m",
-           "How long a node is up and whole before it gets its share of primaries back; 0: never", 0,
+           "How long a node must be up and in sync before it gets its share of primaries back; 0: never", 0,
            24 * kHour)};
 
 constexpr OptionMembers<&RebalancePolicy::delay, &RebalancePolicy::grace, &RebalancePolicy::maxMoves,

@@ -13,23 +13,21 @@ namespace {
 
 constexpr SectionKey<ClusterSettings> kClusterKeys[] = {
     into<&ClusterSettings::name>(option("name", CK_TYPE_STRING, "clusterkit",
-                                        "Name of the cluster; nodes of another name are refused")),
-    reloadable(withoutBlanks(
-        option("seeds", CK_TYPE_LIST, "",
-               "HTTP addresses (host:port) of nodes, the same list for all nodes; a node without data "
-               "joins through them; none: start a new cluster"))),
-    reloadable(option(
-        "secret_file", CK_TYPE_PATH, nullptr,
-        "File with the secret that all nodes of the cluster share. Nodes without it cannot join, and the "
-        "traffic between nodes is encrypted. 'clusterkit new secret' writes one")),
+                                        "Cluster name; nodes with another cluster name are refused")),
+    reloadable(withoutBlanks(option("seeds", CK_TYPE_LIST, "",
+                                    "HTTP addresses (host:port) through which a new node joins; use the same "
+                                    "list on all nodes; empty: bootstrap a new cluster"))),
+    reloadable(option("secret_file", CK_TYPE_PATH, nullptr,
+                      "File with the secret that all nodes share. Nodes without it cannot join, and traffic "
+                      "between nodes is encrypted. 'clusterkit new secret' generates one")),
     into<&ClusterSettings::partitionCount>(option("partition_count", CK_TYPE_INT, "64",
-                                                  "Partitions; fixed when the cluster is created", 1,
-                                                  kMaxPartitionCount)),
-    into<&ClusterSettings::finishUpgradeAfter>(reloadable(option(
-        "finish_upgrade_after", CK_TYPE_DURATION, "10m",
-        "Time from the upgrade of the last node until the cluster uses new features; after it no node can go "
-        "back to the old version",
-        0, 8760 * kHour))),
+                                                  "Number of partitions; fixed when the cluster is created",
+                                                  1, kMaxPartitionCount)),
+    into<&ClusterSettings::finishUpgradeAfter>(
+        reloadable(option("finish_upgrade_after", CK_TYPE_DURATION, "10m",
+                          "Delay between the upgrade of the last node and the activation of new features; "
+                          "after that, no node can be downgraded",
+                          0, 8760 * kHour))),
 };
 
 // Options of a running cluster that stand in this section of the configuration: "events.retain" in [events].
@@ -56,11 +54,11 @@ std::vector<std::string> readSecrets(const CheckedOptions& options) {
 }  // namespace
 
 SectionSchema clusterSection() {
-  return withClusterOptions(
-      {"cluster", false, SectionOwner::Core,
-       "The cluster this node starts or joins. A new cluster begins with replication_factor, max_voters, "
-       "value_quota, service_quota and idempotency_retain; from then on 'clusterkit settings' changes them.",
-       rowsOf(kClusterKeys)});
+  return withClusterOptions({"cluster", false, SectionOwner::Core,
+                             "The cluster that this node bootstraps or joins. replication_factor, "
+                             "max_voters, value_quota, service_quota and idempotency_retain apply to a new "
+                             "cluster only; change them later with 'clusterkit settings'.",
+                             rowsOf(kClusterKeys)});
 }
 
 ClusterSettings readCluster(const CheckedOptions& options) {
@@ -70,7 +68,8 @@ ClusterSettings readCluster(const CheckedOptions& options) {
   for (const auto& seed : options.list("seeds")) {
     const auto address = parseAddress(seed);
     if (!address || address->isWildcard() || address->port == 0)
-      throw options.fault("seeds", inQuotes(seed) + " is no address; allowed: host:port, comma-separated");
+      throw options.fault("seeds",
+                          inQuotes(seed) + " is not an address; allowed: host:port, comma-separated");
     cluster.seeds.push_back(*address);
   }
   if (options.has("secret_file")) cluster.secrets = readSecrets(options);
@@ -88,7 +87,7 @@ SectionSchema eventsSection() {
       {"events",
        false,
        SectionOwner::Core,
-       "The event journal. A new cluster begins with this; from then on 'clusterkit settings' changes it.",
+       "The event journal. This applies to a new cluster only; change it later with 'clusterkit settings'.",
        {}});
 }
 

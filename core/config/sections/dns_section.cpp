@@ -9,14 +9,13 @@ namespace {
 
 constexpr SectionKey<DnsSettings> kDnsKeys[] = {
     withoutBlanks(option("listen", CK_TYPE_STRING, nullptr,
-                         "host:port for questions by DNS, over UDP and TCP; off if not set")),
+                         "host:port of the DNS server (UDP and TCP); disabled if not set")),
     into<&DnsSettings::domain>(
         withoutBlanks(option("domain", CK_TYPE_STRING, "consul", "The domain that all names end with"))),
-    into<&DnsSettings::ttl>(
-        option("ttl", CK_TYPE_DURATION, "0s", "How long others may keep an answer", 0, 24 * kHour)),
+    into<&DnsSettings::ttl>(option("ttl", CK_TYPE_DURATION, "0s", "TTL of DNS records", 0, 24 * kHour)),
     withoutBlanks(option("recursors", CK_TYPE_LIST, "",
-                         "Resolvers (IP or IP:port) to ask for the addresses of host names that services and "
-                         "nodes have; none: nobody is asked")),
+                         "Upstream resolvers (IP or IP:port) for the host names of services and nodes; "
+                         "empty: host names are not resolved")),
 };
 
 Address readRecursor(const CheckedOptions& options, const std::string& text) {
@@ -24,13 +23,14 @@ Address readRecursor(const CheckedOptions& options, const std::string& text) {
     if (const auto address = parseAddress(withPort))
       if (net::isIpAddress(address->host) && !address->isWildcard() && address->port != 0) return *address;
   throw options.fault(
-      "recursors", inQuotes(text) + " is no resolver; allowed: IP, IP:port or [IPv6]:port, comma-separated");
+      "recursors",
+      inQuotes(text) + " is not a resolver; allowed: IP, IP:port or [IPv6]:port, comma-separated");
 }
 
 }  // namespace
 
 SectionSchema dnsSection() {
-  return {"dns", false, SectionOwner::Core, "Nodes, services and owners of partitions by DNS.",
+  return {"dns", false, SectionOwner::Core, "Discovery of nodes, services and partition owners through DNS.",
           rowsOf(kDnsKeys)};
 }
 
@@ -42,7 +42,7 @@ DnsSettings readDns(const CheckedOptions& options) {
   const bool hasEmptyPart = ("." + dns.domain + ".").find("..") != std::string::npos;
   if (!parseAddress(dns.domain + ":0") || hasEmptyPart)
     throw options.fault(
-        "domain", "is no domain; allowed: names such as consul or ck.example, without a dot at the end");
+        "domain", "is not a domain; allowed: names such as consul or ck.example, without a dot at the end");
   return dns;
 }
 

@@ -7,16 +7,15 @@ namespace {
 
 constexpr SectionKey<HealthSettings> kHealthKeys[] = {
     into<&HealthSettings::enabled>(
-        reloadable(option("enabled", CK_TYPE_BOOL, "true", "Whether silent nodes are declared down"))),
+        reloadable(option("enabled", CK_TYPE_BOOL, "true", "Whether unresponsive nodes are marked down"))),
     into<&HealthSettings::interval>(
-        reloadable(option("interval", CK_TYPE_DURATION, "500ms", "Time between two probes of a node",
+        reloadable(option("interval", CK_TYPE_DURATION, "500ms", "Interval between probes of a node",
                           10 * kMillisecond, kHour))),
-    into<&HealthSettings::timeout>(
-        reloadable(option("timeout", CK_TYPE_DURATION, "500ms", "Longest time for the answer to a probe",
-                          10 * kMillisecond, kHour))),
+    into<&HealthSettings::timeout>(reloadable(
+        option("timeout", CK_TYPE_DURATION, "500ms", "Timeout of a probe", 10 * kMillisecond, kHour))),
     into<&HealthSettings::threshold>(reloadable(
         option("threshold", CK_TYPE_INT, "3",
-               "Failed probes in a row that make a node down; one less makes it suspect", 1, 100))),
+               "Consecutive failed probes that mark a node down; one less marks it suspect", 1, 100))),
 };
 
 }  // namespace

@@ -8,73 +8,73 @@ namespace {
 constexpr SectionKey<HttpSettings> kHttpKeys[] = {
     withoutBlanks(requiredOption("listen", CK_TYPE_STRING,
                                  "host:port of the HTTP API; a bare :8080 means 127.0.0.1:8080")),
-    withoutBlanks(option(
-        "advertise", CK_TYPE_STRING, nullptr,
-        "host:port that others reach this node by; listen if not set, required if listen is a wildcard")),
+    withoutBlanks(option("advertise", CK_TYPE_STRING, nullptr,
+                         "host:port at which others reach this node; defaults to listen, and is required if "
+                         "listen is a wildcard")),
     choiceOption("ip_format", "address|port", "address",
-                 "How GET /cluster writes the ip of a node: host:port, or only :port for clients of the Go "
-                 "library; docs/go-library.md says what else these need"),
-    into<&HttpSettings::allowedHosts>(reloadable(withoutBlanks(option(
-        "allowed_hosts", CK_TYPE_LIST, "",
-        "Host names that a request may carry, against DNS rebinding; addresses, localhost and the name in "
-        "advertise always pass; none: all")))),
-    into<&HttpSettings::tls, &tls::Files::certificate>(reloadable(
-        option("tls_certificate", CK_TYPE_PATH, nullptr,
-               "PEM file with this node's certificate and those between it and its authority; with it, "
-               "clients have to use TLS. Changed files are used within a second"))),
+                 "Format of a node's ip in GET /cluster: host:port, or only :port for clients of the Go "
+                 "library (see docs/develop/from-go.md)"),
+    into<&HttpSettings::allowedHosts>(reloadable(
+        withoutBlanks(option("allowed_hosts", CK_TYPE_LIST, "",
+                             "Accepted Host headers, against DNS rebinding; IP addresses, localhost and the "
+                             "name in advertise are always accepted; empty: all")))),
+    into<&HttpSettings::tls, &tls::Files::certificate>(
+        reloadable(option("tls_certificate", CK_TYPE_PATH, nullptr,
+                          "PEM file with this node's certificate and any intermediate CAs; if set, clients "
+                          "must use TLS. Changed files take effect within a second"))),
     into<&HttpSettings::tls, &tls::Files::key>(
         reloadable(option("tls_key", CK_TYPE_PATH, nullptr, "PEM file with the key of tls_certificate"))),
     into<&HttpSettings::tls, &tls::Files::authorities>(reloadable(
         option("tls_authorities", CK_TYPE_PATH, nullptr,
-               "PEM file with the authorities that sign the certificates of nodes and clients; those of "
-               "the system if not set"))),
+               "PEM file with the CAs that sign node and client certificates; the system's CAs if not set"))),
     reloadable(choiceOption("tls_clients", "none|optional|required", "none",
-                            "Whether clients show a certificate, signed by one of tls_authorities")),
-    into<&HttpSettings::alsoPlain>(reloadable(
-        option("also_plain", CK_TYPE_BOOL, "false",
-               "Whether clients without TLS are served, too: while a running cluster takes up TLS"))),
+                            "Whether clients present a certificate signed by a CA in tls_authorities")),
+    into<&HttpSettings::alsoPlain>(
+        reloadable(option("also_plain", CK_TYPE_BOOL, "false",
+                          "Whether plain HTTP is served too, for enabling TLS on a running cluster"))),
     into<&HttpSettings::threads>(option(
         "threads", CK_TYPE_INT, "1",
         "Threads that serve clients; more than 1 help only with reads, on a machine with idle cores", 1, 64)),
-    into<&HttpSettings::maxTargetSize>(
-        reloadable(option("max_target_size", CK_TYPE_SIZE, "16KiB", "Longest request target", 256, kMiB))),
+    into<&HttpSettings::maxTargetSize>(reloadable(
+        option("max_target_size", CK_TYPE_SIZE, "16KiB", "Maximum length of the request target", 256, kMiB))),
     into<&HttpSettings::maxHeaderSize>(reloadable(option(
-        "max_header_size", CK_TYPE_SIZE, "8KiB", "All header lines of a request together", kKiB, kMiB))),
-    into<&HttpSettings::maxHeaders>(
-        reloadable(option("max_headers", CK_TYPE_INT, "100", "Header lines of a request", 10, 10'000))),
+        "max_header_size", CK_TYPE_SIZE, "8KiB", "Maximum total size of a request's headers", kKiB, kMiB))),
+    into<&HttpSettings::maxHeaders>(reloadable(
+        option("max_headers", CK_TYPE_INT, "100", "Maximum number of request headers", 10, 10'000))),
     into<&HttpSettings::maxBodySize>(
-        reloadable(option("max_body_size", CK_TYPE_SIZE, "2MiB", "Longest request body", kKiB, 64 * kMiB))),
+        reloadable(option("max_body_size", CK_TYPE_SIZE, "64MiB",
+                          "Maximum size of a request body on any route; each route also has its own limit, "
+                          "such as 4MiB for a transaction",
+                          kKiB, 64 * kMiB))),
     into<&HttpSettings::maxConnections>(
         reloadable(option("max_connections", CK_TYPE_INT, "4096", "Open connections", 1, 1'000'000))),
     into<&HttpSettings::maxConnectionsPerSource>(
         reloadable(option("max_connections_per_source", CK_TYPE_INT, "1024",
-                          "Open connections per client address", 1, 1'000'000))),
-    into<&HttpSettings::maxBodyMemory>(reloadable(option(
-        "max_body_memory", CK_TYPE_SIZE, "256MiB", "Request bodies in memory at one time", kMiB, 64 * kGiB))),
-    into<&HttpSettings::maxResponseMemory>(reloadable(option(
-        "max_response_memory", CK_TYPE_SIZE, "256MiB",
-        "Responses of 64 KiB and more that clients have not read yet; one client address gets half of it",
-        kMiB, 64 * kGiB))),
-    into<&HttpSettings::maxStreamBacklog>(reloadable(option(
-        "max_stream_backlog", CK_TYPE_SIZE, "256KiB",
-        "Bytes that a stream of events may have sent and its client not yet read; then it waits for the "
-        "client",
-        16 * kKiB, 64 * kMiB))),
+                          "Maximum open connections per client address", 1, 1'000'000))),
+    into<&HttpSettings::maxBodyMemory>(
+        reloadable(option("max_body_memory", CK_TYPE_SIZE, "256MiB", "Maximum memory for all request bodies",
+                          kMiB, 64 * kGiB))),
+    into<&HttpSettings::maxResponseMemory>(reloadable(
+        option("max_response_memory", CK_TYPE_SIZE, "256MiB",
+               "Maximum memory for unread responses of 64 KiB or more; one client address may use half of it",
+               kMiB, 64 * kGiB))),
+    into<&HttpSettings::maxStreamBacklog>(reloadable(
+        option("max_stream_backlog", CK_TYPE_SIZE, "256KiB",
+               "Maximum unread bytes of an event stream; at the limit the stream waits for its client",
+               16 * kKiB, 64 * kMiB))),
     into<&HttpSettings::maxWritesPerSecond>(reloadable(
         option("max_writes_per_second", CK_TYPE_INT, "0",
-               "Requests per client address and second that change something; 0: no limit", 0, 1'000'000))),
-    into<&HttpSettings::requestTimeout>(
-        reloadable(option("request_timeout", CK_TYPE_DURATION, "10s",
-                          "Longest time from the first byte of a request to its last", kMillisecond, kHour))),
-    into<&HttpSettings::answerTimeout>(
-        reloadable(option("answer_timeout", CK_TYPE_DURATION, "30s",
-                          "Longest time until a request is answered", kMillisecond, kHour))),
+               "Maximum write requests per second and client address; 0: no limit", 0, 1'000'000))),
+    into<&HttpSettings::requestTimeout>(reloadable(
+        option("request_timeout", CK_TYPE_DURATION, "10s",
+               "Timeout for receiving a request, from its first byte to its last", kMillisecond, kHour))),
+    into<&HttpSettings::answerTimeout>(reloadable(option(
+        "answer_timeout", CK_TYPE_DURATION, "30s", "Timeout for producing a response", kMillisecond, kHour))),
     into<&HttpSettings::writeTimeout>(reloadable(
         option("write_timeout", CK_TYPE_DURATION, "20s",
-               "Longest time that a client may take no bytes of its answer", kMillisecond, kHour))),
-    into<&HttpSettings::idleTimeout>(
-        reloadable(option("idle_timeout", CK_TYPE_DURATION, "60s",
-                          "Longest time between two requests of a connection", kMillisecond, kHour))),
+               "Timeout for a client that has stopped reading its response", kMillisecond, kHour))),
+    into<&HttpSettings::idleTimeout>(reloadable(option(
+        "idle_timeout", CK_TYPE_DURATION, "60s", "Timeout for an idle connection", kMillisecond, kHour))),
 };
 
 void readTls(const CheckedOptions& options, HttpSettings& http) {

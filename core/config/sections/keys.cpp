@@ -16,7 +16,7 @@ void checkName(const CheckedOptions& options, const char* key) {
 
 Address readAddress(const CheckedOptions& options, const char* key) {
   const auto address = parseAddress(options.text(key));
-  if (!address) throw options.fault(key, "is no address; allowed: host:port, [IPv6]:port or :port");
+  if (!address) throw options.fault(key, "is not an address; allowed: host:port, [IPv6]:port or :port");
   return *address;
 }
 

@@ -6,8 +6,7 @@ namespace clusterkit {
 namespace {
 
 constexpr SectionKey<LogSettings> kLogKeys[] = {
-    reloadable(
-        choiceOption("level", "debug|info|warn|error", "info", "The least important lines that are written")),
+    reloadable(choiceOption("level", "debug|info|warn|error", "info", "Minimum log level")),
     reloadable(choiceOption("format", "text|json", "text", "key=value text, or one JSON object per line")),
     into<&LogSettings::file>(
         reloadable(option("file", CK_TYPE_PATH, nullptr, "File to append to; standard error if not set"))),

@@ -11,10 +11,10 @@ constexpr SectionKey<NodeSettings> kNodeKeys[] = {
     into<&NodeSettings::id>(withoutBlanks(
         requiredOption("id", CK_TYPE_STRING, "Stable name of this node, unique in the cluster"))),
     into<&NodeSettings::name>(
-        reloadable(option("name", CK_TYPE_STRING, nullptr, "Name for people; the id if not set"))),
+        reloadable(option("name", CK_TYPE_STRING, nullptr, "Display name; the id if not set"))),
     into<&NodeSettings::dataDir>(
         option("data_dir", CK_TYPE_PATH, nullptr,
-               "Folder of this node's data; clusterkit-data/<id> in the working folder if not set")),
+               "Data directory; clusterkit-data/<id> in the working directory if not set")),
     into<&NodeSettings::zone>(reloadable(
         option("zone", CK_TYPE_STRING, "", "Failure zone: copies of a partition are spread over zones"))),
     into<&NodeSettings::weight>(
@@ -23,11 +23,11 @@ constexpr SectionKey<NodeSettings> kNodeKeys[] = {
     into<&NodeSettings::leaveOnStop>(reloadable(
         option("leave_on_stop", CK_TYPE_BOOL, "false",
                "A clean stop moves the partitions to other nodes and takes this node out of the cluster"))),
-    into<&NodeSettings::leaveTimeout>(
-        reloadable(option("leave_timeout", CK_TYPE_DURATION, "5s",
-                          "Longest time for leave_on_stop; after it the node stops and stays a member. With "
-                          "rebalance.handoff = acknowledged or safe, other nodes copy the data in this time",
-                          100 * kMillisecond, kHour))),
+    into<&NodeSettings::leaveTimeout>(reloadable(
+        option("leave_timeout", CK_TYPE_DURATION, "5s",
+               "Timeout for leave_on_stop; after it the node stops and stays a member. With "
+               "rebalance.handoff = acknowledged or safe, other nodes must copy the data within this time",
+               100 * kMillisecond, kHour))),
 };
 
 bool isNodeId(std::string_view id) {
@@ -48,7 +48,7 @@ NodeSettings readNode(const CheckedOptions& options, const SettingsFolders& fold
   if (!isNodeId(node.id)) {
     throw options.fault(
         "id",
-        "is no node id; allowed: 1 to 128 letters, digits, '.', '-' and '_', the first a letter or digit");
+        "is not a node id; allowed: 1 to 128 letters, digits, '.', '-' and '_', the first a letter or digit");
   }
   checkName(options, "name");
   checkName(options, "zone");

@@ -14,11 +14,10 @@ constexpr SectionKey<RebalanceSettings> kPlacementKeys[] = {
 }  // namespace
 
 SectionSchema rebalanceSection() {
-  SectionSchema schema{
-      "rebalance", false, SectionOwner::Core,
-      "Placement and movement of partitions. A new cluster begins with these settings; from then on "
-      "'clusterkit rebalance settings' changes them.",
-      rowsOf(kPlacementKeys)};
+  SectionSchema schema{"rebalance", false, SectionOwner::Core,
+                       "Placement and movement of partitions. These keys apply to a new cluster only; change "
+                       "them later with 'clusterkit rebalance settings'.",
+                       rowsOf(kPlacementKeys)};
   const auto policy = policyOptions();
   schema.rows.insert(schema.rows.end(), policy.begin(), policy.end());
   return schema;

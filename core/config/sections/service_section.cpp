@@ -16,56 +16,53 @@ constexpr std::int64_t kMostResults = 1'000'000;
 constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
     reloadable(withoutBlanks(
         requiredOption("address", CK_TYPE_STRING, "host:port where this node offers the service"))),
-    into<&ServiceSettings::tags>(reloadable(option("tags", CK_TYPE_LIST, "", "Words that its events carry"))),
-    reloadable(withoutBlanks(option(
-        "check", CK_TYPE_STRING, "none",
-        "How the node sees that the service is well: none, ttl (it reports by itself), tcp (address takes a "
-        "connection), grpc or grpc/SERVICE (gRPC's health service at address), script, or a URL such as "
-        "http://127.0.0.1:8080/health"))),
-    reloadable(
-        option("check_command", CK_TYPE_STRING, "",
-               "For script: the path of a program, then its arguments, with blanks between them; exit code "
-               "0 is passing, 1 warning")),
-    reloadable(option("interval", CK_TYPE_DURATION, "10s", "Between two checks; for ttl: the time to live",
-                      100 * kMillisecond, 24 * kHour)),
-    reloadable(
-        option("timeout", CK_TYPE_DURATION, "10s", "Longest time for one check", 10 * kMillisecond, kHour)),
-    reloadable(
-        option("deregister_after", CK_TYPE_DURATION, "0s",
-               "A service that is critical for so long is removed until the node starts again or reads its "
-               "configuration; 0s: never",
-               0, 8760 * kHour)),
+    into<&ServiceSettings::tags>(reloadable(
+        option("tags", CK_TYPE_LIST, "", "Tags by which clients select instances in DNS and HTTP"))),
+    reloadable(withoutBlanks(option("check", CK_TYPE_STRING, "none",
+                                    "Health check: none, ttl (the service reports its own status), tcp "
+                                    "(connects to address), grpc or grpc/SERVICE (gRPC health protocol at "
+                                    "address), script, or a URL such as http://127.0.0.1:8080/health"))),
+    reloadable(option("check_command", CK_TYPE_STRING, "",
+                      "For script: the path of a program and its arguments, separated by spaces; exit code 0 "
+                      "is passing, 1 warning")),
+    reloadable(option("interval", CK_TYPE_DURATION, "10s",
+                      "Interval between checks; for ttl: the time to live", 100 * kMillisecond, 24 * kHour)),
+    reloadable(option("timeout", CK_TYPE_DURATION, "10s", "Timeout of one check", 10 * kMillisecond, kHour)),
+    reloadable(option("deregister_after", CK_TYPE_DURATION, "0s",
+                      "A service that is critical for this long is deregistered until the node restarts or "
+                      "reloads its configuration; 0s: never",
+                      0, 8760 * kHour)),
     reloadable(option("successes_before_passing", CK_TYPE_INT, "1",
-                      "So many good results in a row make the status better", 1, kMostResults)),
+                      "Consecutive successes before the status improves", 1, kMostResults)),
     reloadable(option("failures_before_warning", CK_TYPE_INT, "0",
-                      "So many failures in a row are a warning; 0: failures give no warning", 0,
+                      "Consecutive failures before the status is warning; 0: failures cause no warning", 0,
                       kMostResults)),
-    reloadable(option("failures_before_critical", CK_TYPE_INT, "1", "So many failures in a row are critical",
-                      1, kMostResults)),
-    reloadable(option("output_bytes", CK_TYPE_INT, "4096", "So much of what the check says is kept", 1,
+    reloadable(option("failures_before_critical", CK_TYPE_INT, "1",
+                      "Consecutive failures before the status is critical", 1, kMostResults)),
+    reloadable(option("output_bytes", CK_TYPE_INT, "4096", "Bytes of the check's output to keep", 1,
                       kMaxCheckOutput)),
     reloadable(option("no_redirects", CK_TYPE_BOOL, "false",
                       "For a URL: a redirect is critical, and is not followed")),
-    reloadable(option("tls", CK_TYPE_BOOL, "false", "For tcp and grpc: the service speaks TLS")),
+    reloadable(option("tls", CK_TYPE_BOOL, "false", "For tcp and grpc: connect with TLS")),
     reloadable(withoutBlanks(option("server_name", CK_TYPE_STRING, "",
                                     "With TLS: the name that the certificate must have, if not the host"))),
-    reloadable(option("any_certificate", CK_TYPE_BOOL, "false", "With TLS: every certificate is accepted")),
+    reloadable(option("any_certificate", CK_TYPE_BOOL, "false", "With TLS: skip certificate verification")),
 };
 
 constexpr SectionKey<CheckRules> kChecksKeys[] = {
     into<&CheckRules::scripts>(reloadable(
         option("scripts", CK_TYPE_BOOL, "false", "Whether checks of [service.NAME] may run programs"))),
-    into<&CheckRules::registeredScripts>(reloadable(
-        option("registered_scripts", CK_TYPE_BOOL, "false",
-               "With scripts: also checks that somebody registers by HTTP. Whoever may do that runs programs "
-               "on this node"))),
-    into<&CheckRules::targets>(reloadable(withoutBlanks(option(
-        "targets", CK_TYPE_LIST, "",
-        "Hosts, IP addresses and networks (10.0.0.0/8) that checks may connect to; none: all but link-local "
-        "addresses")))),
-    into<&CheckRules::authorities>(reloadable(
-        option("authorities", CK_TYPE_PATH, nullptr,
-               "PEM file with the authorities of services that speak TLS; those of the system if not set"))),
+    into<&CheckRules::registeredScripts>(
+        reloadable(option("registered_scripts", CK_TYPE_BOOL, "false",
+                          "With scripts: also allow script checks that are registered over HTTP. Anyone who "
+                          "may register a service can then run programs on this node"))),
+    into<&CheckRules::targets>(
+        reloadable(withoutBlanks(option("targets", CK_TYPE_LIST, "",
+                                        "Hosts, IP addresses and networks (10.0.0.0/8) that checks may "
+                                        "connect to; empty: all but link-local addresses")))),
+    into<&CheckRules::authorities>(
+        reloadable(option("authorities", CK_TYPE_PATH, nullptr,
+                          "PEM file with the CAs of services that use TLS; the system's CAs if not set"))),
 };
 
 void readCheckTarget(CheckSpec& check, const CheckedOptions& options, const Address& address) {
@@ -87,7 +84,7 @@ void readCheckTarget(CheckSpec& check, const CheckedOptions& options, const Addr
   } else {
     throw options.fault(
         "check",
-        "is no check; allowed: none, ttl, tcp, grpc, grpc/SERVICE, script or http[s]://host:port/path");
+        "is not a check; allowed: none, ttl, tcp, grpc, grpc/SERVICE, script or http[s]://host:port/path");
   }
 }
 
@@ -141,7 +138,7 @@ std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceS
 
 SectionSchema serviceSection() {
   return {"service", true, SectionOwner::Core,
-          "One service that this node offers. Any number, each with a name.", rowsOf(kServiceKeys)};
+          "A service that this node offers. Add one named section per service.", rowsOf(kServiceKeys)};
 }
 
 ServiceSettings readService(const CheckedOptions& options, const ConfigSection& section,
@@ -158,7 +155,7 @@ ServiceSettings readService(const CheckedOptions& options, const ConfigSection& 
 }
 
 SectionSchema checksSection() {
-  return {"checks", false, SectionOwner::Core, "What this node lets the checks of services do.",
+  return {"checks", false, SectionOwner::Core, "Restrictions on the health checks of services.",
           rowsOf(kChecksKeys)};
 }
 

@@ -14,37 +14,39 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
     into<&SinkSettings::plugin>(
         reloadable(withoutBlanks(requiredOption("plugin", CK_TYPE_STRING, "Id of the sink plugin")))),
     reloadable(withoutBlanks(
-        option("events", CK_TYPE_LIST, "", "Types of events to deliver, such as node_join; none: all"))),
-    choiceOption("scope", "every|leader", "every", "Which nodes deliver: every one, or the leader only"),
+        option("events", CK_TYPE_LIST, "", "Event types to deliver, such as node_join; empty: all"))),
+    choiceOption("scope", "every|leader", "every", "Which nodes deliver: every node, or only the leader"),
     reloadable(choiceOption(
         "start", "new|oldest", "new",
-        "Where a sink without a cursor begins: with this node's own start, or the oldest event kept")),
+        "Where a sink without a cursor starts: at this node's own start, or at the oldest retained event")),
     into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::concurrency>(
         reloadable(option("concurrency", CK_TYPE_INT, "1",
-                          "Deliveries at one time; above 1 ordered per partition only", 1, 50))),
+                          "Concurrent deliveries; above 1, events are ordered per partition only", 1, 50))),
     into<&SinkSettings::rules, &SinkRules::timeout>(reloadable(
-        option("timeout", CK_TYPE_DURATION, "30s", "Deadline of one delivery", kMillisecond, 24 * kHour))),
-    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::maxAttempts>(
-        reloadable(option("max_attempts", CK_TYPE_INT, "0",
-                          "Attempts before an event is given up; 0: no limit", 0, 1'000'000))),
-    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::backoff>(
-        reloadable(option("backoff", CK_TYPE_DURATION, "1s",
-                          "Wait before the second attempt, doubled from then on", kMillisecond, kHour))),
-    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::maxBackoff>(
-        reloadable(option("max_backoff", CK_TYPE_DURATION, "1m",
-                          "Longest wait between two attempts, unless the sink itself asks for a longer one",
-                          kMillisecond, 24 * kHour))),
-    into<&SinkSettings::rules, &SinkRules::deadLetter>(reloadable(
-        option("dead_letter", CK_TYPE_BOOL, "true", "Keep events that were given up, for a replay"))),
+        option("timeout", CK_TYPE_DURATION, "30s", "Timeout of one delivery", kMillisecond, 24 * kHour))),
+    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::maxAttempts>(reloadable(
+        option("max_attempts", CK_TYPE_INT, "0",
+               "Attempts before an event is dead-lettered or dropped; 0: no limit", 0, 1'000'000))),
+    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::backoff>(reloadable(
+        option("backoff", CK_TYPE_DURATION, "1s",
+               "Delay before the second attempt; doubles with each further attempt", kMillisecond, kHour))),
+    into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::maxBackoff>(reloadable(option(
+        "max_backoff", CK_TYPE_DURATION, "1m",
+        "Maximum delay between attempts, unless the sink requests a longer one", kMillisecond, 24 * kHour))),
+    into<&SinkSettings::rules, &SinkRules::deadLetter>(reloadable(option(
+        "dead_letter", CK_TYPE_BOOL, "true", "Keep undeliverable events as dead letters, for redelivery"))),
     reloadable(choiceOption("isolation", "inline|process", "inline",
-                            "Where the plugin runs: inside the node, or in a process that may die alone")),
-    into<&SinkSettings::isolationMemory>(reloadable(
-        option("isolation_memory", CK_TYPE_SIZE, "512MiB",
-               "With isolation = process: the process starts again when it uses more memory; 0: no limit", 0,
-               1024 * kGiB))),
-    into<&SinkSettings::isolationFiles>(reloadable(
-        option("isolation_files", CK_TYPE_INT, "1024",
-               "With isolation = process: the same for open files and sockets; 0: no limit", 0, 1'000'000))),
+                            "Where the plugin runs: inside the node, or in a separate process whose crash "
+                            "does not affect the node")),
+    into<&SinkSettings::isolationMemory>(reloadable(option(
+        "isolation_memory", CK_TYPE_SIZE, "512MiB",
+        "With isolation = process: the process is restarted when it uses more memory than this; 0: no limit",
+        0, 1024 * kGiB))),
+    into<&SinkSettings::isolationFiles>(
+        reloadable(option("isolation_files", CK_TYPE_INT, "1024",
+                          "With isolation = process: the process is restarted when it has more open files "
+                          "and sockets than this; 0: no limit",
+                          0, 1'000'000))),
 };
 
 std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options) {
@@ -65,13 +67,13 @@ std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options)
 
 SectionSchema sinkSection() {
   return {"sink", true, SectionOwner::CorePlugin,
-          "One hook sink: told of every event. Any number, each with a name.", rowsOf(kSinkKeys)};
+          "A hook sink, which receives cluster events. Add one named section per sink.", rowsOf(kSinkKeys)};
 }
 
 SinkSettings readSink(const CheckedOptions& options, const ConfigSection& section) {
   auto sink = readKeys(kSinkKeys, options);
   if (!isInstanceName(sink.plugin))
-    throw options.fault("plugin", "is no plugin id; allowed: [a-z0-9-]{1,32}");
+    throw options.fault("plugin", "is not a plugin id; allowed: [a-z0-9-]{1,32}");
   SinkRules& rules = sink.rules;
   rules.name = section.instance;
   rules.delivery.types = readEventTypes(options);

@@ -38,7 +38,7 @@ ck_token TokenTable::issueRange(TokenUse use, std::span<CallHandler> handlers) {
     for (CallHandler& handler : handlers) {
       CallOutcome outcome;
       outcome.status = Status::Unavailable;
-      outcome.text = "too many calls are under way";
+      outcome.text = "too many calls are in progress";
       finished_.push_back({std::move(handler), std::move(outcome)});
     }
     scheduleRun();
@@ -140,7 +140,7 @@ void TokenTable::cancelAll(const PluginName& completer) {
   for (Slot* slot : owed) {
     CallOutcome outcome;
     outcome.status = slot->use.ifLost;
-    outcome.text = completer.text() + " has ended before it answered";
+    outcome.text = completer.text() + " has ended before it responded";
     finish(*slot, std::move(outcome));
   }
 }

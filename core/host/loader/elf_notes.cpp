@@ -69,7 +69,7 @@ Header readHeader(Bytes bytes, std::uint64_t offset, const char* what) {
 
 Elf64_Ehdr readFileHeader(Bytes file) {
   if (file.size() < SELFMAG || std::memcmp(file.data(), ELFMAG, SELFMAG) != 0)
-    refuse("is no ELF file: it does not start with the bytes 7f 45 4c 46");
+    refuse("is not an ELF file: it does not start with the bytes 7f 45 4c 46");
   const auto ident = slice(file, 0, EI_NIDENT, "the ELF identification");
   if (ident[EI_CLASS] != ELFCLASS64)
     refuse("is ELF class " + std::to_string(ident[EI_CLASS]) + ", this host takes class 2 (64 bits)");
@@ -121,11 +121,11 @@ JsonBody parseNote(std::string_view json) {
   while (!json.empty() && json.back() == '\0') json.remove_suffix(1);
   if (json.size() > kMaxNoteText)
     refuse("has a note of " + std::to_string(json.size()) + " bytes, at most 16384 are read");
-  if (json.find('\0') != std::string_view::npos || !isUtf8(json)) refuse("has a note that is no UTF-8 text");
+  if (json.find('\0') != std::string_view::npos || !isUtf8(json)) refuse("has a note that is not UTF-8 text");
   try {
     return JsonBody(json);
   } catch (const JsonError&) {
-    refuse(std::string("has a note that is no JSON") + (json.starts_with('[') ? " object: " : ": ") +
+    refuse(std::string("has a note that is not valid JSON") + (json.starts_with('[') ? " object: " : ": ") +
            inQuotes(json));
   }
 }
@@ -191,7 +191,7 @@ PluginNotes readPluginNotes(Bytes file) {
       notes.components.push_back(componentNote(parseNote(note.text)));
     }
   }
-  if (!library) refuse("has no ClusterKit note: it is no plugin, or was built without CK_LIBRARY_NOTE");
+  if (!library) refuse("has no ClusterKit note: it is not a plugin, or was built without CK_LIBRARY_NOTE");
   if (notes.components.empty()) refuse("has a ClusterKit library note but no component note");
   notes.library = *std::move(library);
   return notes;

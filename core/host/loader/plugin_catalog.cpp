@@ -30,9 +30,9 @@ std::vector<fs::path> sharedObjectsIn(const fs::path& folder) {
   for (; !error && entries != fs::directory_iterator(); entries.increment(error)) {
     if (entries->path().extension() == ".so") found.push_back(entries->path());
     if (found.size() > kMaxFiles)
-      throw PluginRefused("plugin folder " + name(folder) + " has more than 1000 files");
+      throw PluginRefused("plugin directory " + name(folder) + " has more than 1000 files");
   }
-  if (error) throw PluginRefused("plugin folder " + name(folder) + " cannot be read: " + error.message());
+  if (error) throw PluginRefused("plugin directory " + name(folder) + " cannot be read: " + error.message());
   std::sort(found.begin(), found.end());
   return found;
 }
@@ -74,7 +74,7 @@ std::string folderRefusal(const fs::path& folder, const PluginTrust& trust) {
 fs::path builtinPluginFolder() {
   std::error_code error;
   const fs::path self = fs::read_symlink("/proc/self/exe", error);
-  if (error) throw PluginRefused("cannot find the folder of this program: " + error.message());
+  if (error) throw PluginRefused("cannot find the directory of this program: " + error.message());
   return self.parent_path().parent_path() / "lib" / "clusterkit" / "plugins";
 }
 

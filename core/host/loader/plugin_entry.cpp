@@ -46,7 +46,7 @@ void checkComponent(const ck_component& component, std::size_t position) {
   checkSize(component.size, sizeof(ck_component), number);
   checkText(component.kind, "the kind of " + number);
   checkText(component.id, "the id of " + number);
-  if (!isId(component.id)) refuse("has the id " + inQuotes(component.id) + ", allowed is [a-z0-9-]{1,32}");
+  if (!isId(component.id)) refuse("has the id " + inQuotes(component.id) + ", expected [a-z0-9-]{1,32}");
   const std::string name = "component " + inQuotes(component.id);
   checkText(component.summary, "the summary of " + name);
   checkText(component.version, "the version of " + name);

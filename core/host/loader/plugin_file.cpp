@@ -32,7 +32,7 @@ std::string ownersText(const PluginTrust& trust) {
 
 void checkOwner(const struct stat& st, const std::string& what, const PluginTrust& trust) {
   if (st.st_uid != 0 && st.st_uid != trust.user)
-    refuse(what + "belongs to user " + std::to_string(st.st_uid) + ", allowed is " + ownersText(trust));
+    refuse(what + "belongs to user " + std::to_string(st.st_uid) + ", expected " + ownersText(trust));
 }
 
 bool othersCanWrite(const struct stat& st, const PluginTrust& trust) {
@@ -42,11 +42,11 @@ bool othersCanWrite(const struct stat& st, const PluginTrust& trust) {
 
 [[noreturn]] void refuseMode(const struct stat& st, const std::string& what) {
   refuse(what + "can be written by group or others: its mode is " + modeText(st.st_mode) +
-         ", allowed is a mode without 0022");
+         ", expected a mode without 0022");
 }
 
 void checkFile(const struct stat& st, const PluginTrust& trust) {
-  if (!S_ISREG(st.st_mode)) refuse("is no regular file");
+  if (!S_ISREG(st.st_mode)) refuse("is not a regular file");
   checkOwner(st, "", trust);
   if (othersCanWrite(st, trust)) refuseMode(st, "");
 }
@@ -73,10 +73,10 @@ PluginTrust PluginTrust::ofThisProcess(std::vector<std::string> allow) {
 void checkFolderTrust(const std::filesystem::path& folder, const PluginTrust& trust) {
   std::filesystem::path at = folder;
   for (bool above = false;; above = true) {
-    const std::string what = "folder " + oneLine(at.string()) + " ";
+    const std::string what = "directory " + oneLine(at.string()) + " ";
     struct stat st {};
     if (::lstat(at.c_str(), &st) != 0) refuse(what + "cannot be examined: " + errnoText(errno));
-    if (!S_ISDIR(st.st_mode)) refuse(what + "is no folder");
+    if (!S_ISDIR(st.st_mode)) refuse(what + "is not a directory");
     checkOwner(st, what, trust);
     const bool sticky = (st.st_mode & S_ISVTX) != 0;
     if (!(sticky && above) && othersCanWrite(st, trust)) refuseMode(st, what);

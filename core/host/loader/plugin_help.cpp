@@ -43,14 +43,25 @@ std::string xmlComment(std::string text) {
   return "<!-- " + text + " -->";
 }
 
+std::string givenValueOf(const SectionSample& sample, const ck_option& row) {
+  return sample.required ? sample.required(row.name) : "";
+}
+
 // What the line of a key shows behind the =.
 std::string shownValue(const SectionSample& sample, const ck_option& row) {
-  if (row.fallback != nullptr) return oneLine(row.fallback);
-  return isRequired(row) && sample.required ? sample.required(row.name) : "";
+  const std::string given = givenValueOf(sample, row);
+  return given.empty() && row.fallback != nullptr ? oneLine(row.fallback) : given;
+}
+
+// A sample that overrides a default still has to say what the default is.
+std::string commentOf(const SectionSample& sample, const ck_option& row) {
+  const bool overrides = row.fallback != nullptr && !givenValueOf(sample, row).empty();
+  return explain(row) + (overrides ? " The default is " + oneLine(row.fallback) + "." : "");
 }
 
 bool isActive(const SectionSample& sample, const ck_option& row) {
-  return isRequired(row) && sample.style == SampleStyle::RequiredActive;
+  return (isRequired(row) || !givenValueOf(sample, row).empty()) &&
+         sample.style == SampleStyle::RequiredActive;
 }
 
 std::string line(const std::string& text) { return text.substr(0, text.find_last_not_of(' ') + 1) + "\n"; }
@@ -64,7 +75,7 @@ std::string iniSample(const SectionSample& sample) {
   out += lead + sectionTitle({sample.kind, sample.instance, "", {}}) + "\n";
   if (!sample.pluginKey.empty()) out += lead + "plugin = " + sample.pluginKey + "\n";
   for (const ck_option& row : sample.rows) {
-    out += "; " + explain(row) + "\n";
+    out += "; " + commentOf(sample, row) + "\n";
     out += line((isActive(sample, row) ? "" : ";") + std::string(row.name) + " = " + shownValue(sample, row));
   }
   return out;
@@ -82,7 +93,7 @@ std::string xmlSample(const SectionSample& sample) {
   for (const ck_option& row : sample.rows) {
     const std::string tag = row.name;
     const std::string element = "<" + tag + ">" + xmlEscaped(shownValue(sample, row)) + "</" + tag + ">";
-    out += "    " + xmlComment(explain(row)) + "\n";
+    out += "    " + xmlComment(commentOf(sample, row)) + "\n";
     out += "    " + (isActive(sample, row) ? element : xmlComment(element)) + "\n";
   }
   return out + "  " + shown("</" + sample.kind + ">") + "\n";

@@ -21,7 +21,7 @@ struct SectionSample {
   std::string about;     // what the section is for, one line; may be empty
   OptionRows rows;
   std::string pluginKey;  // for a sink: written as "plugin = <this>" before the options; empty = no such line
-  std::function<std::string(const std::string& key)> required;  // a value for a required key; may be empty
+  std::function<std::string(const std::string& key)> required;  // the value that the sample sets, if any
   SampleStyle style = SampleStyle::RequiredActive;
   std::function<std::string(const ck_option& row)> takenBy =
       {};  // for the Markdown: what takes a changed value

@@ -98,7 +98,7 @@ fs::path privateCopy(const fs::path& folder, const PluginFile& file, Bytes bytes
   fs::create_directories(own, error);
   if (!error) fs::permissions(folder, fs::perms::owner_all, error);
   if (!error) fs::permissions(own, fs::perms::owner_all, error);
-  if (error) refuse("cannot be copied: folder " + oneLine(own.string()) + ": " + error.message());
+  if (error) refuse("cannot be copied: directory " + oneLine(own.string()) + ": " + error.message());
   checkFolderTrust(own, trust);
   const fs::path copy = own / file.path.filename();
   if (!holds(copy, file.sha256, trust)) writeFile(copy, bytes);

@@ -45,7 +45,7 @@ std::string readToken(const std::string& file) {
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(in.gcount()));
   if (auto token = tokenIn(text); token && text.size() <= kLongestTokenFile) return *std::move(token);
-  throw std::runtime_error(file + " holds no token: allowed is one word, as the node has told it");
+  throw std::runtime_error(file + " holds no token: expected one word, as issued by the node");
 }
 
 std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
@@ -54,7 +54,7 @@ std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
     throw std::runtime_error("a token and a file with a token: give one of them");
   if (!given.token.empty()) {
     const auto token = tokenIn(given.token);
-    if (!token) throw std::runtime_error("the token is none: allowed is one word, as the node has told it");
+    if (!token) throw std::runtime_error("the token is malformed: expected one word, as issued by the node");
     given.token = *token;
   }
   if (!given.tokenFile.empty()) {

@@ -52,7 +52,7 @@ ClientError clientErrorOf(const ExchangeError& error, const std::string& address
                           ClientError::Reached reached) {
   if (error.cause() == ExchangeError::Cause::NoTls || error.cause() == ExchangeError::Cause::TlsRefused)
     return {ClientError::Reached::No, address + ": " + error.what()};
-  return {reached, address + " does not answer: " + error.what()};
+  return {reached, address + " does not respond: " + error.what()};
 }
 
 }  // namespace
@@ -82,9 +82,9 @@ struct HttpClient::Session {
     throw ClientError(ClientError::Reached::No, error.what());
   } catch (const net::ConnectError& error) {
     const char* why = error.error() == ECONNREFUSED ? "connection refused" : error.what();
-    throw ClientError(ClientError::Reached::No, name + " does not answer: " + why);
+    throw ClientError(ClientError::Reached::No, name + " does not respond: " + why);
   } catch (const net::LookupError& error) {
-    throw ClientError(ClientError::Reached::No, name + " does not answer: " + error.what());
+    throw ClientError(ClientError::Reached::No, name + " does not respond: " + error.what());
   }
 
   std::unique_ptr<ClientConnection> connectPlain(const WaitLimits& limits) const {
@@ -108,7 +108,7 @@ struct HttpClient::Session {
     ClientAnswer answer{head.status, head.headers, {}};
     const BodySink gather = [&answer](std::string_view piece) {
       if (answer.body.append(piece).size() > kLargestAnswer)
-        throw ExchangeError(ExchangeError::Cause::BadResponse, "the answer is too large");
+        throw ExchangeError(ExchangeError::Cause::BadResponse, "the response is too large");
     };
     connection->readBody(into != nullptr && answer.status / 100 == 2 ? *into : gather, limits);
     if (connection->keepsAlive()) kept = std::move(connection);
@@ -180,7 +180,7 @@ ClientAnswer HttpClient::send(Method method, const std::string& target, const st
   if (!token.empty()) unlessGiven("Authorization", "Bearer " + token);
   const std::string request = requestBytes(nameOf(method), session_->server.path + target, all, body);
 
-  const WaitLimits limits{WaitLimits::Clock::now() + session_->timeouts.whole, "no whole answer in time",
+  const WaitLimits limits{WaitLimits::Clock::now() + session_->timeouts.whole, "no complete response in time",
                           session_->abort.get(), session_->timeouts.answer};
   for (;;) {
     std::unique_ptr<ClientConnection> connection = session_->takeKept();

@@ -9,7 +9,7 @@ namespace clusterkit::http {
 namespace {
 
 [[noreturn]] void refuseUrl(std::string_view text, const std::string& why) {
-  throw std::invalid_argument("'" + oneLine(text) + "' is no address" + why +
+  throw std::invalid_argument("'" + oneLine(text) + "' is not an address" + why +
                               "; it should look like 127.0.0.1:8080 or https://host/path");
 }
 
@@ -32,7 +32,7 @@ NodeUrl parseNodeUrl(std::string_view text) {
   if (const std::size_t end = text.find_first_of("?#"); end != std::string_view::npos)
     refuseUrl(std::string(text.substr(0, end + 1)) + "...",
               text[end] == '?' ? ": it has a query" : ": it has a fragment");
-  if (!isVisibleAscii(text)) refuseUrl(text, ": it has a blank, or a character that is not printable ASCII");
+  if (!isVisibleAscii(text)) refuseUrl(text, ": it has a space, or a character that is not printable ASCII");
   if (!scheme && !url.scheme.empty()) refuseUrl(text, ": its scheme is neither http nor https");
   if (!server || url.authority.empty() || server->host.find_first_of("[],") != std::string::npos)
     refuseUrl(text, "");

@@ -12,7 +12,7 @@ WaitLimits WaitLimits::within(Clock::duration time, const char* stepTooLate) con
 
 void WaitLimits::check() const {
   if (abort != nullptr && abort->aborted())
-    throw ExchangeError(ExchangeError::Cause::Aborted, "the request was given up");
+    throw ExchangeError(ExchangeError::Cause::Aborted, "the request was cancelled");
   if (Clock::now() >= deadline) throw ExchangeError(ExchangeError::Cause::TimedOut, tooLate);
 }
 

@@ -137,10 +137,10 @@ bool ResponseParser::keepsAlive() const {
 }
 
 std::string_view ResponseParser::position() const {
-  if (!began_) return "without an answer";
-  if (hasHead_) return "within the body of its answer";
-  return headBytes_ == 0 && unparsed_.empty() ? "without an answer but an interim one"
-                                              : "within the head of its answer";
+  if (!began_) return "without a response";
+  if (hasHead_) return "within the body of its response";
+  return headBytes_ == 0 && unparsed_.empty() ? "after only an interim response"
+                                              : "within the head of its response";
 }
 
 void ResponseParser::takeHead(std::string_view& input) {
@@ -166,13 +166,13 @@ void ResponseParser::takeStatusLine(std::string_view line) {
   beast_ = std::make_unique<Beast>(*this);
   // Beast wants the blank behind the status also when there is no reason.
   if (!beast_->feed(std::string(line) + " \r\n") || head_.status < 100)
-    fail("answered something that is not HTTP/1");
+    fail("responded with something that is not HTTP/1");
 }
 
 void ResponseParser::takeField(std::string_view line) {
   const std::size_t colon = line.find(':');
   if (colon == std::string_view::npos) return;  // small servers write such lines, and other clients take them
-  if (colon > kLongestFieldName) return fail("answered with malformed headers");
+  if (colon > kLongestFieldName) return fail("responded with malformed headers");
   head_.headers.add(line.substr(0, colon), unfolded(line.substr(colon + 1)));
 }
 
@@ -180,7 +180,7 @@ void ResponseParser::endHead() {
   headBytes_ = 0;
   hasHead_ = head_.status >= 200 || head_.status == 101;  // 101 is the last HTTP on its connection
   if (hasHead_ && (!beast_->feed(framingFields(head_.headers)) || !beast_->is_header_done()))
-    fail("answered with a malformed length");
+    fail("responded with a malformed length");
 }
 
 void ResponseParser::takeBody(std::string_view& input) {
@@ -189,7 +189,7 @@ void ResponseParser::takeBody(std::string_view& input) {
     if (input.empty()) return;
     if (beast_->awaitsChunkSize()) padWithZeros(unparsed_, unparsed_.size() - input.size());
     const auto used = beast_->feed(input.substr(0, kBeastWindow));
-    if (!used || (*used == 0 && input.size() >= kBeastWindow)) return fail("answered with malformed chunks");
+    if (!used || (*used == 0 && input.size() >= kBeastWindow)) return fail("responded with malformed chunks");
     if (*used == 0) return;
     input.remove_prefix(*used);
   }

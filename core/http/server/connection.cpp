@@ -199,7 +199,7 @@ void Connection::onHead(MonotonicTime now) {
     } else if (parser_.hasBody() &&
                inFlight + parser_.announcedBody() > environment_.options.bodyBytesInFlight) {
       admission = environment_.handler.errors()(
-          {ErrorCode::unavailable, "too many request bodies are under way", Applied::no});
+          {ErrorCode::unavailable, "too many request bodies are in progress", Applied::no});
     }
   }
   if (auto* refusal = std::get_if<Response>(&admission)) {
@@ -295,7 +295,7 @@ void Connection::onDeadline(MonotonicTime now) {
         giveUpPoll(now);
       } else {
         environment_.stats.timeouts.fetch_add(1, std::memory_order_relaxed);
-        const Error late{ErrorCode::timeout, "no answer in time", Applied::unknown};
+        const Error late{ErrorCode::timeout, "no response in time", Applied::unknown};
         answer(environment_.handler.errors()(toldTo(request_.method, late)), now);
       }
       process(now);

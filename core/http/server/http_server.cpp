@@ -29,7 +29,7 @@ net::Listening listenOn(const std::string& listen) {
   const std::optional<Address> address = parseAddress(listen);
   if (!address)
     throw ListenError(Reason::BadAddress,
-                      what + "it is no address; allowed: host:port, [IPv6]:port or :port");
+                      what + "it is not an address; allowed: host:port, [IPv6]:port or :port");
   try {
     return net::listenOn(*address, kBacklog);
   } catch (const net::LookupError& failure) {

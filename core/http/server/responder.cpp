@@ -60,7 +60,7 @@ void Mailbox::close() {
 }
 
 Responder::~Responder() {
-  if (mailbox_) fail({ErrorCode::internal, "the request was given up", Applied::unknown});
+  if (mailbox_) fail({ErrorCode::internal, "the request was abandoned", Applied::unknown});
 }
 
 void Responder::respond(Response response) {

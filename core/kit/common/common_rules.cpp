@@ -20,7 +20,7 @@ constexpr Rule kCommonRules[] = {
     {104, "deterministic-imports",
      "A DETERMINISTIC component imports no clock, sleep, thread or random source.",
      common_rules::deterministicImports},
-    {105, "tables", "iface gives the same whole table each time, and null for an unknown id.",
+    {105, "tables", "iface gives the same complete table each time, and null for an unknown id.",
      common_rules::tables},
     {106, "create-calls", "create uses only log, now and random of the host.", common_rules::createCalls},
     {107, "create-destroy", "1000 rounds of create and destroy leave no thread, descriptor, child or memory.",

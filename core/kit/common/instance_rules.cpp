@@ -80,7 +80,7 @@ void options(Trial& trial) {
       const Circumstance with(std::string("with ") + row.name + " = " + inQuotes(value));
       const Instance instance(trial, {.settings = {{row.name, value}}, .mayRefuse = true});
       if (!instance.created() && messageOf(instance.refusal()).empty())
-        fail("create answered " + statusName(instance.refusal().code) + " without a text");
+        fail("create returned " + statusName(instance.refusal().code) + " without a text");
     }
 }
 

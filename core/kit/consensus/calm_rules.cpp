@@ -68,8 +68,9 @@ void single(Trial& trial) {
   ConsensusNode& node = cluster.node(1);
   node.propose(50);
   cluster.load(100ms);
-  expectMembers(trial, cluster, {{1, CK_MEMBER_VOTER}},
-                cluster.quorumOutside() ? "the founder is the only member" : "the founder is the only voter");
+  expectMembers(
+      trial, cluster, {{1, CK_MEMBER_VOTER}},
+      cluster.quorumOutside() ? "the first node is the only member" : "the first node is the only voter");
   const ck_consensus_status status = node.status();
   expectEqual("the role of status", status.role, CK_ROLE_LEADER);
   expectEqual("the epoch of status", status.epoch, node.epoch());
@@ -112,9 +113,9 @@ void stepDown(Trial& trial) {
     if (answer.status != CK_OK) continue;
     ++done;
     trial.loop().await([&] { return cluster.awaitLeader().epoch() > epoch; },
-                       "a leader in a later epoch, after step_down had answered CK_OK");
+                       "a leader in a later epoch, after step_down had returned CK_OK");
   }
-  if (done == 0) fail("step_down has not answered CK_OK in 20 attempts, in a cluster without faults");
+  if (done == 0) fail("step_down has not returned CK_OK in 20 attempts, in a cluster without faults");
   cluster.converge();
 }
 

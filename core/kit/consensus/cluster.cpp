@@ -138,7 +138,7 @@ void Cluster::change(std::uint32_t kind, int number) {
     answer = awaitLeader().change(kind, identity(number));
     if (answer.status == CK_OK) return;
   }
-  fail(std::string("change_members answers CK_CHANGE_") + names[kind] + " of node " + std::to_string(number) +
+  fail(std::string("change_members returns CK_CHANGE_") + names[kind] + " of node " + std::to_string(number) +
        " with " + answer.text() + " again and again");
 }
 

@@ -106,7 +106,7 @@ void barriers(Trial& trial) {
           [&] {
             node->barrier([passed](const Answer& answer) { *passed = *passed || answer.status == CK_OK; });
           },
-          milliseconds(100), [&] { return *passed; }, "a barrier on " + node->name() + " to answer CK_OK");
+          milliseconds(100), [&] { return *passed; }, "a barrier on " + node->name() + " to return CK_OK");
     }
     ConsensusNode& old = cluster.node(cutOffLeader(cluster));
     old.instance().holdTimers(round % 2 == 0);  // then it has not noticed that it is alone
@@ -143,7 +143,7 @@ void backPressure(Trial& trial) {
     const ck_status refusal = round % 3 == 0 ? CK_OK : round % 3 == 1 ? CK_AGAIN : CK_NO_SPACE;
     const Circumstance after(
         "after " +
-        (refusal == CK_OK ? "commit had answered CK_AGAIN" : "submit had answered " + statusName(refusal)) +
+        (refusal == CK_OK ? "commit had returned CK_AGAIN" : "submit had returned " + statusName(refusal)) +
         " on " + node.name());
     node.setBusy(refusal == CK_OK);
     node.store().refuse(refusal);
@@ -171,7 +171,7 @@ void snapshots(Trial& trial) {
     cluster.start(2);
     cluster.converge();
   }
-  const Circumstance after("after a member was added behind a snapshot");
+  const Circumstance after("after a member was added after a snapshot");
   cluster.network().lose(10);
   cluster.add(3);
   cluster.converge();

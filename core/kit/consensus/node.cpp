@@ -146,13 +146,13 @@ void ConsensusNode::start() {
   ck_error error = makeError(CK_OK, "");
   const InCall call("start");
   if (const ck_status status = table_.start(instance_.self(), &boot, &error); status != CK_OK)
-    Instance::cannotStart("start answered " + statusName(status) + " (" + messageOf(error) + ")");
+    Instance::cannotStart("start returned " + statusName(status) + " (" + messageOf(error) + ")");
   Instance::hasStarted();
 }
 
 void ConsensusNode::stop() {
   const Answer answer = instance_.stop([&](ck_token token) { table_.stop(instance_.self(), token); });
-  if (answer.status != CK_OK) fail("stop answered " + answer.text());
+  if (answer.status != CK_OK) fail("stop returned " + answer.text());
   if (powered_) identity_.disk = store_.contents();
 }
 
@@ -273,7 +273,7 @@ void ConsensusNode::barrier(const Then& then) {
                                                      before = oracle_.acknowledged()](Answer answer) {
     if (powered_ && answer.status == CK_OK) {
       const std::string what =
-          "a barrier on " + name() + " answered the index " + std::to_string(answer.value0);
+          "a barrier on " + name() + " returned the index " + std::to_string(answer.value0);
       if (answer.value0 < before)
         fail(what + ", and a write at index " + std::to_string(before) + " was acknowledged before it began");
       if (position_ < oracle_.countUpTo(answer.value0))

@@ -45,7 +45,7 @@ void Oracle::committed(int node, std::size_t position, const ck_committed& entry
 void Oracle::answered(int node, std::size_t position, const std::string& command, const Answer& answer) {
   Fate& fate = proposed_.at(command);
   const auto refuse = [&](const std::string& why) {
-    fail(nodeText(node) + " answered the proposal " + inQuotes(command) + " with " + answer.text() + why);
+    fail(nodeText(node) + " completed the proposal " + inQuotes(command) + " with " + answer.text() + why);
   };
   switch (answer.status) {
     case CK_UNKNOWN: return;
@@ -66,7 +66,7 @@ void Oracle::answered(int node, std::size_t position, const std::string& command
         refuse(", which means that it is not done, and the command is committed");
       fate.refusal = answer.status;
       return;
-    default: refuse(", which is no answer to a proposal");
+    default: refuse(", which is not a valid result of a proposal");
   }
 }
 

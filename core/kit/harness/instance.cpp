@@ -46,7 +46,7 @@ void Instance::create() {
   if (created()) {
     ++living;
   } else if (!plan_.mayRefuse) {
-    cannotStart("create answered " + statusName(refusal_.code) + " (" + messageOf(refusal_) + ")");
+    cannotStart("create returned " + statusName(refusal_.code) + " (" + messageOf(refusal_) + ")");
   }
 }
 
@@ -135,7 +135,7 @@ void Instance::complete(ck_token token, const ck_result& result) {
   lock.unlock();
   const std::string_view call = found.mapped().call;
   if (result.status < CK_OK || result.status > CK_FATAL)
-    fail(std::string(call) + " answered " + statusName(result.status));
+    fail(std::string(call) + " returned " + statusName(result.status));
   if (call == "stop") phase_ = Phase::Stopped;
   if (onCompletion_) onCompletion_(call);
   post([handler = std::move(found.mapped().handler), answer = std::move(answer)]() mutable {

@@ -82,7 +82,7 @@ std::string statusName(ck_status status) {
 
 void expectStatus(ck_status got, ck_status expected, std::string_view call) {
   if (got != expected)
-    fail(std::string(call) + " answered " + statusName(got) + ", expected " + statusName(expected));
+    fail(std::string(call) + " returned " + statusName(got) + ", expected " + statusName(expected));
 }
 
 std::string messageOf(const ck_error& error) {

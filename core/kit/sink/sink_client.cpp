@@ -61,7 +61,7 @@ void SinkClient::start() {
   ck_error error = makeError(CK_OK, "");
   const InCall call("start");
   if (const ck_status status = async_->start(instance_.self(), &error); status != CK_OK)
-    Instance::cannotStart("start answered " + answerText(status, error));
+    Instance::cannotStart("start returned " + answerText(status, error));
 }
 
 void SinkClient::probe() {
@@ -76,7 +76,7 @@ void SinkClient::probe() {
   });
   instance_.loop().await([&] { return ended.load(); }, "probe to return");
   worker.join();
-  if (status != CK_OK && receiver_.used()) fail("probe answered " + answerText(status, error));
+  if (status != CK_OK && receiver_.used()) fail("probe returned " + answerText(status, error));
 }
 
 TestEvent::Plan SinkClient::nextEvent() {
@@ -86,7 +86,7 @@ TestEvent::Plan SinkClient::nextEvent() {
 // The receiver is asked here, before the sink's thread can go on.
 void SinkClient::answer(Delivery& delivery, Reply reply, const std::string& text) {
   const std::string event = "event " + std::to_string(delivery.seq);
-  if (delivery.answered.exchange(true)) fail("the sink answered " + event + " twice");
+  if (delivery.answered.exchange(true)) fail("the sink returned " + event + " twice");
   delivery.event.revoke();
   if (reply == Reply::Done && delivery.isUsual && receiver_.used() &&
       receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) == std::string::npos)
@@ -101,7 +101,7 @@ void SinkClient::callSimple(Delivery& delivery) {
   ck_error error = makeError(CK_OK, "");
   const InCall call("deliver");
   const ck_status status = simple_->deliver(instance_.self(), delivery.event.abi(), &error);
-  if (status < CK_OK || status > CK_FATAL) fail("deliver answered " + statusName(status));
+  if (status < CK_OK || status > CK_FATAL) fail("deliver returned " + statusName(status));
   answer(delivery, replyOf(status), answerText(status, error));
 }
 
@@ -123,7 +123,7 @@ const Delivery& SinkClient::begin(const TestEvent::Plan& plan) {
 
 const Delivery& SinkClient::await(const Delivery& delivery) {
   instance_.loop().await([&] { return delivery.reply != Reply::None; },
-                         "the answer to event " + std::to_string(delivery.seq));
+                         "the result for event " + std::to_string(delivery.seq));
   return delivery;
 }
 

@@ -18,7 +18,7 @@ void needServer(SinkClient& sink) {
 
 void expectDone(const Delivery& delivery) {
   if (delivery.reply != Reply::Done)
-    fail("the sink answered event " + std::to_string(delivery.seq) + " with " + delivery.text +
+    fail("the sink completed event " + std::to_string(delivery.seq) + " with " + delivery.text +
          ", and its receiver takes every event");
 }
 
@@ -80,7 +80,7 @@ void failingReceiver(Trial& trial) {
   needServer(sink);
   TestEvent::Plan event = sink.nextEvent();
   {
-    const Circumstance during("while the receiver answered 503");
+    const Circumstance during("while the receiver returned 503");
     sink.receiver().set(Receiver::Mood::Fails);
     event.deadline = trial.loop().in(1s);
     const Delivery& refused = sink.begin(event);
@@ -101,7 +101,7 @@ void slowReceiver(Trial& trial) {
   needServer(sink);
   TestEvent::Plan event = sink.nextEvent();
   {
-    const Circumstance during("while the receiver did not answer");
+    const Circumstance during("while the receiver did not respond");
     event.deadline = trial.loop().in(200ms);
     const Delivery& late = beginStalled(trial, sink, event);
     // sink.h lets it block beyond the deadline.
@@ -123,7 +123,7 @@ void endInDelivery(Trial& trial) {
       sink.receiver().usesServer() ? beginStalled(trial, sink, event) : sink.begin(event);
   sink.stop();
   if (sink.receiver().used() && (delivery.reply == Reply::Dropped || delivery.reply == Reply::DeadLetter))
-    fail("the sink answered the event that its end had interrupted with " + delivery.text +
+    fail("the sink completed the event that its end had interrupted with " + delivery.text +
          ", so it is not repeated");
 }
 
@@ -139,18 +139,18 @@ void concurrent(Trial& trial) {
 }
 
 constexpr Rule kSinkRules[] = {
-    {401, "sink-answers", "Every event gets one answer, and is not read behind its end or after the answer.",
+    {401, "sink-answers", "Every event gets one result, and is not read past its end or after the result.",
      answers},
     {402, "sink-delivers",
      "The receiver has each event when the sink acknowledges it, and has them in order.", delivers},
-    {403, "sink-odd-events", "Events that are large, repeated or of an unknown type get an answer, too.",
+    {403, "sink-odd-events", "Events that are large, repeated or of an unknown type get a result, too.",
      oddEvents},
     {404, "sink-failing-receiver",
      "An event that the receiver refuses is not acknowledged or dropped, and arrives later.",
      failingReceiver},
-    {405, "sink-slow-receiver", "The same holds for a receiver that answers after the deadline.",
+    {405, "sink-slow-receiver", "The same holds for a receiver that responds after the deadline.",
      slowReceiver},
-    {406, "sink-end", "cancel or stop ends a delivery that is under way, and its event is not given up.",
+    {406, "sink-end", "cancel or stop ends a delivery that is in progress, and its event is not dropped.",
      endInDelivery},
     {407, "sink-concurrent", "A CONCURRENT sink delivers four events at once.", concurrent},
 };

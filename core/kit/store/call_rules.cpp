@@ -63,7 +63,7 @@ void expectUnfinishedSnapshotsVanish(FilledStore& store) {
   store.expectModel();
   const std::uint64_t replaced = store.createSnapshot(first.abi());
   expectStatus(store.writeSnapshot(replaced, 0, "abc").status, CK_OK, "snap_write");
-  expectStatus(store.writeSnapshot(replaced, 9, "abc").status, CK_INVALID, "snap_write behind a gap");
+  expectStatus(store.writeSnapshot(replaced, 9, "abc").status, CK_INVALID, "snap_write after a gap");
   store.snapshot(second);
   if (store.commitSnapshot(replaced).status == CK_OK)
     fail("snap_commit took a snapshot that a second create had aborted");
@@ -119,7 +119,7 @@ void truncation(Trial& trial) {
   store.check("a truncation from 8", Batch{.truncateFrom = 8});
   store.check("a truncation from 5 with new entries",
               Batch{.truncateFrom = 5, .entries = entriesOf(dice, 5, 6, 2)});
-  store.check("a truncation behind the end", Batch{.truncateFrom = 7});
+  store.check("a truncation after the end", Batch{.truncateFrom = 7});
   store.check("a truncation from 1", Batch{.truncateFrom = 1});
   store.check("a truncation from 1, and new entries", Batch{.entries = entriesOf(dice, 1, 3, 4)});
 }
@@ -173,11 +173,11 @@ void compaction(Trial& trial) {
               Batch{ck_hard_state{9, 1, 5}, 9, entriesOf(dice, 9, 12, 2), 5, {{"name", "value"}}, true});
   store.check("a snapshot at the last entry", Snapshot{12, 2, "c", "twelve"});
   store.check("a compaction of the whole log", Batch{.compactTo = 12});
-  store.check("entries behind the snapshot", Batch{.entries = entriesOf(dice, 13, 20, 2)});
+  store.check("entries after the snapshot", Batch{.entries = entriesOf(dice, 13, 20, 2)});
   store.check("a snapshot with another term than its entry", Snapshot{15, 3, "c", "fifteen"});
-  store.check("entries behind that snapshot", Batch{.entries = entriesOf(dice, 16, 17, 3)});
-  store.check("a snapshot behind the end of the log", Snapshot{500, 7, "c", "far"});
-  store.check("entries behind that snapshot", Batch{.entries = entriesOf(dice, 501, 502, 7)});
+  store.check("entries after that snapshot", Batch{.entries = entriesOf(dice, 16, 17, 3)});
+  store.check("a snapshot after the end of the log", Snapshot{500, 7, "c", "far"});
+  store.check("entries after that snapshot", Batch{.entries = entriesOf(dice, 501, 502, 7)});
 }
 
 void queue(Trial& trial) {
@@ -217,7 +217,7 @@ void refusals(Trial& trial) {
   expectStatus(store.tryOpen().status, CK_CONFLICT, "a second open");
   for (const std::uint64_t seq : {store.submitted(), store.submitted() + 2})
     expectStatus(store.submit({}, seq), CK_INVALID, "submit with a seq that does not rise by one");
-  store.expectRefused("entries behind a gap",
+  store.expectRefused("entries after a gap",
                       {.entries = entriesOf(dice, 12, 12, 1), .values = {{"name", "value"}}});
   store.expectRefused("an entry that is there already", {.entries = entriesOf(dice, 10, 10, 1)});
   store.expectRefused("entries with a gap between them", {.entries = {{11, 1}, {13, 1}}});

@@ -138,7 +138,7 @@ void reopening(Trial& trial) {
   const fs::path folder = trial.newFolder();
   for (std::size_t done = 0;;) {
     StoreClient store(trial, folder);
-    const Circumstance after("after a stop behind step " + std::to_string(done));
+    const Circumstance after("after a stop after step " + std::to_string(done));
     store.model() = reopened(store, script.names, done >= 24 ? Form::Newest : Form::Oldest);
     if (const std::string wrong = difference(store.model(), script.after[done]); !wrong.empty()) fail(wrong);
     store.expectNames();

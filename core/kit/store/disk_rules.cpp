@@ -52,7 +52,7 @@ bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form
     loop.await([&] { return store.failures() > 0 || store.durable() == store.submitted(); },
                "durable with an error");
   if (store.failures() == 0 && store.durable() == store.submitted())
-    fail("the store went on, and reported later batches as durable");
+    fail("the store continued, and reported later batches as durable");
   loop.await([&] { return store.failures() > 0 && store.instance().fatals() > 0; },
              "durable with an error, and fatal");
   store.submit(nextEntry(trial, store, 100));  // the disk works again, and the store must not
@@ -75,7 +75,7 @@ void fillUntilRefused(Trial& trial, StoreClient& store, const Disk& disk) {
         status = store.submit(nextEntry(trial, store, store.durable() == store.submitted() ? 256 << 10 : 10));
         if (status != CK_OK && status != CK_AGAIN) expectStatus(status, CK_NO_SPACE, "submit");
       },
-      20ms, [&] { return status == CK_NO_SPACE; }, "submit to answer CK_NO_SPACE");
+      20ms, [&] { return status == CK_NO_SPACE; }, "submit to return CK_NO_SPACE");
 }
 
 // Flips one bit in each copy of these bytes. False: no file has them as they are.
@@ -122,8 +122,8 @@ void expectDamageTold(Trial& trial, const fs::path& folder, const Contents& writ
   StoreClient store(trial, folder);
   store.allowFailure();
   if (const Answer opened = store.tryOpen(); opened.status != CK_OK) {
-    if (opened.status != CK_CORRUPT) fail("open answered " + opened.text() + ", expected CK_CORRUPT");
-    if (opened.message.empty()) fail("open answered CK_CORRUPT without a text");
+    if (opened.status != CK_CORRUPT) fail("open returned " + opened.text() + ", expected CK_CORRUPT");
+    if (opened.message.empty()) fail("open returned CK_CORRUPT without a text");
     return;
   }
   if ((store.image().flags & CK_STORE_REPAIRING) != 0) return;
@@ -140,8 +140,8 @@ void inUse(Trial& trial) {
   {
     StoreClient second(trial, first.instance().folder());
     const Answer answer = second.tryOpen();
-    expectStatus(answer.status, CK_CONFLICT, "open of a folder that is in use");
-    if (answer.message.empty()) fail("open answered CK_CONFLICT without a text");
+    expectStatus(answer.status, CK_CONFLICT, "open of a directory that is in use");
+    if (answer.message.empty()) fail("open returned CK_CONFLICT without a text");
   }
   first.store(nextEntry(trial, first, 100));
   first.expectModel();

@@ -90,7 +90,7 @@ Answer StoreClient::tryOpen() {
 
 void StoreClient::open(Form form) {
   if (const Answer answer = tryOpen(); answer.status != CK_OK)
-    Instance::cannotStart("open answered " + answer.text());
+    Instance::cannotStart("open returned " + answer.text());
   if (form == Form::Oldest || instance_.find(CK_STORE_UPGRADE) == nullptr) return;
   const auto& upgrade = instance_.table<ck_store_upgrade_1>(CK_STORE_UPGRADE);
   const InCall call("level_reached");
@@ -99,7 +99,7 @@ void StoreClient::open(Form form) {
 
 void StoreClient::stop() {
   const Answer answer = instance_.stop([&](ck_token token) { table_.stop(self(), token); });
-  if (answer.status != CK_OK && !failureAllowed_) fail("stop answered " + answer.text());
+  if (answer.status != CK_OK && !failureAllowed_) fail("stop returned " + answer.text());
   if (const char* call = instance_.openCall())
     fail(std::string("stop has completed, and the token of ") + call + " has not");
 }
@@ -134,7 +134,7 @@ void StoreClient::take(const Batch& batch) {
   ck_status status = CK_AGAIN;
   for (int attempt = 0; attempt < 1000 && (status = submit(batch)) == CK_AGAIN; ++attempt)
     instance_.loop().await([&, before = writables_] { return writables_ > before; },
-                           "writable, after submit had answered CK_AGAIN");
+                           "writable, after submit had returned CK_AGAIN");
   expectStatus(status, CK_OK, "submit of a batch that fits");
 }
 
@@ -161,7 +161,7 @@ Answer StoreClient::read(std::uint64_t low, std::uint64_t high, std::uint64_t ma
   if (answer.status != CK_OK) return answer;
   const std::string_view payload = answer.payload.bytes();
   if (answer.value0 == 0 || payload.size() / sizeof(ck_log_entry) < answer.value0)
-    fail("read answered CK_OK with value0 = " + std::to_string(answer.value0) + " and a payload of " +
+    fail("read returned CK_OK with value0 = " + std::to_string(answer.value0) + " and a payload of " +
          std::to_string(payload.size()) + " bytes");
   for (std::uint64_t i = 0; i < answer.value0; ++i)
     entries.push_back(Entry::of(reinterpret_cast<const ck_log_entry*>(payload.data())[i]));
@@ -236,7 +236,7 @@ std::string StoreClient::readLog(std::uint64_t first, std::uint64_t last, Conten
   std::vector<Entry> entries;
   for (std::uint64_t next = first; first != 0 && next <= last;) {
     if (const Answer answer = read(next, last + 1, 64 << 10, entries); answer.status != CK_OK)
-      return "read of entry " + std::to_string(next) + " answered " + answer.text();
+      return "read of entry " + std::to_string(next) + " returned " + answer.text();
     for (Entry& entry : entries) {
       if (entry.index != next)
         fail("read gave entry " + std::to_string(entry.index) + " in the place of entry " +
@@ -254,7 +254,7 @@ std::string StoreClient::readValues(const std::set<std::string>& names, Contents
     if (answer.status == CK_OK)
       into.values[name] = answer.payload.bytes();
     else if (answer.status != CK_NOT_FOUND)
-      return "meta_get of " + inQuotes(name) + " answered " + answer.text();
+      return "meta_get of " + inQuotes(name) + " returned " + answer.text();
   }
   return "";
 }
@@ -262,7 +262,7 @@ std::string StoreClient::readValues(const std::set<std::string>& names, Contents
 std::string StoreClient::readWholeSnapshot(Contents& into) {
   const Answer opened = openSnapshot();
   if (opened.status != CK_OK)
-    return opened.status == CK_NOT_FOUND ? "" : "snap_open answered " + opened.text();
+    return opened.status == CK_NOT_FOUND ? "" : "snap_open returned " + opened.text();
   const auto meta = payloadOf<ck_snap_meta>(opened, "snap_open");
   Snapshot& snapshot = into.snapshot = {meta.index, meta.term, std::string(view(meta.config))};
   Answer chunk;
@@ -272,7 +272,7 @@ std::string StoreClient::readWholeSnapshot(Contents& into) {
   } while (chunk.status == CK_OK && !chunk.payload.bytes().empty() &&
            snapshot.data.size() <= meta.total_size);
   closeSnapshot(opened.value0);
-  if (chunk.status != CK_OK) return "snap_read answered " + chunk.text();
+  if (chunk.status != CK_OK) return "snap_read returned " + chunk.text();
   if (snapshot.data.size() != meta.total_size)
     fail("snap_open told a total_size of " + std::to_string(meta.total_size) + ", and snap_read gave " +
          std::to_string(snapshot.data.size()) + " bytes");
@@ -282,7 +282,7 @@ std::string StoreClient::readWholeSnapshot(Contents& into) {
 void StoreClient::expectTerms(const Contents& contents) const {
   const auto expect = [&](std::uint64_t index) {
     if (const auto term = termAt(index); term != contents.termAt(index))
-      fail("term_at(" + std::to_string(index) + ") answered " + termText(term) + ", expected " +
+      fail("term_at(" + std::to_string(index) + ") returned " + termText(term) + ", expected " +
            termText(contents.termAt(index)));
   };
   for (const Entry& entry : contents.entries) expect(entry.index);

@@ -16,7 +16,7 @@ constexpr std::uint64_t kLargestTried = 256 << 20;
 std::uint64_t maxMessageOf(Station& station) {
   const InCall call("max_message");
   const std::uint64_t most = station.table().max_message(station.instance().self());
-  if (most < 1024) fail("max_message answered " + std::to_string(most) + " bytes");
+  if (most < 1024) fail("max_message returned " + std::to_string(most) + " bytes");
   return most;
 }
 
@@ -119,7 +119,7 @@ void backPressure(Trial& trial) {
     expectStatus(pair.a.send(to, lane, {"beside it"}), CK_OK,
                  "send on lane " + std::to_string(lane) + ", while the bulk lane is full,");
   trial.loop().await([&] { return pair.a.writables(to, CK_LANE_BULK) > before; },
-                     "writable, after send had answered CK_AGAIN");
+                     "writable, after send had returned CK_AGAIN");
   pair.a.reach(pair.b);
   expectOrder(pair, pair.b);
 }

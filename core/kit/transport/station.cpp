@@ -54,7 +54,7 @@ void Station::start(bool mayRefuse) {
   const InCall call("start");
   const ck_status status = table_->start(instance_.self(), member_, endpoint.data(), &key, &error);
   if (status != CK_OK) {
-    refusal_ = "start answered " + statusName(status) + " (" + messageOf(error) + ")";
+    refusal_ = "start returned " + statusName(status) + " (" + messageOf(error) + ")";
     if (!mayRefuse) Instance::cannotStart(refusal_);
     return;
   }
@@ -68,7 +68,7 @@ void Station::start(bool mayRefuse) {
 
 void Station::stop() {
   const Answer answer = instance_.stop([&](ck_token token) { table_->stop(instance_.self(), token); });
-  if (answer.status != CK_OK) fail("stop answered " + answer.text());
+  if (answer.status != CK_OK) fail("stop returned " + answer.text());
 }
 
 ck_peer Station::asPeer(std::uint32_t flags) const {
@@ -96,7 +96,7 @@ ck_status Station::send(std::uint64_t to, std::uint32_t lane, const std::vector<
   const ck_status status = table_->send(instance_.self(), &message, 1, &accepted);
   lent.assign(lent.size(), '#');  // so that a transport that has kept a pointer shows it
   if (accepted != (status == CK_OK ? 1u : 0u))
-    fail("send of one message answered " + statusName(status) + " and accepted " + std::to_string(accepted));
+    fail("send of one message returned " + statusName(status) + " and accepted " + std::to_string(accepted));
   if (status != CK_OK) return status;
   Ledger::Record& record = ledger_.records[parcel];
   if (record.sent++ == 0) record.number = ledger_.records.size();

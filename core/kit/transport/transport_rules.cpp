@@ -9,7 +9,7 @@ namespace {
 
 constexpr Rule kTransportRules[] = {
     {301, "transport-messages",
-     "A message arrives whole, with its parts joined, on its lane and from its sender.",
+     "A message arrives intact, with its parts joined, on its lane and from its sender.",
      transport_rules::messages},
     {302, "transport-order", "Messages of one peer and lane arrive in order, and none twice.",
      transport_rules::order},
@@ -18,7 +18,7 @@ constexpr Rule kTransportRules[] = {
      "A larger message, an unknown lane and the member 0 are refused with CK_INVALID.",
      transport_rules::refusals, Stated::Later},
     {305, "transport-back-pressure",
-     "A full lane answers CK_AGAIN, blocks no other lane, and writable follows.",
+     "A full lane returns CK_AGAIN, blocks no other lane, and writable follows.",
      transport_rules::backPressure},
     {306, "transport-expiry", "An expired message is not sent.", transport_rules::expiry},
     {307, "transport-stats", "stats counts the messages that were sent to a peer and received from it.",

@@ -68,7 +68,7 @@ class GrpcDialog final : public CheckDialog {
       return failedRun(std::string("HTTP/2: ") + library_.nghttp2_http2_strerror(*closedWith_));
     if (closedWith_ || response_.body.size() > kLongestHealthResponse) return judgeHealth(response_);
     if (used < 0 || !gatherFrames() || library_.nghttp2_session_want_read(session_.get()) == 0)
-      return failedRun("the service answered something that is not HTTP/2");
+      return failedRun("the service responded with something that is not HTTP/2");
     if (!last) return GoOn{};
     return failedRun(peer_.tls
                          ? "the service closed the connection without a gRPC response"

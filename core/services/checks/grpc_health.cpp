@@ -87,7 +87,7 @@ CheckResult judgeHealth(const GrpcResponse& response) {
   if (response.status.empty()) return failedRun("no gRPC response, but HTTP " + response.httpStatus);
   if (response.status != "0") return failedRun(grpcErrorIn(response));
   const auto status = servingStatusIn(response.body);
-  if (!status) return failedRun("gRPC: the response is no HealthCheckResponse");
+  if (!status) return failedRun("gRPC: the response is not a HealthCheckResponse");
   const std::string name = *status < std::size(kServingStatuses) ? std::string(kServingStatuses[*status])
                                                                  : std::to_string(*status);
   return {*status == kServing ? CheckStatus::Passing : CheckStatus::Critical, "gRPC status " + name};

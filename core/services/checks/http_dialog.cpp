@@ -96,7 +96,7 @@ CheckDialog::Step HttpDialog::follow(const std::string& location) {
                      why);
   };
   const auto to = redirected(url_, location);
-  if (!to) return refuse("allowed is an http or https URL without a user");
+  if (!to) return refuse("expected an http or https URL without a user");
   if (++redirects_ > kMostRedirects) return failedRun("more than 10 redirects");
   if (turnsIntoGet(status, check_.method)) {
     check_.method = "GET";

@@ -33,7 +33,7 @@ std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check, bool keepsToServer
   } else if (const auto target = parseGrpcTarget(check.target)) {
     return grpcDialog(check, *target);
   }
-  throw std::runtime_error("'" + shownTarget(check) + "' is no target");
+  throw std::runtime_error("'" + shownTarget(check) + "' is not a target");
 }
 
 class SocketProbe final : public CheckProbe {
@@ -58,7 +58,7 @@ class SocketProbe final : public CheckProbe {
   // If the node itself has stood still, the service gets some of that time back, once.
   void atDeadline() {
     const auto giveUp = [this] {
-      fail((looksUp_ ? "no address for " + peer_.server.host : "no answer") + " within " +
+      fail((looksUp_ ? "no address for " + peer_.server.host : "no response") + " within " +
            timeoutText(check_));
     };
     const Duration late = tools_.loop.now() - deadline_;
@@ -74,7 +74,8 @@ class SocketProbe final : public CheckProbe {
     }
     if (dialog_) return lookUp(dialog_->peer());
     const auto server = parseAddress(check_.target);
-    server ? lookUp({*server, check_.tls, check_.serverName}) : fail("'" + check_.target + "' is no address");
+    server ? lookUp({*server, check_.tls, check_.serverName})
+           : fail("'" + check_.target + "' is not an address");
   }
 
   void lookUp(CheckPeer peer) {
@@ -110,7 +111,7 @@ class SocketProbe final : public CheckProbe {
       return notConnected(errno);
     if (!await(For::Writing, [this] { connected(); }) || addresses_.empty()) return;
     const Duration share = (deadline_ - tools_.loop.now()) / static_cast<int>(addresses_.size() + 1);
-    step_ = tools_.loop.timerAfter(share, [this] { connectNext(where_ + "no answer"); });
+    step_ = tools_.loop.timerAfter(share, [this] { connectNext(where_ + "no response"); });
   }
 
   void notConnected(int error) {

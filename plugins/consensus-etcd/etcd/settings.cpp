@@ -53,7 +53,7 @@ Settings withEndpoints(Settings settings, const std::vector<std::string>& items)
                    "' has no TLS, but another endpoint or an option tls_* asks for it; allowed: TLS to all "
                    "endpoints or to none");
     if (std::ranges::count(settings.endpoints, address) > 0)
-      refuseOption("endpoints: '" + item + "' is there twice; allowed: each endpoint once");
+      refuseOption("endpoints: '" + item + "' is given twice; allowed: each endpoint once");
     settings.endpoints.push_back(address);
   }
   return settings;

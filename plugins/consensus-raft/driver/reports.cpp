@@ -45,13 +45,13 @@ void Driver::sound(Alarm alarm) {
       break;
     case Alarm::QuorumLost:
       host_.log(CK_LOG_WARN, "quorum_lost",
-                {{"effect", "stepped down; writes are refused until a majority answers"}});
+                {{"effect", "stepped down; writes are refused until a majority responds"}});
       break;
     case Alarm::SnapshotRefused:
       host_.log(CK_LOG_ERROR, "snapshot_refused",
                 {{"effect",
-                  "a member got this node's snapshot whole and refused it; a newer one is written. When this "
-                  "comes again, look at the disks of both"}});
+                  "a member got this node's complete snapshot and refused it; a newer one is written. When "
+                  "this comes again, look at the disks of both"}});
       break;
     case Alarm::SnapshotUnreadable:
       host_.log(CK_LOG_ERROR, "snapshot_unreadable",

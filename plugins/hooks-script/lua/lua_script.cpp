@@ -47,7 +47,7 @@ int loadSource(lua_State* lua) {
 
 int callOnEvent(lua_State* lua) {
   if (lua_getglobal(lua, kFunction) != LUA_TFUNCTION)
-    return luaL_error(lua, "%s is no function now", kFunction);
+    return luaL_error(lua, "%s is no longer a function", kFunction);
   pushEvent(lua, argument<LuaEvent>(lua));
   lua_call(lua, 1, 2);
   return 2;

@@ -41,7 +41,7 @@ std::string readKeyFile(const std::string& path) {
 KeyPair makeKeyPair(const std::string& publicKey, const std::string& secretKey) {
   if (publicKey.empty() && secretKey.empty()) return {};
   if (secretKey.empty()) throw Error(CK_INVALID, "public_key is set but secret_key is not");
-  if (!isKey(secretKey)) throw Error(CK_INVALID, "secret_key is no key of 40 characters (Z85)");
+  if (!isKey(secretKey)) throw Error(CK_INVALID, "secret_key is not a key of 40 characters (Z85)");
   const std::string derived = derivePublicKey(secretKey);
   if (!publicKey.empty() && publicKey != derived)
     throw Error(CK_INVALID, "public_key does not belong to secret_key");

@@ -40,9 +40,9 @@ TEST_F(ClusterSettingsApi, WhatIsWrongIsNamedWithWhatIsAllowed) {
   expectRefusal(R"({"partition_count":128})",
                 "partition_count = '128' cannot be set: it was fixed when the cluster was created; allowed: "
                 "replication_factor, max_voters");
-  expectRefusal(R"({"max_voter":3})", "max_voter = '3' is no setting, did you mean 'max_voters'?");
+  expectRefusal(R"({"max_voter":3})", "max_voter = '3' is not a setting, did you mean 'max_voters'?");
   expectRefusal(R"({"max_voters":4})", "max_voters = '4' is even; allowed: an odd number from 1 to 15");
-  expectRefusal(R"({"value_quota":"1GB2"})", "value_quota = '1GB2' is no size; allowed:");
+  expectRefusal(R"({"value_quota":"1GB2"})", "value_quota = '1GB2' is not a size; allowed:");
   expectRefusal(R"({"replication_factor":17})",
                 "replication_factor = '17' is out of range; allowed: a whole number, 1 to 16");
   expectRefusal("{}", "name a setting");

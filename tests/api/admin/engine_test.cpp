@@ -48,7 +48,7 @@ TEST_F(EngineApi, AProblemIsInReadinessHealthAndMetrics) {
 
 TEST_F(EngineApi, LookupsAndLocalReadsGoOnWhileTheEngineIsAway) {
   ASSERT_EQ(put("/v1/kv/k", "v").status, 200);
-  putOnEngine(cluster_, etcdWith(EngineProblem::Unreachable, "etcd does not answer"));
+  putOnEngine(cluster_, etcdWith(EngineProblem::Unreachable, "etcd does not respond"));
   EXPECT_EQ(get("/v1/kv/k?consistency=local").status, 200);
   EXPECT_EQ(get("/partitions").status, 200);
 }

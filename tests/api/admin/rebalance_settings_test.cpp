@@ -57,13 +57,13 @@ TEST_F(ApiTest, SettingsCanBeWrittenBackAsTheyWereReadDuringAnUpgrade) {
 
 TEST_F(RebalanceSettingsApi, WhatIsWrongIsNamedWithWhatIsAllowed) {
   expectRefusal(R"({"gracee":"5s"})",
-                "gracee = '5s' is no setting, did you mean 'grace'?; allowed: delay, grace");
+                "gracee = '5s' is not a setting, did you mean 'grace'?; allowed: delay, grace");
   expectRefusal(R"({"grace":"25h"})", "grace = '25h' is out of range; allowed: a duration with unit");
-  expectRefusal(R"({"grace":30})", "grace = '30' is no duration; allowed: a duration with unit");
-  expectRefusal(R"({"grace":null})", "grace = 'null' is no duration");
-  expectRefusal(R"({"grace":{"s":[1]}})", "is no duration");
+  expectRefusal(R"({"grace":30})", "grace = '30' is not a duration; allowed: a duration with unit");
+  expectRefusal(R"({"grace":null})", "grace = 'null' is not a duration");
+  expectRefusal(R"({"grace":{"s":[1]}})", "is not a duration");
   expectRefusal(R"({"max_moves":0})", "max_moves = '0' is out of range; allowed: a whole number, 1 to 10000");
-  expectRefusal(R"({"max_moves":1.5})", "max_moves = '1.5' is no number");
+  expectRefusal(R"({"max_moves":1.5})", "max_moves = '1.5' is not a number");
   expectRefusal(R"({"handoff":"save"})",
                 "handoff = 'save' is unknown, did you mean 'safe'?; allowed: one of");
   expectRefusal("{}", "name a setting");

@@ -53,7 +53,8 @@ TEST_F(AccessApi, ClosesAndOpens) {
   EXPECT_EQ(get("/health").status, 200);
   expectError(put("/v1/kv/a", "1"), 401, "unauthorized", "not_applied");
   expectError(put("/v1/kv/a", "1", bearer(root)), 403, "forbidden", "not_applied");
-  EXPECT_THAT(get("/v1/kv/a", bearer(root)).body, HasSubstr("token 'root' lacks the rule values:a=read"));
+  EXPECT_THAT(get("/v1/kv/a", bearer(root)).body,
+              HasSubstr("token 'root' lacks the permission values:a=read"));
 
   const std::string writer = newToken("writer", R"("values:app/=write")", bearer(root));
   EXPECT_EQ(put("/v1/kv/app/a", "1", bearer(writer)).status, 200);
@@ -96,7 +97,7 @@ TEST_F(AccessApi, WarnsBeforeTheLastAdministratorEnds) {
     EXPECT_TRUE(cluster_.apply(root).applied());
     return get("/v1/access").body;
   };
-  EXPECT_THAT(endsIn(13 * 24h), HasSubstr("the last token with the rule admin=write ends at"));
+  EXPECT_THAT(endsIn(13 * 24h), HasSubstr("the last token with the permission admin=write expires at"));
   ASSERT_TRUE(cluster_.apply(SetAccess{true}).applied());
   EXPECT_THAT(endsIn(15 * 24h), Not(HasSubstr("warning")));
 }
@@ -107,10 +108,10 @@ TEST_F(AccessApi, SaysInOneLineWhatIsWrongWithAToken) {
     EXPECT_EQ(refused.status, 400) << refused.body;
     return refused.body;
   };
-  EXPECT_THAT(refusal("{}"), HasSubstr("name the rules of the token"));
+  EXPECT_THAT(refusal("{}"), HasSubstr("specify the token"));
   EXPECT_THAT(refusal(R"({"rules":["node=read"]})"), HasSubstr("'node' is no area, did you mean 'nodes'?"));
   EXPECT_THAT(refusal(R"({"rules":["nodes=read"],"expires_in":"soon"})"),
-              HasSubstr("allowed: such as 90d or 12h"));
+              HasSubstr("use a value such as 90d or 12h"));
   EXPECT_THAT(refusal(R"({"rules":["nodes=read"],"expires":"1d"})"), HasSubstr("expires"));
   EXPECT_THAT(refusal(R"({"rules":["nodes=read"]})", "De%20ploy"), HasSubstr("1 to 64 of a-z"));
 }
@@ -171,11 +172,12 @@ class AccessGateStory : public testing::Test {
 
 TEST_F(AccessGateStory, ACertificateHasTheRulesOfItsName) {
   EXPECT_EQ(answer(Method::get, "Alice B."), "let in");
-  EXPECT_EQ(answer(Method::del, "Alice B."), "certificate 'Alice B.' lacks the rule nodes=write");
+  EXPECT_EQ(answer(Method::del, "Alice B."), "certificate 'Alice B.' lacks the permission nodes=write");
   EXPECT_EQ(answer(Method::del, "Bob"), "let in") << "as everybody, while access is open";
   ASSERT_TRUE(cluster_.apply(SetAccess{true}).applied());
   EXPECT_EQ(answer(Method::get, "Alice B."), "let in");
-  EXPECT_EQ(answer(Method::get, "Bob"), "this cluster wants a token, and has no rules for certificate 'Bob'");
+  EXPECT_EQ(answer(Method::get, "Bob"),
+            "authentication is required, and no permissions are defined for certificate 'Bob'");
   EXPECT_THAT(answer(Method::get, "", "ck.certificate:Alice B..x"), HasSubstr("not known here"));
 }
 
@@ -212,7 +214,7 @@ TEST_F(AccessGateStory, ANodeThatStartsAgainIsAsClosedAsBefore) {
 TEST_F(AccessGateStory, TheOperatorOfTheNodeMayDoEverything) {
   ASSERT_TRUE(cluster_.apply(SetAccess{true}).applied());
   const std::string text = tokenText("operator~node-1", std::string(kSecretBytes, 'r'));
-  EXPECT_THAT(answer(Method::del, "", text), HasSubstr("of another node, or of an earlier run"));
+  EXPECT_THAT(answer(Method::del, "", text), HasSubstr("belongs to another node or an earlier run"));
   control_->operatorName = "operator~node-1";
   control_->operatorHash = secretHash(tokenIn(text)->secret);
   EXPECT_EQ(answer(Method::del, "", text), "let in");

@@ -61,7 +61,7 @@ const std::map<std::string, std::string> kRules = {
 
     {"GET /v1/kv", "values:{prefix}=read"},
     {"DELETE /v1/kv", "values:{prefix}=write"},
-    {"POST /v1/kv", "the rule of each condition and operation"},
+    {"POST /v1/kv", "the permission of each condition and operation"},
     {"GET /v1/watch", "values:{key or prefix}=read"},
     {"GET /v1/kv/{key...}", "values:{key}=read"},
     {"PUT /v1/kv/{key...}", "values:{key}=write"},
@@ -197,7 +197,7 @@ TEST_F(RouteRules, WantATokenOnceAccessIsClosed) {
   close();
   for (const Route* route : all_) {
     const bool open = route->need.isNothing() || route->need.isOnlyForNodes();
-    EXPECT_THAT(answer(*route), StartsWith(open ? "let in" : "401 this cluster wants a token"))
+    EXPECT_THAT(answer(*route), StartsWith(open ? "let in" : "401 authentication is required"))
         << nameOf(*route);
   }
 }
@@ -226,7 +226,8 @@ TEST_F(RouteRules, KeepOutTokensThatLackExactlyTheNeededOne) {
     if (hasPrefixes(needed.area)) others.push_back({needed.area, AccessRight::Write, "apps/"});
     token("others", others);
     token("exact", {needed});
-    EXPECT_EQ(answer(*route, credentials("others")), "403 token 'others' lacks the rule " + textOf(needed))
+    EXPECT_EQ(answer(*route, credentials("others")),
+              "403 token 'others' lacks the permission " + textOf(needed))
         << nameOf(*route);
     EXPECT_EQ(answer(*route, credentials("exact")), "let in") << nameOf(*route);
   }

@@ -93,12 +93,12 @@ TEST_F(ServicesOverHttp, WhatIsWrongIsNamed) {
   refuses(R"({"checks":[{"interval":"5s"}]})",
           "a check has ttl, http, tcp, grpc or script; this one has interval");
   refuses(R"({"checks":[{"ttl":"5s","tcp":"a:1"}]})", "a check has one of ttl, http, tcp, grpc and script");
-  refuses(R"({"checks":[{"tcp":"a:1","interval":"5"}]})", "'5' is no duration; allowed is 500ms, 10s, 5m");
+  refuses(R"({"checks":[{"tcp":"a:1","interval":"5"}]})", "'5' is not a duration; expected 500ms, 10s, 5m");
   refuses(R"({"checks":[{"tcp":"a:1","interval":"1ms"}]})", "an interval is from 10ms to a year");
   refuses(R"({"checks":[{"ttl":"5s","timeout":"1s"}]})", "timeout is not known here");
   refuses(R"({"checks":[{"http":"http://a/","tls":true}]})", "tls is not known here");
   refuses(R"({"checks":[{"grpc":"a:1","failures_before_warning":3}]})", "is above failures_before_critical");
-  refuses(R"({"checks":[{"ttl":"5s","status":"fine"}]})", "allowed is passing, warning or critical");
+  refuses(R"({"checks":[{"ttl":"5s","status":"fine"}]})", "expected passing, warning or critical");
   services_.refusal = "check service:a: scripts are not allowed on this node";
   refuses(R"({"checks":[{"script":["/bin/true"]}]})", "scripts are not allowed on this node");
   EXPECT_TRUE(cluster_.state()->services.empty()) << "nothing is half registered";

@@ -41,9 +41,9 @@ TEST_F(ValuesApi, ATransactionThatIsNotUnderstoodIsRefusedBeforeItIsProposed) {
       {"", "must have a condition or an operation"},
       {R"({"else":[]})", "field else is not known"},
       {R"({"if":{"key":"a"}})", "field if must be an array"},
-      {R"({"if":[{"key":"a"}]})", "condition 0: allowed are"},
-      {R"({"if":[{"key":"a","version":null}]})", "condition 0: allowed are"},
-      {R"({"if":[{"key":"a","version":1,"exists":true}]})", "condition 0: allowed are"},
+      {R"({"if":[{"key":"a"}]})", "condition 0: expected"},
+      {R"({"if":[{"key":"a","version":null}]})", "condition 0: expected"},
+      {R"({"if":[{"key":"a","version":1,"exists":true}]})", "condition 0: expected"},
       {R"({"if":[{"key":"a","version":-1}]})", "version is out of range"},
       {R"({"if":[{"key":"a","version":1,"value":"x"}]})", "value is not known"},
       {R"({"if":[{"lock":"a"}]})", "lock_index is missing"},
@@ -55,7 +55,7 @@ TEST_F(ValuesApi, ATransactionThatIsNotUnderstoodIsRefusedBeforeItIsProposed) {
       {R"({"then":[{"put":"a","value":"","ttl":"0"}]})", "ttl must be a time from 1ms"},
       {R"({"then":[{"get":"a","delete":"a"}]})", "get is not known"},
       {R"({"then":[{"delete":""}]})", "a key must have"},
-      {R"({"then":[{"set":"a"}]})", "allowed are put, delete"},
+      {R"({"then":[{"set":"a"}]})", "expected put, delete"},
   };
   for (const auto& [body, message] : cases) {
     const RawResponse refused = post("/v1/kv", body);
@@ -81,7 +81,7 @@ TEST_F(ValuesApi, EachPartOfATransactionNeedsItsOwnRule) {
   for (const auto& [body, rule] : cases) {
     const RawResponse refused = post("/v1/kv", body, token);
     expectError(refused, 403, "forbidden", "not_applied");
-    EXPECT_THAT(refused.body, HasSubstr(std::string("lacks the rule ") + rule));
+    EXPECT_THAT(refused.body, HasSubstr(std::string("lacks the permission ") + rule));
   }
   EXPECT_TRUE(cluster_.writes().empty());
   const char* allowed =

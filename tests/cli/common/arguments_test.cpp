@@ -47,7 +47,7 @@ TEST(Arguments, SayWhatIsWrongWithAFlag) {
   const Row row{"[--id ID] --sure"};
   const std::string line = "usage: clusterkit do [--id ID] --sure";
   EXPECT_EQ(row.problemOf({"--sure", "--id"}), "--id has no value; " + line);
-  EXPECT_EQ(row.problemOf({"--sure", "--sure"}), "--sure is there twice; " + line);
+  EXPECT_EQ(row.problemOf({"--sure", "--sure"}), "--sure is given twice; " + line);
   EXPECT_EQ(row.problemOf({"--id", "a"}), line);
   EXPECT_THROW(row.read({"--sure", "--id", "a", "--id", "b"}).value("--id"), UsageError);
 }
@@ -71,7 +71,7 @@ TEST(Arguments, AreReadFreelyWhenTheyDoNotFitLiterally) {
   EXPECT_THAT(row.read({"--", "--help"}).words(), ElementsAre("--help"));
   EXPECT_THAT(row.read({"--", "value"}).words(), ElementsAre("--", "value"));
   EXPECT_THAT(row.problemOf({"k", "v", "--cass", "7"}),
-              testing::StartsWith("'--cass' is no option: did you mean --cas?"));
+              testing::StartsWith("'--cass' is not an option: did you mean --cas?"));
 }
 
 TEST(Arguments, TakeATimeBehindAFlagOnlyIfThereIsOne) {
@@ -88,9 +88,9 @@ TEST(Arguments, TakeTheFirstArgumentAsAWordWhereTheRowSaysSo) {
 
 TEST(Arguments, RefuseAMistypedFlagWhereWordsAreNames) {
   const Row row{"NAME", Words::Names};
-  EXPECT_EQ(row.problemOf({"--prot"}), "'--prot' is no option; usage: clusterkit do NAME");
+  EXPECT_EQ(row.problemOf({"--prot"}), "'--prot' is not an option; usage: clusterkit do NAME");
   EXPECT_EQ(row.problemOf({""}), "NAME is missing; usage: clusterkit do NAME");
-  EXPECT_EQ(row.problemOf({"a", "b"}), "'b' is one name too many; usage: clusterkit do NAME");
+  EXPECT_EQ(row.problemOf({"a", "b"}), "'b' is one argument too many; usage: clusterkit do NAME");
   EXPECT_THAT(row.read({"", "web"}).words(), ElementsAre("web"));
 }
 

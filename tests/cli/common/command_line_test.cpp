@@ -75,8 +75,9 @@ TEST(CommandLine, LeavesKeysAndValuesThatLookLikeOptionsAlone) {
 TEST(CommandLine, NamesWhatIsMissing) {
   EXPECT_EQ(refusalOf({"--token-file"}), "--token-file needs FILE");
   EXPECT_EQ(refusalOf({"status", "--address"}), "--address needs HOST:PORT");
-  EXPECT_EQ(refusalOf({"--token", "t", "status"}), "'--token' is no option: did you mean --token-file?");
-  EXPECT_EQ(refusalOf({"-http-addr=a:1", "status"}), "'-http-addr' is no option: did you mean --address?");
+  EXPECT_EQ(refusalOf({"--token", "t", "status"}), "'--token' is not an option: did you mean --token-file?");
+  EXPECT_EQ(refusalOf({"-http-addr=a:1", "status"}),
+            "'-http-addr' is not an option: did you mean --address?");
 }
 
 }  // namespace

@@ -41,8 +41,8 @@ TEST_F(GroupCheck, HasNoLineWithoutGroups) {
 TEST_F(GroupCheck, NamesPartitionsWithoutAWorkerAndWhy) {
   EXPECT_THAT(
       findings(),
-      ElementsAre("mail has 4 partitions without a worker (partition-0, partition-1, partition-2, "
-                  "...): no worker runs; start one (docs/workers.md), or clusterkit group delete mail"));
+      ElementsAre("mail has 4 partitions without a worker (partition-0, partition-1, partition-2, ...): no "
+                  "worker runs; start one (docs/develop/workers.md), or clusterkit group delete mail"));
   join("ann");
   run("group set mail delay=1m", {});
   EXPECT_THAT(findings(), ElementsAre(HasSubstr("the first plan waits for more workers")));
@@ -81,8 +81,8 @@ TEST_F(GroupCheck, CountsByMetricsForATokenWithoutTheRule) {
   login_.token = "ck.old." + secret;
   join("ann");
   give("ann", {0});
-  EXPECT_THAT(findings(), ElementsAre("mail has 3 partitions without a worker: this token lacks the rule "
-                                      "groups=read, which would show why"));
+  EXPECT_THAT(findings(), ElementsAre("mail has 3 partitions without a worker: this token lacks the "
+                                      "permission groups=read, which would show why"));
   EXPECT_THAT(findings({[this] { give("ann", {1, 2, 3}); }}), IsEmpty());
 }
 
@@ -90,7 +90,7 @@ TEST_F(GroupCheck, NamesTheWaitThatARestoreHasAnnounced) {
   const ClusterState copy = *cluster_.state();
   const ClusterId next(copy.facts->id.value + (1U << 16));
   const ClusterState restored = restoredState(copy, {next, MemberId(1), {}, {}, copy.lastStamp, {}});
-  EXPECT_THAT(differencesOf(copy, restored).back().text, HasSubstr("all workers of mail join anew"));
+  EXPECT_THAT(differencesOf(copy, restored).back().text, HasSubstr("all workers of mail join again"));
   ASSERT_TRUE(cluster_.apply(RecoverCluster{copy.facts->id, next, MemberId(1), 1}).applied());
   EXPECT_THAT(findings(), ElementsAre(HasSubstr("nothing is granted for 1m; if no worker from before runs")));
   run("group resume mail", {});

@@ -72,7 +72,7 @@ TEST_F(GroupCommand, DeletesAGroupWithWorkersOnlyByForce) {
   join("ann");
   EXPECT_THAT(refusalOf<RequestRefused>("group delete mail", {}), HasSubstr("has 1 worker"));
   EXPECT_EQ(run("group delete mail --force", {}),
-            "group mail goes when the leases of its workers are over\n");
+            "group mail will be deleted when the leases of its workers expire\n");
 }
 
 TEST_F(GroupCommand, ReadsTasksAsEditorsSaveThem) {
@@ -142,7 +142,7 @@ TEST_F(GroupCommand, SaysWhatIsWrong) {
            {"group set mail --partitions 4 --tasks a", "only one of"},
            {"group set mail partitions=4", "write --partitions"},
            {"group set mail gace=1s", "with one of grace, delay"},
-           {"group set mail grace=1s grace=2s", "'grace' is there twice"},
+           {"group set mail grace=1s grace=2s", "'grace' is given twice"},
            {"group set jobs --tasks a,,b", "a task's name must"}})
     EXPECT_THAT(refusalOf<UsageError>(words, {}), HasSubstr(message));
   EXPECT_THAT(refusalOf<UsageError>("group add", {"", "a"}), HasSubstr("a name is empty"));

@@ -108,15 +108,15 @@ TEST_F(NewCertificates, AreRefusedWithoutTheKeyOfTheirAuthority) {
   std::filesystem::remove(folder() / "authority.key");
   EXPECT_THAT(refusalOf({"node-2"}), HasSubstr("authority.key cannot be read"));
   std::filesystem::copy(folder() / "node-1.key", folder() / "authority.key");
-  EXPECT_THAT(refusalOf({"node-2"}), HasSubstr("do not belong together"));
+  EXPECT_THAT(refusalOf({"node-2"}), HasSubstr("do not match"));
 }
 
 TEST_F(NewCertificates, RefuseOtherNamesAndWriteNothing) {
   for (const std::string name : {"", "a/b", "../a", ".a", "-a", "a b", "ä", "authority", "=a"})
     EXPECT_THAT(refusalOf({"node-1", name}), HasSubstr("new certificates: ")) << name;
   for (const std::string host : {"", "a b", "node1:8080", "a,,b"})
-    EXPECT_THAT(refusalOf({"node-1=" + host}), HasSubstr("no host name and no IP address")) << host;
-  EXPECT_THAT(refusalOf({"a", "--client", "a"}), HasSubstr("'a' is there twice"));
+    EXPECT_THAT(refusalOf({"node-1=" + host}), HasSubstr("not a host name or an IP address")) << host;
+  EXPECT_THAT(refusalOf({"a", "--client", "a"}), HasSubstr("'a' is given twice"));
   EXPECT_FALSE(std::filesystem::exists(folder()));
 }
 

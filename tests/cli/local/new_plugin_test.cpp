@@ -70,7 +70,7 @@ TEST_F(NewPlugin, TakesEveryNameThatAPluginCanHave) {
 TEST_F(NewPlugin, RefusesOtherNamesAndWritesNothing) {
   for (const std::string name : {"", "Audit", "my_sink", "a.b", "../a", "a/b", "-a", "ä", "a b", "a\n",
                                  "a12345678901234567890123456789012"}) {
-    EXPECT_THAT(refusalOf(name), HasSubstr("allowed is a name of 1 to 32 of a-z, 0-9 and -")) << name;
+    EXPECT_THAT(refusalOf(name), HasSubstr("expected a name of 1 to 32 of a-z, 0-9 and -")) << name;
     EXPECT_TRUE(std::filesystem::is_empty(parent_.path())) << name;
   }
   for (const std::string name : {"test", "all", "install"})

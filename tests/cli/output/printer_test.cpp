@@ -40,8 +40,8 @@ TEST(Printer, LinesUpWideCharactersAtATerminalAndCountsCharactersInAPipe) {
 
 TEST(Printer, SaysThatATableIsEmptyOnlyToPeople) {
   std::ostringstream out;
-  Printer(out).table(Table({"KEY"}), "no values");
-  Printer(out, {.present = true}).table(Table({"KEY"}), "no values");
+  Printer(out).table(Table({"KEY"}), "no keys");
+  Printer(out, {.present = true}).table(Table({"KEY"}), "no keys");
   EXPECT_EQ(out.str(), "KEY\nno values\n");
 }
 

@@ -35,13 +35,13 @@ TEST_F(AccessCommand, ClosesOnlyWithAnAdministrator) {
   EXPECT_EQ(run("access", {}),
             "ACCESS  TOKENS  ADMINISTERED UNTIL\n"
             "open    0       -\n\n"
-            "everybody may do everything; to change that, make a token with the rule admin=write, and close "
-            "access\n");
+            "authentication is disabled; to enable it, create a token with the permission admin=write and "
+            "run 'clusterkit access close'\n");
   run("token new", {"root", "admin=write"});
   EXPECT_EQ(run("access close", {}),
             "ACCESS  TOKENS  ADMINISTERED UNTIL\n"
             "closed  1       for ever\n");
-  EXPECT_THAT(refusalOf<RequestRefused>("nodes", {}), HasSubstr("this cluster wants a token"));
+  EXPECT_THAT(refusalOf<RequestRefused>("nodes", {}), HasSubstr("authentication is required"));
 }
 
 TEST_F(AccessCommand, SaysWhatIsWrong) {

@@ -30,7 +30,7 @@ TEST_F(UnevenMap, IsWhatTheLeaderWouldChange) {
                                    testing::HasSubstr("node-2 has 0 instead of 1): clusterkit rebalance")));
   cluster_.apply(SetRebalancePolicy{{.handoff = HandoffMode::Acknowledged}});
   ASSERT_EQ(post("/v1/rebalance").status, 202);
-  EXPECT_THAT(findings(), testing::IsEmpty()) << "a rebalance is under way";
+  EXPECT_THAT(findings(), testing::IsEmpty()) << "a rebalance is in progress";
 }
 
 TEST_F(UnevenMap, APinIsListedAndNamedUntilItsNodeIsThePrimary) {
@@ -58,9 +58,9 @@ TEST(EvennessFindings, NameTheNodesTheNumbersAndTheRemedy) {
   EXPECT_THAT(
       findingsOn(map),
       testing::ElementsAre(uneven + "clusterkit rebalance spreads them now, and with clusterkit rebalance "
-                                    "settings even_after=1m the cluster does it by itself"));
+                                    "settings even_after=1m the cluster does it automatically"));
   map.evenAfter = "30s";
-  EXPECT_THAT(findingsOn(map), testing::ElementsAre(testing::HasSubstr("up and whole for 30s")));
+  EXPECT_THAT(findingsOn(map), testing::ElementsAre(testing::HasSubstr("up and in sync for 30s")));
   map.cancelled = true;
   EXPECT_THAT(findingsOn(map), testing::ElementsAre(testing::HasSubstr("was cancelled")));
   for (const char* node : {"n5", "n6", "n7", "n8"}) map.primaries[node] = {1, 2};

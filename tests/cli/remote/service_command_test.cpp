@@ -37,18 +37,18 @@ TEST_F(ServiceCommand, SaysWhatIsWrong) {
   };
   EXPECT_THAT(refusal({"--port", "80"}),
               HasSubstr("NAME is missing; usage: clusterkit service register NAME"));
-  EXPECT_THAT(refusal({"web", "--prot", "80"}), HasSubstr("'--prot' is no option"));
+  EXPECT_THAT(refusal({"web", "--prot", "80"}), HasSubstr("'--prot' is not an option"));
   EXPECT_THAT(refusal({"web", "--port"}), HasSubstr("--port has no value"));
-  EXPECT_THAT(refusal({"web", "--port", "http"}), HasSubstr("--port 'http' is no number"));
+  EXPECT_THAT(refusal({"web", "--port", "http"}), HasSubstr("--port 'http' is not a number"));
   EXPECT_THAT(refusal({"web", "--interval", "1s"}), HasSubstr("--interval needs a check"));
   EXPECT_THAT(refusal({"web", "--ttl", "9s", "--interval", "1s"}), HasSubstr("does not go with --ttl"));
   EXPECT_THAT(refusal({"web", "--http", "http://a/", "--tls"}), HasSubstr("--tls does not go with --http"));
-  EXPECT_THAT(refusal({"web", "--grpc", "a:1", "--output-bytes", "all"}), HasSubstr("'all' is no number"));
-  EXPECT_THAT(refusal({"web", "--meta", "rack"}), HasSubstr("allowed is KEY=VALUE"));
+  EXPECT_THAT(refusal({"web", "--grpc", "a:1", "--output-bytes", "all"}), HasSubstr("'all' is not a number"));
+  EXPECT_THAT(refusal({"web", "--meta", "rack"}), HasSubstr("expected KEY=VALUE"));
   EXPECT_THAT(refusal({"web", "--ttl", "1s", "--tcp", "a:1"}),
               HasSubstr("one of --http, --tcp, --grpc, --ttl and --script"));
   EXPECT_THAT(refusalOf<RequestRefused>("service register", {"web", "--ttl", "1"}),
-              HasSubstr("'1' is no duration"));
+              HasSubstr("'1' is not a duration"));
 }
 
 }  // namespace

@@ -51,10 +51,10 @@ TEST_F(SettingsCommand, ChangesTheQuotasOfARunningCluster) {
 
 TEST_F(SettingsCommand, SaysWhatIsWrong) {
   EXPECT_THAT(refusalOf<RequestRefused>({}), HasSubstr("needs feature level 1"));
-  EXPECT_THAT(refusalOf<RequestRefused>({"grace=x"}), HasSubstr("grace = 'x' is no duration; allowed:"));
+  EXPECT_THAT(refusalOf<RequestRefused>({"grace=x"}), HasSubstr("grace = 'x' is not a duration; allowed:"));
   for (const char* word : {"grace", "=30s"})
-    EXPECT_THAT(refusalOf<UsageError>({word}), HasSubstr("allowed is NAME=VALUE")) << word;
-  EXPECT_EQ(refusalOf<UsageError>({"grace=1s", "grace=2s"}), "'grace' is there twice");
+    EXPECT_THAT(refusalOf<UsageError>({word}), HasSubstr("expected NAME=VALUE")) << word;
+  EXPECT_EQ(refusalOf<UsageError>({"grace=1s", "grace=2s"}), "'grace' is given twice");
 }
 
 }  // namespace

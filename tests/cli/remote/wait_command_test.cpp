@@ -30,7 +30,7 @@ TEST_F(WaitCommand, SaysWhyTheNodeIsNotReadyInTime) {
 }
 
 TEST_F(WaitCommand, TakesNothingButATime) {
-  EXPECT_EQ(refusalOf<UsageError>("wait", {"node-3"}), "wait 'node-3': allowed is a time such as 30s or 2m");
+  EXPECT_EQ(refusalOf<UsageError>("wait", {"node-3"}), "wait 'node-3': expected a time such as 30s or 2m");
 }
 
 }  // namespace

@@ -57,7 +57,7 @@ TEST(ExportFormat, ReadsWhatItWritesAndWhatConsulWrites) {
 
 TEST(ExportFormat, NamesTheEntryThatIsWrong) {
   EXPECT_EQ(problemOfExport(R"([{"key":"a","value":""},{"key":"b","value":"*"}])"),
-            "file, entry 2: the value of 'b' is no Base64");
+            "file, entry 2: the value of 'b' is not valid Base64");
   EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"soon"}])"), HasSubstr("ttl 'soon'"));
   for (const char* text : {"", "{}", "[1]", "[{\"key\":\"a\",\"value\":\"\"}"})
     EXPECT_THAT(problemOfExport(text), StartsWith("file is no export")) << text;

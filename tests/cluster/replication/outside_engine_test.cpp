@@ -64,13 +64,13 @@ TEST_F(OnAnEngine, AWriteInDoubtOutwaitsTheFailover) {
 
 TEST_F(OnAnEngine, AWriteWaitsForAnEngineThatIsAwayAndThenNamesIt) {
   cluster_.lead(0, 1);
-  meet(CK_PROBLEM_UNREACHABLE, "etcd does not answer");
+  meet(CK_PROBLEM_UNREACHABLE, "etcd does not respond");
   const auto fate = write();
   cluster_.runFor(6s);
   EXPECT_FALSE(fate->has_value());
   const WriteResult result = within(1s, fate);
   EXPECT_EQ(result.fate, WriteResult::Fate::NotDone);
-  EXPECT_EQ(result.text, "no leader is known: etcd does not answer");
+  EXPECT_EQ(result.text, "no leader is known: etcd does not respond");
 }
 
 TEST_F(OnAnEngine, AWriteEndsAtOnceWhenAFullEngineElectsNobody) {
@@ -93,8 +93,8 @@ TEST_F(OnAnEngine, ANodeThatTheEngineRefusesForwardsNothing) {
 
 TEST_F(OnAnEngine, AReadThatIsLateNamesTheEngineAndNoQuorum) {
   EXPECT_EQ(failureOfRead(), "etcd did not confirm the read in time");
-  meet(CK_PROBLEM_UNREACHABLE, "etcd does not answer");
-  EXPECT_EQ(failureOfRead(), "etcd does not answer");
+  meet(CK_PROBLEM_UNREACHABLE, "etcd does not respond");
+  EXPECT_EQ(failureOfRead(), "etcd does not respond");
 }
 
 TEST_F(OnAnEngine, EveryMemberMayLead) {

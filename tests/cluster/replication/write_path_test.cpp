@@ -346,7 +346,7 @@ TEST_F(Writes, ALeaderThatIsWellAndTakesNoMoreIsNotOneThatCannotBeReached) {
       2s));
   EXPECT_EQ((*fate)->fate, Fate::NotDone);
   EXPECT_EQ((*fate)->reason, Status::Again);
-  EXPECT_EQ((*fate)->text, "too many writes are under way");
+  EXPECT_EQ((*fate)->text, "too many writes are in progress");
 }
 
 // Whatever a consensus ends a proposal with that is no refusal by its contract.
@@ -400,7 +400,7 @@ TEST_F(Writes, S115_ANodeThatCannotApplyAnEntryStopsBeforeItAndTheOthersGoOn) {
 
 TEST_F(Writes, AStoppedNodeAnswersEverythingAndTakesNothing) {
   cluster_.commits = false;
-  const auto underWay = cluster_.propose(2, put("under way"));
+  const auto underWay = cluster_.propose(2, put("in progress"));
   cluster_.runFor(5ms);
   for (const std::uint64_t member : {1, 2}) cluster_.node(member).coordinator.stop();
   EXPECT_EQ(fateOf(underWay), Fate::Unknown);

@@ -113,7 +113,7 @@ TEST_F(Duties, ARefusedVoterChangeIsLoggedWithAReasonAlsoWhenTheConsensusGivesNo
   ASSERT_TRUE(cluster_.runUntil([&] { return consensus.changes.size() == 1; }));
   consensus.host.complete(consensus.changes.back(), CK_CONFLICT);
   ASSERT_TRUE(cluster_.runUntil([&] { return consensus.changes.size() == 2; })) << "it tries again";
-  EXPECT_TRUE(leader.log.has("voter_change_refused status=conflict reason=\"another change is under way"));
+  EXPECT_TRUE(leader.log.has("voter_change_refused status=conflict reason=\"another change is in progress"));
   consensus.host.fail(consensus.changes.back(), CK_CONFLICT, "in its own words");
   EXPECT_TRUE(cluster_.runUntil([&] { return leader.log.has("reason=\"in its own words\""); }));
 }
@@ -184,7 +184,7 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
   const Answer goesBack = announce(2, "0.1.0");
   cluster_.runFor(10ms);
   EXPECT_EQ(indexOf(handle(FinishUpgradeDuty())), 0U);
-  EXPECT_EQ(reason_, "a node is just being taken in");
+  EXPECT_EQ(reason_, "another node is joining");
   cluster_.commits = true;
   cluster_.commitAll();
   EXPECT_NE(indexOf(goesBack), 0U);

@@ -49,11 +49,11 @@ TEST_F(Access, IsClosedWithATokenWhoseSecretStandsNowhereElse) {
 
   EXPECT_THAT(shell("$CK access close").output, HasSubstr("closed  1"));
   EXPECT_EQ(ask("GET", "/v1/kv/key", "").status, 401);
-  EXPECT_THAT(shell("$CK kv get key").output, HasSubstr("this cluster wants a token"));
+  EXPECT_THAT(shell("$CK kv get key").output, HasSubstr("authentication is required"));
   EXPECT_EQ(ask("GET", "/v1/kv/key", root + "x").status, 401);
   EXPECT_EQ(ask("GET", "/v1/kv/key", root).body, "value");
   EXPECT_THAT(ask("PUT", "/v1/kv/key", root, "new").body,
-              HasSubstr("token 'root' lacks the rule values:key=write"));
+              HasSubstr("token 'root' lacks the permission values:key=write"));
 
   for (const char* target :
        {"/v1/tokens", "/v1/tokens/root", "/v1/access/self", "/v1/events?since=0", "/v1/snapshot"})

@@ -94,7 +94,7 @@ TEST_F(CheckResults, AReloadMakesNoFailedServicePassing) {
       ready(cluster_.addStarted({{"service.web.address", "127.0.0.1:" + std::to_string(silent.port())},
                                  {"service.web.check", "tcp"},
                                  {"service.web.timeout", "10ms"}}));
-  ASSERT_TRUE(shows(node, "web", "no answer within 10 ms"));
+  ASSERT_TRUE(shows(node, "web", "no response within 10 ms"));
   ASSERT_EQ(reload(node, {{"service.web.timeout", "1h"}}).status, 200);
   ASSERT_TRUE(shows(node, "web", R"("timeout":"1h")"));
   EXPECT_THAT(shown(node, "web"), Not(HasSubstr(R"("status":"passing")")));

@@ -23,7 +23,7 @@ class Services : public HookedCluster {
                                         bool passing = true) {
     std::vector<std::string> ids;
     const auto answer = node.json("/v1/services/" + service + (passing ? "?passing=true" : ""));
-    if (!answer->isArray("instances")) return {"no answer"};
+    if (!answer->isArray("instances")) return {"no response"};
     for (const auto& instance : *answer->getArray("instances"))
       ids.push_back(text(instance.extract<Poco::JSON::Object::Ptr>(), "id"));
     return ids;

@@ -21,7 +21,7 @@ TEST_F(EtcdSetup, RefusesWrongOptionsInOneLine) {
       {{{"consensus.endpoints", "ftp://" + at}}, "endpoints: 'ftp://"},
       {{{"consensus.endpoints", at + "/v3"}}, "allowed: a client address"},
       {{{"consensus.endpoints", "127.0.0.1:70000"}}, "allowed: a client address"},
-      {{{"consensus.endpoints", at + ",http://" + at}}, "is there twice"},
+      {{{"consensus.endpoints", at + ",http://" + at}}, "is given twice"},
       {{{"consensus.endpoints", "http://me:sesame@" + at}}, "has an '@'"},
       {{{"consensus.tls_authorities", missing}}, "has no TLS"},
       {{{"consensus.endpoints", at}, {"consensus.tls_authorities", missing}}, "tls_authorities: " + missing},
@@ -45,11 +45,11 @@ TEST(EtcdMove, AFolderOfRaftIsRefusedWithTheSteps) {
   EXPECT_EQ(node.stop(), 0);
   node.set("plugins.consensus", "etcd");
   node.set("consensus.endpoints", "127.0.0.1:" + std::to_string(freePort()));
-  EXPECT_THAT(node.checkConfig().output, HasSubstr("Move a cluster"));
+  EXPECT_THAT(node.checkConfig().output, HasSubstr("docs/plugins/etcd.md"));
   const Finished recovery =
       runToEnd({cliPath(), "recover", "--config", (cluster.folder() / (node.id() + ".ini")).string()});
   EXPECT_EQ(recovery.exitCode, 1);
-  EXPECT_THAT(recovery.output, HasSubstr("Move a cluster"));
+  EXPECT_THAT(recovery.output, HasSubstr("docs/plugins/etcd.md"));
 }
 
 struct SigningKey {

@@ -152,8 +152,8 @@ TEST_F(WorkCommand, SaysWhyItDoesNotWork) {
   EXPECT_THAT(node.get("/v1/groups/mail").body, HasSubstr(R"("worker_count":0)"));
   EXPECT_THAT(refusal({"--partitions", "3", "--", "true"}, 1), HasSubstr("(partitions_differ)"));
   EXPECT_THAT(refusal({"--ttl", "2m", "--", "true"}, 1), HasSubstr("max_ttl"));
-  EXPECT_THAT(refusal({"--weight", "0", "--", "true"}, 2), HasSubstr("--weight '0': allowed is"));
-  EXPECT_THAT(refusal({"--node", "nowhere", "--", "true"}, 2), HasSubstr("--node 'nowhere': allowed is"));
+  EXPECT_THAT(refusal({"--weight", "0", "--", "true"}, 2), HasSubstr("--weight '0': expected"));
+  EXPECT_THAT(refusal({"--node", "nowhere", "--", "true"}, 2), HasSubstr("--node 'nowhere': expected"));
 }
 
 }  // namespace

@@ -131,7 +131,7 @@ TEST_F(Workers, NeedOnlyTheirRuleInAClosedClusterOverTls) {
   EXPECT_THAT(outputOf("out"), testing::ContainsRegex("nodes=read.*name them by --node"));
   const Finished refused = runToEnd(
       {cliPath(), "--address", nodes[0], "--authorities", authority.file(), "work", "mail", "--", "true"});
-  EXPECT_THAT(refused.output, testing::StartsWith("clusterkit: this cluster wants a token"));
+  EXPECT_THAT(refused.output, testing::StartsWith("clusterkit: authentication is required"));
 }
 
 TEST_F(Workers, GetNothingForMaxTtlAfterARestoreAndThenHigherEpochs) {

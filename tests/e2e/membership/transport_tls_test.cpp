@@ -142,7 +142,7 @@ TEST_F(Transports, ARunningClusterMovesToAnotherAuthority) {
   // Open connections have shown the old certificates, and are replaced.
   EXPECT_TRUE(eventually([&] {
     const std::string all = cluster_.node(1).log() + cluster_.node(2).log() + cluster_.node(3).log();
-    return all.find("which is not among the authorities") != std::string::npos;
+    return all.find("which is not among the CAs") != std::string::npos;
   }));
   for (const TestNode* node : cluster_.running()) EXPECT_TRUE(writes(*node, node->id()));
 

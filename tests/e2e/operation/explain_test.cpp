@@ -29,11 +29,11 @@ TEST(CheckRoute, NamesFrozenAndDeadNodesAlsoWithoutAMajority) {
   cluster.startThree();
   TestNode& asked = cluster.node(1);
   EXPECT_TRUE(checkSays(
-      asked, R"({"well":true,"subjects":[{"subject":"nodes","well":true,"summary":"3 of 3 answer")"));
+      asked, R"({"well":true,"subjects":[{"subject":"nodes","well":true,"summary":"3 of 3 respond")"));
   cluster.node(2).process().freeze();
-  EXPECT_TRUE(checkSays(asked, cluster.node(2).address() + " does not answer"));
+  EXPECT_TRUE(checkSays(asked, cluster.node(2).address() + " does not respond"));
   cluster.node(3).kill9();
-  EXPECT_TRUE(checkSays(asked, "there is no majority"));
+  EXPECT_TRUE(checkSays(asked, "there is no quorum"));
   EXPECT_TRUE(eventually([&] {
     return askWhy(asked, {"explain", "7"}).output.find("knows no leader") != std::string::npos;
   }));
@@ -73,8 +73,9 @@ TEST(CheckRoute, WorksInAClosedClusterAndShowsATokenOnlyWhatItMayRead) {
                                  {"NODE", cluster.node(1).address()},
                                  {"DIR", cluster.folder()}});
   ASSERT_EQ(low.exitCode, 0) << low.output;
-  EXPECT_THAT(low.output, testing::AllOf(HasSubstr("2 of 2 answer"), HasSubstr(R"("last_error":"")"),
-                                         HasSubstr("lacks the rule groups=read"), Not(HasSubstr("mail"))));
+  EXPECT_THAT(low.output,
+              testing::AllOf(HasSubstr("2 of 2 respond"), HasSubstr(R"("last_error":"")"),
+                             HasSubstr("lacks the permission groups=read"), Not(HasSubstr("mail"))));
 }
 
 TEST(CheckRoute, NodesWithoutASecretKeepTheErrorsOfSinksFromWhoeverClaimsToBeOne) {
@@ -121,7 +122,7 @@ TEST(Simulate, GivesTheMovesOfTheRealJoinAndTheHistoryHasThem) {
   const std::string founded =
       changes->getObject(static_cast<unsigned>(changes->size()) - 1)->getValue<std::string>("at");
   EXPECT_THAT(askWhy(node, {"owners", moved, "--at", founded}).output,
-              HasSubstr("when the cluster was founded"));
+              HasSubstr("when the cluster was bootstrapped"));
   std::string anHourEarlier = founded;
   anHourEarlier.replace(anHourEarlier.size() - 1, 1, "+01:00");
   EXPECT_THAT(askWhy(node, {"owners", moved, "--at", anHourEarlier}).output,
@@ -146,9 +147,9 @@ TEST(Explain, RefusesWhatIsNotThereByName) {
       {{"explain", "node1"}, "did you mean 'node-1'?"},
       {{"explain", "partition-64"}, "has partition-0 to partition-63"},
       {{"simulate", "--fail-zone", "b"}, "there is no zone 'b'"},
-      {{"simulate", "--add", "n:wieght=2"}, "allowed behind the colon"},
+      {{"simulate", "--add", "n:wieght=2"}, "after the colon"},
       {{"simulate", "--remove", "node-1"}, "would be refused: node node-1 is the last one"},
-      {{"owners", "7", "--at", "25:00"}, "allowed are a time of day"},
+      {{"owners", "7", "--at", "25:00"}, "expected a time of day"},
       {{"owners", "7", "--at", "2026-02-30T00:00:00Z"}, "at must be a time like"}};
   for (const auto& [words, line] : stories) EXPECT_THAT(askWhy(node, words).output, HasSubstr(line));
   EXPECT_EQ(node.get("/v1/explain").status, 400);

@@ -24,7 +24,7 @@ TEST(Health, ANodeThatIsCutOffSaysSoEverywhere) {
   for (const char* command : {"nodes", "status"}) {
     const Finished said = ask(command);
     EXPECT_EQ(said.exitCode, 1);
-    EXPECT_THAT(said.output, HasSubstr("knows no leader: this is what it heard last"));
+    EXPECT_THAT(said.output, HasSubstr("knows no leader: this is its last known state"));
     EXPECT_THAT(said.output, HasSubstr(alone.id())) << "what it knows is shown all the same";
   }
   EXPECT_THAT(alone.get("/v1/status").body, HasSubstr(R"("health":"critical")"));

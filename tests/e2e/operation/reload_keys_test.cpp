@@ -134,7 +134,7 @@ TEST_F(ReloadKeys, EachIsTakenOrNamedAsTheTableOfKeysSays) {
     reload(node);
   }
   const Object::Ptr last = reload(node);
-  EXPECT_TRUE(keysIn(last, "restart").empty()) << "what was taken back waits for nothing";
+  EXPECT_TRUE(keysIn(last, "restart").empty()) << "what was cancelled waits for nothing";
   EXPECT_TRUE(node.ready());
 }
 

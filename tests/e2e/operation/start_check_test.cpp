@@ -24,7 +24,8 @@ TEST(StartCheck, ItNamesTheKeyOfWhatWouldStopAStart) {
   const std::string file = folder.write("file", "").string(), here = "127.0.0.1:0";
   const Finished data = checkConfig({{"http.listen", here}, {"node.data_dir", file + "/data"}});
   EXPECT_EQ(data.exitCode, 2);
-  EXPECT_THAT(data.output, AllOf(HasSubstr("node.data_dir = " + file + "/data"), HasSubstr("is no folder")));
+  EXPECT_THAT(data.output,
+              AllOf(HasSubstr("node.data_dir = " + file + "/data"), HasSubstr("is not a directory")));
   const Finished log = checkConfig({{"http.listen", here}, {"log.file", "/no/such/folder/log"}});
   EXPECT_EQ(log.exitCode, 2);
   EXPECT_THAT(log.output, HasSubstr("[log] file = '/no/such/folder/log'"));

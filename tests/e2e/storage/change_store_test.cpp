@@ -158,7 +158,7 @@ TEST_F(FolderOfTheOldStore, IsNoPlaceForTheNewOne) {
   ASSERT_NO_FATAL_FAILURE(use());
   node_.set("plugins.store", "twin");
   node_.set("store.path", (node_.dataDir() / "store" / "new").string());
-  EXPECT_THAT(refusedStart(2), HasSubstr("[store] path lies in the old store's folder"));
+  EXPECT_THAT(refusedStart(2), HasSubstr("[store] path lies in the old store's directory"));
   node_.unset("store.path");
   expectValuesWith("sqlite");
 }

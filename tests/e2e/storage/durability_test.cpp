@@ -147,7 +147,7 @@ TEST(ForgottenSyncs, S046_ANodeWhoseDiskForgotAcknowledgedEntriesDoesNotVoteAndI
   TestNode& candidate = cluster.node(1);
   const auto role = [&] { return candidate.json("/v1/status")->optValue<std::string>("role", ""); };
   const auto term = [&] { return candidate.json("/v1/status")->optValue<std::uint64_t>("term", 0); };
-  ASSERT_TRUE(eventually([&] { return term() > 0; })) << "it does not answer";
+  ASSERT_TRUE(eventually([&] { return term() > 0; })) << "it does not respond";
   const std::uint64_t before = term();
   // A pre-vote leaves the term as it is, so whoever asks for one in vain stays a candidate of the old term.
   ASSERT_TRUE(eventually([&] { return role() == "candidate" || role() == "leader"; }))
@@ -182,7 +182,7 @@ TEST(ReadOnlyDisk, ARemountIsRefusedAndAFileSystemThatGivesUpStopsTheNodeWithIts
   putAll(cluster.node(1), 30, 40);
   ASSERT_EQ(node.process().waitExit(10s), 4) << node.log();
   EXPECT_THAT(lineOf(node, "node_failed"), saysWhatItsDiskRefused(node, "Read-only file system"));
-  EXPECT_THAT(lineOf(node, "node_failed"), HasSubstr("see to the disk, then start it again"));
+  EXPECT_THAT(lineOf(node, "node_failed"), HasSubstr("check the disk, then restart the node"));
   node.start();
   EXPECT_EQ(node.process().waitExit(10s), 3) << "it does not even come to its store";
   EXPECT_THAT(lineOf(node, "clusterkitd: "), HasSubstr("Read-only file system"));
@@ -211,12 +211,12 @@ TEST(ReadOnlyDisk, ANodeWhoseDiskTurnsReadOnlyStopsWithItsReasonAndComesBackWhen
   putAll(cluster.node(1), 20, 40);
   ASSERT_EQ(node.process().waitExit(10s), 4) << node.log();
   EXPECT_THAT(lineOf(node, "node_failed"), saysWhatItsDiskRefused(node, "Read-only file system"));
-  EXPECT_THAT(lineOf(node, "node_failed"), HasSubstr("see to the disk, then start it again"));
+  EXPECT_THAT(lineOf(node, "node_failed"), HasSubstr("check the disk, then restart the node"));
 
   node.start();  // still read-only
   ASSERT_EQ(node.process().waitExit(10s), 4);
   EXPECT_THAT(lineOf(node, "clusterkitd: "),
-              HasSubstr("store/lock: Read-only file system; see to the disk, then start the node again"));
+              HasSubstr("store/lock: Read-only file system; check the disk, then restart the node"));
   disk.heal();
   node.start();
   EXPECT_TRUE(eventually([&] { return node.ready() && hasAll(node, 40); }));

@@ -137,11 +137,11 @@ TEST_F(Recover, NodesOnTheirOldFoldersAreFencedAndSayWhatToDo) {
   for (std::size_t number : {1u, 2u}) {
     TestNode& old = lost(number);
     ASSERT_TRUE(eventually([&] { return !problemOf(old).empty(); })) << old.id();
-    EXPECT_THAT(problemOf(old), HasSubstr("empty its data folder"));
+    EXPECT_THAT(problemOf(old), HasSubstr("empty its data directory"));
     EXPECT_THAT(old.log(), HasSubstr("superseded cluster="));
     const HttpAnswer ready = old.get("/ready");
     EXPECT_EQ(ready.status, 503);
-    EXPECT_THAT(ready.body, HasSubstr("generation 2 goes on since a recovery"));
+    EXPECT_THAT(ready.body, HasSubstr("generation 2 has replaced it since a recovery"));
     const HttpAnswer refused = old.put("k-0", "old");
     EXPECT_EQ(refused.status, 503) << refused.body;
     EXPECT_THAT(refused.body, HasSubstr("not_applied"));

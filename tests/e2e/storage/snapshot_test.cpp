@@ -92,7 +92,7 @@ TEST_F(SnapshotFile, IsReplacedByAWholeOneOrStaysAsItWas) {
   node.kill9();
   const Finished refused = save(node);
   EXPECT_EQ(refused.exitCode, 1);
-  EXPECT_THAT(refused.output, HasSubstr("does not answer"));
+  EXPECT_THAT(refused.output, HasSubstr("does not respond"));
   EXPECT_EQ(readFile(file_), before);
   EXPECT_FALSE(fs::exists(file_.string() + ".partial"));
 }
@@ -191,7 +191,7 @@ TEST_F(SnapshotFile, ThatIsDamagedOrCutShortOrMeantForAnotherFolderIsRefusedInOn
     write(file_, bytes);
     for (const Finished& refused : {run({"snapshot", "inspect", file_.string()}), restoreTo(fresh)}) {
       EXPECT_EQ(refused.exitCode, 1);
-      EXPECT_THAT(refused.output, HasSubstr("is no whole snapshot"));
+      EXPECT_THAT(refused.output, HasSubstr("is not a complete snapshot"));
     }
   }
   EXPECT_FALSE(fs::exists(fresh.dataDir())) << "nothing is left behind";
@@ -265,7 +265,7 @@ TEST_F(SnapshotFile, ADryRunShowsTheDifferencesAndRefusesAsTheRestoreDoes) {
   EXPECT_EQ(run(restore(fresh, {"--force", "--dry-run"})).exitCode, 0);
   node.kill9();
   expectRefused(restore(node.dataDir(), {}), "holds a store already");
-  expectRefused(restore(file_, {}), "is no folder");
+  expectRefused(restore(file_, {}), "is not a directory");
   expectRefused(restore(fresh, {"sqlight"}), "no store plugin 'sqlight'");
   EXPECT_TRUE(factsIn(run(restore(fresh, {"--dry-run"})))->getValue<bool>("dry_run"));
   EXPECT_FALSE(fs::exists(fresh));

@@ -139,7 +139,7 @@ TEST_F(StoreTools, WhatIsNoDataFolderAndNoPluginIsNamed) {
   stop();
   const Finished folder = run({"store", "inspect", copies_.path().string()});
   EXPECT_EQ(folder.exitCode, 1);
-  EXPECT_THAT(folder.output, HasSubstr("is no data folder of a node"));
+  EXPECT_THAT(folder.output, HasSubstr("is not a node"));
   const Finished plugin = run({"store", "inspect", node_->dataDir().string(), "sqlit"});
   EXPECT_EQ(plugin.exitCode, 1);
   EXPECT_THAT(plugin.output, HasSubstr("did you mean 'sqlite'"));

@@ -128,13 +128,13 @@ TEST(ElfNotes, FilesForAnotherMachineAreRefusedWithBothValues) {
 }
 
 TEST(ElfNotes, WhatIsNoElfOrNoPluginIsRefused) {
-  EXPECT_THAT(refusal({}), HasSubstr("is no ELF file"));
-  EXPECT_THAT(refusal({'h', 'e', 'l', 'l', 'o'}), HasSubstr("is no ELF file"));
+  EXPECT_THAT(refusal({}), HasSubstr("is not an ELF file"));
+  EXPECT_THAT(refusal({'h', 'e', 'l', 'l', 'o'}), HasSubstr("is not an ELF file"));
   EXPECT_THAT(refusal({0x7f, 'E', 'L', 'F'}), HasSubstr("is damaged: the ELF identification"));
   EXPECT_THAT(refusal(bytesOf(testPlugin("no_library_note"))), HasSubstr("has no ClusterKit note"));
   EXPECT_THAT(refusal(bytesOf(testPlugin("no_component_note"))), HasSubstr("but no component note"));
   EXPECT_THAT(refusal(bytesOf(testPlugin("broken_note"))),
-              HasSubstr("has a note that is no JSON: '{\"kind\":'"));
+              HasSubstr("has a note that is not valid JSON: '{\"kind\":'"));
 }
 
 TEST(ElfNotes, OffsetsThatPointOutsideAreRefused) {

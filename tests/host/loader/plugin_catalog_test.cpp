@@ -69,7 +69,7 @@ TEST_F(Catalog, AnUnknownIdSaysWhatThereIsAndWhereItLooked) {
       why,
       HasSubstr("no sink plugin 'cuonter' was found, did you mean 'counter'?; sink plugins found: counter"));
   EXPECT_THAT(why, HasSubstr("looked in: " + fs::canonical(folder()).string()));
-  EXPECT_THAT(why, HasSubstr("text.so is no ELF file"));
+  EXPECT_THAT(why, HasSubstr("text.so is not an ELF file"));
   EXPECT_THAT(resolveRefusal("store", "sqlite"),
               HasSubstr("no store plugin 'sqlite' was found; store plugins found: none"));
 }
@@ -218,7 +218,8 @@ TEST_F(Catalog, AFolderThatOthersCanWriteIsRefusedEvenIfItIsSticky) {
   if (!giveToSharedGroup(folder())) GTEST_SKIP() << "this user has only a group of its own";
   for (const mode_t mode : {mode_t{0775}, mode_t{0757}, mode_t{01777}}) {
     ASSERT_EQ(::chmod(folder().c_str(), mode), 0);
-    EXPECT_THAT(scan().files()[0].refusal, HasSubstr("lies in a place that is not trusted: folder ")) << mode;
+    EXPECT_THAT(scan().files()[0].refusal, HasSubstr("lies in a place that is not trusted: directory "))
+        << mode;
   }
   ASSERT_EQ(::chmod(folder().c_str(), 0755), 0);
   ASSERT_EQ(::chmod(temp_.path().c_str(), 0777), 0);
@@ -235,7 +236,7 @@ TEST_F(Catalog, AFileOrFolderOfAnotherUserIsRefused) {
     trust_.user = ::geteuid() + 1;
   }
   EXPECT_THAT(scan().files()[0].refusal, HasSubstr("belongs to user "));
-  EXPECT_THAT(scan().files()[0].refusal, HasSubstr("allowed is 0 (root)"));
+  EXPECT_THAT(scan().files()[0].refusal, HasSubstr("expected 0 (root)"));
   if (::geteuid() != 0) return;
   trust_.user = 4711;
   EXPECT_TRUE(scan().files()[0].ok()) << "the daemon's own user";
@@ -243,7 +244,7 @@ TEST_F(Catalog, AFileOrFolderOfAnotherUserIsRefused) {
   ASSERT_EQ(::chown(path.c_str(), 0, 0), 0);
   ASSERT_EQ(::chown(folder().c_str(), 4711, 0), 0);
   EXPECT_THAT(scan().files()[0].refusal,
-              HasSubstr("folder " + fs::canonical(folder()).string() + " belongs to user 4711"));
+              HasSubstr("directory " + fs::canonical(folder()).string() + " belongs to user 4711"));
 }
 
 TEST_F(Catalog, OnlyFilesOfTheAllowListAreTakenIfThereIsOne) {
@@ -261,7 +262,7 @@ TEST_F(Catalog, APipeOrAFolderNamedLikeAPluginIsRefusedWithoutWaiting) {
   fs::create_directory(folder() / "folder.so");
   const auto catalog = scan();
   ASSERT_EQ(catalog.files().size(), 2u);
-  for (const auto& file : catalog.files()) EXPECT_EQ(file.refusal, "is no regular file") << file.path;
+  for (const auto& file : catalog.files()) EXPECT_EQ(file.refusal, "is not a regular file") << file.path;
 }
 
 TEST_F(Catalog, TheListNamesComponentsRefusalsAndPlaces) {
@@ -288,7 +289,7 @@ TEST_F(Catalog, TheListIsAlsoJson) {
   EXPECT_EQ(counter->getArray("components")->getObject(0)->getValue<std::string>("id"), "counter");
   EXPECT_EQ(plugins->getObject(1)->getValue<std::string>("state"), "refused");
   EXPECT_EQ(plugins->getObject(1)->getValue<std::string>("abi"), "2.0");
-  EXPECT_THAT(plugins->getObject(2)->getValue<std::string>("reason"), HasSubstr("is no ELF file"));
+  EXPECT_THAT(plugins->getObject(2)->getValue<std::string>("reason"), HasSubstr("is not an ELF file"));
   EXPECT_FALSE(plugins->getObject(2)->has("components"));
 }
 

@@ -117,7 +117,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"no_entry", "does not export clusterkit_plugin_v1"},
         Refusal{"no_library_note", "has no ClusterKit note"},
         Refusal{"no_component_note", "but no component note"},
-        Refusal{"broken_note", "has a note that is no JSON"},
+        Refusal{"broken_note", "has a note that is not valid JSON"},
         Refusal{"wrong_major", "is built for plugin ABI 2.0, this host has 1.0"},
         Refusal{"newer_host", "needs a newer host: plugin ABI 1.7 at least, this host has 1.0"},
         Refusal{"unknown_kind", "offers kind 'clusterkit.oracle/1', this host knows"},
@@ -139,7 +139,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"small_component", "has component 1 of 8 bytes, this host knows 80"},
         Refusal{"small_options", "options have rows of 8 bytes, this host knows 56"},
         Refusal{"unknown_option", "option 'path' has type 77, known are 1 to 9"},
-        Refusal{"bad_default", "option 'path' has the default 'audit.log', which is no duration"}),
+        Refusal{"bad_default", "option 'path' has the default 'audit.log', which is not a duration"}),
     [](const auto& test) { return std::string(test.param.plugin); });
 
 TEST_F(Library, AFileThatChangedAfterTheCheckIsRefused) {
@@ -276,7 +276,8 @@ TEST_F(Library, ANonsenseCopyFolderIsNamed) {
   put("sound");
   temp_.write("file", "");
   PluginLibraries wrong(temp_.path() / "file");
-  EXPECT_THAT(refusalOf([&] { wrong.load(scan().files().at(0)); }), HasSubstr("cannot be copied: folder "));
+  EXPECT_THAT(refusalOf([&] { wrong.load(scan().files().at(0)); }),
+              HasSubstr("cannot be copied: directory "));
 }
 
 TEST_F(Library, HelpIsASampleThatTheCheckTakes) {

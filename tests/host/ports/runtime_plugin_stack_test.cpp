@@ -29,7 +29,7 @@ struct Stack : ::testing::Test {
     std::optional<Result<StoreImage>> image;
     node.stack->startStore([&](Result<StoreImage> opened) { image.emplace(std::move(opened)); });
     node.scheduler.runUntil([&] { return image.has_value(); }, 1s);
-    return image ? std::move(*image) : Failure{Status::Timeout, "no answer"};
+    return image ? std::move(*image) : Failure{Status::Timeout, "no response"};
   }
   StopReport stop(Duration deadline = 3s) {
     std::optional<StopReport> report;

@@ -21,14 +21,14 @@ class BadInput : public testing::Test {
     RawClient client(server_.port());
     client.send(request + kSmuggled);
     const auto response = client.receive();
-    ASSERT_TRUE(response) << "no answer";
+    ASSERT_TRUE(response) << "no response";
     EXPECT_EQ(response->status, status);
     EXPECT_EQ(response->header("Connection"), "close");
     EXPECT_EQ(response->header("X-ClusterKit-Index"), "42");
     EXPECT_EQ(response->header("X-ClusterKit-Epoch"), "7");
     EXPECT_NE(response->body.find(R"({"error":{"code":")"), std::string::npos) << response->body;
     EXPECT_NE(response->body.find(R"("outcome":"not_applied"})"), std::string::npos) << response->body;
-    EXPECT_TRUE(client.endsWithin(1s)) << "the connection goes on after a refusal";
+    EXPECT_TRUE(client.endsWithin(1s)) << "the connection is still in progress after a refusal";
     EXPECT_TRUE(server_.answers());
     EXPECT_THAT(server_.handler().seen(), testing::Each("GET /hello"));
     EXPECT_TRUE(server_.handler().stored().empty());

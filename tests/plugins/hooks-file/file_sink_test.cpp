@@ -133,10 +133,10 @@ TEST_F(FileSinks, AFullDiskLeavesNoHalfLineAndTheEventComesAgain) {
 
 TEST_F(FileSinks, WhatIsNoFileIsRefusedByName) {
   EXPECT_THAT(refusal(folder_.path()),
-              HasSubstr("path = '" + folder_.path().string() + "' is a folder; allowed"));
+              HasSubstr("path = '" + folder_.path().string() + "' is a directory; allowed"));
   EXPECT_THAT(refusal("/dev/null"), HasSubstr("path = '/dev/null' is a device"));
   EXPECT_THAT(refusal(folder_.path() / "none" / "audit.log"),
-              HasSubstr("no file can be made in its folder: No such file or directory"));
+              HasSubstr("no file can be made in its directory: No such file or directory"));
 }
 
 TEST_F(FileSinks, AFolderThatTakesTheFilesPlaceIsARetryWithTheReason) {

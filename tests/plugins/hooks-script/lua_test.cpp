@@ -122,7 +122,7 @@ TEST(Lua, OsAndIoAreThereWhenAllowedWithoutProgramsAndWithoutAnEnd) {
   EXPECT_EQ(answerTo("assert(io.open and not io.popen and os == nil)", {{"allow", "io"}}).status, CK_OK);
   EXPECT_EQ(answerTo("assert(io and os)", {{"allow", "os,io"}}).status, CK_OK);
   EXPECT_THAT(refusal("function on_event() end", {{"allow", "debug"}}),
-              HasSubstr("allow = 'debug': allowed are os and io"));
+              HasSubstr("allow = 'debug': expected os and io"));
 }
 
 TEST(Lua, TheGuardedFunctionsStillDoTheirWork) {

@@ -27,11 +27,11 @@ class Refused : public testing::Test {
 TEST_F(Refused, ACommandThatIsNotThere) {
   EXPECT_EQ(refusal(sink_, {}), "command is missing; mode = per-event needs it");
   EXPECT_THAT(refusal(sink_, {{"command", "/no/such"}}),
-              AllOf(HasSubstr("command = '/no/such': No such file"), HasSubstr("allowed is")));
+              AllOf(HasSubstr("command = '/no/such': No such file"), HasSubstr("expected")));
 }
 
 TEST_F(Refused, ACommandThatIsNoFileOrNotExecutable) {
-  EXPECT_THAT(refusal(sink_, {{"command", "/usr"}}), HasSubstr("is no regular file"));
+  EXPECT_THAT(refusal(sink_, {{"command", "/usr"}}), HasSubstr("is not a regular file"));
   std::filesystem::permissions(good_, std::filesystem::perms(0644));
   EXPECT_THAT(refusal(sink_, {{"command", good_}}), HasSubstr("is not executable; allow it with chmod +x"));
 }
@@ -41,12 +41,12 @@ TEST_F(Refused, ACommandThatEverybodyCouldChange) {
   EXPECT_THAT(refusal(sink_, {{"command", good_}}), HasSubstr("everybody can write to it"));
   std::filesystem::permissions(good_, std::filesystem::perms(0755));
   std::filesystem::permissions(sink_.folder(), std::filesystem::perms(0777));
-  EXPECT_THAT(refusal(sink_, {{"command", good_}}), HasSubstr("everybody can write to its folder"));
+  EXPECT_THAT(refusal(sink_, {{"command", good_}}), HasSubstr("everybody can write to its directory"));
 }
 
 TEST_F(Refused, VariablesThatAreNone) {
   EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "COLOUR"}}),
-              HasSubstr("env = 'COLOUR': allowed is NAME="));
+              HasSubstr("env = 'COLOUR': expected NAME="));
   EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "2X=1"}}), HasSubstr("env = '2X'"));
   EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "TOKEN secret"}}),
               testing::Not(HasSubstr("secret")));
@@ -57,7 +57,7 @@ TEST_F(Refused, VariablesThatAreNone) {
 
 TEST_F(Refused, AWorkingFolderThatIsNotThere) {
   EXPECT_THAT(refusal(sink_, {{"command", good_}, {"directory", "/no/such"}}),
-              HasSubstr("directory = '/no/such': allowed is a folder that exists"));
+              HasSubstr("directory = '/no/such': expected a directory that exists"));
 }
 
 TEST_F(Refused, OptionsOfAnotherMode) {

@@ -162,14 +162,14 @@ TEST(Stream, TooManyLinesThatAreNoAnswersEndTheScript) {
       "while next; do echo $seq >&3; done\n");
   const Answer answer = sink->deliver(event(1));
   EXPECT_EQ(answer.status, CK_RETRY);
-  EXPECT_THAT(answer.text, HasSubstr("what is no answer"));
+  EXPECT_THAT(answer.text, HasSubstr("an invalid response"));
   EXPECT_LT(sink->log().size(), 20u) << "a flood must not flood the log";
   EXPECT_EQ(deliverUntilAnswered(*sink, event(1)).status, CK_OK);
 }
 
 TEST(Stream, ALineThatNeverEndsIsTooManyLines) {
   const auto sink = stream("next; cat /dev/zero >&3\n");
-  EXPECT_THAT(sink->deliver(event(1)).text, HasSubstr("what is no answer"));
+  EXPECT_THAT(sink->deliver(event(1)).text, HasSubstr("an invalid response"));
 }
 
 TEST(Stream, OutputGoesIntoTheLogAndIsLimitedPerEvent) {

@@ -19,7 +19,7 @@ TEST(WebhookAnswers, TemporaryRefusalIsTriedAgain) {
   for (const int status : {408, 425, 429, 500, 502, 503, 504}) {
     const Delivered delivered = deliveredTo(answer(status));
     EXPECT_EQ(delivered.status, CK_RETRY) << status;
-    EXPECT_THAT(delivered.text, HasSubstr("answered " + std::to_string(status)));
+    EXPECT_THAT(delivered.text, HasSubstr("responded with " + std::to_string(status)));
   }
 }
 
@@ -27,7 +27,7 @@ TEST(WebhookAnswers, LastingRefusalGoesToTheDeadLetters) {
   for (const int status : {400, 401, 404, 410, 422}) {
     const Delivered delivered = deliveredTo(answer(status));
     EXPECT_EQ(delivered.status, CK_INVALID) << status;
-    EXPECT_THAT(delivered.text, HasSubstr("answered " + std::to_string(status)));
+    EXPECT_THAT(delivered.text, HasSubstr("responded with " + std::to_string(status)));
   }
 }
 

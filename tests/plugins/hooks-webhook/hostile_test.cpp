@@ -25,7 +25,7 @@ Delivered deliveredWithin(const Receiver& receiver, std::chrono::milliseconds li
 void expectTimeout(const Receiver& receiver) {
   const Delivered delivered = deliveredWithin(receiver, 300ms);
   EXPECT_EQ(delivered.status, CK_TIMEOUT);
-  EXPECT_THAT(delivered.text, HasSubstr("no complete answer in time"));
+  EXPECT_THAT(delivered.text, HasSubstr("no complete response in time"));
 }
 
 void expectBadAnswer(const std::string& bytes, const std::string& text) {
@@ -90,15 +90,15 @@ TEST(WebhookHostile, NonsenseIsNoAnswer) {
   expectBadAnswer(std::string("\0\0\0\n\n", 5), "not HTTP/1");
   expectBadAnswer("HTTP/1.1 2000 OK\r\n\r\n", "not HTTP/1");
   expectBadAnswer("HTTP/1.1 200 OK\r\n" + std::string(300, 'n') + ": x\r\n\r\n", "malformed headers");
-  expectBadAnswer("HTTP/1.1 777 X\r\n\r\n", "777, which is no answer");
+  expectBadAnswer("HTTP/1.1 777 X\r\n\r\n", "777, which is not a valid response");
 }
 
 TEST(WebhookHostile, AnAnswerCutShortIsNoAnswer) {
-  expectBadAnswer("", "closed the connection without an answer");
+  expectBadAnswer("", "closed the connection without a response");
   expectBadAnswer("HTTP/1.1 200 OK\r\nContent-", "within the head");
   expectBadAnswer("HTTP/1.1 200 OK\r\n", "within the head");
   expectBadAnswer("HTTP/1.1 200", "within the head");
-  expectBadAnswer("HTTP/1.1 100 Continue\r\n\r\n", "without an answer but an interim one");
+  expectBadAnswer("HTTP/1.1 100 Continue\r\n\r\n", "after only an interim response");
 }
 
 TEST(WebhookHostile, AHugeHeadIsNotReadToItsEnd) {

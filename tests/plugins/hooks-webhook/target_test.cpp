@@ -51,8 +51,8 @@ TEST(WebhookTarget, RefusesWhatCannotBeSentTo) {
   EXPECT_THAT(refusal("example.org/hook"), HasSubstr("no scheme"));
   EXPECT_THAT(refusal(""), HasSubstr("no scheme"));
   EXPECT_THAT(refusal("http:///hook"), HasSubstr("no host"));
-  EXPECT_THAT(refusal("http://a:99999/"), HasSubstr("no URL"));
-  EXPECT_THAT(refusal("http://a:0/"), HasSubstr("no URL"));
+  EXPECT_THAT(refusal("http://a:99999/"), HasSubstr("not a URL"));
+  EXPECT_THAT(refusal("http://a:0/"), HasSubstr("not a URL"));
   EXPECT_THAT(refusal("http://a/#top"), HasSubstr("fragment"));
   EXPECT_THAT(refusal("http://a/b c"), HasSubstr("percent-encode"));
   EXPECT_THAT(refusal("http://a/\r\nX: y"), HasSubstr("percent-encode"));

@@ -22,8 +22,8 @@ TEST(WebhookVerdict, EveryStatusHasItsMeaning) {
 }
 
 TEST(WebhookVerdict, SaysWhoAnsweredWhat) {
-  EXPECT_EQ(verdictOf({404, ""}, "a:1", kNow).text, "a:1: answered 404 Not Found");
-  EXPECT_EQ(verdictOf({599, ""}, "a:1", kNow).text, "a:1: answered 599");
+  EXPECT_EQ(verdictOf({404, ""}, "a:1", kNow).text, "a:1: responded with 404 Not Found");
+  EXPECT_EQ(verdictOf({599, ""}, "a:1", kNow).text, "a:1: responded with 599");
   EXPECT_THAT(verdictOf({302, ""}, "a:1", kNow).text, HasSubstr("redirects are not followed"));
 }
 

@@ -48,8 +48,8 @@ TEST_F(TlsCertificates, TheSameNameOfAnotherAuthorityIsRefusedBothWays) {
   Node &a = net.start(1), &b = net.start(2, with(foreign.issue("node-2"), {{"authorities", both}}));
   b.setPeers({a.asPeer()});
   a.setPeers({b.asPeer()});
-  EXPECT_THAT(refusalAt(a), HasSubstr("signed by Foreign authority, which is not among the authorities in"));
-  EXPECT_THAT(refusalAt(b), HasSubstr("does not know the authority"));
+  EXPECT_THAT(refusalAt(a), HasSubstr("signed by Foreign authority, which is not among the CAs in"));
+  EXPECT_THAT(refusalAt(b), HasSubstr("does not know the CA"));
 }
 
 TEST_F(TlsCertificates, APeerWithTheKeyOfAnotherTransportIsNeitherDialledNorHeard) {
@@ -99,8 +99,8 @@ TEST_F(TlsCertificates, WrongOptionsAreRefusedByName) {
   EXPECT_THAT(refusalOf(with(foreign.issue("red"))), HasSubstr("signed by Foreign authority"));
   EXPECT_THAT(refusalOf(with(net.authority().issue("nameless", {.hosts = "IP:127.0.0.1"}))),
               HasSubstr("has no common name"));
-  EXPECT_THAT(refusalOf({{"listen", "a b"}}), HasSubstr("listen: 'a b' is no address"));
-  EXPECT_THAT(refusalOf({{"advertise", "a:b"}}), HasSubstr("advertise: 'a:b' is no address"));
+  EXPECT_THAT(refusalOf({{"listen", "a b"}}), HasSubstr("listen: 'a b' is not an address"));
+  EXPECT_THAT(refusalOf({{"advertise", "a:b"}}), HasSubstr("advertise: 'a:b' is not an address"));
   EXPECT_THAT(refusalOf({{"listen", "0.0.0.0:0"}}), HasSubstr("needs advertise"));
 }
 

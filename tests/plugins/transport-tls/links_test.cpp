@@ -17,7 +17,7 @@ TEST_F(TlsLinks, APeerThatStandsStillIsDownAndThenUpAgain) {
   Node &a = net.start(1, {{"heartbeat_interval", "50ms"}}), &b = net.start(2);
   net.connect({&a, &b});
   ASSERT_TRUE(a.host()->runUntil([&] { return !a.sees(2); }, 60s));
-  EXPECT_EQ(a.news().back().why, "it does not answer heartbeats");
+  EXPECT_EQ(a.news().back().why, "it does not respond to heartbeats");
   EXPECT_TRUE(passes(a, b));
 }
 

@@ -65,7 +65,7 @@ TEST_F(GrpcCheck, PassesOnlyWhenTheServiceIsServing) {
   EXPECT_EQ(judged(success("\x08\x02")).status, CheckStatus::Critical);
   EXPECT_EQ(judged(success("\x08\x02")).output, "gRPC status NOT_SERVING");
   EXPECT_EQ(judged(success("")).output, "gRPC status UNKNOWN");
-  EXPECT_THAT(judged(success("\x08\x01\x12\x7f")).output, HasSubstr("no HealthCheckResponse"));
+  EXPECT_THAT(judged(success("\x08\x01\x12\x7f")).output, HasSubstr("not a HealthCheckResponse"));
 }
 
 TEST_F(GrpcCheck, SaysWhatHasAnsweredInstead) {

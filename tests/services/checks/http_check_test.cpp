@@ -73,7 +73,7 @@ TEST_F(HttpCheck, GoesByTheFinalStatusAlone) {
   EXPECT_EQ(judged("HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 500 Oh" + no).output, "HTTP 500 Oh: no");
   EXPECT_EQ(judged("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\ncut").status, CheckStatus::Passing);
   EXPECT_EQ(judged("HTTP/1.1 200 OK\r\n").output,
-            "the service closed the connection within the head of its answer");
+            "the service closed the connection within the head of its response");
 }
 
 TEST_F(HttpCheck, ReadsAFoldedLineAsPartOfTheHeaderBeforeIt) {
@@ -119,7 +119,7 @@ TEST_F(HttpCheck, ResolvesALocationAsRfc3986Does) {
     ask("http://a/b/c/d;p?q");
     EXPECT_THAT(redirect(302, location), StartsWith("GET " + std::string(target) + " ")) << location;
   }
-  EXPECT_THAT(redirect(302, "mailto:me"), HasSubstr("allowed is an http or https URL"));
+  EXPECT_THAT(redirect(302, "mailto:me"), HasSubstr("expected an http or https URL"));
 }
 
 TEST_F(HttpCheck, GivesItsCredentialsToNoOtherOrigin) {

@@ -56,7 +56,7 @@ TEST_F(Checks, AnAnswerThatNeverEndsIsCutOffByTheDeadline) {
   const test::DrippingServer server(1ms);
   const CheckResult result =
       run(check(CheckKind::Http, "http://127.0.0.1:" + std::to_string(server.port()), 100ms));
-  EXPECT_EQ(result.output, "no answer within 100 ms");
+  EXPECT_EQ(result.output, "no response within 100 ms");
   const test::AnsweringServer endless(
       [](const std::string&) { return "HTTP/1.1 200 OK\r\n\r\n" + std::string(100'000, 'x'); });
   EXPECT_EQ(runWell(check(CheckKind::Http, "http://" + endless.address())).output.size(), kMaxCheckOutput);
@@ -150,7 +150,7 @@ TEST_F(Checks, ACheckWithTlsWantsAKnownAuthorityAndTheRightName) {
 
   spec.anyCertificate = false;
   spec.serverName = "web.example";
-  EXPECT_THAT(found().output, StartsWith("TLS: ")) << "the authority is unknown";
+  EXPECT_THAT(found().output, StartsWith("TLS: ")) << "the CA is unknown";
   rules_.authorities = authority.file();
   EXPECT_THAT(found().output, StartsWith("HTTP 200"));
   spec.serverName.clear();

@@ -134,7 +134,7 @@ class Snapshots {
   void store(IncomingSnapshot& incoming, std::uint64_t size) {
     if (size == 0) return;
     if (roomIn(folder_.path()) < size + std::min(incoming.stored + size, largestReserve))
-      throw Error(CK_NO_SPACE, "the disk of " + folder_.path().string() + " has no room for a snapshot",
+      throw Error(CK_NO_SPACE, "the disk of " + folder_.path().string() + " has no space for a snapshot",
                   ENOSPC);
     Overlay chunks(folder_.database());
     for (std::uint64_t at = 0; at < size; at += chunkBytes) {

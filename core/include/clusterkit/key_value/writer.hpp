@@ -227,7 +227,7 @@ class Writer {
   }
   void giveUp() {
     const ck_error why =
-        makeError(CK_NO_SPACE, "stopped without room on the disk: the last batches are lost");
+        makeError(CK_NO_SPACE, "stopped without space on the disk: the last batches are lost");
     if (appliedSeq_ != durableSeq_) upcalls_.durable(host_.raw()->cx, durableSeq_, &why);
     failWaiting(why);
   }

@@ -9,7 +9,7 @@ constexpr std::size_t kMostBarriers = 65'536;
 
 void Barriers::add(ck_token token) {
   if (asking_.size() + applying_.size() >= kMostBarriers)
-    context_.host.fail(token, CK_AGAIN, "too many reads are under way");
+    context_.host.fail(token, CK_AGAIN, "too many reads are in progress");
   else
     asking_.push_back({token, context_.now() + 2 * context_.lease(), reader_.askHead()});
 }

@@ -7,15 +7,15 @@ namespace {
 
 Problem ofAnotherOwner(const std::string& where, std::optional<std::uint64_t> owner, std::uint64_t cluster) {
   if (owner && CK_SAME_CLUSTER(*owner, cluster))
-    return {CK_PROBLEM_SUPERSEDED,
-            where + " belongs to another generation of this cluster (" + hex64(*owner) +
-                ") since a recovery or a restore: stop this node, empty its data folder and let it join "
-                "(cluster.seeds)"};
-  return {
-      CK_PROBLEM_FOREIGN,
-      where + " belongs to " + (owner ? "the cluster " + hex64(*owner) : "something else") +
-          ": give each cluster its own [consensus] prefix; to join that cluster, empty this node's data "
-          "folder and set cluster.seeds; if none of its nodes has a data folder left, see docs/recover.md"};
+    return {CK_PROBLEM_SUPERSEDED, where + " belongs to another generation of this cluster (" +
+                                       hex64(*owner) +
+                                       ") since a recovery or a restore: stop this node, empty its data "
+                                       "directory and let it join (cluster.seeds)"};
+  return {CK_PROBLEM_FOREIGN, where + " belongs to " +
+                                  (owner ? "the cluster " + hex64(*owner) : "something else") +
+                                  ": give each cluster its own [consensus] prefix; to join that cluster, "
+                                  "empty this node's data directory and set cluster.seeds; if none of its "
+                                  "nodes has a data directory left, see docs/operate/recovery.md"};
 }
 
 }  // namespace
@@ -24,8 +24,8 @@ std::optional<Problem> Reader::problem() const {
   if (isGood() || standing_ == Standing::Unknown) return std::nullopt;
   const std::string where = "the prefix '" + context_.settings.prefix.substr(0, 64) + "' in etcd";
   const std::string recover =
-      "stop all nodes, and run 'clusterkit recover' on the data folder with the newest log; the others join "
-      "with empty folders";
+      "stop all nodes, and run 'clusterkit recover' on the data directory with the newest log; the others "
+      "join with empty directories";
   if (owner_ && decodeOwner(*owner_) != context_.cluster)
     return ofAnotherOwner(where, decodeOwner(*owner_), context_.cluster);
   if (standing_ == Standing::Rewound)

@@ -33,7 +33,7 @@ void Appender::propose(std::string_view command, ck_token token) {
 
 void Appender::change(MemberChange change, ck_token token) {
   if (!admit(token, 0)) return;
-  if (changing_ != 0) return refuse(token, CK_CONFLICT, "another change of members is under way");
+  if (changing_ != 0) return refuse(token, CK_CONFLICT, "another change of members is in progress");
   changing_ = token;
   queuedBytes_ += kEntryFraming;
   queue_.push_back({token, {}, std::move(change)});
@@ -121,7 +121,7 @@ void Appender::follow(Flight& flight) {
   const Batch& batch = flight.batch;
   const bool unsure = flight.calling || flight.mayLand || flight.awaitedRead != 0;
   if (replica_.end().index > batch.before.index)
-    return abandon(CK_UNKNOWN, "a snapshot has replaced the log while the write was under way");
+    return abandon(CK_UNKNOWN, "a snapshot has replaced the log while the write was in progress");
   if (!reader_.isGood() || context_.due(flight.giveUpAt))
     return abandon(unsure ? CK_UNKNOWN : CK_UNAVAILABLE, "etcd has not taken the write");
   const View& view = reader_.view();

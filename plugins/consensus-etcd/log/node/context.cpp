@@ -92,14 +92,14 @@ Engine::Callback Context::noting(Health::Call call, Engine::Callback done) {
 
 void Context::read(std::vector<KeyRange> ranges, Engine::Callback done) {
   const std::size_t count = ranges.size();
-  engine.read(std::move(ranges),
-              [count, noted = noting(Health::Call::Read, std::move(done))](Response response) {
-                if (response.outcome == Outcome::Done && response.records.size() != count) {
-                  response.outcome = Outcome::Unknown;
-                  response.text = "etcd answers a read with other ranges than were asked for: see its log";
-                }
-                noted(std::move(response));
-              });
+  engine.read(
+      std::move(ranges), [count, noted = noting(Health::Call::Read, std::move(done))](Response response) {
+        if (response.outcome == Outcome::Done && response.records.size() != count) {
+          response.outcome = Outcome::Unknown;
+          response.text = "etcd responded to a read with other ranges than were requested: see its log";
+        }
+        noted(std::move(response));
+      });
 }
 
 void Context::write(Transaction transaction, Engine::Callback done) {
