@@ -13,34 +13,36 @@ namespace {
 class LateOwnVote : public testing::Test {
  protected:
   void SetUp() override {
-    campaign(6);
+    node.timeOut();
+    node.receive(B, term(5), PreVoteReply{term(6), true});
+    ASSERT_EQ(node.status().role, Role::Candidate);
     lateVote = BatchNumber{node.batches()};
-    node.timeOut();  // nothing came of it
-    ASSERT_EQ(node.status().role, Role::PreCandidate);
     node.forget();
   }
-  void campaign(std::uint64_t inTerm) {
-    if (node.status().role != Role::PreCandidate) node.timeOut();
-    node.receive(B, term(inTerm - 1), PreVoteReply{term(inTerm), true});
+  // C has won term 6, and hands over to A.
+  void campaignForTerm7() {
+    node.receive(C, term(6), Heartbeat{});
+    node.receive(C, term(6), TimeoutNow{});
     ASSERT_EQ(node.status().role, Role::Candidate);
-    ASSERT_EQ(node.status().term, term(inTerm));
+    ASSERT_EQ(node.status().term, term(7));
   }
 
   SoloNode node{stateOf(A, abc, {}, HardState{term(5), {}, {}}), SoloNode::Disk::Held};
   BatchNumber lateVote;
 };
 
-TEST_F(LateOwnVote, S040_IsNoVoteForThePreCandidateOfTheNextTerm) {
+TEST_F(LateOwnVote, S040_IsAwaitedWithoutATimeout) {
+  node.wait(10 * timeout);
+  EXPECT_EQ(node.status().role, Role::Candidate);
+  EXPECT_TRUE(node.sent().empty());
   node.step(Durable{lateVote});
-  EXPECT_EQ(node.status().role, Role::PreCandidate);
-  EXPECT_TRUE(node.sent().empty()) << "asked for votes of a term that it has given up";
-  node.receive(B, term(6), VoteReply{true});
-  EXPECT_EQ(node.status().role, Role::PreCandidate) << "an answer to the campaign of before";
-  EXPECT_EQ(node.status().term, term(6));
+  EXPECT_EQ(node.all<VoteRequest>().size(), 2u);
+  node.wait(timeout - 1ms);
+  EXPECT_EQ(node.status().role, Role::Candidate) << "the voters get a whole timeout";
 }
 
 TEST_F(LateOwnVote, S040_IsNoVoteForTheCandidateOfTheNextTerm) {
-  campaign(7);
+  campaignForTerm7();
   node.step(Durable{lateVote});
   EXPECT_TRUE(node.sent().empty()) << "the vote of term 7 is not on disk";
   node.receive(B, term(7), VoteReply{true});  // more than B can know: only the own vote is missing
@@ -50,7 +52,7 @@ TEST_F(LateOwnVote, S040_IsNoVoteForTheCandidateOfTheNextTerm) {
 }
 
 TEST_F(LateOwnVote, S040_AndTheVotesOfOthersForTheTermOfBeforeCountAsLittle) {
-  campaign(7);
+  campaignForTerm7();
   node.persist();
   ASSERT_EQ(node.all<VoteRequest>().size(), 2u);
   for (MemberId id : {B, C}) node.receive(id, term(6), VoteReply{true});

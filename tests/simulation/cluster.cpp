@@ -49,7 +49,7 @@ void Cluster::watchLeaders() {
       for (const MemberId other : members()) node->introduce(other);
     else if (node->leads())
       oracle_.stillLeads(node->member(), node->coordinator().membership()->term, node->loop().frozenUntil(),
-                         plan_.engine ? plan_.engine->settings.lease : 4 * plan_.raft.electionTimeout);
+                         plan_.engine ? plan_.engine->settings.lease : 8 * plan_.raft.electionTimeout);
   scheduler_.after(plan_.raft.electionTimeout, [this] { watchLeaders(); });
 }
 

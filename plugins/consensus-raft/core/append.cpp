@@ -65,6 +65,7 @@ void Raft::storeEntries(const AppendRequest& request) {
 }
 
 void Raft::on(MemberId from, const Heartbeat& request, const Message&) {
+  lastHeartbeat_ = now_;
   heedLeader(from);
   leaderCommit_ = std::max(leaderCommit_, request.commit);
   advanceCommit(std::min(request.commit, verified_));

@@ -137,10 +137,12 @@ void Raft::advanceCommit(LogIndex to) {
 }
 
 // Only what is durable here too is applied, or a crash could take back what the state machine has seen
-// (etcd#10508).
+// (etcd#10508). A leader does not wait for its own disk: a majority has stored what is committed, and every
+// write, read and lease renewal of the cluster would wait with it. It waits only to take a snapshot.
 void Raft::handOut() {
   if (restoring_) return;
-  const LogIndex limit = std::min(commit_, durability_.durableIndex());
+  const bool runsAhead = isLeader() && !storeFull_ && !snapshotAwaitsDisk_;
+  const LogIndex limit = runsAhead ? commit_ : std::min(commit_, durability_.durableIndex());
   if (handedOut_ >= limit) return;
   const std::uint64_t out = log_.bytesAfter(applied_) - log_.bytesAfter(handedOut_);
   if (handedOut_ > applied_ && out >= options_.maxApplyBytes) return;

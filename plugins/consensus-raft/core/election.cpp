@@ -8,10 +8,16 @@
 #include "raft.hpp"
 
 namespace clusterkit::raft {
+namespace {
+
+// When entries do not arrive from the next leader either, the fault is not in one node's links.
+constexpr int kKeepLeadTimeouts = 100;
+
+}  // namespace
 
 void Raft::tickElection() {
   if (isLeader() || now_ < electionDeadline_) return;
-  if (mayCampaign()) {
+  if (mayCampaign() && !isVoteBeingWritten()) {
     preCampaign();
     return;
   }
@@ -36,20 +42,52 @@ bool Raft::mayVote() const { return !repairing_ && !configuration().members.empt
 // A leader that asks for votes itself leads no longer, so it does not count as heard.
 bool Raft::hearsLeaderOtherThan(MemberId candidate) const {
   if (isLeader()) return true;
-  return leader_ && leader_ != candidate && now_ - lastLeaderContact_ < options_.electionTimeout;
+  if (!leader_ || leader_ == candidate) return false;
+  if (suspectsLeader()) return now_ < heartbeatOverdueAt(lastLeaderContact_);
+  return now_ - lastLeaderContact_ < timeout_.at(now_);
+}
+
+// The election cannot go on before the vote has left this node, so that time does not count against it.
+bool Raft::isVoteBeingWritten() const { return votedFor_ && !durability_.isDurable(hardStateBatch()); }
+
+MonotonicTime Raft::heartbeatOverdueAt(MonotonicTime lastSign) const {
+  return std::max(lastSign, lastHeartbeat_ + options_.heartbeatInterval) + options_.heartbeatInterval / 5;
+}
+
+// The kernel closes the connections of a crashed process at once. It may also be only this node's connection
+// that broke: then the next heartbeat still arrives, or the voters that hear the leader refuse the pre-vote.
+void Raft::suspectLeader() {
+  if (!configuration().isVoter(self_)) return;
+  suspectUntil_ = now_ + options_.electionTimeout;
+  const MonotonicTime before = electionDeadline_;
+  resetElectionTimer();
+  electionDeadline_ = std::min(electionDeadline_, before);
 }
 
 // A learner hears the leader less often, and does nothing but forget it.
 void Raft::resetElectionTimer() {
-  const auto spread = static_cast<std::uint64_t>(options_.electionTimeout.count());
+  const auto upTo = [this](Duration spread) {
+    return Duration(static_cast<Duration::rep>(prng_.below(static_cast<std::uint64_t>(spread.count()))));
+  };
+  if (suspectsLeader()) {
+    electionDeadline_ = heartbeatOverdueAt(now_) + upTo(options_.heartbeatInterval) / 5;
+    return;
+  }
+  const Duration timeout = timeout_.at(now_);
   const bool isPatient = !needed_ && !configuration().isVoter(self_);
-  electionDeadline_ = now_ + options_.electionTimeout * (isPatient ? 2 : 1) +
-                      Duration(static_cast<Duration::rep>(prng_.below(spread)));
+  // Without a leader the spread rises with the timeout, or candidates on slow links would collide every time.
+  electionDeadline_ =
+      now_ + timeout * (isPatient ? 2 : 1) + upTo(leader_ ? options_.electionTimeout : timeout);
 }
 
 void Raft::preCampaign() {
   leader_ = MemberId{};
   CandidateState candidate;
+  if (CandidateState* before = running()) {
+    candidate.lateVotes = std::move(before->campaign == Campaign::Vote ? before->votes : before->lateVotes);
+    candidate.reason = before->reason;
+    candidate.askedAt = before->askedAt;
+  }
   candidate.votes[self_] = true;
   roleState_ = std::move(candidate);
   resetElectionTimer();
@@ -62,7 +100,9 @@ void Raft::preCampaign() {
 }
 
 void Raft::campaign(VoteReason reason) {
+  if (campaignedIn_ && campaignedIn_ == term_ && !termLeader_) timeout_.noteFailedElection(now_);
   adoptTerm(next(term_));
+  campaignedIn_ = term_;
   voteFor(self_);
   leader_ = MemberId{};
   CandidateState candidate;
@@ -76,6 +116,7 @@ void Raft::campaign(VoteReason reason) {
 // The own vote is on disk: now it counts, and the others may learn of the new term (raft-java#57).
 void Raft::requestVotes() {
   CandidateState& candidate = *running();
+  candidate.askedAt = now_;
   candidate.votes[self_] = true;
   for (const Member& m : configuration().members) {
     if (m.id != self_ && configuration().isVoter(m.id)) {
@@ -131,8 +172,12 @@ void Raft::becomeLeader() {
   }
   leader_ = termLeader_ = self_;
   electedAt_ = now_;
+  // The first answers to its heartbeats may take as long as the votes have.
+  timeout_.noteGap(now_, now_ - running()->askedAt);
+  const bool wasHandedOver = running()->reason == VoteReason::Transfer;
   roleState_ = LeaderState{};
   LeaderState& leader = *leading();
+  if (wasHandedOver) leader.keepsLeadUntil = now_ + kKeepLeadTimeouts * options_.electionTimeout;
   leader.nextHeartbeat = now_ + options_.heartbeatInterval;
   leader.firstIndexOfTerm = next(log_.lastIndex());
   configurationChanged();
@@ -155,7 +200,7 @@ void Raft::checkQuorum() {
     if (id == self_) return true;
     const auto progress = leader->progress.find(id);
     if (progress == leader->progress.end()) return false;
-    const MonotonicTime silentAt = progress->second.lastContact + options_.electionTimeout;
+    const MonotonicTime silentAt = progress->second.lastContact + timeout_.at(now_);
     if (now_ < silentAt) until = std::min(until, silentAt);
     return now_ < silentAt;
   });
@@ -183,19 +228,36 @@ void Raft::forgiveOwnPause(Duration pause) {
 
 // A full disk cannot take the vote that would follow: a yes would only raise the term, again and again.
 void Raft::on(MemberId from, const PreVoteRequest& request, const Message& message) {
+  if (isVoteBeingWritten()) return;  // The current election may still succeed, and the sender asks again.
   const Term proposed = next(message.term);
   const bool upToDate = log_.isUpToDate(request.lastIndex, request.lastTerm);
   if (!upToDate) needed_ = true;
   const bool granted =
       mayVote() && !storeFull_ && proposed > term_ && !hearsLeaderOtherThan(from) && upToDate;
+  if (granted) yieldTo(from, request);
   sendWhenDurable(from, PreVoteReply{proposed, granted});  // it carries our term
+}
+
+// Followers notice a crash at the same moment, and would split the vote. Of two that ask at once, the one with the
+// older log, or else the higher id, withdraws.
+void Raft::yieldTo(MemberId candidate, const PreVoteRequest& request) {
+  if (CandidateState* own = running()) {
+    const bool sameLog = request.lastIndex == log_.lastIndex() && request.lastTerm == log_.lastTerm();
+    if (own->campaign != Campaign::PreVote || (sameLog && self_ < candidate)) return;
+    own->withdrawn = true;
+  } else if (!suspectsLeader()) {
+    return;
+  }
+  suspectUntil_ = {};
+  leader_ = MemberId{};
+  resetElectionTimer();
 }
 
 void Raft::on(MemberId from, const PreVoteReply& reply, const Message&) {
   CandidateState* candidate = running();
   const bool asked =
       candidate != nullptr && candidate->campaign == Campaign::PreVote && reply.proposed == next(term_);
-  if (!asked) return;
+  if (!asked || candidate->withdrawn) return;
   candidate->votes[from] = reply.granted;
   countVotes();
 }
@@ -215,7 +277,13 @@ void Raft::on(MemberId from, const VoteRequest& request, const Message&) {
 
 void Raft::on(MemberId from, const VoteReply& reply, const Message&) {
   CandidateState* candidate = running();
-  if (candidate == nullptr || candidate->campaign != Campaign::Vote) return;
+  if (candidate == nullptr) return;
+  if (candidate->campaign == Campaign::PreVote) {
+    if (!candidate->lateVotes.contains(self_)) return;
+    candidate->lateVotes[from] = reply.granted;
+    if (tally(configuration(), candidate->lateVotes) == VoteResult::Won) becomeLeader();
+    return;
+  }
   candidate->votes[from] = reply.granted;
   countVotes();
 }

@@ -12,6 +12,7 @@ Raft::Raft(Options options, InitialState initial, std::uint64_t seed)
       cluster_(initial.cluster),
       self_(initial.self),
       prng_(seed),
+      timeout_(options),
       durability_(LogIndex{}) {
   if (const std::string problem = options_.problem(); !problem.empty()) throw std::invalid_argument(problem);
   if (!cluster_ || !self_) throw std::invalid_argument("cluster and member must not be 0");
@@ -100,6 +101,7 @@ void Raft::adoptTerm(Term term) {
   verified_ = LogIndex{};
   acked_ = leaderCommit_ = LogIndex{};
   ackDue_ = false;
+  suspectUntil_ = {};
   hardStateChanged_ = true;
 }
 
@@ -188,6 +190,8 @@ void Raft::finishReady() {
   acknowledge();
   handOut();
   persistStep();
+  if (LeaderState* leader = leading())
+    leader->disk.observe(now_, {log_.lastIndex(), durability_.durableIndex(), commit_}, options_);
   reportChanges();
 }
 

@@ -48,6 +48,7 @@ struct Progress {
   ProgressState state = ProgressState::Probe;
   LogIndex matchIndex;  // durable there and equal to ours
   LogIndex nextIndex;
+  LogIndex receivedIndex;  // in its memory, by its last answer to a heartbeat
   bool probeSent = false;
   bool entriesProbed = false;  // since it became a probe
   MonotonicTime nextRewind;    // before it a rejection does not end Replicate

@@ -59,6 +59,7 @@ void Raft::on(const Tick& event) {
   checkQuorum();
   tickTransfer();
   tickFitness();
+  tickDiskPace();
   tickReads();
   tickSnapshots();
   maybeTakeSnapshot();  // one that could not be written is due again, also where nobody writes
@@ -145,6 +146,9 @@ void Raft::noteContact(const Message& message) {
                       std::holds_alternative<HeartbeatReply>(message.body) ||
                       std::holds_alternative<SnapshotReply>(message.body);
   if (!answer) return;
+  const Duration gap = now_ - progress->lastContact;
+  if (progress->heardInTerm && timeout_.isLate(gap) && configuration().isVoter(message.from))
+    timeout_.noteGap(now_, gap);
   progress->lastContact = now_;
   progress->heardInTerm = true;
 }
@@ -167,6 +171,8 @@ void Raft::heedLeader(MemberId leader) {
     return "term " + std::to_string(term_.value) + " is led by " + hex64(termLeader_.value) + " and " +
            hex64(leader.value);
   });
+  const Duration gap = now_ - lastLeaderContact_;
+  if (termLeader_ && timeout_.isLate(gap) && configuration().isVoter(self_)) timeout_.noteGap(now_, gap);
   if (running() != nullptr || leader_ != leader) becomeFollower(term_, leader);
   lastLeaderContact_ = now_;
   needed_ = false;
@@ -174,7 +180,9 @@ void Raft::heedLeader(MemberId leader) {
 }
 
 void Raft::on(const Durable& event) {
+  const bool wasVoting = isVoteBeingWritten();
   durability_.complete(event.batch);
+  if (wasVoting && !isVoteBeingWritten() && !leader_) resetElectionTimer();
   releaseHeld();
   commitIncoming();
   if (CandidateState* candidate = running(); candidate != nullptr && candidate->campaign == Campaign::Vote &&
@@ -200,6 +208,10 @@ void Raft::on(const StoreFull&) {
 void Raft::on(const StoreWritable&) { storeFull_ = false; }
 
 void Raft::on(const PeerUp& event) {
+  if (event.member == leader_ && suspectsLeader()) {
+    suspectUntil_ = {};
+    resetElectionTimer();
+  }
   Progress* progress = follower(event.member);
   if (progress == nullptr) return;
   progress->probeSent = false;
@@ -211,6 +223,7 @@ void Raft::on(const PeerUp& event) {
 }
 
 void Raft::on(const PeerDown& event) {
+  if (leader_ && event.member == leader_ && !isLeader()) suspectLeader();
   Progress* progress = follower(event.member);
   if (progress == nullptr || progress->state != ProgressState::Replicate) return;
   progress->becomeProbe(next(progress->matchIndex));  // what was under way is lost

@@ -14,6 +14,7 @@
 #include <optional>
 #include <vector>
 
+#include "adaptive_timeout.hpp"
 #include "configuration_history.hpp"
 #include "events.hpp"
 #include "log.hpp"
@@ -137,7 +138,12 @@ class Raft {
   bool mayCampaign() const;
   bool hearsLeaderOtherThan(MemberId candidate) const;
   bool mayVote() const;
+  bool isVoteBeingWritten() const;
+  bool suspectsLeader() const { return now_ < suspectUntil_; }
+  MonotonicTime heartbeatOverdueAt(MonotonicTime lastSign) const;
+  void suspectLeader();
   void resetElectionTimer();
+  void yieldTo(MemberId candidate, const PreVoteRequest& request);
   void preCampaign();
   void campaign(VoteReason reason);
   void requestVotes();
@@ -250,9 +256,13 @@ class Raft {
   void on(const TransferLeadership& event);
   void on(MemberId from, const TimeoutNow& order, const Message& message);
   MemberId bestVoter() const;
+  void beginTransfer(MemberId asked, MemberId to, std::optional<Handle> handle);
+  void endTransfer(std::optional<Transfer>& transfer, OutcomeCode code);
   void tellTransferTarget();
   void tickTransfer();
+  bool appendsAreLost() const;
   std::optional<Alarm> whyUnfit() const;
+  void tickDiskPace();
   void tickFitness();
   void handOver();
   void settleTransfer();
@@ -287,6 +297,7 @@ class Raft {
   ClusterId cluster_;
   MemberId self_;
   Prng prng_;
+  AdaptiveTimeout timeout_;
   MonotonicTime now_;
   bool started_ = false;
   bool poisoned_ = false;
@@ -310,7 +321,11 @@ class Raft {
   MemberId termLeader_;  // who has led in this term, kept when it is no longer heard
   MonotonicTime electedAt_;
   MonotonicTime lastLeaderContact_;
+  MonotonicTime lastHeartbeat_;
+  MonotonicTime
+      suspectUntil_;  // the connection to the leader has closed: until then one missed heartbeat is enough
   MonotonicTime electionDeadline_;
+  Term campaignedIn_;
   LogIndex commit_, handedOut_, applied_;
   LogIndex verified_;  // follower: the log agrees with this term's leader up to here
   LogIndex acked_;     // follower: last acknowledgement to this term's leader
@@ -326,6 +341,7 @@ class Raft {
   Term repairTerm_;        // the term at the start: only acknowledgements of this or earlier terms were lost
 
   bool takingSnapshot_ = false;
+  bool snapshotAwaitsDisk_ = false;  // one is due, but entries were applied that are not durable here yet
   MonotonicTime snapshotRetryAt_;
   LogIndex doubted_;  // our snapshot that a follower has refused as a whole, or that cannot be read
   MonotonicTime doubtAgainAt_{};

@@ -13,8 +13,8 @@
 //   5. snapshot: takeSnapshot names exactly the index that the state machine has reached; `committed` would
 //      move it on.
 //   6. apply: `committed` in order; commands go to the state machine, the other entries only count. Then
-//      Applied{index of the last}. Entries are durable here and committed. At most Options::maxApplyBytes are
-//      out at a time, so a driver that cannot hand them on yet simply keeps them.
+//      Applied{index of the last}. Entries are committed, and durable here unless this node leads. At most
+//      Options::maxApplyBytes are out at a time, so a driver that cannot hand them on yet keeps them.
 //   7. tell: `outcomes`, `roleChange`, `membersChange`, `alarms`.
 //
 // Events may be fed in between (for example Applied from within 6), their Ready is handled after this one.
@@ -87,7 +87,8 @@ enum class Alarm : std::uint8_t {
   LogLostTail,         // acknowledged entries are missing: neither votes nor leads
   MadeWhole,           // the leader has repaired it
   StoreFull,           // leadership is handed over because the disk is full
-  StoreStalled,        // or because it stands still
+  StoreStalled,        // or because it hangs, or is clearly slower than those of a majority
+  AppendsLost,         // or because a majority answers heartbeats but receives no entries
   LogFull,             // or because snapshots fail and the log in memory has reached its limit
   QuorumLost,          // a leader stepped down because a majority was silent
   SnapshotRefused,     // a follower got our snapshot whole and refused it: a newer one is made

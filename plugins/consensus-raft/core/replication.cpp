@@ -179,6 +179,7 @@ void Raft::on(MemberId from, const HeartbeatReply& reply, const Message&) {
     ++counters_.impossible;
     return;
   }
+  p.receivedIndex = reply.verified;
   if (reply.round > p.ackedRound) {
     p.ackedRound = reply.round;
     p.ackedAt = now_;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "commit_news.hpp"
+#include "disk_pace.hpp"
 #include "group_commit.hpp"
 #include "messages.hpp"
 #include "progress.hpp"
@@ -25,6 +26,11 @@ struct CandidateState {
   VoteReason reason = VoteReason::Timeout;
   std::map<MemberId, bool> votes;
   BatchNumber selfVote;  // the own vote counts, and the requests leave, once this batch is durable
+  // The votes of the current term, while a pre-vote for the next one runs. They still elect this node, so a voter
+  // with a slow disk or link costs time, but no further term. Empty unless this node has asked for votes.
+  std::map<MemberId, bool> lateVotes;
+  bool withdrawn = false;  // from this pre-vote, in favor of another candidate
+  MonotonicTime askedAt;   // when the vote requests of the current term left
 };
 
 // A read point is `index` once a majority has answered a heartbeat of `round`, sent after the read came in.
@@ -44,9 +50,9 @@ struct ReadRound {
 inline constexpr std::size_t kMaxReadRounds = 4;  // under way; further reads share the next one
 
 struct Transfer {
-  MemberId asked;  // as the client named it; 0 = whoever is best
-  MemberId to;     // who is to lead
-  Handle handle;
+  MemberId asked;                // as the client named it; 0 = whoever is best
+  MemberId to;                   // who is to lead
+  std::optional<Handle> handle;  // none: the leader itself has decided to hand over
   MonotonicTime deadline;
   bool told = false;  // TimeoutNow was sent
 };
@@ -55,7 +61,7 @@ struct Transfer {
 struct Unfit {
   Alarm why;
   MonotonicTime since;
-  LogIndex durable;  // then: a disk that gets on is only slow
+  LogIndex commit;  // then: a link that delivers entries is only slow
 };
 
 struct LeaderState {
@@ -73,7 +79,10 @@ struct LeaderState {
   std::optional<MonotonicTime>
       forgivenUntil;  // a silence that our own pause explains; once, until all is well
   std::optional<Unfit> unfit;
-  bool sendsSnapshots = false;  // to some member, since the last look at all of them
+  MonotonicTime nextFitnessCheck;
+  DiskPace disk;
+  MonotonicTime keepsLeadUntil;  // before this, entries that do not arrive are no reason to hand over
+  bool sendsSnapshots = false;   // to some member, since the last look at all of them
   GroupCommit group;
   CommitNews news;
   std::optional<LogIndex> earlierEnd;  // where the log ended at least one election timeout ago, at most two

@@ -17,6 +17,7 @@ constexpr int mostDoublings = 5;        // of the time until a chunk is sent onc
 void Raft::maybeTakeSnapshot() {
   // Exactly this index: nothing may be on its way to the state machine.
   if (takingSnapshot_ || restoring_ || incoming_ || handedOut_ != applied_ || now_ < snapshotRetryAt_) return;
+  snapshotAwaitsDisk_ = false;
   if (applied_ <= snapshot_.index) return;
   const std::uint64_t entries = applied_.value - snapshot_.index.value;
   const bool doubted = snapshot_.index && snapshot_.index == doubted_;
@@ -28,6 +29,9 @@ void Raft::maybeTakeSnapshot() {
   // Before a full log refuses proposals, if a snapshot makes room worth speaking of.
   const bool crowded = log_.bytes() >= options_.maxLogBytes / 4 * 3 && bytes >= options_.maxLogBytes / 8;
   if (entries < limits.entries && bytes < limits.bytes && !crowded && !doubted) return;
+  // A store drops its whole log for a snapshot that the log does not reach.
+  snapshotAwaitsDisk_ = applied_ > durability_.durableIndex();
+  if (snapshotAwaitsDisk_) return;
   const auto& item = configurations_.asOf(applied_);
   takingSnapshot_ = true;
   SnapshotMeta meta;

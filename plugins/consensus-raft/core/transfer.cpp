@@ -20,10 +20,21 @@ void Raft::on(const TransferLeadership& event) {
     finish(event.handle, OutcomeCode::Conflict);
     return;
   }
+  beginTransfer(event.to, to, event.handle);
+}
+
+// The target needs a sync to catch up, one for its own vote, and one of another voter.
+void Raft::beginTransfer(MemberId asked, MemberId to, std::optional<Handle> handle) {
+  LeaderState& leader = *leading();
   appendGathered();
-  leader->transfer = Transfer{event.to, to, event.handle, now_ + options_.electionTimeout};
+  const Duration syncs = std::min(4 * leader.disk.commitTime(), 10 * options_.electionTimeout);
+  leader.transfer = Transfer{asked, to, handle, now_ + std::max(options_.electionTimeout, syncs)};
   replicateTo(to, *follower(to), Hint::Always);
   tellTransferTarget();
+}
+
+void Raft::endTransfer(std::optional<Transfer>& transfer, OutcomeCode code) {
+  if (const auto handle = std::exchange(transfer, std::nullopt)->handle) finish(*handle, code);
 }
 
 // The voter that holds most of the log, among those that answer.
@@ -55,9 +66,9 @@ void Raft::tickTransfer() {
   if (LeaderState* leader = leading(); leader != nullptr && leader->transfer) {
     const bool gone = !configuration().isVoter(leader->transfer->to);
     if (!gone && now_ < leader->transfer->deadline) return;
-    finish(std::exchange(leader->transfer, std::nullopt)->handle, OutcomeCode::Timeout);
+    endTransfer(leader->transfer, OutcomeCode::Timeout);
   } else if (departing_ && now_ >= departing_->deadline) {
-    finish(std::exchange(departing_, std::nullopt)->handle, OutcomeCode::Timeout);
+    endTransfer(departing_, OutcomeCode::Timeout);
   }
 }
 
@@ -66,7 +77,7 @@ void Raft::tickTransfer() {
 void Raft::settleTransfer() {
   if (!departing_) return;
   const bool reached = departing_->asked ? leader_ == departing_->asked : leader_ != self_;
-  finish(std::exchange(departing_, std::nullopt)->handle, reached ? OutcomeCode::Ok : OutcomeCode::Timeout);
+  endTransfer(departing_, reached ? OutcomeCode::Ok : OutcomeCode::Timeout);
 }
 
 // Gives up leadership without a client asking for it: the best voter is told to campaign at once.
@@ -75,30 +86,41 @@ void Raft::handOver() {
   if (best) send(best, TimeoutNow{});
 }
 
-// While others may serve: the disk is full, or stands still while they commit, or so many snapshots have failed
-// that the log in memory has reached its limit.
+// A majority of the others answers heartbeats, has nothing left to write, and still lacks the first entry that is
+// not committed. Links that lose large packets do that.
+bool Raft::appendsAreLost() const {
+  if (commit_ >= log_.lastIndex() || now_ < leading()->keepsLeadUntil) return false;
+  return hasQuorum(configuration(), [this](MemberId id) {
+    const Progress* p = progressOf(id);
+    return p != nullptr && p->heardInTerm && now_ - p->lastContact < options_.electionTimeout &&
+           p->state != ProgressState::Snapshot && p->matchIndex <= commit_ &&
+           p->receivedIndex <= p->matchIndex;
+  });
+}
+
+// While others may serve: the disk is full, or so many snapshots have failed that the log in memory has reached
+// its limit, or entries do not reach the others.
 std::optional<Alarm> Raft::whyUnfit() const {
   if (storeFull_) return Alarm::StoreFull;
-  if (durability_.durableIndex() < commit_) return Alarm::StoreStalled;
   if (log_.bytes() >= options_.maxLogBytes) return Alarm::LogFull;
+  if (appendsAreLost()) return Alarm::AppendsLost;
   return std::nullopt;
 }
 
 void Raft::tickFitness() {
   LeaderState* leader = leading();
   if (log_.bytes() < options_.maxLogBytes) gaveWayFull_ = false;
-  if (leader == nullptr) return;
+  if (leader == nullptr || now_ < leader->nextFitnessCheck) return;
+  leader->nextFitnessCheck = now_ + options_.heartbeatInterval / 2;
   const std::optional<Alarm> why = whyUnfit();
-  const LogIndex durable = durability_.durableIndex();
   const bool asBefore = why && leader->unfit && leader->unfit->why == *why &&
-                        (*why != Alarm::StoreStalled || leader->unfit->durable == durable);
+                        (*why != Alarm::AppendsLost || leader->unfit->commit == commit_);
   if (!asBefore) {
-    leader->unfit = why ? std::optional(Unfit{*why, now_, durable}) : std::nullopt;
+    leader->unfit = why ? std::optional(Unfit{*why, now_, commit_}) : std::nullopt;
     return;
   }
-  // A full disk stays full. One that stands still for a moment costs less than an election, for which the others'
-  // disks must not stand still either.
-  const int patience = *why == Alarm::StoreFull ? 1 : 30;
+  // A full disk stays full. A link may recover, and so may snapshots.
+  const int patience = *why == Alarm::StoreFull ? 1 : *why == Alarm::AppendsLost ? 10 : 30;
   if (!bestVoter() || now_ - leader->unfit->since < patience * options_.electionTimeout) return;
   // Nobody can be elected unless a majority can write without this disk: then it has committed what we could not
   // store. And when snapshots fail everywhere, leadership need not go round for ever.
@@ -107,6 +129,17 @@ void Raft::tickFitness() {
   handOver();
   ready_.alarms.push_back(*why);
   becomeFollower(term_, MemberId{});
+}
+
+// This leader still commits and applies, so it hands over in an orderly way: the target first gets the whole log.
+void Raft::tickDiskPace() {
+  LeaderState* leader = leading();
+  if (leader == nullptr || leader->transfer || storeFull_ || !leader->disk.isTooSlow(now_, options_)) return;
+  const MemberId to = bestVoter();
+  if (!to) return;
+  leader->disk.restart();
+  ready_.alarms.push_back(Alarm::StoreStalled);
+  beginTransfer(MemberId{}, to, std::nullopt);
 }
 
 void Raft::on(MemberId from, const TimeoutNow&, const Message&) {

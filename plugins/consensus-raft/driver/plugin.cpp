@@ -16,7 +16,7 @@ constexpr ck_option Driver::options[] = {
            10 * kSecond),
     option("election_timeout", CK_TYPE_DURATION, "300ms",
            "time without a heartbeat after which a follower starts an election; randomized up to twice this "
-           "value; must exceed two heartbeats",
+           "value, and raised up to five times while peers are late; must exceed two heartbeats",
            10 * kMillisecond, 60 * kSecond),
     option("snapshot_entries", CK_TYPE_INT, "10000",
            "log entries after which a snapshot is taken; more take memory and make writes no faster", 10,

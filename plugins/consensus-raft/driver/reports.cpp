@@ -35,7 +35,14 @@ void Driver::sound(Alarm alarm) {
       break;
     case Alarm::StoreStalled:
       host_.log(CK_LOG_ERROR, "disk_stalled",
-                {{"effect", "nothing is written, while others commit; leadership is handed over"}});
+                {{"effect",
+                  "the disk hangs or is much slower than those of a majority; leadership is transferred"}});
+      break;
+    case Alarm::AppendsLost:
+      host_.log(CK_LOG_ERROR, "appends_lost",
+                {{"effect",
+                  "a majority responds to heartbeats but receives no log entries; leadership is transferred. "
+                  "Check this node's network for loss of large packets (MTU)"}});
       break;
     case Alarm::LogFull:
       host_.log(CK_LOG_ERROR, "log_full",

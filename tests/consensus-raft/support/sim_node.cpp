@@ -228,6 +228,7 @@ void SimNode::readSnapshot(const SnapshotRead& read) {
 void SimNode::writeSnapshot(SnapshotMeta meta) {
   EXPECT_EQ(meta.index, appliedIndex_)
       << "a snapshot of an index that the state machine has not, or has passed";
+  EXPECT_LE(meta.index, disk_.durable().lastIndex()) << "a snapshot that the durable log does not reach";
   if (!snapshotsSucceed) {
     inbox_.push_back(SnapshotNotWritten{});
     return;

@@ -19,6 +19,10 @@ using Disks = std::map<MemberId, Disk>;
 class OneLeaderPerTerm {
  public:
   void leads(MemberId member, Term term, Verdict& verdict);
+  bool hasLed(MemberId member, Term term) const {
+    const auto found = leaders_.find(term);
+    return found != leaders_.end() && found->second == member;
+  }
   Term newest() const { return leaders_.rbegin()->first; }
   bool leadsNewest(MemberId member) const { return !leaders_.empty() && leaders_.rbegin()->second == member; }
 
@@ -133,7 +137,7 @@ class OldLeadersStepDown {
   MonotonicTime since_;
 };
 
-// What a member applies is on its own disk, or a crash could take it back.
+// What a member applies is on its own disk, unless it has appended that entry as the leader.
 class AppliedIsDurable {
  public:
   static void committed(MemberId member, std::span<const Committed> entries, const Disk& disk,

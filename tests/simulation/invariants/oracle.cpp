@@ -63,7 +63,7 @@ void Oracle::stillLeads(MemberId member, Term term, MonotonicTime awake, Duratio
 void Oracle::committed(MemberId member, std::span<const Committed> entries) {
   if (engine)
     engine->committed(member, entries);
-  else
+  else if (!oneLeaderPerTerm_.hasLed(member, entries.back().term))
     AppliedIsDurable::committed(member, entries, disks_.at(member), verdict_);
   if (hasTwoHistories()) return;
   committedEntries_.committed(member, entries, verdict_, [&](LogIndex index, CommittedEntries::Entry entry) {

@@ -1,0 +1,130 @@
+// Connections that close, stall, are slow, or lose large messages.
+#include <gtest/gtest.h>
+
+#include "adaptive_timeout.hpp"
+#include "support/sim_cluster.hpp"
+
+namespace clusterkit::raft::test {
+namespace {
+
+MemberId convergedLeader(SimCluster& cluster, std::uint64_t seed) {
+  const MemberId leader = cluster.awaitLeader();
+  cluster.expectConverged();
+  cluster.runFor(100ms + 1ms * seed);
+  return leader;
+}
+
+bool carriesEntries(const Message& message) {
+  const auto* append = std::get_if<AppendRequest>(&message.body);
+  return append != nullptr && std::any_of(append->entries.begin(), append->entries.end(),
+                                          [](const Entry& e) { return e.isCommand(); });
+}
+
+TEST(BadLink, CrashedLeaderIsReplacedInOneTermAfterOneMissedHeartbeat) {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    SimCluster cluster(seed, {A, B, C});
+    cluster.network().minDelay = cluster.network().maxDelay = 1ms;  // A connection keeps the order.
+    const MemberId leader = convergedLeader(cluster, seed);
+    const Term before = cluster.highestTerm();
+    if (seed % 2 == 0) {  // Only one follower has the last entry.
+      cluster.network().cut(leader, cluster.followers().at(seed / 2 % 2));
+      EXPECT_EQ(cluster.await(cluster.propose(leader, "x")), OutcomeCode::Ok);
+    }
+    cluster.crash(leader);
+    for (const MemberId id : cluster.upMembers()) cluster.step(id, PeerDown{leader});
+    EXPECT_TRUE(cluster.awaitLeader(120ms)) << seed;
+    EXPECT_EQ(cluster.highestTerm(), next(before)) << seed;
+  }
+}
+
+TEST(BadLink, FollowerWhoseOwnConnectionBreaksDoesNotDeposeTheLeader) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    SimCluster cluster(seed, {A, B, C});
+    const MemberId leader = convergedLeader(cluster, seed);
+    const MemberId follower = cluster.followers().front();
+    const Term before = cluster.highestTerm();
+    cluster.network().cut(leader, follower);
+    cluster.step(follower, PeerDown{leader});
+    cluster.runFor(2s);
+    EXPECT_EQ(cluster.highestTerm(), before) << seed;
+    EXPECT_EQ(cluster.leader(), leader) << seed;
+  }
+}
+
+TEST(BadLink, ResetOfAllConnectionsDoesNotDeposeALeaderWhoseHeartbeatsArrive) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    SimCluster cluster(seed, {A, B, C});
+    const MemberId leader = convergedLeader(cluster, seed);
+    const Term before = cluster.highestTerm();
+    for (const MemberId id : cluster.followers()) cluster.step(id, PeerDown{leader});
+    cluster.runFor(2s);
+    EXPECT_EQ(cluster.highestTerm(), before) << seed;
+  }
+}
+
+TEST(BadLink, ElectionSucceedsWhenARoundTripIsLongerThanTheTimeout) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    SimCluster cluster(seed, {A, B, C});
+    cluster.network().minDelay = cluster.network().maxDelay = 400ms;
+    const MemberId leader = cluster.awaitLeader(30s);
+    const Term elected = cluster.highestTerm();
+    cluster.runFor(15s);
+    EXPECT_EQ(cluster.leader(), leader) << seed;
+    EXPECT_EQ(cluster.highestTerm(), elected) << seed;
+  }
+}
+
+TEST(BadLink, LeaderSurvivesLongStallsAfterShortOnesAndIsReplacedQuicklyOnceTheNetworkIsCalm) {
+  SimCluster cluster(1, {A, B, C});
+  const MemberId leader = convergedLeader(cluster, 1);
+  const Term before = cluster.highestTerm();
+  for (const Duration stall : {Duration(200ms), Duration(600ms), Duration(1200ms)}) {
+    cluster.isolate(leader);
+    cluster.runFor(stall);
+    cluster.heal();
+    cluster.runFor(1s);
+  }
+  EXPECT_EQ(cluster.highestTerm(), before);
+  cluster.runFor(10s);
+  cluster.crash(leader);
+  EXPECT_TRUE(cluster.awaitLeader(2 * timeout + 50ms));
+}
+
+TEST(BadLink, LeaderWhoseEntriesAreLostHandsOver) {
+  SimCluster cluster(2, {A, B, C});
+  const MemberId leader = convergedLeader(cluster, 2);
+  cluster.network().filter = [&](const Message& m) { return m.from != leader || !carriesEntries(m); };
+  EXPECT_TRUE(cluster.commitSomething(5s));
+  EXPECT_EQ(cluster.node(leader).alarms(), std::vector{Alarm::AppendsLost});
+}
+
+TEST(BadLink, LeadershipDoesNotRotateQuicklyWhenEntriesAreLostEverywhere) {
+  SimCluster cluster(3, {A, B, C});
+  convergedLeader(cluster, 3);
+  const Term before = cluster.highestTerm();
+  cluster.network().filter = [](const Message& m) { return !carriesEntries(m); };
+  EXPECT_FALSE(cluster.commitSomething(25s));
+  EXPECT_EQ(cluster.highestTerm(), next(before));
+  EXPECT_EQ(cluster.await(cluster.barrier(cluster.leader())), OutcomeCode::Ok);
+}
+
+TEST(AdaptiveTimeout, IgnoresNormalGapsAndOutages) {
+  AdaptiveTimeout adaptive(testOptions());
+  const MonotonicTime now(1s);
+  adaptive.noteGap(now, 100ms);
+  adaptive.noteGap(now, 10s);
+  EXPECT_EQ(adaptive.at(now), timeout);
+}
+
+TEST(AdaptiveTimeout, DoublesWithEachFailedElectionUpToItsLimit) {
+  AdaptiveTimeout adaptive(testOptions());
+  const MonotonicTime now(1s);
+  for (const int factor : {2, 4, 5, 5}) {
+    adaptive.noteFailedElection(now);
+    EXPECT_EQ(adaptive.at(now), factor * timeout);
+  }
+  EXPECT_EQ(adaptive.at(now + 30 * timeout), timeout);
+}
+
+}  // namespace
+}  // namespace clusterkit::raft::test
