@@ -52,7 +52,8 @@ clusterkit_folder(cluster/apply PURE IN state USES cluster/settings)
 clusterkit_folder(cluster/apply/groups PURE IN state USES cluster/apply)
 clusterkit_folder(cluster/apply/consul PURE IN state USES cluster/apply)
 clusterkit_folder(cluster/apply/values PURE IN state USES cluster/apply)
-clusterkit_folder(cluster/replication IN replication USES host/ports cluster/apply)
+clusterkit_folder(cluster/serving PURE IN replication)
+clusterkit_folder(cluster/replication IN replication USES host/ports cluster/apply cluster/serving)
 
 # What is built on it
 clusterkit_folder(groups PURE USES cluster/apply/groups)

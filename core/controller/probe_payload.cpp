@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/replication/serving_monitor.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -26,6 +28,7 @@ void ProbePayload::setOthers(std::vector<MemberId> others) {
   std::erase_if(fullDisks_, [this](MemberId member) {
     return std::find(others_.begin(), others_.end(), member) == others_.end();
   });
+  std::erase_if(troubled_, [this](const auto& item) { return std::ranges::count(others_, item.first) == 0; });
   coordinator_.clock().setOthers(others_);
 }
 
@@ -43,6 +46,10 @@ void ProbePayload::answered(MemberId from, const ProbeAnswer& answer) {
     fullDisks_.insert(from);
   else
     fullDisks_.erase(from);
+  if (answer.stalled || answer.diskDelay > Duration())
+    troubled_[from] = answer;
+  else
+    troubled_.erase(from);
   if (waiting_ && coordinator_.clock().isKnown()) goOn();
 }
 
@@ -68,10 +75,13 @@ void ProbePayload::leaveOffice() {
   if (waitEnds_) loop_.cancel(std::exchange(waitEnds_, {}));
   waiting_.reset();
   fullDisks_.clear();
+  troubled_.clear();
 }
 
 ProbeAnswer ProbePayload::answerTo(const Probe& probe) const {
-  return {probe.sequence, coordinator_.boot(), loop_.wall(), coordinator_.storeIsFull()};
+  const ServingStatus serving = coordinator_.serving().status();
+  return {probe.sequence,    coordinator_.boot(), loop_.wall(), coordinator_.storeIsFull(),
+          serving.diskDelay, serving.isStalled()};
 }
 
 void ProbePayload::heard(const Probe& probe) {
@@ -95,10 +105,23 @@ void ProbePayload::refresh() {
   if (const Duration own = coordinator_.clock().ahead(now());
       std::chrono::abs(own) > ClusterClock::kTolerated)
     news.wrongClocks.push_back({coordinator_.self(), std::chrono::round<std::chrono::seconds>(own)});
+  addServingNews(news);
   take(std::move(news));
 }
 
+void ProbePayload::addServingNews(NodeConditions& news) const {
+  const auto add = [&news](MemberId node, const ProbeAnswer& answer) {
+    if (answer.diskDelay > Duration()) news.slowDisks.push_back({node, answer.diskDelay});
+    if (answer.stalled) news.stalledNodes.push_back(node);
+  };
+  add(coordinator_.self(), answerTo({}));
+  for (const auto& [node, answer] : troubled_)
+    if (coordinator_.current().isLiveMember(node)) add(node, answer);
+  news.commitWait = coordinator_.serving().commitWait();
+}
+
 void ProbePayload::take(NodeConditions news) {
+  coordinator_.serving().setConditions(news);
   if (news == news_) return;
   news_ = std::move(news);
   if (listener_) listener_(news_);

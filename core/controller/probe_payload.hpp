@@ -1,8 +1,9 @@
 // What probes carry besides the question who lives. The leader tells its time and what it knows of the nodes; an answer
-// has the node's clock, and whether its disk is full. Everything [loop].
+// has the node's clock, the state of its disk, and whether its requests complete. Everything [loop].
 #pragma once
 
 #include <functional>
+#include <map>
 #include <set>
 
 #include "cluster/replication/coordinator.hpp"
@@ -47,6 +48,7 @@ class ProbePayload {
 
   void goOn();
   void refresh();
+  void addServingNews(NodeConditions& news) const;
   void take(NodeConditions news);
 
   EventLoop& loop_;
@@ -55,6 +57,8 @@ class ProbePayload {
   Listener listener_;
   std::vector<MemberId> others_;
   std::set<MemberId> fullDisks_;
+  std::map<MemberId, ProbeAnswer>
+      troubled_;  // the last answers of nodes that are stalled or have a slow disk
   NodeConditions news_;
   MonotonicTime refreshedAt_{};
   std::uint64_t lastQuestion_;

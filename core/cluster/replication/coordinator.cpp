@@ -4,6 +4,7 @@
 
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/codec/upgrade.hpp"
+#include "cluster/replication/serving_monitor.hpp"
 
 namespace clusterkit {
 namespace {
@@ -53,9 +54,11 @@ void Coordinator::attach(PluginStack& stack, MemberId self, std::uint64_t boot) 
       std::make_unique<LeaderForwarder>(loop_, stack, *peers_, clock_, LeaderForwarder::Self{self, boot});
   reads_ = std::make_unique<ReadPath>(loop_, stack.consensus());
   snapshots_ = std::make_unique<Snapshotter>(loop_, stack.store(), stack.consensus(), log_);
+  serving_ = std::make_unique<ServingMonitor>(loop_, log_, *this, stack.store(), *reads_);
 }
 
 void Coordinator::stop() {
+  if (serving_) serving_->stop();
   if (leaderPath_) leaderPath_->stop();
 }
 
@@ -115,6 +118,7 @@ void Coordinator::role(Role role, Term term, MemberId leader) {
   membership_.publish(shared(std::move(*next)));
   log_.info("role", {{"role", name(role)}, {"term", term}, {"leader", current().nodeIdOf(leader)}});
   leaderPath_->roleChanged(role, term, leader);
+  serving_->roleChanged();
   for (ClusterObserver* observer : observers_) observer->onRole(role, term, leader);
 }
 

@@ -23,6 +23,8 @@
 
 namespace clusterkit {
 
+class ServingMonitor;
+
 // Who follows the replicated state: the leader's duties, the event journal. Called on the loop, in the order
 // of the log.
 class ClusterObserver {
@@ -63,6 +65,7 @@ class Coordinator final : public ConsensusListener {
   PeerLink& peers() { return *peers_; }
   LeaderForwarder& leaderPath() { return *leaderPath_; }
   ConsensusPort& consensus() { return stack_->consensus(); }
+  ServingMonitor& serving() { return *serving_; }  // [any] after attach()
   ClusterClock& clock() { return clock_; }
   const ClusterClock& clock() const { return clock_; }
   bool storeIsFull() const { return stack_->store().isFull(); }
@@ -100,6 +103,7 @@ class Coordinator final : public ConsensusListener {
   std::unique_ptr<LeaderForwarder> leaderPath_;
   std::unique_ptr<ReadPath> reads_;
   std::unique_ptr<Snapshotter> snapshots_;
+  std::unique_ptr<ServingMonitor> serving_;
   std::vector<ClusterObserver*> observers_;
 
   StateBuilder builder_{ClusterState()};  // of what is published next

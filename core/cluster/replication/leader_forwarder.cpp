@@ -350,6 +350,7 @@ void LeaderForwarder::onAnswer(MemberId from, const LeaderAnswer& answered) {
 void LeaderForwarder::resolve(Tickets::iterator ticket, Outcome outcome) {
   auto* write = std::get_if<Write>(&ticket->second.what);
   if (write == nullptr) return;
+  ++completedWrites_;
   loop_.post([h = std::move(write->handler), o = std::move(outcome)]() mutable {
     h({Fate::Applied, std::move(o), Status::Ok, {}});
   });
@@ -363,6 +364,10 @@ void LeaderForwarder::answer(Tickets::iterator ticket, std::string result) {
 }
 
 void LeaderForwarder::fail(Tickets::iterator ticket, Fate fate, Failure why) {
+  if (std::holds_alternative<Write>(ticket->second.what))
+    ++(why.status == Status::NoSpace ? completedWrites_ : failedWrites_);
+  else if (fate == Fate::Unknown || why.status == Status::NotLeader)
+    ++failedWrites_;
   std::variant<Write, Request> what = std::move(ticket->second.what);
   forget(ticket);
   failLater(std::move(what), fate, std::move(why));

@@ -79,6 +79,14 @@ class LeaderForwarder {
   // Every ticket is answered, and from now on every call at once: nothing is sent or taken any more.
   void stop();
 
+  // A refusal for lack of space is a definite response, and counts as completed. A request that may not have reached the
+  // leader counts as a failed write, because it travels the same way.
+  struct WriteCounts {
+    std::size_t waiting = 0;
+    std::uint64_t completed = 0, failed = 0;
+  };
+  WriteCounts writeCounts() const { return {writes_, completedWrites_, failedWrites_}; }
+
  private:
   enum class Stage : std::uint8_t { Waiting, Here, Sent, Doubtful };
   struct Write {
@@ -151,6 +159,7 @@ class LeaderForwarder {
   Tickets tickets_;
   std::size_t writes_ = 0;                           // of the tickets
   std::map<std::uint64_t, std::uint64_t> requests_;  // those that were sent: attempt -> ticket
+  std::uint64_t completedWrites_ = 0, failedWrites_ = 0;
   TimerId sweeping_;
   MonotonicTime nextQuestion_{};
   Lifetime lifetime_;

@@ -1,6 +1,7 @@
 // What the leader knows of the nodes besides the replicated state. Every node gets it with each probe, and shows it.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "clusterkit/types.hpp"
@@ -17,11 +18,26 @@ struct WrongClock {
   Duration ahead{};  // of the other clocks, in whole seconds; negative: behind
   friend bool operator==(const WrongClock&, const WrongClock&) = default;
 };
+struct SlowDisk {
+  MemberId node;
+  Duration delay{};  // how long a write has taken
+  friend bool operator==(const SlowDisk&, const SlowDisk&) = default;
+};
+// The leader has entries that it cannot commit.
+struct CommitWait {
+  LogIndex commitIndex;           // at which its log has stopped
+  bool stalled = false;           // for so long that writes count as stalled
+  std::vector<MemberId> awaited;  // the members whose acknowledgement is missing
+  friend bool operator==(const CommitWait&, const CommitWait&) = default;
+};
 
 struct NodeConditions {
   std::vector<MemberId> fullDisks;  // their nodes get nothing new
   std::vector<HeldNode> heldBack;   // they went down too often
   std::vector<WrongClock> wrongClocks;
+  std::vector<SlowDisk> slowDisks = {};
+  std::vector<MemberId> stalledNodes = {};  // they respond to probes, but do not complete requests
+  std::optional<CommitWait> commitWait = {};
 
   friend bool operator==(const NodeConditions&, const NodeConditions&) = default;
 };

@@ -59,6 +59,8 @@ struct ProbeAnswer {
   std::uint64_t boot = 0;  // of the run that answers
   WallTime time{};         // by its clock
   bool diskFull = false;
+  Duration diskDelay{};  // see ServingStatus
+  bool stalled = false;
 };
 struct IndirectProbe {
   std::uint64_t sequence = 0;
@@ -110,13 +112,19 @@ auto tableOf(Type<LeaderAnswer>) -> Table<Varint<1, &LeaderAnswer::attempt>, Var
                                           Data<5, &LeaderAnswer::answer>, Varint<6, &LeaderAnswer::boot>>;
 auto tableOf(Type<HeldNode>) -> Table<Fixed64<1, &HeldNode::node>, Varint<2, &HeldNode::until>>;
 auto tableOf(Type<WrongClock>) -> Table<Fixed64<1, &WrongClock::node>, Varint<2, &WrongClock::ahead>>;
+auto tableOf(Type<SlowDisk>) -> Table<Fixed64<1, &SlowDisk::node>, Varint<2, &SlowDisk::delay>>;
+auto tableOf(Type<CommitWait>) -> Table<Varint<1, &CommitWait::commitIndex>, Varint<2, &CommitWait::stalled>,
+                                        Fixed64s<3, &CommitWait::awaited>>;
 auto tableOf(Type<NodeConditions>)
     -> Table<Fixed64s<1, &NodeConditions::fullDisks>, Message<2, &NodeConditions::heldBack>,
-             Message<3, &NodeConditions::wrongClocks>>;
+             Message<3, &NodeConditions::wrongClocks>, Message<4, &NodeConditions::slowDisks>,
+             Fixed64s<5, &NodeConditions::stalledNodes>, Message<6, &NodeConditions::commitWait>>;
 auto tableOf(Type<Probe>)
     -> Table<Varint<1, &Probe::sequence>, Varint<2, &Probe::time>, Message<3, &Probe::news>>;
-auto tableOf(Type<ProbeAnswer>) -> Table<Varint<1, &ProbeAnswer::sequence>, Fixed64<2, &ProbeAnswer::boot>,
-                                         Varint<3, &ProbeAnswer::time>, Varint<4, &ProbeAnswer::diskFull>>;
+auto tableOf(Type<ProbeAnswer>)
+    -> Table<Varint<1, &ProbeAnswer::sequence>, Fixed64<2, &ProbeAnswer::boot>, Varint<3, &ProbeAnswer::time>,
+             Varint<4, &ProbeAnswer::diskFull>, Varint<5, &ProbeAnswer::diskDelay>,
+             Varint<6, &ProbeAnswer::stalled>>;
 auto tableOf(Type<IndirectProbe>)
     -> Table<Varint<1, &IndirectProbe::sequence>, Fixed64<2, &IndirectProbe::target>>;
 auto tableOf(Type<IndirectAnswer>)

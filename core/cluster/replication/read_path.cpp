@@ -38,6 +38,7 @@ void ReadPath::ask() {
   watch(group);
   consensus_.barrier([this, alive = lifetime_.watch(), group](const CallOutcome& outcome) {
     if (!alive.expired()) loop_.cancel(group->timer);
+    if (!alive.expired() && outcome.ok() && !group->readers.empty()) ++completed_;
     const bool explain = !outcome.ok() && !alive.expired();
     const Result<LogIndex> result = resultOf(outcome, explain ? consensus_.engine() : nullptr);
     for (Reader& reader : std::exchange(group->readers, {})) reader.handler(result);

@@ -23,6 +23,8 @@ class ReadPath {
   // When the handler gets an index, this node has applied every write acknowledged before the call. It runs
   // once, never inside this call, and no later than the deadline, then with Timeout.
   void barrier(MonotonicTime deadline, ReadHandler handler);
+  // How many barriers have completed while a reader was still waiting.
+  std::uint64_t completed() const { return completed_; }
 
  private:
   struct Reader {
@@ -43,6 +45,7 @@ class ReadPath {
   EventLoop& loop_;
   ConsensusPort& consensus_;
   SharedGroup gathering_;  // of this turn; null: nobody has come yet
+  std::uint64_t completed_ = 0;
   Lifetime lifetime_;
 };
 

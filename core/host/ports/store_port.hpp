@@ -84,6 +84,9 @@ class StorePort {
 
   // Whether the disk is full: the last batch was refused for want of room, and no room has been told since.
   bool isFull() const { return full_; }
+  // The numbers of the newest batch that the store has taken, and of the newest one that is durable.
+  std::uint64_t lastSubmitted() const { return lastSeq_; }
+  std::uint64_t lastDurable() const { return durableSeq_; }
 
   // After this no call is passed on. What waits is ended by the store or, after that, as lost. Only once.
   void stop(CallHandler done);

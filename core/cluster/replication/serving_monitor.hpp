@@ -1,0 +1,81 @@
+// The one place that knows whether this node's writes and linearizable reads complete, and what they wait for. It samples
+// the request paths, the store and the consensus status for the pure decisions in cluster/serving, sends the probes that
+// these ask for, publishes the result and logs its changes.
+//
+// The coordinator owns it. Everything is [loop] unless tagged. Before start() the node is neither serving nor stalled.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <optional>
+
+#include "cluster/replication/coordinator.hpp"
+#include "cluster/serving/disk_watch.hpp"
+#include "cluster/serving/serving_status.hpp"
+#include "cluster/serving/stall_detector.hpp"
+
+namespace clusterkit {
+
+// A command that every version understands and refuses. It passes through the log and changes no record.
+CommandBody writeProbe();
+
+class ServingMonitor {
+ public:
+  // All arguments outlive this object.
+  ServingMonitor(EventLoop& loop, Log& log, Coordinator& coordinator, StorePort& store,
+                 const ReadPath& reads);
+  ~ServingMonitor();
+  ServingMonitor(const ServingMonitor&) = delete;
+  ServingMonitor& operator=(const ServingMonitor&) = delete;
+
+  // Called once the consensus has been started.
+  void start();
+  // No probe is sent after this, and the last status remains.
+  void stop();
+  void roleChanged();
+  // `listener` is called whenever isStalled() becomes true, or reads stall in addition to writes.
+  void onStall(std::function<void()> listener) { listener_ = std::move(listener); }
+
+  // [any] These also report a stall while the node loop does not run.
+  ServingStatus status() const;
+  bool isStalled() const;  // cheap enough for every watcher at every change
+  bool isServing() const;
+
+  // The leader's probes carry these: what this node's log waits for if it leads, and what the leader knows of all nodes.
+  const std::optional<CommitWait>& commitWait() const { return commitWait_; }
+  void setConditions(const NodeConditions& conditions) { conditions_ = conditions; }
+
+ private:
+  void assessLater();
+  void assess();
+  RequestSample sample(const ConsensusStatus* consensus) const;
+  std::optional<Stall> stallOf(const StallVerdict& verdict, const ConsensusStatus* consensus,
+                               bool slowDisk) const;
+  void sendReadProbe();
+  void sendWriteProbe();
+  void publish(const ServingStatus& next);
+  void logChanges(const ServingStatus& next);
+  bool loopIsOverdue() const;
+
+  EventLoop& loop_;
+  Log& log_;
+  Coordinator& coordinator_;
+  StorePort& store_;
+  const ReadPath& reads_;
+  std::optional<StallDetector> detector_;  // between start() and stop()
+  DiskWatch disk_;
+  NodeConditions conditions_;
+  std::optional<CommitWait> commitWait_;
+  std::size_t readProbes_ = 0, writeProbes_ = 0;  // in progress
+  ServingStatus current_;
+  MonotonicTime stalledAt_{};
+  Published<ServingStatus> published_;
+  std::atomic<bool> stalled_{false};
+  // After this time the published status is out of date, which means that the loop has stopped running.
+  std::atomic<MonotonicTime> validUntil_{MonotonicTime::max()};
+  std::function<void()> listener_;
+  TimerId timer_;
+  Lifetime lifetime_;
+};
+
+}  // namespace clusterkit
