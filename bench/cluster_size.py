@@ -92,6 +92,7 @@ class Nodes:
         ports = free_ports(2 * count + 1)
         self.etcd = Etcd(self.folder, ports.pop()) if etcd else None
         self.http: list[int] = []
+        self.peers: list[int] = []
         self.processes: list[subprocess.Popen[bytes]] = []
         self.settings = {"cluster.seeds": ",".join(f"127.0.0.1:{port}" for port in ports[: min(count, 3)]), **more}
         if keys:
@@ -127,6 +128,7 @@ class Nodes:
         with open(f"{self.folder}/{node}.log", "wb") as log:
             self.processes.append(subprocess.Popen([f"{self.build}/bin/clusterkitd", *options], stdout=log, stderr=log))
         self.http.append(http)
+        self.peers.append(peers)
 
     def stop(self, keep: bool) -> None:
         processes = self.processes + ([self.etcd.process] if self.etcd else [])
