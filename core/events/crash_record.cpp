@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <charconv>
 #include <fstream>
+#include <memory>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -98,8 +99,16 @@ void noteCrash(const CurrentPlugin& at, const char* how) {
 
 }  // namespace
 
-CrashRecord::CrashRecord(std::filesystem::path file, std::string label, std::string sha256)
-    : file_(std::move(file)), label_(std::move(label)), sha256_(std::move(sha256)) {}
+CrashRecord::CrashRecord(EventLoop& loop, Workers& diskWorker, std::filesystem::path file, std::string label,
+                         std::string sha256)
+    : loop_(loop),
+      diskWorker_(diskWorker),
+      file_(std::move(file)),
+      label_(std::move(label)),
+      sha256_(std::move(sha256)) {
+  std::error_code error;
+  fileMayExist_ = std::filesystem::exists(file_, error) || error;
+}
 
 std::error_code CrashRecord::read() {
   std::ifstream in(file_);
@@ -111,12 +120,18 @@ std::error_code CrashRecord::read() {
   return {};
 }
 
-std::error_code CrashRecord::erase() {
+bool CrashRecord::erase(UniqueFunction<void(std::error_code)> removed) {
   history_ = {};
   hasCrashes_ = false;
-  std::error_code error;
-  std::filesystem::remove(file_, error);
-  return error;
+  if (!std::exchange(fileMayExist_, false)) return false;
+  const auto done = std::make_shared<decltype(removed)>(std::move(removed));
+  const bool taken = diskWorker_.tryRun([&loop = loop_, file = file_, done] {
+    std::error_code error;
+    std::filesystem::remove(file, error);
+    loop.post([done, error] { (*done)(error); });
+  });
+  if (!taken) loop_.post([done] { (*done)(std::make_error_code(std::errc::device_or_resource_busy)); });
+  return true;
 }
 
 void CrashRecord::watch() {

@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "events/crash_history.hpp"
+#include "runtime/event_loop.hpp"
 
 namespace clusterkit {
 
@@ -16,8 +17,10 @@ struct CrashWatch;
 
 class CrashRecord {
  public:
-  // `label`: HostServices::label() of the sink. `sha256`: of its plugin's file.
-  CrashRecord(std::filesystem::path file, std::string label, std::string sha256);
+  // `label`: HostServices::label() of the sink. `sha256`: of its plugin's file. The constructor and read() block on the
+  // disk, so they are not called on the loop.
+  CrashRecord(EventLoop& loop, Workers& diskWorker, std::filesystem::path file, std::string label,
+              std::string sha256);
   ~CrashRecord() { unwatch(); }
   CrashRecord(const CrashRecord&) = delete;
   CrashRecord& operator=(const CrashRecord&) = delete;
@@ -25,7 +28,9 @@ class CrashRecord {
   // Takes what earlier runs have noted. Without this call the history is empty.
   [[nodiscard]] std::error_code read();
   const CrashHistory& history() const { return history_; }
-  [[nodiscard]] std::error_code erase();
+  // Empties the history at once. Returns true if there is a file, which the disk worker then removes; only in that case
+  // `removed` is called, later and on the loop. [loop]
+  [[nodiscard]] bool erase(UniqueFunction<void(std::error_code)> removed);
   bool hasCrashes() const { return hasCrashes_; }  // [any]
 
   // Crashes are noted between these two.
@@ -35,8 +40,11 @@ class CrashRecord {
   void ended(EventSeq seq);
 
  private:
+  EventLoop& loop_;
+  Workers& diskWorker_;
   const std::filesystem::path file_;
   const std::string label_, sha256_;
+  bool fileMayExist_ = true;
   CrashHistory history_;
   std::atomic<bool> hasCrashes_{false};
   CrashWatch* watch_ = nullptr;

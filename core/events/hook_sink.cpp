@@ -159,6 +159,7 @@ bool HookSink::isRestarting() const {
 }
 
 void HookSink::deliverDue() {
+  if (removingCrashes_) return;
   if (letter_) deliverLetter();
   if (letter_) return;
   if (phase_ != Phase::Running || paused_ || guilt_ || state_ == nullptr || !port_->ready()) return;

@@ -148,6 +148,7 @@ class HookSink {
   Suspects suspects_;
   std::optional<CrashHistory::Verdict> guilt_;    // holds the sink up
   std::optional<CrashHistory::Verdict> skipped_;  // by an operator
+  bool removingCrashes_ = false;
 
   EventSeq savedUpTo_;       // by the last cursor that was handed to the store
   std::size_t unsaved_ = 0;  // deliveries done that no cursor in the store covers

@@ -73,10 +73,17 @@ void HookSink::forgetOldCrashes(const SinkCursor& durable) {
   if (parts_.crashes->history().isOver(durable, parts_.loop.wall())) eraseCrashes();
 }
 
+// Deliveries wait until the file is removed. Otherwise the record of a new crash could be removed with it.
 void HookSink::eraseCrashes() {
   guilt_.reset();
-  if (const std::error_code error = parts_.crashes->erase())
-    parts_.log.warn("sink_crashes_not_erased", {{"sink", rules_.name}, {"reason", error.message()}});
+  const bool removing = parts_.crashes->erase([this, alive = lifetime_.watch()](std::error_code error) {
+    if (alive.expired()) return;
+    if (error)
+      parts_.log.warn("sink_crashes_not_erased", {{"sink", rules_.name}, {"reason", error.message()}});
+    removingCrashes_ = false;
+    if (!stopping_) pump();
+  });
+  if (removing) removingCrashes_ = true;
 }
 
 }  // namespace clusterkit

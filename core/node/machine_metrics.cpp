@@ -1,7 +1,6 @@
 #include "node/machine_metrics.hpp"
 
 #include <sys/resource.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -10,7 +9,6 @@
 #include <system_error>
 
 #include "base/version.hpp"
-#include "datadir/folder_lock.hpp"
 
 namespace clusterkit {
 namespace {
@@ -37,7 +35,7 @@ double mostOpenFiles() {
 
 }  // namespace
 
-std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
+std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::space_info>& disk) {
   std::vector<MetricFamily> all;
   const auto add = [&all](const char* name, const char* help, Type type, double value) {
     all.push_back({name, help, type, {{{}, value, 0, {}}}});
@@ -48,18 +46,11 @@ std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir) {
                  {{{{"version", kVersion}}, 1, 0, {}}}});
   add("clusterkit_clock_seconds", "This node's clock, as Unix time.", Type::Gauge,
       std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()).count());
-  struct statvfs disk {};
-  // The store may have a disk of its own. A store in memory has no folder.
-  std::error_code ignored;
-  const bool abandoned =
-      std::filesystem::is_directory(storeLockOf(dataDir), ignored);  // by a change of the store
-  if ((!abandoned && ::statvfs((dataDir / "store").c_str(), &disk) == 0) ||
-      ::statvfs(dataDir.c_str(), &disk) == 0) {
-    const auto block = static_cast<double>(disk.f_frsize);
+  if (disk) {
     add("clusterkit_disk_size_bytes", "Size of the file system that holds the data directory.", Type::Gauge,
-        block * static_cast<double>(disk.f_blocks));
+        static_cast<double>(disk->capacity));
     add("clusterkit_disk_free_bytes", "Free space on the file system that holds the data directory.",
-        Type::Gauge, block * static_cast<double>(disk.f_bavail));
+        Type::Gauge, static_cast<double>(disk->available));
   }
   // Prometheus' own names, as every client library has them.
   add("process_cpu_seconds_total", "CPU time used by the process.", Type::Counter,

@@ -3,12 +3,13 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <vector>
 
 #include "facade/cluster.hpp"
 
 namespace clusterkit {
 
-std::vector<MetricFamily> machineMetrics(const std::filesystem::path& dataDir);
+std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::space_info>& disk);
 
 }  // namespace clusterkit

@@ -35,6 +35,9 @@ class NodeBase {
   MetricsRegistry metrics;
   ThreadLoop loop;
   ThreadWorkers workers;
+  // Does the host's own I/O in the data directory. It is separate, so that a hanging disk cannot take the workers that
+  // resolve the names of peers.
+  ThreadWorkers diskWorker{{.threads = 1, .queued = 1024}};
   Coordinator coordinator;
   EventLines eventLines;
   std::atomic<bool> stopping{false};  // set by the stopping thread, read on the loop

@@ -5,6 +5,7 @@
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
+#include "datadir/disk_space.hpp"
 #include "node/frontends/loop_pulse.hpp"
 #include "node/machine_metrics.hpp"
 #include "node/settings_view.hpp"
@@ -61,9 +62,11 @@ void RunningNode::assemble() {
   const Identity& identity = startup_.identity();
   base_.coordinator.attach(startup_.stack(), identity.member, identity.boot);
   base_.coordinator.peers().setCluster(identity.cluster);
-  base_.metrics.setSource([folder = settings_.node.dataDir] { return machineMetrics(folder); });
+  const DiskSpaceReader diskSpace = watchDiskSpace(base_.loop, base_.diskWorker, settings_.node.dataDir);
+  base_.metrics.setSource([diskSpace] { return machineMetrics(diskSpace()); });
   member_ = std::make_unique<LocalMember>(base_, startup_, settings_, plugins_);
-  member_->status().readFrom({[this] { return frontends_.certificates(); }, watchPulseOf(base_.loop)});
+  member_->status().readFrom(
+      {[this] { return frontends_.certificates(); }, watchPulseOf(base_.loop), diskSpace});
   entry_ = std::make_unique<ClusterEntry>(base_, startup_, *member_, peers_.client, settings_,
                                           [this](const char* manner) { announceStart(manner); });
   Reload::Steps steps;

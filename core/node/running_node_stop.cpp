@@ -36,6 +36,7 @@ void RunningNode::stop() {
     if (member_) member_->services().stop();
   }
   base_.workers.finish();  // they use what is about to be destroyed
+  base_.diskWorker.finish();
   startup_.folder().release();
   base_.log.info("stopped");
   lock.lock();

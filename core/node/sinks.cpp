@@ -61,7 +61,7 @@ Sinks::Sinks(NodeBase& base, PluginStack& stack, Settings& settings, std::vector
       stack_(stack),
       settings_(settings),
       plugins_(plugins),
-      deadLetters_(base.loop, base.workers, settings.node.dataDir / "dead-letters") {
+      deadLetters_(base.loop, base.diskWorker, settings.node.dataDir / "dead-letters") {
   for (std::size_t i = 0; i < plugins_.size(); ++i) {
     if (use == SinkUse::Run && recallCrashes(settings_.sinks[i], plugins_[i]))
       ports_.push_back(std::make_unique<AbsentSink>(base_.loop));
@@ -72,9 +72,9 @@ Sinks::Sinks(NodeBase& base, PluginStack& stack, Settings& settings, std::vector
 
 std::shared_ptr<CrashRecord> Sinks::crashRecordOf(const SinkSettings& sink,
                                                   const ChosenPlugin& plugin) const {
-  return std::make_shared<CrashRecord>(settings_.node.dataDir / "sink-crashes" / sink.rules.name,
-                                       nameOf(plugin.component, plugin.options.config()).text(),
-                                       plugin.sha256);
+  return std::make_shared<CrashRecord>(
+      base_.loop, base_.diskWorker, settings_.node.dataDir / "sink-crashes" / sink.rules.name,
+      nameOf(plugin.component, plugin.options.config()).text(), plugin.sha256);
 }
 
 // True: even to create the plugin may crash the node again.

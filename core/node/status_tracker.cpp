@@ -167,10 +167,9 @@ facade::NodeView StatusTracker::node() const {
 }
 
 std::optional<facade::DiskRoom> StatusTracker::disk() const {
-  std::error_code fault;
-  const std::filesystem::space_info space = std::filesystem::space(self_.dataDir, fault);
-  if (fault) return std::nullopt;
-  return facade::DiskRoom{space.available, space.capacity};
+  const auto space = sources_.diskSpace ? sources_.diskSpace() : std::nullopt;
+  if (!space) return std::nullopt;
+  return facade::DiskRoom{space->available, space->capacity};
 }
 
 // A transport with certificates tells their times by gauges.

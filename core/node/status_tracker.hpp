@@ -2,12 +2,12 @@
 #pragma once
 
 #include <atomic>
-#include <filesystem>
 #include <functional>
 #include <vector>
 
 #include "cluster/replication/coordinator.hpp"
 #include "controller/store_watch.hpp"
+#include "datadir/disk_space.hpp"
 #include "facade/load_history.hpp"
 #include "facade/local_node.hpp"
 #include "node/exposure.hpp"
@@ -25,7 +25,6 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
     Peer peer;
     std::uint64_t boot = 0, previousBoot = 0;
     std::vector<facade::PluginView> plugins;
-    std::filesystem::path dataDir;
   };
 
   // Registers itself with the coordinator; everything given outlives this object.
@@ -53,10 +52,11 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   void expose(const Exposure& exposure) { exposure_.publish(std::make_unique<const Exposure>(exposure)); }
   // [loop] `seen` hears of each node that asks for this one's status.
   void onSeen(std::function<void(const std::string& asker)> seen) { seen_ = std::move(seen); }
-  // [loop] Before the first request. Both are called on any thread.
+  // [loop] Before the first request. All are called on any thread.
   struct Sources {
     std::function<std::vector<facade::CertificateEnd>()> httpCertificates;
     std::function<facade::LoopPulse()> pulse;
+    DiskSpaceReader diskSpace;
   };
   void readFrom(Sources sources) { sources_ = std::move(sources); }
 

@@ -195,7 +195,7 @@ void SqliteStore::stop(ck_token token) {
   }
   state_ = State::stopping;
   drop(std::exchange(incoming_, {}));
-  readable_.clear();
+  while (!readable_.empty()) snapClose(readable_.begin()->first);
   auto stopped = [this, token] {
     onLoop([this, token] {
       worker_->finish();

@@ -138,6 +138,10 @@ void SqliteStore::snapRead(std::uint64_t handle, std::uint64_t offset, std::uint
   });
 }
 
-void SqliteStore::snapClose(std::uint64_t handle) { readable_.erase(handle); }
+// The worker closes the file: closing a snapshot that was removed meanwhile frees its blocks, and waits for the disk.
+void SqliteStore::snapClose(std::uint64_t handle) {
+  if (auto open = readable_.extract(handle))
+    worker_->push([readable = std::move(open.mapped())] { readable->file.close(); });
+}
 
 }  // namespace clusterkit::sqlite

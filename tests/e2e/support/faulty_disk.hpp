@@ -2,6 +2,7 @@
 // calls (faulty_disk_preload.cpp) and obeys what this object writes into a file.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -34,6 +35,11 @@ class FaultyDisk {
   void becomeReadOnly() { order("readonly"); }  // as ext4 does after an error: EROFS also for open files
   // Before it opens for writing, writes, syncs or renames for the n-th time, counted from its start.
   void killAt(int call) { order("kill " + std::to_string(call)); }
+  void slowSyncs(std::chrono::milliseconds delay) { order("slow " + std::to_string(delay.count())); }
+  // Calls of one kind ("sync", "write" or "read") or "all" calls block until the next order. They are reported as "hung".
+  void hang(const std::string& kind) { order("hang " + kind); }
+  // The disk is healthy. As during a hang, each call that the node loop or an HTTP loop makes is reported as "on-loop".
+  void watchLoops() { order("watch"); }
   void heal() { order("none"); }
   // One line for each call that was failed, forgotten or killed at, and for each sync after a failed one.
   std::string reported() const {

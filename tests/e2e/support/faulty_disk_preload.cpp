@@ -1,18 +1,25 @@
-// Preloaded into a daemon by faulty_disk.hpp: file calls below one folder fail, lie or are refused as
+// Preloaded into a daemon by faulty_disk.hpp: file calls below one folder fail, lie, are refused, are slow or hang as
 // ordered.
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <climits>
 #include <cstdarg>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <string_view>
+#include <thread>
 
 namespace {
 
@@ -33,16 +40,24 @@ std::atomic<int> callsSeen{0};
 
 void report(const char* what, const char* path);
 
+using OrderText = std::array<char, 16>;
+
+// Empty when nothing is ordered.
+OrderText readOrder() {
+  OrderText word{};
+  const char* file = std::getenv("FAULTY_DISK_ORDERS");
+  const int fd = file == nullptr ? -1 : REAL(open64)(file, O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return word;
+  (void)!REAL(read)(fd, word.data(), word.size() - 1);
+  REAL(close)(fd);
+  return word;
+}
+
 // What is ordered for a call that would change `path`. "kill 7" ends the process before its seventh such
 // call.
 Order orderFor(const char* path) {
-  const char* file = std::getenv("FAULTY_DISK_ORDERS");
-  const int fd = file == nullptr ? -1 : REAL(open64)(file, O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return Order::None;
-  char word[16] = {};
-  const ssize_t size = ::read(fd, word, sizeof word - 1);
-  ::close(fd);
-  if (size <= 0) return Order::None;
+  const OrderText text = readOrder();
+  const char* word = text.data();
   if (std::strncmp(word, "kill ", 5) == 0 && ++callsSeen == std::atoi(word + 5)) {
     report("killed", path);
     ::kill(::getpid(), SIGKILL);
@@ -73,12 +88,46 @@ void report(const char* what, const char* path) {
   char line[PATH_MAX + 64];
   const int size = std::snprintf(line, sizeof line, "%s %s\n", what, path);
   (void)!REAL(write)(fd, line, static_cast<std::size_t>(size));
-  ::close(fd);
+  REAL(close)(fd);
+}
+
+void reportIfOnLoop(const char* kind, const char* path) {
+  char thread[16] = {};
+  ::prctl(PR_GET_NAME, thread);
+  if (std::strcmp(thread, "ck-loop") != 0 && std::strcmp(thread, "ck-http") != 0) return;
+  char what[64];
+  std::snprintf(what, sizeof what, "on-loop %s %s", thread, kind);
+  report(what, path);
+}
+
+// Holds a call for as long as the disk is slow or hangs. `kind` is "sync", "write", "read" or "other".
+void hold(const char* kind, const char* path) {
+  if (!below(path)) return;
+  const auto begun = std::chrono::steady_clock::now();
+  for (bool first = true;; first = false) {
+    const OrderText text = readOrder();
+    const std::string_view order = text.data();
+    if (first && (order == "watch" || order.starts_with("hang "))) reportIfOnLoop(kind, path);
+    const bool hangs = order == "hang all" || (order.starts_with("hang ") && order.substr(5) == kind);
+    const bool slow =
+        order.starts_with("slow ") && std::string_view(kind) == "sync" &&
+        std::chrono::steady_clock::now() - begun < std::chrono::milliseconds(std::atoi(&text[5]));
+    if (!hangs && !slow) return;
+    if (first && hangs) report("hung", path);
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+}
+
+void hold(const char* kind, int fd) {
+  const int before = errno;
+  if (char path[PATH_MAX]; pathOf(fd, path)) hold(kind, path);
+  errno = before;
 }
 
 int syncAs(int (*call)(int), int fd) {
   char path[PATH_MAX];
   if (!pathOf(fd, path)) return call(fd);
+  hold("sync", path);
   switch (orderFor(path)) {
     case Order::Fail:
       if (failed.exchange(true)) break;
@@ -95,13 +144,16 @@ int syncAs(int (*call)(int), int fd) {
 
 bool isRefused(int fd) {
   char path[PATH_MAX];
-  if (!pathOf(fd, path) || orderFor(path) != Order::ReadOnly) return false;
+  if (!pathOf(fd, path)) return false;
+  hold("write", path);
+  if (orderFor(path) != Order::ReadOnly) return false;
   report("refused", path);
   errno = EROFS;
   return true;
 }
 
 int openAs(const char* path, int flags, mode_t mode) {
+  hold("other", path);
   const bool changes = (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) != 0;
   if (changes && below(path) && orderFor(path) == Order::ReadOnly) {
     report("refused", path);
@@ -112,6 +164,7 @@ int openAs(const char* path, int flags, mode_t mode) {
 }
 
 bool mayRename(const char* path) {
+  hold("other", path);
   if (!below(path) || orderFor(path) != Order::ReadOnly) return true;
   report("refused", path);
   errno = EROFS;
@@ -160,5 +213,23 @@ __attribute__((visibility("default"))) int open64(const char* path, int flags, .
   va_end(arguments);
   return openAs(path, flags, mode);
 }
+
+// These calls are only held.
+#define HELD(result, function, parameters, kind, file, ...)           \
+  __attribute__((visibility("default"))) result function parameters { \
+    hold(kind, file);                                                 \
+    return REAL(function)(file __VA_OPT__(, ) __VA_ARGS__);           \
+  }
+HELD(ssize_t, writev, (int fd, const iovec* parts, int count), "write", fd, parts, count)
+HELD(ssize_t, read, (int fd, void* bytes, std::size_t size), "read", fd, bytes, size)
+HELD(ssize_t, pread, (int fd, void* bytes, std::size_t size, off_t at), "read", fd, bytes, size, at)
+HELD(ssize_t, pread64, (int fd, void* bytes, std::size_t size, off64_t at), "read", fd, bytes, size, at)
+HELD(int, close, (int fd), "other", fd)
+HELD(int, unlink, (const char* path) noexcept, "other", path)
+HELD(int, remove, (const char* path) noexcept, "other", path)
+HELD(int, stat, (const char* path, struct stat* out) noexcept, "other", path, out)
+HELD(int, stat64, (const char* path, struct stat64* out) noexcept, "other", path, out)
+HELD(int, statvfs, (const char* path, struct statvfs* out) noexcept, "other", path, out)
+HELD(int, statvfs64, (const char* path, struct statvfs64* out) noexcept, "other", path, out)
 
 }  // extern "C"
