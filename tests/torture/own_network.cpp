@@ -70,6 +70,8 @@ Host OwnNetwork::host(std::size_t number) const {
   return {network(number) + "2", {"/usr/bin/nsenter", "--net=" + namespaceOf(keeper.pid()), "--"}};
 }
 
+std::string OwnNetwork::routerInterface(std::size_t host) { return routerEnd(host); }
+
 void OwnNetwork::cut(std::size_t from, std::size_t to) {
   if (cut_[from][to]) return;
   cut_[from][to] = true;

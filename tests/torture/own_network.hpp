@@ -24,6 +24,7 @@ class OwnNetwork {
   bool works() const { return works_; }  // false for who is not root, and where `ip` is missing
   std::size_t size() const { return hosts_.size(); }
   Host host(std::size_t number) const;
+  static std::string routerInterface(std::size_t host);  // the router's end of the link to this host
 
   void cut(std::size_t from, std::size_t to);  // one direction; a link that is cut already stays so
   void isolate(std::size_t host);              // from all others, in both directions

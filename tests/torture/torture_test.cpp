@@ -2,16 +2,20 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
+#include <deque>
 #include <iostream>
 #include <optional>
 #include <random>
 #include <sstream>
 
 #include "torture/etcd_nemesis.hpp"
+#include "torture/gray_nemesis.hpp"
 #include "torture/group_workers.hpp"
 #include "torture/guest.hpp"
 #include "torture/nemesis.hpp"
+#include "torture/node_probes.hpp"
 #include "torture/verdict.hpp"
 
 namespace clusterkit::test {
@@ -98,6 +102,80 @@ TEST(Torture, NothingThatClientsWereToldTurnsOutWrong) {
   std::cout << figures << "; " << nemesis.strikes() + workers.strikes() + (etcd ? etcd->strikes() : 0)
             << " strikes; " << guest.visits() << " visits; " << work << std::endl;
   // A sanitizer tells by the exit code what it has seen.
+  for (std::size_t number = 1; number <= nodes; ++number) EXPECT_EQ(cluster.node(number).stop(), 0);
+}
+
+// Longer than a lease, and long enough to show a violation of either invariant.
+constexpr auto kGrayFaultDuration = 15s;
+
+bool allRecover(const std::deque<NodeProbes>& probes) {
+  const Moment since = Moment::clock::now();
+  return eventually([&] {
+    return std::ranges::all_of(probes, [&](const NodeProbes& node) { return node.healthySince(since); });
+  });
+}
+
+// Injects one fault, heals it, and checks what the probes of each node have observed meanwhile.
+void checkLiveness(TestCluster& cluster, GrayNemesis& nemesis, const std::deque<NodeProbes>& probes) {
+  const std::string leader = cluster.leader().id();
+  FaultPeriod period{Moment::clock::now(), {}};
+  const GrayNemesis::Fault fault = nemesis.strike();
+  std::cout << leader << " leads; " << fault.description << std::endl;
+  std::this_thread::sleep_for(kGrayFaultDuration);
+  period.end = Moment::clock::now();
+  nemesis.heal();
+  const bool recovered = allRecover(probes);
+  std::string outages;
+  for (std::size_t number = 1; number <= probes.size(); ++number) {
+    SCOPED_TRACE(cluster.node(number).id() + ", while " + fault.description);
+    const NodeHistory history = probes[number - 1].history();
+    outages += " " + std::to_string(longestOutage(history, period).count());
+    EXPECT_TRUE(cluster.node(number).running());
+    EXPECT_THAT(violationsOfReadiness(history, period), testing::IsEmpty());
+    if (fault.affected.contains(number)) continue;
+    EXPECT_THAT(violationsOfService(history, period), testing::IsEmpty());
+  }
+  std::cout << "    longest outage of each node in ms:" << outages << std::endl;
+  ASSERT_TRUE(recovered) << "a node does not recover after the fault has ended";
+}
+
+TEST(Torture, AHealthyMajorityServesWhileAGrayFaultLasts) {
+  if (fromEnvironment("CLUSTERKIT_TORTURE_GRAY", 0) == 0)
+    GTEST_SKIP() << "scripts/torture --gray runs this test";
+  const std::uint64_t nodes = fromEnvironment("CLUSTERKIT_TORTURE_NODES", 3);
+  const std::chrono::seconds length(fromEnvironment("CLUSTERKIT_TORTURE_SECONDS", 20));
+  const std::uint64_t seed = fromEnvironment("CLUSTERKIT_TORTURE_SEED", std::random_device()());
+  std::cout << "seed " << seed << ", " << nodes << " nodes, " << length.count() << " s" << std::endl;
+
+  const bool onEtcd = fromEnvironment("CLUSTERKIT_TORTURE_ETCD", 0) != 0;
+  OwnNetwork network(nodes + GroupWorkers::kOwnHosts + (onEtcd ? EtcdNemesis::kMembers : 0));
+  ASSERT_TRUE(network.works()) << OwnNetwork::kNeeds;
+  ASSERT_TRUE(FaultyDisk::works()) << "nothing can be preloaded beside a sanitizer";
+  std::optional<EtcdNemesis> etcd;
+  if (onEtcd) etcd.emplace(network, nodes, seed);
+  const Settings settings = withChosen(restless());
+  TestCluster cluster(etcd ? etcd->nodeSettings(settings) : onRaft(settings));
+  std::vector<HttpServer> servers;
+  for (std::size_t number = 1; number <= nodes; ++number)
+    servers.push_back(cluster.add({}, Format::ini, network.host(number)).server());
+  GrayNemesis nemesis(cluster, network, nodes, seed);
+  for (std::size_t number = 1; number <= nodes; ++number) cluster.node(number).start();
+  ASSERT_TRUE(eventually([&] { return cluster.node(1).ready() && cluster.allActive(nodes); }));
+
+  Clients clients(servers, kClients, seed);
+  Followers followers(servers, kFollowers, seed);
+  GroupWorkers workers(network, nodes + 1, servers, seed);
+  std::deque<NodeProbes> probes;
+  for (const HttpServer& server : servers)
+    probes.emplace_back(server, "probe-" + std::to_string(probes.size() + 1));
+  ASSERT_TRUE(allRecover(probes));
+  std::size_t faults = 0;
+  for (const Moment end = Moment::clock::now() + length; Moment::clock::now() < end; ++faults)
+    ASSERT_NO_FATAL_FAILURE(checkLiveness(cluster, nemesis, probes));
+  probes.clear();
+
+  const std::string figures = expectNothingWrong(cluster, nodes, clients, followers);
+  std::cout << figures << "; " << faults << " faults; " << workers.expectNothingWrong() << std::endl;
   for (std::size_t number = 1; number <= nodes; ++number) EXPECT_EQ(cluster.node(number).stop(), 0);
 }
 
