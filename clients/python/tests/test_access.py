@@ -119,18 +119,22 @@ class TlsTest(Story):
             client = self.client(node.address.removeprefix("https://"), f"https://{self.nobody()}")
             self.assertEqual(client.set("k", b"1"), 5)
 
-    def test_is_given_up_with_one_warning_for_such_an_address_that_has_none(self) -> None:
-        addresses = [self.node(one_by_one(STORED)).address, f"https://{self.nobody()}"]
+    def test_does_not_fall_back_to_plain_text_for_an_address_without_a_scheme(self) -> None:
+        node = self.node(one_by_one(STORED))
+        addresses = [node.address, f"https://{self.nobody()}"]
 
-        async def write_twice() -> list[int]:
-            async with clusterkit.aio.Client(addresses) as other:
-                return [await other.set("k", b"1"), await other.set("k", b"2")]
+        async def write() -> None:
+            async with clusterkit.aio.Client(addresses, 0.3, token="t") as other:
+                await other.set("k", b"1")
 
-        client = self.client(*addresses)
-        with self.assertLogs("clusterkit") as log:
-            self.assertEqual([client.set("k", b"1"), client.set("k", b"2")], [5, 5])
-            self.assertEqual(asyncio.run(write_twice()), [5, 5])
-        self.assertEqual(["going on without TLS" in line for line in log.output], [True, True])
+        client = self.client(*addresses, timeout=0.3, token="t")
+        for call in (lambda: client.set("k", b"1"), lambda: asyncio.run(write())):
+            self.assertEqual(self.refused(call).code, "unreachable")
+        self.assertEqual(node.asked, [])
+
+    def test_is_not_used_for_an_http_address_beside_an_https_one(self) -> None:
+        client = self.client(f"http://{self.node(one_by_one(STORED)).address}", f"https://{self.nobody()}")
+        self.assertEqual(client.set("k", b"1"), 5)
 
     def test_is_never_given_up_if_the_address_or_an_option_asks_for_it(self) -> None:
         node = self.node(one_by_one(STORED))

@@ -26,6 +26,13 @@ class ValuesTest(Story):
         self.assertEqual((second.path, second.query, second.body), ("/v1/kv/a%2Fb", {"cas": "4"}, b"hello"))
         self.assertEqual(first.headers["Idempotency-Key"], second.headers["Idempotency-Key"])
 
+    def test_a_repeated_write_names_the_index_that_was_known_before_its_first_attempt(self) -> None:
+        node = self.node(one_by_one(Reply(index=7, headers=STORED.headers), HANG_UP, STORED))
+        client = self.client(node.address)
+        client.set("k", b"1")
+        client.set("k", b"2")
+        self.assertEqual([asked.headers.get("X-ClusterKit-Index") for asked in node.asked], [None, None, "7"])
+
     def test_each_write_is_another_one(self) -> None:
         node = self.node(one_by_one(STORED))
         client = self.client(node.address)

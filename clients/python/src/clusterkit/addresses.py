@@ -17,7 +17,6 @@ class Address:
     host: str  # IPv6 without brackets
     port: int
     path: str  # goes before each route: empty, or "/a/b" without a "/" at its end
-    may_be_plain: bool = False  # it has https only from another address of its list
 
     @property
     def server(self) -> str:
@@ -53,7 +52,7 @@ def with_shared_tls(addresses: Iterable[Address]) -> list[Address]:
     listed = list(addresses)
     if all(one.scheme != "https" for one in listed):
         return listed
-    return [one if one.scheme else replace(one, scheme="https", may_be_plain=True) for one in listed]
+    return [one if one.scheme else replace(one, scheme="https") for one in listed]
 
 
 def _server_in(authority: str, usual_port: int) -> tuple[str, int] | None:

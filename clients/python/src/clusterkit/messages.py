@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import math
-import ssl
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from types import MappingProxyType
@@ -60,4 +59,3 @@ class NoAnswer(Exception):
     def __init__(self, address: object, reached: bool, why: object) -> None:
         super().__init__(f"{address}: {str(why) or type(why).__name__}")
         self.reached = reached
-        self.is_of_handshake = not reached and isinstance(why, ssl.SSLError | ConnectionResetError)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import itertools
-import logging
 import random
 import time
 import uuid
@@ -11,12 +10,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from clusterkit.addresses import Address
-from clusterkit.errors import Closed, ClusterKitError
+from clusterkit.errors import Closed, ClusterKitError, Outcome
 from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.plans import Ask, Pause, Plan
 from clusterkit.retrying import Failures, Refused, not_from_a_node, pause_before, refusal_of
-
-_log = logging.getLogger("clusterkit")
 
 
 class Nodes:
@@ -24,7 +21,7 @@ class Nodes:
         self.addresses = tuple(addresses)
         self.timeout = timeout
         self.preferred = preferred  # the place of the address that answered last
-        self._plain: set[Address] = set()  # those that may be, and have failed the handshake
+        self._seen: tuple[int, float] | None = None  # The log index of the last response, and its time.
 
     def read(
         self,
@@ -60,40 +57,28 @@ class Nodes:
 
     def ask(self, place: int, request: Request, timeout: float, at_least: int = 0) -> Plan[Answer]:
         """Once, and only this address. Raises NoAnswer, Refused and Closed."""
-        answer = yield from self._exchange(self.addresses[place], request, timeout)
+        answer: Answer = yield Ask(self.addresses[place], request, timeout)
         if answer.status >= 400:
             raise refusal_of(answer, request.changes)
         if "x-clusterkit-index" not in answer.headers:
             raise not_from_a_node(answer, request.changes)
         if answer.index < at_least:
             raise Refused(503, ClusterKitError("not_ready", "the node is behind the others"))
+        self._seen = answer.index, time.monotonic()
         return answer
 
-    def _exchange(self, address: Address, request: Request, timeout: float) -> Plan[Answer]:
-        """Released programs name nodes without TLS beside https ones, and give them no scheme."""
-        answer: Answer
-        if address not in self._plain:
-            deadline = time.monotonic() + timeout
-            try:
-                answer = yield Ask(address, request, timeout)
-                return answer
-            except NoAnswer as failure:
-                timeout = deadline - time.monotonic()
-                if not (address.may_be_plain and failure.is_of_handshake and timeout > 0):
-                    raise
-                _log.warning("%s; going on without TLS: give this address http:// or https://", failure)
-            self._plain.add(address)
-        try:
-            answer = yield Ask(replace(address, scheme="http"), request, timeout)
-        except NoAnswer:
-            self._plain.discard(address)  # it may come back with TLS
-            raise
-        return answer
+    def _recent_index(self) -> dict[str, str]:
+        """With this header, a cluster that has forgotten an idempotency key refuses the retry instead of
+        applying it again. A stale index is left out: a busy cluster would refuse a write that is new."""
+        if self._seen is None or time.monotonic() - self._seen[1] >= self.timeout:
+            return {}
+        return {"X-ClusterKit-Index": str(self._seen[0])}
 
     def _send(self, request: Request, at_least: int, timeout: float | None) -> Plan[Answer]:
         timeout = self.timeout if timeout is None else timeout
         failures, deadline = Failures(request.changes), time.monotonic() + timeout
         first, count = self.preferred, len(self.addresses)
+        known = self._recent_index() if request.changes else {}
         for attempt in itertools.count():
             pause = max(pause_before(attempt, count, random.random()), failures.retry_after)
             left = deadline - time.monotonic() - pause
@@ -102,6 +87,8 @@ class Nodes:
             if pause > 0:
                 yield Pause(pause)
             place = (first + attempt) % count
+            if failures.outcome() == Outcome.UNKNOWN:
+                request = replace(request, headers={**request.headers, **known})
             try:
                 # A frozen node leaves time for the others.
                 answer = yield from self.ask(place, request, min(left, timeout / count), at_least)
