@@ -1,4 +1,4 @@
-# One node of ClusterKit; docs/container.md tells how to run it.
+# One node of ClusterKit; docs/operate/install.md tells how to run it.
 # DEBIAN: any image of Debian 12, such as a mirror's.
 ARG DEBIAN=debian:bookworm-slim
 # WITH_ETCD: any text adds the plugin consensus-etcd and gRPC.

@@ -14,7 +14,7 @@ info:
     * An explicit status of an operation counts more than `4XX` and `5XX`.
     * `/ui/` is a page for browsers, and `/` leads a client there that accepts `text/html`. Its files need no token, and are no operations.
 
-    `docs/http-api.md` explains how to use the API.
+    `docs/reference/http.md` explains how to use the API.
 servers:
   - url: http://127.0.0.1:8080
     description: Any node. The address is `http.listen` of its configuration.
@@ -57,7 +57,7 @@ paths:
     get:
       tags: [health]
       operationId: getReady
-      summary: Whether this node can serve, for load balancers
+      summary: Whether this node can serve and every partition has a primary
       responses:
         '200':
           description: This node can serve.
@@ -101,7 +101,7 @@ paths:
     get:
       tags: [health]
       operationId: getReadiness
-      summary: Whether this node can serve, whatever some partition does
+      summary: Whether this node can serve, for load balancers
       description: A port with TLS answers this without TLS, too.
       responses:
         '200':
@@ -1142,7 +1142,7 @@ paths:
       tags: [groups]
       operationId: renewWorker
       summary: Joins, renews the lease, reports, and waits for other grants
-      description: '`docs/groups.md` has the rules that a worker keeps.'
+      description: '`docs/develop/workers.md` has the rules that a worker keeps.'
       parameters:
         - name: wait
           in: query
@@ -2769,7 +2769,7 @@ components:
     StoreRun: {type: string, pattern: '^[0-9a-fA-F]{1,16}$', description: A random number for each process of a store; not 0}
     StoreStart:
       type: object
-      description: docs/store-protocol.md explains it.
+      description: core/sharding/protocol.md explains it.
       properties:
         run: {$ref: '#/components/schemas/StoreRun', description: Required with any other field}
         cluster: {$ref: '#/components/schemas/Hex64', description: The start counts only in this cluster.}

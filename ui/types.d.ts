@@ -105,6 +105,6 @@ interface Sink {
 interface LoadedPlugin { kind: string; id: string; instance: string; version: string; file: string; state: string }
 interface Letter { given_up_at?: string; attempts?: number; reason: string; event?: ClusterEvent }
 
-/** The other fields depend on the type: docs/hooks.md. */
+/** The other fields depend on the type: docs/reference/events.md. */
 interface ClusterEvent { seq: number; type: string; timestamp: string; by?: string; [field: string]: any }
 interface EventPage { events: ClusterEvent[]; last_seq: number; oldest_seq: number }

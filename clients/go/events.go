@@ -17,7 +17,7 @@ const Gap = "gap"
 // An Event tells of a change of the cluster. Every node has the same events in the same order.
 type Event struct {
 	Seq   uint64 // 1, 2, 3 … without a hole
-	Type  string // such as "node_join"; docs/hooks.md has all types and their fields
+	Type  string // such as "node_join"; docs/reference/events.md has all types and their fields
 	Index uint64 // the entry of the log that it comes from
 	JSON  []byte // the whole event
 }

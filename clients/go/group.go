@@ -38,7 +38,7 @@ type Owner struct {
 type Holder struct{ ID, Address, Zone string }
 
 // GroupSettings has what [Group.Set] changes. Fields that are left out stay as they are.
-// docs/groups.md explains them.
+// docs/develop/workers.md explains them.
 type GroupSettings struct {
 	Partitions  int
 	Tasks       []string // replaces all tasks, unless it is nil

@@ -17,7 +17,7 @@ type PartitionChangeEvent struct {
 	PartitionID   string
 	CopyFromNodes []*Node // live nodes that have the data
 	CopyToNode    *Node   // never nil; its ID is empty if no node has to copy
-	ChangeReason  string  // rebalance, failover, rejoin and the others of docs/hooks.md, ReasonStart or ReasonGap
+	ChangeReason  string  // rebalance, failover, rejoin and the others of docs/reference/events.md, ReasonStart or ReasonGap
 	OldPrimary    string
 	NewPrimary    string
 	Epoch         uint64 // of the partition

@@ -10,7 +10,7 @@ import (
 )
 
 // Options say beside which node a program runs. How that node joins, checks and stores is set in the configuration
-// of its daemon: docs/go-library.md has the keys.
+// of its daemon: docs/develop/from-go.md has the keys.
 type Options struct {
 	// HTTPAddr is the address of the daemon beside this program. ":8080" means 127.0.0.1:8080.
 	HTTPAddr string

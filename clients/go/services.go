@@ -30,7 +30,7 @@ type Service struct {
 }
 
 // A Check tells the node how a service is. It has one of TTL, HTTP, TCP, GRPC and Script.
-// docs/services.md explains the fields and their defaults.
+// docs/develop/discovery.md explains the fields and their defaults.
 type Check struct {
 	TTL    time.Duration `json:"-"`                // the program calls Client.Report at least so often
 	HTTP   string        `json:"http,omitempty"`   // a URL

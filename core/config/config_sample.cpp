@@ -78,15 +78,13 @@ std::string sampleXml() {
 std::string referencePage() {
   std::string out =
       "# Configuration reference\n\n"
-      "Every key of `clusterkitd`. [configuration.md](configuration.md) says how to set them: in a file, by "
-      "variables, or by flags.\n"
-      "[config/clusterkit.ini](../config/clusterkit.ini) has the same keys as a file to begin with.\n\n"
-      "*change* says what takes a changed value:\n\n"
-      "| | |\n| --- | --- |\n"
-      "| `reload` | `clusterkit reload` or SIGHUP, while the node runs ([reload](configuration.md#reload)) "
-      "|\n"
-      "| `restart` | a restart of the node |\n"
-      "| `cluster` | nothing on one node: the cluster has a value of its own since its creation |\n";
+      "This page lists every key of `clusterkitd` and the [options of its plugins](#plugin-options).\n"
+      "[Configure](../operate/configure.md) explains files, variables and flags.\n\n"
+      "The column *Change* says how a new value takes effect:\n\n"
+      "* `reload`: with [`clusterkit reload`](../operate/configure.md#reload), while the node runs.\n"
+      "* `restart`: when the node restarts.\n"
+      "* `cluster`: only in a new cluster. A running cluster keeps\n"
+      "  [its own settings](../operate/manage.md#cluster-settings).\n";
   for (const auto& schema : settingsSchema()) out += "\n" + markdownTable(sampleOf(schema, helpInIni));
   return out;
 }

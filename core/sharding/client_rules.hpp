@@ -1,4 +1,4 @@
-// The rules for clients that read and write at all owners of a key themselves (docs/store-protocol.md). They do no I/O:
+// The rules for clients that read and write at all owners of a key themselves (core/sharding/protocol.md). They do no I/O:
 // ClientPorts reaches the cluster and the stores. One thread.
 #pragma once
 

@@ -1,5 +1,5 @@
 // The marks of a store (PartitionMark): one deleted key in each partition, written by the application's own `keep`. So
-// they are on the disk that has the data, and are gone when it is wiped. docs/store-protocol.md has the format. [loop]
+// they are on the disk that has the data, and are gone when it is wiped. core/sharding/protocol.md has the format. [loop]
 #pragma once
 
 #include <optional>

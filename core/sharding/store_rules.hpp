@@ -1,4 +1,4 @@
-// The rules that a store beside a node keeps so that nothing is lost (docs/store-protocol.md): for all its partitions, as
+// The rules that a store beside a node keeps so that nothing is lost (core/sharding/protocol.md): for all its partitions, as
 // primary, as another owner, and while it copies. They do no I/O (store_ports.hpp). Everything [loop].
 #pragma once
 

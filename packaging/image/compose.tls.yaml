@@ -1,4 +1,4 @@
-# TLS and a secret for the three nodes of compose.yaml; docs/container.md makes the files in ./secrets.
+# TLS and a secret for the three nodes of compose.yaml; docs/operate/install.md makes the files in ./secrets.
 #   SECRETS_GROUP=$(id -g) docker compose -f compose.yaml -f packaging/image/compose.tls.yaml up --wait
 x-secured: &secured
   group_add: ["${SECRETS_GROUP:?the number of the group that may read ./secrets}"]

@@ -205,15 +205,19 @@ std::string fileText(const std::string& name) {
 }
 
 TEST(Samples, AreExactlyWhatTheTableOfKeysPrints) {
+  // The plugin options at the end of the reference come from tests/docs/plugin_keys.py.
+  const std::string reference = fileText("../docs/reference/configuration.md");
+  const std::size_t plugins = reference.find("\n## Plugin options\n");
+  ASSERT_NE(plugins, std::string::npos);
+  const std::string wanted = referencePage() + reference.substr(plugins);
   if (std::getenv("CLUSTERKIT_WRITE_SAMPLES") != nullptr) {
     std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/clusterkit.ini") << sampleIni();
     std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/clusterkit.xml") << sampleXml();
-    std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/../docs/reference/configuration.md")
-        << referencePage();
+    std::ofstream(std::string(CLUSTERKIT_CONFIG_DIR) + "/../docs/reference/configuration.md") << wanted;
   }
   EXPECT_EQ(fileText("clusterkit.ini"), sampleIni());
   EXPECT_EQ(fileText("clusterkit.xml"), sampleXml());
-  EXPECT_EQ(fileText("../docs/reference/configuration.md"), referencePage());
+  EXPECT_EQ(fileText("../docs/reference/configuration.md"), wanted);
 }
 
 // Between ```ini and ``` in a document.
@@ -229,7 +233,7 @@ std::vector<std::string> iniBlocksOf(const std::string& document) {
 
 // Whoever copies them into a file gets a node that starts.
 TEST_F(LoadSettings, TakesTheSamplesOfThePageAboutHooks) {
-  const std::vector<std::string> blocks = iniBlocksOf("docs/hooks.md");
+  const std::vector<std::string> blocks = iniBlocksOf("docs/develop/hooks.md");
   ASSERT_GE(blocks.size(), 2u);
   for (const std::string& block : blocks)
     EXPECT_NO_THROW(load({"node.id=n", "http.listen=:8080"}, {{"PAGER_SECRET", "s"}}, block)) << block;

@@ -1,40 +1,48 @@
-# The programs that pages build, from the blocks of the pages. Here find_package finds the library in the tree.
+# Builds the programs that the manual shows. Here find_package finds the library in the tree.
 set(ClusterKit_DIR ${CMAKE_CURRENT_BINARY_DIR}/package)
 file(WRITE ${ClusterKit_DIR}/ClusterKitConfig.cmake "")
 
-function(program_of_page page)
-  set(source ${CMAKE_SOURCE_DIR}/docs/${page}.md)
-  set(program ${CMAKE_CURRENT_BINARY_DIR}/${page})
+# Writes the named code blocks of a page to a directory below this one.
+function(extract_blocks page directory)
+  set(source ${CMAKE_SOURCE_DIR}/docs/${page})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${source})
-  execute_process(COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/code_blocks ${source} ${program} COMMAND_ERROR_IS_FATAL ANY)
-  set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${program})
-  add_subdirectory(${program} ${program}/build)
+  execute_process(COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/code_blocks ${source} ${CMAKE_CURRENT_BINARY_DIR}/${directory}
+    COMMAND_ERROR_IS_FATAL ANY)
 endfunction()
-program_of_page(sharded-stores)
-program_of_page(library)
 
-# The snippets of docs/plugins.md are parts of plugins, so they are compiled and not linked.
-set(page ${CMAKE_SOURCE_DIR}/docs/plugins.md)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
-execute_process(COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/code_blocks ${page} ${CMAKE_CURRENT_BINARY_DIR}/plugins COMMAND_ERROR_IS_FATAL ANY)
+function(build_project source directory)
+  set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/${directory})
+  add_subdirectory(${source} ${CMAKE_CURRENT_BINARY_DIR}/${directory}/build)
+endfunction()
+
+build_project(${CMAKE_SOURCE_DIR}/examples/sharded-store sharded-store)
+
+extract_blocks(develop/cpp.md cpp)
+build_project(${CMAKE_CURRENT_BINARY_DIR}/cpp cpp)
+
+# These snippets are parts of plugins, so they are compiled but not linked.
+extract_blocks(plugins/write.md plugins)
 file(GLOB snippets ${CMAKE_CURRENT_BINARY_DIR}/plugins/*.cpp)
 add_library(docs_plugin_snippets OBJECT ${snippets})
 target_link_libraries(docs_plugin_snippets PRIVATE ClusterKit::headers clusterkit_warnings)
 set_target_properties(docs_plugin_snippets PROPERTIES UNITY_BUILD OFF)
 
-set(page ${CMAKE_SOURCE_DIR}/docs/workers.md)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${page})
-execute_process(COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/code_blocks ${page} ${CMAKE_CURRENT_BINARY_DIR}/workers COMMAND_ERROR_IS_FATAL ANY)
+extract_blocks(develop/workers.md workers)
 add_library(docs_worker OBJECT ${CMAKE_CURRENT_BINARY_DIR}/workers/mail_worker.cpp)
 target_link_libraries(docs_worker PRIVATE ClusterKit::headers clusterkit_warnings)
 
-add_test(NAME docs_ownership COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_ownership ${CMAKE_CURRENT_BINARY_DIR}/sharded-stores)
+add_test(NAME docs_ownership COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_ownership ${CMAKE_CURRENT_BINARY_DIR}/sharded-store)
 set_tests_properties(docs_ownership PROPERTIES LABELS e2e TIMEOUT 120)
 
 # The table of events in docs/reference/logs.md against the sources, and the program that makes it.
 add_test(NAME docs_log_table COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/log_table.py)
 add_test(NAME docs_log_table_reader COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/log_table_test.py)
 set_tests_properties(docs_log_table docs_log_table_reader PROPERTIES LABELS unit TIMEOUT 120)
+
+add_test(NAME docs_structure COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/structure_test.py)
+add_test(NAME docs_plugin_keys
+  COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/plugin_keys.py ${CMAKE_BINARY_DIR}/bin/clusterkitd)
+set_tests_properties(docs_structure docs_plugin_keys PROPERTIES LABELS unit TIMEOUT 120)
 
 # The commands of README.md and docs/.
 add_test(NAME docs_pages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_pages ${CMAKE_BINARY_DIR}/bin)

@@ -11,7 +11,7 @@ from logged_events import LEVELS, Call, Unreadable, calls_below
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = "docs/reference/logs.md"
-HEAD = "| event | level | fields | meaning |\n| --- | --- | --- | --- |\n"
+HEAD = "| Event | Level | Fields | Meaning |\n| --- | --- | --- | --- |\n"
 RENEW = "python3 -B tests/docs/log_table.py --write"
 
 

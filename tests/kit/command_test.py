@@ -13,8 +13,6 @@ from xml.etree import ElementTree
 import faults
 from kit import ANY, COMMAND, RAFT, of_tree, rules_of, run
 
-PAGE = Path(__file__).parents[2] / "docs/check-plugin.md"
-
 
 class WithFolder(unittest.TestCase):
     def setUp(self) -> None:
@@ -24,12 +22,11 @@ class WithFolder(unittest.TestCase):
 class Rules(unittest.TestCase):
     rules = json.loads(run("--list", "--json").stdout)["rules"]
 
-    def test_the_manual_has_the_table_of_rules(self) -> None:
-        shown = re.findall(r"^\| (\d+) \| `([a-z-]+)`( \*)? \| (.*) \|$", PAGE.read_text().replace("\\*", "*"),
-                           re.MULTILINE)
-        self.assertEqual([(int(number), name, not star, demand.replace("`", ""))
-                          for number, name, star, demand in shown],
-                         [(rule["number"], rule["name"], rule["lenient"], rule["demand"]) for rule in self.rules])
+    def test_the_list_for_people_states_every_rule(self) -> None:
+        lines = run("--list").stdout.splitlines()
+        for rule in self.rules:
+            pattern = rf"{rule['number']}\s+{rule['name']}\b.*{re.escape(rule['demand'])}"
+            self.assertTrue(any(re.search(pattern, line) for line in lines), rule)
 
     def test_every_rule_has_a_plugin_with_its_fault(self) -> None:
         self.assertEqual({fault.rule for fault in faults.ALL}, {rule["name"] for rule in self.rules})

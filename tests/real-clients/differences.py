@@ -1,4 +1,4 @@
-"""Where a node answers otherwise than Consul. Each name is a row of the table in docs/consul.md."""
+"""Where a node answers otherwise than Consul. Each name is a row of the table in core/consul/compatibility.md."""
 
 import re
 

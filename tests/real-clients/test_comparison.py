@@ -63,7 +63,8 @@ def fault_of(request, answers):
 
 class Lists(unittest.TestCase):
     def test_the_manual_lists_the_same_differences(self):
-        section = (HERE / "../../docs/consul.md").read_text(encoding="utf-8").split("\n## Differences from Consul\n")[1]
+        page = (HERE / "../../core/consul/compatibility.md").read_text(encoding="utf-8")
+        section = page.split("\n## Differences from Consul\n")[1]
         rows = re.findall(r"^\| \*\*(.+?)\*\* \|", section.split("\n## ")[0], re.MULTILINE)
         self.assertCountEqual(rows, [*OF_SINGLE_REQUESTS, *OF_MANY_REQUESTS])
 

@@ -103,7 +103,7 @@ std::string markdownTable(const SectionSample& sample) {
   const std::string name = sample.instance.empty() ? "" : ".NAME";
   std::string out = "## [" + sample.kind + name + "]\n\n" + xmlEscaped(oneLine(sample.about)) + "\n";
   if (!sample.rows.empty())
-    out += "\n| key | default | allowed | change | |\n| --- | --- | --- | --- | --- |\n";
+    out += "\n| Key | Default | Allowed | Change | Description |\n| --- | --- | --- | --- | --- |\n";
   for (const ck_option& row : sample.rows) {
     const std::string fallback = row.fallback != nullptr ? oneLine(row.fallback) : "";
     const std::string shown = isRequired(row) ? "required" : fallback.empty() ? "" : "`" + fallback + "`";

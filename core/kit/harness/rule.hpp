@@ -16,7 +16,7 @@ enum class Stated : std::uint8_t { Always, Later };
 struct Rule {
   int number;  // numbers and names never change, and are never used again
   const char* name;
-  const char* demand;  // one sentence, as docs/check-plugin.md has it
+  const char* demand;  // one sentence, as --list prints it
   void (*run)(Trial& trial);
   Stated stated = Stated::Always;
 };

@@ -1,4 +1,4 @@
-# A JSON patch for statefulset.yaml: TLS and a secret, from the Secret `clusterkit`. docs/container.md makes it.
+# A JSON patch for statefulset.yaml: TLS and a secret, from the Secret `clusterkit`. docs/operate/install.md makes it.
 - op: add
   path: /spec/template/spec/containers/0/env/-
   value: {name: CLUSTERKIT_HTTP_TLS_CERTIFICATE, value: /secrets/$(CLUSTERKIT_NODE_ID).pem}

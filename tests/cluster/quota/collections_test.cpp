@@ -220,7 +220,7 @@ TEST_F(EachCollection, HasAStatedLimitAndFate) {
   for (const auto& [field, content] : all)
     EXPECT_TRUE(kStated.contains(field) && kStated.at(field).limit.most)
         << "state the limit of collection " << field
-        << " and what a restore does to it, here and in docs/limits.md";
+        << " and what a restore does to it, here and in docs/reference/limits.md";
   EXPECT_EQ(kStated.size(), all.size());
 }
 

@@ -1,4 +1,4 @@
-# A project that has ClusterKit as a part, and habits of its own. FETCH has the lines of docs/library.md.
+# A project that has ClusterKit as a part, and habits of its own. FETCH has the lines of docs/develop/cpp.md.
 cmake_minimum_required(VERSION 3.25)
 project(Parent LANGUAGES C CXX)
 set(CMAKE_CXX_STANDARD 17)

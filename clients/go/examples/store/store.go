@@ -24,7 +24,7 @@ const (
 
 // A store writes to all owners of a key, and reads from the first owner that has it. So a key stays readable while
 // a new owner is still copying. An owner that misses a write and stays in the cluster keeps its old value;
-// docs/sharded-stores.md shows a store that loses no write.
+// docs/develop/sharded-store.md shows a store that loses no write.
 type store struct {
 	*http.ServeMux
 	ctx   context.Context

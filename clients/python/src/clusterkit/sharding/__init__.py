@@ -1,4 +1,4 @@
-"""For applications that keep their own data, spread over the nodes of a cluster: docs/sharded-stores.md."""
+"""For applications that spread their own data over the nodes of a cluster: docs/develop/sharded-store.md."""
 
 from clusterkit.sharding.messages import VersionedValue, WriteVersion
 from clusterkit.sharding.ports import Application

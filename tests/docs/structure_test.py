@@ -1,0 +1,74 @@
+"""Checks the structure of the manual: its links, index, tables and size."""
+import os
+import re
+import unittest
+from functools import cache
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+MANUAL = sorted((ROOT / "docs").rglob("*.md"))
+GENERATED = [ROOT / "docs/reference/configuration.md", ROOT / "docs/reference/logs.md"]
+MAX_WORDS = 40_000
+
+
+def markdown_files() -> list[Path]:
+    files = []
+    for directory, children, names in os.walk(ROOT):
+        children[:] = [child for child in children if child not in (".git", "build", "install", "node_modules")]
+        files += [Path(directory, name) for name in names if name.endswith(".md")]
+    return files
+
+
+@cache
+def prose_of(file: Path) -> str:
+    return re.sub(r"^ *```.*?^ *```$|<!--.*?-->", "", file.read_text(encoding="utf-8"), flags=re.M | re.S)
+
+
+def links_of(file: Path) -> list[str]:
+    text = re.sub(r"`[^`\n]*`", "", prose_of(file))
+    return re.findall(r"\]\(([^):\s]+)\)", text)
+
+
+def anchors_of(file: Path) -> set[str]:
+    """Derives an anchor from each heading in the way that GitHub does."""
+    headings = re.findall(r"^#+ (.*)$", prose_of(file), re.M)
+    return {re.sub(r"[^\w\- ]", "", heading).lower().replace(" ", "-") for heading in headings}
+
+
+def is_broken(file: Path, link: str) -> bool:
+    path, _, anchor = link.partition("#")
+    target = (file.parent / path).resolve() if path else file
+    if not target.exists():
+        return True
+    return bool(anchor) and anchor not in anchors_of(target / "README.md" if target.is_dir() else target)
+
+
+class Manual(unittest.TestCase):
+    maxDiff = None
+
+    def test_every_link_leads_to_an_existing_file_and_heading(self) -> None:
+        broken = [f"{file.relative_to(ROOT)}: {link}"
+                  for file in markdown_files() for link in links_of(file) if is_broken(file, link)]
+        self.assertEqual(broken, [])
+
+    def test_the_index_lists_every_page(self) -> None:
+        index = ROOT / "docs/README.md"
+        listed = {(index.parent / link).resolve() for link in links_of(index)}
+        self.assertEqual(set(MANUAL) - listed, {index})
+
+    def test_every_table_column_has_a_heading(self) -> None:
+        for page in [ROOT / "README.md", *MANUAL]:
+            for headings in re.findall(r"^(\|.*)\n\| ---", prose_of(page), re.M):
+                self.assertNotRegex(headings, r"\|\s*\|", page)
+
+    def test_only_the_upgrade_page_mentions_feature_levels_and_old_versions(self) -> None:
+        for page in set(MANUAL) - {*GENERATED, ROOT / "docs/operate/upgrade.md"}:
+            self.assertEqual(re.findall(r"(?i)feature\s+level|\b0\.[123]\.0\b", prose_of(page)), [], page)
+
+    def test_the_manual_stays_within_its_size_limit(self) -> None:
+        words = sum(len(page.read_text(encoding="utf-8").split()) for page in MANUAL if page not in GENERATED)
+        self.assertLessEqual(words, MAX_WORDS)
+
+
+if __name__ == "__main__":
+    unittest.main()
