@@ -1,4 +1,4 @@
-// The page of a node: picks the view that the URL names, and draws it whenever something has changed.
+// The web UI: picks the view that the URL names, and draws it whenever something has changed.
 import { may, self } from './lib/access.js';
 import { failureOf } from './lib/api.js';
 import { status } from './lib/cluster.js';
@@ -8,6 +8,7 @@ import { follow } from './lib/live.js';
 import { route } from './lib/route.js';
 import { endFrame, refreshOld } from './lib/store.js';
 import { announce } from './lib/tabs.js';
+import { printable } from './lib/words.js';
 import { empty, heading, link } from './parts/basics.js';
 import { dialog, dismiss, showDialog } from './parts/dialog.js';
 import { focusContent, mayOpen, revealTab, shell } from './parts/shell.js';
@@ -32,8 +33,8 @@ let lastPlace;
 
 /** @param {View | undefined} view @param {string[]} path below the view @returns {Child} */
 function content(view, path) {
-  if (!view) return [heading('No such view'), empty('This address leads nowhere', link([], 'Go to the overview'))];
-  if (!mayOpen(view)) return [heading(view.title), empty('Your token may not read this', `It lacks the rule ${view.area}=read.`)];
+  if (!view) return [heading('No such view'), empty('There is no view at this address', link([], 'Go to the overview'))];
+  if (!mayOpen(view)) return [heading(view.title), empty('Your token may not read this', `It lacks the permission ${view.area}=read.`)];
   try {
     return view.draw(...path);
   } catch (error) {
@@ -53,7 +54,7 @@ function draw() {
   if (closed) render(root, [signInForm(), dialog()]);
   else if (contact.data) render(root, [shell(views, name, contact, h('div.stack', { key: place }, content(view, below))), dialog()]);
   else render(root, [contact.error && shell(views, name, contact, heading('No contact')), dialog()]);
-  document.title = [closed ? 'Sign in' : (below.at(-1) ?? view?.title), status().data?.cluster.name, 'ClusterKit'].filter(Boolean).join(' · ');
+  document.title = printable([closed ? 'Sign in' : (below.at(-1) ?? view?.title), status().data?.cluster.name, 'ClusterKit'].filter(Boolean).join(' · '));
   endFrame();
   showDialog();
   follow(may('events') ? ['leader_change', ...(view?.events() ?? [])] : []);

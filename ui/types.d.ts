@@ -1,4 +1,4 @@
-// The types that the JSDoc comments name: those of the page, then what it reads of the API (docs/openapi.yaml). Not served.
+// The types that the JSDoc comments name: those of the web UI, then what it reads of the API (docs/openapi.yaml). Not served.
 
 type Props = Record<string, any>;
 interface VNode { tag: string; props: Props; children: Child[] }
@@ -25,7 +25,7 @@ interface Column<T> {
   title: string;
   cell: (row: T) => Child;
   sort?: (row: T) => string | number;
-  /** `number` aligns right, `wide` is left out on a phone, `grow` and `fills` take some or all of the spare room, `buttons` has no visible title. */
+  /** `number` aligns right, `wide` is left out on a phone, `grow` and `fills` take some or all of the spare space, `shrinks` truncates its link, `buttons` has no visible title. */
   style?: string;
 }
 
@@ -90,7 +90,7 @@ interface Loads { partitions: Record<string, number>; workers: Record<string, nu
 
 interface Service { service: string; instances: number; passing: number; warning: number; critical: number; tags: string[] }
 interface ServiceCheck { id: string; name: string; kind: string; status: string; output: string; notes: string; target?: string; ttl?: string; interval?: string }
-interface Instance { id: string; node: string; address: string; port: number; status: string; tags: string[]; meta: Record<string, string>; checks: ServiceCheck[]; problem: string }
+interface Instance { service: string; id: string; node: string; address: string; port: number; status: string; tags: string[]; meta: Record<string, string>; checks: ServiceCheck[]; problem: string }
 
 interface KeyEntry { key: string; version: number; size: number; ttl?: string }
 /** Version 0: there is no value. `text` is missing for bytes that a text field would change. */

@@ -4,7 +4,7 @@ import { button, link, misses, sees, stories, visit } from './support/browser.js
 import { scene } from './support/scene.js';
 
 const AREAS = ['nodes', 'values', 'services', 'groups', 'admin'];
-const CHANGES = /^(Drain|Undrain|Evict|Make leader|Rebalance…|End session|Pause billing|Resume|Send again|Save|Create|Delete|New value)/;
+const CHANGES = /^(Drain|Undrain|Evict|Make leader|Rebalance…|End session|Pause billing|Resume|Send again|Save|Create|Delete|New key)/;
 
 const newToken = async (nodes, name, rules) => (await nodes.put(`/v1/tokens/${name}`, { rules })).token;
 
@@ -42,7 +42,7 @@ stories('Access', {
     assert.deepEqual(await page.evaluate(() => [localStorage.length, document.cookie]), [0, '']);
 
     await nodes.send('DELETE', '/v1/tokens/viewer');
-    await sees(page, 'This cluster wants a token');
+    await sees(page, 'Authentication is required');
     assert.equal(await page.evaluate(() => sessionStorage.length), 0);
   },
 
@@ -55,14 +55,16 @@ stories('Access', {
     const page = await (await window()).open(nodes.url());
     await signIn(page, await newToken(nodes, 'app', ['values:app/=write', 'values:shared/=read', 'groups:mail=read']));
     await link(page, 'mail').waitFor();
-    assert.deepEqual(await page.getByRole('navigation', { name: 'Views' }).getByRole('link').allInnerTexts(), ['Groups', 'Values']);
-    await link(page, 'Values').click();
+    assert.deepEqual(await page.getByRole('navigation', { name: 'Views' }).getByRole('link').allInnerTexts(), ['Groups', 'Keys']);
+    await link(page, 'Keys').click();
     await link(page, 'app/').waitFor();
     assert.deepEqual(await page.locator('tbody a').allInnerTexts(), ['app/', 'shared/']);
     await visit(page, '#/values/app/color');
     await button(page, 'Delete…').waitFor();
     await visit(page, '#/values/shared/size');
     assert.equal(await page.getByRole('button', { name: CHANGES }).count(), 0);
+    await visit(page, '#/values?space=consul');
+    assert.deepEqual(await page.locator('tbody a').allInnerTexts(), ['app/', 'shared/']);
     await visit(page, '#/nodes');
     await sees(page, 'It lacks the permission nodes=read');
     await button(page, 'Sign out').click();

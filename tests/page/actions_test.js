@@ -10,18 +10,20 @@ stories('Actions', {
   async DrainsUndrainsAndTransfersOnlyAfterAYes({ cluster, window }) {
     const nodes = await cluster().start(3);
     const page = await (await window()).open(`${nodes.url()}/ui/#/nodes`);
-    const dialog = await question(page, 'Drain node-3', 'Its 64 copies of partitions move');
+    const dialog = await question(page, 'Drain node-3', 'Its 64 partition copies will be dropped');
     await sees(dialog, 'stops taking writes when one more node fails');
     await button(dialog, 'Cancel').click();
     assert.equal((await nodes.get('/v1/nodes/node-3')).drain_requested, false);
-    await confirm(await question(page, 'Drain node-3', 'Its 64 copies'), 'Drain');
+    await confirm(await question(page, 'Drain node-3', 'Its 64 partition copies'), 'Drain');
     await sees(row(page, 'node-3'), /^left$/);
+    await visit(page, '#/nodes/node-3');
     await confirm(await question(page, 'Undrain node-3', 'becomes active again'), 'Undrain');
+    await visit(page, '#/nodes');
     await sees(row(page, 'node-3'), /^active$/);
     await nodes.settled();
     const next = (await nodes.leader()) === 'node-2' ? 'node-1' : 'node-2';
     await confirm(await question(page, `Make leader ${next}`, 'No partition moves'), 'Transfer');
-    await sees(page.getByRole('status'), `${next} leads now`);
+    await sees(page.getByRole('status'), `${next} is now the leader`);
     assert.ok((await nodes.get('/v1/events?since=0&wait=1m&types=leader_change')).events.some((event) => event.leader_id === next));
   },
 
@@ -37,7 +39,7 @@ stories('Actions', {
     const preview = await question(page, 'Rebalance…', 'Copies to make');
     await sees(row(page, 'partition-0').locator('ins'), 'node-2');
     await confirm(preview, 'Start rebalance');
-    for (const [verb, consequence, state] of [['Pause', 'No further move', 'paused'], ['Resume', 'remaining moves begin', 'running'], ['Stop', 'that are done stay', 'idle']]) {
+    for (const [verb, consequence, state] of [['Pause', 'No further move', 'paused'], ['Resume', 'remaining moves begin', 'running'], ['Stop', 'Completed moves stay', 'idle']]) {
       await confirm(await question(page, `${verb} the rebalance`, consequence), verb);
       assert.equal((await nodes.get('/v1/rebalance')).state, state);
     }
@@ -82,6 +84,15 @@ stories('Actions', {
     await sees(page, 'An earlier attempt may have delivered it');
   },
 
+  async ShowsASinkWhoseDeliveriesFailAsRetrying({ cluster, window }) {
+    const nodes = cluster();
+    await nodes.start(1, () => ({ 'sink.billing': { ...nodes.pickySink(), on_failure: 'retry' } }));
+    const page = await (await window()).open(`${nodes.url()}/ui/#/sinks`);
+    await sees(row(page, 'billing'), 'running');
+    await nodes.put('/v1/kv/bad/1', 'x');
+    await sees(row(page, 'billing'), 'retrying');
+  },
+
   async EndsASession({ cluster, window }) {
     const nodes = await cluster().start(1);
     const { id } = await nodes.post('/v1/sessions', { name: 'backup', ttl: '1h' });
@@ -91,7 +102,7 @@ stories('Actions', {
     const page = await (await window()).open(`${nodes.url()}/ui/#/locks`);
     await sees(row(page, 'jobs/a'), 'backup');
     await confirm(await question(page, 'End session backup', 'It loses 2 locks. Others can take over after 15s.'), 'End session');
-    await sees(page, 'Nobody holds a lock');
+    await sees(page, 'No locks are held');
     await sees(page, 'No sessions');
   },
 

@@ -14,7 +14,7 @@ stories('Live', {
 
     nodes.launch(4);
     await sees(row(list, 'node-4'), 'active');
-    await sees(picture.getByRole('table', { name: 'Moves under way' }), 'node-4 to report the copy');
+    await sees(picture.getByRole('table', { name: 'Moves in progress' }), 'node-4 to report the copy');
     await picture.locator('.lane', { hasText: 'node-4' }).locator('.arriving').first().waitFor();
     await eventually('all copies are reported', async () => {
       const { rebalance } = await nodes.get('/v1/rebalance');
@@ -23,7 +23,7 @@ stories('Live', {
       }
       return !rebalance && (await nodes.get('/v1/rebalance?dry_run=true')).partitions_to_move === 0;
     });
-    await misses(picture, 'under way');
+    await misses(picture, 'in progress');
     await sees(picture.locator('.lane', { hasText: 'node-4' }), 'of 48 copies');
 
     await visit(picture, '#/');
@@ -36,8 +36,8 @@ stories('Live', {
   async SaysWhatToDoAsTheCommandDoes({ cluster, window }) {
     const nodes = await cluster().start(3);
     const page = await (await window()).open(nodes.url());
-    await sees(page, '3 of 3 answer');
-    await eventually('the verdict is that of the node', async () => (await nodes.get('/v1/check')).well === (await page.getByText('All is well').isVisible()));
+    await sees(page, '3 of 3 respond');
+    await eventually('the verdict is that of the node', async () => (await nodes.get('/v1/check')).well === (await page.getByText('The cluster is healthy').isVisible()));
     await nodes.kill(3);
     await nodes.noticeDeaths();
     await sees(page, /needs? your attention/);
@@ -79,7 +79,12 @@ stories('Live', {
     await nodes.post('/v1/sessions', { name: 'backup', ttl: '1h' });
     await Promise.all([nodes.kill(2), nodes.kill(3)]);
     const page = await (await window()).open(nodes.url());
-    await sees(page, /node-1 has no contact with a leader. You see what it has, which may be \d+ \w+ old/);
+    await sees(page, /node-1 has no contact with a leader. Its data may be \d+ \w+ old/);
+    await sees(page.locator('.verdict.bad'), 'No quorum: writes are refused');
+    assert.equal(await page.locator('.alarm').evaluate((card) => getComputedStyle(card).filter), 'none');
+    await sees(page.locator('.findings li').first(), 'leader');
+    assert.equal(await page.locator('.banner a').count(), 0, 'nodes that do not respond are not offered');
+    await sees(page.locator('.findings'), 'no lease is renewed');
     await sees(page.locator('.findings'), 'node-2');
     await sees(page.locator('.findings'), 'mail');
     const views = {
@@ -94,9 +99,9 @@ stories('Live', {
   async FiltersAndPausesTheEvents({ cluster, window }) {
     const nodes = await cluster().start(1);
     const page = await (await window({ polling: false })).open(`${nodes.url()}/ui/#/events`);
-    await sees(page, 'node-1 founded the cluster');
-    await button(page, 'Values').click();
-    await sees(page, 'No event fits');
+    await sees(page, 'node-1 bootstrapped the cluster');
+    await button(page, 'Keys').click();
+    await sees(page, 'No matching events');
     for (const key of ['apple', 'pear']) await nodes.put(`/v1/kv/${key}`, '1');
     await sees(page, 'pear was set');
     await page.getByRole('searchbox').fill('APP');
@@ -116,7 +121,7 @@ stories('Live', {
     const { open } = await window();
     const tabs = [];
     while (tabs.length < 8) tabs.push(await open(`${nodes.url()}/ui/#/values`));
-    for (const tab of tabs) await sees(tab, 'No values yet');
+    for (const tab of tabs) await sees(tab, 'No keys yet');
     for (const tab of tabs.slice(2)) await tab.waitForRequest(/v1\/events.*wait=0s/);
     await nodes.put('/v1/kv/color', 'red');
     for (const tab of tabs) await sees(tab, 'color');

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { launch, newWindow, PHONE, question, sees, visit } from './support/browser.js';
+import { launch, misses, newWindow, PHONE, question, sees, visit } from './support/browser.js';
 import { Cluster } from './support/cluster.js';
 import { scene, SETTINGS } from './support/scene.js';
 
@@ -33,8 +33,11 @@ for (let step = 0; step < 240; step++) {
   await nodes.get('/v1/kv/motd');
   await sleep(Math.max(0, began + 250 * step - Date.now()));
 }
+await nodes.post('/v1/services/api/api-1/pass');
 await visit(pages.light, '#/');
+await misses(pages.light, 'critical instances');
 await pages.light.screenshot({ path: join(folder, 'page.png'), animations: 'disabled' });
+await nodes.post('/v1/services/api/api-1/fail?note=the+connection+pool+is+empty');
 for (const [name, place] of Object.entries(places)) await shoot(name, place);
 await shoot('question', places.node, (page) => question(page, 'Drain node-2', 'Nodes afterwards'));
 

@@ -45,7 +45,7 @@ stories('Serving', {
   async LeadsBrowsersFromTheRootAndLeavesItAsItWasForPrograms({ cluster, window }) {
     const url = (await cluster().start(1)).url();
     const response = await fetch(`${url}/`);
-    assert.deepEqual([response.status, (await response.json()).error.message], [404, 'there is no such path']);
+    assert.deepEqual([response.status, (await response.json()).error.message], [404, 'there is no such path; the web UI is at /ui/, and /openapi.yaml describes the API']);
     const { open } = await window();
     for (const [path, place] of [['/', ''], ['/ui#/nodes', '#/nodes']]) {
       const page = await open(url + path);

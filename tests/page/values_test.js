@@ -27,18 +27,38 @@ stories('Values', {
     const nodes = await cluster().start(1);
     const page = await (await window()).open(`${nodes.url()}/ui/#/values?prefix=app%2F`);
     await page.getByLabel('Name of a new key').fill('color');
-    await button(page, 'New value').click();
+    await button(page, 'New key').click();
     await field(page).fill('red');
-    await page.getByLabel('Lifetime').fill('1h');
-    await confirm(await question(page, 'Create…', 'deleted after 1h'), 'Create');
+    await page.getByLabel('TTL', { exact: true }).fill('1h');
+    await confirm(await question(page, 'Create…', 'expires after 1h'), 'Create');
     await sees(page, '3 bytes');
     await field(page).fill('green');
-    await confirm(await question(page, 'Save…', 'deleted after 1h'), 'Save');
+    await confirm(await question(page, 'Save…', 'expires after 1h'), 'Save');
     const [{ ttl, value }] = (await nodes.get('/v1/kv?values=true')).keys;
     assert.deepEqual([value, ttl], ['green', '1h']);
     await sees(page.locator('.facts'), '5 bytes');
-    await confirm(await question(page, 'Delete…', 'deleted for good'), 'Delete');
-    await sees(page, 'No key begins with this');
+    await confirm(await question(page, 'Delete…', 'deleted permanently'), 'Delete');
+    await sees(page, 'No key has this prefix');
+  },
+
+  async ShowsConsulKeysReadOnlyUnderASecondRoot({ cluster, window }) {
+    const nodes = cluster();
+    await nodes.start(1, () => ({ consul: { listen: nodes.address(9) } }));
+    await nodes.send('PUT', '/v1/kv/patroni/leader', 'pg-1', 9);
+    const page = await (await window()).open(`${nodes.url(9)}/ui/`);
+    await link(page, 'Keys').click();
+    await sees(page, 'No keys yet');
+    for (const name of ['Consul API', 'patroni/', 'leader']) await link(page, name).click();
+    assert.equal(await field(page).inputValue(), 'pg-1');
+    assert.equal(await button(page, 'Delete…').count(), 0);
+  },
+
+  async EscapesCharactersThatDisguiseAKey({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const key = encodeURIComponent('rtl\u202eevil\n.txt');
+    await nodes.put(`/v1/kv/${key}`, 'x');
+    const page = await (await window()).open(`${nodes.url()}/ui/#/values/${key}`);
+    await question(page, 'Delete…', 'Delete rtl\\u202eevil\\x0a.txt?');
   },
 
   async WarnsThatDeletingALockedValueFreesItsLock({ cluster, window }) {
@@ -55,7 +75,7 @@ stories('Values', {
     await nodes.put('/v1/kv/color', 'red');
     const page = await (await window()).open(`${nodes.url()}/ui/#/values/color`);
     await field(page).fill('mine');
-    const dialog = await question(page, 'Save…', 'takes the place of version');
+    const dialog = await question(page, 'Save…', 'replaces version');
     await nodes.put('/v1/kv/color', 'theirs');
     await button(dialog, 'Save').click();
     await sees(dialog, 'Expected version');
@@ -64,7 +84,7 @@ stories('Values', {
     await sees(page.locator('pre'), 'theirs');
     assert.equal(await field(page).inputValue(), 'mine');
     await button(page, 'Keep my text').click();
-    await confirm(await question(page, 'Save…', 'takes the place of version'), 'Save');
+    await confirm(await question(page, 'Save…', 'replaces version'), 'Save');
     assert.equal(String(await nodes.get('/v1/kv/color')), 'mine');
   },
 
@@ -75,12 +95,12 @@ stories('Values', {
     const page = await (await window()).open(`${nodes.url()}/ui/#/values/dos`);
     await field(page).press('Control+End');
     await page.keyboard.type('\nc');
-    await confirm(await question(page, 'Save…', 'takes the place'), 'Save');
+    await confirm(await question(page, 'Save…', 'replaces version'), 'Save');
     assert.equal(String(await nodes.get('/v1/kv/dos')), '\ufeffa\r\nb\r\nc');
     await visit(page, '#/values/image');
     await sees(page, '89 50 ff');
     assert.equal(await field(page).count(), 0);
     await visit(page, '#/values/..');
-    await sees(page, 'A browser cannot ask for the name');
+    await sees(page, 'A browser cannot request the name');
   },
 });

@@ -117,6 +117,17 @@ stories('Views', {
     await misses(page.locator('main'), 'node-10');
   },
 
+  async ShowTheServicesAndSessionsOfANodeWithoutOverflowing({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const name = 'a-long-session-name-'.repeat(6);
+    await nodes.post('/v1/sessions', { name, node: 'node-1', ttl: '1h' });
+    await nodes.put('/v1/services/web/web-1', { checks: [{ name: 'heartbeat', ttl: '1h' }] });
+    const page = await (await window()).open(`${nodes.url()}/ui/#/nodes/node-1`);
+    await sees(row(page, 'web'), 'heartbeat');
+    await button(page, `End session ${name}`).waitFor();
+    assert.ok(await page.locator('.scrolls').evaluateAll((all) => all.every((one) => one.scrollWidth <= one.clientWidth)));
+  },
+
   async SayThatALongListIsCut({ cluster, window }) {
     const nodes = await cluster().start(1);
     const { context, open } = await window();

@@ -32,7 +32,7 @@ export const lastRefusal = () => refusal;
 /** @param {string} token empty signs out */
 export function signIn(token) {
   const valid = /^[!-~]*$/.test(token);
-  refusal = valid ? '' : 'a token has only letters, digits and punctuation of ASCII';
+  refusal = valid ? '' : 'a token has only ASCII letters, digits and punctuation';
   setToken(valid ? token : '');
   forgetAll();
 }

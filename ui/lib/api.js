@@ -49,7 +49,7 @@ export function onUnauthorized(handler) {
 /** A template for paths, which encodes each name: path`v1/nodes/${id}`. @param {TemplateStringsArray} fixed @param {(string | number)[]} names */
 export function path(fixed, ...names) {
   const dots = names.find((name) => name === '.' || name === '..');
-  if (dots) throw new Error(`A browser cannot ask for the name "${dots}". The command clusterkit can.`);
+  if (dots) throw new Error(`A browser cannot request the name "${dots}". Use the CLI.`);
   return String.raw(fixed, ...names.map(encodeURIComponent));
 }
 
@@ -58,7 +58,7 @@ function errorOf(response, bytes) {
   try {
     return new ApiError(response.status, JSON.parse(new TextDecoder().decode(bytes)).error);
   } catch {
-    const message = `Something in front of the node answered ${response.status} ${response.statusText}`;
+    const message = `A proxy in front of the node responded with ${response.status} ${response.statusText}`;
     return new ApiError(response.status >= 502 ? 0 : response.status, { message });
   }
 }
@@ -81,7 +81,7 @@ export async function request(target, { method = 'GET', json, body, key, etag, s
     });
     bytes = new Uint8Array(await response.arrayBuffer());
   } catch {
-    throw new ApiError(0, { message: 'The node does not answer' });
+    throw new ApiError(0, { message: 'The node does not respond' });
   }
   if (response.ok || response.status === 304) return { status: response.status, headers: response.headers, bytes };
   const error = errorOf(response, bytes);

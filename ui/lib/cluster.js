@@ -5,6 +5,7 @@ import { queryOf } from './route.js';
 import { read, use } from './store.js';
 
 const MOST_PAGES = 20;
+const LEADER_SILENCE_MS = 5000;
 
 /** @returns {Resource<Status>} */
 export const status = () => (may('nodes') ? read('v1/status') : { at: 0 });
@@ -26,6 +27,14 @@ export const serviceList = () => read('v1/services');
 
 /** @returns {Resource<Check>} */
 export const check = () => read('v1/check');
+
+/** @returns {string} the headline while this node has no contact with a leader, otherwise empty */
+export function outage() {
+  const { data } = status();
+  if (!data || (data.leader && (data.age_ms ?? 0) <= LEADER_SILENCE_MS)) return '';
+  const allVotersUp = check().data?.subjects.some(({ subject, well }) => subject === 'voters' && well);
+  return `${allVotersUp ? 'No leader' : 'No quorum'}: writes are refused`;
+}
 
 /**
  * All pages of a list, up to 20,000 entries for each prefix. `cut`: there are more.

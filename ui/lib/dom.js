@@ -1,5 +1,6 @@
 // Views describe elements with h(), and render() makes the document match. Elements that stay keep focus, selection and scroll.
 // Text becomes a text node, and nothing here parses markup.
+import { printable } from './words.js';
 
 /** @typedef {{ source: VNode | string, node: Element | Text, children: Map<string, Mounted> }} Mounted */
 
@@ -61,7 +62,7 @@ function patch(parent, source, old) {
   if (old?.source === source) return old;
   if (typeof source === 'string') {
     const node = old?.node ?? document.createTextNode('');
-    node.nodeValue = source;
+    node.nodeValue = printable(source, parent.tagName === 'PRE');
     return { source, node, children: new Map() };
   }
   const drawn = source.tag === 'svg' || parent.namespaceURI === SVG;

@@ -11,7 +11,8 @@ const OLD_MS = 5000;
 const TONES = [
   ['good', ['active', 'passing', 'running', 'held', 'added']],
   ['info', ['joining', 'moving', 'starting', 'releasing']],
-  ['warn', ['suspect', 'draining', 'drained', 'warning', 'under_replicated', 'paused', 'waiting', 'reserved', 'leaving', 'absent', 'restarting', 'deleting', 'removed']],
+  ['warn', ['suspect', 'draining', 'drained', 'warning', 'under_replicated', 'paused', 'waiting', 'reserved', 'leaving',
+    'absent', 'restarting', 'retrying', 'deleting', 'removed']],
   ['bad', ['down', 'critical', 'offline', 'unassigned', 'failed', 'stuck', 'free', 'evicted']],
 ];
 

@@ -10,26 +10,26 @@ const partitionOf = (event) => link(['partitions', event.partition_id]);
 
 /** @type {Record<string, (event: ClusterEvent) => [Tone, ...Child[]]>} */
 const SENTENCES = {
-  node_join: (e) => ['good', nodeLink(e.node.id), e.is_bootstrap ? ' founded the cluster' : ' joined'],
+  node_join: (e) => ['good', nodeLink(e.node.id), e.is_bootstrap ? ' bootstrapped the cluster' : ' joined'],
   node_rejoin: (e) => ['good', nodeLink(e.node.id), ' is back'],
   node_leave: (e) => (e.reason === 'health_check_failure'
     ? ['bad', nodeLink(e.node.id), ' is down']
     : ['warn', nodeLink(e.node.id), e.reason === 'removed_by_admin' ? ' was removed' : ' has left']),
-  leader_change: (e) => ['info', nodeLink(e.leader_id), ` leads, in term ${e.term}`],
-  cluster_health_change: (e) => [e.status === 'healthy' ? 'good' : 'warn', `The cluster is ${e.status}: ${e.healthy_nodes} of ${e.total_nodes} nodes are well`],
+  leader_change: (e) => ['info', nodeLink(e.leader_id), ` became the leader in term ${e.term}`],
+  cluster_health_change: (e) => [e.status === 'healthy' ? 'good' : 'warn', `The cluster is ${e.status}: ${e.healthy_nodes} of ${e.total_nodes} nodes are healthy`],
   rebalance_start: (e) => ['info', `A rebalance of ${count(e.partitions_to_move, 'partition')} began `, faint(`(${spoken(e.trigger)})`)],
   rebalance_complete: (e) => [e.outcome === 'completed' ? 'good' : 'warn', `The rebalance of ${count(e.partitions_to_move, 'partition')} was ${e.outcome}`],
   partition_change: (e) => [e.change_reason === 'failover' ? 'warn' : 'info', partitionOf(e),
     e.copy_to_node ? [' goes to ', nodeLink(e.copy_to_node)] : [' is served by ', nodeLink(e.new_primary)], faint(` (${spoken(e.change_reason)})`)],
   partition_ready: (e) => ['good', nodeLink(e.node), ' has its copy of ', partitionOf(e)],
-  partition_released: (e) => ['calm', nodeLink(e.node), ' gave up ', partitionOf(e)],
+  partition_released: (e) => ['calm', nodeLink(e.node), ' released ', partitionOf(e)],
   value_change: (e) => ['calm', link(['values', e.key]), e.change === 'set' ? [' was set ', faint(`(${size(e.size)})`)] : ` was ${e.change}`],
   session_change: (e) => ['calm', 'Session ', link(['locks', e.session], e.name || e.session.slice(0, 8)),
-    e.key ? ` ${e.change} ${e.key}` : e.change === 'created' ? ' began' : ' ended', e.reason && faint(` (${spoken(e.reason)})`)],
+    e.key ? ` ${e.change} ${e.key}` : e.change === 'created' ? ' was created' : ' ended', e.reason && faint(` (${spoken(e.reason)})`)],
   group_change: (e) => [e.change === 'worker_left' ? 'warn' : 'calm', link(['groups', e.group]), ': ', spoken(e.change).split('worker').join(e.worker)],
   service_change: (e) => [e.change === 'failing' ? 'bad' : e.change === 'warning' ? 'warn' : 'calm',
     link(['services', e.service]), `: ${e.service_id} on `, nodeLink(e.node), e.change === 'warning' ? ' has a warning' : ` is ${e.change}`],
-  admin_action: (e) => ['info', `An operator: ${spoken(e.action)} ${e.subject}`],
+  admin_action: (e) => ['info', `Admin action "${spoken(e.action)}"`, e.subject && ` on ${e.subject}`],
 };
 
 export const EVENT_TYPES = Object.keys(SENTENCES);
@@ -44,5 +44,5 @@ export function eventSentence(event) {
 export function recentEvents(title, filter) {
   return may('events') && card(title, shown(eventTail(filter), ({ events }) => (events.length
     ? h('ol.list', {}, events.map((event) => h('li', { key: event.seq }, eventSentence(event), faint(ago(event.timestamp)))))
-    : empty('None among the events that are kept'))), link(['events'], 'All events', { type: filter.types, q: filter.text }));
+    : empty('No matching events are retained'))), link(['events'], 'All events', { type: filter.types, q: filter.text }));
 }

@@ -8,7 +8,7 @@ import { table } from './table.js';
 
 /** @param {Member} node @param {CheckedNode} [checked] @returns {string[]} */
 export const troublesOf = (node, checked) =>
-  [checked?.silence && `does not answer: ${checked.silence}`, checked?.problem, ...(checked?.warnings ?? []), node.no_partitions?.reason].flatMap((text) => text || []);
+  [checked?.silence, checked?.problem, ...(checked?.warnings ?? []), node.no_partitions?.reason].flatMap((text) => text || []);
 
 /** @param {boolean} brief for the overview: the first few, those in trouble first */
 export function nodeTable(brief) {

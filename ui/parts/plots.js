@@ -15,12 +15,12 @@ const meanMs = ({ count, time_us: time }) => (count ? time / count / 1000 : unde
 
 /** @type {{ title: string, unit: string, series: Series[] }[]} */
 const PLOTS = [
-  { title: 'Writes', unit: 'a second', series: [{ name: 'whole cluster', of: (s) => (1000 * s.entries) / s.length_ms }] },
+  { title: 'Writes', unit: 'per second', series: [{ name: 'whole cluster', of: (s) => (1000 * s.entries) / s.length_ms }] },
   {
     title: 'Latency', unit: 'ms',
     series: [{ name: 'write', of: (s) => meanMs(s.writes) ?? meanMs(s.commits) }, { name: 'read', of: (s) => meanMs(s.reads) }],
   },
-  { title: 'Lag', unit: 'behind', series: [{ name: 'log entries', of: (s) => s.apply_lag }, { name: 'events of sinks', of: (s) => s.sink_lag }] },
+  { title: 'Lag', unit: 'behind', series: [{ name: 'log entries', of: (s) => s.apply_lag }, { name: 'sink events', of: (s) => s.sink_lag }] },
 ];
 
 /** @param {number[][]} points x and y, from 0 to 1 @param {number} index */

@@ -40,9 +40,9 @@ function start() {
 }
 
 const CONTROLS = {
-  pause: ['Pause', 'No further move begins until you resume. Moves under way go on.', 'The rebalance is paused.'],
-  resume: ['Resume', 'The remaining moves begin.', 'The rebalance goes on.'],
-  cancel: ['Stop', 'Moves that are done stay. The others wait until nodes or pins change, or until you start a rebalance.', 'The rebalance is stopped.'],
+  pause: ['Pause', 'No further move begins until you resume. Moves in progress continue.', 'The rebalance is paused.'],
+  resume: ['Resume', 'The remaining moves begin.', 'The rebalance is resumed.'],
+  cancel: ['Stop', 'Completed moves stay. The others wait until nodes or pins change, or until you start a rebalance.', 'The rebalance is stopped.'],
 };
 
 /** @param {keyof CONTROLS} action @param {number} plan */
@@ -71,11 +71,11 @@ export function rebalanceCard({ state, rebalance: plan }, withMoves = false) {
   return card(['Rebalance ', badge(state, state === 'running' ? 'info' : 'warn')], [
     padded(
       h('div.progress', {}, bar(all, [moved, 'primary'], [handoffs.length, 'warn'])),
-      h('p', {}, h('strong', {}, `${number(moved)} of ${count(all, 'partition')} moved`), `, ${number(handoffs.length)} under way, ${number(pending)} waiting `,
+      h('p', {}, h('strong', {}, `${number(moved)} of ${count(all, 'partition')} moved`), `, ${number(handoffs.length)} in progress, ${number(pending)} waiting `,
         state === 'paused' ? 'until you resume. ' : 'for their turn. ',
         faint('It began ', ago(plan.started_at), `: ${[spoken(plan.trigger), plan.trigger_node_id].filter(Boolean).join(' of ')}.`))),
     withMoves && table({
-      label: 'Moves under way', rows: handoffs, key: (move) => move.partition, scope: 'moves-', size: 8,
+      label: 'Moves in progress', rows: handoffs, key: (move) => move.partition, scope: 'moves-', size: 8,
       columns: [
         { title: 'Partition', cell: (move) => link(['partitions', move.partition]) },
         { title: 'Moves to', cell: (move) => nodeLinks(move.target), style: 'wide' },

@@ -69,7 +69,7 @@ export function table(options) {
   if (!options.rows.length) return none;
   const order = param(`${scope}sort`) || (options.order ?? '');
   const rows = arrange(options, order);
-  if (!rows.length) return empty('Nothing fits the filter');
+  if (!rows.length) return empty('Nothing matches the filter');
   const page = Math.min(pageIn(`${scope}page`), Math.ceil(rows.length / size));
   return [
     h('div.scrolls', { role: 'group', 'aria-label': label, tabindex: 0 },

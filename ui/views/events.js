@@ -17,7 +17,7 @@ const KINDS = {
   Partitions: PARTITION_EVENTS,
   Groups: ['group_change'],
   Services: ['service_change'],
-  Values: ['value_change'],
+  Keys: ['value_change'],
   Locks: ['session_change'],
 };
 
@@ -59,7 +59,7 @@ function draw() {
       before ? button('Follow', () => amend({ before: '' })) : button('Pause', () => amend({ before: (tail.data?.newest ?? 0) + 1 }))),
     kindButtons(types),
     h('div.card', {}, shown(tail, ({ events: found }) => [
-      found.length ? h('ol.list.log', {}, found.map(row)) : empty('No event fits', !before && 'New ones appear as they happen.'),
+      found.length ? h('ol.list.log', {}, found.map(row)) : empty('No matching events', !before && 'New ones appear as they happen.'),
       found.length === SHOWN && h('div.pager', {}, pageLink('Older', hrefWith({ before: found[SHOWN - 1].seq }))),
     ])),
   ];

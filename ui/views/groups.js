@@ -13,7 +13,7 @@ import { filter, shownList, table } from '../parts/table.js';
 const CONTROLS = {
   drain: ['Drain', 'Its partitions go to the other workers, if there are any. It gets none until you undrain it.', 'is being drained'],
   undrain: ['Undrain', 'It gets its share of the partitions again.', 'takes partitions again'],
-  evict: ['Evict', 'Its lease is not renewed, and its partitions move when the lease is over. A process that still runs then joins again.', 'is evicted'],
+  evict: ['Evict', 'Its lease is not renewed, and its partitions move when the lease expires. A process that still runs then joins again.', 'is evicted'],
 };
 
 /** @param {string} group @param {string} worker @param {keyof CONTROLS} action */
@@ -31,14 +31,14 @@ function list() {
     heading('Groups', { below: 'A group spreads partitions or tasks over your processes.' }, filter('Filter groups')),
     h('div.card', {}, shownList(wholeList('groups', readable('groups')), (/** @type {Group[]} */ rows) => table({
       label: 'Groups', rows, key: (group) => group.name, text: (group) => group.name,
-      none: empty('No groups', 'The first worker makes one: ', code('clusterkit work mail --partitions 8 -- COMMAND')),
+      none: empty('No groups', 'The first worker creates one: ', code('clusterkit work mail --partitions 8 -- COMMAND')),
       columns: [
         { title: 'Group', cell: (group) => link(['groups', group.name]), sort: (group) => group.name },
         {
           title: 'State', sort: (group) => -group.without_worker,
           cell: (group) => (group.without_worker ? badge(`${number(group.without_worker)} without worker`, 'warn') : badge(group.state)),
         },
-        { title: 'Spread by', cell: (group) => faint(group.by_load ? 'load' : 'number'), style: 'wide' },
+        { title: 'Spread by', cell: (group) => faint(group.by_load ? 'load' : 'count'), style: 'wide' },
         { title: 'Workers', cell: (group) => number(group.worker_count), sort: (group) => group.worker_count, style: 'number' },
         {
           title: 'Held', sort: (group) => group.partition_count, style: 'grow',
@@ -107,7 +107,7 @@ function one(name) {
   /** @type {Loads | undefined} only the leader knows them */
   const loads = group && read(path`v1/groups/${name}/load`).data;
   const below = group && [
-    count(group.partition_count, group.kind === 'tasks' ? 'task' : 'partition'), ' on ', count(group.worker_count, 'worker'), `, spread by ${group.by_load ? 'load' : 'number'}.`,
+    count(group.partition_count, group.kind === 'tasks' ? 'task' : 'partition'), ' on ', count(group.worker_count, 'worker'), `, spread by ${group.by_load ? 'load' : 'count'}.`,
   ];
   return [
     heading(name, { above: [link(['groups'], 'Groups')], beside: group && badge(group.state), below }),

@@ -21,7 +21,7 @@ function endButton({ id, name, behavior, lock_delay: delay }, style) {
     title: `End session ${nameOf(id, name)}?`, verb: 'End session', danger: true,
     ready: () => sessionWithLocks(id).data !== undefined,
     body: () => shown(sessionWithLocks(id), ({ locks: held }) => (held.length ? [
-      h('p', {}, `It loses ${count(held.length, 'lock')}${behavior === 'delete' ? ', and the values are deleted' : ''}. `,
+      h('p', {}, `It loses ${count(held.length, 'lock')}${behavior === 'delete' ? ', and its keys are deleted' : ''}. `,
         `Others can take over ${delay === '0s' ? 'at once' : `after ${delay}`}.`),
       h('p', {}, tags(held.map((lock) => lock.key), 20)),
       note('warn', 'Its program is not stopped. It learns of the end when it next renews the session.'),
@@ -31,26 +31,29 @@ function endButton({ id, name, behavior, lock_delay: delay }, style) {
   return may('services', 'write') && button('End session', end, { style, about: nameOf(id, name) });
 }
 
+/** @param {HeldLock} lock */
+const keyLink = ({ key, space }) => (space === 'values' ? link(['values', key]) : link(['values', key], [key, faint(' (Consul API)')], { space }));
+
 /** @param {HeldLock[]} rows */
 const lockTable = (rows) => table({
   label: 'Locks', rows, key: (lock) => `${lock.key} ${lock.space}`, text: (lock) => `${lock.key} ${lock.name} ${lock.session}`, size: 20,
-  none: empty('Nobody holds a lock', code('clusterkit lock KEY -- COMMAND'), ' runs a command on one machine of many.'),
+  none: empty('No locks are held', code('clusterkit lock KEY -- COMMAND'), ' runs a command on one machine of many.'),
   columns: [
-    { title: 'Key', cell: (lock) => (lock.space === 'values' ? link(['values', lock.key]) : [lock.key, faint(' in Consul\'s API')]), sort: (lock) => lock.key },
-    { title: 'Held by', cell: (lock) => link(['locks', lock.session], nameOf(lock.session, lock.name)), sort: (lock) => lock.name, style: 'grow' },
-    { title: 'Fencing number', cell: (lock) => lock.index, sort: (lock) => lock.index, style: 'number wide' },
+    { title: 'Key', cell: (lock) => keyLink(lock), sort: (lock) => lock.key, style: 'shrinks' },
+    { title: 'Held by', cell: (lock) => link(['locks', lock.session], nameOf(lock.session, lock.name)), sort: (lock) => lock.name, style: 'shrinks' },
+    { title: 'Fencing token', cell: (lock) => lock.index, sort: (lock) => lock.index, style: 'number wide' },
   ],
 });
 
 /** @param {Session[]} rows */
-const sessionTable = (rows) => table({
+export const sessionTable = (rows) => table({
   label: 'Sessions', rows, key: (session) => session.id, text: (session) => `${session.name} ${session.id} ${session.node}`,
   order: 'Session', scope: 'sessions-', size: 20, none: empty('No sessions'),
   columns: [
-    { title: 'Session', cell: (session) => link(['locks', session.id], nameOf(session.id, session.name)), sort: (session) => session.name },
+    { title: 'Session', cell: (session) => link(['locks', session.id], nameOf(session.id, session.name)), sort: (session) => session.name, style: 'shrinks' },
     { title: 'Id', cell: (session) => code(session.id), style: 'wide' },
-    { title: 'Node', cell: (session) => nodeLink(session.node), style: 'grow wide' },
-    { title: 'Lifetime', cell: (session) => session.ttl, style: 'number' },
+    { title: 'Node', cell: (session) => nodeLink(session.node), style: 'wide' },
+    { title: 'TTL', cell: (session) => session.ttl, style: 'number' },
     { title: 'Lock delay', cell: (session) => session.lock_delay, style: 'number wide' },
     { title: 'Actions', cell: (session) => endButton(session, 'small'), style: 'buttons' },
   ],
@@ -69,12 +72,12 @@ function one(id) {
     heading(nameOf(id, found.data?.name ?? ''), { above: [link(['locks'], 'Locks')] }, found.data && endButton(found.data)),
     shown(found, (session) => [
       h('div.card', {}, padded(facts({
-        Id: code(id), Lifetime: session.ttl, 'Lock delay': session.lock_delay, Node: session.node && nodeLink(session.node),
-        'At its end': session.behavior === 'delete' ? 'its values are deleted' : 'its locks are released', Checks: session.checks.length > 0 && tags(session.checks),
+        Id: code(id), TTL: session.ttl, 'Lock delay': session.lock_delay, Node: session.node && nodeLink(session.node),
+        'On expiry': session.behavior === 'delete' ? 'its keys are deleted' : 'its locks are released', Checks: session.checks.length > 0 && tags(session.checks),
       }))),
       card('Its locks', table({
         label: 'Locks', rows: session.locks, key: (lock) => `${lock.index} ${lock.key}`, none: empty('It holds no lock'),
-        columns: [{ title: 'Key', cell: (lock) => lock.key, style: 'grow' }, { title: 'Fencing number', cell: (lock) => lock.index, style: 'number' }],
+        columns: [{ title: 'Key', cell: (lock) => lock.key, style: 'grow' }, { title: 'Fencing token', cell: (lock) => lock.index, style: 'number' }],
       })),
     ]),
   ];

@@ -1,6 +1,6 @@
-// Is all well, and what should I do?
+// The health of the cluster, with advice on each problem.
 import { may } from '../lib/access.js';
-import { check, rebalance, serviceList } from '../lib/cluster.js';
+import { check, outage, rebalance, serviceList } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { MAP_EVENTS, NODE_EVENTS, REBALANCE_EVENTS } from '../lib/event_log.js';
 import { count, span } from '../lib/words.js';
@@ -18,6 +18,9 @@ const OLD_MS = 6000;
 /** @param {string} subject */
 const viewOf = (subject) => (['partitions', 'groups', 'sinks', 'services', 'values'].includes(subject) ? subject : 'nodes');
 
+/** @param {Subject} one */
+const isAboutQuorum = ({ subject }) => ['leader', 'voters', 'engine'].includes(subject);
+
 /** @param {Subject} subject */
 function findingsOf({ subject, findings }) {
   const lines = findings.map((finding) => h('p', {}, advice(finding)));
@@ -31,21 +34,33 @@ function failingServices() {
   return failing > 0 && [' There are critical instances in ', link(['services'], count(failing, 'service')), '.'];
 }
 
+/** During an outage the quorum comes first, and groups are not healthy, whatever their last known state. @param {Subject[]} subjects @returns {Subject[]} */
+function duringOutage(subjects) {
+  const stalled = subjects.map((one) => (one.subject === 'groups'
+    ? { ...one, well: false, findings: ['no lease is renewed without a leader, so workers stop when their leases expire', ...one.findings] }
+    : one));
+  return [...stalled.filter(isAboutQuorum), ...stalled.filter((one) => !isAboutQuorum(one))];
+}
+
 /** @param {Check} result */
-function verdict({ well, subjects, age_ms: age }) {
-  const checked = Date.now() - check().at + age;
+function verdict(result) {
+  const checked = Date.now() - check().at + result.age_ms;
+  const alarm = outage();
+  const subjects = alarm ? duringOutage(result.subjects) : result.subjects;
   const troubled = subjects.filter((subject) => !subject.well);
   const findings = troubled.flatMap((subject) => subject.findings).length;
+  const tone = alarm ? 'bad' : result.well ? 'good' : 'warn';
+  const toneOf = (/** @type {Subject} */ one) => (one.well ? 'good' : alarm && isAboutQuorum(one) ? 'bad' : 'warn');
   return [
-    h('div.verdict', { class: well ? 'good' : 'warn' }, icon(well ? 'good' : 'warn'),
+    h('div.verdict', { class: tone }, icon(tone === 'good' ? 'good' : 'warn'),
       h('div', {},
-        h('h2', { 'aria-live': 'polite' }, well ? 'All is well' : `${count(findings, 'thing needs', 'things need')} your attention`),
-        h('p.faint', {}, `${subjects.length - troubled.length} of ${subjects.length} checks of the cluster `,
+        h('h2', { 'aria-live': 'polite' }, alarm || (result.well ? 'The cluster is healthy' : `${count(findings, 'problem needs', 'problems need')} your attention`)),
+        h('p.faint', {}, `${subjects.length - troubled.length} of ${subjects.length} cluster checks `,
           checked > OLD_MS ? `passed ${span(checked)} ago.` : 'pass.', failingServices()))),
-    !well && h('ul.findings', {}, troubled.map(findingsOf)),
-    h('ul.subjects', {}, subjects.map(({ subject, well: fine, summary }) =>
-      h('li', { key: subject, class: fine ? 'good' : 'warn' }, icon(fine ? 'good' : 'warn'),
-        h('div', {}, link([viewOf(subject)], subject), h('span.unseen', {}, fine ? ' is well: ' : ' needs attention: '), h('p.faint', {}, summary))))),
+    troubled.length > 0 && h('ul.findings', { class: tone }, troubled.map(findingsOf)),
+    h('ul.subjects', {}, subjects.map((one) =>
+      h('li', { key: one.subject, class: toneOf(one) }, icon(one.well ? 'good' : 'warn'),
+        h('div', {}, link([viewOf(one.subject)], one.subject), h('span.unseen', {}, one.well ? ' is healthy: ' : ' needs attention: '), h('p.faint', {}, one.summary))))),
   ];
 }
 
@@ -53,12 +68,12 @@ function draw() {
   const { data: moves } = rebalance();
   return [
     h('h1.unseen', { tabindex: -1 }, 'Overview'),
-    h('section.card', {}, shown(check(), verdict)),
+    h('section.card', { class: outage() && 'alarm' }, shown(check(), verdict)),
     moves && rebalanceCard(moves),
     plots(),
     h('div.halves', {},
       card('Nodes', nodeTable(true), link(['nodes'], 'All nodes')),
-      recentEvents('What happened', { types: [...NODE_EVENTS, ...REBALANCE_EVENTS], count: 6 })),
+      recentEvents('Recent events', { types: [...NODE_EVENTS, ...REBALANCE_EVENTS], count: 6 })),
   ];
 }
 

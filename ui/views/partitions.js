@@ -39,7 +39,7 @@ const partitionTable = (rows) => table({
 
 function lookup() {
   const key = param('key');
-  return card('Who has a key?', padded(
+  return card('Find the owners of a key', padded(
     h('form.row', { onsubmit: submitted((field) => amend({ key: field('key') })) },
       h('input.grow', { name: 'key', 'aria-label': 'Key', placeholder: 'user:123', value: key }), h('button', {}, 'Look up')),
     h('div', { role: 'status' }, key && shown(read(`v1/lookup${queryOf({ key })}`), ({ keys: [found] }) => facts({

@@ -16,7 +16,7 @@ const LARGE_EVERY_MS = 10000; // events tell each change of status; this is for 
 const health = (service) => STATES.map((state) => service[state] > 0 && badge(`${number(service[state])} ${state}`, toneOf(state)));
 
 /** @param {Instance} instance */
-const addressOf = ({ address, port }) => (!port ? address : address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`);
+export const addressOf = ({ address, port }) => (!port ? address : address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`);
 
 /** @param {Instance} instance */
 const checksOf = ({ checks }) => (checks.length ? `${checks.filter((check) => check.status === 'passing').length} of ${checks.length} pass` : faint('none'));
@@ -51,7 +51,7 @@ function one(name) {
   return [
     heading(name, { above: [link(['services'], 'Services')], beside: summary && health(summary) }, filter('Filter instances')),
     h('div.card', {}, shown(read(path`v1/services/${name}`, { every: LARGE_EVERY_MS }), (/** @type {{ instances: Instance[] }} */ { instances: rows }) => table({
-      label: 'Instances', rows, key: (row) => `${row.id} ${row.node}`, order: 'Health', none: empty('Nobody offers this service'),
+      label: 'Instances', rows, key: (row) => `${row.id} ${row.node}`, order: 'Health', none: empty('This service has no instances'),
       text: (row) => `${row.id} ${row.node} ${row.status} ${addressOf(row)} ${row.tags.join(' ')}`,
       columns: [
         { title: 'Instance', cell: (row) => link(['services', name, row.id], row.id, { node: row.node }), sort: (row) => row.id },
@@ -67,8 +67,8 @@ function one(name) {
 
 /** @param {ServiceCheck} check */
 const checkCard = (check) => card([check.name || check.id, ' ', badge(check.status)], padded(
-  facts({ Kind: check.kind, Target: check.target && code(check.target), Every: check.interval, 'Reports within': check.ttl, Notes: check.notes }),
-  check.output ? h('pre', {}, check.output) : faint('The check has said nothing.')));
+  facts({ Kind: check.kind, Target: check.target && code(check.target), Interval: check.interval, TTL: check.ttl, Notes: check.notes }),
+  check.output ? h('pre', {}, check.output) : faint('The check has no output.')));
 
 /** @param {string} name @param {string} id */
 function instance(name, id) {
@@ -83,7 +83,7 @@ function instance(name, id) {
         Node: nodeLink(row.node), Address: code(addressOf(row)), Tags: row.tags.length > 0 && tags(row.tags, Infinity),
         Meta: Object.keys(row.meta).length > 0 && tags(Object.entries(row.meta).map((entry) => entry.join(' = ')), Infinity),
       }))),
-      row.checks.length ? row.checks.map(checkCard) : empty('No checks', 'The instance passes while its node lives.'),
+      row.checks.length ? row.checks.map(checkCard) : empty('No checks', 'The instance passes while its node is up.'),
     ] : empty('Not found', 'This instance is not registered.'))),
   ];
 }

@@ -49,7 +49,7 @@ function scenario(nodes) {
     chosen('add').map((text) => {
       const { id, weight, zone } = added(text);
       return h('div.row.apart', {}, h('span.row', {}, id, faint(zone), faint(`weight ${weight}`), badge('added')),
-        button('Take back', () => amend(withItem('add', text, false)), { style: 'small', about: id }));
+        button('Remove', () => amend(withItem('add', text, false)), { style: 'small', about: id }));
     }),
     h('form.adding', { onsubmit: add },
       h('label', {}, 'New node', h('input', { name: 'id', required: true, pattern: '[^:]+', value: `node-${free}` })),

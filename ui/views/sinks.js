@@ -15,9 +15,9 @@ const LETTERS = 20;
 const SENDING_MS = 35000; // the node waits 30 s for the sink
 
 const CONTROLS = {
-  pause: ['Pause', 'No new delivery begins, also after a restart. Events wait while the cluster keeps them.', 'is paused'],
-  resume: ['Resume', 'The sink goes on with the events that have waited.', 'goes on'],
-  skip: ['Unblock', 'The event at which the sink has crashed the node becomes a dead letter, and the sink goes on.', 'goes on'],
+  pause: ['Pause', 'No new delivery starts, even after a restart. Events wait for as long as the cluster retains them.', 'is paused'],
+  resume: ['Resume', 'The sink continues with the events that have waited.', 'is resumed'],
+  skip: ['Unblock', 'The event at which the sink has crashed the node becomes a dead letter, and the sink continues.', 'is resumed'],
 };
 
 const here = () => status().data?.node.id ?? 'this node';
@@ -29,7 +29,7 @@ function controls({ name, state, scope, crashed_at: crashed }, style) {
     const [verb, effect, done] = CONTROLS[action];
     return button(verb, () => ask({
       title: `${verb} sink ${name}?`, verb,
-      body: () => h('p', {}, `${effect} This holds ${scope === 'leader' ? 'for the whole cluster' : `on ${here()} only`}.`),
+      body: () => h('p', {}, `${effect} This applies ${scope === 'leader' ? 'to the whole cluster' : `on ${here()} only`}.`),
       run: (key) => post(path`v1/sinks/${name}/${action}`, key).then(() => `Sink ${name} ${done}.`),
     }), { style, about: name });
   };
@@ -40,8 +40,11 @@ function controls({ name, state, scope, crashed_at: crashed }, style) {
   ];
 }
 
-/** @param {{ state: string, last_error: string }} sink */
-const stateCell = (sink) => [badge(sink.state), sink.last_error && h('p.trouble', {}, sink.last_error)];
+/** The API reports `running` also while deliveries fail. It clears the last error after a success. @param {CheckedSink & { attempts?: number }} sink */
+const stateOf = ({ state, last_error: error, attempts, lag }) => (state === 'running' && error && (attempts ?? lag) > 0 ? 'retrying' : state);
+
+/** @param {CheckedSink} sink */
+const stateCell = (sink) => [badge(stateOf(sink)), sink.last_error && h('p.trouble', {}, sink.last_error)];
 
 /** @param {{ state: string, lag: number }} sink */
 const lagCell = (sink) => (sink.state === 'standby' ? faint('–') : number(sink.lag));
@@ -63,7 +66,7 @@ const ownSinks = ({ sinks: rows }) => table({
     { title: 'State', cell: stateCell, style: 'grow' },
     { title: 'Lag', cell: lagCell, style: 'number' },
     { title: 'Delivered', cell: (sink) => number(sink.delivered_total), style: 'number wide' },
-    { title: 'Given up', cell: lettersCell, style: 'number wide' },
+    { title: 'Dead-lettered', cell: lettersCell, style: 'number wide' },
     { title: 'Actions', cell: (sink) => controls(sink, 'small'), style: 'buttons' },
   ],
 });
@@ -74,7 +77,7 @@ function otherSinks({ nodes }) {
   const all = members().data?.nodes;
   const atItsNode = (/** @type {(typeof rows)[0]} */ { node, name }) => {
     const member = all?.find(({ id }) => id === node);
-    return member ? h('a', { href: pageAt(member, href(['sinks', name])), title: `In the page of ${node}` }, name) : name;
+    return member ? h('a', { href: pageAt(member, href(['sinks', name])), title: `In the web UI of ${node}` }, name) : name;
   };
   const unknown = nodes.filter((node) => !node.sinks_known).map((node) => node.id);
   const known = table({
@@ -82,7 +85,7 @@ function otherSinks({ nodes }) {
     columns: [
       { title: 'Sink', cell: atItsNode, sort: (sink) => sink.name },
       { title: 'Node', cell: (sink) => nodeLink(sink.node), sort: (sink) => sink.node },
-      { title: 'State', cell: stateCell, sort: (sink) => urgency(sink.state) - (sink.last_error ? 0.5 : 0), style: 'grow' },
+      { title: 'State', cell: stateCell, sort: (sink) => urgency(stateOf(sink)) - (sink.last_error ? 0.5 : 0), style: 'grow' },
       { title: 'Lag', cell: lagCell, sort: (sink) => sink.lag, style: 'number' },
     ],
   });
@@ -102,7 +105,9 @@ const pluginTable = ({ plugins: rows }) => table({
 });
 
 const list = () => [
-  heading('Sinks and plugins', { below: 'A sink hands each event to a script or a server. Lag counts the events that wait.' }),
+  heading('Sinks and plugins', {
+    below: 'A sink delivers events to a script, a file or a webhook. Lag counts all events after its cursor, including those that its filter will skip.',
+  }),
   card(`Sinks of ${here()}`, shown(read('v1/sinks'), ownSinks)),
   may('nodes') && card('Sinks of other nodes', shown(check(), otherSinks)),
   card(`Plugins of ${here()}`, shown(read('v1/plugins'), pluginTable)),
@@ -116,7 +121,7 @@ async function send(sink, seq, key) {
   } catch (error) {
     const { status: answer, message } = failureOf(error);
     if (answer !== 404 || !message.includes('has no dead letter')) throw error;
-    return `Event ${seq} is no dead letter any more. An earlier attempt may have delivered it.`;
+    return `Event ${seq} is no longer a dead letter. An earlier attempt may have delivered it.`;
   }
 }
 
@@ -129,16 +134,16 @@ const sendButton = (sink, { seq }) => may('admin', 'write') && button('Send agai
 
 /** @param {Sink} sink */
 function deadLetters({ name }) {
-  if (!may('events')) return empty('Your token may not read them', 'They are events, and need the rule events=read.');
+  if (!may('events')) return empty('Your token may not read them', 'They are events, and need the permission events=read.');
   const page = pageIn('page');
   const found = read(path`v1/sinks/${name}/dead-letters?offset=${(page - 1) * LETTERS}&limit=${LETTERS}`, { every: 5000 });
   return shown(found, (/** @type {{ total: number, letters: Letter[] }} */ { total, letters }) => [
-    total === 0 && empty('No dead letters', 'Events that the sink refuses for good, or fails on too often, are kept here.'),
+    total === 0 && empty('No dead letters', 'Events that the sink rejects permanently, or fails on too often, are kept here.'),
     h('ol.list.letters', {}, letters.map(({ event, reason, attempts, given_up_at: at }, i) => h('li', { key: at ? `${at} ${event?.seq}` : i },
       h('div.grow', {},
         event && eventSentence(event),
         h('p.trouble', {}, reason),
-        event && h('details', {}, h('summary', {}, `Event ${event.seq}, given up after ${count(attempts ?? 0, 'attempt')}`), h('pre', {}, JSON.stringify(event, null, 2)))),
+        event && h('details', {}, h('summary', {}, `Event ${event.seq}, dead-lettered after ${count(attempts ?? 0, 'attempt')}`), h('pre', {}, JSON.stringify(event, null, 2)))),
       at && faint(ago(at)), event && sendButton(name, event)))),
     pager('page', page, LETTERS, total),
   ]);
@@ -149,12 +154,12 @@ function one(name) {
   /** @type {Resource<Sink>} */
   const found = read(path`v1/sinks/${name}`);
   return [
-    heading(name, { above: [link(['sinks'], 'Sinks')], beside: found.data && badge(found.data.state) }, found.data && controls(found.data)),
+    heading(name, { above: [link(['sinks'], 'Sinks')], beside: found.data && badge(stateOf(found.data)) }, found.data && controls(found.data)),
     shown(found, (sink) => [
       sink.last_error && note('warn', h('strong', {}, 'Last error: '), sink.last_error),
       h('div.card', {}, padded(facts({
         Plugin: sink.plugin, Runs: sink.scope === 'leader' ? 'on the leader' : `on ${here()}`, Isolation: sink.isolation, Lag: lagCell(sink),
-        Delivered: number(sink.delivered_total), Retries: number(sink.retries_total), 'Given up': number(sink.dead_letters_total), 'Last exit': sink.last_exit,
+        Delivered: number(sink.delivered_total), Retries: number(sink.retries_total), 'Dead-lettered': number(sink.dead_letters_total), 'Last exit': sink.last_exit,
       }))),
       card('Dead letters', deadLetters(sink)),
     ]),

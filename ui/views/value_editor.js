@@ -4,7 +4,7 @@ import { call, path } from '../lib/api.js';
 import { h, typed } from '../lib/dom.js';
 import { redraw } from '../lib/frame.js';
 import { go, href, queryOf } from '../lib/route.js';
-import { value } from '../lib/values.js';
+import { keySpace, value } from '../lib/values.js';
 import { size } from '../lib/words.js';
 import { badge, button, card, empty, facts, faint, heading, link, note, padded, shown } from '../parts/basics.js';
 import { ask } from '../parts/dialog.js';
@@ -29,7 +29,11 @@ function keep(key, draft) {
 /** @param {string} key @returns {Child[]} */
 export function foldersAbove(key) {
   const names = key.split('/').slice(0, -1);
-  return [link(['values'], 'Values'), ...names.map((name, i) => link(['values'], name || '(no name)', { prefix: `${names.slice(0, i + 1).join('/')}/` }))];
+  const space = keySpace();
+  return [
+    link(['values'], space ? 'Consul keys' : 'Keys', { space }),
+    ...names.map((name, i) => link(['values'], name || '(no name)', { prefix: `${names.slice(0, i + 1).join('/')}/`, space })),
+  ];
 }
 
 /** @param {string} key @param {Draft} draft */
@@ -40,9 +44,9 @@ function save(key, { text, ttl, base }) {
     verb: base.version ? 'Save' : 'Create',
     body: () => [
       h('p', {}, base.version
-        ? `Your text of ${size(body.length)} takes the place of version ${base.version}, unless somebody has changed the value meanwhile.`
+        ? `Your text of ${size(body.length)} replaces version ${base.version}, unless somebody has changed the value meanwhile.`
         : `The key gets your text of ${size(body.length)}, unless somebody has given it a value meanwhile.`),
-      ttl ? h('p', {}, `The value is deleted after ${ttl}.`) : base.ttl && h('p', {}, 'The value no longer expires.'),
+      ttl ? h('p', {}, `The key expires after ${ttl}.`) : base.ttl && h('p', {}, 'The key no longer expires.'),
       base.session && note('warn', 'A session holds the lock of this key. The lock does not stop this write.'),
     ],
     run: async (once) => {
@@ -58,7 +62,7 @@ function remove(key, { version, session }) {
   ask({
     title: `Delete ${key}?`, verb: 'Delete', danger: true,
     body: () => [
-      h('p', {}, `Version ${version} is deleted for good, unless somebody has changed the value meanwhile.`),
+      h('p', {}, `Version ${version} is deleted permanently, unless somebody has changed the value meanwhile.`),
       session && note('warn', `Session ${session} loses the lock of this key, and another one can take it. Its program is not stopped.`),
     ],
     run: async (once) => {
@@ -84,9 +88,9 @@ const conflict = (key, draft, now) => h('div.note.warn.stack', {},
 
 /** @param {string} key @param {Value} now */
 function form(key, now) {
-  const writes = may('values', 'write', key);
-  if (!now.version && !writes) return empty('Not found', 'There is no value under this key.');
-  const edited = drafts.get(draftName(key));
+  const writes = !keySpace() && may('values', 'write', key);
+  if (!now.version && !writes) return empty('Not found', 'This key does not exist.');
+  const edited = keySpace() ? undefined : drafts.get(draftName(key));
   const draft = edited ?? { text: now.text ?? '', ttl: now.ttl, base: now };
   const editable = edited !== undefined || now.text !== undefined;
   const latest = () => drafts.get(draftName(key)) ?? draft; // a key may have been typed since this frame
@@ -94,14 +98,14 @@ function form(key, now) {
   const edit = (field) => (/** @type {Event} */ event) => keep(key, { ...latest(), [field]: typed(event) });
   return [
     draft.base.version !== now.version && conflict(key, draft, now),
-    card(now.version ? 'Value' : 'New value', padded(
+    card(now.version ? 'Value' : 'New key', padded(
       now.version > 0 && facts({
-        Version: now.version, Size: size(now.bytes.length), Lifetime: now.ttl, 'Locked by': now.session && link(['locks', now.session]),
+        Version: now.version, Size: size(now.bytes.length), TTL: now.ttl, 'Locked by': now.session && link(['locks', now.session]),
       }),
       editable ? h('textarea', { 'aria-label': 'Value', rows: 14, spellcheck: 'false', readonly: !writes, value: draft.text, oninput: edit('text') }) : dump(now.bytes),
       writes && h('div.row.apart', {},
         h('div.row', {}, editable && [
-          h('label.row', {}, 'Lifetime', h('input', { size: 7, placeholder: 'forever', value: draft.ttl, oninput: edit('ttl') })),
+          h('label.row', {}, 'TTL', h('input', { size: 7, placeholder: 'none', value: draft.ttl, oninput: edit('ttl') })),
           h('button.primary', { type: 'button', disabled: !edited && now.version > 0, onclick: () => save(key, latest()) }, draft.base.version ? 'Save…' : 'Create…'),
           edited && button('Discard', () => keep(key)),
         ]),
@@ -113,7 +117,7 @@ function form(key, now) {
 /** @param {string} key */
 export const editor = (key) => [
   heading(key.slice(key.lastIndexOf('/') + 1) || key, { above: foldersAbove(key) }),
-  shown(value(key), (now) => form(key, now)),
+  shown(value(key, keySpace()), (now) => form(key, now)),
 ];
 
 addEventListener('beforeunload', (event) => {

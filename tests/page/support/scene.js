@@ -64,6 +64,7 @@ export async function scene(cluster, nodes) {
     service: '#/services/api',
     instance: '#/services/api/api-1?node=node-1',
     values: '#/values',
+    'consul-keys': '#/values?space=consul',
     value: '#/values/config%2Fapi%2Flimits.json',
     locks: '#/locks',
     session: `#/locks/${id}`,
