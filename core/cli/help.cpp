@@ -119,6 +119,9 @@ void printAll(Printer& out) {
   row("version", "prints the version of the CLI");
   out.line();
   out.line(variables + ", and CLUSTERKIT_TOKEN, which holds the token itself.");
+  out.line(
+      "Messages name pages of the manual, such as docs/operate/manage.md. They are installed in "
+      "share/doc/clusterkit.");
   out.line("A terminal gets tables and colors; NO_COLOR disables the colors. Scripts should use --json.");
   out.line(
       "Exit codes: 0 success, 1 the node refused or did not respond, or the output could not be written, 2 "

@@ -63,7 +63,7 @@ int guardedMain(int argc, const char* const* argv) {
     return code;
   };
   try {
-    return act(parseCommandLine({argv + 1, argv + argc}, variableOfProcess));
+    return act(requestOf({argv + 1, argv + argc}, variableOfProcess));
   } catch (const UsageError& error) {
     return fail(error.what(), 2);
   } catch (const CommandFailed& error) {

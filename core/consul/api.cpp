@@ -64,7 +64,7 @@ Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options o
   router_.mount<SessionHandler>(cluster);
   router_.mount<StatusHandler>(cluster);
   router_.mount<TransactionHandler>(cluster);
-  addFixedAnswers(router_, cluster, datacenter_);
+  addFixedAnswers(router_, cluster, options);
 }
 
 void Api::allowHosts(std::vector<std::string> names) {

@@ -37,10 +37,25 @@ std::string coordinates(const std::string& datacenter) {
   return json.key("Coordinates").beginArray().endArray().endObject().endArray().take();
 }
 
+http::Response redirectToWebUi(const std::string& address, bool tls) {
+  const std::string url = (tls ? "https://" : "http://") + address + "/ui/";
+  http::Response response;
+  response.status = 302;
+  response.contentType = http::kPlainText;
+  response.body = http::Body("The web UI is at " + url + "\n");
+  response.with("Location", url);
+  return response;
+}
+
 }  // namespace
 
-void addFixedAnswers(http::Router& router, const facade::Cluster& api, const std::string& datacenter) {
+void addFixedAnswers(http::Router& router, const facade::Cluster& api, const Options& options) {
   using http::Method;
+  for (const char* path : {"/ui", "/ui/", "/ui/{view...}"})
+    router.add({Method::get, path, http::RequiredAccess::nothing(), 0,
+                [&api, usesTls = options.webUiUsesTls](http::Call& call) {
+                  call.responder.respond(redirectToWebUi(api.local.node().httpAddress, usesTls && usesTls()));
+                }});
   const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Nodes);
   // Some look at it to see whether somebody is there.
   router.add({Method::get, "/", http::RequiredAccess::nothing(), 0, [](http::Call& call) {
@@ -60,7 +75,7 @@ void addFixedAnswers(http::Router& router, const facade::Cluster& api, const std
                 }});
   };
   addFixed("/v1/coordinate/nodes", "[]");
-  addFixed("/v1/coordinate/datacenters", coordinates(datacenter));
+  addFixed("/v1/coordinate/datacenters", coordinates(options.datacenter));
   router.add({Method::get, "/v1/operator/raft/configuration", reads, 0,
               [&api](http::Call& call) { call.responder.respond(raftServers(api)); }});
 }

@@ -138,6 +138,10 @@ void readPartitions(Source& client, ClusterAnswer& cluster) {
     ++cluster.partitions;
     cluster.offline += state == "offline" || state == "unassigned" ? 1 : 0;
     cluster.withFewCopies += state == "under_replicated" ? 1 : 0;
+    const std::vector<std::string> replicas = partition.texts("replica_nodes");
+    std::set<std::string> owners(replicas.begin(), replicas.end());
+    owners.insert(textIn(partition, "primary_node"));
+    cluster.owners.insert(std::move(owners));
     if (partition.has("whole") && partition.texts("whole").empty())
       ++cluster.withoutWhole;
     else

@@ -280,11 +280,27 @@ std::string helpForCopies(const ClusterAnswer& cluster) {
   return "the cluster creates them automatically, see clusterkit rebalance show";
 }
 
+// Counts the copies on nodes that are up, which may be fewer than the replication factor.
+std::string copiesSummaryOf(const ClusterAnswer& cluster) {
+  const std::uint64_t wanted = cluster.replicationFactor;
+  if (wanted == 0) return {};
+  const auto isUp = [&cluster](const std::string& id) {
+    const NodeAnswer* node = findNode(cluster, id);
+    return node != nullptr && !isAway(*node);
+  };
+  std::uint64_t fewest = wanted, most = 0;
+  for (const std::set<std::string>& owners : cluster.owners) {
+    const auto copies = std::min(wanted, static_cast<std::uint64_t>(std::ranges::count_if(owners, isUp)));
+    fewest = std::min(fewest, copies);
+    most = std::max(most, copies);
+  }
+  const std::string each = std::to_string(wanted) + (wanted == 1 ? " copy each" : " copies each");
+  if (fewest == wanted) return " with " + each;
+  return "; " + std::to_string(fewest) + (most > fewest ? " to " + std::to_string(most) : "") + " of " + each;
+}
+
 Subject partitionsOf(const ClusterAnswer& cluster) {
-  Subject subject{"partitions", std::to_string(cluster.partitions), {}};
-  if (cluster.replicationFactor > 0)
-    subject.summary += " with " + std::to_string(cluster.replicationFactor) +
-                       (cluster.replicationFactor == 1 ? " copy each" : " copies each");
+  Subject subject{"partitions", std::to_string(cluster.partitions) + copiesSummaryOf(cluster), {}};
   if (cluster.rebalance != "idle" && !cluster.rebalance.empty())
     subject.summary += ", a rebalance is " + cluster.rebalance;
   subject.findings = cluster.storeProblems;

@@ -73,6 +73,7 @@ struct ClusterAnswer {
   std::optional<EngineAnswer> engine;
   std::vector<NodeAnswer> nodes;
   std::size_t partitions = 0, offline = 0, withFewCopies = 0;
+  std::set<std::set<std::string>> owners;  // each distinct set of nodes that owns a partition
   std::set<std::string> awaited;           // nodes without which some partitions have no primary
   std::vector<std::string> storeProblems;  // of the applications' stores, each with what helps
   std::size_t withoutWhole = 0;            // offline partitions that these problems explain

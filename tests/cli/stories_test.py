@@ -2,13 +2,45 @@
 from __future__ import annotations
 
 import base64
+import configparser
 import json
 import os
 import re
 import unittest
 from pathlib import Path
+from typing import Any
 
-from terminal_support import Response, Story, ask, eventually, free_port
+from terminal_support import Node, Response, Story, ask, eventually, free_port
+
+
+class SampleConfiguration(Story):
+    def add_sample_node(self) -> Node:
+        """Starts a node with every key that config/clusterkit.ini sets, except its id and its port."""
+        sample = configparser.ConfigParser(interpolation=None)
+        sample.read(Path(__file__).parents[2] / "config/clusterkit.ini")
+        keys = {f"{section}.{key}": value for section in sample.sections() for key, value in sample[section].items()}
+        return self.add_node({key: value for key, value in keys.items() if key not in ("node.id", "http.listen")})
+
+    def expect_copies(self, summary: str) -> None:
+        def partitions() -> Any:
+            subjects = json.loads(self.piped("check --json").out)["subjects"]
+            return next((one["well"], one["summary"]) for one in subjects if one["subject"] == "partitions")
+
+        eventually(lambda: partitions() == (True, summary))
+
+    def test_starts_a_healthy_node_that_grows_to_three_copies(self) -> None:
+        self.add_sample_node()
+        self.expect_copies("8 with 1 copy each")
+        self.add_node()
+        self.add_node()
+        self.done("settings replication_factor=3")
+        self.expect_copies("8 with 3 copies each")
+
+    def test_accepts_a_transaction_whose_body_exceeds_2_mib(self) -> None:
+        node = self.add_sample_node()
+        value = base64.b64encode(bytes(900_000)).decode()
+        puts = [{"put": key, "value_base64": value} for key in "ab"]
+        self.assertEqual(ask(node.address, "POST", "/v1/kv", {"then": puts})[0], 200)
 
 
 class Output(Story):
@@ -36,7 +68,7 @@ class Output(Story):
         value = b"\x1b[2J\xc2\x9b\xff\x00"
         self.done("kv put a", value)
         self.assertEqual(self.piped("kv get a").out, value)
-        self.assertEqual(self.at_terminal("kv get a").out, value)
+        self.assertEqual(self.at_terminal("kv get a").out.removesuffix(b"\n").removesuffix(b"\r"), value)
 
     def test_is_help_and_no_write_when_a_person_types_help_for_a_value(self) -> None:
         self.add_node()

@@ -34,6 +34,9 @@ def poisoned(value: Any) -> Any:
 class EveryCommand(Story):
     def look_steps(self) -> Iterator[Step]:
         yield Step("status", r"node +n1 at .*, up for .*\n(.*\n)*disk +[\d.]+ .iB of")
+        yield Step("status", r"web UI +http://127\.0\.0\.1:\d+/ui/")
+        yield Step("drain n22", r"did you mean n2\?", 1)
+        yield Step("explain user:1", "clusterkit lookup KEY", 1)
         yield Step("wait", "is ready")
         yield Step("nodes", r"n2 +active")
         yield Step("partitions", r"partition-7 +n\d")
@@ -52,6 +55,7 @@ class EveryCommand(Story):
         yield Step("kv watch --prefix app/", r"present +app/big(.*\n)*waiting for changes", follows=True)
         yield Step("kv get absent", "not_found", 1)
         yield Step("txn", r"put +b +\d+\nget +b +\d+ +one", typed=b"put b one\nget b\n")
+        yield Step("kv get b", "^one\n$")
         yield Step("kv export b", r'\{"key":"b","flags":0,"value":"b25l"\}')
         yield Step("kv import", "imported 1 value", typed=json.dumps([{"key": POISON, "value": "eA=="}]).encode())
         yield Step("kv delete b", "b is deleted")
@@ -59,12 +63,17 @@ class EveryCommand(Story):
 
     def service_steps(self) -> Iterator[Step]:
         yield Step("service register web --port 80 --ttl 1h --tag a", "web at node n1 is registered with .*:80")
+        yield Step("service pass web", "check service:web is passing")
+        yield Step("service fail web --note 'no disk'", "check service:web is critical")
+        yield Step("service warn web --check service:web", "check service:web is warning")
         ask(self.nodes[0].address, "POST", "/v1/services/web/web/warn?note=%1B%5B2J%0D%0AFORGED")
         yield Step("service list", r"web +\d")
         yield Step("service list web", r"web +n1")
         yield Step("service deregister web", "web at node n1 is deregistered")
         session = json.loads(ask(self.nodes[0].address, "POST", "/v1/sessions", {"name": POISON, "ttl": "1h"})[1])
         yield Step("sessions", re.escape(r"\x1b[2J\x0d\x0aFORGED\x07\x7f\u009b\u202e"))
+        ask(self.nodes[0].address, "PUT", f"/v1/kv/jobs/backup?acquire={session['id']}")
+        yield Step("locks", rf"jobs/backup +values +{session['id']}")
         yield Step(f"session end {session['id']}", "has ended")
         yield Step("locks resume", "locks are granted again")
         yield Step("lock job -- echo got --help", "^got --help\n$")

@@ -72,5 +72,23 @@ TEST(Commands, SayWhereAnOptionOfTheProgramBelongs) {
   EXPECT_THAT(outcomeOf({"token", "new", "--certificate"}), testing::StartsWith("NAME is missing"));
 }
 
+TEST(Commands, TakeAnAddressWithAnEqualsSignUnlessItIsAValue) {
+  const auto parsed = [](const std::string& line) {
+    const Request request = requestOf(splitTrimmed(line, ' '), [](const char*) { return ""; });
+    return request.address + ": " + joined(request.words);
+  };
+  EXPECT_EQ(parsed("nodes --address=a:1"), "a:1: nodes");
+  EXPECT_EQ(parsed("kv get --address=a:1 key"), "a:1: kv, get, key");
+  EXPECT_EQ(parsed("kv put key --address=v --address=a:1"), "a:1: kv, put, key, --address=v");
+  EXPECT_EQ(parsed("kv put key --address=v"), "127.0.0.1:8080: kv, put, key, --address=v");
+  EXPECT_EQ(parsed("lock a -- run --address=b:2"), "127.0.0.1:8080: lock, a, --, run, --address=b:2");
+}
+
+TEST(Commands, PointToTheWebUiTheLeaderAndTheSinks) {
+  EXPECT_THAT(outcomeOfLine("ui"), testing::HasSubstr("/ui/"));
+  EXPECT_THAT(outcomeOfLine("leader"), testing::HasSubstr("help status"));
+  EXPECT_THAT(outcomeOfLine("hooks"), testing::HasSubstr("help sink list"));
+}
+
 }  // namespace
 }  // namespace clusterkit::cli

@@ -144,5 +144,15 @@ TEST_F(ConsulAgent, ACheckOfTheConfigurationStays) {
   EXPECT_EQ(bodyOf("health/service/web?passing"), "[]");
 }
 
+TEST_F(ConsulAgent, RedirectsItsUiPathToTheWebUi) {
+  cluster_.view.httpAddress = "10.0.0.1:8080";
+  for (const std::string path : {"/ui", "/ui/", "/ui/dc1/services"}) {
+    const RawResponse response =
+        http::test::exchange(server_.port(), "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+    EXPECT_EQ(response.status, 302) << path;
+    EXPECT_EQ(response.header("Location"), "http://10.0.0.1:8080/ui/");
+  }
+}
+
 }  // namespace
 }  // namespace clusterkit::consul

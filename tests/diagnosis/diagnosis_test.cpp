@@ -238,5 +238,15 @@ TEST_F(DiagnosisOnAnEngine, NodesWithTheSameProblemShareALine) {
   EXPECT_THAT(of("nodes").findings, IsEmpty());
 }
 
+TEST_F(Diagnosis, CountsOnlyTheCopiesOnNodesThatAreUp) {
+  using Owners = std::set<std::string>;
+  cluster_.owners = {Owners{"n1", "n2", "n3"}};
+  EXPECT_EQ(of("partitions").summary, "64 with 3 copies each");
+  stop(3);
+  EXPECT_EQ(of("partitions").summary, "64; 2 of 3 copies each");
+  cluster_.owners.insert(Owners{"n1"});
+  EXPECT_EQ(of("partitions").summary, "64; 1 to 2 of 3 copies each");
+}
+
 }  // namespace
 }  // namespace clusterkit::diagnosis

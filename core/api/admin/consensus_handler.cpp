@@ -69,9 +69,7 @@ void ConsensusHandler::stats(Call& call) const {
 void ConsensusHandler::transfer(Call& call) const {
   const Query query(call.request.query, {"to"});
   auto to = query.text("to");
-  if (to && api_.reader.state()->findNode(*to) == nullptr) {
-    throw RequestError(ErrorCode::notFound, "there is no node " + *to, Applied::no);
-  }
+  if (to) requireNode(*api_.reader.state(), *to);
   facade::transferLeadership(api_, std::move(to), withoutKey(call),
                              answerTo<MemberId>(call.responder, [this](MemberId leader) {
                                const auto state = api_.reader.state();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
 
@@ -94,9 +95,13 @@ void requireCluster(const ClusterState& state) {
 
 const NodeRecord& requireNode(const ClusterState& state, const NodeId& id) {
   requireCluster(state);
-  const NodeRecord* node = state.findNode(id);
-  if (node == nullptr) throw RequestError(ErrorCode::notFound, "there is no node " + id, Applied::no);
-  return *node;
+  if (const NodeRecord* node = state.findNode(id)) return *node;
+  std::vector<std::string> ids;
+  for (const auto& entry : state.nodes) ids.push_back(entry.key);
+  const std::string nearest = nearestName(id, ids);
+  throw RequestError(ErrorCode::notFound,
+                     "there is no node " + id + (nearest.empty() ? "" : "; did you mean " + nearest + "?"),
+                     Applied::no);
 }
 
 Response respondWithIndex(const Outcome& outcome) {

@@ -107,7 +107,10 @@ std::variant<const Route*, Response> Router::resolve(const Request& head) const 
     return errorResponse(toldTo(head.method, {ErrorCode::methodNotAllowed, message, Applied::no}))
         .with("Allow", other->allow);
   }
-  return errorResponse(toldTo(head.method, {ErrorCode::notFound, "there is no such path", Applied::no}));
+  // Released CLIs compare this text to detect a node that lacks a route.
+  std::string message = "there is no such path";
+  if (head.path == "/") message += "; the web UI is at /ui/, and /openapi.yaml describes the API";
+  return errorResponse(toldTo(head.method, {ErrorCode::notFound, message, Applied::no}));
 }
 
 }  // namespace clusterkit::http

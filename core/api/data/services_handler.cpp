@@ -65,6 +65,35 @@ std::string onlyTtlOf(const ServiceRecord& service) {
   return found;
 }
 
+void writeServiceSummary(JsonText& json, const ServiceSummary& service) {
+  json.beginObject().field("service", service.service).field("instances", service.instances);
+  json.field("passing", service.passing).field("warning", service.warning);
+  json.field("critical", service.instances - service.passing - service.warning).key("tags").beginArray();
+  for (const std::string& tag : service.tags) json.string(tag);
+  json.endArray().endObject();
+}
+
+// The summaries count only the instances on this node, which follow them in full.
+std::string servicesOfNodeJson(const ClusterState& state, const NodeId& node) {
+  JsonText json;
+  std::vector<ServiceView> instances;
+  json.beginObject().key("services").beginArray();
+  for (const ServiceSummary& everywhere : listServices(state)) {
+    ServiceSummary here{everywhere.service};
+    for (const ServiceView& instance : findInstances(state, {everywhere.service, {}, node})) {
+      ++here.instances;
+      here.passing += instance.status == CheckStatus::Passing ? 1 : 0;
+      here.warning += instance.status == CheckStatus::Warning ? 1 : 0;
+      here.tags.insert(instance.service->spec.tags.begin(), instance.service->spec.tags.end());
+      instances.push_back(instance);
+    }
+    if (here.instances > 0) writeServiceSummary(json, here);
+  }
+  json.endArray().key("instances").beginArray();
+  for (const ServiceView& instance : instances) writeService(json, state, instance);
+  return json.endArray().endObject().take();
+}
+
 class ServicesHandler {
  public:
   ServicesHandler(const Cluster& cluster, ServiceApi& services) : cluster_(cluster), services_(services) {}
@@ -118,19 +147,16 @@ void ServicesHandler::answerShared(Call& call, const ClusterState& state, LogInd
 }
 
 void ServicesHandler::list(Call& call) const {
-  const Query none(call.request.query, {});
+  const Query query(call.request.query, {"node"});
+  const auto node = query.text("node");
+  if (node && node->empty()) refuseRequest("query parameter 'node' must not be empty");
   const auto state = cluster_.reader.state();
   requireServices(*state);
-  answerShared(call, *state, state->serviceIndex.checkedAt, [&state] {
+  answerShared(call, *state, state->serviceIndex.checkedAt, [&state, &node] {
+    if (node) return servicesOfNodeJson(*state, *node);
     JsonText json;
     json.beginObject().key("services").beginArray();
-    for (const ServiceSummary& service : listServices(*state)) {
-      json.beginObject().field("service", service.service).field("instances", service.instances);
-      json.field("passing", service.passing).field("warning", service.warning);
-      json.field("critical", service.instances - service.passing - service.warning).key("tags").beginArray();
-      for (const std::string& tag : service.tags) json.string(tag);
-      json.endArray().endObject();
-    }
+    for (const ServiceSummary& service : listServices(*state)) writeServiceSummary(json, service);
     return json.endArray().endObject().take();
   });
 }

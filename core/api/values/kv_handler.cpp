@@ -35,8 +35,21 @@ std::optional<Fence> fenceIn(const Query& query) {
   refuseRequest("a fenced write names either group, partition and epoch, or lock and lock_index");
 }
 
-Response valueResponse(const ClusterState& state, const std::string& key) {
-  const StoredValue* value = state.findValue(key);
+// Consul's keys are a separate key space with the same permissions. This API can only read them.
+LockSpace keySpaceIn(const Query& query) {
+  return query.choice("space", {"values", "consul"}) == 0 ? LockSpace::Values : LockSpace::Consul;
+}
+
+std::uint64_t keyVersionOf(const StoredValue& value) { return value.version; }
+std::uint64_t keyVersionOf(const ConsulValue& value) { return value.changedAt.value; }
+
+const ValueTtl* keyTtlOf(const ClusterState& state, LockSpace space, const std::string& key) {
+  return space == LockSpace::Values ? state.valueTtls.find(key) : nullptr;
+}
+
+template <class Value>
+Response valueResponse(const ClusterState& state, LockSpace space, const std::string& key,
+                       const Value* value) {
   if (value == nullptr) {
     Response absent = errorResponse({ErrorCode::notFound, "there is no value under this key"});
     absent.position = positionOf(state);
@@ -45,10 +58,10 @@ Response valueResponse(const ClusterState& state, const std::string& key) {
   Response response;
   response.contentType = kOctets;
   response.body = Body(value->bytes.pointer());
-  response.with(kVersionHeader, std::to_string(value->version));
-  if (const ValueTtl* lives = state.valueTtls.find(key))
+  response.with(kVersionHeader, std::to_string(keyVersionOf(*value)));
+  if (const ValueTtl* lives = keyTtlOf(state, space, key))
     response.with(kTtlHeader, formatDuration(lives->ttl));
-  if (const LockRecord* lock = state.findLock(LockSpace::Values, key))
+  if (const LockRecord* lock = state.findLock(space, key))
     response.with(kLockSessionHeader, lock->session)
         .with(kLockIndexHeader, std::to_string(lock->index.value));
   response.position = positionOf(state);
@@ -60,11 +73,13 @@ struct Page {
   std::optional<std::string> after;  // the last key of the page before
   std::uint64_t limit = kDefaultEntries;
   bool withValues = false;
+  LockSpace space = LockSpace::Values;
 };
 
-Response pageResponse(const ClusterState& state, const Page& page) {
+template <class Keys>
+Response keyPageResponse(const ClusterState& state, const Keys& keys, const Page& page) {
   const std::string after = page.after.value_or("");
-  auto value = after > page.prefix ? state.values.after(after) : state.values.from(page.prefix);
+  auto value = after > page.prefix ? keys.after(after) : keys.from(page.prefix);
   if (page.after && value && value->key == after) ++value;
   JsonText json;
   json.beginObject().key("keys").beginArray();
@@ -74,9 +89,9 @@ Response pageResponse(const ClusterState& state, const Page& page) {
        ++listed, ++value) {
     bytes += value->value.bytes.size();
     if (page.withValues && bytes > kPageBytes) break;
-    json.beginObject().field("key", value->key).field("version", value->value.version);
+    json.beginObject().field("key", value->key).field("version", keyVersionOf(value->value));
     json.field("size", value->value.bytes->size());
-    if (const ValueTtl* lives = state.valueTtls.find(value->key))
+    if (const ValueTtl* lives = keyTtlOf(state, page.space, value->key))
       json.field("ttl", formatDuration(lives->ttl));
     if (page.withValues) writeValueBytes(json, value->value.bytes);
     json.endObject();
@@ -168,9 +183,12 @@ void KvHandler::addTo(Router& router) {
 }
 
 void KvHandler::get(Call& call) const {
-  const Query query(call.request.query, {"consistency"});
-  answerFromState(api_, call, query, [key = checkedKey(call.path[0])](const ClusterState& state) {
-    return valueResponse(state, key);
+  const Query query(call.request.query, {"consistency", "space"});
+  const LockSpace space = keySpaceIn(query);
+  const std::string key = space == LockSpace::Values ? checkedKey(call.path[0]) : call.path[0];
+  answerFromState(api_, call, query, [key, space](const ClusterState& state) {
+    return space == LockSpace::Values ? valueResponse(state, space, key, state.findValue(key))
+                                      : valueResponse(state, space, key, state.consulValues.find(key));
   });
 }
 
@@ -212,10 +230,13 @@ void KvHandler::remove(Call& call) const {
 }
 
 void KvHandler::list(Call& call) const {
-  const Query query(call.request.query, {"prefix", "limit", "after", "values", "consistency"});
+  const Query query(call.request.query, {"prefix", "limit", "after", "values", "consistency", "space"});
   Page page{query.text("prefix").value_or(""), query.text("after"),
-            query.number("limit", kDefaultEntries, 1, kMostEntries), query.flag("values")};
-  const auto respond = [page](const ClusterState& state) { return pageResponse(state, page); };
+            query.number("limit", kDefaultEntries, 1, kMostEntries), query.flag("values"), keySpaceIn(query)};
+  const auto respond = [page](const ClusterState& state) {
+    return page.space == LockSpace::Values ? keyPageResponse(state, state.values, page)
+                                           : keyPageResponse(state, state.consulValues, page);
+  };
   if (!page.withValues || query.choice("consistency", {"linearizable", "local"}) != 0)
     return answerFromState(api_, call, query, respond);
   // Megabytes of JSON are not written on the node loop.

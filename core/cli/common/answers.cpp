@@ -15,7 +15,8 @@ std::string checked(const http::ClientAnswer& answer) {
   const auto refusal = http::refusalIn(answer);
   if (!refusal) throw RequestRefused("status " + std::to_string(answer.status) + ": " + answer.body);
   const char* hint = answer.status == 401 ? "; pass a token with --token-file, or run clusterkit login" : "";
-  throw RequestRefused(refusal->message + " (" + refusal->code + ", " + refusal->outcome + ")" + hint);
+  const char* outcome = refusal->outcome == "unknown" ? ", outcome unknown" : "";
+  throw RequestRefused(refusal->message + " (" + refusal->code + outcome + ")" + hint);
 }
 
 std::string checked(const http::ClientAnswer& answer, const std::string& feature) {

@@ -34,7 +34,12 @@ http::ClientAnswer askWhy(http::HttpClient& client, const std::string& subject) 
   if (const std::size_t slash = subject.find('/'); slash != std::string::npos)
     return client.get(asPartition + percentEncode(subject.substr(slash + 1)) +
                       "&group=" + percentEncode(subject.substr(0, slash)));
-  return http::parseDecimal(subject) ? client.get(asPartition + subject) : node;
+  if (http::parseDecimal(subject)) return client.get(asPartition + subject);
+  const auto refusal = http::refusalIn(node);
+  if (node.status == 404 && refusal && refusal->message.starts_with("there is no node"))
+    throw RequestRefused(refusal->message + " (" + refusal->code +
+                         "); for a key, run clusterkit lookup KEY; for a group, clusterkit group show GROUP");
+  return node;
 }
 
 Span sinceSpan(const std::string& text) {

@@ -1,4 +1,4 @@
-// `clusterkit service list`, `register` and `deregister`.
+// `clusterkit service list`, `register`, `deregister`, `pass`, `warn` and `fail`.
 #include <algorithm>
 #include <map>
 
@@ -146,7 +146,27 @@ std::string instanceOf(const JsonBody& answer) {
   return service + (id == service ? "" : " (" + id + ")") + " at node " + cell(answer, "node");
 }
 
+void reportTtlCheck(const Session& session, const Arguments& arguments, const std::string& verb) {
+  std::string query;
+  for (const std::string name : {"check", "note"})
+    if (const auto value = arguments.value("--" + name))
+      query += (query.empty() ? "?" : "&") + name + "=" + http::percentEncode(*value);
+  const std::string target = serviceTarget(arguments) + "/" + verb + query;
+  if (const auto report = shownUnlessForPeople(session, checked(session.client.post(target, ""))))
+    session.out.spans({"check " + cell(*report, "check") + " is ", stateSpan(cell(*report, "status"))});
+}
+
 }  // namespace
+
+void passService(const Session& session, const Arguments& arguments) {
+  reportTtlCheck(session, arguments, "pass");
+}
+void warnService(const Session& session, const Arguments& arguments) {
+  reportTtlCheck(session, arguments, "warn");
+}
+void failService(const Session& session, const Arguments& arguments) {
+  reportTtlCheck(session, arguments, "fail");
+}
 
 void listServices(const Session& session, const Arguments& arguments) {
   const std::string name = arguments.words().empty() ? "" : "/" + http::percentEncode(arguments.word(0));

@@ -1,4 +1,4 @@
-// `clusterkit sessions`, `session end` and `locks resume`.
+// `clusterkit sessions`, `session end`, `locks` and `locks resume`.
 #include "cli/common/answers.hpp"
 #include "http/common/query.hpp"
 
@@ -14,6 +14,13 @@ void sessions(const Session& session, const Arguments&) {
 void endSession(const Session& session, const Arguments& arguments) {
   printDone(session, checked(session.client.del("/v1/sessions/" + http::percentEncode(arguments.word(0)))),
             "session " + arguments.word(0) + " has ended");
+}
+
+void listLocks(const Session& session, const Arguments&) {
+  const std::vector<Column> columns{
+      {"KEY", "key"}, {"SPACE", "space"}, {"SESSION", "session"}, {"NAME", "name"}, {"INDEX", "index"}};
+  if (const auto all = shownPages(session, "/v1/locks?limit=1000", "locks"))
+    session.out.table(tableOf(*all, columns, "-"), "no locks are held");
 }
 
 void resumeLocks(const Session& session, const Arguments&) {

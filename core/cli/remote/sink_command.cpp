@@ -131,7 +131,7 @@ void pauseSink(const Session& session, const Arguments& arguments) {
 }
 
 void resumeSink(const Session& session, const Arguments& arguments) {
-  controlSink(session, arguments, "resume", "goes on");
+  controlSink(session, arguments, "resume", "is resumed");
 }
 
 void reloadSink(const Session& session, const Arguments& arguments) {

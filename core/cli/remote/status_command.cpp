@@ -45,8 +45,13 @@ Span diskOf(const JsonBody& disk) {
   return disk.flag("full") == true ? Span("full: " + room, Tone::Bad) : Span(room);
 }
 
+std::string webUiUrlOf(const std::string& address) {
+  const char* scheme = address.find("://") == std::string::npos ? "http://" : "";
+  return scheme + address + (address.ends_with('/') ? "ui/" : "/ui/");
+}
+
 // Nodes of older versions lack some fields.
-Table statusForPeople(const JsonBody& status) {
+Table statusForPeople(const JsonBody& status, const std::string& address) {
   Table table;
   const auto add = [&table](const char* name, Span value) {
     table.add({{name, Tone::Strong}, std::move(value)});
@@ -72,6 +77,7 @@ Table statusForPeople(const JsonBody& status) {
   std::vector<std::string> plugins;
   for (const JsonBody& plugin : status.objects("plugins")) plugins.push_back(cell(plugin, "id"));
   add("plugins", joined(plugins));
+  add("web UI", webUiUrlOf(address));
   if (const auto engine = status.object("engine"); engine && engine->flag("up") == false)
     add("engine",
         {cell(*engine, "name") + ": " + cell(*engine, "message", "it does not respond"), Tone::Bad});
@@ -94,7 +100,8 @@ void status(const Session& session, const Arguments&) {
   const JsonBody answer = answerIn(body);
   Table fields({"FIELD", "VALUE"});
   addFields(fields, answer, "");
-  if (shown(session, body)) session.out.table(session.forPeople() ? statusForPeople(answer) : fields);
+  if (shown(session, body))
+    session.out.table(session.forPeople() ? statusForPeople(answer, session.client.address()) : fields);
   const bool member = answer.requiredObject("cluster").requiredNumber("nodes") > 0;
   if (member && !answer.has("leader")) failAsCutOff(session, answer);
 }

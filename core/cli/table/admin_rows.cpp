@@ -108,6 +108,11 @@ std::vector<Command> backupRows() {
                           kLockWait,
                           kKeepLevel}),
        Words::NoFlags, Asks::Nobody},
+  };
+}
+
+std::vector<Command> storageRows() {
+  return {
       {"store inspect", kStoreSyntax, "summarizes the storage of a stopped node; works offline",
        "/var/lib/clusterkit", storeInspect, withConfiguration(), Words::Any, Asks::Nobody},
       {"store verify", kStoreSyntax, "verifies that the storage of a stopped node is intact",
@@ -187,8 +192,9 @@ std::vector<Command> pluginRows() {
 
 std::vector<CommandGroup> adminRows() {
   return {{"Hook sinks", sinkRows()},
-          {"Access", accessRows()},
+          {"Security", accessRows()},
           {"Backups", backupRows()},
+          {"Storage", storageRows()},
           {"Plugins", pluginRows()}};
 }
 

@@ -26,7 +26,7 @@ std::vector<Command> lookRows() {
        "--address 127.0.0.1:8082", status},
       {"wait", "[TIME]", "waits until the node is ready; TIME defaults to 30s, and 0s checks once", "2m",
        waitUntilReady},
-      {"nodes", "[--watch]", "all nodes", "--watch", nodes},
+      {"nodes", "[--watch]", "lists all nodes", "--watch", nodes},
       {"partitions", "[--watch]", "lists all partitions and their owners", "--json", partitions},
       {"lookup",
        "KEY [--group GROUP]",
@@ -92,6 +92,11 @@ std::vector<Command> partitionRows() {
       {"move", "PARTITION NODE", "makes a node the primary of a partition, and pins it there",
        "partition-7 node-2", movePrimary},
       {"unpin", "PARTITION", "lets the cluster choose the primary again", "partition-7", unpinPrimary},
+  };
+}
+
+std::vector<Command> applicationStoreRows() {
+  return {
       {"stores", "[--watch]", "lists the application stores and their problems", "", listStores},
       {"promote",
        "PARTITION|--all --lose-writes",
@@ -135,7 +140,11 @@ std::vector<Command> whyRows() {
 }  // namespace
 
 std::vector<CommandGroup> clusterRows() {
-  return {{"Look", lookRows()}, {"Why", whyRows()}, {"Nodes", nodeRows()}, {"Partitions", partitionRows()}};
+  return {{"Cluster", lookRows()},
+          {"Diagnosis", whyRows()},
+          {"Nodes", nodeRows()},
+          {"Partitions", partitionRows()},
+          {"App stores", applicationStoreRows()}};
 }
 
 }  // namespace clusterkit::cli

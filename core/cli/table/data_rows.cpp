@@ -5,7 +5,8 @@ namespace clusterkit::cli {
 // In cli/values
 CommandBody kvDelete, kvExport, kvGet, kvImport, kvList, kvPut, kvWatch, transact;
 // In cli/remote
-CommandBody deregisterService, endSession, listServices, registerService, resumeLocks, sessions;
+CommandBody deregisterService, endSession, failService, listLocks, listServices, passService, registerService,
+    resumeLocks, sessions, warnService;
 // In cli/groups
 CommandBody addTasks, deleteGroup, drainWorker, evictWorker, listGroups, pinToWorker, removeTasks,
     resumeGroup, setGroup, showGroup, undrainWorker, unpinFromWorker;
@@ -13,6 +14,8 @@ CommandBody addTasks, deleteGroup, drainWorker, evictWorker, listGroups, pinToWo
 CommandBody lock, work;
 
 namespace {
+
+constexpr Flag kConsulKeys{"--consul", "reads the keys written through Consul's API, a separate key space"};
 
 std::vector<Flag> withConditions(Flag own, Flag second = {}) {
   std::vector<Flag> all{own,
@@ -29,11 +32,11 @@ std::vector<Flag> withConditions(Flag own, Flag second = {}) {
 std::vector<Command> valueRows() {
   return {
       {"kv get",
-       "KEY",
+       "KEY [--consul]",
        "reads a key (linearizable)",
        "app/color",
        kvGet,
-       {},
+       {kConsulKeys},
        Words::Keys,
        Asks::Node,
        "It prints the raw bytes; at a terminal it adds a final newline. Put a key that looks like a flag "
@@ -52,11 +55,11 @@ std::vector<Command> valueRows() {
                       {"--force", "allows the empty prefix, which matches all keys"}),
        Words::Keys},
       {"kv list",
-       "[PREFIX] [--values] [--watch]",
+       "[PREFIX] [--values] [--consul] [--watch]",
        "lists keys with their versions and sizes",
        "app/ --values",
        kvList,
-       {{"--values", "includes the values, truncated at a terminal"}}},
+       {{"--values", "includes the values, truncated at a terminal"}, kConsulKeys}},
       {"kv watch",
        "[KEY] [--prefix]",
        "prints the current value of a key, and then each change",
@@ -84,6 +87,20 @@ std::vector<Command> valueRows() {
        R"(create("KEY") = "0" (absent), create("KEY") > "0" (present). Operations follow an empty line: put KEY VALUE [--ttl TIME], )"
        R"(del KEY [--prefix], get KEY. If a condition fails, nothing changes, and the exit code is 1.)"},
   };
+}
+
+Command checkReportRow(const char* name, const char* about, CommandBody* run) {
+  return {name,
+          "NAME [--id ID] [--check ID] [--note TEXT]",
+          about,
+          "web",
+          run,
+          {{"--id", "the instance ID; default: NAME"},
+           {"--check", "the check, if the service has several TTL checks"},
+           {"--note", "the text to show as the check's output"}},
+          Words::Names,
+          Asks::Node,
+          "Connect to the node on which the service is registered."};
 }
 
 std::vector<Command> serviceRows() {
@@ -130,6 +147,9 @@ std::vector<Command> serviceRows() {
        {{"--id", "the instance ID; default: NAME"},
         {"--node", "the instance's node; default: the node you connect to"}},
        Words::Names},
+      checkReportRow("service pass", "reports a service's TTL check as passing", passService),
+      checkReportRow("service warn", "reports a service's TTL check as warning", warnService),
+      checkReportRow("service fail", "reports a service's TTL check as critical", failService),
   };
 }
 
@@ -148,6 +168,7 @@ std::vector<Command> lockRows() {
       {"sessions", "[--watch]", "lists the sessions and their TTLs", "", sessions},
       {"session end", "ID", "ends a session, and releases its locks", "5c0f3a9e-1b2c-4d5e-8f90-a1b2c3d4e5f6",
        endSession},
+      {"locks", "[--watch]", "lists the held locks and their sessions", "", listLocks},
       {"locks resume", "", "grants locks again after a restore; run it once no earlier holder is running", "",
        resumeLocks},
   };
@@ -267,8 +288,10 @@ std::vector<Command> workerRows() {
 }  // namespace
 
 std::vector<CommandGroup> dataRows() {
-  return {
-      {"Values", valueRows()}, {"Services", serviceRows()}, {"Locks", lockRows()}, {"Workers", workerRows()}};
+  return {{"Key-value", valueRows()},
+          {"Services", serviceRows()},
+          {"Locks", lockRows()},
+          {"Workers", workerRows()}};
 }
 
 }  // namespace clusterkit::cli

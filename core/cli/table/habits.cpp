@@ -34,6 +34,7 @@ constexpr Habit kOtherNames[] = {{"members", "nodes"},
                                  {"services deregister", "service deregister"},
                                  {"services list", "service list"},
                                  {"services", "service list"},
+                                 {"locks list", "locks"},
                                  {"session list", "sessions"},
                                  {"lease list", "sessions"},
                                  {"groups", "group list"},
@@ -67,6 +68,9 @@ constexpr Habit kRelatedNames[] = {{"member remove", "remove"},
                                    {"acl", "token new"},
                                    {"user", "token new"},
                                    {"role", "token new"},
+                                   {"leader", "status"},
+                                   {"hooks", "sink list"},
+                                   {"hook", "sink list"},
                                    {"keygen", "new secret"},
                                    {"tls", "new certificates"},
                                    {"backup", "snapshot save"},
@@ -75,9 +79,13 @@ constexpr Habit kRelatedNames[] = {{"member remove", "remove"},
 constexpr const char* kStartsANode = "nodes are started and joined with clusterkitd; see clusterkitd --help";
 constexpr const char* kNeedsNoCare = "a node compacts its log automatically";
 constexpr Habit kWithoutCommand[] = {
-    {"agent", kStartsANode},      {"join", kStartsANode},
-    {"member add", kStartsANode}, {"validate", "clusterkitd --check-config checks a configuration"},
-    {"compaction", kNeedsNoCare}, {"defrag", kNeedsNoCare}};
+    {"agent", kStartsANode},
+    {"join", kStartsANode},
+    {"member add", kStartsANode},
+    {"validate", "clusterkitd --check-config checks a configuration"},
+    {"compaction", kNeedsNoCare},
+    {"defrag", kNeedsNoCare},
+    {"ui", "every node serves the web UI at /ui/; clusterkit status prints the URL"}};
 
 // The first that fits, so longer names stand before shorter ones.
 const Habit* habitOf(std::span<const Habit> habits, const std::vector<std::string>& words) {

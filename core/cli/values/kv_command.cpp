@@ -31,6 +31,7 @@ std::string valueTarget(const Arguments& arguments) {
   const auto add = [&query](const std::string& name, const std::optional<std::string>& value) {
     if (value) query += (query.empty() ? "?" : "&") + name + "=" + http::percentEncode(*value);
   };
+  if (arguments.has("--consul")) add("space", "consul");
   add("cas", arguments.value("--cas"));
   add("ttl", arguments.value("--ttl"));
   if (arguments.has("--epoch")) {
@@ -101,11 +102,16 @@ Table tableOfKeys(const Session& session, const std::vector<JsonBody>& entries, 
 void kvGet(const Session& session, const Arguments& arguments) {
   const std::string& key = arguments.word(0);
   const http::ClientAnswer response = session.client.get(valueTarget(arguments));
-  const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');
-  if (response.status == 404 && meansSeveral && session.forPeople())
-    throw RequestRefused("there is no key '" + key +
-                         "'; to list several: clusterkit kv list [PREFIX] --values");
-  session.out.exact() << checked(response);
+  const auto refusal = response.status == 404 ? http::refusalIn(response) : std::nullopt;
+  if (refusal && refusal->message != "there is no such path") {
+    const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');
+    const char* hint =
+        meansSeveral && session.forPeople() ? "; to list several: clusterkit kv list [PREFIX] --values" : "";
+    throw RequestRefused("there is no key '" + key + "' (" + refusal->code + ")" + hint);
+  }
+  const std::string value = checked(response);
+  session.out.exact() << value;
+  if (session.forPeople() && !value.ends_with('\n')) session.out.line();
 }
 
 void kvPut(const Session& session, const Arguments& arguments) {
@@ -130,8 +136,9 @@ void kvDelete(const Session& session, const Arguments& arguments) {
 void kvList(const Session& session, const Arguments& arguments) {
   const std::string prefix = arguments.word(0, "");
   const bool withValues = arguments.has("--values");
-  const std::string target =
-      "/v1/kv?limit=1000&prefix=" + http::percentEncode(prefix) + (withValues ? "&values=true" : "");
+  const std::string target = "/v1/kv?limit=1000&prefix=" + http::percentEncode(prefix) +
+                             (withValues ? "&values=true" : "") +
+                             (arguments.has("--consul") ? "&space=consul" : "");
   if (const auto entries = shownPages(session, target, "keys"))
     session.out.table(tableOfKeys(session, *entries, withValues),
                       prefix.empty() ? "no keys" : "no key begins with '" + prefix + "'");

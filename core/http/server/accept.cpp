@@ -37,4 +37,14 @@ bool asksFor(const Request& request, std::string_view mediaType) {
 
 bool acceptsGzip(const Request& request) { return isWantedIn(request, "Accept-Encoding", "gzip"); }
 
+void endJsonLineForCurl(const Request& request, Response& response) {
+  const std::string_view body = response.body.view();
+  if (response.contentType != kJson || body.empty() || body.ends_with('\n')) return;
+  const std::string* agent = request.headers.find("User-Agent");
+  if (agent == nullptr || !agent->starts_with("curl/")) return;
+  for (const Header& header : response.headers)
+    if (header.name == "Content-Encoding") return;
+  response.body = Body(std::string(body) + '\n');
+}
+
 }  // namespace clusterkit::http

@@ -327,6 +327,7 @@ void Connection::refuse(const Error& error, MonotonicTime now) {
 }
 
 void Connection::answer(Response response, MonotonicTime now) {
+  endJsonLineForCurl(request_, response);
   if (!isBodiless(request_, response)) response = admitted(std::move(response), now);
   keepAlive_ = keepAlive_ && !response.close && !stopping_ && !lastRequest_;
   if (output_.empty()) writeDeadline_ = now + environment_.options.writeTimeout;

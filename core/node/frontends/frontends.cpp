@@ -29,9 +29,13 @@ void Frontends::start(const Parts& parts) {
     const auto ignored = [this](const std::string& registration, const std::string& fields) {
       log_.warn("consul_fields_ignored", {{"registration", registration}, {"fields", fields}});
     };
+    const auto usesTls = [this] {
+      const std::lock_guard lock(tlsMutex_);
+      return tls_ != nullptr;
+    };
     consulApi_ = std::make_unique<consul::Api>(
         parts.backends.cluster, parts.backends.services,
-        consul::Options{settings_.consul.datacenter, kVersion, ignored}, access_, allowedHosts());
+        consul::Options{settings_.consul.datacenter, kVersion, ignored, usesTls}, access_, allowedHosts());
     consul_ = listenFor(consulServerOptions(settings_, tls_), {consulApi_.get()}, "[consul] listen: ");
     consulApi_->attach(*consul_);
   }

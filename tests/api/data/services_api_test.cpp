@@ -146,5 +146,16 @@ TEST_F(ServicesOverHttp, AreNotRemovedUnderAnotherName) {
   EXPECT_THAT(get("/v1/services/db").body, HasSubstr(R"("id":"one")"));
 }
 
+TEST_F(ServicesOverHttp, ListOnlyTheInstancesOfOneNodeOnRequest) {
+  put("/v1/services/web/web-1", "{}");
+  put("/v1/services/web/web-2?node=node-2", "{}");
+  put("/v1/services/mail/mail-1", "{}");
+  const std::string body = get("/v1/services?node=node-2").body;
+  EXPECT_THAT(body, HasSubstr(R"({"services":[{"service":"web","instances":1,)"));
+  EXPECT_THAT(body, HasSubstr(R"("instances":[{"service":"web","id":"web-2",)"));
+  EXPECT_THAT(body, testing::Not(testing::AnyOf(HasSubstr("web-1"), HasSubstr("mail"))));
+  EXPECT_EQ(get("/v1/services?node=").status, 400);
+}
+
 }  // namespace
 }  // namespace clusterkit::http::test

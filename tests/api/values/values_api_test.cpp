@@ -125,5 +125,22 @@ TEST_F(ValuesApi, APrefixIsDeletedOnlyWhenItIsNamed) {
   EXPECT_EQ(get("/v1/kv/app").status, 200);
 }
 
+TEST_F(ValuesApi, ReadsConsulKeysAsASeparateSpaceWithTheSamePermissions) {
+  set("app/a", "native");
+  for (const char* key : {"app/a", "secret"})
+    cluster_.apply(ChangeConsulValues{{{ConsulChange::Kind::Set, key, std::string("from consul")}}});
+  EXPECT_EQ(get("/v1/kv/app/a").body, "native");
+  EXPECT_EQ(get("/v1/kv/app/a?space=consul").body, "from consul");
+  EXPECT_EQ(get("/v1/kv/secret").status, 404);
+  EXPECT_THAT(get("/v1/kv?space=consul&limit=1").body, HasSubstr(R"("size":11}],"has_more":true)"));
+  EXPECT_EQ(get("/v1/kv?space=other").status, 400);
+
+  const std::string token = closeWith({{AccessArea::Values, AccessRight::Read, "app/"}});
+  EXPECT_EQ(get("/v1/kv/app/a?space=consul", token).status, 200);
+  EXPECT_EQ(get("/v1/kv?space=consul&prefix=app/", token).status, 200);
+  EXPECT_EQ(get("/v1/kv/secret?space=consul", token).status, 403);
+  EXPECT_EQ(get("/v1/kv?space=consul", token).status, 403);
+}
+
 }  // namespace
 }  // namespace clusterkit::http::test

@@ -50,5 +50,17 @@ TEST_F(KvCommand, RefusesAFenceThatIsIncompleteOrTooNewForTheCluster) {
   EXPECT_EQ(value(), "me");
 }
 
+TEST_F(KvCommand, NamesTheMissingKey) {
+  EXPECT_EQ(refusalOf<RequestRefused>("kv get", {"absent"}), "there is no key 'absent' (not_found)");
+}
+
+TEST_F(KvCommand, ReadsConsulKeysOnlyWithTheFlag) {
+  cluster_.upgrade();
+  cluster_.apply(ChangeConsulValues{{{ConsulChange::Kind::Set, "pg/leader", std::string("n1")}}});
+  EXPECT_EQ(run("kv get", {"pg/leader", "--consul"}), "n1");
+  EXPECT_THAT(run("kv list", {"pg/", "--consul"}), HasSubstr("pg/leader"));
+  EXPECT_THAT(run("kv list", {}), testing::Not(HasSubstr("pg/leader")));
+}
+
 }  // namespace
 }  // namespace clusterkit::cli

@@ -63,7 +63,7 @@ TEST_F(Login, IsForTheCommandsThatFollow) {
 
 TEST_F(Login, KeepsNoTokenThatTheNodeRefuses) {
   run("login", "ck.ann.secret\n");
-  EXPECT_THAT(run("login", "ck.bob.secret\n"), HasSubstr("unauthorized (unauthorized, not_applied)"));
+  EXPECT_THAT(run("login", "ck.bob.secret\n"), HasSubstr("unauthorized (unauthorized)"));
   EXPECT_EQ(run("login", "\n"), "login: there is no token on standard input");
   EXPECT_EQ(test::readFile(tokenFile(node_.address())), "ck.ann.secret\n");
 }

@@ -35,5 +35,20 @@ TEST(Accept, TheWeightZeroMeansNot) {
   EXPECT_TRUE(asks({"text/event-stream; q=0.001"}));
 }
 
+TEST(JsonResponse, EndsWithANewlineOnlyForCurl) {
+  const auto bodyFor = [](const char* agent, Response response) {
+    Request request;
+    request.headers.add("User-Agent", agent);
+    endJsonLineForCurl(request, response);
+    return std::string(response.body.view());
+  };
+  EXPECT_EQ(bodyFor("curl/7.88.1", jsonResponse("{}")), "{}\n");
+  EXPECT_EQ(bodyFor("Go-http-client/1.1", jsonResponse("{}")), "{}");
+  EXPECT_EQ(bodyFor("curl/7.88.1", jsonResponse("packed").with("Content-Encoding", "gzip")), "packed");
+  Response value = jsonResponse("bytes");
+  value.contentType = kOctets;
+  EXPECT_EQ(bodyFor("curl/7.88.1", value), "bytes");
+}
+
 }  // namespace
 }  // namespace clusterkit::http

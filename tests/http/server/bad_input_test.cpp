@@ -28,7 +28,7 @@ class BadInput : public testing::Test {
     EXPECT_EQ(response->header("X-ClusterKit-Epoch"), "7");
     EXPECT_NE(response->body.find(R"({"error":{"code":")"), std::string::npos) << response->body;
     EXPECT_NE(response->body.find(R"("outcome":"not_applied"})"), std::string::npos) << response->body;
-    EXPECT_TRUE(client.endsWithin(1s)) << "the connection is still in progress after a refusal";
+    EXPECT_TRUE(client.endsWithin(1s)) << "the connection stays open after a refusal";
     EXPECT_TRUE(server_.answers());
     EXPECT_THAT(server_.handler().seen(), testing::Each("GET /hello"));
     EXPECT_TRUE(server_.handler().stored().empty());
