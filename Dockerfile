@@ -25,6 +25,8 @@ RUN apt-get update \
  && install --directory --owner=10001 --group=10001 /data
 COPY --from=build /src/clusterkit/build/release/bin /usr/local/bin
 COPY --from=build /src/clusterkit/build/release/lib/clusterkit /usr/local/lib/clusterkit
+COPY config/clusterkit.ini /etc/clusterkit/
+COPY docs /usr/local/share/doc/clusterkit/docs
 COPY packaging/image/entrypoint packaging/image/clusterkit-probe /usr/local/bin/
 USER 10001:10001
 WORKDIR /data

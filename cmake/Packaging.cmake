@@ -4,6 +4,10 @@ foreach(program clusterkit clusterkitd)
 endforeach()
 install(FILES packaging/completion/_clusterkit DESTINATION share/zsh/vendor-completions COMPONENT node)
 
+# Messages and alerts name pages of the manual as docs/..., which is relative to this directory.
+install(FILES README.md DESTINATION share/doc/clusterkit COMPONENT node)
+install(DIRECTORY docs DESTINATION share/doc/clusterkit COMPONENT node)
+
 # What only a package of the system may install.
 install(FILES packaging/debian/clusterkit.service DESTINATION /lib/systemd/system COMPONENT service EXCLUDE_FROM_ALL)
 install(FILES packaging/debian/logrotate DESTINATION /etc/logrotate.d RENAME clusterkit COMPONENT service EXCLUDE_FROM_ALL)
@@ -48,7 +52,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "clusterkit (= ${PROJECT_VERSION
 set(CPACK_DEBIAN_CLUSTERKIT_DESCRIPTION "node of a ClusterKit cluster
 ClusterKit tells a distributed application which node owns which key, which
 nodes are alive, and what the cluster has agreed on.
-This package starts a node as a service, and has the command clusterkit.")
+This package starts a node as a service, and has the CLI and the manual.")
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "C++ library of ClusterKit
 For programs with a node inside, for programs that ask the nodes of a
 cluster, and for plugins. With files for CMake and pkg-config.")

@@ -5,13 +5,13 @@ info:
   summary: Who owns which key, who is alive, and what the cluster agreed on.
   license: {name: MIT, identifier: MIT}
   description: |
-    Every node answers every request. A write finds the leader by itself. While access is closed, each request needs a token that has the
-    rule for it. Exceptions: `/health`, `/ready`, `/livez`, `/readyz`, this description, and what nodes ask each other.
+    Every node serves every request. A write finds the leader by itself. While authentication is enabled, each request needs a token that has the
+    permission for it. Exceptions: `/health`, `/ready`, `/livez`, `/readyz`, this description, and requests between nodes.
 
     * Paths without `/v1` are those of the original ClusterKit library, and keep their meaning.
     * HEAD is possible wherever GET is.
     * An unknown query parameter is refused, and so is one that is given twice. Exception: `key` of `/v1/lookup` may be repeated.
-    * An explicit status of an operation counts more than `4XX` and `5XX`.
+    * An explicit status of an operation takes precedence over `4XX` and `5XX`.
     * `/ui/` is a page for browsers, and `/` leads a client there that accepts `text/html`. Its files need no token, and are no operations.
 
     `docs/reference/http.md` explains how to use the API.
@@ -20,7 +20,7 @@ servers:
     description: Any node. The address is `http.listen` of its configuration.
 security: [{}, {token: []}]
 tags:
-  - {name: health, description: Whether this node and the cluster are well}
+  - {name: health, description: Whether this node and the cluster are healthy}
   - {name: owners, description: Which node owns which key}
   - {name: nodes, description: The members of the cluster}
   - {name: values, description: Replicated values with compare-and-set}
@@ -29,7 +29,7 @@ tags:
   - {name: groups, description: 'Partitions and tasks for workers that have no node'}
   - {name: events, description: 'Every change of the cluster, and the hook sinks that are told of it'}
   - {name: rebalance, description: Moves of partitions between nodes}
-  - {name: access, description: 'Tokens, their rules, and whether a token is needed'}
+  - {name: access, description: 'Tokens, their permissions, and whether a token is needed'}
   - {name: operation, description: 'Consensus, plugins, backup and upgrade'}
 
 paths:
@@ -78,7 +78,7 @@ paths:
       tags: [health]
       operationId: getLiveness
       summary: Whether the node loop runs, for orchestrators
-      description: A port with TLS answers this without TLS, too.
+      description: A port with TLS serves this without TLS, too.
       parameters:
         - {name: silence, in: query, description: 'How long the loop may be blocked, 1s to 1h; four times as long while it computes', schema: {type: string, default: 30s}}
       responses:
@@ -102,7 +102,7 @@ paths:
       tags: [health]
       operationId: getReadiness
       summary: Whether this node can serve, for load balancers
-      description: A port with TLS answers this without TLS, too.
+      description: A port with TLS serves this without TLS, too.
       responses:
         '200':
           description: This node can serve.
@@ -123,7 +123,7 @@ paths:
     get:
       tags: [health]
       operationId: getDetailedHealth
-      summary: This node and the cluster, with reasons for what is not whole
+      summary: This node and the cluster, with the reasons for any degradation
       responses:
         '200':
           description: The health of this node and of the cluster.
@@ -260,7 +260,7 @@ paths:
     get:
       tags: [owners]
       operationId: getPartition
-      summary: One partition, and the hand-over that is under way
+      summary: One partition, and the hand-over that is in progress
       responses:
         '200':
           description: The partition.
@@ -300,7 +300,7 @@ paths:
         - {name: group, in: query, description: The group of `partition`., schema: {type: string}}
       responses:
         '200':
-          description: Sentences for people, from the state of the asked node.
+          description: Sentences for people, from the state of this node.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -346,12 +346,12 @@ paths:
             schema:
               type: object
               properties:
-                node: {$ref: '#/components/schemas/NodeId', description: The new owner. Default is the node that is asked.}
+                node: {$ref: '#/components/schemas/NodeId', description: The new owner. Defaults to this node.}
                 handoff:
                   $ref: '#/components/schemas/LogIndex'
                   description: >-
                     The order to copy: `index` of the event `partition_change`. Required with `handoff = safe`. With `acknowledged`, the
-                    default is the order that is under way.
+                    default is the order that is in progress.
       responses:
         '200': &changedPartition
           description: The partition after the change.
@@ -366,7 +366,7 @@ paths:
     put:
       tags: [owners]
       operationId: pinPrimary
-      summary: Makes a node the primary of the partition, and keeps it so. The move follows the answer
+      summary: Makes a node the primary of the partition, and keeps it so. The move follows the response
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       requestBody:
         required: true
@@ -394,7 +394,7 @@ paths:
     post:
       tags: [owners]
       operationId: promotePartition
-      summary: Goes on without the owners that a partition waits for, and loses their writes
+      summary: Continues without the owners that a partition waits for, and loses their writes
       parameters: &promotion
         - name: lose_writes
           in: query
@@ -424,7 +424,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [index], properties: {index: {$ref: '#/components/schemas/LogIndex'}}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no partition waits that could go on.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no partition waits that could be promoted.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -434,7 +434,7 @@ paths:
       operationId: listNodes
       summary: All nodes, page by page
       parameters:
-        - {name: limit, in: query, description: Nodes in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
+        - {name: limit, in: query, description: Nodes per response, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
         - name: offset
           in: query
           description: The number of nodes to pass over
@@ -453,7 +453,7 @@ paths:
       summary: All nodes, page by page
       description: The same as `/nodes`.
       parameters:
-        - {name: limit, in: query, description: Nodes in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
+        - {name: limit, in: query, description: Nodes per response, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
         - name: offset
           in: query
           description: The number of nodes to pass over
@@ -600,7 +600,7 @@ paths:
     post:
       tags: [nodes]
       operationId: sendStoreHeartbeat
-      summary: Tells this node that its store lives; every half second
+      summary: Tells this node that its application store is up; every half second
       requestBody:
         required: true
         content:
@@ -652,7 +652,7 @@ paths:
     post:
       tags: [nodes]
       operationId: reportOwnerSync
-      summary: A primary reports that the store beside this node does not take its writes, or answers again
+      summary: A primary reports that the store beside this node does not take its writes, or has recovered
       parameters: *repeatable
       requestBody:
         required: true
@@ -693,7 +693,7 @@ paths:
     post:
       tags: [nodes]
       operationId: adoptStores
-      summary: Goes on with the data that stores have of another cluster
+      summary: Adopts the data that application stores hold from another cluster
       parameters:
         - name: above
           in: query
@@ -714,9 +714,10 @@ paths:
       summary: Keys with version and size, page by page
       parameters:
         - {name: prefix, in: query, description: Only keys that begin with it, schema: {type: string}}
-        - {name: after, in: query, description: '`next_after` of the page before', schema: {type: string}}
-        - {name: limit, in: query, description: Keys in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: after, in: query, description: '`next_after` of the previous page', schema: {type: string}}
+        - {name: limit, in: query, description: Keys per response, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {name: values, in: query, description: 'With the bytes of each value. A page then ends before 4 MiB of them.', schema: {type: boolean, default: false}}
+        - $ref: '#/components/parameters/KeySpace'
         - $ref: '#/components/parameters/Consistency'
       responses:
         '200':
@@ -733,7 +734,7 @@ paths:
       tags: [values]
       operationId: transact
       summary: Conditions, then puts, deletes and reads; all or nothing
-      description: Each condition and operation needs its own rule. Keys and values may have 2 MiB, reads 4 MiB, and 5,000 values may be deleted.
+      description: Each condition and operation needs its own permission. Keys and values may have 2 MiB, reads 4 MiB, and 5,000 values may be deleted.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -755,10 +756,10 @@ paths:
       tags: [values]
       operationId: deletePrefix
       summary: Deletes all values of a prefix at once, with their locks
-      description: With more than 5,000 values and no `limit` the answer is 413, and none is deleted.
+      description: With more than 5,000 values and no `limit` the response is 413, and none is deleted.
       parameters:
         - {name: prefix, in: query, required: true, description: An empty one deletes all values, schema: {type: string, maxLength: 512}}
-        - {name: limit, in: query, description: 'Only so many, the lowest keys', schema: {type: integer, minimum: 1, maximum: 5000}}
+        - {name: limit, in: query, description: 'At most this many, lowest keys first', schema: {type: integer, minimum: 1, maximum: 5000}}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       responses:
@@ -792,7 +793,7 @@ paths:
         - {name: key, in: query, description: One key, schema: {type: string, minLength: 1, maxLength: 512}}
         - {name: cursor, in: query, description: 'Of the last response, from any node. Without it the watch begins with `reset`.', schema: {type: string}}
         - {name: wait, in: query, description: 'How long a poll waits for an item, 0s to 5m', schema: {type: string, default: 30s}}
-        - {name: Last-Event-ID, in: header, description: 'Of a stream, where the client was. It counts more than `cursor`.', schema: {type: string}}
+        - {name: Last-Event-ID, in: header, description: 'Of a stream, where the client was. It takes precedence over `cursor`.', schema: {type: string}}
       responses:
         '200':
           description: Items, or none when `wait` is over.
@@ -820,7 +821,7 @@ paths:
       tags: [values]
       operationId: getValue
       summary: The bytes of a value
-      parameters: [{$ref: '#/components/parameters/Consistency'}]
+      parameters: [{$ref: '#/components/parameters/Consistency'}, {$ref: '#/components/parameters/KeySpace'}]
       responses:
         '200':
           description: The value.
@@ -829,7 +830,7 @@ paths:
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Version: {$ref: '#/components/headers/Version'}
-            X-ClusterKit-Ttl: {description: The whole ttl of a value that ends, schema: {type: string}}
+            X-ClusterKit-Ttl: {description: The full TTL of a key that expires, schema: {type: string}}
             X-ClusterKit-Lock-Session: {$ref: '#/components/headers/LockSession'}
             X-ClusterKit-Lock-Index: {$ref: '#/components/headers/LockIndex'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
@@ -843,7 +844,7 @@ paths:
       summary: Sets a value, and takes or releases its lock
       parameters:
         - $ref: '#/components/parameters/ExpectedVersion'
-        - {name: ttl, in: query, description: 'The value ends after this time, 1ms to 8760h. Not with `acquire` or `release`.', schema: {type: string}}
+        - {name: ttl, in: query, description: 'The key expires after this time, 1ms to 8760h. Not with `acquire` or `release`.', schema: {type: string}}
         - name: acquire
           in: query
           description: 'The session that takes the lock. With an empty body a value stays as it is.'
@@ -902,8 +903,8 @@ paths:
       operationId: listSessions
       summary: Sessions without their locks, page by page
       parameters:
-        - {name: after, in: query, description: '`next_after` of the page before', schema: {type: string}}
-        - {name: limit, in: query, description: Sessions in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: after, in: query, description: '`next_after` of the previous page', schema: {type: string}}
+        - {name: limit, in: query, description: Sessions per response, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - $ref: '#/components/parameters/Consistency'
       responses:
         '200':
@@ -967,7 +968,7 @@ paths:
     post:
       tags: [locks]
       operationId: renewSession
-      summary: Gives a session its whole time again
+      summary: Renews the TTL of a session
       responses:
         '200': *session
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
@@ -979,8 +980,8 @@ paths:
       operationId: listLocks
       summary: The locks that are held, page by page
       parameters:
-        - {name: after, in: query, description: '`next_after` of the page before', schema: {type: string}}
-        - {name: limit, in: query, description: Locks in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: after, in: query, description: '`next_after` of the previous page', schema: {type: string}}
+        - {name: limit, in: query, description: Locks per response, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - $ref: '#/components/parameters/Consistency'
       responses:
         '200':
@@ -1026,8 +1027,8 @@ paths:
       summary: Groups without their workers and partitions, page by page
       parameters:
         - {name: prefix, in: query, description: Only groups whose names begin with it, schema: {type: string}}
-        - {name: after, in: query, description: '`next_after` of the page before', schema: {type: string}}
-        - {name: limit, in: query, description: Groups in one answer, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: after, in: query, description: '`next_after` of the previous page', schema: {type: string}}
+        - {name: limit, in: query, description: Groups per response, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - $ref: '#/components/parameters/Consistency'
       responses:
         '200':
@@ -1209,7 +1210,7 @@ paths:
       operationId: getEvents
       summary: Every change of the cluster, in order
       description: >-
-        A long poll, or a stream with `Accept: text/event-stream`. Without `since`, a poll answers at once and empty, with the place to
+        A long poll, or a stream with `Accept: text/event-stream`. Without `since`, a poll returns immediately without events, with the cursor to
         begin from. A stream may end with `event: end`; its `data` has `reason`, and `resume_after` if it is known.
       parameters:
         - name: since
@@ -1224,11 +1225,11 @@ paths:
         - {name: wait, in: query, description: 'How long a poll waits for an event, 0s to 5m', schema: {type: string, default: 30s}}
         - name: limit
           in: query
-          description: Events in one answer to a poll
+          description: Events per response to a poll
           schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
         - name: Last-Event-ID
           in: header
-          description: Of a stream, where the client was. It counts more than `since`.
+          description: Of a stream, where the client was. It takes precedence over `since`.
           schema: {$ref: '#/components/schemas/EventSeq'}
       responses:
         '200':
@@ -1300,24 +1301,24 @@ paths:
     post:
       tags: [events]
       operationId: reloadSink
-      summary: Makes the hook sink anew from the configuration as it is now
+      summary: Recreates the hook sink from the current configuration
       responses: *changedSink
   /v1/sinks/{name}/skip:
     parameters: [{$ref: '#/components/parameters/SinkName'}]
     post:
       tags: [events]
       operationId: skipSinkEvent
-      summary: Gives up the event at which the hook sink has crashed this node twice
+      summary: Skips the event at which the hook sink has crashed this node twice
       responses: *changedSink
   /v1/sinks/{name}/dead-letters:
     parameters: [{$ref: '#/components/parameters/SinkName'}]
     get:
       tags: [events]
       operationId: listDeadLetters
-      summary: The events that the hook sink has given up on this node. A token also needs `events=read`
+      summary: The events that the hook sink has dead-lettered on this node. A token also needs `events=read`
       parameters:
         - {name: offset, in: query, description: Newer letters to leave out, schema: {type: integer, minimum: 0, default: 0}}
-        - {name: limit, in: query, description: Letters in one answer, schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
+        - {name: limit, in: query, description: Letters per response, schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
       responses:
         '200':
           description: The letters, the newest first. A damaged line of the file has only `reason`.
@@ -1356,7 +1357,7 @@ paths:
     post:
       tags: [events]
       operationId: replaySink
-      summary: Goes on behind another event, back or forwards
+      summary: Moves the cursor of the hook sink back or forward
       parameters:
         - name: since
           in: query
@@ -1370,6 +1371,8 @@ paths:
       tags: [services]
       operationId: listServices
       summary: Every service that has an instance
+      parameters:
+        - {name: node, in: query, description: 'Counts only the instances on this node, and returns them in `instances`', schema: {$ref: '#/components/schemas/NodeId'}}
       responses:
         '200':
           description: The services by name.
@@ -1379,7 +1382,9 @@ paths:
               schema:
                 type: object
                 required: [services]
-                properties: {services: {type: array, items: {$ref: '#/components/schemas/ServiceSummary'}}}
+                properties:
+                  services: {type: array, items: {$ref: '#/components/schemas/ServiceSummary'}}
+                  instances: {type: array, description: Only with `node`, items: {$ref: '#/components/schemas/ServiceInstance'}}
         '409': &noServices {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1404,7 +1409,7 @@ paths:
                 required: [service, changed_at, instances]
                 properties:
                   service: {type: string}
-                  changed_at: {$ref: '#/components/schemas/LogIndex', description: Nothing in this answer has changed since}
+                  changed_at: {$ref: '#/components/schemas/LogIndex', description: Nothing in this response has changed since}
                   instances: {type: array, items: {$ref: '#/components/schemas/ServiceInstance'}}
         '409': *noServices
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1419,7 +1424,7 @@ paths:
         - &serviceNode
           name: node
           in: query
-          description: The node that has the instance and runs its checks, unless it is the asked one
+          description: The node that has the instance and runs its checks, if not this node
           schema: {$ref: '#/components/schemas/NodeId'}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -1464,7 +1469,7 @@ paths:
     post:
       tags: [services]
       operationId: passCheck
-      summary: The service says that it is well
+      summary: The service reports that it is healthy
       description: Only the node that has the service takes it, for a check with a `ttl`.
       parameters: &report
         - {name: check, in: query, description: The id of the check; needed if several have a `ttl`, schema: {type: string}}
@@ -1560,7 +1565,7 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [plan], properties: {plan: {$ref: '#/components/schemas/Plan'}}}
-        '409': {$ref: '#/components/responses/Conflict', description: 'There is nothing to move, or a rebalance is under way.'}
+        '409': {$ref: '#/components/responses/Conflict', description: 'There is nothing to move, or a rebalance is in progress.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/rebalance/pause:
@@ -1571,7 +1576,7 @@ paths:
       parameters: &control
         - name: plan
           in: query
-          description: Only if this rebalance is under way
+          description: Only if this rebalance is in progress
           schema: {$ref: '#/components/schemas/Plan'}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -1580,7 +1585,7 @@ paths:
           description: The rebalance as it is now.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/Rebalance'}}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`stale_plan`: this rebalance is not under way.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`stale_plan`: this rebalance is not in progress.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/rebalance/resume:
@@ -1679,7 +1684,7 @@ paths:
         '200': *access
         '409':
           $ref: '#/components/responses/Conflict'
-          description: '`no_administrator`: no token has the rule `admin=write`. `upgrade_needed`: the cluster is not at feature level 1.'
+          description: '`no_administrator`: no token has the permission `admin=write`. `upgrade_needed`: the cluster is not at feature level 1.'
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/access/open:
@@ -1697,10 +1702,10 @@ paths:
     get:
       tags: [access]
       operationId: getOwnAccess
-      summary: Who asks, and what he may do
+      summary: The identity and the permissions of the client
       responses:
         '200':
-          description: The rules of the token or the client certificate.
+          description: The permissions of the token or the client certificate.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/OwnAccess'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1743,7 +1748,7 @@ paths:
       parameters:
         - name: replace
           in: query
-          description: A token of this name gets a new secret and these rules. Without it, such a token is a conflict.
+          description: A token of this name gets a new secret and these permissions. Without it, such a token is a conflict.
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -1752,20 +1757,20 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/TokenRequest'}}}
       responses:
         '200':
-          description: The new token. No other answer has its secret.
+          description: The new token. No other response has its secret.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/NewToken'}}}
         '409':
           $ref: '#/components/responses/Conflict'
           description: >-
-            `token_exists`; `no_administrator`: access is closed, and no other token has the rule `admin=write`; `idempotency_conflict`: the
+            `token_exists`; `no_administrator`: authentication is enabled, and no other token has the permission `admin=write`; `idempotency_conflict`: the
             first request has made the token, and its secret is not kept.
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
       tags: [access]
       operationId: revokeToken
-      summary: The token ends at once
+      summary: Revokes the token immediately
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
         '200':
@@ -1780,7 +1785,7 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '409':
           $ref: '#/components/responses/Conflict'
-          description: '`no_administrator`: access is closed, and no other token has the rule `admin=write`.'
+          description: '`no_administrator`: authentication is enabled, and no other token has the permission `admin=write`.'
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -1859,7 +1864,7 @@ paths:
     get:
       tags: [operation]
       operationId: check
-      summary: Is all well, and what helps? This node asks all others
+      summary: Checks the health of all nodes, and advises on each problem
       responses:
         '200':
           description: Also when something is wrong.
@@ -1896,7 +1901,7 @@ paths:
       summary: This node takes its configuration as it is now, all of it or nothing
       responses:
         '200':
-          description: What has changed in the configuration, and what of it counts.
+          description: What has changed in the configuration, and which changes took effect.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/Reload'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1927,7 +1932,7 @@ paths:
                         entries: {type: integer, description: log entries that the node has applied}
                         writes: &timedCalls
                           type: object
-                          description: Writes and linearizable reads that the node has answered, and commits as the leader.
+                          description: Writes and linearizable reads that the node has served, and commits as the leader.
                           required: [count, time_us]
                           properties: {count: {type: integer}, time_us: {type: integer, description: of all together}}
                         reads: *timedCalls
@@ -1957,7 +1962,7 @@ paths:
       summary: All replicated data as of now, for `clusterkit snapshot restore`
       parameters: [{$ref: '#/components/parameters/Consistency'}]
       responses:
-        '200': {description: The data. An answer that ends before its last chunk is not whole., headers: *position, content: {application/octet-stream: {}}}
+        '200': {description: The data. A response that ends before its last chunk is incomplete., headers: *position, content: {application/octet-stream: {}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/upgrade:
@@ -1988,7 +1993,7 @@ components:
     token: {type: http, scheme: bearer, description: 'A token of `PUT /v1/tokens/{name}` or `clusterkit token new`'}
   headers:
     Index:
-      description: The log index up to which the answering node had applied the log
+      description: The log index up to which the responding node had applied the log
       required: true
       schema: {$ref: '#/components/schemas/LogIndex'}
     Epoch:
@@ -1996,11 +2001,11 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/Epoch'}
     CacheControl:
-      description: '`no-store`; with an `ETag`, `no-cache`: a cache may keep the answer and asks anew each time.'
+      description: '`no-store`; with an `ETag`, `no-cache`: a cache may keep the response, and revalidates it each time.'
       required: true
       schema: {enum: [no-store, no-cache]}
     ETag: {description: 'Changes with the map, not with values', required: true, schema: {type: string}}
-    Vary: {description: 'The answer depends on `Accept`.', required: true, schema: {const: Accept}}
+    Vary: {description: 'The response depends on `Accept`.', required: true, schema: {const: Accept}}
     Version:
       description: The version of the value that was read, written or deleted
       required: true
@@ -2046,7 +2051,7 @@ components:
       name: name
       in: path
       required: true
-      description: '1 to 64 of a-z, 0-9, `.`, `_` and `-`. `certificate:` and the name in a client certificate: the rules of that client.'
+      description: '1 to 64 of a-z, 0-9, `.`, `_` and `-`. `certificate:` and the name in a client certificate: the permissions of that client.'
       schema: {type: string}
       example: deploy
     Consistency:
@@ -2054,6 +2059,11 @@ components:
       in: query
       description: '`local`: what this node has, also without a majority'
       schema: {enum: [linearizable, local], default: linearizable}
+    KeySpace:
+      name: space
+      in: query
+      description: '`consul`: the keys written through the Consul API, a separate key space with the same permissions'
+      schema: {enum: [values, consul], default: values}
     DryRun: {name: dry_run, in: query, description: 'Only tells what would move', schema: {type: boolean, default: false}}
     ExpectedVersion:
       name: cas
@@ -2082,10 +2092,10 @@ components:
       name: X-ClusterKit-Index
       in: header
       description: >-
-        With `Idempotency-Key`: the index of an answer that the client had before it first sent the change. A key that is too old to be
+        With `Idempotency-Key`: the index of a response that the client had before it first sent the change. A key that is too old to be
         known is then refused.
       schema: {$ref: '#/components/schemas/LogIndex'}
-    IfNoneMatch: {name: If-None-Match, in: header, description: '`ETag` of the answer that the client has', schema: {type: string}}
+    IfNoneMatch: {name: If-None-Match, in: header, description: '`ETag` of the response that the client has', schema: {type: string}}
 
   responses:
     NotFound:
@@ -2115,7 +2125,7 @@ components:
                       code:
                         enum:
                           - conflict
-                          - version_conflict  # `cas` names another version than `version` of this answer
+                          - version_conflict  # `cas` names another version than `version` of this response
                           - quota_exceeded
                           - locked  # by another session; `message` names it
                           - lock_delayed  # nobody gets the lock before `Retry-After` is over
@@ -2148,7 +2158,7 @@ components:
                           - duplicate_member
                           - member_removed
     Gone:
-      description: The member was removed. Its data folder cannot come back.
+      description: The member was removed. Its data directory cannot come back.
       headers: *position
       content:
         application/json:
@@ -2157,7 +2167,7 @@ components:
               - $ref: '#/components/schemas/Error'
               - properties: {error: {properties: {code: {enum: [gone]}}}}
     WorkerEnded:
-      description: The worker was evicted, or its lease is over. It stops all work, and asks again.
+      description: The worker was evicted, or its lease has expired. It stops all work, and asks again.
       headers: *position
       content:
         application/json:
@@ -2166,7 +2176,7 @@ components:
               - $ref: '#/components/schemas/Error'
               - properties: {error: {properties: {code: {enum: [worker_ended]}}}}
     HistoryCut:
-      description: The events after `since` are not kept any more. Ask for the place, then read the state, then go on from the place.
+      description: The events after `since` are no longer retained. Get the current cursor, read the state, then continue from that cursor.
       headers:
         X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
         X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -2201,7 +2211,7 @@ components:
                           - invalid  # 400
                           - invalid_argument  # 400
                           - unauthorized  # 401: no token where one is needed, or a wrong or expired one
-                          # 403: the token lacks a rule, which `message` names; a browser's page of another origin; a host that
+                          # 403: the token lacks a permission, which `message` names; a browser's page of another origin; a host that
                           # `http.allowed_hosts` does not name
                           - forbidden
                           - method_not_allowed  # 405
@@ -2238,7 +2248,7 @@ components:
                           - no_leader  # 503
                           - not_leader  # 503: leadership moved before the request was logged
                           - not_ready  # 503: this node is not yet part of a cluster
-                          - unavailable  # 503: this node is stopping, or too much is under way
+                          - unavailable  # 503: this node is stopping, or too much is in progress
                           - no_space  # 503: a disk or the memory is full
                           - timeout  # 504
                           - outcome_unknown  # 504
@@ -2276,9 +2286,9 @@ components:
     PartitionIds: {type: array, items: {$ref: '#/components/schemas/PartitionId'}}
     Services: {type: object, additionalProperties: {type: string}, description: 'Address by name of service: `{"search":"127.0.0.1:7000"}`'}
     HealthStatus:
-      description: '`degraded`: anything is not whole. `critical`: data without a live owner, or half of the nodes are gone.'
+      description: '`degraded`: something is not healthy. `critical`: data without a live owner, or half of the nodes are gone.'
       enum: [healthy, degraded, critical]
-    Handoff: {enum: [immediate, acknowledged, safe], description: When a new owner counts}
+    Handoff: {enum: [immediate, acknowledged, safe], description: When a new owner takes over}
 
     Sentences: {type: array, items: {type: string}}
     Since: {type: [string, 'null'], format: date-time, description: 'null: not known'}
@@ -2293,7 +2303,7 @@ components:
             type: object
             required: [subject, well, summary, findings]
             properties: {subject: {type: string}, well: {type: boolean}, summary: {type: string}, findings: {$ref: '#/components/schemas/Sentences'}}
-        age_ms: {type: integer, description: Since the nodes were asked}
+        age_ms: {type: integer, description: Time since the nodes were queried}
         nodes:
           type: array
           items:
@@ -2304,11 +2314,11 @@ components:
               address: {type: string}
               status: {type: string, description: Empty for a node that is in no cluster yet}
               answers: {type: boolean}
-              silence: {type: string, description: Why it does not answer}
+              silence: {type: string, description: Why it does not respond}
               problem: {type: string}
               warnings: {$ref: '#/components/schemas/Sentences'}
               applied_index: {type: integer}
-              lag: {type: integer, description: Log entries behind what the asked node knows to be committed}
+              lag: {type: integer, description: Log entries behind what this node knows to be committed}
               sinks_known: {type: boolean}
               sinks:
                 type: array
@@ -2319,7 +2329,7 @@ components:
                     name: {type: string}
                     state: {type: string}
                     lag: {type: integer}
-                    last_error: {type: string, description: 'Empty without the rule `admin=read`'}
+                    last_error: {type: string, description: 'Empty without the permission `admin=read`'}
     Explanation:
       type: object
       required: [subject, kind, summary, since, reasons, waiting]
@@ -2425,9 +2435,9 @@ components:
             total_nodes: {$ref: '#/components/schemas/Count'}
             unhealthy_node_ids: {$ref: '#/components/schemas/NodeIds'}
             partitions_offline: {$ref: '#/components/schemas/Count'}
-            disks_per_write: {$ref: '#/components/schemas/Count', description: How many disks have a write when it is answered}
+            disks_per_write: {$ref: '#/components/schemas/Count', description: How many disks have a write when it is acknowledged}
             partitions_under_replicated: {$ref: '#/components/schemas/Count'}
-            reasons: {type: array, items: {type: string}, description: Why the cluster is not whole}
+            reasons: {type: array, items: {type: string}, description: Why the cluster is not healthy}
     Engine:
       type: object
       description: Only where the consensus keeps its log in an outside engine, such as etcd. As this node sees it; what is unknown is left out.
@@ -2485,7 +2495,7 @@ components:
         - type: object
           required: [member, transport_address, version, joined_at, drain_requested, partitions]
           properties:
-            member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data folder}
+            member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             transport_address: {type: string}
             version: {type: string, description: 'Version and feature level: `0.3.0+level.2`'}
             joined_at: {$ref: '#/components/schemas/Time'}
@@ -2537,7 +2547,7 @@ components:
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
             version: {type: string, description: 'Version and feature level: `0.3.0+level.2`. A level below that of the cluster is refused.'}
-            member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data folder}
+            member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:
               oneOf: [{$ref: '#/components/schemas/Services'}, {type: array, items: {$ref: '#/components/schemas/Service'}}]
@@ -2643,17 +2653,17 @@ components:
         status: {$ref: '#/components/schemas/CheckStatus', description: 'Until the first result; `critical` if not given'}
         interval: {$ref: '#/components/schemas/Duration', default: 10s}
         timeout: {$ref: '#/components/schemas/Duration', default: 10s}
-        deregister_after: {$ref: '#/components/schemas/Duration', description: Removes a service that is critical for so long}
+        deregister_after: {$ref: '#/components/schemas/Duration', description: Removes a service that is critical for this long}
         method: {type: string, default: GET}
         headers: {type: object, additionalProperties: {type: string}, description: Never shown}
         body: {type: string, description: Never shown}
-        any_certificate: {type: boolean, default: false, description: 'With TLS: whoever answers is believed'}
+        any_certificate: {type: boolean, default: false, description: 'With TLS: skips certificate verification'}
         server_name: {type: string, description: 'With TLS: the name that the certificate must have; the host if not given'}
         tls: {type: boolean, default: false, description: Of tcp and grpc}
         no_redirects: {type: boolean, default: false, description: 'Of http: a redirect is critical'}
-        successes_before_passing: {type: integer, minimum: 0, maximum: 1000000, description: 'So many good results in a row make the status better; 0: the first does'}
-        failures_before_warning: {type: integer, minimum: 0, maximum: 1000000, description: 'So many failures in a row are a warning; 0: none are'}
-        failures_before_critical: {type: integer, minimum: 0, maximum: 1000000, description: 'So many failures in a row are critical; 0: the first is'}
+        successes_before_passing: {type: integer, minimum: 0, maximum: 1000000, description: 'Consecutive successes before the status improves; 0: one'}
+        failures_before_warning: {type: integer, minimum: 0, maximum: 1000000, description: 'Consecutive failures before the status is warning; 0: failures cause no warning'}
+        failures_before_critical: {type: integer, minimum: 0, maximum: 1000000, description: 'Consecutive failures before the status is critical; 0: one'}
         output_bytes: {type: integer, minimum: 0, maximum: 4096, description: 'So much of what the check says is kept; 0: 4096'}
     JoinAnswer:
       type: object
@@ -2703,8 +2713,8 @@ components:
             properties: {node: {$ref: '#/components/schemas/NodeId'}, handoff: {$ref: '#/components/schemas/LogIndex'}}
         waits_for: &waitsFor
           $ref: '#/components/schemas/NodeIds'
-          description: 'Only while no whole owner serves. The partition waits for the stores of these nodes. Empty: for the operator, or a merge.'
-        merge_from: &mergeFrom {$ref: '#/components/schemas/NodeIds', description: 'Only while nobody is whole: the filling owner copies from all of these.'}
+          description: 'Only while no in-sync owner serves. The partition waits for the stores of these nodes. Empty: for the operator, or a merge.'
+        merge_from: &mergeFrom {$ref: '#/components/schemas/NodeIds', description: 'Only while no owner is in sync: the owner that is catching up copies from all of these.'}
         out_of_sync: &outOfSync {$ref: '#/components/schemas/NodeIds', description: Owners that live and do not take the writes of the primary}
     PartitionDetails:
       allOf:
@@ -2769,11 +2779,11 @@ components:
     StoreRun: {type: string, pattern: '^[0-9a-fA-F]{1,16}$', description: A random number for each process of a store; not 0}
     StoreStart:
       type: object
-      description: core/sharding/protocol.md explains it.
+      description: docs/develop/sharded-store.md explains it.
       properties:
         run: {$ref: '#/components/schemas/StoreRun', description: Required with any other field}
-        cluster: {$ref: '#/components/schemas/Hex64', description: The start counts only in this cluster.}
-        after: {$ref: '#/components/schemas/LogIndex', description: It counts only if this is the last start of the store.}
+        cluster: {$ref: '#/components/schemas/Hex64', description: The start applies only in this cluster.}
+        after: {$ref: '#/components/schemas/LogIndex', description: It applies only if this is the last start of the store.}
         partition_count: {$ref: '#/components/schemas/Count', description: Of the cluster that the marks were written in}
         nodes: {$ref: '#/components/schemas/NodeIds'}
         marks:
@@ -2851,7 +2861,7 @@ components:
               key: {type: string}
               version: {$ref: '#/components/schemas/Version'}
               size: {$ref: '#/components/schemas/Count', description: Bytes of the value}
-              ttl: {type: string, description: Only of a value that ends}
+              ttl: {type: string, description: Only for a key that expires}
               value: {type: string, description: 'The bytes, if they are UTF-8'}
               value_base64: {type: string, contentEncoding: base64, description: Other bytes}
         has_more: {type: boolean}
@@ -2945,10 +2955,10 @@ components:
           description: 'Ids of checks of `node`: the session ends when one of them fails. `node` fails when the node is down or has left.'
         ttl:
           $ref: '#/components/schemas/Duration'
-          description: 'It ends when nobody renews it for so long: 1s to 48h, default 15s. 0s: it does not expire.'
+          description: 'It expires when nobody renews it for this long: 1s to 48h, default 15s. 0s: it does not expire.'
         lock_delay:
           $ref: '#/components/schemas/Duration'
-          description: After its end nobody gets its locks for so long; 0s to 48h, default 15s
+          description: After its end nobody gets its locks for this long; 0s to 48h, default 15s
         behavior: {enum: [release, delete], description: What becomes of its keys at its end}
     SessionFacts:
       allOf:
@@ -3185,7 +3195,7 @@ components:
         started_at: {$ref: '#/components/schemas/Time'}
         partitions_to_move: {$ref: '#/components/schemas/Count'}
         partitions_moved: {$ref: '#/components/schemas/Count'}
-        partitions_dropped: {$ref: '#/components/schemas/Count', description: Moves that were given up}
+        partitions_dropped: {$ref: '#/components/schemas/Count', description: Moves that were abandoned}
         nodes_affected: {$ref: '#/components/schemas/NodeIds'}
     RebalancePreview:
       type: object
@@ -3211,18 +3221,18 @@ components:
       minProperties: 1
       properties:
         delay: {$ref: '#/components/schemas/Duration', description: Joins and leaves within it are one rebalance; 0s to 1h}
-        grace: {$ref: '#/components/schemas/Duration', description: How long a node may be down before its copies are placed anew; 0s to 24h}
+        grace: {$ref: '#/components/schemas/Duration', description: How long a node may be down before its copies are reassigned; 0s to 24h}
         max_moves: {type: integer, minimum: 1, maximum: 10000, description: Moves per node that run at one time}
         handoff: {$ref: '#/components/schemas/Handoff'}
         handoff_timeout: {$ref: '#/components/schemas/Duration', description: Longest wait for the report of a new owner; 1s to 168h}
         no_whole_owner:
-          description: 'With `safe`, when no whole owner of a partition lives: wait for one, or promote another owner and lose writes'
+          description: 'With `safe`, when no in-sync owner of a partition is up: wait for one, or promote another owner and lose writes'
           enum: [wait, promote]
         follow:
           description: A service whose health decides which nodes own partitions; empty for none
           type: string
           maxLength: 1024
-        even_after: {$ref: '#/components/schemas/Duration', description: 'How long a node is up and whole before it gets primaries back; 0s (never) to 24h'}
+        even_after: {$ref: '#/components/schemas/Duration', description: 'How long a node is up and in sync before it gets primaries back; 0s (never) to 24h'}
     RebalanceSettings:
       allOf:
         - $ref: '#/components/schemas/RebalanceSettingsChange'
@@ -3256,9 +3266,9 @@ components:
       properties:
         closed: {type: boolean, description: Whether each request needs a token}
         tokens: {$ref: '#/components/schemas/Count'}
-        administered: {type: boolean, description: 'Whether a token has the rule `admin=write`'}
+        administered: {type: boolean, description: 'Whether a token has the permission `admin=write`'}
         administered_until:
-          description: When the last such token ends. Null if one never ends.
+          description: When the last such token expires. Null if one never expires.
           oneOf: [{$ref: '#/components/schemas/Time'}, {type: 'null'}]
         warning: {type: string, description: What an operator should do}
     OwnAccess:
@@ -3273,7 +3283,7 @@ components:
       required: [rules]
       properties:
         rules: {$ref: '#/components/schemas/AccessRules'}
-        expires_in: {type: string, description: 'A number with a unit: `90d`, `12h`. Not given: the token never ends.'}
+        expires_in: {type: string, description: 'A number with a unit: `90d`, `12h`. Not given: the token never expires.'}
     Token:
       type: object
       required: [name, rules, created_at, created_by, expires_at, expired]
@@ -3282,7 +3292,7 @@ components:
         rules: {$ref: '#/components/schemas/AccessRules'}
         created_at: {$ref: '#/components/schemas/Time'}
         created_by: {type: string, description: 'As `by` of `/v1/access/self`'}
-        expires_at: {description: Null if it never ends, oneOf: [{$ref: '#/components/schemas/Time'}, {type: 'null'}]}
+        expires_at: {description: Null if it never expires, oneOf: [{$ref: '#/components/schemas/Time'}, {type: 'null'}]}
         expired: {type: boolean, description: By the clock of this node}
     NewToken:
       allOf:
@@ -3358,14 +3368,14 @@ components:
         warnings: *warnings
         expiries:
           type: array
-          description: What ends by itself. Absent when nothing does.
+          description: What expires. Absent when nothing does.
           items:
             type: object
             required: [what, seconds_left, soon]
             properties:
               what:
                 enum: [certificate, authority, admin_token]
-                description: "This node's certificate, the first of its authorities to end, or with closed access the last token with `admin=write`"
+                description: "This node's certificate, the first of its CAs to expire, or with authentication enabled the last token with `admin=write`"
               port: {enum: [http, transport]}
               name: {type: string, description: The name in the certificate}
               seconds_left: {type: integer, minimum: 0}
@@ -3375,7 +3385,7 @@ components:
           description: Only while this node waits for its first cluster
           required: [founder, waits_for]
           properties:
-            founder: {type: string, description: The seed that is to found the cluster}
+            founder: {type: string, description: The seed that is to bootstrap the cluster}
             waits_for: {type: string}
         role: {enum: [leader, follower, candidate, learner, removed, not_started]}
         term: {$ref: '#/components/schemas/Term'}
@@ -3430,7 +3440,7 @@ components:
           properties:
             free: {type: integer, format: int64, description: Bytes}
             size: {type: integer, format: int64, description: Bytes}
-            full: {type: boolean, description: Writes wait for room}
+            full: {type: boolean, description: Writes wait for disk space}
         plugins: {$ref: '#/components/schemas/Plugins'}
     Plugins:
       type: array
@@ -3466,9 +3476,9 @@ components:
       type: object
       required: [taken, restart, cluster, problems]
       properties:
-        taken: {description: These count now., type: array, items: {$ref: '#/components/schemas/ChangedKey'}}
+        taken: {description: These have taken effect., type: array, items: {$ref: '#/components/schemas/ChangedKey'}}
         restart:
-          description: These wait for a restart of the node. Until then `before` counts.
+          description: These wait for a restart of the node. Until then `before` applies.
           type: array
           items: {$ref: '#/components/schemas/ChangedKey'}
         cluster:
@@ -3480,7 +3490,7 @@ components:
             properties:
               key: {type: string}
               configured: {type: string}
-              cluster: {type: string, description: This one counts.}
+              cluster: {type: string, description: This one applies.}
               reason: {type: string, description: 'Names the command that changes it, if there is one'}
         problems:
           description: Hook sinks whose plugin did not start. All else was taken.
@@ -3616,7 +3626,7 @@ components:
             type: {const: node_join}
             node: {$ref: '#/components/schemas/Node'}
             cluster_size: {$ref: '#/components/schemas/Count', description: 'Live nodes, this one included'}
-            is_bootstrap: {type: boolean, description: Whether the node has founded the cluster}
+            is_bootstrap: {type: boolean, description: Whether the node has bootstrapped the cluster}
     NodeRejoin:
       description: 'A node is back that was down or had left, or that has restarted.'
       allOf:
@@ -3819,7 +3829,7 @@ components:
             change: {enum: [created, acquired, released, ended]}
             key: {type: string, description: 'With `acquired` and `released`'}
             lock_index: {$ref: '#/components/schemas/LogIndex', description: 'Likewise: the fencing number'}
-            lock_delay: {$ref: '#/components/schemas/Duration', description: 'With `released`: nobody gets the lock for so long'}
+            lock_delay: {$ref: '#/components/schemas/Duration', description: 'With `released`: nobody gets the lock for this long'}
             space: {const: consul, description: 'Of a key that a client of Consul has locked'}
             reason: {enum: [expired, check_failed, deleted, node_removed, restored], description: 'With `ended`'}
     GroupChange:
@@ -3838,7 +3848,7 @@ components:
             grants_changed: {$ref: '#/components/schemas/Count'}
             grants: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Grant'}, description: 'Absent if there are more than 64: read the map.'}
     Gap:
-      description: Only for hook sinks, which missed events that are not kept any more. It stands for those events.
+      description: Only for hook sinks, which missed events that are no longer retained. It stands for those events.
       allOf:
         - $ref: '#/components/schemas/EventHead'
         - type: object

@@ -27,7 +27,7 @@ func newAccess(config Config) (access, error) {
 	case (config.Certificate == "") != (config.Key == ""):
 		err = errors.New("a certificate and its key belong together")
 	case config.TLS != nil && (config.Authorities != "" || config.Certificate != ""):
-		err = errors.New("Config.TLS has its own authorities and certificate: load them there")
+		err = errors.New("Config.TLS has its own CAs and certificate: load them there")
 	case config.Token != "":
 		config.Token, err = tokenIn(config.Token, "Config.Token")
 	case config.TokenFile != "":
@@ -99,7 +99,7 @@ func readToken(name string) (string, error) {
 func tokenIn(text, place string) (string, error) {
 	token := strings.Trim(strings.TrimPrefix(text, "\uFEFF"), " \t\r\n\v\f")
 	if token == "" || len(token) > longestToken || !isVisibleASCII(token) {
-		return "", fmt.Errorf("%s holds no token: allowed is one word, as the node has told it", place)
+		return "", fmt.Errorf("%s holds no token: expected one word, as the node has told it", place)
 	}
 	return token, nil
 }

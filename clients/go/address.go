@@ -38,7 +38,7 @@ func baseURL(address string, usesTLS bool) (string, error) {
 	case query >= 0:
 		return "", noAddress(shown, ": it has a fragment")
 	case !isVisibleASCII(address):
-		return "", noAddress(shown, ": it has a blank, or a character that is not printable ASCII")
+		return "", noAddress(shown, ": it has a space, or a character that is not printable ASCII")
 	case scheme != "http" && scheme != "https":
 		return "", noAddress(shown, ": its scheme is neither http nor https")
 	case !isServer:
@@ -79,7 +79,7 @@ func isHostAndPort(parsed *url.URL, hasDefaultPort bool) bool {
 }
 
 func noAddress(shown, why string) error {
-	return fmt.Errorf("%q is no address%s; it should look like 127.0.0.1:8080 or https://host/path", shown, why)
+	return fmt.Errorf("%q is not an address%s; it should look like 127.0.0.1:8080 or https://host/path", shown, why)
 }
 
 func isVisibleASCII(text string) bool {

@@ -53,7 +53,7 @@ func newCalls(config Config) (*calls, error) {
 		return nil, errors.New("a client needs the address of a node")
 	}
 	if config.Timeout < 0 {
-		return nil, fmt.Errorf("Config.Timeout is %v: allowed is a positive time, or 0 for the default", config.Timeout)
+		return nil, fmt.Errorf("Config.Timeout is %v: expected a positive time, or 0 for the default", config.Timeout)
 	}
 	made := &calls{timeout: or(config.Timeout, defaultTimeout), life: new(lifetime)}
 	for _, address := range config.Addresses {

@@ -34,7 +34,7 @@ func TestSaysWhatIsWrongWithAnAddressAndShowsNoSecret(t *testing.T) {
 		"": ";", "node": ";", "node:0": ";", "node:65536": ";", "::1": ";", "a:1,b:2": ";", "http://": ";",
 		"node:1/path":              ": a path needs",
 		"ftp://node:1":             ": its scheme",
-		"node :1":                  ": it has a blank",
+		"node :1":                  ": it has a space",
 		"https://ann:secret@node":  ": it has a user",
 		"https://ann:secret/?@n":   ": it has a user",
 		"https://node/?t=secret":   ": it has a query",
@@ -42,7 +42,7 @@ func TestSaysWhatIsWrongWithAnAddressAndShowsNoSecret(t *testing.T) {
 	} {
 		_, err := NewClient(Config{Addresses: []string{address}})
 		expect.Error(t, err, ErrInvalid)
-		expectText(t, err.Error(), "is no address"+why)
+		expectText(t, err.Error(), "is not an address"+why)
 		expect.Equal(t, strings.Contains(err.Error(), "secret"), false)
 	}
 }
@@ -59,7 +59,7 @@ func TestTakesTokensAsPeopleSaveThem(t *testing.T) {
 				expect.NoError(t, err)
 				expect.Equal(t, expect.Must(access.token()), "ck.a.b")
 			} else {
-				expect.Equal(t, err.Error(), place+" holds no token: allowed is one word, as the node has told it")
+				expect.Equal(t, err.Error(), place+" holds no token: expected one word, as the node has told it")
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func (g *Grant) Fence() Fence { return Fence{Group: g.Group, Partition: g.Partit
 // The leader spreads the partitions by these numbers.
 func (g *Grant) SetLoad(load float64) error {
 	if !(load >= 0 && load <= highestLoad) { // a refused renewal would cost the lease
-		return newError(ErrInvalid, NotApplied, "load %v: allowed is a number from 0 to 1e18", load)
+		return newError(ErrInvalid, NotApplied, "load %v: expected a number from 0 to 1e18", load)
 	}
 	g.load.Store(&load)
 	return nil

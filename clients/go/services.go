@@ -108,7 +108,7 @@ func (c *Client) Deregister(ctx context.Context, name, id string) (bool, error) 
 func (c *Client) Report(ctx context.Context, name, id string, status Status, note string) error {
 	route, ok := map[Status]string{Passing: "/pass", Warning: "/warn", Critical: "/fail"}[status]
 	if !ok {
-		return newError(ErrInvalid, NotApplied, "status %q: allowed are passing, warning and critical", status)
+		return newError(ErrInvalid, NotApplied, "status %q: expected passing, warning or critical", status)
 	}
 	r := request{method: http.MethodPost, target: withQuery(route, url.Values{"note": {note}})}
 	return c.sendForService(ctx, r, name, id)

@@ -200,7 +200,7 @@ func (d *wireDuration) UnmarshalText(text []byte) error {
 func checkUTF8(what string, names ...string) error {
 	for _, name := range names {
 		if !utf8.ValidString(name) {
-			return newError(ErrInvalid, NotApplied, "%s %q: allowed is UTF-8", what, name)
+			return newError(ErrInvalid, NotApplied, "%s %q: expected UTF-8", what, name)
 		}
 	}
 	return nil

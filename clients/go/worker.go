@@ -51,10 +51,10 @@ func (o WorkerOptions) withDefaults() (WorkerOptions, error) {
 	o.TTL, o.Weight = or(o.TTL, defaultWorkerTTL), or(o.Weight, 1)
 	o.StopTime = or(o.StopTime, o.TTL/5)
 	if o.TTL < time.Second || o.TTL > 24*time.Hour {
-		return o, newError(ErrInvalid, NotApplied, "TTL %v: allowed are 1s to 24h", o.TTL)
+		return o, newError(ErrInvalid, NotApplied, "TTL %v: expected 1s to 24h", o.TTL)
 	}
 	if o.StopTime < 0 || o.StopTime > o.TTL/3 {
-		return o, newError(ErrInvalid, NotApplied, "StopTime %v: allowed is up to a third of TTL, %v", o.StopTime, o.TTL/3)
+		return o, newError(ErrInvalid, NotApplied, "StopTime %v: expected up to a third of TTL, %v", o.StopTime, o.TTL/3)
 	}
 	if o.ID == "" {
 		host, _ := os.Hostname() // the random part is enough
@@ -199,7 +199,7 @@ func (w *Worker) Leave(ctx context.Context) error {
 	case <-w.done:
 		return w.goodbye
 	case <-ctx.Done():
-		return newError(ErrCanceled, Unknown, "%v; the leave goes on", ctx.Err()).with(ctx.Err())
+		return newError(ErrCanceled, Unknown, "%v; the leave continues", ctx.Err()).with(ctx.Err())
 	}
 }
 

@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 each=${1:-200}
-[[ $each =~ ^[1-9][0-9]{0,4}$ ]] || { echo "run.sh: count '$each': allowed is a whole number, 1 to 99999" >&2; exit 2; }
+[[ $each =~ ^[1-9][0-9]{0,4}$ ]] || { echo "run.sh: count '$each': expected a whole number, 1 to 99999" >&2; exit 2; }
 [ $# -ge 2 ] || scripts/build release custom-data
 build=$(realpath "${2:-build/release}")
 program=$build/examples/custom-data

@@ -7,9 +7,9 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 mode=${1:-server} count=${2:-10} keys=${3:-1000}
 refuse() { echo "run.sh: $*" >&2; exit 2; }
-[[ $mode =~ ^(server|sync|async)$ ]] || refuse "'$mode': allowed is server, sync and async"
-[[ $count =~ ^[1-9][0-9]?$ && $count -ge 3 && $count -le 20 ]] || refuse "nodes '$count': allowed is 3 to 20"
-[[ $keys =~ ^[1-9][0-9]{1,4}$ ]] || refuse "keys '$keys': allowed is 10 to 99999"
+[[ $mode =~ ^(server|sync|async)$ ]] || refuse "'$mode': expected server, sync and async"
+[[ $count =~ ^[1-9][0-9]?$ && $count -ge 3 && $count -le 20 ]] || refuse "nodes '$count': expected 3 to 20"
+[[ $keys =~ ^[1-9][0-9]{1,4}$ ]] || refuse "keys '$keys': expected 10 to 99999"
 [ $# -ge 4 ] || scripts/build release kv kv-load clusterkitd
 build=$(realpath "${4:-build/release}")
 for program in examples/kv examples/kv-load bin/clusterkitd; do

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. docs/monitoring.md says how to use them, and what to do at each of them.
+# Alerts for Prometheus. docs/operate/monitoring.md says how to use them, and what to do at each of them.
 groups:
   - name: clusterkit
     rules:
@@ -8,8 +8,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.instance }} does not answer, and no other node either'
-          runbook: docs/monitoring.md#clusterkitallnodesdown
+          summary: '{{ $labels.instance }} and all other nodes are unreachable'
+          runbook: docs/operate/monitoring.md#clusterkitallnodesdown
 
       - alert: ClusterKitNoLeader
         expr: clusterkit_has_leader == 0 unless ignoring (engine) clusterkit_engine_up == 0
@@ -17,7 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} knows no leader'
-          runbook: docs/monitoring.md#clusterkitnoleader
+          runbook: docs/operate/monitoring.md#clusterkitnoleader
 
       # Only a consensus on an outside engine, such as etcd, has the metrics of an engine.
       - alert: ClusterKitEngineStopsWrites
@@ -27,31 +27,31 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write to {{ $labels.engine }}: {{ $labels.problem }}'
           remedy: >-
-            {{ if eq $labels.problem "unreachable" }}Start {{ $labels.engine }}, or mend the network and consensus.endpoints.
+            {{ if eq $labels.problem "unreachable" }}Start {{ $labels.engine }}, or fix the network and consensus.endpoints.
             {{- else if eq $labels.problem "no_quorum" }}Start the members of {{ $labels.engine }} that are down.
-            {{- else if eq $labels.problem "denied" }}Mend the password, the certificate or the permissions in {{ $labels.engine }}.
+            {{- else if eq $labels.problem "denied" }}Fix the password, the certificate or the permissions in {{ $labels.engine }}.
             {{- else if eq $labels.problem "full" }}Compact and defragment {{ $labels.engine }}, then disarm its alarm.
-            {{- else if eq $labels.problem "deleted" "rewound" }}Stop all nodes, and run clusterkit recover on the newest data folder.
+            {{- else if eq $labels.problem "deleted" "rewound" }}Stop all nodes, and run clusterkit recover on the newest data directory.
             {{- else if eq $labels.problem "foreign" }}Give each cluster its own consensus.prefix.
-            {{- else if eq $labels.problem "superseded" "duplicate" }}Stop the node, empty its data folder, and let it join again.
+            {{- else if eq $labels.problem "superseded" "duplicate" }}Stop the node, empty its data directory, and let it join again.
             {{- else }}Run clusterkit check.{{ end }}
-          runbook: docs/monitoring.md#clusterkitenginestopswrites
+          runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
 
       - alert: ClusterKitWritesWait
         expr: clusterkit_commits_wait == 1 unless ignoring (engine) clusterkit_engine_up == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.instance }} leads, and its writes are not committed'
-          runbook: docs/monitoring.md#clusterkitwriteswait
+          summary: '{{ $labels.instance }} is the leader, but its writes are not committed'
+          runbook: docs/operate/monitoring.md#clusterkitwriteswait
 
       - alert: ClusterKitPartitionsOffline
         expr: clusterkit_partitions_offline > 0 and clusterkit_is_leader == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} partitions have no live owner, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitpartitionsoffline
+          summary: '{{ $value }} partitions have no live owner, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitpartitionsoffline
 
       - alert: ClusterKitGroupWithoutWorker
         expr: >-
@@ -60,8 +60,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} partitions of the group {{ $labels.group }} have no worker, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitgroupwithoutworker
+          summary: '{{ $value }} partitions of the group {{ $labels.group }} have no worker, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitgroupwithoutworker
 
       - alert: ClusterKitDiskFull
         expr: clusterkit_store_full == 1
@@ -69,15 +69,15 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The disk of {{ $labels.instance }} is full'
-          runbook: docs/monitoring.md#clusterkitdiskfull
+          runbook: docs/operate/monitoring.md#clusterkitdiskfull
 
       - alert: ClusterKitCertificateEnded
         expr: clusterkit_certificate_seconds_left <= 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The {{ $labels.kind }} of the {{ $labels.port }} port of {{ $labels.instance }} has ended'
-          runbook: docs/monitoring.md#clusterkitcertificateended
+          summary: 'The {{ $labels.kind }} of the {{ $labels.port }} port of {{ $labels.instance }} has expired'
+          runbook: docs/operate/monitoring.md#clusterkitcertificateended
 
       # These can wait for the working day.
       - alert: ClusterKitNodeDown
@@ -85,8 +85,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} does not answer'
-          runbook: docs/monitoring.md#clusterkitnodedown
+          summary: '{{ $labels.instance }} is unreachable'
+          runbook: docs/operate/monitoring.md#clusterkitnodedown
 
       - alert: ClusterKitNodeNotReady
         expr: >-
@@ -97,7 +97,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} serves no clients'
-          runbook: docs/monitoring.md#clusterkitnodenotready
+          runbook: docs/operate/monitoring.md#clusterkitnodenotready
 
       - alert: ClusterKitNodeRestarts
         expr: resets(clusterkit_uptime_seconds[30m]) > 2
@@ -105,23 +105,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has restarted {{ $value }} times in 30 minutes'
-          runbook: docs/monitoring.md#clusterkitnoderestarts
+          runbook: docs/operate/monitoring.md#clusterkitnoderestarts
 
       - alert: ClusterKitLeaderChanges
         expr: changes(clusterkit_term[15m]) > 3 and clusterkit_is_leader == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} elections in 15 minutes; {{ $labels.instance }} leads now'
-          runbook: docs/monitoring.md#clusterkitleaderchanges
+          summary: '{{ $value }} elections in 15 minutes; {{ $labels.instance }} is now the leader'
+          runbook: docs/operate/monitoring.md#clusterkitleaderchanges
 
       - alert: ClusterKitCopiesMissing
         expr: clusterkit_partitions_under_replicated > 0 and clusterkit_is_leader == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} partitions have too few live owners, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitcopiesmissing
+          summary: '{{ $value }} partitions have too few live owners, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitcopiesmissing
 
       - alert: ClusterKitCopyStuck
         expr: >-
@@ -130,24 +130,24 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} partitions wait for an owner to copy them, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitcopystuck
+          summary: '{{ $value }} partitions wait for an owner to copy them, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitcopystuck
 
       - alert: ClusterKitStoreFailed
         expr: clusterkit_stores_failed > 0 and clusterkit_is_leader == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} stores of applications have failed, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitstorefailed
+          summary: '{{ $value }} application stores have failed, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitstorefailed
 
       - alert: ClusterKitDataMissing
         expr: clusterkit_partitions_unproven > 0 and clusterkit_is_leader == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'Owners of {{ $value }} partitions may lack data, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitdatamissing
+          summary: 'Owners of {{ $value }} partitions may lack data, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitdatamissing
 
       - alert: ClusterKitDiskAlmostFull
         expr: clusterkit_disk_free_bytes / clusterkit_disk_size_bytes < 0.1
@@ -155,7 +155,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left'
-          runbook: docs/monitoring.md#clusterkitdiskalmostfull
+          runbook: docs/operate/monitoring.md#clusterkitdiskalmostfull
 
       - alert: ClusterKitEngineWarning
         expr: clusterkit_engine_problem == 1 and ignoring (problem) clusterkit_engine_up == 1
@@ -166,7 +166,7 @@ groups:
           remedy: >-
             {{ if eq $labels.problem "nearly_full" }}Compact and defragment {{ $labels.engine }}, or raise its quota.
             {{- else }}Run clusterkit check.{{ end }}
-          runbook: docs/monitoring.md#clusterkitenginewarning
+          runbook: docs/operate/monitoring.md#clusterkitenginewarning
 
       - alert: ClusterKitDiskSlow
         expr: >-
@@ -174,8 +174,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'One in 100 commits on {{ $labels.instance }} takes longer than {{ $value | humanizeDuration }}'
-          runbook: docs/monitoring.md#clusterkitdiskslow
+          summary: 'The p99 commit latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}'
+          runbook: docs/operate/monitoring.md#clusterkitdiskslow
 
       - alert: ClusterKitLogGrows
         expr: clusterkit_log_entries > 100000 unless clusterkit_log_entries < clusterkit_value_bytes / 671  # so many for each 64 MiB
@@ -183,23 +183,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has {{ $value }} log entries since its last snapshot'
-          runbook: docs/monitoring.md#clusterkitloggrows
+          runbook: docs/operate/monitoring.md#clusterkitloggrows
 
       - alert: ClusterKitQuotaAlmostUsed
         expr: clusterkit_value_bytes / clusterkit_value_quota_bytes > 0.8 and clusterkit_is_leader == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'The replicated values take {{ $value | humanizePercentage }} of their quota, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitquotaalmostused
+          summary: 'The key-value store uses {{ $value | humanizePercentage }} of its quota, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitquotaalmostused
 
       - alert: ClusterKitOtherQuotaAlmostUsed
         expr: clusterkit_quota_used_bytes / clusterkit_quota_bytes > 0.8 and ignoring (of) clusterkit_is_leader == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'The {{ $labels.of }} take {{ $value | humanizePercentage }} of their quota, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitotherquotaalmostused
+          summary: 'The {{ $labels.of }} take {{ $value | humanizePercentage }} of their quota, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitotherquotaalmostused
 
       - alert: ClusterKitSinkBehind
         expr: >-
@@ -209,7 +209,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} events wait for the sink {{ $labels.sink }} of {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitsinkbehind
+          runbook: docs/operate/monitoring.md#clusterkitsinkbehind
 
       - alert: ClusterKitSinkDown
         expr: clusterkit_sink_down == 1
@@ -217,15 +217,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The sink {{ $labels.sink }} of {{ $labels.instance }} is down'
-          runbook: docs/monitoring.md#clusterkitsinkdown
+          runbook: docs/operate/monitoring.md#clusterkitsinkdown
 
       - alert: ClusterKitEventsGivenUp
         expr: increase(clusterkit_sink_dead_letters_total[1h]) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The sink {{ $labels.sink }} of {{ $labels.instance }} has given up events'
-          runbook: docs/monitoring.md#clusterkiteventsgivenup
+          summary: 'The sink {{ $labels.sink }} of {{ $labels.instance }} has dead-lettered or dropped events'
+          runbook: docs/operate/monitoring.md#clusterkiteventsgivenup
 
       - alert: ClusterKitConnectionsRefused
         expr: increase(clusterkit_http_refused_connections_total[5m]) > 0
@@ -233,24 +233,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} refuses connections'
-          runbook: docs/monitoring.md#clusterkitconnectionsrefused
+          runbook: docs/operate/monitoring.md#clusterkitconnectionsrefused
 
-      # The last fifth of its life, and at most 30 days. This one and the next go on firing after the end.
+      # Fires in the last 20 % of the validity period, at most 30 days. This alert and the next keep firing after expiry.
       - alert: ClusterKitCertificateEnds
         expr: clusterkit_certificate_seconds_left < clamp_max(clusterkit_certificate_lifetime_seconds / 5, 30 * 86400)
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The {{ $labels.kind }} of the {{ $labels.port }} port of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}'
-          runbook: docs/monitoring.md#clusterkitcertificateends
+          summary: 'The {{ $labels.kind }} of the {{ $labels.port }} port of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
+          runbook: docs/operate/monitoring.md#clusterkitcertificateends
 
       - alert: ClusterKitAdminTokenEnds
         expr: clusterkit_admin_token_seconds_left < 14 * 86400 and clusterkit_is_leader == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The last token with the rule admin=write ends in {{ $value | humanizeDuration }}, says the leader {{ $labels.instance }}'
-          runbook: docs/monitoring.md#clusterkitadmintokenends
+          summary: 'The last token with the permission admin=write expires in {{ $value | humanizeDuration }}, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitadmintokenends
 
       - alert: ClusterKitClockWrong
         expr: abs(clusterkit_clock_seconds - timestamp(clusterkit_clock_seconds)) > 10
@@ -258,4 +258,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off'
-          runbook: docs/monitoring.md#clusterkitclockwrong
+          runbook: docs/operate/monitoring.md#clusterkitclockwrong

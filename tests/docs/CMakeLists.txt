@@ -44,6 +44,12 @@ add_test(NAME docs_plugin_keys
   COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/plugin_keys.py ${CMAKE_BINARY_DIR}/bin/clusterkitd)
 set_tests_properties(docs_structure docs_plugin_keys PROPERTIES LABELS unit TIMEOUT 120)
 
+# What users read: its terms, and the pages that it names.
+foreach(name terms named_pages)
+  add_test(NAME docs_${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+  set_tests_properties(docs_${name} PROPERTIES LABELS unit TIMEOUT 120)
+endforeach()
+
 # The commands of README.md and docs/.
 add_test(NAME docs_pages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_pages ${CMAKE_BINARY_DIR}/bin)
 set_tests_properties(docs_pages PROPERTIES LABELS e2e TIMEOUT 480 SKIP_RETURN_CODE 77)

@@ -10,8 +10,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, job: clusterkit}
             exp_annotations:
-              summary: bad does not answer, and no other node either
-              runbook: docs/monitoring.md#clusterkitallnodesdown
+              summary: bad and all other nodes are unreachable
+              runbook: docs/operate/monitoring.md#clusterkitallnodesdown
 
   - interval: 1m
     input_series:
@@ -24,7 +24,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: bad knows no leader
-              runbook: docs/monitoring.md#clusterkitnoleader
+              runbook: docs/operate/monitoring.md#clusterkitnoleader
 
   - interval: 1m
     input_series:
@@ -36,8 +36,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
-              summary: bad leads, and its writes are not committed
-              runbook: docs/monitoring.md#clusterkitwriteswait
+              summary: bad is the leader, but its writes are not committed
+              runbook: docs/operate/monitoring.md#clusterkitwriteswait
 
   - interval: 1m
     input_series:
@@ -57,8 +57,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, group: mail}
             exp_annotations:
-              summary: 3 partitions of the group mail have no worker, says the leader bad
-              runbook: docs/monitoring.md#clusterkitgroupwithoutworker
+              summary: 3 partitions of the group mail have no worker, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitgroupwithoutworker
 
   - interval: 1m
     input_series:
@@ -72,8 +72,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
-              summary: 7 partitions have no live owner, says the leader bad
-              runbook: docs/monitoring.md#clusterkitpartitionsoffline
+              summary: 7 partitions have no live owner, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitpartitionsoffline
 
   - interval: 1m
     input_series:
@@ -86,7 +86,7 @@ tests:
           - exp_labels: {severity: critical, instance: bad}
             exp_annotations:
               summary: The disk of bad is full
-              runbook: docs/monitoring.md#clusterkitdiskfull
+              runbook: docs/operate/monitoring.md#clusterkitdiskfull
 
   - interval: 1m
     input_series:
@@ -98,8 +98,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, job: clusterkit}
             exp_annotations:
-              summary: bad does not answer
-              runbook: docs/monitoring.md#clusterkitnodedown
+              summary: bad is unreachable
+              runbook: docs/operate/monitoring.md#clusterkitnodedown
       - {alertname: ClusterKitAllNodesDown, eval_time: 5m}
 
   - interval: 1m
@@ -119,7 +119,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: bad serves no clients
-              runbook: docs/monitoring.md#clusterkitnodenotready
+              runbook: docs/operate/monitoring.md#clusterkitnodenotready
 
   - interval: 1m
     input_series:
@@ -132,7 +132,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: bad has restarted 3 times in 30 minutes
-              runbook: docs/monitoring.md#clusterkitnoderestarts
+              runbook: docs/operate/monitoring.md#clusterkitnoderestarts
 
   - interval: 1m
     input_series:
@@ -146,8 +146,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: 10 elections in 15 minutes; bad leads now
-              runbook: docs/monitoring.md#clusterkitleaderchanges
+              summary: 10 elections in 15 minutes; bad is now the leader
+              runbook: docs/operate/monitoring.md#clusterkitleaderchanges
 
   - interval: 1m
     input_series:
@@ -161,8 +161,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: 7 partitions have too few live owners, says the leader bad
-              runbook: docs/monitoring.md#clusterkitcopiesmissing
+              summary: 7 partitions have too few live owners, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitcopiesmissing
 
   - interval: 1m
     input_series:
@@ -176,8 +176,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: 7 partitions wait for an owner to copy them, says the leader bad
-              runbook: docs/monitoring.md#clusterkitcopystuck
+              summary: 7 partitions wait for an owner to copy them, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitcopystuck
 
   - interval: 1m
     input_series:
@@ -191,8 +191,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: 2 stores of applications have failed, says the leader bad
-              runbook: docs/monitoring.md#clusterkitstorefailed
+              summary: 2 application stores have failed, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitstorefailed
 
   - interval: 1m
     input_series:
@@ -206,8 +206,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: Owners of 7 partitions may lack data, says the leader bad
-              runbook: docs/monitoring.md#clusterkitdatamissing
+              summary: Owners of 7 partitions may lack data, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitdatamissing
 
   - interval: 1m
     input_series:
@@ -222,7 +222,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: The disk of bad has 5% left
-              runbook: docs/monitoring.md#clusterkitdiskalmostfull
+              runbook: docs/operate/monitoring.md#clusterkitdiskalmostfull
 
   - interval: 1m
     input_series:
@@ -238,8 +238,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: One in 100 commits on bad takes longer than 248.5ms
-              runbook: docs/monitoring.md#clusterkitdiskslow
+              summary: The p99 commit latency on bad is 248.5ms
+              runbook: docs/operate/monitoring.md#clusterkitdiskslow
 
   - interval: 1m
     input_series:
@@ -254,7 +254,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: bad has 200000 log entries since its last snapshot
-              runbook: docs/monitoring.md#clusterkitloggrows
+              runbook: docs/operate/monitoring.md#clusterkitloggrows
 
   - interval: 1m
     input_series:
@@ -270,8 +270,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: The replicated values take 90% of their quota, says the leader bad
-              runbook: docs/monitoring.md#clusterkitquotaalmostused
+              summary: The key-value store uses 90% of its quota, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitquotaalmostused
 
   - interval: 1m
     input_series:
@@ -289,8 +289,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, of: services}
             exp_annotations:
-              summary: The services take 90% of their quota, says the leader bad
-              runbook: docs/monitoring.md#clusterkitotherquotaalmostused
+              summary: The services take 90% of their quota, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitotherquotaalmostused
 
   - interval: 1m
     input_series:
@@ -305,7 +305,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad, sink: audit}
             exp_annotations:
               summary: 3 events wait for the sink audit of bad
-              runbook: docs/monitoring.md#clusterkitsinkbehind
+              runbook: docs/operate/monitoring.md#clusterkitsinkbehind
 
   - interval: 1m
     input_series:
@@ -318,7 +318,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad, sink: audit}
             exp_annotations:
               summary: The sink audit of bad is down
-              runbook: docs/monitoring.md#clusterkitsinkdown
+              runbook: docs/operate/monitoring.md#clusterkitsinkdown
 
   - interval: 1m
     input_series:
@@ -330,8 +330,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, sink: audit}
             exp_annotations:
-              summary: The sink audit of bad has given up events
-              runbook: docs/monitoring.md#clusterkiteventsgivenup
+              summary: The sink audit of bad has dead-lettered or dropped events
+              runbook: docs/operate/monitoring.md#clusterkiteventsgivenup
 
   - interval: 1m
     input_series:
@@ -344,7 +344,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: bad refuses connections
-              runbook: docs/monitoring.md#clusterkitconnectionsrefused
+              runbook: docs/operate/monitoring.md#clusterkitconnectionsrefused
 
   - interval: 1m
     input_series:
@@ -357,7 +357,7 @@ tests:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
               summary: The clock of bad is 1m 0s off
-              runbook: docs/monitoring.md#clusterkitclockwrong
+              runbook: docs/operate/monitoring.md#clusterkitclockwrong
 
   # Here each bad node is named after its problem, and "warned" has one that lets it write.
   - interval: 1m
@@ -388,43 +388,43 @@ tests:
           - exp_labels: {severity: critical, instance: unreachable, engine: etcd, problem: unreachable}
             exp_annotations:
               summary: 'unreachable cannot write to etcd: unreachable'
-              remedy: Start etcd, or mend the network and consensus.endpoints.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              remedy: Start etcd, or fix the network and consensus.endpoints.
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: no_quorum, engine: etcd, problem: no_quorum}
             exp_annotations:
               summary: 'no_quorum cannot write to etcd: no_quorum'
               remedy: Start the members of etcd that are down.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: denied, engine: etcd, problem: denied}
             exp_annotations:
               summary: 'denied cannot write to etcd: denied'
-              remedy: Mend the password, the certificate or the permissions in etcd.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              remedy: Fix the password, the certificate or the permissions in etcd.
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: full, engine: etcd, problem: full}
             exp_annotations:
               summary: 'full cannot write to etcd: full'
               remedy: Compact and defragment etcd, then disarm its alarm.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: rewound, engine: etcd, problem: rewound}
             exp_annotations:
               summary: 'rewound cannot write to etcd: rewound'
-              remedy: Stop all nodes, and run clusterkit recover on the newest data folder.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              remedy: Stop all nodes, and run clusterkit recover on the newest data directory.
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: foreign, engine: etcd, problem: foreign}
             exp_annotations:
               summary: 'foreign cannot write to etcd: foreign'
               remedy: Give each cluster its own consensus.prefix.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: duplicate, engine: etcd, problem: duplicate}
             exp_annotations:
               summary: 'duplicate cannot write to etcd: duplicate'
-              remedy: Stop the node, empty its data folder, and let it join again.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              remedy: Stop the node, empty its data directory, and let it join again.
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: other, engine: etcd, problem: other}
             exp_annotations:
               summary: 'other cannot write to etcd: other'
               remedy: Run clusterkit check.
-              runbook: docs/monitoring.md#clusterkitenginestopswrites
+              runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
       - alertname: ClusterKitEngineWarning
         eval_time: 10m
         exp_alerts:
@@ -432,7 +432,7 @@ tests:
             exp_annotations:
               summary: 'warned warns of etcd: nearly_full'
               remedy: Compact and defragment etcd, or raise its quota.
-              runbook: docs/monitoring.md#clusterkitenginewarning
+              runbook: docs/operate/monitoring.md#clusterkitenginewarning
 
   - interval: 1m
     input_series:
@@ -457,26 +457,26 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: year, port: http, kind: certificate}
             exp_annotations:
-              summary: The certificate of the http port of year ends in 29d 0h 0m 0s
-              runbook: docs/monitoring.md#clusterkitcertificateends
+              summary: The certificate of the http port of year expires in 29d 0h 0m 0s
+              runbook: docs/operate/monitoring.md#clusterkitcertificateends
           - exp_labels: {severity: warning, instance: day, port: http, kind: authority}
             exp_annotations:
-              summary: The authority of the http port of day ends in 4h 0m 0s
-              runbook: docs/monitoring.md#clusterkitcertificateends
+              summary: The authority of the http port of day expires in 4h 0m 0s
+              runbook: docs/operate/monitoring.md#clusterkitcertificateends
       - alertname: ClusterKitCertificateEnded
         eval_time: 3m
         exp_alerts:
           - exp_labels: {severity: critical, instance: over, port: transport, kind: certificate}
             exp_annotations:
-              summary: The certificate of the transport port of over has ended
-              runbook: docs/monitoring.md#clusterkitcertificateended
+              summary: The certificate of the transport port of over has expired
+              runbook: docs/operate/monitoring.md#clusterkitcertificateended
       - alertname: ClusterKitAdminTokenEnds
         eval_time: 3m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: The last token with the rule admin=write ends in 1d 0h 0m 0s, says the leader bad
-              runbook: docs/monitoring.md#clusterkitadmintokenends
+              summary: The last token with the permission admin=write expires in 1d 0h 0m 0s, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitadmintokenends
 
   # What follows from a problem of the engine is no alert of its own.
   - interval: 1m

@@ -56,7 +56,7 @@ class LockTest(Story):
             self.assertEqual(node.asked[-1].query, {"cas": "3", "lock": "a/job", "lock_index": "52"})
 
     def test_names_a_ttl_that_is_no_number(self) -> None:
-        with self.assertRaisesRegex(TypeError, "ttl '15s': allowed is a number of seconds"):
+        with self.assertRaisesRegex(TypeError, "ttl '15s': expected a number of seconds"):
             self.client(self.node(Cluster()).address).lock("job", ttl="15s")
 
     def test_waits_for_the_event_of_its_release(self) -> None:

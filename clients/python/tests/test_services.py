@@ -21,7 +21,7 @@ class ServicesTest(Story):
     def test_names_a_status_that_there_is_not(self) -> None:
         node = self.node(lambda asked: Reply({}))
         with clusterkit.Services(node.address) as services:
-            with self.assertRaisesRegex(ValueError, "status 'ok': allowed are 'passing'"):
+            with self.assertRaisesRegex(ValueError, "status 'ok': expected 'passing'"):
                 services.report("job", "ok")
         self.assertEqual(node.asked, [])
 

@@ -226,7 +226,7 @@ class WorkerTest(Story):
         for wrong in ({"ttl": 0.5}, {"ttl": math.nan}, {"stop_time": 201}, {"stop_time": -1}, {"id": ""}):
             with self.subTest(wrong), self.assertRaises(ValueError):
                 self.worker(self.nobody(), **wrong)
-        with self.assertRaisesRegex(TypeError, "ttl '10s': allowed is a number of seconds"):
+        with self.assertRaisesRegex(TypeError, "ttl '10s': expected a number of seconds"):
             self.worker(self.nobody(), ttl="10s")
 
 

@@ -80,7 +80,7 @@ func (s *store) serveClient(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodPut:
 		s.put(w, r, partition, key)
 	default:
-		http.Error(w, "allowed are GET and PUT", http.StatusMethodNotAllowed)
+		http.Error(w, "expected GET or PUT", http.StatusMethodNotAllowed)
 	}
 }
 

@@ -32,7 +32,7 @@ class Access:
         if (certificate is None) != (key is None):
             raise ValueError("a certificate and its key belong together")
         if context is not None and (authorities or certificate):
-            raise ValueError("a context has its own authorities and certificate: load them there")
+            raise ValueError("a context has its own CAs and certificate: load them there")
         self._token = None if token is None else _checked_token(token.strip(), "the token")
         self._token_file = token_file
         self._authorities, self._certificate, self._key = authorities, certificate, key

@@ -37,7 +37,7 @@ def checked_address(text: str) -> Address:
     if mark := re.search("[?#]", text):
         raise _refusal(text[: mark.end()] + "...", f": it has a {'query' if mark[0] == '?' else 'fragment'}")
     if not text.isprintable() or " " in text or not path.isascii():
-        raise _refusal(text, ": it has a blank, or a character that is not printable ASCII")
+        raise _refusal(text, ": it has a space, or a character that is not printable ASCII")
     if scheme and scheme not in _PORTS:
         raise _refusal(text, ": its scheme is neither http nor https")
     if server is None:
@@ -82,4 +82,4 @@ def _is_ipv6(host: str) -> bool:
 
 
 def _refusal(text: str, why: str) -> ValueError:
-    return ValueError(f"{text!r} is no address{why}: expected HOST:PORT or https://HOST/PATH")
+    return ValueError(f"{text!r} is not an address{why}: expected HOST:PORT or https://HOST/PATH")

@@ -41,7 +41,7 @@ class LockPlans:
         if not key:
             raise ValueError("a lock needs a key")
         if not isinstance(ttl, int | float):
-            raise TypeError(f"ttl {ttl!r}: allowed is a number of seconds")
+            raise TypeError(f"ttl {ttl!r}: expected a number of seconds")
         self.index = 0  # the fencing number: rises with each acquisition
         self._nodes, self._key, self._ttl, self._name, self._on_lost = nodes, key, ttl, name, on_lost
         self._last_session: Session | None = None

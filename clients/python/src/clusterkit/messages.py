@@ -15,9 +15,9 @@ JSON: Mapping[str, str] = MappingProxyType({"Content-Type": "application/json"})
 
 def duration_text(name: str, seconds: float) -> str:
     if not isinstance(seconds, int | float):
-        raise TypeError(f"{name} {seconds!r}: allowed is a number of seconds")
+        raise TypeError(f"{name} {seconds!r}: expected a number of seconds")
     if not 0 <= seconds < math.inf:
-        raise ValueError(f"{name} {seconds!r}: allowed is a number of seconds, 0 or more")
+        raise ValueError(f"{name} {seconds!r}: expected a number of seconds, 0 or more")
     return f"{round(seconds * 1000)}ms"
 
 

@@ -64,7 +64,7 @@ def refusal_of(answer: Answer, changes: bool) -> Refused:
 def not_from_a_node(answer: Answer, changes: bool) -> Refused:
     """Another address may lead to one."""
     outcome = Outcome.UNKNOWN if changes else Outcome.NONE_ASKED
-    message = f"this is not how a node answers: status {answer.status}"
+    message = f"this is not how a node responds: status {answer.status}"
     return Refused(502, ClusterKitError("unexpected_answer", message, outcome))
 
 
@@ -94,7 +94,7 @@ class Failures:
         return Outcome.UNKNOWN if self._maybe_applied else Outcome.NOT_APPLIED
 
     def time_is_over(self) -> ClusterKitError:
-        error = self._refusal or Unreachable("no address answered: " + "; ".join(self._silence))
+        error = self._refusal or Unreachable("no address responded: " + "; ".join(self._silence))
         error.outcome, error.is_outage = self.outcome(), True
         return error
 

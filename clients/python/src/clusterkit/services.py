@@ -62,7 +62,7 @@ class ServicePlans:
 
     def report(self, name: str, status: Status, note: str, id: str | None) -> Plan[object]:
         if status not in _REPORTS:
-            raise ValueError(f"status {status!r}: allowed are 'passing', 'warning' and 'critical'")
+            raise ValueError(f"status {status!r}: expected 'passing', 'warning' or 'critical'")
         query = urlencode({"note": note})
         return self._home.change("POST", f"{_target(name, id)}/{_REPORTS[status]}?{query}")
 

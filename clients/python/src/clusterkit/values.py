@@ -46,7 +46,7 @@ class Values:
 
     def delete_prefix(self, prefix: str) -> Plan[int]:
         if not isinstance(prefix, str):
-            raise TypeError(f"prefix {prefix!r}: allowed is a text")
+            raise TypeError(f"prefix {prefix!r}: expected a text")
         answer = yield from self._nodes.change("DELETE", "/v1/kv?" + urlencode({"prefix": prefix}))
         return int(answer.json()["deleted"])
 

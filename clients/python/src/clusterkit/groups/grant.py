@@ -64,7 +64,7 @@ class GrantWith(ABC, Generic[F]):
     def load(self, load: float | None) -> None:
         self._process.require("the worker of this grant")
         if load is not None and not 0 <= load <= HIGHEST_LOAD:  # a refused renewal would cost the lease
-            raise ValueError(f"load {load!r}: allowed is a number from 0 to 1e18")
+            raise ValueError(f"load {load!r}: expected a number from 0 to 1e18")
         self._load = None if load is None else float(load)
 
     def fence(self) -> dict[str, str]:

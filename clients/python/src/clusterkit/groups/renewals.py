@@ -101,14 +101,14 @@ class Renewals(ABC, Generic[G]):
         """After the wait for `decided`. Raises what join() raises."""
         is_decided = self.decided.is_set()
         if not is_decided and not self.was_answered:
-            raise self.problem or Unreachable("no address answered")
+            raise self.problem or Unreachable("no address responded")
         self.reports = True
         if self.failure is not None:
             raise self.failure
         if is_closed:
             raise Closed()
         if not is_decided and (problem := self.problem) is not None:
-            message = f"it has not joined yet, and goes on asking: {problem}"
+            message = f"it has not joined yet, and keeps trying: {problem}"
             self.callbacks.report(ClusterKitError(problem.code, message))
 
     def _advance(self) -> bool:

@@ -42,7 +42,7 @@ class Run:
         group_path(self.group)
         duration_text("ttl", self.ttl)
         if not 1 <= self.ttl <= 24 * 3600:
-            raise ValueError(f"ttl {self.ttl!r}: allowed are 1 to 86400 seconds")
+            raise ValueError(f"ttl {self.ttl!r}: expected 1 to 86400 seconds")
         if not self.id:
             raise ValueError("the id of a worker cannot be empty")
 
@@ -50,7 +50,7 @@ class Run:
         stop_time = self.ttl / 5 if stop_time is None else stop_time
         duration_text("stop_time", stop_time)
         if stop_time > self.ttl / 3:
-            raise ValueError(f"stop_time {stop_time!r}: allowed is 0 to a third of ttl, {self.ttl / 3:g}")
+            raise ValueError(f"stop_time {stop_time!r}: expected 0 to a third of ttl, {self.ttl / 3:g}")
         return stop_time
 
     @property

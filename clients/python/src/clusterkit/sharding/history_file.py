@@ -24,7 +24,7 @@ class HistoryFile:
     def exists(self) -> bool:
         """Also raises when the file is something else, or could not be written later."""
         if not os.access(self._path.parent, os.W_OK | os.X_OK):
-            raise self._refusal("its folder does not exist, or cannot be written")
+            raise self._refusal("its directory does not exist, or cannot be written")
         with self._doing("read"):
             if not self._path.exists():
                 return False

@@ -66,7 +66,7 @@ class InSyncWatch:
         if await self._ports.report(OwnerSync(node, in_sync=False)):
             self.answered(node)
             self._owners[node].backoff.failed()
-            _log.warning("the store of node %s is out of sync: writes go on without it", node)
+            _log.warning("the store of node %s is out of sync: writes continue without it", node)
 
     async def _probe(self, node: str, request: StoreRequest) -> None:
         reply = await self._ports.send(node, request)

@@ -189,7 +189,7 @@ class Registration:
             if mark.has_data and not _same_cluster(mark.cluster, self._shards.map.cluster):
                 return (
                     f"the store has the data of another cluster ({mark.cluster:016x}): if this cluster is to "
-                    "go on with that data, upgrade it, start the store again and run 'clusterkit adopt'; "
+                    "continue with that data, upgrade it, start the store again and run 'clusterkit adopt'; "
                     "otherwise empty the store"
                 )
         return None

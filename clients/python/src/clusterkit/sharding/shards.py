@@ -137,5 +137,5 @@ class Shards:
         if now.primary:
             return Result(End.NOT_PRIMARY, now.primary)
         waits = f"waits for the store of {', '.join(now.waits_for)}"
-        lacks = "has no whole owner: see 'clusterkit check'"
+        lacks = "has no in-sync owner: see 'clusterkit check'"
         return Result(End.NOT_PRIMARY, reason=f"partition-{partition} {waits if now.waits_for else lacks}")

@@ -234,7 +234,7 @@ class ShardedStore:
         if result.end == End.NOT_PRIMARY:
             raise NotPrimary(self._home.nodes.get(result.primary or ""), result.reason)
         if result.end == End.UNKNOWN:
-            message = result.reason or "an owner did not answer in time, or others own the key now"
+            message = result.reason or "an owner did not respond in time, or others own the key now"
             raise ClusterKitError("timeout", message, unfinished)
         if result.end == End.REFUSED:
             raise ClusterKitError("invalid", result.reason, Outcome.NOT_APPLIED)
