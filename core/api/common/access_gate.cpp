@@ -81,7 +81,7 @@ AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState&
   if (rights == nullptr) return caller;
   if (rights->expired(std::chrono::system_clock::now()))
     refuse(ErrorCode::unauthorized,
-           "the permissions of " + caller.name + " ended at " + rfc3339Seconds(rights->expiresAt));
+           "the permissions of " + caller.name + " expired at " + rfc3339Seconds(rights->expiresAt));
   caller.rules = &rights->rules;
   return caller;
 }
@@ -108,7 +108,7 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
              : "this token is not known here; it may have been revoked or replaced");
   if (operates) return {"the operator", &everyRule()};
   if (token->expired(std::chrono::system_clock::now()))
-    fail("token " + inQuotes(shown.name) + " ended at " + rfc3339Seconds(token->expiresAt));
+    fail("token " + inQuotes(shown.name) + " expired at " + rfc3339Seconds(token->expiresAt));
   return {"token " + inQuotes(shown.name), &token->rules};
 }
 

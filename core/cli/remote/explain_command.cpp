@@ -130,7 +130,7 @@ std::string momentIn(const Arguments& arguments, const std::string& text) {
   if (const auto time = lastTimeOfDay(text, now)) return rfc3339(*time);
   if (text.find('-') != 4)
     arguments.refuse("--at " + inQuotes(text) +
-                     ": expected a time of day (12:03), an age (10m), and 2026-01-31T12:03:00Z");
+                     ": expected a time of day (12:03), an age (10m), or 2026-01-31T12:03:00Z");
   return text;
 }
 

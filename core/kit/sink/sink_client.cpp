@@ -86,7 +86,7 @@ TestEvent::Plan SinkClient::nextEvent() {
 // The receiver is asked here, before the sink's thread can go on.
 void SinkClient::answer(Delivery& delivery, Reply reply, const std::string& text) {
   const std::string event = "event " + std::to_string(delivery.seq);
-  if (delivery.answered.exchange(true)) fail("the sink returned " + event + " twice");
+  if (delivery.answered.exchange(true)) fail("the sink completed " + event + " twice");
   delivery.event.revoke();
   if (reply == Reply::Done && delivery.isUsual && receiver_.used() &&
       receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) == std::string::npos)

@@ -211,7 +211,7 @@ TEST_F(RouteRules, KeepOutWrongAndExpiredTokensAlsoWhileAccessIsOpen) {
       EXPECT_THAT(answer(*route, credentials("good", "wrong")),
                   StartsWith("401 this token is not known here"))
           << nameOf(*route);
-      EXPECT_EQ(answer(*route, credentials("old")), "401 token 'old' ended at 2023-11-14T22:13:21Z")
+      EXPECT_EQ(answer(*route, credentials("old")), "401 token 'old' expired at 2023-11-14T22:13:21Z")
           << nameOf(*route);
       EXPECT_EQ(answer(*route, credentials("good")), "let in") << nameOf(*route);
     }
