@@ -257,9 +257,9 @@ Subject sinksOf(const ClusterAnswer& cluster) {
                                    ": see docs/develop/hooks.md, before it misses events");
     }
   }
-  subject.summary =
-      sinks == 0 ? "none"
-                 : std::to_string(sinks) + ", " + std::to_string(subject.findings.size()) + " in trouble";
+  subject.summary = sinks == 0 ? "none"
+                               : std::to_string(sinks - subject.findings.size()) + " of " +
+                                     std::to_string(sinks) + " healthy";
   if (restarts != 0) subject.summary += ", " + count(restarts, "restart");
   if (unknown != 0) subject.summary += ", not known at " + count(unknown, "node");
   return subject;
@@ -286,7 +286,8 @@ std::string copiesSummaryOf(const ClusterAnswer& cluster) {
   if (wanted == 0) return {};
   const auto isUp = [&cluster](const std::string& id) {
     const NodeAnswer* node = findNode(cluster, id);
-    return node != nullptr && !isAway(*node);
+    // Without a leader nobody marks a dead node as down.
+    return node != nullptr && !isAway(*node) && (answers(*node) || !cluster.leader.empty());
   };
   std::uint64_t fewest = wanted, most = 0;
   for (const std::set<std::string>& owners : cluster.owners) {

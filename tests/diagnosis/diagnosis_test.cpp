@@ -142,7 +142,7 @@ TEST_F(Diagnosis, AClockThatIsWrongIsNamedAndASlowAnswerIsNone) {
 TEST_F(Diagnosis, SinksThatDoNotGetOnAreNamedWithTheirError) {
   node(1).sinks = {{"audit", "running", "", 3}, {"mail", "stuck", "status 500", 9}};
   node(2).sinks = {{"audit", "paused", "", 0}, {"mail", "running", "", 4000}};
-  EXPECT_EQ(of("sinks").summary, "4, 3 in trouble");
+  EXPECT_EQ(of("sinks").summary, "1 of 4 healthy");
   EXPECT_THAT(of("sinks").findings,
               ElementsAre(HasSubstr("sink mail of n1 is stuck (status 500)"),
                           HasSubstr("sink audit of n2 is paused: POST /v1/sinks/audit/resume"),
