@@ -235,7 +235,7 @@ Subject sinksOf(const ClusterAnswer& cluster) {
         subject.findings.push_back(
             name + " is failed (" + sink.lastError + "): POST " + control +
             "skip skips the event; or set isolation = process or fix the plugin, and POST " + control +
-            "reload (docs/hooks.md)");
+            "reload (docs/develop/hooks.md)");
       else if (sink.state == "restarting")
         subject.findings.push_back(name + " is restarting, " + count(sink.restarts, "time") + " so far (" +
                                    sink.lastError + "): see the node's log and docs/develop/hooks.md");
@@ -345,7 +345,7 @@ Subject quotasOf(const ClusterAnswer& cluster) {
         quota.of + " take " + roundSize(quota.usedBytes) + " of " + roundSize(quota.quotaBytes) +
         ", and writes beyond that are refused: remove unused entries" +
         (quota.setting.empty() ? "" : ", or raise " + quota.setting + " with clusterkit settings") +
-        " (docs/limits.md)");
+        " (docs/reference/limits.md)");
   }
   subject.summary = std::to_string(subject.findings.size()) + " almost used up";
   return subject;

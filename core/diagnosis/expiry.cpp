@@ -56,7 +56,7 @@ std::optional<Subject> expiryOf(const ClusterAnswer& cluster) {
   for (const auto& [key, shared] : all) {
     if (next == nullptr || shared.first.secondsLeft < next->first.secondsLeft) next = &shared;
     if (shared.first.soon)
-      subject.findings.push_back(shared.text() + ": " + shared.remedy() + " (docs/security.md)");
+      subject.findings.push_back(shared.text() + ": " + shared.remedy() + " (docs/operate/security.md)");
   }
   if (next == nullptr) return std::nullopt;
   subject.summary = next->text();

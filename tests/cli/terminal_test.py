@@ -121,7 +121,7 @@ class EveryCommand(Story):
         yield Step("rebalance plan", "nothing to move")
         yield Step("rebalance show", r"\d of \d partitions? moved")
         for action in ("pause", "resume", "cancel"):
-            yield Step("rebalance " + action, "no rebalance is in progress", 1)
+            yield Step("rebalance " + action, "no rebalance is under way", 1)
         yield Step("check", r"ok  nodes +2 of 2 respond", -1)
         yield Step("explain partition-1", "partition-1")
         yield Step("simulate --add n3", "n3")
