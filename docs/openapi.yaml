@@ -102,7 +102,9 @@ paths:
       tags: [health]
       operationId: getReadiness
       summary: Whether this node can serve, for load balancers
-      description: A port with TLS serves this without TLS, too.
+      description: >-
+        A node whose writes or linearizable reads have not completed for 5 s is not ready, and `message` says what they wait for. A port with TLS
+        serves this without TLS, too.
       responses:
         '200':
           description: This node can serve.
@@ -788,6 +790,7 @@ paths:
       description: >-
         A long poll, or a stream with `Accept: text/event-stream`. It names either `prefix` or `key`. In a stream each item is an event that is
         named as its `change`, with a cursor as its `id`. A stream may end with `event: end`; its `data` has `reason`.
+        At a stalled node, polls end with 503 and streams with the reason `no_leader`.
       parameters:
         - {name: prefix, in: query, description: All keys that begin with it, schema: {type: string, maxLength: 512}, example: greet}
         - {name: key, in: query, description: One key, schema: {type: string, minLength: 1, maxLength: 512}}
@@ -1212,6 +1215,7 @@ paths:
       description: >-
         A long poll, or a stream with `Accept: text/event-stream`. Without `since`, a poll returns immediately without events, with the cursor to
         begin from. A stream may end with `event: end`; its `data` has `reason`, and `resume_after` if it is known.
+        At a stalled node, polls that would wait end with 503 and streams with the reason `no_leader`.
       parameters:
         - name: since
           in: query
@@ -2319,6 +2323,8 @@ components:
               warnings: {$ref: '#/components/schemas/Sentences'}
               applied_index: {type: integer}
               lag: {type: integer, description: Log entries behind what this node knows to be committed}
+              stall: {type: string, description: What the node's requests wait for. Present only while it is stalled.}
+              disk_delay_ms: {type: integer, format: int64, description: Present only while the node's disk is slow or hangs}
               sinks_known: {type: boolean}
               sinks:
                 type: array
@@ -2426,6 +2432,7 @@ components:
           description: The time since `last_sync`. What the node shows of the others may be as old.
         uptime: {type: string, description: 'As in `1h2m3.5s`'}
         engine: {$ref: '#/components/schemas/Engine'}
+        serving: {$ref: '#/components/schemas/Serving'}
         cluster:
           type: object
           required: [status, healthy_nodes, total_nodes, unhealthy_node_ids, partitions_offline, partitions_under_replicated, reasons]
@@ -2438,6 +2445,24 @@ components:
             disks_per_write: {$ref: '#/components/schemas/Count', description: How many disks have a write when it is acknowledged}
             partitions_under_replicated: {$ref: '#/components/schemas/Count'}
             reasons: {type: array, items: {type: string}, description: Why the cluster is not healthy}
+    Serving:
+      type: object
+      description: Whether the writes and linearizable reads of this node complete, and what they wait for
+      required: [stalled]
+      properties:
+        stalled: {type: boolean, description: The node is not ready for this reason. It stays false while only writes wait for disk space.}
+        writes_wait: {type: boolean, description: This field and the next three are present only while requests do not complete.}
+        reads_wait: {type: boolean}
+        waits_for:
+          type: array
+          items:
+            type: object
+            required: [cause]
+            properties:
+              cause: {type: string, enum: [disk, full_disk, link, leader, engine, catch_up, node_loop, consensus]}
+              node: {type: string, description: The node with that disk or link. It is empty if its ID is not known.}
+        message: {type: string}
+        disk_delay_ms: {type: integer, format: int64, description: How long a write to this node's disk has taken. Present only while the disk is slow or hangs.}
     Engine:
       type: object
       description: Only where the consensus keeps its log in an outside engine, such as etcd. As this node sees it; what is unknown is left out.
@@ -3406,6 +3431,7 @@ components:
         learners: {$ref: '#/components/schemas/NodeIds'}
         members: {$ref: '#/components/schemas/NodeIds', description: 'Only where nodes do not vote; `voters` and `learners` are empty then'}
         engine: {$ref: '#/components/schemas/Engine'}
+        serving: {$ref: '#/components/schemas/Serving'}
         state_hash: {$ref: '#/components/schemas/Hex64', description: The same on every node that has applied the log up to the same index}
         state_hash_index: {$ref: '#/components/schemas/LogIndex'}
         cluster:

@@ -25,7 +25,7 @@ clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
 clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply LINK clusterkit_state replicated_proto)
 clusterkit_test(quota_test LABEL unit FOLDERS cluster/quota LINK clusterkit_controller scripted_cluster)
 clusterkit_test(groups_test LABEL unit FOLDERS groups LINK clusterkit_groups)
-clusterkit_test(replication_test LABEL unit FOLDERS cluster/replication LINK scripted_cluster)
+clusterkit_test(replication_test LABEL unit FOLDERS cluster/serving cluster/replication LINK scripted_cluster)
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)
 clusterkit_test(explain_test LABEL unit FOLDERS explain LINK clusterkit_explain)
 clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)

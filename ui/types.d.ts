@@ -45,6 +45,7 @@ interface Status {
   leader: { id: string } | null;
   cluster: { name: string };
   age_ms: number | null;
+  serving: { stalled: boolean; message?: string };
   time: string;
 }
 interface Member {
@@ -57,7 +58,10 @@ interface DrainCost { partitions_to_move: number; live_nodes: number; copies: nu
 
 interface Subject { subject: string; well: boolean; summary: string; findings: string[] }
 interface CheckedSink { name: string; state: string; lag: number; last_error: string }
-interface CheckedNode { id: string; answers: boolean; silence: string; problem: string; warnings: string[]; lag: number; sinks: CheckedSink[]; sinks_known: boolean }
+interface CheckedNode {
+  id: string; answers: boolean; silence: string; problem: string; warnings: string[]; lag: number; sinks: CheckedSink[]; sinks_known: boolean;
+  stall?: string; disk_delay_ms?: number;
+}
 interface Check { well: boolean; subjects: Subject[]; nodes: CheckedNode[]; age_ms: number }
 interface Calls { count: number; time_us: number }
 interface Sample { at: string; length_ms: number; entries: number; writes: Calls; reads: Calls; commits: Calls; apply_lag: number; sink_lag: number }

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "consul/writes.hpp"
 
@@ -29,8 +30,9 @@ class BlockingQuery final : public http::LongPoll {
     const LogIndex index = subject_.index(*state);
     // A client that knows more than this node began with another one, or before a recovery.
     const bool ahead = behind_ > state->appliedIndex;
-    if (index <= behind_ && !ahead) return std::nullopt;
-    return answerFrom(*state, index);
+    if (index > behind_ || ahead) return answerFrom(*state, index);
+    if (behind_ != LogIndex()) http::requireNotStalled(api_);
+    return std::nullopt;
   }
 
   http::Response giveUp() override {

@@ -48,6 +48,14 @@ std::optional<EngineAnswer> engineIn(const JsonBody& status) {
                       engine->number("quota_bytes").value_or(0)};
 }
 
+ServingAnswer servingIn(const JsonBody& status) {
+  const auto serving = status.object("serving");
+  if (!serving) return {};
+  const auto waits = serving->objects("waits_for");
+  return {serving->flag("stalled") == true, waits.empty() ? "" : textIn(waits.front(), "cause"),
+          textIn(*serving, "message"), milliseconds(serving->number("disk_delay_ms").value_or(0))};
+}
+
 void readStateHash(const JsonBody& status, NodeAnswer& node) {
   if (const std::uint64_t index = status.number("state_hash_index").value_or(0); index != 0)
     node.stateHashes[index] = textIn(status, "state_hash");
@@ -58,6 +66,7 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAns
   node.warnings = status.texts("warnings");
   node.appliedIndex = status.number("applied_index").value_or(0);
   node.engine = engineIn(status);
+  node.serving = servingIn(status);
   for (const JsonBody& one : status.objects("expiries"))
     node.expiries.push_back({textIn(one, "what"), textIn(one, "port"), textIn(one, "name"),
                              one.requiredNumber("seconds_left"), one.flag("soon") == true});
@@ -226,6 +235,9 @@ ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topolo
   askAll(cluster.nodes, [&connect](NodeAnswer& node) { askNode(node, connect); });
   askForCommonHash(cluster.nodes, connect);
   if (leaderAt >= cluster.nodes.size()) return cluster;
+  // The request for the leader's plan might only time out.
+  if (std::ranges::any_of(cluster.nodes, [](const NodeAnswer& node) { return node.serving.stalled; }))
+    return cluster;
   if (topology == Topology::OfLeader)
     askLeaderForEvenness(cluster.nodes[leaderAt], connect, cluster);
   else if (cluster.nodes[leaderAt].silence.empty())

@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "diagnosis/expiry.hpp"
+#include "diagnosis/stalls.hpp"
 
 namespace clusterkit::diagnosis {
 namespace {
@@ -83,6 +84,7 @@ Subject nodesOf(const ClusterAnswer& cluster) {
       if (!node.engine || warning != node.engine->message)
         subject.findings.push_back(node.id + ": " + warning);
   }
+  for (std::string& stall : stallFindings(cluster)) subject.findings.push_back(std::move(stall));
   if (auto split = splitOf(cluster)) subject.findings.push_back(*std::move(split));
   subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " respond";
   if (const std::size_t left = withStatus(cluster, "left"); left > 0)
@@ -176,7 +178,7 @@ Subject lagOf(const ClusterAnswer& cluster) {
 }
 
 Subject disksOf(const ClusterAnswer& cluster) {
-  Subject subject{"disks", "not known", {}};
+  Subject subject{"disks", "not known", slowDiskFindings(cluster)};
   std::optional<std::uint64_t> least;
   for (const NodeAnswer& node : cluster.nodes) {
     if (!node.disk) continue;

@@ -41,6 +41,13 @@ struct EngineAnswer {
   std::uint64_t disksPerWrite = 0, usedBytes = 0, quotaBytes = 0;  // 0: not known
 };
 
+// Whether the requests of a node complete, as it reports itself. Older versions do not report it.
+struct ServingAnswer {
+  bool stalled = false;
+  std::string cause = {}, message = {};   // the first thing that requests wait for, and the whole sentence
+  std::chrono::milliseconds diskDelay{};  // zero unless its disk is slow or hangs
+};
+
 // One node: as the cluster lists it, and what it says itself.
 struct NodeAnswer {
   std::string id, address;
@@ -58,6 +65,7 @@ struct NodeAnswer {
   std::string clusterId;
   std::map<std::uint64_t, std::string> stateHashes;  // by log index
   std::vector<ExpiryAnswer> expiries = {};
+  ServingAnswer serving = {};
 };
 
 struct QuotaAnswer {

@@ -25,6 +25,9 @@ void writeNodeAnswers(JsonText& json, const ClusterAnswer& cluster) {
     const bool answers = node.silence.empty();
     json.beginObject().field("id", node.id).field("address", node.address).field("status", node.status);
     json.flag("answers", answers).field("silence", node.silence).field("problem", node.problem);
+    if (node.serving.stalled) json.field("stall", node.serving.message);
+    if (const auto delay = node.serving.diskDelay.count(); delay > 0)
+      json.key("disk_delay_ms").integer(delay);
     json.key("warnings").beginArray();
     for (const std::string& warning : node.warnings) json.string(warning);
     json.endArray().field("applied_index", node.appliedIndex);

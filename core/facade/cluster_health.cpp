@@ -22,12 +22,6 @@ std::string ageText(const NodeView& node) {
   return "; what this node shows of the others is " + std::to_string(age->count() / 1000) + " s old";
 }
 
-std::string whyCommitsWait(const NodeView& node) {
-  if (node.engine && node.engine->quorumOutside)
-    return "writes wait: " + node.engine->name + " has not taken them; check its disks and the network";
-  return "writes wait: no majority of the voters has them on disk; check the others' disks";
-}
-
 std::string clockText(const std::string& whose, Duration ahead) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(std::chrono::abs(ahead)).count();
   return "the clock of " + whose + " is " + std::to_string(seconds) + " s " +
@@ -40,6 +34,11 @@ std::vector<std::string> newsOf(const ClusterState& state, const NodeView& node)
   const auto nameOf = [&state](MemberId member) { return "node " + std::string(state.nodeIdOf(member)); };
   for (const MemberId member : node.news.fullDisks)
     if (member != node.member) reasons.push_back("the disk of " + nameOf(member) + " is full");
+  for (const SlowDisk& disk : node.news.slowDisks)
+    if (disk.node != node.member) reasons.push_back(describeSlowDisk(nameOf(disk.node), disk.delay));
+  for (const MemberId member : node.news.stalledNodes)
+    if (member != node.member && !node.stall)
+      reasons.push_back(nameOf(member) + " does not complete requests");
   for (const HeldNode& held : node.news.heldBack)
     reasons.push_back(nameOf(held.node) + " gets no further partitions until " + rfc3339Seconds(held.until) +
                       ": it went down too often");
@@ -73,6 +72,32 @@ std::uint32_t livePrimariesOf(const ClusterState& state) {
   return count;
 }
 
+std::string stallText(const ClusterState& state, const Membership& membership, const NodeView& node) {
+  if (!node.stall) return "";
+  const auto nodeId = [&state](MemberId member) { return std::string(state.nodeIdOf(member)); };
+  return describeStall(*node.stall,
+                       {node.member, membership.leader, nodeId, node.engine ? node.engine->name : ""});
+}
+
+void writeServing(JsonText& json, const ClusterState& state, const Membership& membership,
+                  const NodeView& node) {
+  json.key("serving").beginObject().flag("stalled", node.isStalled());
+  if (node.stall) {
+    json.flag("writes_wait", node.stall->writes).flag("reads_wait", node.stall->reads);
+    json.key("waits_for").beginArray();
+    for (const Wait& wait : node.stall->waits) {
+      json.beginObject().field("cause", wordOf(wait.cause));
+      if (wait.node) json.field("node", state.nodeIdOf(wait.node));
+      json.endObject();
+    }
+    json.endArray().field("message", stallText(state, membership, node));
+  }
+  if (node.diskDelay > Duration())
+    json.key("disk_delay_ms")
+        .integer(std::chrono::duration_cast<std::chrono::milliseconds>(node.diskDelay).count());
+  json.endObject();
+}
+
 std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t livePrimaries,
                                        const Membership& membership, const NodeView& node) {
   if (!node.problem.empty()) return node.problem;
@@ -81,6 +106,7 @@ std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t 
   if (!membership.leader) return "no leader is known";
   if (node.storeFull && node.appliedIndex < node.commitIndex)
     return "the disk of this node is full; it receives no new writes";
+  if (node.isStalled()) return stallText(state, membership, node);
   if (!node.caughtUp) return "this node is catching up with the cluster";
   // Until then the state shows it as it was before it stopped, also as the primary of what others serve by now.
   const NodeRecord* record = state.findNode(node.member);
@@ -111,7 +137,10 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
   if (node.engineStopsWrites()) reasons.push_back(node.engine->text);
   reasons.insert(reasons.end(), node.warnings.begin(), node.warnings.end());
   if (node.storeFull) reasons.push_back("the disk of this node is full; writes wait for space");
-  if (node.commitsWait) reasons.push_back(whyCommitsWait(node));
+  if (node.diskDelay > Duration()) reasons.push_back(describeSlowDisk("this node", node.diskDelay));
+  // A missing leader and a problem of the engine have lines of their own.
+  if (node.stall && membership.leader && !node.engineStopsWrites())
+    reasons.push_back(stallText(state, membership, node));
   if (!state.exists()) reasons.push_back(notYetInCluster(node));
   if (!membership.leader) reasons.push_back("no leader is known" + ageText(node));
   const std::vector<std::string> news = newsOf(state, node);
@@ -139,9 +168,11 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
 }
 
 HealthStatus healthSeenBy(const ClusterState& state, const Membership& membership, const NodeView& node) {
-  if (!membership.leader || node.engineStopsWrites()) return HealthStatus::Critical;
+  if (!membership.leader || node.engineStopsWrites() || node.isStalled()) return HealthStatus::Critical;
+  const bool slow =
+      node.diskDelay > Duration() || !node.news.slowDisks.empty() || !node.news.stalledNodes.empty();
   const bool writesLack =
-      node.storeFull || node.commitsWait || !node.news.fullDisks.empty() || !failedStores(state).empty();
+      node.storeFull || node.stall || slow || !node.news.fullDisks.empty() || !failedStores(state).empty();
   return writesLack ? std::max(state.health.status, HealthStatus::Degraded) : state.health.status;
 }
 

@@ -17,6 +17,12 @@ std::string_view raftStateName(ConsensusRole role);
 // Partitions whose primary is alive.
 std::uint32_t livePrimariesOf(const ClusterState& state);
 
+// What the requests of this node wait for, with the names of the nodes. It is empty if they complete.
+std::string stallText(const ClusterState& state, const Membership& membership, const NodeView& node);
+// Writes the field "serving".
+void writeServing(JsonText& json, const ClusterState& state, const Membership& membership,
+                  const NodeView& node);
+
 // Why this node cannot serve yet; nothing: it is ready. `livePrimaries`: of `state`.
 std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t livePrimaries,
                                        const Membership& membership, const NodeView& node);

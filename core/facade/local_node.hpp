@@ -12,6 +12,7 @@
 #include "base/term.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/replication/node_conditions.hpp"
+#include "cluster/serving/serving_status.hpp"
 #include "clusterkit/types.hpp"
 #include "host/ports/engine_status.hpp"
 #include "runtime/metrics.hpp"
@@ -30,10 +31,11 @@ struct NodeView {
   Term lastTerm;  // of the last log entry
   LogIndex firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, snapshotIndex;
   std::chrono::milliseconds uptime{};
-  bool caughtUp = false;     // since it last lost the leader, its state has been as new as that one's
-  bool storeFull = false;    // the disk has no room: writes wait for some, reads go on
-  bool commitsWait = false;  // it leads, and for seconds no majority of the voters has written what is new
-  std::string problem;       // why nobody should ask it and what to do about it; empty: nothing is wrong
+  bool caughtUp = false;       // since it last lost the leader, its state has been as new as that one's
+  bool storeFull = false;      // the disk has no room: writes wait for some, reads go on
+  std::optional<Stall> stall;  // its writes or linearizable reads do not complete
+  Duration diskDelay{};        // see ServingStatus
+  std::string problem;         // why nobody should ask it and what to do about it; empty: nothing is wrong
   std::vector<std::string> warnings;  // of others that it has met and that should not be there
   std::string exposure;  // what strangers on the network can do with it, and what to set; empty: nothing
   // Where other nodes find it, and which run of its data folder this is.
@@ -50,6 +52,7 @@ struct NodeView {
   NodeConditions news;
   SharedEngineStatus engine;  // a problem that lets writes go on is among the warnings, too
 
+  bool isStalled() const { return stall && stall->stopsServing(); }
   bool engineStopsWrites() const { return engine && engine->stopsWrites(); }
   // Of what this node shows of the others.
   std::optional<std::chrono::milliseconds> age() const {
@@ -106,6 +109,8 @@ class LocalNode {
   virtual ~LocalNode() = default;
 
   virtual NodeView node() const = 0;
+  // The same as node().isStalled(), but cheap enough for every watcher at every change.
+  virtual bool isStalled() const { return node().isStalled(); }
   virtual std::optional<DiskRoom> disk() const = 0;  // none: not known
   virtual std::vector<PluginView> plugins() const = 0;
   virtual std::vector<MetricFamily> metrics() const = 0;

@@ -31,7 +31,7 @@ class StateReader {
   virtual EventLines& eventLines() = 0;
   // The latest changes of values. It has those of a publication before onEvents() tells of them.
   virtual ValueHistory& valueHistory() = 0;
-  // `notice` is called, on any thread, after every publication that brought events; it only passes the word on. Replaces
+  // `notice` is called, on any thread, after every publication that brought events, and when the node stalls. Replaces
   // the one before; publications before this call may go unnoticed.
   virtual void onEvents(std::function<void()> notice) = 0;
   // Likewise after every publication.

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "cluster/replication/serving_monitor.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -64,6 +66,12 @@ NodeApi::NodeApi(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, Me
       lines_(lines),
       self_(std::move(self)) {
   coordinator_.addObserver(*this);
+  // Watches and streams look again, find the node stalled, and end.
+  coordinator_.serving().onStall([this, alive = lifetime_.watch()] {
+    if (alive.expired()) return;
+    if (eventNotice_) eventNotice_();
+    if (changeNotice_) changeNotice_();
+  });
 }
 
 void NodeApi::onEvents(std::function<void()> notice) {

@@ -8,9 +8,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kCatchUpLimit = 5s;  // of one try
-constexpr Duration kLongPause = 1s;
-constexpr Duration kLongCommit = 3s;
 constexpr Duration kRefresh = 200ms;
 constexpr Duration kRefreshSlack = 100ms;  // the heartbeats of consensus turn the loop more often than that
 
@@ -53,8 +50,7 @@ StatusTracker::~StatusTracker() {
 void StatusTracker::watchConsensus() {
   consensusRuns_ = true;
   refresh();
-  lookedAt_ = loop_.now();
-  catchUp();
+  coordinator_.serving().start();
   refreshLater();
 }
 
@@ -83,28 +79,8 @@ void StatusTracker::refresh() {
   if (!status) return;
   // Asked while a batch is handed over, the consensus has not heard yet that it is applied.
   status.value().appliedIndex = std::max(status.value().appliedIndex, coordinator_.current().appliedIndex);
-  watchCommits(status.value());
   load_.note({loop_.now(), loop_.wall(), status.value().lastIndex, status.value().appliedIndex});
   status_.publish(std::make_unique<const ConsensusStatus>(std::move(status.value())));
-}
-
-void StatusTracker::watchCommits(const ConsensusStatus& status) {
-  const bool waits = status.role == Role::Leader && status.lastIndex > status.commitIndex;
-  if (!waits || status.commitIndex != std::exchange(committed_, status.commitIndex))
-    waitsSince_ = loop_.now();
-  commitsWait_ = loop_.now() - waitsSince_ > kLongCommit;
-}
-
-// One linearizable read: after it this node has applied all that was acknowledged before.
-void StatusTracker::catchUp() {
-  if (caughtUp_ || catchingUp_ || !coordinator_.membership()->leader) return;
-  catchingUp_ = true;
-  coordinator_.readBarrier(loop_.now() + kCatchUpLimit,
-                           [this, alive = lifetime_.watch()](const Result<LogIndex>& result) {
-                             if (alive.expired()) return;
-                             catchingUp_ = false;
-                             caughtUp_ = result.ok();
-                           });
 }
 
 void StatusTracker::refreshLater() {
@@ -112,9 +88,6 @@ void StatusTracker::refreshLater() {
     refreshing_ = {};
     if (!consensusRuns_) return;
     refresh();
-    // After a pause of this process the others are ahead, though it may never have noticed that it lost the leader.
-    if (loop_.now() - std::exchange(lookedAt_, loop_.now()) > kLongPause) caughtUp_ = false;
-    catchUp();
     refreshLater();
   });
 }
@@ -143,8 +116,10 @@ facade::NodeView StatusTracker::node() const {
   view.boot = self_.boot;
   view.previousBoot = self_.previousBoot;
   view.storeFull = storeFull_;
-  view.caughtUp = caughtUp_;
-  view.commitsWait = commitsWait_;
+  ServingStatus serving = coordinator_.serving().status();
+  view.caughtUp = serving.caughtUp;
+  view.stall = std::move(serving.stall);
+  view.diskDelay = serving.diskDelay;
   const auto status = status_.read();
   view.engine = status->engine;
   if (view.engine && view.engine->warning) view.warnings.push_back(view.engine->text);
@@ -194,11 +169,8 @@ void StatusTracker::onState(const ClusterState&, Events) {
   if (consensusRuns_) refresh();
 }
 
-void StatusTracker::onRole(Role, Term, MemberId leader) {
-  if (!leader) caughtUp_ = false;
-  if (!consensusRuns_) return;
-  refresh();
-  catchUp();
+void StatusTracker::onRole(Role, Term, MemberId) {
+  if (consensusRuns_) refresh();
 }
 
 }  // namespace clusterkit

@@ -5,7 +5,7 @@
 #include <functional>
 #include <vector>
 
-#include "cluster/replication/coordinator.hpp"
+#include "cluster/replication/serving_monitor.hpp"
 #include "controller/store_watch.hpp"
 #include "datadir/disk_space.hpp"
 #include "facade/load_history.hpp"
@@ -67,7 +67,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::vector<facade::LoadSample> recentLoad() const override { return load_.samples(); }
   std::vector<facade::CertificateEnd> certificates() const override;
   facade::LoopPulse pulse() const override { return sources_.pulse ? sources_.pulse() : facade::LoopPulse{}; }
-  bool caughtUp() const { return caughtUp_; }  // see facade::NodeView
+  bool isStalled() const override { return coordinator_.serving().isStalled(); }
+  bool caughtUp() const { return coordinator_.serving().status().caughtUp; }  // see facade::NodeView
   void seenBy(const std::string& asker) override;
   void storeHeartbeat(std::uint64_t run) override { storeWatch_.heartbeat(run); }
 
@@ -77,9 +78,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
 
  private:
   void refresh();
-  void watchCommits(const ConsensusStatus& status);
   void refreshLater();
-  void catchUp();
 
   EventLoop& loop_;
   Coordinator& coordinator_;
@@ -91,13 +90,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   Published<ConsensusStatus> status_;
   std::atomic<bool> consensusRuns_{false};
   std::atomic<bool> storeFull_{false};
-  std::atomic<bool> caughtUp_{false};
-  std::atomic<bool> commitsWait_{false};
   std::atomic<Duration> clockAhead_{Duration()};
-  LogIndex committed_;
-  MonotonicTime waitsSince_{};
-  bool catchingUp_ = false;
-  MonotonicTime lookedAt_{};
   Published<Exposure> exposure_;
   Published<Notices> notices_;
   Notices present_;     // the loop's own copy of it

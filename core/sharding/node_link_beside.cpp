@@ -194,9 +194,10 @@ class LinkBeside final : public NodeLink {
           since.clear();  // the history is cut: begin anew
           continue;
         }
-        since = "&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
+        if (events.status == 200)
+          since = "&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
         readMap(client);
-        continue;
+        if (events.status == 200) continue;  // a stalled node is asked again after the pause
       } catch (const std::exception&) {
         // the node is away, or not part of a cluster: the store's own calls say so
       }

@@ -45,6 +45,16 @@ groups:
           summary: '{{ $labels.instance }} is the leader, but its writes are not committed'
           runbook: docs/operate/monitoring.md#clusterkitwriteswait
 
+      - alert: ClusterKitNodeStalled
+        expr: >-
+          clusterkit_requests_wait{cause!="leader"} == 1 and ignoring (cause, at_node) clusterkit_stalled == 1
+          unless ignoring (cause, at_node, engine) clusterkit_engine_up == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: 'Requests at {{ $labels.instance }} do not complete. Cause: {{ $labels.cause }}{{ with $labels.at_node }} ({{ . }}){{ end }}'
+          runbook: docs/operate/monitoring.md#clusterkitnodestalled
+
       - alert: ClusterKitPartitionsOffline
         expr: clusterkit_partitions_offline > 0 and clusterkit_is_leader == 1
         for: 30s
@@ -92,7 +102,7 @@ groups:
         expr: >-
           clusterkit_ready == 0 and clusterkit_has_leader == 1
           and clusterkit_partitions_offline == 0 and clusterkit_store_full == 0
-          unless ignoring (engine) clusterkit_engine_up == 0
+          unless ignoring (engine) clusterkit_engine_up == 0 unless clusterkit_stalled == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -80,6 +80,17 @@ TEST_F(ConsulKv, ABlockingQueryWaitsForAChangeOfWhatItReads) {
   EXPECT_GT(indexOf(*answer), std::stoull(index));
 }
 
+TEST_F(ConsulKv, ABlockingQueryEndsWhenTheNodeStalls) {
+  put("kv/a", "1");
+  RawClient watcher(server_.port());
+  watcher.send(textOf("GET", "kv/a?stale&wait=60s&index=" + get("kv/a").header("X-Consul-Index")));
+  cluster_.stall(Stall{false, true, {Wait{WaitCause::Leader}}});
+  const RawResponse response = watcher.receive().value_or(RawResponse());
+  EXPECT_EQ(response.status, 500);
+  EXPECT_THAT(response.body, StartsWith("No cluster leader"));
+  EXPECT_EQ(get("kv/a?stale").status, 200);
+}
+
 TEST_F(ConsulKv, AnIndexFromTheFutureIsAnsweredAtOnce) {
   put("kv/a", "1");
   EXPECT_LT(indexOf(get("kv/a?index=999999")), 999999U);

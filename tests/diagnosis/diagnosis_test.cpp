@@ -131,6 +131,23 @@ TEST_F(Diagnosis, DisksWithLittleRoomAreNamed) {
   EXPECT_THAT(of("disks").findings, IsEmpty()) << "a small disk, half empty";
 }
 
+TEST_F(Diagnosis, NamesStalledNodesOncePerCause) {
+  node(1).serving = node(2).serving = {true, "link", "writes wait for the link from the leader to node n3"};
+  EXPECT_THAT(
+      of("nodes").findings,
+      ElementsAre(HasSubstr("n1, n2 are not serving: writes wait for the link from the leader to node n3")));
+  node(1).serving = node(2).serving = {true, "leader", "writes wait for the election of a leader"};
+  cluster_.leader.clear();
+  EXPECT_THAT(of("nodes").findings, IsEmpty()) << "the subject 'leader' reports it";
+}
+
+TEST_F(Diagnosis, NamesASlowDiskAlthoughItsNodeServes) {
+  node(2).serving.diskDelay = 1500ms;
+  EXPECT_THAT(of("disks").findings,
+              ElementsAre(HasSubstr("the disk of n2 is slow or hangs: a write has taken 1500 ms")));
+  EXPECT_THAT(of("nodes").findings, IsEmpty());
+}
+
 TEST_F(Diagnosis, AClockThatIsWrongIsNamedAndASlowAnswerIsNone) {
   node(2).clock = 5000ms;
   EXPECT_THAT(of("clocks").findings,

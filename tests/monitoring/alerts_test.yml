@@ -39,6 +39,33 @@ tests:
               summary: bad is the leader, but its writes are not committed
               runbook: docs/operate/monitoring.md#clusterkitwriteswait
 
+  # A missing leader, a problem that the engine reports and a full disk have alerts of their own.
+  - interval: 1m
+    input_series:
+      - {series: 'clusterkit_stalled{instance="bad"}', values: '1x10'}
+      - {series: 'clusterkit_requests_wait{instance="bad", cause="disk", at_node="n2"}', values: '1x10'}
+      - {series: 'clusterkit_ready{instance="bad"}', values: '0x10'}
+      - {series: 'clusterkit_has_leader{instance="bad"}', values: '1x10'}
+      - {series: 'clusterkit_partitions_offline{instance="bad"}', values: '0x10'}
+      - {series: 'clusterkit_store_full{instance="bad"}', values: '0x10'}
+      - {series: 'clusterkit_stalled{instance="good"}', values: '0x10'}
+      - {series: 'clusterkit_stalled{instance="leaderless"}', values: '1x10'}
+      - {series: 'clusterkit_requests_wait{instance="leaderless", cause="leader"}', values: '1x10'}
+      - {series: 'clusterkit_stalled{instance="without-engine"}', values: '1x10'}
+      - {series: 'clusterkit_requests_wait{instance="without-engine", cause="engine"}', values: '1x10'}
+      - {series: 'clusterkit_engine_up{instance="without-engine", engine="etcd"}', values: '0x10'}
+      - {series: 'clusterkit_stalled{instance="full"}', values: '0x10'}
+      - {series: 'clusterkit_requests_wait{instance="full", cause="full_disk", at_node="n3"}', values: '1x10'}
+    alert_rule_test:
+      - alertname: ClusterKitNodeStalled
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, cause: disk, at_node: n2}
+            exp_annotations:
+              summary: 'Requests at bad do not complete. Cause: disk (n2)'
+              runbook: docs/operate/monitoring.md#clusterkitnodestalled
+      - {alertname: ClusterKitNodeNotReady, eval_time: 10m, exp_alerts: []}
+
   - interval: 1m
     input_series:
       - {series: 'clusterkit_is_leader{instance="bad"}', values: '1x10'}

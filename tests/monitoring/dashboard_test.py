@@ -68,6 +68,7 @@ class Alerts(unittest.TestCase):
     def test_every_metric_is_there(self):
         names = {name for rule in self.rules for name in re.findall(r"\b(?:up|clusterkit_\w+)\b", rule["query"])}
         # These nodes have no engine: tests/api/admin/engine_test.cpp looks for those metrics.
+        names.discard("clusterkit_requests_wait")  # only a stalled node has it
         expect_answers(sorted(name for name in names if not name.startswith("clusterkit_engine_")))
 
     def test_none_fires_in_a_healthy_cluster(self):

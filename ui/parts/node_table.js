@@ -6,9 +6,13 @@ import { badge, bar, code, faint, nodeLink, shown, urgency } from './basics.js';
 import { nodeActions } from './node_actions.js';
 import { table } from './table.js';
 
+/** @param {CheckedNode} [checked] */
+const slowDisk = (checked) => (checked?.disk_delay_ms ? `its disk is slow or hangs: a write has taken ${number(checked.disk_delay_ms)} ms` : '');
+
 /** @param {Member} node @param {CheckedNode} [checked] @returns {string[]} */
 export const troublesOf = (node, checked) =>
-  [checked?.silence, checked?.problem, ...(checked?.warnings ?? []), node.no_partitions?.reason].flatMap((text) => text || []);
+  [checked?.silence, checked?.problem, checked?.stall, slowDisk(checked),
+    ...(checked?.warnings ?? []), node.no_partitions?.reason].flatMap((text) => text || []);
 
 /** @param {boolean} brief for the overview: the first few, those in trouble first */
 export function nodeTable(brief) {
@@ -24,7 +28,10 @@ export function nodeTable(brief) {
       { title: 'Node', cell: (node) => nodeLink(node.id), sort: (node) => node.id },
       {
         title: 'Health', sort: (node) => urgency(node.status),
-        cell: (node) => [badge(node.status), !brief && troublesOf(node, checked.get(node.id)).map((text) => h('p.trouble', {}, text))],
+        cell: (node) => [
+          checked.get(node.id)?.stall && node.status === 'active' ? badge('stalled', 'bad') : badge(node.status),
+          !brief && troublesOf(node, checked.get(node.id)).map((text) => h('p.trouble', {}, text)),
+        ],
       },
       { title: 'Role', cell: (node) => (node.role === 'leader' ? badge('leader', 'info') : faint(node.role)), sort: (node) => node.role ?? '' },
       !brief && { title: 'Address', cell: (node) => code(node.ip), style: 'wide' },

@@ -56,11 +56,33 @@ void addNode(Gauges& gauges, const NodeView& node, bool votes) {
   gauges.add("clusterkit_commits_wait",
              votes ? "1 while this node is the leader and no majority stores new entries."
                    : "1 while this node is the leader and the engine does not store new entries.",
-             node.commitsWait ? 1 : 0);
+             node.role == ConsensusRole::Leader && node.stall && node.stall->writes ? 1 : 0);
   gauges.add("clusterkit_store_full", "1 while this node's disk has no space for writes.",
              node.storeFull ? 1 : 0);
   gauges.add("clusterkit_uptime_seconds", "Time since this node started.",
              std::chrono::duration<double>(node.uptime).count());
+}
+
+void addServing(Gauges& gauges, const ClusterState& state, const NodeView& node) {
+  gauges.add("clusterkit_stalled",
+             "1 while this node is not ready because its writes or linearizable reads do not complete.",
+             node.isStalled() ? 1 : 0);
+  gauges.add("clusterkit_disk_delay_seconds",
+             "How long a write to this node's disk has taken; 0 unless the disk is slow or hangs.",
+             std::chrono::duration<double>(node.diskDelay).count());
+  if (!node.stall) return;
+  MetricFamily waits{"clusterkit_requests_wait",
+                     "1 for each thing that this node's requests wait for; absent while they complete.",
+                     MetricFamily::Type::Gauge,
+                     {}};
+  for (const Wait& wait : node.stall->waits) {
+    // A member without a node record still needs a label of its own.
+    std::string member(state.nodeIdOf(wait.node));
+    if (member.empty() && wait.node) member = hex64(wait.node.value);
+    waits.samples.push_back(
+        {{{"cause", std::string(wordOf(wait.cause))}, {"at_node", std::move(member)}}, 1, 0, {}});
+  }
+  gauges.add(std::move(waits));
 }
 
 void addVoters(Gauges& gauges, const Membership& membership) {
@@ -161,6 +183,7 @@ std::vector<MetricFamily> clusterMetrics(const ClusterState& state, const NodeVi
   gauges.add("clusterkit_ready", "1 while GET /ready returns 200.", ready ? 1 : 0);
   gauges.add("clusterkit_has_leader", "1 while this node knows a leader.", membership.leader ? 1 : 0);
   addNode(gauges, node, !membership.quorumOutside);
+  addServing(gauges, state, node);
   if (!membership.quorumOutside) addVoters(gauges, membership);
   if (node.engine) addEngine(gauges, *node.engine);
   gauges.add("clusterkit_map_epoch", "Epoch of the partition map.",

@@ -90,6 +90,7 @@ void HealthHandler::detailed(Call& call) const {
   writeAge(json, node);
   json.field("uptime", durationText(node.uptime));
   writeEngine(json, *state, node);
+  writeServing(json, *state, *membership, node);
   json.key("cluster").beginObject().field("status", toString(status));
   json.field("healthy_nodes", health.healthyNodes).field("total_nodes", health.totalNodes);
   json.key("unhealthy_node_ids").beginArray();

@@ -1,4 +1,6 @@
 // GET /livez, /readyz: about this node alone. They are served without TLS and token, so they tell nothing else.
+#include <algorithm>
+
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/units.hpp"
@@ -8,7 +10,6 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::seconds kSilenceUntilDead{30};  // WatchdogSec of the Debian package
-constexpr std::chrono::seconds kSilenceUntilUnready{5};
 constexpr int kTimesLongerAtWork = 4;  // for a loop that computes, with a large state for example
 
 void answerProbe(Call& call, const char* field, const std::string& problem) {
@@ -45,12 +46,24 @@ void probeLife(const Cluster& api, Call& call) {
   answerProbe(call, "live", hangs ? silenceText(pulse) : "");
 }
 
+// A node with TLS or authentication does not reveal names to a client that has shown neither.
+bool mayNameNodes(const Cluster& api, const ClusterState& state) {
+  const auto certificates = api.local.certificates();
+  const auto isForHttp = [](const auto& certificate) { return certificate.port == "http"; };
+  return !state.accessClosed && std::none_of(certificates.begin(), certificates.end(), isForHttp);
+}
+
 std::string whyCannotServe(const Cluster& api) {
-  if (const LoopPulse pulse = api.local.pulse(); pulse.silence > kSilenceUntilUnready)
-    return silenceText(pulse);
   const auto state = api.reader.state();
-  // The reasons of /ready name other nodes and their addresses.
-  return whyNotReady(*state, state->partitions->partitionCount(), *api.reader.membership(), api.local.node())
+  const auto membership = api.reader.membership();
+  const NodeView node = api.local.node();
+  if (node.stall && node.isStalled()) {
+    if (mayNameNodes(api, *state)) return stallText(*state, *membership, node);
+    return describeStall(*node.stall,
+                         {node.member, membership->leader, [](MemberId) { return std::string(); }});
+  }
+  // The other reasons of /ready may contain addresses.
+  return whyNotReady(*state, state->partitions->partitionCount(), *membership, node)
              ? "this node cannot serve now; GET /ready says why"
              : "";
 }

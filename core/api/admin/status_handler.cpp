@@ -144,6 +144,7 @@ void StatusHandler::status(Call& call) const {
   json.beginObject();
   writeNode(json, node);
   writeConsensus(json, *state, *membership, node);
+  writeServing(json, *state, *membership, node);
   json.field("state_hash", hex64(*hash)).field("state_hash_index", index.value);
   writeCluster(json.key("cluster"), *state, healthSeenBy(*state, *membership, node));
   writeLastSync(json, node);

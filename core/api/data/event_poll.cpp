@@ -1,6 +1,7 @@
 #include "api/data/event_poll.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "api/common/stalled_node.hpp"
 #include "base/json_text.hpp"
 
 namespace clusterkit::http {
@@ -11,22 +12,26 @@ constexpr std::size_t kAnswerBytes = 256 * 1024;  // of events; one that is larg
 }  // namespace
 
 std::optional<Response> EventPoll::look() {
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   permit_.require(*state);
   std::vector<Bytes> lines;
   std::size_t bytes = 0;
   const EventCursor::Stop stop = cursor_.advance(*state, [&](EventSeq seq) {
-    lines.push_back(api_.eventLines().line(*state, seq));
+    lines.push_back(api_.reader.eventLines().line(*state, seq));
     bytes += lines.back()->size();
     return lines.size() < limit_ && bytes < kAnswerBytes;
   });
   if (stop == EventCursor::Stop::Missing) return historyCut(*state, cursor_.last());
   // Many events that nobody wants to hear are an answer too: the client goes on behind them.
-  if (lines.empty() && stop == EventCursor::Stop::AtEnd) return std::nullopt;
-  return answer(*state, lines);
+  if (!lines.empty() || stop != EventCursor::Stop::AtEnd) return answer(*state, lines);
+  if (onStall_ == OnStall::AtOnce) requireNotStalled(api_);
+  return std::nullopt;
 }
 
-Response EventPoll::giveUp() { return answer(*api_.state(), {}); }
+Response EventPoll::giveUp() {
+  if (onStall_ != OnStall::Never) requireNotStalled(api_);
+  return answer(*api_.reader.state(), {});
+}
 
 Response EventPoll::answer(const ClusterState& state, const std::vector<Bytes>& lines) const {
   std::string body = "{\"events\":[";

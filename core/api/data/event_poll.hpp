@@ -12,8 +12,12 @@ namespace clusterkit::http {
 
 class EventPoll final : public LongPoll {
  public:
-  EventPoll(StateReader& api, EventCursor cursor, std::size_t limit, StreamAuthorization permit)
-      : api_(api), cursor_(cursor), limit_(limit), permit_(std::move(permit)) {}
+  // When the poll fails because the node is stalled and has no events to return.
+  enum class OnStall : std::uint8_t { Never, AtOnce, AtDeadline };
+
+  EventPoll(const Cluster& api, EventCursor cursor, std::size_t limit, OnStall onStall,
+            StreamAuthorization permit)
+      : api_(api), cursor_(cursor), limit_(limit), onStall_(onStall), permit_(std::move(permit)) {}
 
   std::optional<Response> look() override;
   Response giveUp() override;
@@ -21,9 +25,10 @@ class EventPoll final : public LongPoll {
  private:
   Response answer(const ClusterState& state, const std::vector<Bytes>& lines) const;
 
-  StateReader& api_;
+  const Cluster& api_;
   EventCursor cursor_;
   const std::size_t limit_;
+  const OnStall onStall_;
   const StreamAuthorization permit_;
 };
 

@@ -1,5 +1,6 @@
 #include "api/data/event_stream.hpp"
 
+#include "api/common/stalled_node.hpp"
 #include "base/json_text.hpp"
 
 namespace clusterkit::http {
@@ -18,7 +19,7 @@ std::string EventStream::opening(EventSeq last) {
 }
 
 StreamSource::Next EventStream::take(OutputQueue& out) {
-  const auto state = api_.state();
+  const auto state = api_.reader.state();
   if (!permit_.holds(*state)) {
     end(out, "not_allowed");
     return Next::End;
@@ -32,7 +33,10 @@ StreamSource::Next EventStream::take(OutputQueue& out) {
     end(out, "too_slow");
     return Next::End;
   }
-  return stop == EventCursor::Stop::AtEnd ? Next::Later : Next::More;
+  if (stop != EventCursor::Stop::AtEnd) return Next::More;
+  if (!api_.local.isStalled()) return Next::Later;
+  end(out, kStalledReason);
+  return Next::End;
 }
 
 void EventStream::beat(OutputQueue& out) {

@@ -18,7 +18,7 @@ std::string eventFrame(const ClusterEvent& event, const std::string& line);
 class EventStream final : public StreamSource {
  public:
   // `frames` gives each event's frame and outlives the stream, like `api`.
-  EventStream(StateReader& api, EventLines& frames, EventCursor cursor, StreamAuthorization permit)
+  EventStream(const Cluster& api, EventLines& frames, EventCursor cursor, StreamAuthorization permit)
       : api_(api), frames_(frames), cursor_(cursor), permit_(std::move(permit)), told_(cursor.last()) {}
 
   // What a stream begins with: how long to wait before coming back, and where it begins.
@@ -31,7 +31,7 @@ class EventStream final : public StreamSource {
  private:
   void end(OutputQueue& out, std::string_view reason) const;
 
-  StateReader& api_;
+  const Cluster& api_;
   EventLines& frames_;
   EventCursor cursor_;
   const StreamAuthorization permit_;

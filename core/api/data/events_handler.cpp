@@ -1,4 +1,5 @@
 // GET /v1/events: long poll, or server-sent events for those who accept them.
+#include <algorithm>
 #include <memory>
 
 #include "api/common/api_answers.hpp"
@@ -16,6 +17,8 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::seconds kDefaultWait{30};
+// Stores that were built with the libraries of 0.3.0 repeat a failed poll without a pause.
+constexpr std::chrono::milliseconds kMaxWaitWhileStalled{250};
 constexpr std::uint64_t kDefaultLimit = 100;
 constexpr std::uint64_t kLargestLimit = 1000;
 
@@ -38,6 +41,7 @@ class EventsHandler {
 
  private:
   void events(Call& call);
+  void poll(Call& call, const ClusterState& state, EventCursor cursor, std::size_t limit, Duration wait);
   void stream(Call& call, const ClusterState& state, EventCursor cursor);
 
   const Cluster& api_;
@@ -71,11 +75,22 @@ void EventsHandler::events(Call& call) {
     return stream(call, *state, {since ? EventSeq(*since) : newest, wanted});
   }
   // Without a place to begin from, the answer is that place.
-  const MonotonicTime now = std::chrono::steady_clock::now();
+  poll(call, *state, {since ? EventSeq(*since) : newest, wanted}, static_cast<std::size_t>(limit),
+       since ? wait : Duration());
+}
+
+// A request that does not wait only reads the history, which a stalled node can serve, too.
+void EventsHandler::poll(Call& call, const ClusterState& state, EventCursor cursor, std::size_t limit,
+                         Duration wait) {
+  using OnStall = EventPoll::OnStall;
+  OnStall onStall = wait > Duration() ? OnStall::AtOnce : OnStall::Never;
+  if (onStall == OnStall::AtOnce && api_.local.isStalled()) {
+    onStall = OnStall::AtDeadline;
+    wait = std::min<Duration>(wait, kMaxWaitWhileStalled);
+  }
   call.responder.poll(
-      since ? now + wait : now,
-      std::make_unique<EventPoll>(api_.reader, EventCursor(since ? EventSeq(*since) : newest, wanted),
-                                  static_cast<std::size_t>(limit), StreamAuthorization(call, *state)));
+      std::chrono::steady_clock::now() + wait,
+      std::make_unique<EventPoll>(api_, cursor, limit, onStall, StreamAuthorization(call, state)));
 }
 
 void EventsHandler::stream(Call& call, const ClusterState& state, EventCursor cursor) {
@@ -87,7 +102,7 @@ void EventsHandler::stream(Call& call, const ClusterState& state, EventCursor cu
   head.with("Vary", "Accept");
   head.with("X-Accel-Buffering", "no");  // nginx would collect events before it passes them on
   head.position = positionOf(state);
-  call.responder.stream(std::move(head), std::make_unique<EventStream>(api_.reader, frames_, cursor,
+  call.responder.stream(std::move(head), std::make_unique<EventStream>(api_, frames_, cursor,
                                                                        StreamAuthorization(call, state)));
 }
 

@@ -3,6 +3,7 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/request_fields.hpp"
+#include "api/common/stalled_node.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "api/common/topology_view.hpp"
@@ -81,20 +82,22 @@ class GroupMaps {
 // Waits until the map is another one than the client has.
 class MapPoll final : public LongPoll {
  public:
-  MapPoll(const Cluster& api, GroupMaps& maps, std::string group, std::string known,
+  MapPoll(const Cluster& api, GroupMaps& maps, std::string group, std::string known, bool waits,
           StreamAuthorization permit)
       : api_(api),
         maps_(maps),
         group_(std::move(group)),
         known_(std::move(known)),
+        waits_(waits),
         permit_(std::move(permit)) {}
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();
     permit_.require(*state);
-    if (std::exchange(seen_, state->groupsChangedAt) == state->groupsChangedAt) return std::nullopt;
-    if (isKnown(*state)) return std::nullopt;
-    return response(*state);
+    const bool changed = std::exchange(seen_, state->groupsChangedAt) != state->groupsChangedAt;
+    if (changed && !isKnown(*state)) return response(*state);
+    if (waits_) requireNotStalled(api_);
+    return std::nullopt;
   }
   Response giveUp() override { return response(*api_.reader.state()); }
 
@@ -119,6 +122,7 @@ class MapPoll final : public LongPoll {
   const Cluster& api_;
   GroupMaps& maps_;
   const std::string group_, known_;
+  const bool waits_;
   const StreamAuthorization permit_;
   std::optional<LogIndex> seen_;
 };
@@ -169,11 +173,12 @@ void GroupsHandler::list(Call& call) const {
 // Always as a poll: a large map is written on the HTTP loop, and not on the node's.
 void GroupsHandler::show(Call& call) {
   const Query query(call.request.query, {"wait", "consistency"});
-  const MonotonicTime until = std::chrono::steady_clock::now() + waitIn(query, Duration{});
+  const Duration wait = waitIn(query, Duration{});
+  const MonotonicTime until = std::chrono::steady_clock::now() + wait;
   const std::string* etag = call.request.headers.find("If-None-Match");
-  auto begin = [this, until, group = call.path[0], known = etag != nullptr ? *etag : std::string(),
+  auto begin = [this, until, wait, group = call.path[0], known = etag != nullptr ? *etag : std::string(),
                 permit = StreamAuthorization(call, *api_.reader.state())](Responder& to, LogIndex) {
-    to.poll(until, std::make_unique<MapPoll>(api_, maps_, group, known, permit));
+    to.poll(until, std::make_unique<MapPoll>(api_, maps_, group, known, wait > Duration(), permit));
   };
   if (query.choice("consistency", {"linearizable", "local"}) != 0) return begin(call.responder, {});
   api_.proposer.readBarrier(clusterDeadline(), withAnswer<LogIndex>(call.responder, std::move(begin)));

@@ -3,6 +3,7 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/request_fields.hpp"
+#include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
@@ -55,17 +56,19 @@ std::vector<PartitionLoad> loadsIn(const JsonBody& body) {
 // Waits until the grants of a run are other ones than it has seen.
 class GrantsPoll final : public LongPoll {
  public:
-  GrantsPoll(const StateReader& reader, ReportWorker run, LogIndex version, StreamAuthorization permit)
-      : reader_(reader), run_(std::move(run)), version_(version), permit_(std::move(permit)) {}
+  GrantsPoll(const Cluster& api, ReportWorker run, LogIndex version, StreamAuthorization permit)
+      : api_(api), run_(std::move(run)), version_(version), permit_(std::move(permit)) {}
 
   std::optional<Response> look() override {
-    const auto state = reader_.state();
+    const auto state = api_.reader.state();
     permit_.require(*state);
-    if (std::exchange(seen_, state->groupsChangedAt) == state->groupsChangedAt) return std::nullopt;
-    if (workerIn(*state).version == version_) return std::nullopt;
-    return response(*state);
+    const bool changed = std::exchange(seen_, state->groupsChangedAt) != state->groupsChangedAt;
+    if (changed && workerIn(*state).version != version_) return response(*state);
+    // While only writes wait, renewals still succeed here, and an error would cost the worker its lease.
+    if (api_.local.isStalled() && api_.local.node().stall.value_or(Stall()).reads) requireNotStalled(api_);
+    return std::nullopt;
   }
-  Response giveUp() override { return response(*reader_.state()); }
+  Response giveUp() override { return response(*api_.reader.state()); }
 
  private:
   const WorkerRecord& workerIn(const ClusterState& state) const {
@@ -86,7 +89,7 @@ class GrantsPoll final : public LongPoll {
     return response;
   }
 
-  const StateReader& reader_;
+  const Cluster& api_;
   const ReportWorker run_;
   const LogIndex version_;
   const StreamAuthorization permit_;
@@ -144,7 +147,7 @@ void WorkersHandler::renew(Call& call) const {
                          Applied::unknown);
     const WorkerRecord* worker = findRun(*state, run);
     const Duration longest = worker != nullptr ? worker->ttl / 3 : Duration{};
-    to.poll(came + std::min(wait, longest), std::make_unique<GrantsPoll>(api_.reader, run, version, permit));
+    to.poll(came + std::min(wait, longest), std::make_unique<GrantsPoll>(api_, run, version, permit));
   };
   auto done = withAnswer<Outcome>(call.responder, std::move(renewed));
   facade::renewWorker(api_, std::move(duty), clusterDeadline(), std::move(done));

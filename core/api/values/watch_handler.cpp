@@ -4,6 +4,7 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/request_fields.hpp"
+#include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "api/values/routes.hpp"
 #include "api/values/value_json.hpp"
@@ -16,14 +17,6 @@ namespace {
 
 constexpr std::chrono::seconds kWatchWait{30};
 constexpr std::size_t kWatchPageBytes = 1024 * 1024;
-constexpr std::chrono::seconds kLongestSilence{5};  // of the leader; longer than an election
-
-// Silence from such a node must not pass for "nothing has changed".
-bool hearsNoChanges(const NodeView& node) {
-  const auto age = node.age();
-  return (!node.caughtUp && (!age || *age > kLongestSilence)) ||
-         (node.storeFull && node.role != ConsensusRole::Leader);
-}
 
 class WatchPoll final : public LongPoll {
  public:
@@ -37,15 +30,13 @@ class WatchPoll final : public LongPoll {
     watch_.advance(*state, kWatchPageBytes, [&items](std::string_view, const Body& json) {
       items.append(items.empty() ? "" : ",").append(json.view());
     });
-    if (items.empty()) return std::nullopt;
-    return respond(*state, items);
+    if (!items.empty()) return respond(*state, items);
+    requireNotStalled(api_);
+    return std::nullopt;
   }
 
   Response giveUp() override {
-    if (hearsNoChanges(api_.local.node()))
-      throw RequestError(
-          ErrorCode::noLeader,
-          "this node receives no changes from a leader; try another node with the same cursor");
+    requireNotStalled(api_);
     return respond(*api_.reader.state(), {});
   }
 
@@ -71,18 +62,14 @@ class WatchStream final : public StreamSource {
   Next take(OutputQueue& out) override {
     const auto state = api_.reader.state();
     if (!permit_.holds(*state)) return end(out, "not_allowed");
-    const std::size_t before = out.size();
     const ValueWatch::Stop stop =
         watch_.advance(*state, kStreamPiece, [&](std::string_view change, Body json) {
           out.write("id: " + watch_.cursor() + "\nevent: " + std::string(change) + "\ndata: ");
           out.append(std::move(json));
           out.write("\n\n");
         });
-    // The state is the same as last time when a heartbeat asks.
-    const bool standsStill = std::exchange(seen_, state->appliedIndex) == state->appliedIndex;
-    if (standsStill && out.size() == before && hearsNoChanges(api_.local.node()))
-      return end(out, "no_leader");
-    return stop == ValueWatch::Stop::AtEnd ? Next::Later : Next::More;
+    if (stop != ValueWatch::Stop::AtEnd) return Next::More;
+    return api_.local.isStalled() ? end(out, kStalledReason) : Next::Later;
   }
   void beat(OutputQueue& out) override { out.write(": ping\nid: " + watch_.cursor() + "\n\n"); }
   void finish(OutputQueue& out) override { end(out, "stopping"); }
@@ -96,7 +83,6 @@ class WatchStream final : public StreamSource {
   const Cluster& api_;
   ValueWatch watch_;
   const StreamAuthorization permit_;
-  LogIndex seen_;
 };
 
 WatchedKeys watchedKeysIn(const Query& query) {

@@ -55,14 +55,14 @@ TEST_F(EngineApi, LookupsAndLocalReadsGoOnWhileTheEngineIsAway) {
 
 TEST_F(EngineApi, NothingSpeaksOfVotersOrAMajority) {
   cluster_.upgrade();
-  cluster_.view.commitsWait = true;
+  cluster_.stall(Stall{true, false, {Wait{WaitCause::Engine}}});
   for (const char* target : {"/metrics", "/health/detailed", "/nodes", "/v1/cluster/settings"}) {
     const RawResponse response = get(target);
     EXPECT_EQ(response.status, 200) << target;
     for (const char* word : {"voter", "learner", "majority", "disks_per_write"})
       EXPECT_THAT(response.body, Not(HasSubstr(word))) << target;
   }
-  EXPECT_THAT(get("/health/detailed").body, HasSubstr("writes wait: etcd has not taken them"));
+  EXPECT_THAT(get("/health/detailed").body, HasSubstr("writes wait for etcd"));
 }
 
 TEST_F(EngineApi, ADrainLeavesAllButOneNodeToFail) {

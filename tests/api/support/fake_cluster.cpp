@@ -163,6 +163,19 @@ void FakeCluster::onChanges(std::function<void()> notice) {
   changeNotice_ = std::move(notice);
 }
 
+NodeView FakeCluster::node() const {
+  NodeView now = view;
+  now.stall = *stall_.read();
+  return now;
+}
+
+void FakeCluster::stall(std::optional<Stall> stall) {
+  const std::lock_guard lock(applying_);
+  stall_.publish(std::make_unique<const std::optional<Stall>>(std::move(stall)));
+  if (eventNotice_) eventNotice_();
+  if (changeNotice_) changeNotice_();
+}
+
 void FakeCluster::fail(std::optional<Failure> failure) {
   const std::lock_guard lock(mutex_);
   failure_ = std::move(failure);

@@ -36,6 +36,8 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   void upgrade();  // all nodes and the cluster to the newest feature level
   // From now on every call is answered with this; nothing is applied.
   void fail(std::optional<Failure> failure);
+  // From now on the node reports this stall. Waiting requests are told, as by a real node.
+  void stall(std::optional<Stall> stall);
   void setMembership(Membership membership);
   // The next write or barrier is held back until release().
   void holdBack();
@@ -58,7 +60,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
 
   Published<ClusterState>::Reading state() const override { return state_.read(); }
   std::shared_ptr<const Membership> membership() const override;
-  NodeView node() const override { return view; }
+  NodeView node() const override;
   std::optional<DiskRoom> disk() const override { return room; }
   std::vector<PluginView> plugins() const override { return loaded; }
   std::vector<MetricFamily> metrics() const override { return families; }
@@ -104,6 +106,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   bool stopping_ = false;
   bool held_ = false;
   std::optional<Failure> failure_;
+  Published<std::optional<Stall>> stall_{std::make_unique<const std::optional<Stall>>()};
   std::shared_ptr<const Membership> membership_;
   std::vector<JoinRequest> joins_;
   std::vector<WriteOptions> writes_;

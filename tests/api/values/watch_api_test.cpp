@@ -59,8 +59,14 @@ TEST_F(WatchApi, RefusesWhatItCannotFollow) {
 
 TEST_F(WatchApi, OfANodeWithoutALeaderSendsTheClientElsewhere) {
   const std::string cursor = cursorOf(get("/v1/watch?key=a"));
-  cluster_.view.caughtUp = false;
-  cluster_.view.wallTime += std::chrono::minutes(1);
+  auto poll = waiting("/v1/watch?key=a&wait=5m&cursor=" + cursor, "");
+  EventClient stream(server_.port(), "/v1/watch?key=a&cursor=" + cursor);
+  ASSERT_TRUE(stream.begin());
+  cluster_.stall(Stall{false, true, {Wait{WaitCause::Leader}}});
+  expectError(poll.get(), 503, "no_leader", "n/a");
+  const auto rest = stream.events(2);
+  ASSERT_EQ(rest.size(), 1U);
+  EXPECT_EQ(rest[0].data, R"({"reason":"no_leader"})");
   cluster_.fail(Failure{FailureKind::NoLeader, "no leader"});
   expectError(get("/v1/watch?key=a&wait=0s&cursor=" + cursor), 503, "no_leader", "n/a");
   expectError(get("/v1/watch?key=a"), 503, "no_leader", "n/a");

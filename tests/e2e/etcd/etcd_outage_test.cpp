@@ -52,7 +52,7 @@ class EtcdOfThree : public OnEtcd {
   EtcdOfThree() : OnEtcd({.members = std::vector<EtcdServers::Place>(3)}) {}
 };
 
-TEST_F(EtcdOfThree, WithoutItsMajorityIsNamedWhileDnsAndStreamsGoOn) {
+TEST_F(EtcdOfThree, WithoutItsMajorityIsNamedWhileDnsContinuesAndStreamsEnd) {
   const std::string dnsPort = std::to_string(freePort());
   TestNode& only =
       cluster_.addStarted({{"dns.listen", "127.0.0.1:" + dnsPort}, {"service.web.address", "127.0.0.9:80"}});
@@ -75,11 +75,13 @@ TEST_F(EtcdOfThree, WithoutItsMajorityIsNamedWhileDnsAndStreamsGoOn) {
   etcd_.process(2).kill9();
   etcd_.process(3).kill9();
   expectStoppedBy(only, "no_quorum", "majority");
+  EXPECT_TRUE(hears(R"("reason":"no_leader")"));
+  EXPECT_THAT(only.get("/readyz").body, HasSubstr("wait for etcd"));
   EXPECT_TRUE(resolves());
 
   etcd_.start(2);
   EXPECT_TRUE(writes(only, "after-the-outage", "value"));
-  EXPECT_TRUE(hears("after-the-outage")) << "on the same connection";
+  EXPECT_TRUE(eventually([&] { return only.get("/readyz").status == 200; }));
 }
 
 class EtcdQuota : public OnEtcd {

@@ -95,6 +95,23 @@ TEST_P(HangingDisk, BlocksNoLoopOfAFollowerOrALeader) {
     EXPECT_THAT(disk.reported(), testing::Not(testing::HasSubstr("on-loop"))) << id;
 }
 
+TEST_P(HangingDisk, EndsThePollsOfAFollowerAndIsNamedAtOtherNodes) {
+  const TestNode& leader = cluster_.leader();
+  const TestNode& follower = cluster_.follower();
+  diskOf(follower).hang("sync");
+  ASSERT_TRUE(eventually([&] { return leader.put("k", "during the hang").status == 200; }));
+  const std::string cause = "the disk of node " + follower.id();
+  const HttpRequest poll{.target = "/v1/events?since=1000000&wait=5m"};
+  EXPECT_THAT(http(follower.server(), poll, 30s).body, testing::HasSubstr(cause));
+  EXPECT_THAT(follower.get("/readyz").body, testing::HasSubstr(cause));
+  for (const char* target : {"/v1/check", "/health/detailed"})
+    EXPECT_TRUE(eventually([&] { return leader.get(target).body.find(cause) != std::string::npos; }))
+        << target;
+
+  expectRecovery(follower, "during the hang");
+  EXPECT_TRUE(eventually([&] { return follower.get("/readyz").status == 200; }));
+}
+
 INSTANTIATE_TEST_SUITE_P(, HangingDisk, testing::ValuesIn(diskStores()),
                          [](const auto& store) { return store.param; });
 

@@ -1,0 +1,49 @@
+#include "diagnosis/stalls.hpp"
+
+#include <map>
+
+#include "base/text.hpp"
+
+namespace clusterkit::diagnosis {
+namespace {
+
+std::string adviceForStall(const std::string& cause) {
+  if (cause == "disk") return "check that disk, or stop its node";
+  if (cause == "full_disk") return "free space on the file system of node.data_dir";
+  if (cause == "link")
+    return "check the network between the nodes for packet loss, firewall rules and the MTU";
+  if (cause == "leader") return "check the network between the nodes";
+  if (cause == "engine") return "check the engine's disks and the network";
+  if (cause == "catch_up") return "if this lasts, check the node's disk, CPU and network";
+  return "check the node's log and CPU";
+}
+
+}  // namespace
+
+std::vector<std::string> stallFindings(const ClusterAnswer& cluster) {
+  std::map<std::string, std::vector<std::string>> nodesByText;
+  for (const NodeAnswer& node : cluster.nodes) {
+    const ServingAnswer& serving = node.serving;
+    const bool reportedElsewhere = (serving.cause == "leader" && cluster.leader.empty()) ||
+                                   (node.engine && !node.engine->up) || !node.problem.empty();
+    if (!serving.stalled || reportedElsewhere || node.status == "left") continue;
+    nodesByText[serving.message + "; " + adviceForStall(serving.cause)].push_back(node.id);
+  }
+  std::vector<std::string> findings;
+  findings.reserve(nodesByText.size());
+  for (const auto& [text, nodes] : nodesByText)
+    findings.push_back(joined(nodes) + (nodes.size() == 1 ? " is" : " are") + " not serving: " + text);
+  return findings;
+}
+
+std::vector<std::string> slowDiskFindings(const ClusterAnswer& cluster) {
+  std::vector<std::string> findings;
+  for (const NodeAnswer& node : cluster.nodes)
+    if (const auto delay = node.serving.diskDelay.count(); delay > 0)
+      findings.push_back("the disk of " + node.id + " is slow or hangs: a write has taken " +
+                         std::to_string(delay) +
+                         " ms; check the device of node.data_dir, or replace the node");
+  return findings;
+}
+
+}  // namespace clusterkit::diagnosis
