@@ -84,6 +84,12 @@ class PersistentMap {
   // The first entry whose key is greater than `key`.
   Cursor after(std::string_view key) const;
 
+  // Calls `visit(const Entry* before, const Entry* after)` in key order for each key that was added, replaced or
+  // erased since `earlier`. The side without the key is null. Parts that the two maps share are skipped, so the cost
+  // follows the number of changes. Entries are compared by identity, not by content.
+  template <class Visit>
+  void forEachChangeSince(const PersistentMap& earlier, Visit visit) const;
+
   // Adds or replaces. True when the key is new.
   bool set(Entry entry);
   bool set(std::string_view key, V value, std::uint64_t contentHash, std::uint64_t weight = 0) {

@@ -258,4 +258,42 @@ std::size_t PersistentMap<V>::depth() const {
   return deepest;
 }
 
+// Each side is a stack of what is left to compare, the smallest keys on top. Opening the larger subtree first lets
+// the two sides meet at the subtrees that they share.
+template <class V>
+template <class Visit>
+void PersistentMap<V>::forEachChangeSince(const PersistentMap& earlier, Visit visit) const {
+  struct Part {
+    const Node* node = nullptr;
+    std::size_t subtreeSize = 0;  // 0: only the node's own entry
+  };
+  std::vector<Part> before, after;
+  const auto push = [](std::vector<Part>& side, const Node* node) {
+    if (node) side.push_back({node, node->count});
+  };
+  push(before, earlier.root_);
+  push(after, root_);
+  while (!before.empty() || !after.empty()) {
+    const Part a = before.empty() ? Part() : before.back(), b = after.empty() ? Part() : after.back();
+    if (a.node == b.node && a.subtreeSize == b.subtreeSize) {
+      before.pop_back();
+      after.pop_back();
+    } else if (a.subtreeSize > 0 || b.subtreeSize > 0) {
+      std::vector<Part>& side = a.subtreeSize >= b.subtreeSize ? before : after;
+      const Node* node = side.back().node;
+      side.pop_back();
+      push(side, node->right);
+      side.push_back({node, 0});
+      push(side, node->left);
+    } else {
+      const int order = !a.node ? 1 : !b.node ? -1 : a.node->entry->key.compare(b.node->entry->key);
+      const Entry* from = a.node && order <= 0 ? a.node->entry.get() : nullptr;
+      const Entry* to = b.node && order >= 0 ? b.node->entry.get() : nullptr;
+      if (from) before.pop_back();
+      if (to) after.pop_back();
+      if (from != to) visit(from, to);
+    }
+  }
+}
+
 }  // namespace clusterkit

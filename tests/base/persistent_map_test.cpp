@@ -156,5 +156,32 @@ TEST(SipHash, KeepsItsValues) {
   EXPECT_EQ(sipHash(HashSeed{7}, "a longer text of more than one word"), 0xe4012425f88a560du);
 }
 
+TEST(PersistentMap, ReportsExactlyTheKeysThatChangedSinceAnEarlierVersion) {
+  std::mt19937 random(7);
+  IntMap map;
+  int nextValue = 0;
+  for (int round = 0; round < 300; ++round) {
+    const IntMap earlier = round % 50 == 49 ? IntMap() : map;
+    for (auto changes = random() % 20; changes > 0; --changes) {
+      if (random() % 3 == 0)
+        map.erase(randomKey(random));
+      else
+        put(map, randomKey(random), ++nextValue);
+    }
+    std::map<std::string, int> replayed = contentOf(earlier);
+    std::string last;
+    map.forEachChangeSince(earlier, [&](const IntMap::Entry* before, const IntMap::Entry* after) {
+      const std::string& key = (after != nullptr ? after : before)->key;
+      EXPECT_LT(std::exchange(last, key), key);
+      EXPECT_EQ(before, earlier.findEntry(key));
+      EXPECT_EQ(after, map.findEntry(key));
+      EXPECT_NE(before, after);
+      replayed.erase(key);
+      if (after != nullptr) replayed[key] = after->value;
+    });
+    ASSERT_EQ(replayed, contentOf(map));
+  }
+}
+
 }  // namespace
 }  // namespace clusterkit

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "services/agent/service_changes.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit {
@@ -75,20 +76,16 @@ void CheckReporter::follow() {
   const bool resumes = begins && state->level >= 2;
   runner_.keepToServers(state->level < 2);
   bool livesChanged = false;
-  Services now;
-  const std::string prefix = keyOnNode(self_.node, "");
-  for (auto at = state->services.from(prefix); at && at->key.starts_with(prefix); ++at)
-    now.emplace_hint(now.end(), at->value->spec.id, at->value);
+  std::vector<ChangedService> changes = serviceChanges(services_, state->services, self_.node);
   // A check may have moved to another service: first those that are gone.
-  for (const auto& [id, before] : services_) {
-    const auto after = now.find(id);
-    if (after != now.end() && after->second == before) continue;
+  for (const auto& [before, after] : changes) {
+    if (!before) continue;
     for (const ServiceCheck& check : before->checks)
-      if (after == now.end() || !hasCheck(*after->second, check.spec.id)) runner_.remove(check.spec.id);
+      if (!after || !hasCheck(*after, check.spec.id)) runner_.remove(check.spec.id);
   }
-  for (const auto& [id, service] : now) {
-    const auto before = services_.find(id);
-    if (!begins && before != services_.end() && before->second == service) continue;
+  if (begins) changes = serviceChanges(PersistentMap<ServicePointer>(), state->services, self_.node);
+  for (const auto& [before, service] : changes) {
+    if (!service) continue;
     for (const ServiceCheck& check : service->checks) {
       CheckSchedule::Known known = knownOf(*state, *service, check);
       if (resumes && hasTimeToLive(check) && check.changedAt <= beganAt)
@@ -97,7 +94,7 @@ void CheckReporter::follow() {
       runner_.put(known);
     }
   }
-  services_ = std::move(now);
+  services_ = state->services;
   if (!present) return;
   if (livesChanged) reports_.saveWithin(Duration{});
   registerConfigured(*state);

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -42,7 +41,6 @@ class CheckReporter {
     CheckStatus status;
     facade::Callback<CheckStatus> done;
   };
-  using Services = std::map<std::string, ServicePointer>;
 
   void follow();
   void registerConfigured(const ClusterState& state);
@@ -62,9 +60,9 @@ class CheckReporter {
   ConfiguredServices configured_;
   CheckRunner runner_;
   SavedReports reports_;
-  Services services_;    // as the checks know them, by id
-  bool behind_ = false;  // the cluster has others
-  bool begun_ = false;   // a state with this run of the node was seen
+  PersistentMap<ServicePointer> services_;  // of all nodes, as the checks know them
+  bool behind_ = false;                     // the cluster has others
+  bool begun_ = false;                      // a state with this run of the node was seen
   // The configured services are on their way, as far as this level allows.
   std::optional<FeatureLevel> registeredAt_;
   std::vector<SetCheckStatuses::Change> telling_;  // on their way to the cluster

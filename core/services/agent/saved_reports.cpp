@@ -1,5 +1,6 @@
 #include "services/agent/saved_reports.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
@@ -60,7 +61,7 @@ CheckSchedule::Life SavedReports::resume(const ServiceCheck& check) const {
 }
 
 void SavedReports::saveWithin(Duration delay) {
-  const MonotonicTime latest = loop_.now() + delay;
+  const MonotonicTime latest = std::max(loop_.now() + delay, notBefore_);
   if (timer_ && saveAt_ <= latest) return;
   loop_.cancel(timer_);
   saveAt_ = latest;
@@ -74,7 +75,11 @@ void SavedReports::save() {
   } catch (const std::system_error&) {  // the system has no thread left
     return write(text());
   }
-  if (!writer_->tryRun([this, lines = text()] { write(lines); })) saveWithin(kSaveAgain);
+  // Each save lists all checks. This pause, about 0.3 s for 30,000 of them, keeps the loop free when many change.
+  constexpr Duration kPausePerByte = std::chrono::nanoseconds(250);
+  std::string all = text();
+  notBefore_ = loop_.now() + kPausePerByte * std::ssize(all);
+  if (!writer_->tryRun([this, lines = std::move(all)] { write(lines); })) saveWithin(kSaveAgain);
 }
 
 std::string SavedReports::text() const {

@@ -41,6 +41,7 @@ class SavedReports {
   std::map<std::string, CheckSchedule::Life> earlier_;  // by check
   TimerId timer_;
   MonotonicTime saveAt_{};
+  MonotonicTime notBefore_{};  // the earliest time of the next save
   std::atomic<bool> failing_{false};
   std::unique_ptr<ThreadWorkers> writer_;  // from the first change on: a slow disk must delay no check
 };

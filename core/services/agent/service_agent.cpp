@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "services/agent/service_changes.hpp"
+
 namespace clusterkit {
 
 ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log,
@@ -51,7 +53,8 @@ void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime de
           done = std::move(done)](facade::Answer<CheckStatus> answer) {
     if (std::holds_alternative<CheckStatus>(answer)) {
       const std::lock_guard guard(reportsMutex_);
-      reports_[last.check] = last;
+      // follow() would not see the removal of the check again.
+      if (findCheck(*coordinator_.state(), self_.node, last.check)) reports_[last.check] = last;
     }
     done(std::move(answer));
   };
@@ -84,25 +87,26 @@ void ServiceAgent::onState(const ClusterState& state, Events) {
 }
 
 void ServiceAgent::follow(const ClusterState& state) {
-  {
+  bool hasChecks = false;
+  for (const auto& [before, after] : serviceChanges(services_, state.services, self_.node)) {
+    hasChecks = hasChecks || (after && !after->checks.empty());
+    if (!before) continue;
     const std::lock_guard guard(reportsMutex_);
-    std::erase_if(reports_, [&](const auto& report) { return !findCheck(state, self_.node, report.first); });
+    for (const ServiceCheck& check : before->checks)
+      if (!findCheck(state, self_.node, check.spec.id)) reports_.erase(check.spec.id);
   }
-  if (!thread_ && !hasChecks(state)) return;
+  services_ = state.services;
+  if (!thread_ && !hasChecks && !hasConfiguredChecks()) return;
   if (!thread_) begin();
   thread_->loop().post([this] {
     if (checks_) checks_->changed();
   });
 }
 
-bool ServiceAgent::hasChecks(const ClusterState& state) const {
-  const auto checked = [](const ServiceRecord& service) { return !service.checks.empty(); };
+bool ServiceAgent::hasConfiguredChecks() const {
   const auto configured = configured_.read();
-  if (std::any_of(configured->services.begin(), configured->services.end(), checked)) return true;
-  const std::string prefix = keyOnNode(self_.node, "");
-  for (auto at = state.services.from(prefix); at && at->key.starts_with(prefix); ++at)
-    if (checked(*at->value)) return true;
-  return false;
+  return std::ranges::any_of(configured->services,
+                             [](const ServiceRecord& service) { return !service.checks.empty(); });
 }
 
 // Somebody has deregistered one, and a reload brings it back.

@@ -40,7 +40,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
 
  private:
   void follow(const ClusterState& state);
-  bool hasChecks(const ClusterState& state) const;
+  bool hasConfiguredChecks() const;
   bool lacksConfigured(const ClusterState& state) const;
   void begin();
 
@@ -53,6 +53,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   mutable std::mutex reportsMutex_;
   std::map<std::string, SetCheckStatuses::Change> reports_;  // guarded by reportsMutex_; by check
   LogIndex seen_;                                            // of the services
+  PersistentMap<ServicePointer> services_;                   // of all nodes, as follow() saw them last
   FeatureLevel level_ = 0;
   std::optional<LogIndex> beganAt_;  // when the cluster has learnt that this run of the node has begun
   std::unique_ptr<RunningLoop> thread_;

@@ -1,0 +1,29 @@
+// Finds the services of one node that differ between two versions of the catalog. The cost follows the number of
+// changes, and not the number of services. The function is pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cluster/model/services.hpp"
+
+namespace clusterkit {
+
+struct ChangedService {
+  ServicePointer before, after;  // null: the service was added, or removed
+};
+
+inline std::vector<ChangedService> serviceChanges(const PersistentMap<ServicePointer>& before,
+                                                  const PersistentMap<ServicePointer>& after,
+                                                  const NodeId& node) {
+  using Entry = PersistentMap<ServicePointer>::Entry;
+  const std::string prefix = keyOnNode(node, "");
+  std::vector<ChangedService> changes;
+  after.forEachChangeSince(before, [&](const Entry* from, const Entry* to) {
+    if ((from != nullptr ? from : to)->key.starts_with(prefix))
+      changes.push_back({from != nullptr ? from->value : nullptr, to != nullptr ? to->value : nullptr});
+  });
+  return changes;
+}
+
+}  // namespace clusterkit
