@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/replication/request_lane.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -146,7 +148,7 @@ void LeaderForwarder::send(std::uint64_t id, Ticket& ticket) {
   } else {
     ticket.attempt = ++lastRequestSent_;
     const LeaderRequest message{{self_.boot, ticket.attempt, term_}, std::get<Request>(ticket.what).bytes};
-    sent = peers_.send(leader_, Lane::Log, message, ticket.deadline);
+    sent = peers_.send(leader_, laneOfLeaderRequest(message.request.size()), message, ticket.deadline);
     if (sent == Status::Ok) requests_[ticket.attempt] = id;
   }
   if (sent == Status::Ok)

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "cluster/replication/request_lane.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -96,7 +98,8 @@ void LeaderRequestServer::reply(MemberId to, const Attempt& attempt, const Resul
     answer.status = static_cast<std::uint32_t>(toAbi(result.failure().status));
     answer.text = result.failure().text;
   }
-  (void)peers_.send(to, Lane::Log, std::move(answer), loop_.now() + kAnswerLives);
+  const Lane lane = laneOfLeaderRequest(answer.answer.size() + answer.text.size());
+  (void)peers_.send(to, lane, std::move(answer), loop_.now() + kAnswerLives);
 }
 
 }  // namespace clusterkit

@@ -188,6 +188,7 @@ ck_status FakeTransport::send(const ck_message* messages, std::uint64_t count, s
     std::string bytes;
     for (std::uint64_t p = 0; p < messages[i].part_count; ++p) bytes += view(messages[i].parts_in[p]);
     script.sent.emplace_back(messages[i].to, bytes);
+    script.lanes.push_back(messages[i].lane);
     ++accepted;
   }
   return CK_OK;

@@ -44,6 +44,7 @@ struct TransportScript {
   ck_status create = CK_OK, start = CK_OK, send = CK_OK;
   bool answersStop = true;
   std::vector<std::pair<std::uint64_t, std::string>> sent;
+  std::vector<std::uint32_t> lanes;               // of all messages so far
   std::vector<std::vector<std::uint64_t>> peers;  // every declaration
   std::vector<std::uint64_t> onDemand;            // of the last one
 };
