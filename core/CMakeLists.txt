@@ -34,7 +34,8 @@ clusterkit_folder(host/ports IN host USES host/instance)
 # HTTP without routes
 clusterkit_folder(http/common USES base LINK $<BUILD_INTERFACE:Boost::headers> Poco::Foundation)
 clusterkit_folder(http/client USES net tls http/common)
-clusterkit_folder(http/server USES net tls runtime http/common EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
+clusterkit_folder(http/admission IN http_server)
+clusterkit_folder(http/server USES net tls runtime http/common http/admission EXPOSES Poco::Net Poco::Foundation LINK Boost::headers)
 
 clusterkit_folder(services/spec PURE USES base net)
 clusterkit_folder(services/checks USES tls runtime http/common services/spec LINK ${CMAKE_DL_LIBS})

@@ -79,7 +79,7 @@ std::variant<BodyLimit, Response> Api::admit(const Request& head) {
   if (auto* refusal = std::get_if<Response>(&found)) return std::move(*refusal);
   const Route& route = *std::get<const Route*>(found);
   gate_.check(route, head);
-  return BodyLimit{takesContent(route) ? route.bodyLimit : kNoContent};
+  return BodyLimit{takesContent(route) ? route.bodyLimit : kNoContent, route.urgent};
 }
 
 void Api::handle(const Request& request, Responder& responder) {

@@ -3,6 +3,8 @@
 #include <vector>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
+#include "api/common/state_reads.hpp"
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/reads.hpp"
@@ -27,12 +29,14 @@ std::string_view aggregatedStatus(CheckStatus status, bool maintenance) {
   return maintenance ? "maintenance" : toString(status);
 }
 
-// As load balancers ask for it: the status code says how the service is.
-http::Response healthAs(const http::Request& request, CheckStatus status, bool maintenance,
-                        std::string json) {
+bool asksForText(const http::Request& request) {
   const std::string* accepted = request.headers.find("Accept");
-  const bool asText = Parameters(request.query).text("format") == "text" ||
-                      (accepted != nullptr && accepted->starts_with("text/plain"));
+  return Parameters(request.query).text("format") == "text" ||
+         (accepted != nullptr && accepted->starts_with("text/plain"));
+}
+
+// As load balancers ask for it: the status code says how the service is.
+http::Response healthAs(bool asText, CheckStatus status, bool maintenance, std::string json) {
   http::Response response =
       http::jsonResponse(asText ? std::string(aggregatedStatus(status, maintenance)) : std::move(json));
   if (asText) response.contentType = http::kPlainText;
@@ -90,22 +94,28 @@ void AgentHandler::members(http::Call& call) const {
   const Parameters parameters(call.request.query);
   if (const std::string segment = parameters.text("segment"); !segment.empty() && segment != "_all")
     http::refuseRequest("Network segments are not supported; allowed is segment=_all");
-  call.responder.respond(
-      http::jsonResponse(membersJson(*api_.reader.state(), options_, parameters.has("wan"))));
+  const bool large = http::isLargeMap(api_.reader.state()->nodes);
+  http::respondWithList(api_, call.responder, large,
+                        [this, wan = parameters.has("wan")](const ClusterState& state) {
+                          return http::jsonResponse(membersJson(state, options_, wan));
+                        });
 }
 
 void AgentHandler::listServices(http::Call& call) const {
-  Selection selection(filterIn(Parameters(call.request.query)), filter::serviceFields());
-  const auto state = api_.reader.state();
-  const std::string prefix = keyOnNode(api_.local.node().id, "");
-  JsonText json;
-  json.beginObject();
-  for (auto at = state->services.after(prefix); at && at->key.starts_with(prefix); ++at) {
-    if (!selection.takes(*at->value)) continue;
-    json.key(at->value->spec.id);
-    writeService(json, *at->value);
-  }
-  call.responder.respond(http::jsonResponse(json.endObject().take()));
+  const std::string expression = filterIn(Parameters(call.request.query)),
+                    prefix = keyOnNode(api_.local.node().id, "");
+  const bool slow = !expression.empty() || http::isLargeRange(api_.reader.state()->services, prefix);
+  http::respondWithList(api_, call.responder, slow, [expression, prefix](const ClusterState& state) {
+    Selection selection(expression, filter::serviceFields());
+    JsonText json;
+    json.beginObject();
+    for (auto at = state.services.after(prefix); at && at->key.starts_with(prefix); ++at) {
+      if (!selection.takes(*at->value)) continue;
+      json.key(at->value->spec.id);
+      writeService(json, *at->value);
+    }
+    return http::jsonResponse(json.endObject().take());
+  });
 }
 
 // With the present hash it is a blocking query on this node's own state.
@@ -131,41 +141,50 @@ void AgentHandler::showService(http::Call& call) const {
 }
 
 void AgentHandler::listChecks(http::Call& call) const {
-  Selection selection(filterIn(Parameters(call.request.query)), filter::checkFields());
-  const auto state = api_.reader.state();
-  const std::string prefix = keyOnNode(api_.local.node().id, "");
-  JsonText json;
-  json.beginObject();
-  for (auto at = state->services.from(prefix); at && at->key.starts_with(prefix); ++at)
-    forChecksOf(*at->value, [&](CheckView check) {
-      const auto report = services_.lastReport(std::string(check.id));
-      if (report && report->status == check.status) check.output = report->output;
-      if (!selection.takes(check)) return;
-      json.key(check.id);
-      writeCheck(json, check);
-    });
-  call.responder.respond(http::jsonResponse(json.endObject().take()));
+  const std::string expression = filterIn(Parameters(call.request.query)),
+                    prefix = keyOnNode(api_.local.node().id, "");
+  const bool slow = !expression.empty() || http::isLargeRange(api_.reader.state()->services, prefix);
+  http::respondWithList(api_, call.responder, slow, [this, expression, prefix](const ClusterState& state) {
+    Selection selection(expression, filter::checkFields());
+    JsonText json;
+    json.beginObject();
+    for (auto at = state.services.from(prefix); at && at->key.starts_with(prefix); ++at)
+      forChecksOf(*at->value, [&](CheckView check) {
+        const auto report = services_.lastReport(std::string(check.id));
+        if (report && report->status == check.status) check.output = report->output;
+        if (!selection.takes(check)) return;
+        json.key(check.id);
+        writeCheck(json, check);
+      });
+    return http::jsonResponse(json.endObject().take());
+  });
 }
 
 void AgentHandler::healthByName(http::Call& call) const {
-  const auto state = api_.reader.state();
   const std::string node = api_.local.node().id;
-  std::vector<ServiceView> instances;
-  for (const std::string& name : spellingsOf(*state, call.path[0]))
-    for (ServiceView& instance : findInstances(*state, {name, {}, node}))
-      instances.push_back(std::move(instance));
-  if (instances.empty())
-    throw http::RequestError(http::ErrorCode::notFound, "ServiceName " + call.path[0] + " Not Found");
-  CheckStatus status = CheckStatus::Passing;
-  bool maintenance = false;
-  JsonText json;
-  json.beginArray();
-  for (const ServiceView& instance : instances) {
-    status = worst(status, instance.status);
-    maintenance |= isInMaintenance(*state, instance);
-    writeAgentHealth(json, *state, instance);
-  }
-  call.responder.respond(healthAs(call.request, status, maintenance, json.endArray().take()));
+  const auto answer = [node, service = call.path[0],
+                       asText = asksForText(call.request)](const ClusterState& state) {
+    std::vector<ServiceView> instances;
+    for (const std::string& name : spellingsOf(state, service))
+      for (ServiceView& instance : findInstances(state, {name, {}, node}))
+        instances.push_back(std::move(instance));
+    if (instances.empty())
+      throw http::RequestError(http::ErrorCode::notFound, "ServiceName " + service + " Not Found");
+    CheckStatus status = CheckStatus::Passing;
+    bool maintenance = false;
+    JsonText json;
+    json.beginArray();
+    for (const ServiceView& instance : instances) {
+      status = worst(status, instance.status);
+      maintenance |= isInMaintenance(state, instance);
+      writeAgentHealth(json, state, instance);
+    }
+    return healthAs(asText, status, maintenance, json.endArray().take());
+  };
+  const auto state = api_.reader.state();
+  const bool large =
+      http::isLargeRange(state->services, keyOnNode(node, "")) && http::isLargeService(*state, call.path[0]);
+  http::respondWithList(api_, call.responder, large, answer);
 }
 
 void AgentHandler::healthById(http::Call& call) const {
@@ -178,7 +197,7 @@ void AgentHandler::healthById(http::Call& call) const {
   JsonText json;
   writeAgentHealth(json, *state, instance);
   call.responder.respond(
-      healthAs(call.request, instance.status, isInMaintenance(*state, instance), json.take()));
+      healthAs(asksForText(call.request), instance.status, isInMaintenance(*state, instance), json.take()));
 }
 
 }  // namespace clusterkit::consul

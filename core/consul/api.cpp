@@ -92,7 +92,7 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
     // By these words clients know that they need another token, not another rule.
     throw http::RequestError(http::ErrorCode::unauthorized, "ACL not found: " + refusal.error().message);
   }
-  return http::BodyLimit{(*route)->bodyLimit};
+  return http::BodyLimit{(*route)->bodyLimit, (*route)->urgent};
 }
 
 void Api::handle(const http::Request& request, http::Responder& responder) {

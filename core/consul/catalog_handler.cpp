@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "api/common/list_size.hpp"
 #include "base/text.hpp"
 #include "consul/wire/checks.hpp"
 #include "consul/wire/node_names.hpp"
@@ -136,22 +137,43 @@ void CatalogHandler::addRead(http::Router& router, const char* pattern, List lis
 void CatalogHandler::read(http::Call& call, const List& list) {
   using Coding = http::SharedAnswers::Coding;
   const Parameters parameters(call.request.query);
-  const auto wanted = std::make_shared<const Wanted>(
-      Wanted{call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters), nearIn(parameters, api_),
-             parameters.all("tag"), parameters.flag("passing"), filterIn(parameters)});
-  const Selection refusedBeforeTheWait(wanted->filter, list.fields);
-  const Coding coding = http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain;
-  auto answer = [this, &list, wanted, coding, key = answerKeyOf(call.request)](const ClusterState& state) {
-    return answers_.respond(state, {key, list.changedAt(state, *wanted), coding}, [&] {
-      Selection selection(wanted->filter, list.fields);
+  struct Asked {
+    const List& list;
+    Wanted wanted;
+    std::string key;
+    Coding coding;
+
+    http::SharedAnswers::Subject in(const ClusterState& state) const {
+      return {key, list.changedAt(state, wanted), coding};
+    }
+  };
+  const auto asked = std::make_shared<const Asked>(
+      Asked{list,
+            {call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters), nearIn(parameters, api_),
+             parameters.all("tag"), parameters.flag("passing"), filterIn(parameters)},
+            answerKeyOf(call.request),
+            http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
+  const Selection refusedBeforeTheWait(asked->wanted.filter, list.fields);
+  Subject subject;
+  subject.index = [asked](const ClusterState& state) { return asked->list.index(state, asked->wanted); };
+  subject.answer = [this, asked](const ClusterState& state) {
+    return answers_.respond(state, asked->in(state), [&] {
+      Selection selection(asked->wanted.filter, asked->list.fields);
       JsonText json;
-      list.write(json, state, *wanted, selection);
+      asked->list.write(json, state, asked->wanted, selection);
       return json.take();
     });
   };
-  answerRead(
-      api_, call, parameters,
-      {[&list, wanted](const ClusterState& state) { return list.index(state, *wanted); }, std::move(answer)});
+  // `answer` owns what these two refer to.
+  subject.cached = [this, own = asked.get()](const ClusterState& state) {
+    return answers_.find(state, own->in(state));
+  };
+  subject.answerIsSlow = [own = asked.get()](const ClusterState& state) {
+    if (!own->wanted.filter.empty()) return true;  // a filter can be slow on few entries
+    return own->list.index == indexOfInstances ? http::isLargeService(state, own->wanted.name)
+                                               : http::isLargeCatalog(state);
+  };
+  answerRead(api_, call, parameters, std::move(subject));
 }
 
 CatalogHandler::Write CatalogHandler::instancesBy(

@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "api/common/list_size.hpp"
 #include "cluster/model/consul_values.hpp"
 #include "consul/reads.hpp"
 #include "consul/wire/entries.hpp"
@@ -58,9 +59,12 @@ Subject oneKey(const std::string& key, http::Response (*answer)(const ClusterSta
 }
 
 Subject treeBelow(const std::string& prefix, std::function<http::Response(const ClusterState&)> answer) {
-  return {
-      [index = std::make_shared<TreeIndex>(prefix)](const ClusterState& state) { return index->at(state); },
-      std::move(answer)};
+  const auto index = std::make_shared<TreeIndex>(prefix);
+  const auto isLarge = [prefix](const ClusterState& state) {
+    return http::isLargeRange(state.consulValues, prefix);
+  };
+  return {[index](const ClusterState& state) { return index->at(state); }, std::move(answer), isLarge,
+          [index, isLarge](const ClusterState& state) { return index->needsScan(state) && isLarge(state); }};
 }
 
 Respond answerFor(std::string session) {

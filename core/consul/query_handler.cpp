@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "api/common/list_size.hpp"
 #include "base/text.hpp"
 #include "consul/reads.hpp"
 #include "consul/wire/catalog.hpp"
@@ -131,9 +132,11 @@ void QueryHandler::read(http::Call& call) const {
   const std::string name = path.substr(0, path.rfind('/'));
   if (path.ends_with("/execute")) return execute(call, name);
   answerRead(api_, call, Parameters(call.request.query),
-             {queriesChangedAt, [path, name](const ClusterState& state) {
+             {queriesChangedAt,
+              [path, name](const ClusterState& state) {
                 return path.ends_with("/explain") ? explainQuery(state, name) : listQueries(state, path);
-              }});
+              },
+              [path](const ClusterState& state) { return path.empty() && http::isLargeMap(state.queries); }});
 }
 
 void QueryHandler::execute(http::Call& call, const std::string& name) const {
@@ -157,7 +160,11 @@ void QueryHandler::execute(http::Call& call, const std::string& name) const {
     json.field("Datacenter", datacenter_).field("Failovers", std::uint64_t{0});
     return http::jsonResponse(json.endObject().take());
   };
-  answerRead(api_, call, parameters, {index, answer});
+  const auto isSlow = [name](const ClusterState& state) {
+    const auto query = http::isLargeCatalog(state) ? queryCalled(state, name) : std::nullopt;
+    return query && http::isLargeService(state, query->service);
+  };
+  answerRead(api_, call, parameters, {index, answer, isSlow});
 }
 
 }  // namespace clusterkit::consul

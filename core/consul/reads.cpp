@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "api/common/api_answers.hpp"
 #include "api/common/stalled_node.hpp"
@@ -18,31 +19,73 @@ std::string contactAge(const facade::NodeView& node) {
 
 class BlockingQuery final : public http::LongPoll {
  public:
-  BlockingQuery(const facade::Cluster& api, LogIndex behind, Subject subject,
+  BlockingQuery(const facade::Cluster& api, LogIndex behind, MonotonicTime end, Subject subject,
                 std::optional<http::StreamAuthorization> permit)
-      : api_(api), behind_(behind), subject_(std::move(subject)), permit_(std::move(permit)) {}
+      : api_(api), behind_(behind), end_(end), subject_(std::move(subject)), permit_(std::move(permit)) {}
 
   std::optional<http::Response> look() override {
     const auto state = api_.reader.state();
-    if (permit_ && !permit_->holds(*state))
-      throw http::RequestError(http::ErrorCode::forbidden,
-                               "Permission denied: the token has ended, or access was closed");
+    requirePermit(*state);
+    postponed_ = indexIsSlow(*state);
+    if (postponed_) return std::nullopt;
     const LogIndex index = subject_.index(*state);
-    // A client that knows more than this node began with another one, or before a recovery.
-    const bool ahead = behind_ > state->appliedIndex;
-    if (index > behind_ || ahead) return answerFrom(*state, index);
-    if (behind_ != LogIndex()) http::requireNotStalled(api_);
-    return std::nullopt;
+    if (!isNews(*state, index)) {
+      if (behind_ != LogIndex()) http::requireNotStalled(api_);
+      return std::nullopt;
+    }
+    if (auto known = cached(*state)) return withHeaders(*std::move(known), *state, index);
+    postponed_ = answerIsSlow(*state);
+    if (postponed_) return std::nullopt;
+    return withHeaders(subject_.answer(*state), *state, index);
   }
 
   http::Response giveUp() override {
     const auto state = api_.reader.state();
-    return answerFrom(*state, subject_.index(*state));
+    const LogIndex index = subject_.index(*state);
+    return withHeaders(subject_.answer(*state), *state, index);
+  }
+
+  http::Continuation offloaded(bool last) override {
+    if (!std::exchange(postponed_, false)) {
+      if (!last) return {};
+      const auto state = api_.reader.state();
+      if (!indexIsSlow(*state) && (cached(*state) || !answerIsSlow(*state))) return {};
+    }
+    return [query = *this, last](http::Responder& responder) { query.finishSlowly(responder, last); };
   }
 
  private:
-  http::Response answerFrom(const ClusterState& state, LogIndex index) const {
-    http::Response response = subject_.answer(state);
+  // On the render thread. If only the index was slow and nothing has changed, the wait continues on the loop.
+  void finishSlowly(http::Responder& responder, bool last) const {
+    const auto state = api_.reader.state();
+    if (!last) requirePermit(*state);
+    const LogIndex index = subject_.index(*state);
+    if (!last && !isNews(*state, index) && std::chrono::steady_clock::now() < end_)
+      return responder.poll(end_, std::make_unique<BlockingQuery>(*this));
+    responder.respond(withHeaders(subject_.answer(*state), *state, index));
+  }
+
+  void requirePermit(const ClusterState& state) const {
+    if (permit_ && !permit_->holds(state))
+      throw http::RequestError(http::ErrorCode::forbidden,
+                               "Permission denied: the token has ended, or access was closed");
+  }
+
+  // A client that knows more than this node began with another one, or before a recovery.
+  bool isNews(const ClusterState& state, LogIndex index) const {
+    return index > behind_ || behind_ > state.appliedIndex;
+  }
+  bool indexIsSlow(const ClusterState& state) const {
+    return subject_.indexIsSlow && subject_.indexIsSlow(state);
+  }
+  bool answerIsSlow(const ClusterState& state) const {
+    return subject_.answerIsSlow && subject_.answerIsSlow(state);
+  }
+  std::optional<http::Response> cached(const ClusterState& state) const {
+    return subject_.cached ? subject_.cached(state) : std::nullopt;
+  }
+
+  http::Response withHeaders(http::Response response, const ClusterState& state, LogIndex index) const {
     response.with("X-Consul-Index", std::to_string(std::max<std::uint64_t>(1, index.value)))
         .with("X-Consul-KnownLeader", api_.reader.membership()->leader ? "true" : "false")
         .with("X-Consul-LastContact", contactAge(api_.local.node()));
@@ -52,8 +95,10 @@ class BlockingQuery final : public http::LongPoll {
 
   const facade::Cluster& api_;
   const LogIndex behind_;
+  const MonotonicTime end_;
   const Subject subject_;
   const std::optional<http::StreamAuthorization> permit_;  // none: everybody may read it
+  bool postponed_ = false;                                 // look() has left a step to the render thread
 };
 
 }  // namespace
@@ -66,7 +111,7 @@ void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& 
   const auto state = api.reader.state();
   std::optional<http::StreamAuthorization> permit;
   if (call.rule) permit.emplace(call, *state);
-  auto query = std::make_unique<BlockingQuery>(api, behind, std::move(subject), std::move(permit));
+  auto query = std::make_unique<BlockingQuery>(api, behind, end, std::move(subject), std::move(permit));
   const auto age = parameters.has("max_stale") ? api.local.node().age() : std::nullopt;
   if (parameters.consistency(age) == Parameters::Consistency::Local) {
     http::requireCluster(*state);

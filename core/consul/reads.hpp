@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 
 #include "api/common/router.hpp"
 #include "consul/wire/parameters.hpp"
@@ -10,11 +11,17 @@
 
 namespace clusterkit::consul {
 
-// What a GET reads. Both functions are called on the HTTP loop, possibly many times, and outlive the call.
+// What a GET reads. The functions are called on the HTTP loop or its render thread, one at a time and possibly many times,
+// and outlive the call.
 struct Subject {
   // Of its last change. Cheap: asked for every waiting client after each change of the cluster.
   std::function<LogIndex(const ClusterState&)> index;
   std::function<http::Response(const ClusterState&)> answer;
+  // The rest is optional, and only for lists. If either returns true, that step is left to the render thread.
+  std::function<bool(const ClusterState&)> answerIsSlow = {};
+  std::function<bool(const ClusterState&)> indexIsSlow = {};
+  // Returns the response if it has been written before. It is asked first.
+  std::function<std::optional<http::Response>(const ClusterState&)> cached = {};
 };
 
 void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters, Subject subject);

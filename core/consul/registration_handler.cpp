@@ -30,8 +30,10 @@ void addChange(http::Router& router, const std::string& path, const http::Endpoi
     change(call);
   };
   const http::RequiredAccess writes = http::RequiredAccess::write(AccessArea::Services);
-  router.add({http::Method::put, "/v1/agent/" + path, writes, kAgentBytes, run});
-  router.add({http::Method::get, "/v1/agent/" + path, writes, 0, run});
+  // A report renews the TTL of a check, on which sessions may depend.
+  const bool urgent = path.starts_with("check/") && path.find("register") == std::string::npos;
+  router.add({http::Method::put, "/v1/agent/" + path, writes, kAgentBytes, run, urgent});
+  router.add({http::Method::get, "/v1/agent/" + path, writes, 0, run, urgent});
 }
 
 http::Response done() {

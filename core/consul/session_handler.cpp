@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/common/list_size.hpp"
 #include "base/go_duration.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -132,7 +133,10 @@ http::Endpoint reading(const facade::Cluster& api,
     const std::string name = call.path.empty() ? "" : call.path.front();
     answerRead(api, call, Parameters(call.request.query),
                {[](const ClusterState& state) { return state.sessionsChangedAt; },
-                [answer, name](const ClusterState& state) { return answer(state, name); }});
+                [answer, name](const ClusterState& state) { return answer(state, name); },
+                [answer](const ClusterState& state) {
+                  return answer != oneSession && http::isLargeMap(state.sessions);
+                }});
   };
 }
 
@@ -144,8 +148,8 @@ void SessionHandler::addTo(http::Router& router) {
                              writes = http::RequiredAccess::write(AccessArea::Services);
   router.add(
       {Method::put, "/v1/session/create", writes, kSessionBytes, [this](http::Call& call) { create(call); }});
-  router.add({Method::put, "/v1/session/renew/{id}", writes, kSessionBytes,
-              [this](http::Call& call) { renew(call); }});
+  router.addUrgent({Method::put, "/v1/session/renew/{id}", writes, kSessionBytes,
+                    [this](http::Call& call) { renew(call); }});
   router.add({Method::put, "/v1/session/destroy/{id}", writes, kSessionBytes,
               [this](http::Call& call) { destroy(call); }});
   router.add({Method::get, "/v1/session/info/{id}", reads, 0, reading(api_, oneSession)});

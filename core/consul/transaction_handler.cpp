@@ -1,6 +1,7 @@
 #include "consul/transaction_handler.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
 #include "consul/wire/errors.hpp"
 #include "consul/wire/parameters.hpp"
 #include "consul/wire/transaction.hpp"
@@ -19,9 +20,14 @@ void answerRolledBack(http::Responder& responder, const RolledBack& failure) {
 
 void answerResults(const facade::Cluster& api, http::Responder& responder,
                    const std::shared_ptr<const Rehearsal>& rehearsal, LogIndex appliedAt) {
-  responder.resume([&api, rehearsal, appliedAt](http::Responder& resumed) {
+  http::Continuation write = [&api, rehearsal, appliedAt](http::Responder& resumed) {
     resumed.respond(http::jsonResponse(resultsJson(*rehearsal, appliedAt, *api.reader.state())));
-  });
+  };
+  std::size_t bytes = 0;
+  for (const Rehearsal::Result& result : rehearsal->results) bytes += result.value.bytes.size();
+  if (rehearsal->results.size() > http::kMaxInlineEntries || bytes > http::kMaxInlineBytes)
+    return responder.offload(std::move(write));
+  responder.resume(std::move(write));
 }
 
 }  // namespace

@@ -82,9 +82,11 @@ void returnLargeBuffers() {
   mallopt(M_MMAP_THRESHOLD, largeFrom);
 }
 
-LogOutput outputOf(const LogSettings& settings) {
+// A node that starts may wait for its log file. One that runs must not.
+LogOutput outputOf(const LogSettings& settings, bool running) {
   try {
-    return LogOutput(settings.format, settings.file ? settings.file->string() : "");
+    const std::string file = settings.file ? settings.file->string() : "";
+    return running ? openLogInTime(settings.format, file) : LogOutput(settings.format, file);
   } catch (const std::exception& error) {
     throw ConfigError(std::string("[log] file: ") + error.what() +
                       "; allowed: a file that this user may write");
@@ -92,7 +94,7 @@ LogOutput outputOf(const LogSettings& settings) {
 }
 
 void allowFilesFor(const HttpSettings& http, Log& log) {
-  const std::uint64_t files = filesBesideChecks(http);
+  const std::uint64_t used = filesBesideChecks(http), files = used + reservedDescriptors(used);
   if (const std::uint64_t allowed = allowOpenFiles(files + kFilesForChecks); allowed < files)
     log.warn("open_files_limited", {{"allowed", allowed},
                                     {"needed", files},
@@ -120,7 +122,7 @@ ConfigurationSource sourceFor(const CommandLine& line, PluginLibraries& librarie
     return chooseSink(fresh, name, findPlugins(line.pluginPath, fresh.plugins), libraries);
   };
   source.prepareProcess = [&](const Settings& next) -> Task {
-    return [&, level = next.log.level, output = outputOf(next.log), http = next.http,
+    return [&, level = next.log.level, output = outputOf(next.log, true), http = next.http,
             more = leaveTime(next.node)]() mutable {
       log.change(level, std::move(output));
       allowFilesFor(http, log);
@@ -150,12 +152,13 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   ReloadSocket reloads;
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
                                         {&log, [&signals] { return signals.endIsWanted(); }});
-  RunningNode node(settings, std::move(plugins), log,
-                   [&](int code, const std::string&) {
-                     exitCode = code;
-                     signals.fail();
-                   },
-                   {.source = sourceFor(line, libraries, log, signals)});
+  RunningNode node(
+      settings, std::move(plugins), log,
+      [&](int code, const std::string&) {
+        exitCode = code;
+        signals.fail();
+      },
+      {.source = sourceFor(line, libraries, log, signals), .droppedLogLines = [&log] { return log.lost(); }});
   node.start();
   signals.started(leaveTime(settings.node));
   manager.ready();
@@ -185,7 +188,7 @@ int run(const CommandLine& line) {
   installCrashHandler();
   Signals signals;
   LoadedSettings loaded = loadSettings(sourcesOf(line));
-  LineLog log(loaded.settings.log.level, outputOf(loaded.settings.log));
+  LineLog log(loaded.settings.log.level, outputOf(loaded.settings.log, false));
   for (const std::string& variable : loaded.ignoredVariables)
     log.warn("environment_ignored",
              {{"variable", variable}, {"reason", "names no section of the configuration"}});
@@ -215,7 +218,7 @@ int act(const CommandLine& line) {
 
 int guardedMain(int argc, const char* const* argv) {
   const auto say = [](const std::exception& error, int code) {
-    std::cerr << markOnStderr(LogLevel::Error) << "clusterkitd: " << error.what() << "\n";
+    writeFatalMessage(std::string(markOnStderr(LogLevel::Error)) + "clusterkitd: " + error.what() + "\n");
     return code;
   };
   try {
@@ -239,8 +242,8 @@ std::atomic<bool> mainHasReturned{false};
 void refuseForeignExit() {
   if (mainHasReturned) return;
   const char* plugin = currentPlugin().plugin;
-  std::cerr << "clusterkitd: ended by exit() in " << (plugin != nullptr ? plugin : "a thread of a plugin")
-            << std::endl;
+  writeFatalMessage(std::string("clusterkitd: ended by exit() in ") +
+                    (plugin != nullptr ? plugin : "a thread of a plugin") + "\n");
   _exit(kExitPlugin);
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/exit_code.hpp"
 #include "host/instance/sudden_end.hpp"
+#include "os/standard_descriptors.hpp"
 
 namespace clusterkit {
 namespace {
@@ -21,17 +22,13 @@ Function* ofLibrary(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
-void sayAtOnce(std::string_view text) {
-  [[maybe_unused]] const auto written = ::write(STDERR_FILENO, text.data(), text.size());
-}
-
 // With the plugin's own exit code, a supervisor might take the end for a wanted one.
 [[noreturn]] void endAtOnce(int code) {
   const CurrentPlugin at = currentPlugin();
   if (at.plugin != nullptr && !isForkedChild()) {
     code = kExitPlugin;
     if (noteSuddenEnd(at, "_exit()"))
-      for (const char* part : {"clusterkitd: ended by _exit() in ", at.plugin, "\n"}) sayAtOnce(part);
+      for (const char* part : {"clusterkitd: ended by _exit() in ", at.plugin, "\n"}) writeFatalMessage(part);
   }
   for (;;) ::syscall(SYS_exit_group, code);
 }

@@ -2,10 +2,11 @@
 
 #include <unistd.h>
 
-#include <iostream>
+#include <string>
 
 #include "base/exit_code.hpp"
 #include "host/instance/current_plugin.hpp"
+#include "os/standard_descriptors.hpp"
 #include "runtime/journal_stream.hpp"
 
 namespace clusterkit {
@@ -70,8 +71,8 @@ void Signals::take() {
 void Signals::insist() {
   std::unique_lock lock(mutex_);
   if (changed_.wait_for(lock, patience_ + more_, [this] { return ended_; })) return;
-  std::cerr << markOnStderr(LogLevel::Error) << "clusterkitd: ended by force, "
-            << (started_ ? "the stop" : "the start") << " takes too long" << std::endl;
+  writeFatalMessage(std::string(markOnStderr(LogLevel::Error)) + "clusterkitd: ended by force, " +
+                    (started_ ? "the stop" : "the start") + " takes too long\n");
   namePluginsUnderWay();
   _exit(started_ ? kExitPlugin : 0);
 }

@@ -7,6 +7,8 @@
 #include <cerrno>
 #include <vector>
 
+#include "os/open_files.hpp"
+
 namespace clusterkit::dns {
 namespace {
 
@@ -30,7 +32,10 @@ TcpClients::~TcpClients() {
 void TcpClients::accept(const net::Socket& listening) {
   auto socket = net::acceptFrom(listening);
   if (!socket) return;
-  if (clients_.size() >= kMostClients)
+  const std::size_t limit =
+      mayKeepDescriptor(socket->descriptor(), DescriptorUse::Client) ? kMostClients : kMinClientsPerListener;
+  if (clients_.size() > limit) return;  // replacing another client would move one more into the reserve
+  if (clients_.size() == limit)
     close(std::min_element(clients_.begin(), clients_.end(), [](const auto& a, const auto& b) {
             return a.second.lastAnswer < b.second.lastAnswer;
           })->first);

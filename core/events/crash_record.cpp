@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "host/instance/sudden_end.hpp"
+#include "os/standard_descriptors.hpp"
 
 namespace clusterkit {
 
@@ -80,7 +81,7 @@ void appendCrash(const CrashWatch& watch, std::string_view line) {
   if (fd >= 0 && ::write(fd, line.data(), line.size()) == std::ssize(line)) return;
   constexpr std::string_view complaint =
       "clusterkit: the sink's crash cannot be noted in the data directory\n";
-  [[maybe_unused]] const auto written = ::write(STDERR_FILENO, complaint.data(), complaint.size());
+  writeFatalMessage(complaint);
 }
 
 void noteCrash(const CurrentPlugin& at, const char* how) {

@@ -66,7 +66,9 @@ Node::Parts::Parts(const NodeOptions& options)
              failure = reason;
              failureExit = exitCode;
            },
-           {.hooks = options.hooks, .dataHooks = {}, .source = {}}) {}
+           {.hooks = options.hooks, .dataHooks = {}, .source = {}, .droppedLogLines = [this] {
+              return log.lost();
+            }}) {}
 
 std::string Node::Parts::whyNotRunning() {
   const std::lock_guard lock(mutex);

@@ -35,7 +35,8 @@ double mostOpenFiles() {
 
 }  // namespace
 
-std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::space_info>& disk) {
+std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::space_info>& disk,
+                                         std::uint64_t droppedLogLines) {
   std::vector<MetricFamily> all;
   const auto add = [&all](const char* name, const char* help, Type type, double value) {
     all.push_back({name, help, type, {{{}, value, 0, {}}}});
@@ -46,6 +47,9 @@ std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::sp
                  {{{{"version", kVersion}}, 1, 0, {}}}});
   add("clusterkit_clock_seconds", "This node's clock, as Unix time.", Type::Gauge,
       std::chrono::duration<double>(std::chrono::system_clock::now().time_since_epoch()).count());
+  add("clusterkit_log_dropped_lines_total",
+      "Log lines that were dropped because the output was blocked or failed.", Type::Counter,
+      static_cast<double>(droppedLogLines));
   if (disk) {
     add("clusterkit_disk_size_bytes", "Size of the file system that holds the data directory.", Type::Gauge,
         static_cast<double>(disk->capacity));

@@ -10,6 +10,7 @@
 
 namespace clusterkit {
 
-std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::space_info>& disk);
+std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::space_info>& disk,
+                                         std::uint64_t droppedLogLines);
 
 }  // namespace clusterkit

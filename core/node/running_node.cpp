@@ -63,7 +63,8 @@ void RunningNode::assemble() {
   base_.coordinator.attach(startup_.stack(), identity.member, identity.boot);
   base_.coordinator.peers().setCluster(identity.cluster);
   const DiskSpaceReader diskSpace = watchDiskSpace(base_.loop, base_.diskWorker, settings_.node.dataDir);
-  base_.metrics.setSource([diskSpace] { return machineMetrics(diskSpace()); });
+  base_.metrics.setSource(
+      [diskSpace, dropped = extras_.droppedLogLines] { return machineMetrics(diskSpace(), dropped()); });
   member_ = std::make_unique<LocalMember>(base_, startup_, settings_, plugins_);
   member_->status().readFrom(
       {[this] { return frontends_.certificates(); }, watchPulseOf(base_.loop), diskSpace});

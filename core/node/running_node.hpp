@@ -36,6 +36,7 @@ struct NodeExtras {
   Hooks hooks = {};
   std::vector<DataHook> dataHooks = {};
   ConfigurationSource source = {};  // empty: it is in no file
+  std::function<std::uint64_t()> droppedLogLines = [] { return std::uint64_t{0}; };  // [any]
 };
 
 class RunningNode {

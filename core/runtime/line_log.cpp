@@ -89,6 +89,19 @@ void appendTime(std::string& out, WallTime at) {
   out += text;
 }
 
+// Keeps the line instead of writing it.
+struct FormattingLog final : Log {
+  FormattingLog(LogFormat lineFormat, WallTime time) : format(lineFormat), at(time) {}
+  bool enabled(LogLevel) const override { return true; }
+  void write(LogLevel level, std::string_view event, Fields fields) override {
+    line = formatLogLine(format, at, level, event, fields);
+  }
+
+  const LogFormat format;
+  const WallTime at;
+  std::string line;
+};
+
 }  // namespace
 
 std::string formatLogLine(LogFormat format, WallTime at, LogLevel level, std::string_view event,
@@ -129,29 +142,40 @@ std::string formatLogLine(LogFormat format, WallTime at, LogLevel level, std::st
 LineLog::LineLog(Options options)
     : wall_(std::move(options.wall)),
       level_(options.level),
-      output_(options.format, std::move(options.file)) {}
+      writer_(LogOutput(options.format, std::move(options.file)), formatDropped()) {}
+
+LineLog::LineLog(LogLevel level, LogOutput output)
+    : level_(level), writer_(std::move(output), formatDropped()) {}
+
+WallTime LineLog::now() const { return wall_ ? wall_() : WallTime(std::chrono::system_clock::now()); }
+
+LogWriter::FormatDropped LineLog::formatDropped() const {
+  return [this](LogFormat format, std::uint64_t lines) {
+    FormattingLog log(format, now());
+    log.warn("log_lines_dropped", {{"lines", lines}});
+    return log.line;
+  };
+}
 
 bool LineLog::enabled(LogLevel level) const { return level >= level_.load(std::memory_order_relaxed); }
 
 void LineLog::write(LogLevel level, std::string_view event, Fields fields) {
   if (!enabled(level)) return;
-  const WallTime at = wall_ ? wall_() : WallTime(std::chrono::system_clock::now());
-  const std::lock_guard lock(mutex_);
-  if (!output_.write(level, formatLogLine(output_.format(), at, level, event, fields)))
-    lost_.fetch_add(1, std::memory_order_relaxed);
+  const WallTime at = now();
+  writer_.write(level, [&](LogFormat format) { return formatLogLine(format, at, level, event, fields); });
 }
 
 void LineLog::change(LogLevel level, LogOutput output) {
   level_.store(level, std::memory_order_relaxed);
-  const std::lock_guard lock(mutex_);
-  output_ = std::move(output);
+  writer_.redirect(std::move(output));
 }
 
 void LineLog::reopen() {
-  const std::lock_guard lock(mutex_);
-  output_ = LogOutput(output_.format(), output_.file());
+  const auto present = writer_.output();
+  LogOutput fresh = openLogInTime(present->format(), present->file());
+  if (writer_.output() == present) writer_.redirect(std::move(fresh));  // otherwise a reload has replaced it
 }
 
-std::uint64_t LineLog::lost() const { return lost_.load(std::memory_order_relaxed); }
+std::uint64_t LineLog::lost() const { return writer_.dropped(); }
 
 }  // namespace clusterkit

@@ -1,13 +1,12 @@
 // The Log that writes: one line per event, with one write(2) each, so that lines of several threads or
-// processes do not mix.
+// processes do not mix. It never blocks on its output: see log_writer.hpp.
 #pragma once
 
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <string>
 
-#include "runtime/log_output.hpp"
+#include "runtime/log_writer.hpp"
 
 namespace clusterkit {
 
@@ -27,7 +26,7 @@ class LineLog final : public Log {
   };
   // Throws std::system_error when the file cannot be opened for appending.
   explicit LineLog(Options options);
-  LineLog(LogLevel level, LogOutput output) : level_(level), output_(std::move(output)) {}
+  LineLog(LogLevel level, LogOutput output);
 
   bool enabled(LogLevel level) const override;
   void write(LogLevel level, std::string_view event, Fields fields) override;
@@ -36,14 +35,16 @@ class LineLog final : public Log {
   // Opens the file again by name, after a rotation; keeps the old one and throws std::system_error if that
   // fails. [any]
   void reopen();
-  std::uint64_t lost() const;  // [any] lines that could not be written (disk full)
+  void flush() { writer_.flush(); }  // [any] waits for a bounded time until all lines are written
+  std::uint64_t lost() const;        // [any] lines that could not be written (disk full, output blocked)
 
  private:
+  WallTime now() const;
+  LogWriter::FormatDropped formatDropped() const;
+
   const std::function<WallTime()> wall_;
   std::atomic<LogLevel> level_;
-  std::mutex mutex_;
-  LogOutput output_;  // guarded by mutex_
-  std::atomic<std::uint64_t> lost_{0};
+  LogWriter writer_;  // last, because its thread uses wall_
 };
 
 // For tests and tools.

@@ -1,10 +1,13 @@
 #include "runtime/log_output.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <future>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "runtime/journal_stream.hpp"
@@ -25,6 +28,10 @@ bool writeAll(int descriptor, std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t n = ::write(descriptor, bytes.data(), bytes.size());
     if (n < 0 && errno == EINTR) continue;
+    if (n < 0 && errno == EAGAIN) {  // the parent process has made standard error non-blocking
+      pollfd output{descriptor, POLLOUT, 0};
+      if (::poll(&output, 1, -1) > 0) continue;
+    }
     if (n <= 0) return false;
     bytes.remove_prefix(static_cast<std::size_t>(n));
   }
@@ -63,6 +70,19 @@ bool LogOutput::write(LogLevel level, std::string_view line) const {
   bytes += line;
   bytes += '\n';
   return writeAll(descriptor_, bytes);
+}
+
+LogOutput openLogInTime(LogFormat format, const std::string& file) {
+  if (file.empty()) return LogOutput(format, file);
+  std::packaged_task<LogOutput()> open([format, file] { return LogOutput(format, file); });
+  std::future<LogOutput> opened = open.get_future();
+  std::thread thread(std::move(open));
+  if (opened.wait_for(std::chrono::seconds(2)) != std::future_status::ready) {
+    thread.detach();
+    throw std::system_error(ETIMEDOUT, std::generic_category(), "cannot open log file " + file);
+  }
+  thread.join();
+  return opened.get();
 }
 
 }  // namespace clusterkit

@@ -30,4 +30,7 @@ class LogOutput {
   bool toJournal_;
 };
 
+// Like the constructor, but throws std::system_error after 2 s if the file system hangs, or a FIFO has no reader.
+LogOutput openLogInTime(LogFormat format, const std::string& file);
+
 }  // namespace clusterkit

@@ -72,6 +72,7 @@ TEST_F(ServiceManagerTest, ASocketThatIsNotThereIsLogged) {
   LineLog log({.file = file});
   setenv("NOTIFY_SOCKET", "/nowhere/notify", 1);
   SystemdNotifier(log).ready();
+  log.flush();
   EXPECT_THAT(test::readFile(file),
               HasSubstr("service_manager_unreachable notify_socket=/nowhere/notify reason=\"No such file"));
 }

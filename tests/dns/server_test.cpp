@@ -2,9 +2,14 @@
 
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <array>
+#include <vector>
+
+#include "os/open_files.hpp"
 
 namespace clusterkit::dns {
 namespace {
@@ -73,6 +78,23 @@ TEST_F(DnsServer, ManyConnectionsMakeRoomForNewOnes) {
   const net::Socket tcp = connect(SOCK_STREAM);
   send(tcp, framed_);
   EXPECT_NE(receive(tcp, 3), "");
+}
+
+TEST_F(DnsServer, KeepsFewTcpClientsWhenOnlyReservedDescriptorsAreFree) {
+  std::vector<net::Socket> others, clients;
+  while (others.empty() || others.back().descriptor() < 200) others.push_back(connect(SOCK_DGRAM));
+  rlimit usual{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit low{256, usual.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &low), 0);
+  for (std::size_t i = 0; i <= kMinClientsPerListener; ++i) {
+    clients.push_back(connect(SOCK_STREAM));
+    send(clients.back(), framed_);
+    EXPECT_NE(receive(clients.back(), 2), "");
+  }
+  EXPECT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
+  char byte = 0;
+  EXPECT_EQ(::recv(clients.front().descriptor(), &byte, 1, MSG_DONTWAIT), 0) << "the oldest client is closed";
 }
 
 }  // namespace

@@ -41,5 +41,26 @@ TEST_F(OpenFiles, TheHardLimitIsTheMost) {
   EXPECT_EQ(allowOpenFiles(before_.rlim_max + 1), before_.rlim_max);
 }
 
+TEST(DescriptorReserve, LeavesMostOfItToTheNodeUnderAnyLimit) {
+  for (const std::uint64_t limit : {64U, 256U, 1024U, 4096U, 65'536U, 1'048'576U}) {
+    const std::uint64_t clients = descriptorCeiling(limit, DescriptorUse::Client),
+                        checks = descriptorCeiling(limit, DescriptorUse::Check),
+                        refusals = descriptorCeiling(limit, DescriptorUse::Refusal);
+    EXPECT_GE(clients, limit * 3 / 4);
+    EXPECT_LT(clients, checks);
+    EXPECT_LT(checks, refusals);
+    EXPECT_GE(limit - refusals, std::min<std::uint64_t>(limit / 8, 160));
+  }
+}
+
+TEST_F(OpenFiles, TheReserveFollowsTheLimit) {
+  setSoftLimit(1024);
+  EXPECT_TRUE(mayKeepDescriptor(767, DescriptorUse::Client));
+  EXPECT_FALSE(mayKeepDescriptor(768, DescriptorUse::Client));
+  EXPECT_TRUE(mayOpenDescriptor(DescriptorUse::Check));
+  setSoftLimit(2);
+  EXPECT_FALSE(mayOpenDescriptor(DescriptorUse::Check));
+}
+
 }  // namespace
 }  // namespace clusterkit

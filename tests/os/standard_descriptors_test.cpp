@@ -20,5 +20,21 @@ TEST(StandardDescriptorsDeathTest, ThatWereClosedAreGivenToNoFile) {
       ::testing::ExitedWithCode(0), "");
 }
 
+TEST(StandardDescriptorsDeathTest, AFatalMessageIsWrittenAndAFullPipeDoesNotPreventTheExit) {
+  const auto die = [] {
+    ::alarm(60);
+    writeFatalMessage("the reason\n");
+    int ends[2];
+    if (::pipe2(ends, O_NONBLOCK) != 0) _exit(1);
+    while (::write(ends[1], "12345678", 8) > 0) {
+    }
+    ::fcntl(ends[1], F_SETFL, 0);
+    ::dup2(ends[1], STDERR_FILENO);
+    writeFatalMessage("nobody reads this\n");
+    _exit(0);
+  };
+  EXPECT_EXIT(die(), ::testing::ExitedWithCode(0), "the reason");
+}
+
 }  // namespace
 }  // namespace clusterkit

@@ -1,11 +1,15 @@
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <poll.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <limits>
+#include <optional>
 #include <thread>
 #include <vector>
 
@@ -92,6 +96,7 @@ TEST_F(LogFile, LinesOfManyThreadsStayWhole) {
       for (int i = 0; i < 200; ++i) log.info("line", {{"thread", t}, {"padding", std::string(300, 'x')}});
     });
   for (std::thread& thread : threads) thread.join();
+  log.flush();
   const std::vector<std::string> all = lines(path.string());
   EXPECT_EQ(all.size(), 800U);
   for (const std::string& line : all) {
@@ -107,6 +112,7 @@ TEST_F(LogFile, TheLevelFiltersAndCanBeChanged) {
   log.warn("seen");
   log.change(LogLevel::Debug, LogOutput(LogFormat::Text, path.string()));
   log.debug("seen_now");
+  log.flush();
   const std::vector<std::string> all = lines(path.string());
   ASSERT_EQ(all.size(), 2U);
   EXPECT_THAT(all[0], HasSubstr("warn seen"));
@@ -119,6 +125,7 @@ TEST_F(LogFile, ReopenFollowsARotation) {
   std::filesystem::rename(path, path.string() + ".1");
   log.reopen();
   log.info("after");
+  log.flush();
   ASSERT_EQ(lines(path.string()).size(), 1U);
   EXPECT_THAT(lines(path.string())[0], HasSubstr("after"));
   EXPECT_THAT(lines(path.string() + ".1")[0], HasSubstr("before"));
@@ -137,7 +144,64 @@ TEST(LogDevice, AFullDiskIsCountedAndDoesNotThrow) {
   if (!std::filesystem::exists("/dev/full")) GTEST_SKIP();
   LineLog log({.file = "/dev/full"});
   log.info("lost");
+  log.flush();
   EXPECT_EQ(log.lost(), 1U);
+}
+
+// The log is a FIFO that nobody reads, and its queue has overflowed.
+class UnreadLog : public LogFile {
+ protected:
+  static constexpr std::size_t kPadding = 32 * 1024, kLines = 2 * LogWriter::kQueueBytes / kPadding;
+
+  void SetUp() override {
+    ASSERT_EQ(::mkfifo(path.c_str(), 0600), 0);
+    reader_ = ::open(path.c_str(), O_RDWR | O_CLOEXEC);
+    log_.emplace(LineLog::Options{.file = path.string()});
+    for (std::size_t i = 0; i < kLines; ++i) log_->info("filler", {{"padding", std::string(kPadding, 'x')}});
+  }
+  ~UnreadLog() override { ::close(reader_); }
+
+  std::string readThrough(const std::string& mark) const {
+    std::string all, buffer(64 * 1024, '\0');
+    pollfd input{reader_, POLLIN, 0};
+    while (!all.ends_with(mark) && ::poll(&input, 1, 20'000) > 0)
+      all.append(buffer.data(), static_cast<std::size_t>(::read(reader_, buffer.data(), buffer.size())));
+    return all;
+  }
+
+  int reader_ = -1;
+  std::optional<LineLog> log_;
+};
+
+TEST_F(UnreadLog, DropsLinesButNotErrorsAndReportsTheNumberWhenItIsReadAgain) {
+  const std::uint64_t dropped = log_->lost();
+  EXPECT_GT(dropped, 0U);
+  log_->error("node_failed");
+  const std::string report = "warn log_lines_dropped lines=" + std::to_string(dropped) + "\n";
+  const std::string all = readThrough(report);
+  EXPECT_TRUE(all.ends_with(report));
+  EXPECT_NE(all.find("error node_failed\n"), std::string::npos);
+  EXPECT_EQ(static_cast<std::size_t>(std::ranges::count(all, '\n')), kLines - dropped + 2);
+  log_->info("after");
+  EXPECT_THAT(readThrough("\n"), HasSubstr("info after"));
+  EXPECT_EQ(log_->lost(), dropped);
+}
+
+TEST_F(UnreadLog, DoesNotPreventShutdown) {
+  log_.reset();
+  EXPECT_TRUE(readThrough("\n").ends_with("x\n")) << "the write that was blocked completes";
+}
+
+TEST_F(UnreadLog, CanBeReplacedByAFileThatWorks) {
+  log_->flush();  // returns when the output counts as blocked
+  const std::string other = path.string() + ".1";
+  log_->change(LogLevel::Info, LogOutput(LogFormat::Text, other));
+  log_->flush();
+  log_->info("after");
+  log_->flush();
+  EXPECT_THAT(lines(other),
+              testing::ElementsAre(HasSubstr("log_lines_dropped lines=" + std::to_string(log_->lost())),
+                                   HasSubstr("info after")));
 }
 
 }  // namespace

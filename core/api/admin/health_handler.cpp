@@ -44,8 +44,9 @@ class HealthHandler {
 };
 
 void HealthHandler::addTo(Router& router) {
-  router.add({Method::get, "/health", RequiredAccess::nothing(), 0, health});
-  router.add({Method::get, "/ready", RequiredAccess::nothing(), 0, [this](Call& call) { ready(call); }});
+  router.addUrgent({Method::get, "/health", RequiredAccess::nothing(), 0, health});
+  router.addUrgent(
+      {Method::get, "/ready", RequiredAccess::nothing(), 0, [this](Call& call) { ready(call); }});
   router.add({Method::get, "/health/detailed", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { detailed(call); }});
 }

@@ -50,6 +50,10 @@ std::vector<MetricFamily> serverFamilies(const HttpStats& stats) {
                        number(stats.tlsFailures)));
   all.push_back(family("clusterkit_http_timeouts_total", "Requests or responses that timed out.",
                        Type::Counter, number(stats.timeouts)));
+  all.push_back(family("clusterkit_http_waiting_writes", "Large requests that wait for admission.",
+                       Type::Gauge, number(stats.waitingBodies)));
+  all.push_back(family("clusterkit_http_refused_writes_total", "Large requests refused because of overload.",
+                       Type::Counter, number(stats.refusedBodies)));
   all.push_back(family("clusterkit_http_response_bytes",
                        "Large responses that their clients have not read yet.", Type::Gauge,
                        number(stats.responseBytes)));

@@ -77,10 +77,10 @@ void probeReadiness(const Cluster& api, Call& call) {
 
 void addProbeRoutes(Router& router, const Backends& backends) {
   const Cluster& api = backends.cluster;
-  router.add(
+  router.addUrgent(
       {Method::get, "/livez", RequiredAccess::nothing(), 0, [&api](Call& call) { probeLife(api, call); }});
-  router.add({Method::get, "/readyz", RequiredAccess::nothing(), 0,
-              [&api](Call& call) { probeReadiness(api, call); }});
+  router.addUrgent({Method::get, "/readyz", RequiredAccess::nothing(), 0,
+                    [&api](Call& call) { probeReadiness(api, call); }});
 }
 
 }  // namespace clusterkit::http

@@ -33,6 +33,7 @@ struct Route {
   RequiredAccess need;
   std::size_t bodyLimit = 0;
   Endpoint endpoint;
+  bool urgent = false;  // see BodyLimit
 };
 
 class Router {
@@ -40,6 +41,11 @@ class Router {
   // `pattern`: "/v1/nodes/{id}/drain"; {id} is one segment, {key...} at the end is all the rest; neither is
   // empty. A GET route answers HEAD too. Throws std::logic_error for a route that exists.
   void add(Route route);
+  // Likewise for a probe or a lease renewal, which must be served under overload.
+  void addUrgent(Route route) {
+    route.urgent = true;
+    add(std::move(route));
+  }
   // Makes a handler that lives as long as this router, and lets it add its routes.
   template <class Handler, class... Arguments>
   void mount(Arguments&&... arguments) {

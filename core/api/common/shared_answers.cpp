@@ -11,7 +11,7 @@ namespace clusterkit::http {
 namespace {
 
 std::string gzipped(std::string_view bytes) {
-  constexpr int kFastest = 1;  // the loop waits meanwhile
+  constexpr int kFastest = 1;  // other lists wait meanwhile
   std::ostringstream out;
   Poco::DeflatingOutputStream gzip(out, Poco::DeflatingStreamBuf::STREAM_GZIP, kFastest);
   gzip.write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
@@ -28,26 +28,38 @@ Response responseWith(Bytes body, SharedAnswers::Coding coding) {
   return response;
 }
 
+std::string cacheKeyOf(const SharedAnswers::Subject& subject) {
+  return std::string(subject.accepted == SharedAnswers::Coding::Gzip ? "g" : "p").append(subject.key);
+}
+
 }  // namespace
+
+std::optional<Response> SharedAnswers::find(const ClusterState& state, const Subject& subject) {
+  const Version version{state.facts->id, subject.changedAt, state.topologyIndex};
+  const std::string key = cacheKeyOf(subject);
+  const std::lock_guard lock(mutex_);
+  const auto found = byKey_.find(key);
+  if (found == byKey_.end()) return std::nullopt;
+  const Entries::iterator entry = found->second;
+  Bytes body = entry->body.lock();
+  if (!body || entry->version != version) {
+    drop(entry);
+    return std::nullopt;
+  }
+  entries_.splice(entries_.begin(), entries_, entry);
+  return responseWith(std::move(body), entry->coding);
+}
 
 Response SharedAnswers::respond(const ClusterState& state, const Subject& subject,
                                 const std::function<std::string()>& write) {
+  if (std::optional<Response> known = find(state, subject)) return *std::move(known);
   const Version version{state.facts->id, subject.changedAt, state.topologyIndex};
-  std::string key = std::string(subject.accepted == Coding::Gzip ? "g" : "p").append(subject.key);
-  if (const auto found = byKey_.find(key); found != byKey_.end()) {
-    const Entries::iterator entry = found->second;
-    if (Bytes body = entry->body.lock(); body && entry->version == version) {
-      entries_.splice(entries_.begin(), entries_, entry);
-      return responseWith(std::move(body), entry->coding);
-    }
-    drop(entry);
-  }
   std::string text = write();
   const Coding coding = text.size() >= kGzipFrom ? subject.accepted : Coding::Plain;
   if (coding == Coding::Gzip) text = gzipped(text);
   text.shrink_to_fit();
   Bytes body = std::make_shared<const std::string>(std::move(text));
-  keep({std::move(key), version, coding, body, body->size() <= budget_ / 2 ? body : nullptr});
+  keep({cacheKeyOf(subject), version, coding, body, body->size() <= budget_ / 2 ? body : nullptr});
   return responseWith(std::move(body), coding);
 }
 
@@ -57,6 +69,8 @@ std::size_t SharedAnswers::Entry::weight() const {
 }
 
 void SharedAnswers::keep(Entry entry) {
+  const std::lock_guard lock(mutex_);
+  if (const auto older = byKey_.find(entry.key); older != byKey_.end()) drop(older->second);
   entries_.push_front(std::move(entry));
   keptBytes_ += entries_.front().weight();
   byKey_.emplace(entries_.front().key, entries_.begin());

@@ -1,11 +1,13 @@
 // Lists of services that many clients ask for after one change: each is written once, and all responses share its bytes.
-// One HTTP loop only.
+// An HTTP loop and its render thread share one object. No lock is held while a list is written.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <list>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -37,7 +39,13 @@ class SharedAnswers {
   Response respond(const ClusterState& state, const Subject& subject,
                    const std::function<std::string()>& write);
 
-  std::size_t keptBytes() const { return keptBytes_; }
+  // Returns the response if the body of an equal state is still here.
+  std::optional<Response> find(const ClusterState& state, const Subject& subject);
+
+  std::size_t keptBytes() const {
+    const std::lock_guard lock(mutex_);
+    return keptBytes_;
+  }
 
  private:
   struct Version {
@@ -60,6 +68,7 @@ class SharedAnswers {
   void drop(Entries::iterator entry);
 
   const std::size_t budget_;
+  mutable std::mutex mutex_;  // guards the rest
   std::size_t keptBytes_ = 0;
   Entries entries_;  // the one that was used last comes first
   std::unordered_map<std::string_view, Entries::iterator> byKey_;

@@ -27,4 +27,34 @@ void answerFromState(const Cluster& api, Call& call, const Query& query,
   call.responder.respond(std::move(response));
 }
 
+void listFromState(const Cluster& api, Call& call, const Query& query,
+                   std::function<bool(const ClusterState&)> isLarge,
+                   std::function<Response(const ClusterState&)> answer) {
+  if (query.choice("consistency", {"linearizable", "local"}) != 0) {
+    const auto state = api.reader.state();
+    requireCluster(*state);
+    return respondWithList(api, call.responder, isLarge(*state),
+                           [&api, answer = std::move(answer)](const ClusterState& newest) {
+                             Response response = answer(newest);
+                             response.with("X-ClusterKit-Age-Ms", ageMillis(api.local.node()));
+                             return response;
+                           });
+  }
+  Continuation list = [&api, isLarge = std::move(isLarge), answer = std::move(answer)](Responder& to) {
+    const bool large = isLarge(*api.reader.state());
+    respondWithList(api, to, large, answer);
+  };
+  api.proposer.readBarrier(
+      clusterDeadline(),
+      withAnswer<LogIndex>(call.responder,
+                           [list = std::move(list)](Responder& to, LogIndex) { to.resume(list); }));
+}
+
+void respondWithList(const Cluster& api, Responder& responder, bool large,
+                     std::function<Response(const ClusterState&)> answer) {
+  if (!large) return responder.respond(answer(*api.reader.state()));
+  responder.offload(
+      [&api, answer = std::move(answer)](Responder& to) { to.respond(answer(*api.reader.state())); });
+}
+
 }  // namespace clusterkit::http

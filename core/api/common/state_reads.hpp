@@ -18,4 +18,14 @@ inline constexpr std::uint64_t kDefaultEntries = 100, kMostEntries = 1000;
 void answerFromState(const Cluster& api, Call& call, const Query& query,
                      std::function<Response(const ClusterState&)> answer);
 
+// Likewise for a list, which is never written on the node loop. `isLarge` runs on the HTTP loop. `answer` runs there,
+// too, or on the render thread if the list is large.
+void listFromState(const Cluster& api, Call& call, const Query& query,
+                   std::function<bool(const ClusterState&)> isLarge,
+                   std::function<Response(const ClusterState&)> answer);
+
+// Responds with what `answer` makes of this node's newest state: at once, or from the render thread if `large`.
+void respondWithList(const Cluster& api, Responder& responder, bool large,
+                     std::function<Response(const ClusterState&)> answer);
+
 }  // namespace clusterkit::http

@@ -4,8 +4,10 @@
 #include <functional>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
 #include "api/common/service_message.hpp"
 #include "api/common/shared_answers.hpp"
+#include "api/common/state_reads.hpp"
 #include "api/data/prometheus_targets.hpp"
 #include "api/data/routes.hpp"
 #include "cluster/codec/upgrade.hpp"
@@ -20,9 +22,9 @@ void requireServices(const ClusterState& state) {
   if (const auto refusal = notYet(state, RegisterService{})) throw RequestError(errorOf(*refusal));
 }
 
-ServiceQuery queryOf(const Query& query, std::string_view service, std::string_view node) {
+ServiceQuery queryOf(const Query& query) {
   const auto want = query.flag("passing") ? ServiceQuery::Want::PassingOnly : ServiceQuery::Want::All;
-  return {service, query.all("tag"), node, want};
+  return {{}, query.all("tag"), {}, want};
 }
 
 std::string instanceJson(const ClusterState& state, const NodeId& node, const std::string& id) {
@@ -108,8 +110,9 @@ class ServicesHandler {
   void prometheusTargets(Call& call) const;
   NodeId nodeIn(const std::optional<std::string>& asked) const;
   // Clients that watch the events ask all at once after a change.
-  void answerShared(Call& call, const ClusterState& state, LogIndex changed,
-                    const std::function<std::string()>& write) const;
+  // `service` is the one that the list shows, or empty for all. `write` may run later, on the render thread.
+  void answerShared(Call& call, const std::string& service,
+                    std::function<std::string(const ClusterState&)> write) const;
 
   const Cluster& cluster_;
   ServiceApi& services_;
@@ -127,9 +130,9 @@ void ServicesHandler::addTo(Router& router) {
   const auto reports = [this](CheckStatus status) {
     return [this, status](Call& call) { report(call, status); };
   };
-  router.add({Method::post, instance + "/pass", write, 0, reports(CheckStatus::Passing)});
-  router.add({Method::post, instance + "/warn", write, 0, reports(CheckStatus::Warning)});
-  router.add({Method::post, instance + "/fail", write, 0, reports(CheckStatus::Critical)});
+  router.addUrgent({Method::post, instance + "/pass", write, 0, reports(CheckStatus::Passing)});
+  router.addUrgent({Method::post, instance + "/warn", write, 0, reports(CheckStatus::Warning)});
+  router.addUrgent({Method::post, instance + "/fail", write, 0, reports(CheckStatus::Critical)});
   router.add(
       {Method::get, "/v1/prometheus-targets", read, 0, [this](Call& call) { prometheusTargets(call); }});
 }
@@ -139,43 +142,56 @@ NodeId ServicesHandler::nodeIn(const std::optional<std::string>& asked) const {
   return asked ? *asked : cluster_.local.node().id;
 }
 
-void ServicesHandler::answerShared(Call& call, const ClusterState& state, LogIndex changed,
-                                   const std::function<std::string()>& write) const {
-  Response response = answers_.respond(state, {call.request.path + "?" + call.request.query, changed}, write);
-  response.position = positionOf(state);
-  call.responder.respond(std::move(response));
+void ServicesHandler::answerShared(Call& call, const std::string& service,
+                                   std::function<std::string(const ClusterState&)> write) const {
+  const auto versionOf = [](const ClusterState& state, const std::string& name) {
+    return name.empty() ? state.serviceIndex.checkedAt : changedAt(state, name);
+  };
+  std::string key = call.request.path + "?" + call.request.query;
+  const auto state = cluster_.reader.state();
+  if (std::optional<Response> known = answers_.find(*state, {key, versionOf(*state, service)})) {
+    known->position = positionOf(*state);
+    return call.responder.respond(*std::move(known));
+  }
+  const bool large = service.empty() ? isLargeCatalog(*state) : isLargeService(*state, service);
+  respondWithList(
+      cluster_, call.responder, large,
+      [this, versionOf, service, key = std::move(key), write = std::move(write)](const ClusterState& newest) {
+        Response response =
+            answers_.respond(newest, {key, versionOf(newest, service)}, [&] { return write(newest); });
+        response.position = positionOf(newest);
+        return response;
+      });
 }
 
 void ServicesHandler::list(Call& call) const {
   const Query query(call.request.query, {"node"});
   const auto node = query.text("node");
   if (node && node->empty()) refuseRequest("query parameter 'node' must not be empty");
-  const auto state = cluster_.reader.state();
-  requireServices(*state);
-  answerShared(call, *state, state->serviceIndex.checkedAt, [&state, &node] {
-    if (node) return servicesOfNodeJson(*state, *node);
+  requireServices(*cluster_.reader.state());
+  answerShared(call, {}, [node](const ClusterState& state) {
+    if (node) return servicesOfNodeJson(state, *node);
     JsonText json;
     json.beginObject().key("services").beginArray();
-    for (const ServiceSummary& service : listServices(*state)) writeServiceSummary(json, service);
+    for (const ServiceSummary& service : listServices(state)) writeServiceSummary(json, service);
     return json.endArray().endObject().take();
   });
 }
 
 void ServicesHandler::show(Call& call) const {
   const Query query(call.request.query, {"passing", "node"}, {"tag"});
-  const auto state = cluster_.reader.state();
-  requireServices(*state);
+  requireServices(*cluster_.reader.state());
   const std::string& name = call.path[0];
-  const std::string node = query.text("node").value_or("");
-  const LogIndex changed = changedAt(*state, name);
-  answerShared(call, *state, changed, [&] {
-    JsonText json;
-    json.beginObject().field("service", name).field("changed_at", changed.value);
-    json.key("instances").beginArray();
-    for (const ServiceView& instance : findInstances(*state, queryOf(query, name, node)))
-      writeService(json, *state, instance);
-    return json.endArray().endObject().take();
-  });
+  answerShared(
+      call, name,
+      [name, node = query.text("node").value_or(""), wanted = queryOf(query)](const ClusterState& state) {
+        JsonText json;
+        json.beginObject().field("service", name).field("changed_at", changedAt(state, name).value);
+        json.key("instances").beginArray();
+        for (const ServiceView& instance : findInstances(state, {name, wanted.tags, node, wanted.want}))
+          writeService(json, state, instance);
+        return json.endArray().endObject().take();
+      });
 }
 
 void ServicesHandler::put(Call& call) const {
@@ -237,17 +253,16 @@ void ServicesHandler::report(Call& call, CheckStatus status) const {
 
 void ServicesHandler::prometheusTargets(Call& call) const {
   const Query query(call.request.query, {"passing"}, {"service", "tag"});
-  const auto state = cluster_.reader.state();
-  requireServices(*state);
-  answerShared(call, *state, state->serviceIndex.checkedAt, [&] {
-    std::vector<std::string> services = query.all("service");
+  requireServices(*cluster_.reader.state());
+  answerShared(call, {}, [named = query.all("service"), wanted = queryOf(query)](const ClusterState& state) {
+    std::vector<std::string> services = named;
     if (services.empty())
-      for (const ServiceSummary& service : listServices(*state)) services.push_back(service.service);
+      for (const ServiceSummary& service : listServices(state)) services.push_back(service.service);
     JsonText json;
     json.beginArray();
     for (const std::string& service : services)
-      for (const ServiceView& instance : findInstances(*state, queryOf(query, service, "")))
-        writePrometheusTarget(json, *state, instance);
+      for (const ServiceView& instance : findInstances(state, {service, wanted.tags, {}, wanted.want}))
+        writePrometheusTarget(json, state, instance);
     return json.endArray().take();
   });
 }

@@ -1,5 +1,6 @@
 // POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; GET /v1/locks; POST /v1/locks/resume.
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/data/routes.hpp"
@@ -134,7 +135,7 @@ void SessionsHandler::addTo(Router& router) {
   router.add({Method::post, "/v1/sessions", writes, kBodyLimit, [this](Call& call) { create(call); }});
   router.add({Method::get, "/v1/sessions/{id}", reads, 0, [this](Call& call) { show(call); }});
   router.add({Method::del, "/v1/sessions/{id}", writes, 0, [this](Call& call) { end(call); }});
-  router.add({Method::post, "/v1/sessions/{id}/renew", writes, 0, [this](Call& call) { renew(call); }});
+  router.addUrgent({Method::post, "/v1/sessions/{id}/renew", writes, 0, [this](Call& call) { renew(call); }});
   router.add({Method::get, "/v1/locks", reads, 0, [this](Call& call) { listLocks(call); }});
   router.add({Method::post, "/v1/locks/resume", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { resumeLocks(call); }});
@@ -153,10 +154,13 @@ void SessionsHandler::create(Call& call) const {
 
 void SessionsHandler::list(Call& call) const {
   const Query query(call.request.query, {"after", "limit", "consistency"});
-  answerFromState(api_, call, query,
-                  [after = query.text("after").value_or(""),
-                   limit = query.number("limit", kDefaultEntries, 1, kMostEntries)](
-                      const ClusterState& state) { return pageResponse(state, after, limit); });
+  const std::uint64_t limit = query.number("limit", kDefaultEntries, 1, kMostEntries);
+  listFromState(
+      api_, call, query,
+      [limit](const ClusterState& state) { return limit > kMaxInlineEntries && isLargeMap(state.sessions); },
+      [after = query.text("after").value_or(""), limit](const ClusterState& state) {
+        return pageResponse(state, after, limit);
+      });
 }
 
 void SessionsHandler::show(Call& call) const {
@@ -175,10 +179,13 @@ void SessionsHandler::renew(Call& call) const {
 
 void SessionsHandler::listLocks(Call& call) const {
   const Query query(call.request.query, {"after", "limit", "consistency"});
-  answerFromState(api_, call, query,
-                  [after = lockNameIn(query.text("after").value_or("")),
-                   limit = query.number("limit", kDefaultEntries, 1, kMostEntries)](
-                      const ClusterState& state) { return locksResponse(state, after, limit); });
+  const std::uint64_t limit = query.number("limit", kDefaultEntries, 1, kMostEntries);
+  listFromState(
+      api_, call, query,
+      [limit](const ClusterState& state) { return limit > kMaxInlineEntries && isLargeMap(state.locks); },
+      [after = lockNameIn(query.text("after").value_or("")), limit](const ClusterState& state) {
+        return locksResponse(state, after, limit);
+      });
 }
 
 void SessionsHandler::resumeLocks(Call& call) const {

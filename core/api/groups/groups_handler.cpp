@@ -1,7 +1,9 @@
 // GET /v1/groups; GET, PUT, DELETE /v1/groups/{group}; its loads, its pins, and the end of its wait.
 #include <map>
+#include <mutex>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/state_reads.hpp"
@@ -57,7 +59,7 @@ Response groupsPage(const ClusterState& state, const std::string& prefix, const 
   return response;
 }
 
-// The maps of groups, each written once for all routers of one HTTP thread.
+// The maps of groups, each written once for all routers of one HTTP thread. Its render thread uses them, too.
 class GroupMaps {
  public:
   // The same on every node. The cluster's id tells generations apart.
@@ -65,17 +67,24 @@ class GroupMaps {
     return "\"" + hex64(state.facts->id.value) + "-" + std::to_string(group.version.value) + "\"";
   }
 
-  const Bytes& of(const ClusterState& state, const Group& group) {
-    std::string etag = etagOf(state, group);
-    if (const auto known = maps_.find(group.name); known != maps_.end() && known->second.etag == etag)
-      return known->second.bytes;
+  // Returns null unless the map of this version has been written.
+  Bytes find(const ClusterState& state, const Group& group) const {
+    const std::lock_guard lock(mutex_);
+    const auto known = maps_.find(group.name);
+    return known != maps_.end() && known->second.etag == etagOf(state, group) ? known->second.bytes : nullptr;
+  }
+
+  Bytes of(const ClusterState& state, const Group& group) {
+    if (Bytes known = find(state, group)) return known;
+    Bytes bytes = std::make_shared<const std::string>(groupMapJson(state, group));
+    const std::lock_guard lock(mutex_);
     std::erase_if(maps_, [&state](const auto& one) { return state.groups.find(one.first) == nullptr; });
-    CachedBody& body = maps_[group.name];
-    body = {std::make_shared<const std::string>(groupMapJson(state, group)), std::move(etag)};
-    return body.bytes;
+    maps_[group.name] = {bytes, etagOf(state, group)};
+    return bytes;
   }
 
  private:
+  mutable std::mutex mutex_;
   std::map<std::string, CachedBody> maps_;
 };
 
@@ -95,18 +104,30 @@ class MapPoll final : public LongPoll {
     const auto state = api_.reader.state();
     permit_.require(*state);
     const bool changed = std::exchange(seen_, state->groupsChangedAt) != state->groupsChangedAt;
+    postponed_ = changed && isSlow(*state);
+    if (postponed_) return std::nullopt;
     if (changed && !isKnown(*state)) return response(*state);
     if (waits_) requireNotStalled(api_);
     return std::nullopt;
   }
   Response giveUp() override { return response(*api_.reader.state()); }
+  Continuation offloaded(bool last) override {
+    if (!postponed_ && !(last && isSlow(*api_.reader.state()))) return {};
+    return [poll = *this](Responder& to) { to.respond(poll.response(*poll.api_.reader.state())); };
+  }
 
  private:
   bool isKnown(const ClusterState& state) const {
     return matchesEtag(known_, GroupMaps::etagOf(state, requireGroup(state, group_)));
   }
 
-  Response response(const ClusterState& state) {
+  bool isSlow(const ClusterState& state) const {
+    const Group* group = state.groups.find(group_);
+    return group != nullptr && group->partitions + group->workers > kMaxInlineEntries && !isKnown(state) &&
+           maps_.find(state, *group) == nullptr;
+  }
+
+  Response response(const ClusterState& state) const {
     const Group& group = requireGroup(state, group_);
     Response response;
     response.cacheControl = kRevalidate;
@@ -125,6 +146,7 @@ class MapPoll final : public LongPoll {
   const bool waits_;
   const StreamAuthorization permit_;
   std::optional<LogIndex> seen_;
+  bool postponed_ = false;  // look() has left a large map to the render thread
 };
 
 class GroupsHandler {
@@ -164,13 +186,15 @@ void GroupsHandler::addTo(Router& router) {
 
 void GroupsHandler::list(Call& call) const {
   const Query query(call.request.query, {"prefix", "after", "limit", "consistency"});
-  answerFromState(api_, call, query,
-                  [prefix = query.text("prefix").value_or(""), after = query.text("after").value_or(""),
-                   limit = query.number("limit", kDefaultEntries, 1, kMostEntries)](
-                      const ClusterState& state) { return groupsPage(state, prefix, after, limit); });
+  const std::uint64_t limit = query.number("limit", kDefaultEntries, 1, kMostEntries);
+  listFromState(
+      api_, call, query,
+      [limit](const ClusterState& state) { return limit > kMaxInlineEntries && isLargeMap(state.groups); },
+      [prefix = query.text("prefix").value_or(""), after = query.text("after").value_or(""),
+       limit](const ClusterState& state) { return groupsPage(state, prefix, after, limit); });
 }
 
-// Always as a poll: a large map is written on the HTTP loop, and not on the node's.
+// Always as a poll: a large map is not written on the node loop.
 void GroupsHandler::show(Call& call) {
   const Query query(call.request.query, {"wait", "consistency"});
   const Duration wait = waitIn(query, Duration{});
@@ -187,10 +211,12 @@ void GroupsHandler::show(Call& call) {
 void GroupsHandler::showLoads(Call& call) const {
   const Query query(call.request.query, {});
   requireGroup(*api_.reader.state(), call.path[0]);
-  auto done = answerTo<std::vector<PartitionLoad>>(
-      call.responder, [this, name = call.path[0]](const std::vector<PartitionLoad>& loads) {
-        const auto state = api_.reader.state();
-        return jsonResponse(groupLoadsJson(*state, requireGroup(*state, name), loads));
+  auto done = withAnswer<std::vector<PartitionLoad>>(
+      call.responder, [this, name = call.path[0]](Responder& to, std::vector<PartitionLoad> loads) {
+        const bool large = requireGroup(*api_.reader.state(), name).partitions > kMaxInlineEntries;
+        respondWithList(api_, to, large, [name, loads = std::move(loads)](const ClusterState& state) {
+          return jsonResponse(groupLoadsJson(state, requireGroup(state, name), loads));
+        });
       });
   facade::groupLoads(api_, call.path[0], clusterDeadline(), std::move(done));
 }

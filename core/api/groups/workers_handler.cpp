@@ -119,7 +119,7 @@ class WorkersHandler {
 void WorkersHandler::addTo(Router& router) {
   const RequiredAccess writes = RequiredAccess::writeGroup();
   const std::string worker = "/v1/groups/{group}/workers/{worker}";
-  router.add(
+  router.addUrgent(
       {Method::post, worker, writes.withoutRateLimit(), kLargestReport, [this](Call& call) { renew(call); }});
   router.add({Method::del, worker, writes, 0, [this](Call& call) { leave(call); }});
   using Action = ControlWorker::Action;

@@ -1,5 +1,6 @@
 // GET, PUT, DELETE /v1/kv/{key}; GET, POST, DELETE /v1/kv.
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "api/values/routes.hpp"
@@ -77,10 +78,24 @@ struct Page {
 };
 
 template <class Keys>
-Response keyPageResponse(const ClusterState& state, const Keys& keys, const Page& page) {
+auto firstOf(const Keys& keys, const Page& page) {
   const std::string after = page.after.value_or("");
   auto value = after > page.prefix ? keys.after(after) : keys.from(page.prefix);
   if (page.after && value && value->key == after) ++value;
+  return value;
+}
+
+template <class Keys>
+bool isLargePage(const Keys& keys, const Page& page) {
+  if (!page.withValues && page.limit <= kMaxInlineEntries) return false;
+  return isLargeRange(firstOf(keys, page), page.prefix, page.limit, [&page](const auto& entry) {
+    return entry.key.size() + (page.withValues ? entry.value.bytes.size() : 0);
+  });
+}
+
+template <class Keys>
+Response keyPageResponse(const ClusterState& state, const Keys& keys, const Page& page) {
+  auto value = firstOf(keys, page);
   JsonText json;
   json.beginObject().key("keys").beginArray();
   std::string last;
@@ -144,11 +159,13 @@ void respondWithResults(Responder& responder, const std::vector<ValueOperation>&
         "the transaction was applied at index " + std::to_string(outcome.index.value) +
             ", but this node's disk is full; another node has the results for its Idempotency-Key",
         Applied::unknown);
-  if (weightOfResults(outcome.results) <= kFewResultBytes)
-    return responder.respond(jsonResponse(resultsJson(operations, outcome)));
-  responder.resume([operations, outcome = std::move(outcome)](Responder& to) {
+  const std::size_t bytes = weightOfResults(outcome.results);
+  if (bytes <= kFewResultBytes) return responder.respond(jsonResponse(resultsJson(operations, outcome)));
+  Continuation write = [operations, outcome = std::move(outcome)](Responder& to) {
     to.respond(jsonResponse(resultsJson(operations, outcome)));
-  });
+  };
+  if (bytes <= kMaxInlineBytes) return responder.resume(std::move(write));
+  responder.offload(std::move(write));
 }
 
 class KvHandler {
@@ -237,13 +254,11 @@ void KvHandler::list(Call& call) const {
     return page.space == LockSpace::Values ? keyPageResponse(state, state.values, page)
                                            : keyPageResponse(state, state.consulValues, page);
   };
-  if (!page.withValues || query.choice("consistency", {"linearizable", "local"}) != 0)
-    return answerFromState(api_, call, query, respond);
-  // Megabytes of JSON are not written on the node loop.
-  api_.proposer.readBarrier(
-      clusterDeadline(), withAnswer<LogIndex>(call.responder, [this, respond](Responder& to, LogIndex) {
-        to.resume([this, respond](Responder& resumed) { resumed.respond(respond(*api_.reader.state())); });
-      }));
+  const auto isLarge = [page](const ClusterState& state) {
+    return page.space == LockSpace::Values ? isLargePage(state.values, page)
+                                           : isLargePage(state.consulValues, page);
+  };
+  listFromState(api_, call, query, isLarge, respond);
 }
 
 void KvHandler::removePrefix(Call& call) const {

@@ -37,9 +37,13 @@ TreeStamp treeStamp(const ClusterState& state, std::string_view prefix) {
   return stamp;
 }
 
+bool TreeIndex::needsScan(const ClusterState& state) const {
+  return !looked_ || seen_ < state.consulIndex.recentSince || state.appliedIndex < seen_;
+}
+
 LogIndex TreeIndex::at(const ClusterState& state) {
   const ConsulIndex& index = state.consulIndex;
-  if (!looked_ || seen_ < index.recentSince || state.appliedIndex < seen_) {
+  if (needsScan(state)) {
     found_ = lastChangeBelow(state, prefix_);
   } else {
     for (auto at = index.recent.from(BigEndianKey(seen_.value + 1)); at; ++at)

@@ -17,6 +17,8 @@ class TreeIndex {
  public:
   explicit TreeIndex(std::string prefix) : prefix_(std::move(prefix)) {}
   LogIndex at(const ClusterState& state);
+  // Whether at() has to look at every key below the prefix.
+  bool needsScan(const ClusterState& state) const;
 
  private:
   std::string prefix_;

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "host/instance/sudden_end.hpp"
+#include "os/standard_descriptors.hpp"
 #include "runtime/journal_stream.hpp"
 
 namespace clusterkit {
@@ -43,14 +44,7 @@ class CrashLine {
   void add(const char* text) {
     for (; *text != '\0' && used_ < sizeof bytes_; ++text) bytes_[used_++] = *text;
   }
-  void write() const {
-    std::size_t done = 0;
-    while (done < used_) {
-      const ssize_t n = ::write(STDERR_FILENO, bytes_ + done, used_ - done);
-      if (n <= 0) return;
-      done += static_cast<std::size_t>(n);
-    }
-  }
+  void write() const { writeFatalMessage({bytes_, used_}); }
 
  private:
   char bytes_[512];

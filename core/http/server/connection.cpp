@@ -54,6 +54,7 @@ Connection::Connection(std::uint64_t id, const Poco::Net::StreamSocket& socket,
 
 Connection::~Connection() {
   accountBody(0);
+  setBodyWait(BodyWait::none);
   // Not in the middle of an answer, which would look whole.
   if (output_.empty() && !stream_) socket_.sayGoodbye();
 }
@@ -144,7 +145,7 @@ std::size_t Connection::consume(std::string_view input, MonotonicTime now) {
   const std::size_t all = input.size();
   int handled = 0;
   starved_ = false;
-  while (phase_ == Phase::reading && !backlogged()) {
+  while (phase_ == Phase::reading && !backlogged() && !waitsToRead()) {
     const bool idleBefore = !parser_.started();
     if (input.empty() && idleBefore) break;
     if (idleBefore && ++handled > kRequestsPerTurn) {
@@ -178,29 +179,15 @@ void Connection::onHead(MonotonicTime now) {
   // No idle connection outlives its certificate: the client comes back with a new one.
   if (socket_.secured() && socket_.client().endsWithin(environment_.options.idleTimeout)) lastRequest_ = true;
   const Request& head = parser_.request();
-  std::variant<BodyLimit, Response> admission;
-  try {
-    admission = turnedAway_ ? goodbyeTo(head, *turnedAway_, environment_.handler.errors())
-                            : environment_.handler.admit(head);
-  } catch (const RequestError& refused) {
-    admission = environment_.handler.errors()(toldTo(head.method, refused.error()));
-  } catch (const std::exception& broken) {
-    admission = environment_.handler.errors()({ErrorCode::internal, broken.what(), Applied::no});
-  } catch (...) {
-    admission = environment_.handler.errors()({ErrorCode::internal, "an unknown exception", Applied::no});
-  }
-  const std::size_t inFlight = environment_.load.bodyBytes.load(std::memory_order_relaxed);
-  if (auto* limit = std::get_if<BodyLimit>(&admission)) {
-    const std::size_t most = std::min(limit->bytes, environment_.options.parser.bodyBytes);
-    if (!parser_.limitBody(most)) {
-      const std::string text = "the body is too large; the limit is " + std::to_string(most) + " bytes";
-      admission =
-          environment_.handler.errors()(toldTo(head.method, {ErrorCode::tooLarge, text, Applied::no}));
-    } else if (parser_.hasBody() &&
-               inFlight + parser_.announcedBody() > environment_.options.bodyBytesInFlight) {
-      admission = environment_.handler.errors()(
-          {ErrorCode::unavailable, "too many request bodies are in progress", Applied::no});
-    }
+  std::variant<BodyLimit, Response> admission = admissionOf(head);
+  const auto* limit = std::get_if<BodyLimit>(&admission);
+  urgent_ = limit != nullptr && limit->urgent;
+  if (turnedAway_) lastRequest_ = true;
+  if (turnedAway_ && !urgent_) {
+    admission = goodbyeTo(head, *turnedAway_, environment_.handler.errors());
+  } else if (limit != nullptr) {
+    if (const std::optional<Error> error = refusalOfBody(limit->bytes))
+      admission = environment_.handler.errors()(toldTo(head.method, *error));
   }
   if (auto* refusal = std::get_if<Response>(&admission)) {
     // The body behind a refused head is never read as the next request: the connection ends instead.
@@ -211,9 +198,19 @@ void Connection::onHead(MonotonicTime now) {
     answer(std::move(*refusal), now);
     return;
   }
-  if (!parser_.hasBody()) return;
-  accountBody(parser_.announcedBody());
-  if (head.expectContinue) output_.write("HTTP/1.1 100 Continue\r\n\r\n");
+  if (parser_.hasBody()) expectBody(now);
+}
+
+std::variant<BodyLimit, Response> Connection::admissionOf(const Request& head) {
+  try {
+    return environment_.handler.admit(head);
+  } catch (const RequestError& refused) {
+    return environment_.handler.errors()(toldTo(head.method, refused.error()));
+  } catch (const std::exception& broken) {
+    return environment_.handler.errors()({ErrorCode::internal, broken.what(), Applied::no});
+  } catch (...) {
+    return environment_.handler.errors()({ErrorCode::internal, "an unknown exception", Applied::no});
+  }
 }
 
 void Connection::onComplete(MonotonicTime now) {
@@ -224,12 +221,11 @@ void Connection::onComplete(MonotonicTime now) {
   activeSince_ = now;
   phaseDeadline_ = now + environment_.options.answerTimeout;
   ++serial_;
+  if (request_.body.size() > kSmallBody && !urgent_) return enterWriteWindow(now);
   dispatch([this](Responder& responder) { environment_.handler.handle(request_, responder); }, now);
 }
 
-void Connection::dispatch(const std::function<void(Responder&)>& work, MonotonicTime now) {
-  Responder responder(environment_.mailbox, RequestId{id_, serial_}, request_.method,
-                      environment_.handler.errors());
+void Connection::runGuarded(const Continuation& work, Responder& responder) {
   try {
     work(responder);
   } catch (const RequestError& refused) {
@@ -241,6 +237,12 @@ void Connection::dispatch(const std::function<void(Responder&)>& work, Monotonic
   } catch (...) {
     responder.fail({ErrorCode::internal, "an unknown exception", Applied::unknown});
   }
+}
+
+void Connection::dispatch(const Continuation& work, MonotonicTime now) {
+  Responder responder(environment_.mailbox, RequestId{id_, serial_}, request_.method,
+                      environment_.handler.errors());
+  runGuarded(work, responder);
   // An answer that was given at once is here already; others come through the loop.
   for (Delivery& delivery : environment_.mailbox->takeLocal()) {
     if (delivery.id.connection == id_) {
@@ -260,8 +262,11 @@ void Connection::onDelivery(Delivery delivery, MonotonicTime now) {
     beginPoll(std::move(*poll), now);
   } else if (auto* stream = std::get_if<StreamBegin>(&delivery.what)) {
     beginStream(std::move(*stream), now);
+  } else if (auto& next = std::get<Resumption>(delivery.what); next.offloaded) {
+    offload(std::move(next.work), now);
   } else {
-    dispatch(std::get<Resumption>(delivery.what).work, now);
+    if (bodyWait_ == BodyWait::queued) phaseDeadline_ = now + environment_.options.answerTimeout;
+    dispatch(next.work, now);
   }
 }
 
@@ -279,6 +284,10 @@ void Connection::onDeadline(MonotonicTime now) {
         refuse(*turnedAway_, now);
         break;
       }
+      if (waitsToRead()) {
+        refuseWaitingBody(now);
+        break;
+      }
       if (!inRequest()) {
         phase_ = Phase::closed;
         return;
@@ -293,6 +302,8 @@ void Connection::onDeadline(MonotonicTime now) {
     case Phase::handling:
       if (poll_) {
         giveUpPoll(now);
+      } else if (bodyWait_ == BodyWait::queued) {
+        refuseWaitingBody(now);
       } else {
         environment_.stats.timeouts.fetch_add(1, std::memory_order_relaxed);
         const Error late{ErrorCode::timeout, "no response in time", Applied::unknown};
@@ -359,6 +370,9 @@ void Connection::endRequest(MonotonicTime now) {
   ++serial_;  // whatever still comes for this request is late
   poll_.reset();
   stream_.reset();
+  offloaded_.reset();
+  writeSlot_.reset();
+  setBodyWait(BodyWait::none);
   accountBody(0);
   request_.body.clear();
   request_.body.shrink_to_fit();
@@ -384,6 +398,7 @@ void Connection::onEndOfInput(MonotonicTime now) {
       // A client that has closed only its own direction still gets its answer; one that has left looks the
       // same, so it is not waited for.
       if (poll_) giveUpPoll(now);
+      abandonQueuedWork(now);
       break;
     case Phase::draining:
       if (heldBack_) break;  // its last response has not had its turn yet
@@ -449,6 +464,7 @@ void Connection::stopSoon(MonotonicTime now) {
   if (phase_ == Phase::draining)
     phaseDeadline_ = std::min(phaseDeadline_, now + environment_.options.drainTimeout);
   if (poll_) giveUpPoll(now);
+  if (bodyWait_ != BodyWait::none && !finished()) refuseWaitingBody(now);
   if (stream_) {
     stream_->finish(output_);
     endRequest(now);
@@ -460,23 +476,18 @@ bool Connection::backlogged() const { return !output_.empty() && output_.size() 
 
 bool Connection::wantsRead() const {
   if (inputEnded_) return false;
-  if (phase_ == Phase::reading) return !more_ && !backlogged();
+  if (phase_ == Phase::reading) return !more_ && !backlogged() && !waitsToRead();
   return discardsInput() || input_.size() < kReadAhead;
 }
 
 bool Connection::wantsResume() const {
+  if (waitsToRead()) return false;
   return more_ || (phase_ == Phase::reading && !input_.empty() && !starved_ && !backlogged());
 }
 
 MonotonicTime Connection::deadline() const {
   if (output_.empty()) return phaseDeadline_;
   return std::min({phaseDeadline_, writeDeadline_, claims_.empty() ? MonotonicTime::max() : stalledAt_});
-}
-
-void Connection::accountBody(std::size_t bytes) {
-  if (bytes == accounted_) return;
-  environment_.load.bodyBytes.fetch_add(bytes - accounted_, std::memory_order_relaxed);
-  accounted_ = bytes;
 }
 
 void Connection::countAnswer(int status) {

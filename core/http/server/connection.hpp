@@ -24,6 +24,7 @@
 #include "http/server/server_options.hpp"
 #include "http/server/shared_pages.hpp"
 #include "http/server/waiters.hpp"
+#include "runtime/workers.hpp"
 
 namespace clusterkit::http {
 
@@ -39,6 +40,10 @@ struct ConnectionEnvironment {
   // What all connections together may still send of large responses in this turn.
   std::size_t largeBytesLeft = std::numeric_limits<std::size_t>::max();
   SharedPages* pages = nullptr;  // only for a thread that blocks SIGPIPE
+  // The announced bytes of large request bodies that connections may still begin to read in this turn.
+  std::size_t bodyBytesLeft = std::numeric_limits<std::size_t>::max();
+  std::size_t queuedBodies = 0;                  // that have arrived, and wait for the write window
+  std::unique_ptr<ThreadWorkers> renderer = {};  // runs offloaded work; started on first use
 };
 
 class Connection {
@@ -56,7 +61,9 @@ class Connection {
   void onSignal(MonotonicTime now);    // when waits()
   void onDeadline(MonotonicTime now);  // call when deadline() has passed
   void resume(MonotonicTime now);      // continues with what was left for fairness
-  // Beyond a cap: this is the answer to its only request, which it has a moment to send.
+  // When waitsToRead(): begins to read the body. Returns false if the body has to wait longer.
+  bool tryReadBody(MonotonicTime now);
+  // Beyond a cap: this is the answer to its only request, which it has a moment to send, unless that is urgent.
   void turnAway(Error reason, MonotonicTime now);
   void stopSoon(MonotonicTime now);  // the server is stopping: the answer under way is the last one
 
@@ -65,6 +72,8 @@ class Connection {
   bool wantsWrite() const { return (!output_.empty() && !heldBack_) || socket_.unsent(); }
   // A large response waits for onWritable() in a turn that has bytes left for it.
   bool heldBack() const { return heldBack_; }
+  bool waitsToRead() const { return bodyWait_ == BodyWait::unread; }  // a large body is left in the socket
+  bool urgent() const { return urgent_; }                             // see BodyLimit
   // The next onReadable() may compute for milliseconds.
   bool shakesHands() const { return socket_.shakesHands() && !finished(); }
   bool wantsResume() const;  // complete requests may be waiting in our own buffer, or a stream has more
@@ -85,17 +94,33 @@ class Connection {
   WaiterSlot waiterSlot;
   bool awaitsHandshake = false;  // its turn for the next part of it
   bool awaitsSending = false;    // its turn while it is held back
+  bool awaitsReading = false;    // its turn to read a large body
+  std::uint64_t servedInTurn = 0;
 
  private:
   enum class Phase : std::uint8_t { reading, handling, streaming, draining, closed };
+  enum class BodyWait : std::uint8_t { none, unread, queued };
+  // A body up to this size never waits. The number of connections bounds the memory of such bodies.
+  static constexpr std::size_t kSmallBody = 4 * 1024;
 
   bool heard(std::string_view firstBytes, MonotonicTime now);
   void onBroken(MonotonicTime now);
   void process(MonotonicTime now);
   std::size_t consume(std::string_view input, MonotonicTime now);
   void onHead(MonotonicTime now);
+  std::variant<BodyLimit, Response> admissionOf(const Request& head);
+  std::optional<Error> refusalOfBody(std::size_t limit);
+  void expectBody(MonotonicTime now);
+  bool mayReadBody() const;
+  void beginBody();
   void onComplete(MonotonicTime now);
-  void dispatch(const std::function<void(Responder&)>& work, MonotonicTime now);
+  void enterWriteWindow(MonotonicTime now);
+  void setBodyWait(BodyWait next);
+  void refuseWaitingBody(MonotonicTime now);
+  void dispatch(const Continuation& work, MonotonicTime now);
+  static void runGuarded(const Continuation& work, Responder& responder);
+  void offload(Continuation work, MonotonicTime now);
+  void abandonQueuedWork(MonotonicTime now);
   void refuse(const Error& error, MonotonicTime now);
   void answer(Response response, MonotonicTime now);
   Response admitted(Response response, MonotonicTime now);
@@ -144,12 +169,16 @@ class Connection {
   bool sendEnded_ = false;
   bool stopping_ = false;
   bool heldBack_ = false;
+  bool urgent_ = false;
+  BodyWait bodyWait_ = BodyWait::none;
   bool starved_ = false;  // the parser cannot go on with what is in input_
   bool more_ = false;     // left unparsed, or untaken of a stream, for fairness
   std::uint64_t serial_ = 0;
-  std::unique_ptr<Error> turnedAway_;     // why, if it is
-  std::unique_ptr<LongPoll> poll_;        // of the request being handled
-  std::unique_ptr<StreamSource> stream_;  // while streaming
+  std::unique_ptr<Error> turnedAway_;             // why, if it is
+  std::unique_ptr<LongPoll> poll_;                // of the request being handled
+  std::unique_ptr<StreamSource> stream_;          // while streaming
+  std::shared_ptr<WriteWindow::Slot> writeSlot_;  // while the body is queued
+  std::shared_ptr<const void> offloaded_;         // while set, the result of offloaded work is still wanted
   std::size_t accounted_ = 0;
   std::size_t drained_ = 0;  // read and thrown away
   std::uint64_t sentBefore_ = 0;

@@ -1,14 +1,23 @@
-// A connection whose answer waits or goes on: long polls and streams.
+// A connection whose answer waits or goes on: long polls, streams, and work on the render thread.
 #include <Poco/Exception.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <pthread.h>
+
+#include <algorithm>
+#include <system_error>
 
 #include "http/server/connection.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-constexpr int kPiecesPerTurn = 16;  // of one stream, before other clients have their turn
+constexpr int kPiecesPerTurn = 16;             // of one stream, before other clients have their turn
+constexpr std::size_t kMaxOffloaded = 65'536;  // includes the work of clients that have disconnected
+// A client that only closes its sending side does so right after its request. A later close means that it has given up.
+constexpr std::chrono::seconds kHalfCloseTime{1};
+// A connection over the limit occupies one of the few descriptors that probes and other renewals need.
+constexpr std::chrono::milliseconds kMaxPollOverLimit{100};
 
 // Asks a poll for its answer; what it throws is an answer too.
 template <class Ask>
@@ -41,7 +50,8 @@ void Connection::feedStream(MonotonicTime now) {
 
 void Connection::beginPoll(PollBegin begin, MonotonicTime now) {
   poll_ = std::move(begin.poll);
-  phaseDeadline_ = begin.deadline;
+  offloaded_.reset();
+  phaseDeadline_ = turnedAway_ ? std::min(begin.deadline, now + kMaxPollOverLimit) : begin.deadline;
   lookAgain(now);
   const bool wait = begin.deadline > now && !inputEnded_ && !stopping_ && request_.method != Method::head;
   if (poll_ && !wait) giveUpPoll(now);
@@ -50,11 +60,50 @@ void Connection::beginPoll(PollBegin begin, MonotonicTime now) {
 void Connection::lookAgain(MonotonicTime now) {
   std::optional<Response> found =
       answerOf(request_, environment_.handler.errors(), [this] { return poll_->look(); });
-  if (found) answer(std::move(*found), now);
+  if (found) return answer(std::move(*found), now);
+  if (Continuation step = poll_->offloaded(false)) offload(std::move(step), now);
 }
 
 void Connection::giveUpPoll(MonotonicTime now) {
+  if (Continuation step = poll_->offloaded(true)) return offload(std::move(step), now);
   answer(answerOf(request_, environment_.handler.errors(), [this] { return poll_->giveUp(); }), now);
+}
+
+// A connection has at most one request in the queue, so the render thread serves connections in turn.
+void Connection::offload(Continuation work, MonotonicTime now) {
+  poll_.reset();
+  phaseDeadline_ = now + environment_.options.answerTimeout;
+  offloaded_ = std::make_shared<const bool>();
+  const ErrorWriter errors = environment_.handler.errors();
+  Task task = [wanted = std::weak_ptr(offloaded_), mailbox = environment_.mailbox, errors,
+               request = RequestId{id_, serial_}, method = request_.method, work = std::move(work)] {
+    if (wanted.expired()) return;
+    Responder responder(mailbox, request, method, errors);
+    runGuarded(work, responder);
+  };
+  std::string problem = "too many large responses are waiting to be written";
+  try {
+    std::unique_ptr<ThreadWorkers>& renderer = environment_.renderer;
+    if (!renderer) {
+      renderer =
+          std::make_unique<ThreadWorkers>(ThreadWorkers::Limits{.threads = 1, .queued = kMaxOffloaded});
+      renderer->tryRun([] { ::pthread_setname_np(::pthread_self(), "ck-render"); });
+    }
+    if (renderer->tryRun(std::move(task))) return;
+  } catch (const std::system_error& error) {
+    problem = std::string("cannot start the thread that writes large responses: ") + error.what();
+  }
+  answer(errors(toldTo(request_.method, {ErrorCode::unavailable, problem, Applied::unknown})), now);
+}
+
+// Without this, clients that time out and retry would fill the queues with work that nobody waits for.
+void Connection::abandonQueuedWork(MonotonicTime now) {
+  if (now - activeSince_ < kHalfCloseTime) return;
+  if (bodyWait_ == BodyWait::queued) return refuseWaitingBody(now);
+  if (!offloaded_) return;
+  const Error closed{ErrorCode::unavailable, "the client closed the connection while it waited",
+                     Applied::unknown};
+  answer(environment_.handler.errors()(toldTo(request_.method, closed)), now);
 }
 
 void Connection::beginStream(StreamBegin begin, MonotonicTime now) {

@@ -3,7 +3,6 @@
 #include <Poco/Exception.h>
 #include <Poco/Net/StreamSocketImpl.h>
 #include <sys/eventfd.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -19,10 +18,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr milliseconds kStopGrace{1000};
-// Deadlines and waiters that are looked after before sockets have their turn again.
-constexpr std::size_t kPerTurn = 256;
-constexpr milliseconds kSlice{2};  // for each of the two: a waiter may write a long list
-constexpr std::size_t kLargeBytesPerTurn = 2 * 1024 * 1024;
+constexpr milliseconds kBodyMemoryRetry{10};  // another loop frees memory without waking this one
 constexpr seconds kLongestSleep{3600};
 constexpr std::chrono::microseconds kShortSleep{50};
 constexpr int kLooksBeforeSleep = 8;  // each a system call
@@ -68,6 +64,8 @@ void HttpLoop::run() {
   while (!stopping_ || (!connections_.empty() && clockNow() < stopBy_)) turn();
   environment_.mailbox->close();
   while (!connections_.empty()) closeConnection(*connections_.begin()->second);
+  postponed_.clear();
+  environment_.renderer.reset();
 }
 
 void HttpLoop::stop() {
@@ -100,10 +98,13 @@ void HttpLoop::turn() {
   takeLimits();
   const Turn together;
   const MonotonicTime now = clockNow();
+  ++turn_;
   sendHeldBack(now);
+  readWaitingBodies(now);
   serve(ready, now);
   shakeHands(now);
   deliver(environment_.mailbox->takeLocal(), now);
+  deliverPostponed(now);
   resumeWaiting(now);
   keepDeadlines(now);
   askWaiters(now);
@@ -127,76 +128,18 @@ HttpLoop::Ready HttpLoop::awaitWork() {
 
 Poco::Timespan HttpLoop::timeToWait(MonotonicTime now) const {
   if (!waitingForTurn_.empty() || !handshakes_.empty() || !heldBack_.empty() || waiters_.due() ||
-      environment_.mailbox->hasLocal())
+      environment_.mailbox->hasLocal() || !postponed_.empty())
     return 0;
+  const bool bodyIsNext = !unreadBodies_.empty() && environment_.queuedBodies == 0;
+  if (bodyIsNext && !lacksBodyMemory_) return 0;
   MonotonicTime until = std::min(deadlines_.earliest(), now + kLongestSleep);
   if (!accepting_ && !stopping_) until = std::min(until, acceptAgain_);
+  if (bodyIsNext) until = std::min(until, now + kBodyMemoryRetry);
   if (stopping_) until = std::min(until, stopBy_);
   if (until <= now) return 0;
   // Rounded up: waking just before the deadline would make the loop spin until it.
   const auto wait = std::chrono::ceil<milliseconds>(until - now);
   return Poco::Timespan(static_cast<Poco::Timespan::TimeDiff>(wait.count()) * Poco::Timespan::MILLISECONDS);
-}
-
-void HttpLoop::serve(const Ready& ready, MonotonicTime now) {
-  for (const auto& [socket, mode] : ready) {
-    const int fd = socket.impl()->sockfd();
-    if (fd == waker_.impl()->sockfd()) {
-      std::uint64_t count = 0;
-      // Emptied before the deliveries are taken, so that no wake-up is lost between the two.
-      while (::read(fd, &count, sizeof count) < 0 && errno == EINTR) {
-      }
-      deliver(environment_.mailbox->takeRemote(), now);
-      admitNewcomers(now);
-      continue;
-    }
-    if (std::find(listeners_.begin(), listeners_.end(), socket) != listeners_.end()) {
-      acceptAll(fd, now);
-      continue;
-    }
-    Connection* connection = fd >= 0 && static_cast<std::size_t>(fd) < byDescriptor_.size()
-                                 ? byDescriptor_[static_cast<std::size_t>(fd)]
-                                 : nullptr;
-    // An earlier event of this turn may have closed it, and a new connection may have its number already.
-    if (connection == nullptr || connection->socket() != socket) continue;
-    if ((mode & Poco::Net::PollSet::POLL_ERROR) != 0) {
-      closeConnection(*connection);
-      continue;
-    }
-    if (!connection->shakesHands()) {
-      if ((mode & Poco::Net::PollSet::POLL_WRITE) != 0) connection->onWritable(now);
-      if ((mode & Poco::Net::PollSet::POLL_READ) != 0 && !connection->finished())
-        connection->onReadable(scratch_, now);
-    }
-    if (connection->shakesHands() && !std::exchange(connection->awaitsHandshake, true))
-      handshakes_.push_back(connection->id());
-    settle(*connection);
-  }
-}
-
-// First in the turn, so that a new large response cannot pass those that wait.
-void HttpLoop::sendHeldBack(MonotonicTime now) {
-  environment_.largeBytesLeft = kLargeBytesPerTurn;
-  while (!heldBack_.empty() && environment_.largeBytesLeft > 0) {
-    const auto found = connections_.find(heldBack_.front());
-    heldBack_.pop_front();
-    if (found == connections_.end()) continue;
-    Connection& connection = *found->second;
-    connection.awaitsSending = false;
-    connection.onWritable(now);
-    settle(connection);
-  }
-}
-
-void HttpLoop::deliver(std::vector<Delivery> deliveries, MonotonicTime now) {
-  for (Delivery& delivery : deliveries) {
-    const auto found = connections_.find(delivery.id.connection);
-    if (found == connections_.end()) continue;  // the client did not wait
-    Connection& connection = *found->second;
-    connection.onDelivery(std::move(delivery), now);
-    connection.onWritable(now);
-    settle(connection);
-  }
 }
 
 // Brings what the loop knows about a connection in line with what the connection wants.
@@ -218,6 +161,8 @@ void HttpLoop::settle(Connection& connection) {
   if (connection.wantsResume()) waitingForTurn_.push_back(connection.id());
   if (connection.heldBack() && !std::exchange(connection.awaitsSending, true))
     heldBack_.push_back(connection.id());
+  if (connection.waitsToRead() && !std::exchange(connection.awaitsReading, true))
+    unreadBodies_.push_back(connection.id());
 }
 
 // A node that nobody watches is not woken for each commit.
@@ -241,42 +186,6 @@ void HttpLoop::closeConnection(Connection& connection) {
   waitersChanged();
   environment_.stats.open.fetch_sub(1, std::memory_order_relaxed);
   clients_.fetch_sub(1, std::memory_order_relaxed);
-}
-
-void HttpLoop::keepDeadlines(MonotonicTime now) {
-  if (deadlines_.earliest() > now) return;
-  const MonotonicTime until = clockNow() + kSlice;
-  for (const std::uint64_t id : deadlines_.due(now, kPerTurn)) {
-    const auto found = connections_.find(id);
-    if (found == connections_.end()) continue;
-    Connection& connection = *found->second;
-    deadlines_.drop(id, connection.deadlineEntry);
-    if (connection.deadline() <= now) connection.onDeadline(now);
-    settle(connection);
-    if (clockNow() > until) return;
-  }
-}
-
-void HttpLoop::askWaiters(MonotonicTime now) {
-  if (environment_.mailbox->takeSignal()) waiters_.signal();
-  MonotonicTime until;
-  for (std::size_t asked = 0; asked < kPerTurn; ++asked) {
-    Connection* waiter = waiters_.next();
-    if (waiter == nullptr) return;
-    if (asked == 0) until = clockNow() + kSlice;
-    waiter->onSignal(now);
-    settle(*waiter);
-    if (clockNow() > until) return;
-  }
-}
-
-void HttpLoop::resumeWaiting(MonotonicTime now) {
-  for (const std::uint64_t id : std::exchange(waitingForTurn_, {})) {
-    const auto found = connections_.find(id);
-    if (found == connections_.end()) continue;
-    found->second->resume(now);
-    settle(*found->second);
-  }
 }
 
 void HttpLoop::beginStopping() {

@@ -45,6 +45,10 @@ class HttpLoop {
   Ready awaitWork();
   Poco::Timespan timeToWait(MonotonicTime now) const;
   void serve(const Ready& ready, MonotonicTime now);
+  Connection* connectionOf(const Poco::Net::Socket& socket) const;
+  void serveOwn(const Poco::Net::Socket& socket, MonotonicTime now);
+  void serveClient(Connection& connection, int mode, MonotonicTime now);
+  void readWaitingBodies(MonotonicTime now);
   void sendHeldBack(MonotonicTime now);
   void shakeHands(MonotonicTime now);
   void beginAccepting();
@@ -56,12 +60,16 @@ class HttpLoop {
   void admitNewcomers(MonotonicTime now);
   void takeLimits();
   void endNewcomers();
-  void admit(int fd, MonotonicTime now);
+  void admit(int fd, MonotonicTime now, bool overLimit = false);
+  bool isReserved(int fd) const;
+  void admitReserved(int fd, MonotonicTime now);
   bool makeRoomFor(const std::string& source, ServerLoad::Connections there, MonotonicTime now);
   Connection* slowest(const std::string* source, MonotonicTime now) const;
   Connection* oldest(const std::string* source, bool (Connection::*eligible)() const);
   bool makeDescriptor(int listener, MonotonicTime now);
   void deliver(std::vector<Delivery> deliveries, MonotonicTime now);
+  void deliverOne(Delivery delivery, MonotonicTime now);
+  void deliverPostponed(MonotonicTime now);
   void settle(Connection& connection);
   void waitersChanged();
   void closeConnection(Connection& connection);
@@ -90,11 +98,16 @@ class HttpLoop {
   Waiters<Connection, &Connection::waiterSlot> waiters_;
   std::size_t counted_ = 0;  // of them, as the mailbox and the counters were told
   Deadlines deadlines_;
-  std::vector<std::uint64_t> waitingForTurn_;
+  std::deque<std::uint64_t> waitingForTurn_;
   std::deque<std::uint64_t>
       handshakes_;  // connections that can go on with theirs; the first has waited longest
-  std::deque<std::uint64_t> heldBack_;  // connections with a large response, in the same order
+  std::deque<std::uint64_t> heldBack_;      // connections with a large response, in the same order
+  std::deque<std::uint64_t> unreadBodies_;  // connections that wait to read a large body, in the same order
+  std::deque<Delivery> postponed_;          // that did not fit into their turn
   std::string scratch_;
+  std::uint64_t turn_ = 0;
+  bool overloaded_ = false;       // the last turn left ready sockets unserved
+  bool lacksBodyMemory_ = false;  // for the first of unreadBodies_
   std::uint64_t nextId_ = 1;
   bool accepting_ = false;
   bool stopping_ = false;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "http/server/http_loop.hpp"
+#include "os/open_files.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -53,6 +54,10 @@ bool HttpLoop::acceptOne(int listener, MonotonicTime now) {
     const bool exhausted = errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM;
     return exhausted ? makeDescriptor(listener, now) : errno == EINTR || errno == ECONNABORTED;
   }
+  if (isReserved(fd)) {
+    admitReserved(fd, now);
+    return true;
+  }
   HttpLoop& next = nextSharer();
   next.clients_.fetch_add(1, std::memory_order_relaxed);
   if (&next == this)
@@ -60,6 +65,28 @@ bool HttpLoop::acceptOne(int listener, MonotonicTime now) {
   else
     next.take(fd);
   return true;
+}
+
+bool HttpLoop::isReserved(int fd) const {
+  return options_.reservesDescriptors && !mayKeepDescriptor(fd, DescriptorUse::Client) &&
+         environment_.load.connections() >= kMinClientsPerListener;
+}
+
+// The new client takes over the descriptor of the oldest idle one. If none is idle, it may send one request.
+void HttpLoop::admitReserved(int fd, MonotonicTime now) {
+  if (Connection* victim = oldest(nullptr, &Connection::idle)) {
+    environment_.stats.refused.fetch_add(1, std::memory_order_relaxed);
+    closeConnection(*victim);
+    fd = moveToLowestDescriptor(fd);
+  }
+  const bool overLimit = isReserved(fd);
+  if (overLimit && !mayKeepDescriptor(fd, DescriptorUse::Refusal)) {
+    environment_.stats.refused.fetch_add(1, std::memory_order_relaxed);
+    ::close(fd);
+    return;
+  }
+  clients_.fetch_add(1, std::memory_order_relaxed);
+  admit(fd, now, overLimit);
 }
 
 // The one with the fewest clients. Where all places are taken each has its turn: only it can close one of its own.
@@ -98,7 +125,7 @@ void HttpLoop::endNewcomers() {
   for (const int fd : std::exchange(newcomers_, {})) ::close(fd);
 }
 
-void HttpLoop::admit(int fd, MonotonicTime now) {
+void HttpLoop::admit(int fd, MonotonicTime now, bool overLimit) {
   Poco::Net::StreamSocket socket(new Poco::Net::StreamSocketImpl(fd));
   std::unique_ptr<Connection> owned;
   try {
@@ -112,9 +139,10 @@ void HttpLoop::admit(int fd, MonotonicTime now) {
     return;
   }
   Connection& connection = *owned;
+  connection.servedInTurn = turn_;
   environment_.stats.accepted.fetch_add(1, std::memory_order_relaxed);
   const ServerLoad::Connections there = environment_.load.enter(connection.source());
-  const bool room = makeRoomFor(connection.source(), there, now);
+  const bool room = !overLimit && makeRoomFor(connection.source(), there, now);
   const auto slot = static_cast<std::size_t>(connection.descriptor());
   if (byDescriptor_.size() <= slot) byDescriptor_.resize(slot + 1, nullptr);
   byDescriptor_[slot] = &connection;

@@ -17,6 +17,8 @@ struct HttpStats {
   std::atomic<std::uint64_t> malformed{0};              // requests that the parser refused
   std::atomic<std::uint64_t> tlsFailures{0};            // TLS connections that did not come about, or broke
   std::atomic<std::uint64_t> timeouts{0};               // requests or answers that took too long
+  std::atomic<std::uint64_t> waitingBodies{0};          // large requests that wait for admission now
+  std::atomic<std::uint64_t> refusedBodies{0};          // large requests that were not admitted
   std::atomic<std::uint64_t> responseBytes{0};          // of large responses that are not read yet
   std::atomic<std::uint64_t> refusedResponses{0};       // for want of memory
 };

@@ -4,12 +4,18 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 
 #include "http/common/message.hpp"
 #include "http/server/connection_socket.hpp"
 
 namespace clusterkit::http {
+
+class Responder;
+
+// Continues a request as a handler does: it responds, or begins a poll. An exception becomes an error response.
+using Continuation = std::function<void(Responder&)>;
 
 // One answer, given as soon as there is something to say.
 class LongPoll {
@@ -19,6 +25,9 @@ class LongPoll {
   virtual std::optional<Response> look() = 0;
   // The answer when the time is over, the client sends no more, or the server stops.
   virtual Response giveUp() = 0;
+  // Asked after look() has returned nothing, and with `last` before giveUp(). A poll whose next step is too slow for
+  // the loop returns that step. The poll is then destroyed, and the step runs as with Responder::offload().
+  virtual Continuation offloaded([[maybe_unused]] bool last) { return {}; }
 };
 
 // An answer without an end of its own. It is taken piece by piece, the next one when the client has read the

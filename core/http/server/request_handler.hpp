@@ -11,6 +11,9 @@ namespace clusterkit::http {
 // How large a body this request may bring.
 struct BodyLimit {
   std::size_t bytes = 0;
+  // Set for probes and lease renewals. They never wait behind large writes or lists, and they are served even on a
+  // connection that exceeds a limit.
+  bool urgent = false;
 };
 
 // Asked by one thread of a server, its loop, unless it is given to the server twice.

@@ -54,9 +54,11 @@ void Mailbox::listen(bool someoneWaits) {
 }
 
 void Mailbox::close() {
+  std::vector<Delivery>
+      dropped;  // destroyed after the lock is released, because a destructor may call push()
   const std::lock_guard lock(mutex_);
   closed_ = true;
-  remote_.clear();
+  dropped.swap(remote_);
 }
 
 Responder::~Responder() {
@@ -80,12 +82,16 @@ void Responder::stream(Response head, std::unique_ptr<StreamSource> source) {
     mailbox->push({id_, StreamBegin{std::move(head), std::move(source)}});
 }
 
-void Responder::resume(std::function<void(Responder&)> work) {
-  auto goOn = [finish = std::move(finish_), work = std::move(work)](Responder& next) {
-    next.beforeAnswer(finish);
-    work(next);
+void Responder::resume(Continuation work) { continueWith({std::move(work), false}); }
+
+void Responder::offload(Continuation work) { continueWith({std::move(work), true}); }
+
+void Responder::continueWith(Resumption next) {
+  next.work = [finish = std::move(finish_), work = std::move(next.work)](Responder& successor) {
+    successor.beforeAnswer(finish);
+    work(successor);
   };
-  if (auto mailbox = std::exchange(mailbox_, nullptr)) mailbox->push({id_, Resumption{std::move(goOn)}});
+  if (auto mailbox = std::exchange(mailbox_, nullptr)) mailbox->push({id_, std::move(next)});
 }
 
 }  // namespace clusterkit::http

@@ -38,7 +38,8 @@ struct StreamBegin {
   std::unique_ptr<StreamSource> source;
 };
 struct Resumption {
-  std::function<void(Responder&)> work;
+  Continuation work;
+  bool offloaded = false;
 };
 struct Delivery {
   RequestId id;
@@ -111,11 +112,16 @@ class Responder {
   void stream(Response head, std::unique_ptr<StreamSource> source);
   // `work` goes on with the request on its HTTP loop, as a handler does, unless the client has left. For what takes
   // too long for the node's loop, on which the cluster calls back.
-  void resume(std::function<void(Responder&)> work);
+  void resume(Continuation work);
+  // Like resume(), but `work` runs on the render thread of the request's loop. This is for large lists, which would
+  // delay every other client of the loop. `work` must not use the request, or a cache that has no lock.
+  void offload(Continuation work);
 
   bool pending() const { return mailbox_ != nullptr; }  // not yet answered by this object
 
  private:
+  void continueWith(Resumption next);
+
   std::shared_ptr<Mailbox> mailbox_;  // null once answered or moved from
   RequestId id_;
   Method method_;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "http/admission/write_window.hpp"
 #include "http/server/request_parser.hpp"
 #include "tls/server_context.hpp"
 
@@ -22,7 +23,10 @@ struct ServerOptions {
   ParserLimits parser;
   std::size_t maxConnections = 4096;
   std::size_t maxConnectionsPerSource = 1024;  // per client address
+  bool reservesDescriptors =
+      false;  // whether clients are refused before they use the reserve of os/open_files.hpp
   std::size_t bodyBytesInFlight = 256 * 1024 * 1024;
+  std::shared_ptr<WriteWindow> writes = std::make_shared<WriteWindow>();  // never null; servers may share one
   std::size_t responseBytes = 256 * 1024 * 1024;  // of large ones that clients have not read yet
   std::size_t streamBacklogBytes = 256 * 1024;    // of a stream, sent but not yet read by its client
   std::chrono::milliseconds requestTimeout{

@@ -24,7 +24,7 @@ void Frontends::start(const Parts& parts) {
     api.measure(parts.metrics);
     handlers.push_back(&api);
   }
-  server_ = listenFor(serverOptions(settings_.http, tls_), handlers);
+  server_ = listenFor(withWriteWindow(serverOptions(settings_.http, tls_)), handlers);
   if (settings_.consul.listen) {
     const auto ignored = [this](const std::string& registration, const std::string& fields) {
       log_.warn("consul_fields_ignored", {{"registration", registration}, {"fields", fields}});
@@ -36,7 +36,8 @@ void Frontends::start(const Parts& parts) {
     consulApi_ = std::make_unique<consul::Api>(
         parts.backends.cluster, parts.backends.services,
         consul::Options{settings_.consul.datacenter, kVersion, ignored, usesTls}, access_, allowedHosts());
-    consul_ = listenFor(consulServerOptions(settings_, tls_), {consulApi_.get()}, "[consul] listen: ");
+    consul_ = listenFor(withWriteWindow(consulServerOptions(settings_, tls_)), {consulApi_.get()},
+                        "[consul] listen: ");
     consulApi_->attach(*consul_);
   }
   if (settings_.dns.listen) dns_ = dnsServer(settings_, parts.coordinator, log_);
@@ -54,10 +55,10 @@ void Frontends::reconfigure(std::shared_ptr<tls::ServerContext> tls) {
     tls_ = tls;
   }
   if (consul_) {
-    consul_->limit(consulServerOptions(settings_, tls));
+    consul_->limit(withWriteWindow(consulServerOptions(settings_, tls)));
     consulApi_->allowHosts(allowedHosts());
   }
-  server_->limit(serverOptions(settings_.http, std::move(tls)));
+  server_->limit(withWriteWindow(serverOptions(settings_.http, std::move(tls))));
   access_->limits.setMaxWritesPerSecond(settings_.http.maxWritesPerSecond);
   for (http::Api& api : apis_) api.allowHosts(allowedHosts());
 }
@@ -82,6 +83,11 @@ std::vector<facade::CertificateEnd> Frontends::certificates() const {
   if (const auto next = context->nextAuthority(now))
     all.push_back({"http", "authority", next->name, next->begins, next->ends});
   return all;
+}
+
+http::ServerOptions Frontends::withWriteWindow(http::ServerOptions options) const {
+  options.writes = writes_;
+  return options;
 }
 
 std::vector<std::string> Frontends::allowedHosts() const {

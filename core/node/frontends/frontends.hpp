@@ -41,11 +41,14 @@ class Frontends {
 
  private:
   std::vector<std::string> allowedHosts() const;
+  http::ServerOptions withWriteWindow(http::ServerOptions options) const;
 
   const Settings& settings_;
   Log& log_;
   mutable std::mutex tlsMutex_;
   std::shared_ptr<tls::ServerContext> tls_;  // guarded by tlsMutex_ after start()
+  const std::shared_ptr<http::WriteWindow> writes_ =
+      std::make_shared<http::WriteWindow>();  // of both HTTP ports
   std::shared_ptr<http::AccessControl> access_;
   std::shared_ptr<http::Inquiries> inquiries_;
   std::deque<http::Api> apis_;  // one for each thread of the server

@@ -34,6 +34,7 @@ http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<
   out.parser.bodyBytes = settings.maxBodySize;
   out.maxConnections = settings.maxConnections;
   out.maxConnectionsPerSource = settings.maxConnectionsPerSource;
+  out.reservesDescriptors = true;
   out.bodyBytesInFlight = settings.maxBodyMemory;
   out.responseBytes = settings.maxResponseMemory;
   out.streamBacklogBytes = settings.maxStreamBacklog;

@@ -80,6 +80,11 @@ void CheckRunner::startWhatIsDue() {
 void CheckRunner::start(const CheckSchedule::Run& run) {
   if (const std::string refusal = refusalOf(run.spec, run.configured, rules_); !refusal.empty())
     return schedule_.finish(run, failedRun(refusal), loop_.now());
+  if (!mayOpenDescriptor(DescriptorUse::Check)) {
+    constexpr const char* kShortage = "the remaining file descriptors are reserved for storage and transport";
+    warnOfDelay("check " + run.check + ": " + kShortage);
+    return schedule_.finish(run, missedRun(kShortage), loop_.now());
+  }
   const auto done = [this, run](CheckResult result) {
     ended_.push_back(std::move(probes_.extract(run.check).mapped()));  // it is the probe that calls
     if (result.missed) warnOfDelay("check " + run.check + ": " + result.output);

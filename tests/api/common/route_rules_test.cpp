@@ -189,6 +189,16 @@ TEST_F(RouteRules, AreThoseOfThisTable) {
   EXPECT_EQ(rules, kRules);
 }
 
+TEST_F(RouteRules, OnlyProbesAndRenewalsAreUrgent) {
+  std::vector<std::string> urgent;
+  for (const Route* route : all_)
+    if (route->urgent) urgent.push_back(route->pattern);
+  EXPECT_THAT(urgent, testing::UnorderedElementsAre(
+                          "/health", "/ready", "/livez", "/readyz", "/v1/sessions/{id}/renew",
+                          "/v1/groups/{group}/workers/{worker}", "/v1/services/{name}/{id}/pass",
+                          "/v1/services/{name}/{id}/warn", "/v1/services/{name}/{id}/fail"));
+}
+
 TEST_F(RouteRules, CountForNobodyUntilAccessIsClosed) {
   for (const Route* route : all_) EXPECT_EQ(answer(*route), "let in") << nameOf(*route);
 }

@@ -14,7 +14,7 @@ TEST(RequestLane, SmallLeaderRequestsAndResponsesDoNotQueueBehindWrites) {
   cluster.found();
   leader.transport.lanes.clear();
   follower.transport.lanes.clear();
-  cluster.propose(2, SetValue{"key", "value"});
+  cluster.propose(2, SetValue{"key", "value", {}});
   follower.coordinator.leaderPath().ask("renew", follower.loop.now() + std::chrono::seconds(1),
                                         [](const Result<std::string>&) {});
   ASSERT_TRUE(cluster.runUntil([&] { return !leader.transport.lanes.empty(); }));

@@ -124,11 +124,13 @@ TEST(HttpCaps, LimitsTheBodiesUnderWay) {
   EXPECT_EQ(first.receive().value_or(RawResponse{}).status, 100);
   first.send("x");
   RawClient second(server.port());
-  second.send(head);
-  EXPECT_EQ(second.receive().value_or(RawResponse{}).status, 503);
+  second.send(line + "Expect: 100-continue\r\n" + head.substr(line.size()));
+  ASSERT_TRUE(eventually([&] { return server.server().stats().waitingBodies == 1; }));
   first.send(std::string(1048575, 'x'));
   EXPECT_EQ(first.receive().value_or(RawResponse{}).body, "stored 1048576");
-  EXPECT_EQ(exchange(server.port(), head + std::string(1048576, 'y')).status, 200);
+  EXPECT_EQ(second.receive().value_or(RawResponse{}).status, 100);
+  second.send(std::string(1048576, 'y'));
+  EXPECT_EQ(second.receive().value_or(RawResponse{}).status, 200);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "http/support/processor_time.hpp"
 #include "http/support/raw_client.hpp"
 #include "http/support/test_server.hpp"
+#include "os/open_files.hpp"
 #include "support/eventually.hpp"
 
 #ifdef __SANITIZE_ADDRESS__
@@ -128,6 +129,50 @@ TEST(HttpDescriptors, ThatAreTooFewToStartAreNamed) {
   // A socket that listens, an eventfd that wakes, an epoll instance that waits: each may be the one too many.
   EXPECT_GE(said.size(), 3U);
   EXPECT_THAT(said, testing::Each(testing::HasSubstr("Too many open files")));
+}
+
+// A node's server, with clients that have their sockets before the limit is set.
+class HttpDescriptorReserve : public testing::Test {
+ protected:
+  static constexpr std::size_t kClients = 60, kFree = 60;
+  static ServerOptions reserving() {
+    ServerOptions options;
+    options.reservesDescriptors = true;
+    return options;
+  }
+  RawResponse ask(std::size_t client, const std::string& request) {
+    clients_[client].connect(server_.port());
+    clients_[client].send(request);
+    return clients_[client].receive().value_or(RawResponse{});
+  }
+
+  TestServer server_{reserving()};
+  std::deque<RawClient> clients_ = unconnected(kClients);
+  const rlim_t first_ = lowestFree(), end_ = first_ + kFree;
+  const std::size_t allowed_ = descriptorCeiling(end_, DescriptorUse::Client) - first_;
+  const DescriptorLimit limit_{end_};
+};
+
+TEST_F(HttpDescriptorReserve, BusyClientsAreRefusedBeforeTheyUseItAndRenewalsAreServed) {
+  ASSERT_GT(allowed_, kMinClientsPerListener);
+  ASSERT_LT(allowed_, kClients - 2);
+  std::vector<Responder> kept;
+  for (std::size_t i = 0; i < allowed_; ++i) {
+    clients_[i].connect(server_.port());
+    clients_[i].send(get("/keep"));
+    kept.push_back(server_.handler().takeKept());
+  }
+  EXPECT_EQ(ask(allowed_, get("/hello")).status, 503);
+  EXPECT_EQ(ask(allowed_ + 1, "POST /renew HTTP/1.1\r\nHost: test\r\n\r\n").body, "renewed");
+  for (std::size_t i = allowed_ + 2; i < kClients; ++i) clients_[i].connect(server_.port());
+  ASSERT_TRUE(eventually([&] { return server_.server().stats().refused == kClients - allowed_; }));
+  EXPECT_LE(lowestFree(), descriptorCeiling(end_, DescriptorUse::Refusal) + 1);
+}
+
+TEST_F(HttpDescriptorReserve, IdleClientsAreReplacedWithoutUsingIt) {
+  if (threadsUnderTest() > 1) GTEST_SKIP() << "only the first loop closes idle clients";
+  for (std::size_t i = 0; i < kClients; ++i) ASSERT_EQ(ask(i, get("/hello")).body, "hello") << i;
+  EXPECT_LE(server_.server().stats().open, allowed_);
 }
 
 }  // namespace

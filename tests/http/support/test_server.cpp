@@ -26,11 +26,15 @@ TestHandler::TestHandler() {
                [this](Call& call) { put(call); }});
   router_.add({Method::post, "/store/{key...}", RequiredAccess::nothing(), kStoreLimit,
                [this](Call& call) { put(call); }});
-  router_.add({Method::get, "/keep", RequiredAccess::nothing(), 0, [this](Call& call) {
-                 const std::lock_guard lock(mutex_);
-                 responders_.push_back(std::move(call.responder));
-                 kept_.notify_all();
-               }});
+  const auto keep = [this](Call& call) {
+    const std::lock_guard lock(mutex_);
+    responders_.push_back(std::move(call.responder));
+    kept_.notify_all();
+  };
+  router_.add({Method::get, "/keep", RequiredAccess::nothing(), 0, keep});
+  router_.add({Method::put, "/keep", RequiredAccess::nothing(), kStoreLimit, keep});
+  router_.addUrgent({Method::post, "/renew", RequiredAccess::nothing(), kStoreLimit,
+                     [](Call& call) { call.responder.respond(plain("renewed")); }});
   router_.add({Method::get, "/drop", RequiredAccess::nothing(), 0,
                [](Call& call) { const Responder dropped = std::move(call.responder); }});
   router_.add({Method::get, "/throw", RequiredAccess::nothing(), 0,
@@ -60,7 +64,8 @@ void TestHandler::put(Call& call) {
 std::variant<BodyLimit, Response> TestHandler::admit(const Request& head) {
   auto found = router_.resolve(head);
   if (auto* refusal = std::get_if<Response>(&found)) return std::move(*refusal);
-  return BodyLimit{std::get<const Route*>(found)->bodyLimit};
+  const Route* route = std::get<const Route*>(found);
+  return BodyLimit{route->bodyLimit, route->urgent};
 }
 
 void TestHandler::handle(const Request& request, Responder& responder) {

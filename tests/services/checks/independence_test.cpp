@@ -70,6 +70,26 @@ TEST_F(Checks, WithoutDescriptorsKeepTheirStatusAndTheNodeSaysSo) {
   EXPECT_EQ(awaitNews("script").output, "exit code 2");
 }
 
+TEST_F(Checks, ARunWaitsWhileOnlyReservedDescriptorsAreFree) {
+  AnsweringServer gone([](const std::string&) { return ""; });
+  gone.stop();
+  put(check(CheckKind::Ttl, ""));  // the runner has seen the usual limit
+  rlimit usual{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit low{256, usual.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &low), 0);
+  std::vector<std::ifstream> others;
+  while (mayOpenDescriptor(DescriptorUse::Check)) others.emplace_back("/dev/null");
+  CheckSpec tcp = check(CheckKind::Tcp, gone.address());
+  tcp.id = "tcp";
+  loop_.call([&] { runner_->put({"web", tcp, CheckStatus::Passing, true}); });
+  EXPECT_TRUE(eventually([&] { return log_.delays == 1; }));
+  EXPECT_FALSE(news("tcp"));
+  others.clear();
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
+  EXPECT_THAT(awaitNews("tcp").output, testing::HasSubstr("Connection refused"));
+}
+
 TEST_F(Checks, AScriptThatEndsLeavesNoProcessInAnotherGroup) {
   const TempDir folder;
   const std::string file = folder.path() / "child";
