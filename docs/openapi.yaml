@@ -2522,7 +2522,7 @@ components:
           properties:
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             transport_address: {type: string}
-            version: {type: string, description: 'Version and feature level: `0.3.0+level.2`'}
+            version: {type: string, description: 'Version and feature level: `0.4.0+level.3`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
             partitions:
@@ -2571,7 +2571,7 @@ components:
             name: {type: string, description: Default is `id`}
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
-            version: {type: string, description: 'Version and feature level: `0.3.0+level.2`. A level below that of the cluster is refused.'}
+            version: {type: string, description: 'Version and feature level: `0.4.0+level.3`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:

@@ -35,14 +35,14 @@ TEST(LevelRise, ComesTenMinutesAfterTheLastNodeWasUpgraded) {
   EXPECT_EQ(sim.proposed<RaiseLevel>(), 1U);
 }
 
-TEST(LevelRise, GoesToLevel2InOneStepFromEachLevelBefore) {
-  for (const FeatureLevel level : {0U, 1U}) {
+TEST(LevelRise, GoesToLevel3InOneStepFromEachLevelBefore) {
+  for (const FeatureLevel level : {0U, 1U, 2U}) {
     ClusterSim sim({.rebalance = {}, .level = level}, 3);
-    upgradeAll(sim, "0.3.0+level.2");
+    upgradeAll(sim, "0.4.0+level.3");
     sim.run(minutes(8));
     EXPECT_EQ(sim.state().level, level);
     sim.run(minutes(1) + seconds(1));
-    EXPECT_EQ(sim.state().level, 2U);
+    EXPECT_EQ(sim.state().level, 3U);
     EXPECT_EQ(sim.proposed<RaiseLevel>(), 1U);
   }
 }
