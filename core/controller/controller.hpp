@@ -62,7 +62,8 @@ struct Actions {
 
 class Controller {
  public:
-  Controller(NodeRun self, const ControllerOptions& options);
+  // `plans` is as for Rebalancer: call onTick() when a plan is ready.
+  Controller(NodeRun self, const ControllerOptions& options, PlanSource plans = {});
 
   // `heardAt`: when this node last heard the leader before it. Whoever was live then counts as seen then.
   void onBecomeLeader(const ClusterState& state, ConsensusView consensus,
@@ -85,7 +86,9 @@ class Controller {
   // For the API of the leader. Pause, resume, cancel, drain and remove are commands that anybody may propose.
   void requestRebalance() { rebalancer_.requestManual(); }
   void withdrawRebalance() { rebalancer_.withdrawManual(); }
-  RebalancePlan dryRun(Now now) const { return rebalancer_.plan(state_, damping_, now.steady); }
+  // A dry run has three steps, so that the long one can run on another thread: dryRunOf(computePlan(planInput(now))).
+  PlanInput planInput(Now now) const { return rebalancer_.planInput(state_, damping_, now.steady); }
+  RebalancePlan dryRunOf(RebalancePlan plan) const { return withoutWaiting(state_, std::move(plan)); }
   std::string whyNotRemove(MemberId node, RemoveNode::Consent consent) const {
     return clusterkit::whyNotRemove(node, consent, consensus_, state_);
   }

@@ -37,7 +37,12 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
       probeTimeout_(options.health.timeout),
       betweenTicks_(betweenTicks(options.health)),
       founding_(std::move(founding)),
-      controller_({parts.coordinator.self(), parts.coordinator.boot()}, options),
+      planner_(parts.loop, parts.planner,
+               [this] {
+                 if (controller_.leads()) wake();
+               }),
+      controller_({parts.coordinator.self(), parts.coordinator.boot()}, options,
+                  [this](PlanInput input) { return planner_.find(std::move(input)); }),
       admission_(
           parts.loop, parts.coordinator, parts.transport, founding_.self,
           [this](MemberId member) { return controller_.lastSignOfLife(member, now()); },

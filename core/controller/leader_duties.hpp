@@ -13,6 +13,7 @@
 #include "controller/leader_gate.hpp"
 #include "controller/leader_groups.hpp"
 #include "controller/leader_sessions.hpp"
+#include "controller/planning/background_planner.hpp"
 #include "controller/probe_responder.hpp"
 
 namespace clusterkit {
@@ -25,6 +26,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
     Coordinator& coordinator;
     TransportPort& transport;
     ConsensusPort& consensus;
+    Workers* planner = nullptr;  // computes plans; null: they are later tasks of the loop
   };
   // What this node writes as the first entry when it leads a cluster that does not exist yet.
   struct Founding {
@@ -84,13 +86,18 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   std::optional<ConsensusView> lookAtConsensus();
   bool someoneCatchesUp(const ConsensusView& view) const;
   void startRebalance(const RebalanceDuty& duty, DutyAnswer answer);
+  std::optional<Result<DutyResult>> answerWithoutPlan(const std::optional<Idempotency>& key) const;
+  void beginManual(CommandRequest request, const RebalancePlan& plan, DutyAnswer answer);
   void preview(DutyAnswer answer);
+  // Calls `then` with the plan and the answer, or answers with a failure if no plan can be made in this term.
+  void dryRun(DutyAnswer answer, UniqueFunction<void(RebalancePlan, DutyAnswer)> then);
   void endManual(const Result<DutyResult>& result);
 
   Parts parts_;
   Duration probeTimeout_;
   Duration betweenTicks_;
   Founding founding_;
+  BackgroundPlanner planner_;
   Controller controller_;
   Admission admission_;
   LeaderSessions sessions_;

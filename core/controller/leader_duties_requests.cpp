@@ -6,7 +6,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMaxWaiting = 64;  // for one rebalance by hand
+constexpr std::size_t kMaxWaiting = 64;  // for one rebalance by hand, or for a plan
 
 }  // namespace
 
@@ -45,28 +45,37 @@ void LeaderDuties::noLeaderFor(const Duty& duty) {
   if (const auto* join = std::get_if<JoinDuty>(&duty)) admission_.tryMoved(*join);
 }
 
-void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer answer) {
+// Returns nothing if the request starts a manual rebalance, or repeats the one that is being started.
+std::optional<Result<DutyResult>> LeaderDuties::answerWithoutPlan(
+    const std::optional<Idempotency>& key) const {
   const ClusterState& state = parts_.coordinator.current();
-  std::optional<Idempotency> key = idempotencyOf(duty, "rebalance");
   const bool sameAsPlanned =
       manual_ && key && manual_->request.idempotency && manual_->request.idempotency->key == key->key;
-  std::optional<Result<DutyResult>> known;
   if (auto outcome = key ? outcomeOfRepeated(state, *key) : std::nullopt)
-    known = dutyResultOf(WriteResult{WriteResult::Fate::Applied, *outcome, {}, {}}, state.facts->id);
-  else if (sameAsPlanned && manual_->waiting.size() >= kMaxWaiting)
-    known = Failure{Status::Unavailable, "too many wait for this rebalance"};
-  else if (manual_ && !sameAsPlanned)
-    known = Failure{Status::Conflict, "a rebalance by hand is being planned"};
-  else if (!manual_ && state.rebalance)
-    known = Failure{Status::Conflict, "a rebalance is in progress"};
-  else if (!manual_ && controller_.dryRun(now()).empty())
-    known = Failure{Status::Conflict, "nothing to move"};
-  if (known) {
-    parts_.loop.post([a = std::move(answer), r = *std::move(known)]() mutable { a(std::move(r)); });
-    return;
-  }
+    return dutyResultOf(WriteResult{WriteResult::Fate::Applied, *outcome, {}, {}}, state.facts->id);
+  if (sameAsPlanned && manual_->waiting.size() >= kMaxWaiting)
+    return Failure{Status::Unavailable, "too many wait for this rebalance"};
+  if (manual_ && !sameAsPlanned) return Failure{Status::Conflict, "a rebalance by hand is being planned"};
+  if (!manual_ && state.rebalance) return Failure{Status::Conflict, "a rebalance is in progress"};
+  return std::nullopt;
+}
+
+void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer answer) {
+  CommandRequest request{idempotencyOf(duty, "rebalance"), duty.by};
+  if (auto known = answerWithoutPlan(request.idempotency))
+    return parts_.loop.post([a = std::move(answer), r = *std::move(known)]() mutable { a(std::move(r)); });
+  if (manual_) return manual_->waiting.push_back(std::move(answer));
+  dryRun(std::move(answer), [this, request = std::move(request)](RebalancePlan plan, DutyAnswer a) mutable {
+    beginManual(std::move(request), plan, std::move(a));
+  });
+}
+
+// Another rebalance may have started while the plan was computed.
+void LeaderDuties::beginManual(CommandRequest request, const RebalancePlan& plan, DutyAnswer answer) {
+  if (auto known = answerWithoutPlan(request.idempotency)) return answer(*std::move(known));
   if (!manual_) {
-    manual_.emplace(ManualRebalance{{std::move(key), duty.by}, parts_.loop.now() + kProposalLimit, {}, {}});
+    if (plan.empty()) return answer(Failure{Status::Conflict, "nothing to move"});
+    manual_.emplace(ManualRebalance{std::move(request), parts_.loop.now() + kProposalLimit, {}, {}});
     controller_.requestRebalance();
     wake();
   }
@@ -81,10 +90,23 @@ void LeaderDuties::endManual(const Result<DutyResult>& result) {
 }
 
 void LeaderDuties::preview(DutyAnswer answer) {
-  const RebalancePlan plan = controller_.dryRun(now());
-  DutyResult result;
-  result.moves = plan.moves;
-  parts_.loop.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
+  dryRun(std::move(answer), [](RebalancePlan plan, DutyAnswer a) {
+    DutyResult result;
+    result.moves = std::move(plan.moves);
+    a(std::move(result));
+  });
+}
+
+void LeaderDuties::dryRun(DutyAnswer answer, UniqueFunction<void(RebalancePlan, DutyAnswer)> then) {
+  if (planner_.waiting() >= kMaxWaiting)
+    return parts_.loop.post([a = std::move(answer)]() mutable {
+      a(Failure{Status::Unavailable, "too many requests are waiting for a rebalance plan"});
+    });
+  planner_.get(controller_.planInput(now()), [this, term = term_, a = std::move(answer),
+                                              then = std::move(then)](const RebalancePlan& plan) mutable {
+    if (term_ != term) return a(Failure{Status::NotLeader, "leadership changed"});
+    then(controller_.dryRunOf(plan), std::move(a));
+  });
 }
 
 }  // namespace clusterkit

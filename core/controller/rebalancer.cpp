@@ -19,15 +19,6 @@ bool movesCopies(const RebalancePlan& plan) {
                      [](const Move& move) { return !move.added().empty() || !move.removed().empty(); });
 }
 
-// Without a whole owner there is nothing to copy, and such moves would hold all later plans up.
-RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan) {
-  if (!tracksStores(state)) return plan;
-  std::erase_if(plan.moves, [&state](const Move& move) {
-    return !move.from.empty() && state.copiesOf(move.partition).whole().empty();
-  });
-  return plan;
-}
-
 struct Cause {
   RebalanceTrigger trigger = RebalanceTrigger::Manual;
   NodeId node;
@@ -144,6 +135,14 @@ std::vector<MemberId> participantsOf(const ClusterState& state, PartitionId part
 
 }  // namespace
 
+RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan) {
+  if (!tracksStores(state)) return plan;
+  std::erase_if(plan.moves, [&state](const Move& move) {
+    return !move.from.empty() && state.copiesOf(move.partition).whole().empty();
+  });
+  return plan;
+}
+
 // A node that is held back for flapping gets nothing new, but what only it has it must serve. One whose application fails
 // does not serve.
 Rebalancer::Basis Rebalancer::servingOf(const ClusterState& state, Basis basis) const {
@@ -157,11 +156,12 @@ Rebalancer::Basis Rebalancer::servingOf(const ClusterState& state, Basis basis) 
 }
 
 // Without a policy in the state there may be nodes that do not know the word "safe".
-Rebalancer::Rebalancer(const RebalancePolicy& own) : own_(own), policy_(own) {
+Rebalancer::Rebalancer(const RebalancePolicy& own, PlanSource plans)
+    : own_(own), plans_(std::move(plans)), policy_(own) {
   if (own_.handoff == HandoffMode::Safe) policy_.handoff = HandoffMode::Acknowledged;
 }
 
-void Rebalancer::reset() { *this = Rebalancer(own_); }
+void Rebalancer::reset() { *this = Rebalancer(own_, plans_); }
 
 void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, MonotonicTime now) {
   if (state.rebalancePolicy) policy_ = *state.rebalancePolicy;
@@ -286,12 +286,14 @@ std::optional<CommandBody> Rebalancer::start(const ClusterState& state, Monotoni
   }
   const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
   if (!strategy) return std::nullopt;
+  const PlanInput input{state.partitions, strategy, state.facts->replicationFactor, basis_->nodes,
+                        serving_.nodes};
+  const auto computed = plans_ ? plans_(input) : std::make_shared<const RebalancePlan>(computePlan(input));
+  if (!computed) return std::nullopt;
   manualRequested_ = false;
   cancelledPlan_.reset();
   doneAtEpoch_ = state.mapEpoch();
-  const RebalancePlan plan =
-      withoutWaiting(state, planRebalance(*state.partitions, basis_->nodes, *strategy,
-                                          state.facts->replicationFactor, serving_.nodes));
+  const RebalancePlan plan = withoutWaiting(state, *computed);
   const bool waits = !manual && !movesCopies(plan);
   primaries_.want(waits ? plan : RebalancePlan());
   if (waits) return primaries_.next(state, now);
@@ -308,14 +310,12 @@ bool Rebalancer::settled(const ClusterState& state, MonotonicTime now) const {
   return now - lastChangeAt_ >= policy_.delay && !hasStatus(state, NodeStatus::Joining);
 }
 
-RebalancePlan Rebalancer::plan(const ClusterState& state, const FlapDamping& damping,
-                               MonotonicTime now) const {
-  const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
-  if (!strategy) return {};
+PlanInput Rebalancer::planInput(const ClusterState& state, const FlapDamping& damping,
+                                MonotonicTime now) const {
+  const std::uint32_t copies = state.facts->replicationFactor;
   const auto nodes = placementNodes(state, absences_, damping, policy_.grace, now);
-  return withoutWaiting(state,
-                        planRebalance(*state.partitions, nodes, *strategy, state.facts->replicationFactor,
-                                      servingOf(state, {nodes, state.facts->replicationFactor}).nodes));
+  return {state.partitions, findPlacementStrategy(state.facts->strategy), copies, nodes,
+          servingOf(state, {nodes, copies}).nodes};
 }
 
 MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now) const {

@@ -15,6 +15,7 @@
 #include "cluster/model/state.hpp"
 #include "controller/liveness/flap_damping.hpp"
 #include "controller/placement_view.hpp"
+#include "controller/planning/plan_input.hpp"
 #include "controller/primaries/primary_return.hpp"
 #include "placement/plan_rebalance.hpp"
 
@@ -23,10 +24,14 @@ namespace clusterkit {
 // After a command that was refused, or whose fate is unknown.
 inline constexpr Duration kRetryDelay = std::chrono::milliseconds(250);
 
+// Removes the moves of partitions without an in-sync owner. They have nothing to copy, and would block all later plans.
+RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan);
+
 class Rebalancer {
  public:
-  // `own`: counts while the state has no policy.
-  explicit Rebalancer(const RebalancePolicy& own);
+  // `own`: counts while the state has no policy. Without `plans`, next() computes a plan itself. With it, next() must be
+  // called again when a plan that was missing is ready.
+  explicit Rebalancer(const RebalancePolicy& own, PlanSource plans = {});
 
   // As after an election: all times start anew.
   void reset();
@@ -42,8 +47,8 @@ class Rebalancer {
                                         MonotonicTime now);
   // The last command was refused or its fate is unknown.
   void failed(MonotonicTime now);
-  // What a manual rebalance would do now; changes nothing. For dry runs and explanations.
-  RebalancePlan plan(const ClusterState& state, const FlapDamping& damping, MonotonicTime now) const;
+  // The input of the plan that a manual rebalance would make now.
+  PlanInput planInput(const ClusterState& state, const FlapDamping& damping, MonotonicTime now) const;
   // When next() may have more to say although nothing else happened.
   MonotonicTime nextWake(const FlapDamping& damping, MonotonicTime now) const;
 
@@ -69,6 +74,7 @@ class Rebalancer {
   std::vector<PartitionId> movesToBegin(const ClusterState& state) const;
 
   RebalancePolicy own_;
+  PlanSource plans_;
   RebalancePolicy policy_;  // of the newest state
   Absences absences_;
   std::optional<Basis> basis_;

@@ -5,14 +5,19 @@
 #include "cluster/codec/event_codec.hpp"
 
 namespace clusterkit {
+namespace {
+
+constexpr std::size_t kDelaysPerState = 4096;  // indexed, and dropped
+
+}  // namespace
 
 void SessionKeeper::onState(const ClusterState& state, Events events, MonotonicTime now) {
   seed_ = state.facts->seed;
-  for (Delays* delays : {&shortDelays_, &longDelays_})
-    while (delays->oneIsOver(now)) delays->erase(delays->byEnd.begin()->second);
+  for (Delays* delays : {&shortDelays_, &longDelays_}) delays->dropExpired(now);
   if (events.empty() && nextEvent_ != state.nextEvent) catchUp(state, now);
   for (const auto& event : events)
     if (const auto* change = std::get_if<SessionChange>(&event->body)) take(state, *change, now);
+  indexPendingDelays(now);
   nextEvent_ = state.nextEvent;
   if (state.lockWait > Duration{}) return;
   waitsUntil_ = {};
@@ -42,22 +47,28 @@ void SessionKeeper::take(const ClusterState& state, const SessionChange& change,
   }
 }
 
-void SessionKeeper::Delays::erase(std::uint64_t lock) {
-  const auto known = ends.find(lock);
-  if (known == ends.end()) return;
-  byEnd.erase({known->second, lock});
-  ends.erase(known);
+void SessionKeeper::Delays::dropExpired(MonotonicTime now) {
+  for (std::size_t count = 0; count < kDelaysPerState && oneIsOver(now); ++count, byEnd.pop()) {
+    const auto known = ends.find(byEnd.top().second);
+    if (known != ends.end() && known->second <= now) ends.erase(known);
+  }
 }
 
 // An acquisition has none.
 void SessionKeeper::setDelay(const SessionChange& change, MonotonicTime now) {
-  const std::uint64_t lock = sipHash(seed_, lockName(change.space, change.key));
-  shortDelays_.erase(lock);
-  longDelays_.erase(lock);
-  if (change.lockDelay == Duration{}) return;
-  Delays& delays = change.lockDelay > kShortLockDelay ? longDelays_ : shortDelays_;
-  delays.ends.emplace(lock, now + change.lockDelay);
-  delays.byEnd.emplace(now + change.lockDelay, lock);
+  pending_.push_back({sipHash(seed_, lockName(change.space, change.key)), now, change.lockDelay});
+}
+
+void SessionKeeper::indexPendingDelays(MonotonicTime now) {
+  for (std::size_t count = 0; count < kDelaysPerState && !pending_.empty(); ++count, pending_.pop_front()) {
+    const auto [lock, start, length] = pending_.front();
+    shortDelays_.ends.erase(lock);
+    longDelays_.ends.erase(lock);
+    if (start + length <= now) continue;
+    Delays& delays = length > kShortLockDelay ? longDelays_ : shortDelays_;
+    delays.ends.emplace(lock, start + length);
+    delays.byEnd.emplace(start + length, lock);
+  }
 }
 
 // From a snapshot. What is over by the stamps of the leaders is over here.
@@ -109,16 +120,26 @@ std::vector<std::string> SessionKeeper::takeExpired(MonotonicTime now, std::size
 
 Duration SessionKeeper::delayOf(LockSpace space, std::string_view key, MonotonicTime now) const {
   const std::uint64_t lock = sipHash(seed_, lockName(space, key));
+  const auto newest = std::ranges::find(pending_.rbegin(), pending_.rend(), lock, &PendingDelay::lock);
+  if (newest != pending_.rend()) return std::max(Duration{}, newest->start + newest->length - now);
   for (const Delays* delays : {&shortDelays_, &longDelays_})
     if (const auto end = delays->ends.find(lock); end != delays->ends.end())
       return std::max(Duration{}, end->second - now);
   return {};
 }
 
-// Those that are over go with the next state.
+// Delays that are over go with the next states.
 bool SessionKeeper::hasRoomForDelay(Duration lockDelay, MonotonicTime now) const {
-  const Delays& delays = lockDelay > kShortLockDelay ? longDelays_ : shortDelays_;
-  return lockDelay == Duration{} || delays.ends.size() < kMaxLockDelays || delays.oneIsOver(now);
+  const bool isLong = lockDelay > kShortLockDelay;
+  const Delays& delays = isLong ? longDelays_ : shortDelays_;
+  if (lockDelay == Duration{} || delays.ends.size() + pending_.size() < kMaxLockDelays ||
+      delays.oneIsOver(now))
+    return true;
+  const auto runs = [&](const PendingDelay& one) {
+    return (one.length > kShortLockDelay) == isLong && one.start + one.length > now;
+  };
+  return delays.ends.size() + static_cast<std::size_t>(std::ranges::count_if(pending_, runs)) <
+         kMaxLockDelays;
 }
 
 }  // namespace clusterkit

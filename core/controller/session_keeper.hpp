@@ -8,7 +8,10 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <memory>
+#include <queue>
 #include <set>
 #include <span>
 #include <string>
@@ -57,16 +60,27 @@ class SessionKeeper {
   bool hasRoomForDelay(Duration lockDelay, MonotonicTime now) const;
 
  private:
-  // Locks by a keyed hash of their names: about 100 bytes each, however long the key is.
+  // Locks by a keyed hash of their names: about 60 bytes each, however long the key is.
   struct Delays {
     std::unordered_map<std::uint64_t, MonotonicTime> ends;
-    std::set<std::pair<MonotonicTime, std::uint64_t>> byEnd;
+    // An item is stale if `ends` has another time or none.
+    using End = std::pair<MonotonicTime, std::uint64_t>;
+    std::priority_queue<End, std::vector<End>, std::greater<>> byEnd;
 
-    bool oneIsOver(MonotonicTime now) const { return !byEnd.empty() && byEnd.begin()->first <= now; }
-    void erase(std::uint64_t lock);
+    bool oneIsOver(MonotonicTime now) const { return !byEnd.empty() && byEnd.top().first <= now; }
+    void dropExpired(MonotonicTime now);
+  };
+
+  // A change of a delay that is not in Delays yet. One command can release 100,000 locks, and indexing them all at once
+  // would hold up the node loop. So each state indexes a slice, and queries also look at the rest.
+  struct PendingDelay {
+    std::uint64_t lock;
+    MonotonicTime start;
+    Duration length;  // 0: the lock has no delay any more
   };
 
   void setDelay(const SessionChange& change, MonotonicTime now);
+  void indexPendingDelays(MonotonicTime now);
   void take(const ClusterState& state, const SessionChange& change, MonotonicTime now);
   void catchUp(const ClusterState& state, MonotonicTime now);
   void countFrom(const std::string& id, const Session& session, MonotonicTime now);
@@ -75,6 +89,7 @@ class SessionKeeper {
   Deadlines expiry_;                           // by session, on the leader
   std::set<std::string, std::less<>> ending_;  // expired, and the end is not applied yet
   Delays shortDelays_, longDelays_;
+  std::deque<PendingDelay> pending_;  // oldest first
   HashSeed seed_;
   EventSeq nextEvent_;
   MonotonicTime waitsUntil_ = {}, resumesAt_ = MonotonicTime::max();  // on the leader

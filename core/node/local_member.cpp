@@ -18,9 +18,9 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
     : startup_(startup),
       settings_(settings),
       self_(describe(settings)),
-      duties_(
-          {base.loop, base.log, base.coordinator, startup.stack().transport(), startup.stack().consensus()},
-          controllerOptions(settings), {describeCluster(base.loop), self_}),
+      duties_({base.loop, base.log, base.coordinator, startup.stack().transport(),
+               startup.stack().consensus(), &base.planner},
+              controllerOptions(settings), {describeCluster(base.loop), self_}),
       gate_(base.coordinator, duties_),
       status_(base.loop, base.coordinator, base.metrics,
               {self_.id,

@@ -24,7 +24,8 @@ NodeBase::NodeBase(Log& nodeLog, Ended ended)
                 [this](Duration took) {
                   log.warn("slow_turn", {{"took_ms", took}});
                 }}),
-      coordinator(loop, log, [this](const std::string& reason) { fail(kExitInvariant, reason); }),
+      coordinator(
+          loop, log, [this](const std::string& reason) { fail(kExitInvariant, reason); }, &applier),
       ended_(std::move(ended)) {}
 
 void NodeBase::started() {

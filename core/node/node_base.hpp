@@ -9,6 +9,7 @@
 #include "cluster/codec/event_lines.hpp"
 #include "cluster/replication/coordinator.hpp"
 #include "runtime/metrics_registry.hpp"
+#include "runtime/on_demand_worker.hpp"
 #include "runtime/thread_loop.hpp"
 #include "runtime/workers.hpp"
 
@@ -38,6 +39,8 @@ class NodeBase {
   // Does the host's own I/O in the data directory. It is separate, so that a hanging disk cannot take the workers that
   // resolve the names of peers.
   ThreadWorkers diskWorker{{.threads = 1, .queued = 1024}};
+  // These are separate so that neither blocking work nor a long plan delays applying the log.
+  OnDemandWorker applier{"ck-apply"}, planner{"ck-plan"};
   Coordinator coordinator;
   EventLines eventLines;
   std::atomic<bool> stopping{false};  // set by the stopping thread, read on the loop

@@ -36,6 +36,28 @@ class SessionTime : public StateFixture {
   SessionKeeper leader_, follower_;
 };
 
+TEST_F(SessionTime, DelaysEveryLockWhenOneCommandReleasesThousands) {
+  constexpr int kLocks = 10'000;
+  std::vector<std::shared_ptr<const ClusterEvent>> released;
+  for (int i = 0; i < kLocks; ++i) {
+    SessionChange change{SessionChange::Kind::Released, "session", ""};
+    change.space = LockSpace::Values;
+    change.key = std::to_string(i);
+    change.lockDelay = 15s;
+    ClusterEvent event;
+    event.body = std::move(change);
+    released.push_back(std::make_shared<const ClusterEvent>(std::move(event)));
+  }
+  follower_.onState(state(), released, clock_);
+  for (const Duration left : {15s, 10s, 5s, 0s}) {
+    for (int i = kLocks - 1; i >= 0; i -= 101)
+      ASSERT_EQ(follower_.delayOf(LockSpace::Values, std::to_string(i), clock_), left) << i;
+    EXPECT_EQ(delayAt(follower_), 0s);
+    clock_ += 5s;
+    tell(SetValue{"other", "", {}});
+  }
+}
+
 TEST_F(SessionTime, EndsWhenNobodyRenewsTheSession) {
   const std::string id = begin({.ttl = 10s});
   begin({.ttl = 0s});  // has no end

@@ -14,6 +14,9 @@
 namespace clusterkit {
 namespace {
 
+// A change of the owners copies the whole partition map, and a change of a node scans it.
+constexpr std::uint32_t kPartitionsPerWorkUnit = 16;
+
 Outcome dispatch(ApplyStep& step, const CommandBody& body) {
   const bool creates = std::holds_alternative<CreateCluster>(body);
   if (creates && step.state.exists()) {
@@ -96,7 +99,7 @@ void storeEvents(ApplyStep& step, std::vector<std::shared_ptr<const ClusterEvent
 
 }  // namespace
 
-Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command) {
+Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command, WorkBudget* budget) {
   if (index <= state_.appliedIndex || term < state_.appliedTerm) {
     throw std::logic_error("entry " + std::to_string(index.value) + " of term " + std::to_string(term.value) +
                            " applied after entry " + std::to_string(state_.appliedIndex.value) + " of term " +
@@ -108,6 +111,8 @@ Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command) {
   told_.clear();
   ApplyStep step{state_, index, term, state_.lastStamp, told_};
   step.by = command.by;
+  step.budget = budget;
+  const Epoch epochBefore = state_.mapEpoch();
   const ClusterHealth healthBefore = state_.health;
   Outcome outcome = applyOnce(step, command);
   if (state_.exists()) {
@@ -115,6 +120,8 @@ Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command) {
     updateHealth(step, healthBefore);
   }
   storeEvents(step, events_);
+  if (budget != nullptr && (step.nodesChanged || state_.mapEpoch() != epochBefore))
+    budget->record(state_.partitions->partitionCount() / kPartitionsPerWorkUnit);
   return outcome;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/term.hpp"
+#include "cluster/apply/work_budget.hpp"
 #include "cluster/model/command.hpp"
 #include "cluster/model/event.hpp"
 #include "cluster/model/outcome.hpp"
@@ -23,9 +24,11 @@ class StateBuilder {
 
   // `index` must be above state().appliedIndex and `term` not below state().appliedTerm: throws
   // std::logic_error otherwise, which is a broken invariant of the caller. Every other failure is an Outcome.
-  Outcome apply(LogIndex index, Term term, const Command& command);
+  // The work is counted in `budget`, if there is one. After WorkBudget::Exceeded the builder must be discarded.
+  Outcome apply(LogIndex index, Term term, const Command& command, WorkBudget* budget = nullptr);
 
   const ClusterState& state() const { return state_; }
+  ClusterState takeState() && { return std::move(state_); }
   // The events of all commands applied since the last call, in order.
   std::vector<std::shared_ptr<const ClusterEvent>> takeEvents();
 

@@ -88,8 +88,10 @@ void rememberOutcome(ApplyStep& step, const Idempotency& request, std::uint64_t 
 
 void forgetOutcomes(ApplyStep& step) {
   const ClusterState& state = step.state;
-  for (int i = 0; i < kForgottenAtOnce && state.idempotency.size() > state.facts->idempotencyRetain; ++i)
+  for (int i = 0; i < kForgottenAtOnce && state.idempotency.size() > state.facts->idempotencyRetain; ++i) {
+    step.spend();
     retireOldest(step);
+  }
 }
 
 }  // namespace clusterkit

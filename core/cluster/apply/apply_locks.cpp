@@ -34,6 +34,7 @@ SessionChange tellOf(const ClusterState& state, const LockRecord& lock, SessionC
 
 // Nobody else gets it for `delay`.
 void drop(ApplyStep& step, const LockRecord& lock, Duration delay) {
+  step.spend(2);
   SessionChange change = tellOf(step.state, lock, SessionChange::Kind::Released);
   change.lockDelay = delay;
   step.emit(std::move(change));

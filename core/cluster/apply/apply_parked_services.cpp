@@ -15,8 +15,10 @@ bool isWorthKeeping(const ServiceRecord& service) { return !service.fixed || !se
 
 void parkServices(ApplyStep& step, const NodeId& node) {
   const std::string prefix = keyOnNode(node, "");
-  for (auto at = step.state.services.from(prefix); at && at->key.starts_with(prefix); ++at)
+  for (auto at = step.state.services.from(prefix); at && at->key.starts_with(prefix); ++at) {
+    step.spend();
     if (isWorthKeeping(*at->value)) put(step.state.parkedServices, step.seed(), ParkedService{at->value});
+  }
 }
 
 std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId& node) {

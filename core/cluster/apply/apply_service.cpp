@@ -39,6 +39,7 @@ CheckStatus statusOf(const ApplyStep& step, const ServiceRecord& service) {
 }
 
 void markChanged(ApplyStep& step, const std::string& service) {
+  step.spend();
   step.state.serviceIndex.changedAt.set(service, step.index, 0);
 }
 
@@ -59,6 +60,7 @@ void markListed(ApplyStep& step, const std::string& service) {
 // Tells nobody.
 ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceRecord service) {
   ClusterState& state = step.state;
+  step.spend(2 + service.checks.size());
   service.createdAt = before != nullptr ? before->createdAt : step.index;
   service.changedAt = state.serviceIndex.checkedAt = step.index;
   fitOutputs(state, before, service);
@@ -225,6 +227,7 @@ void storeService(ApplyStep& step, ServiceRecord service) {
 void removeService(ApplyStep& step, ServicePointer service) {
   ClusterState& state = step.state;
   const CheckStatus status = statusOf(step, *service);
+  step.spend(1 + service->checks.size());
   dropFromIndex(state.serviceIndex, *service);
   state.services.erase(keyOf(service));
   state.serviceIndex.checkedAt = step.index;

@@ -12,6 +12,7 @@
 
 #include "base/term.hpp"
 #include "cluster/apply/audit_view.hpp"
+#include "cluster/apply/work_budget.hpp"
 #include "cluster/model/command.hpp"
 #include "cluster/model/event.hpp"
 #include "cluster/model/outcome.hpp"
@@ -27,9 +28,17 @@ struct ApplyStep {
   std::vector<EventBody>& events;  // in order; numbered at the end of the step
   bool nodesChanged = false;       // health has to be computed anew
   std::string_view by = {};        // who asked for the command
+  WorkBudget* budget = nullptr;
 
   HashSeed seed() const { return state.facts->seed; }
-  void emit(EventBody event) { events.push_back(std::move(event)); }
+  // A loop whose length depends on the state calls this, or emit(), in each iteration. Both may throw.
+  void spend(std::uint64_t units = 1) const {
+    if (budget != nullptr) budget->spend(units);
+  }
+  void emit(EventBody event) {
+    spend();
+    events.push_back(std::move(event));
+  }
 };
 
 inline Outcome refused(OutcomeCode code, std::string message, std::uint64_t version = 0) {

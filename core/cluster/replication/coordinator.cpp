@@ -9,6 +9,9 @@
 namespace clusterkit {
 namespace {
 
+// Readers on other threads are done with a replaced state after this time.
+constexpr Duration kReaderGrace = std::chrono::milliseconds(250);
+
 std::unique_ptr<const std::shared_ptr<const Membership>> shared(Membership membership) {
   return std::make_unique<const std::shared_ptr<const Membership>>(
       std::make_shared<const Membership>(std::move(membership)));
@@ -31,10 +34,13 @@ std::string shortened(std::string by) {
 
 }  // namespace
 
-Coordinator::Coordinator(EventLoop& loop, Log& log, Fatal fatal)
+Coordinator::Coordinator(EventLoop& loop, Log& log, Fatal fatal, Workers* background,
+                         std::uint64_t workPerTurn)
     : loop_(loop),
       log_(log),
       fatal_(std::move(fatal)),
+      background_(loop, background),
+      applier_(background_, workPerTurn, [this] { consensus().applied(current_.appliedIndex); }),
       published_(std::make_unique<const ClusterState>()),
       membership_(shared(Membership())) {}
 
@@ -53,13 +59,14 @@ void Coordinator::attach(PluginStack& stack, MemberId self, std::uint64_t boot) 
   leaderPath_ =
       std::make_unique<LeaderForwarder>(loop_, stack, *peers_, clock_, LeaderForwarder::Self{self, boot});
   reads_ = std::make_unique<ReadPath>(loop_, stack.consensus());
-  snapshots_ = std::make_unique<Snapshotter>(loop_, stack.store(), stack.consensus(), log_);
+  snapshots_ = std::make_unique<Snapshotter>(loop_, background_, stack.store(), stack.consensus(), log_);
   serving_ = std::make_unique<ServingMonitor>(loop_, log_, *this, stack.store(), *reads_);
 }
 
 void Coordinator::stop() {
   if (serving_) serving_->stop();
   if (leaderPath_) leaderPath_->stop();
+  if (snapshots_) snapshots_->stop();
 }
 
 void Coordinator::propose(CommandBody body, CommandRequest request, MonotonicTime deadline,
@@ -76,30 +83,41 @@ void Coordinator::propose(CommandBody body, CommandRequest request, MonotonicTim
 
 bool Coordinator::commit(std::span<const Committed> entries) {
   if (broken_) return false;
-  for (const Committed& entry : entries)
-    if (!applyOne(entry)) return false;
-  publish(builder_.takeEvents());
-  for (const Resolved& r : resolved_) leaderPath_->applied(r.origin, r.outcome);
-  resolved_.clear();
+  auto applied = applier_.apply(current_, entries);
+  if (!applied) return false;
+  AppliedBatch& batch = applied->batch;
+  if (batch.notUnderstood) {
+    stopAt(*batch.notUnderstood);
+    return false;
+  }
+  if (applied->usedBackground) retireCurrentState();
+  if (batch.state) current_ = *std::move(batch.state);
+  publish(batch.events);
+  for (const auto& [origin, outcome] : batch.outcomes)
+    if (leaderPath_->wants(origin)) leaderPath_->applied(origin, outcome);
+  if (applied->usedBackground) background_.destroy(std::move(batch));
   leaderPath_->committed(entries.back().term);
   return true;
 }
 
 // A command that cannot be understood stops the node at that entry: to skip it would let the states part.
-bool Coordinator::applyOne(const Committed& entry) {
-  auto decoded = decodeCommand(entry.command);
-  if (const auto* error = std::get_if<CommandError>(&decoded)) {
-    broken_ = true;
-    resolved_.clear();
-    log_.error("command_not_understood", {{"index", entry.index}, {"reason", error->message}});
-    fatal_("the log holds a command at index " + std::to_string(entry.index.value) +
-           " that this version does not understand: " + error->message);
-    return false;
-  }
-  const Command& command = std::get<Command>(decoded);
-  Outcome outcome = builder_.apply(entry.index, entry.term, command);
-  if (leaderPath_->wants(command.origin)) resolved_.push_back({command.origin, std::move(outcome)});
-  return true;
+void Coordinator::stopAt(const AppliedBatch::NotUnderstood& entry) {
+  broken_ = true;
+  log_.error("command_not_understood", {{"index", entry.index}, {"reason", entry.reason}});
+  fatal_("the log holds a command at index " + std::to_string(entry.index.value) +
+         " that this version does not understand: " + entry.reason);
+}
+
+// The last holder of a state frees what the next state does not share, which can be every record. An extra reference
+// that outlasts the readers makes the background thread that last holder.
+void Coordinator::retireCurrentState() {
+  loop_.timerAfter(kReaderGrace, [this, alive = lifetime_.watch(),
+                                  old = std::make_unique<ClusterState>(current_)]() mutable {
+    if (alive.expired()) return;
+    // A version that had a reader when it was replaced is released only by another publication.
+    published_.publish(std::make_unique<const ClusterState>(current_));
+    background_.destroy(std::move(old));
+  });
 }
 
 void Coordinator::publish(std::span<const std::shared_ptr<const ClusterEvent>> events) {
@@ -130,12 +148,12 @@ void Coordinator::members(std::span<const Member> members, LogIndex index) {
   for (ClusterObserver* observer : observers_) observer->onMembers(members, index);
 }
 
-// A batch that broke off has moved the state to where no snapshot may say it is.
 void Coordinator::snapshot(const SnapshotMeta& meta) {
   if (!broken_) snapshots_->write(meta, current());
 }
 
 void Coordinator::restore(const SnapshotMeta& meta, Restored restored) {
+  applier_.abandon();
   snapshots_->read(
       [this, index = meta.index, restored = std::move(restored)](Result<ClusterState> state) mutable {
         CallOutcome outcome;
@@ -151,13 +169,18 @@ void Coordinator::restore(const SnapshotMeta& meta, Restored restored) {
                  " cannot be used: " + state.failure().text);
           return;
         }
-        builder_ = StateBuilder(std::move(state.value()));
-        recent_.clear();
-        leaderPath_->stateReplaced();
-        publish({});
+        replaceState(std::move(state.value()));
         log_.info("snapshot_restored", {{"index", index}, {"nodes", current().nodes.size()}});
         restored(std::move(outcome));
       });
+}
+
+void Coordinator::replaceState(ClusterState state) {
+  if (current_.exists()) retireCurrentState();
+  current_ = std::move(state);
+  recent_.clear();
+  leaderPath_->stateReplaced();
+  publish({});
 }
 
 }  // namespace clusterkit

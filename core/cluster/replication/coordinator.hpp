@@ -1,6 +1,6 @@
 // The facade of the replicated state: what goes to the log, what comes from it, and the published result.
 //
-//   propose -> LeaderForwarder -> consensus -> commit() -> StateBuilder::apply -> publish -> observers -> done
+//   propose -> LeaderForwarder -> consensus -> commit() -> BatchApplier -> publish -> observers -> done
 //
 // Everything [loop] unless tagged. It knows no HTTP and takes no decision about nodes or partitions.
 #pragma once
@@ -12,6 +12,7 @@
 #include "base/published.hpp"
 #include "cluster/apply/apply.hpp"
 #include "cluster/model/state.hpp"
+#include "cluster/replication/batch_applier.hpp"
 #include "cluster/replication/cluster_clock.hpp"
 #include "cluster/replication/leader_forwarder.hpp"
 #include "cluster/replication/membership.hpp"
@@ -44,7 +45,10 @@ class Coordinator final : public ConsensusListener {
   // The state cannot be continued: a command that this version does not know, a snapshot that cannot be read.
   using Fatal = UniqueFunction<void(const std::string& reason)>;
 
-  Coordinator(EventLoop& loop, Log& log, Fatal fatal);
+  // `background` applies the batches that exceed `workPerTurn`, and frees large states. It must outlive this object
+  // and must not run blocking work. Without it, that work runs as later tasks of the loop.
+  Coordinator(EventLoop& loop, Log& log, Fatal fatal, Workers* background = nullptr,
+              std::uint64_t workPerTurn = kWorkPerTurn);
   ~Coordinator() override;
 
   // Once the stack exists, before anything of it is started; `stack` outlives the use of this object. `boot`
@@ -58,7 +62,7 @@ class Coordinator final : public ConsensusListener {
   std::shared_ptr<const Membership> membership() const { return *membership_.read(); }  // [any] never null
   std::optional<std::uint64_t> stateHashAt(LogIndex index) const { return recent_.hashAt(index); }  // [any]
 
-  const ClusterState& current() const { return builder_.state(); }
+  const ClusterState& current() const { return current_; }
   MemberId self() const { return self_; }
   std::uint64_t boot() const { return boot_; }
   bool leading() const { return membership()->role == Role::Leader; }
@@ -84,17 +88,16 @@ class Coordinator final : public ConsensusListener {
   void restore(const SnapshotMeta& meta, Restored restored) override;
 
  private:
-  struct Resolved {
-    CommandOrigin origin;
-    Outcome outcome;
-  };
-
-  bool applyOne(const Committed& entry);
+  void stopAt(const AppliedBatch::NotUnderstood& entry);
+  void replaceState(ClusterState state);
+  void retireCurrentState();
   void publish(std::span<const std::shared_ptr<const ClusterEvent>> events);
 
   EventLoop& loop_;
   Log& log_;
   Fatal fatal_;
+  BackgroundWork background_;
+  BatchApplier applier_;
   PluginStack* stack_ = nullptr;
   MemberId self_;
   std::uint64_t boot_ = 0;
@@ -106,12 +109,11 @@ class Coordinator final : public ConsensusListener {
   std::unique_ptr<ServingMonitor> serving_;
   std::vector<ClusterObserver*> observers_;
 
-  StateBuilder builder_{ClusterState()};  // of what is published next
+  ClusterState current_;
   Published<ClusterState> published_;
   // Not std::atomic<std::shared_ptr>: libstdc++ 12 unlocks it with relaxed order (GCC bug 101761).
   Published<std::shared_ptr<const Membership>> membership_;
   RecentStates recent_;
-  std::vector<Resolved> resolved_;  // of the batch being applied; reused
   bool broken_ = false;
   Lifetime lifetime_;
 };

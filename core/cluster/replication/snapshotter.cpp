@@ -19,8 +19,9 @@ SnapshotSource sourceOf(ClusterState state) {
       };
 }
 
-Snapshotter::Snapshotter(EventLoop& loop, StorePort& store, ConsensusPort& consensus, Log& log)
-    : loop_(loop), store_(store), consensus_(consensus), log_(log) {}
+Snapshotter::Snapshotter(EventLoop& loop, BackgroundWork& background, StorePort& store,
+                         ConsensusPort& consensus, Log& log)
+    : loop_(loop), background_(background), store_(store), consensus_(consensus), log_(log) {}
 
 Snapshotter::~Snapshotter() {
   if (retry_) loop_.cancel(retry_);
@@ -37,17 +38,19 @@ void Snapshotter::tryWrite(SnapshotMeta meta, ClusterState state) {
   auto source = [pieces = sourceOf(state), size]() mutable {
     auto piece = pieces();
     if (piece) *size += piece->size();
+    if (!piece || piece->empty()) pieces.reset();  // `kept` is now the last holder of the state
     return piece;
   };
   store_.createSnapshot(
       meta, std::move(source),
       [this, alive = lifetime_.watch(), meta, begun, size,
-       kept = std::make_unique<ClusterState>(std::move(state))](CallOutcome outcome) {
+       kept = std::make_unique<ClusterState>(std::move(state))](CallOutcome outcome) mutable {
         if (alive.expired()) return;
         if (outcome.ok()) {
           log_.info("snapshot_written", {{"index", meta.index}, {"took_ms", Duration(loop_.now() - begun)}});
           SnapshotMeta written = meta;
           written.totalSize = *size;  // by which a consensus may judge when the next one is worth its cost
+          background_.destroy(std::move(kept));
           consensus_.compact(written);
         } else if (outcome.status != Status::Stale && outcome.status != Status::Cancelled) {
           log_.warn("snapshot_failed", {{"index", meta.index}, {"reason", outcome.text}});
@@ -66,14 +69,24 @@ void Snapshotter::read(Restored done) {
   auto reader = std::make_shared<SnapshotReader>();
   store_.readSnapshot(
       [reader](std::string_view piece) { reader->feed(piece); },
-      [reader, alive = lifetime_.watch(), done = std::move(done)](Result<SnapshotMeta> meta) mutable {
+      [this, reader, alive = lifetime_.watch(), done = std::move(done)](Result<SnapshotMeta> meta) mutable {
         if (alive.expired()) return;
         if (!meta) return done(meta.failure());
-        auto state = reader->finish();
-        if (auto* error = std::get_if<SnapshotError>(&state))
-          return done(Failure{Status::Corrupt, error->message});
-        done(std::get<ClusterState>(std::move(state)));
+        verify(std::move(reader), std::move(done));
       });
+}
+
+// The final checks look at every lock and every service.
+void Snapshotter::verify(std::shared_ptr<SnapshotReader> reader, Restored done) {
+  const auto result = std::make_shared<std::variant<ClusterState, SnapshotError>>();
+  background_.run([reader = std::move(reader), result] { *result = reader->finish(); },
+                  [this, alive = lifetime_.watch(), result, done = std::move(done)]() mutable {
+                    if (alive.expired()) return;
+                    if (stopped_) return done(Failure{Status::Cancelled, "the node is stopping"});
+                    if (const auto* error = std::get_if<SnapshotError>(result.get()))
+                      return done(Failure{Status::Corrupt, error->message});
+                    done(std::get<ClusterState>(std::move(*result)));
+                  });
 }
 
 }  // namespace clusterkit

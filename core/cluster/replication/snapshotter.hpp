@@ -1,15 +1,19 @@
 // Writes and reads the state's snapshots through the store. Everything [loop].
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "cluster/model/state.hpp"
 #include "host/ports/consensus_port.hpp"
 #include "host/ports/store_port.hpp"
+#include "runtime/background_work.hpp"
 #include "runtime/event_loop.hpp"
 #include "runtime/log.hpp"
 
 namespace clusterkit {
+
+class SnapshotReader;
 
 // Encodes while the store writes, so that the state's bytes never exist as a whole.
 SnapshotSource sourceOf(ClusterState state);
@@ -18,7 +22,8 @@ class Snapshotter {
  public:
   using Restored = UniqueFunction<void(Result<ClusterState>)>;
 
-  Snapshotter(EventLoop& loop, StorePort& store, ConsensusPort& consensus, Log& log);
+  Snapshotter(EventLoop& loop, BackgroundWork& background, StorePort& store, ConsensusPort& consensus,
+              Log& log);
   ~Snapshotter();
   Snapshotter(const Snapshotter&) = delete;
   Snapshotter& operator=(const Snapshotter&) = delete;
@@ -27,15 +32,20 @@ class Snapshotter {
   // full disk) is tried again with the same state until it succeeds or a newer snapshot is there.
   void write(const SnapshotMeta& meta, ClusterState state);
   void read(Restored done);
+  // From now on a read ends with Cancelled.
+  void stop() { stopped_ = true; }
 
  private:
   void tryWrite(SnapshotMeta meta, ClusterState state);
+  void verify(std::shared_ptr<SnapshotReader> reader, Restored done);
 
   EventLoop& loop_;
+  BackgroundWork& background_;
   StorePort& store_;
   ConsensusPort& consensus_;
   Log& log_;
   TimerId retry_;
+  bool stopped_ = false;
   Lifetime lifetime_;
 };
 

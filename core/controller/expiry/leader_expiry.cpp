@@ -14,7 +14,19 @@ constexpr Duration kExpiryRetry = std::chrono::milliseconds(200);
 
 void LeaderExpiry::onState(const ClusterState& state, ClusterObserver::Events events) {
   deadlines_.onState(state, events, loop_.now());
+  scanLater();
   wake();
+}
+
+void LeaderExpiry::scanLater() {
+  if (!deadlines_.isScanning() || std::exchange(scanPosted_, true)) return;
+  loop_.post([this, alive = lifetime_.watch()] {
+    if (alive.expired()) return;
+    scanPosted_ = false;
+    deadlines_.scanMore(coordinator_.current());
+    scanLater();
+    wake();
+  });
 }
 
 void LeaderExpiry::takeOffice() {

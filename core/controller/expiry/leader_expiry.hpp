@@ -18,6 +18,7 @@ class LeaderExpiry {
   void leaveOffice();
 
  private:
+  void scanLater();
   void wake();
   void expire();
 
@@ -25,6 +26,7 @@ class LeaderExpiry {
   Coordinator& coordinator_;
   ValueDeadlines deadlines_;
   bool leads_ = false;
+  bool scanPosted_ = false;
   bool proposing_ = false;  // of whichever office: every proposal is answered
   TimerId waking_;
   MonotonicTime wakesAt_{}, pausesUntil_{};

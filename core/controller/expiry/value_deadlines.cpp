@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::size_t kMostValues = 1000, kMostBytes = 48 * 1024;  // in one command
 constexpr std::size_t kBytesBesideAKey = 20;
+constexpr std::size_t kValuesPerScan = 4096;
 
 }  // namespace
 
@@ -16,8 +17,9 @@ void ValueDeadlines::onState(const ClusterState& state,
       std::exchange(nextEvent_, state.nextEvent).value + events.size() == state.nextEvent.value;
   if (!follows || state.valueTtls.empty()) {
     deadlines_.clear();
-    for (const auto& entry : state.valueTtls) deadlines_.set(entry.key, now + entry.value.ttl);
-    return;
+    scanFrom_.emplace();
+    scanStart_ = now;
+    return scanMore(state);
   }
   for (const auto& event : events) {
     const auto* change = std::get_if<ValueChange>(&event->body);
@@ -27,6 +29,15 @@ void ValueDeadlines::onState(const ClusterState& state,
     else
       deadlines_.erase(change->key);
   }
+}
+
+// A value that was written since the scan began already has a later deadline.
+void ValueDeadlines::scanMore(const ClusterState& state) {
+  if (!scanFrom_) return;
+  auto at = state.valueTtls.from(*scanFrom_);
+  for (std::size_t count = 0; at && count < kValuesPerScan; ++at, ++count)
+    if (!deadlines_.find(at->key)) deadlines_.set(at->key, scanStart_ + at->value.ttl);
+  scanFrom_ = at ? std::optional(at->key) : std::nullopt;
 }
 
 ExpireValues ValueDeadlines::takeDue(const ClusterState& state, MonotonicTime now) {

@@ -204,8 +204,16 @@ void Driver::commitKept() {
   feed(Applied{last});
 }
 
+// The host may call back while it takes the entries. Those calls wait, as they do while a Ready is handled.
 void Driver::applied(std::uint64_t) {
-  if (running()) commitKept();
+  if (!running()) return;
+  const bool wasPumping = std::exchange(pumping_, true);
+  commitKept();
+  pumping_ = wasPumping;
+  if (pumping_ || events_.empty()) return;
+  Event first = std::move(events_.front());
+  events_.pop_front();
+  feed(std::move(first));
 }
 
 void Driver::tell(const Ready& ready) {

@@ -49,6 +49,22 @@ TEST_F(ConsulValues, AreSetAndDeletedAtTheIndexTheyHave) {
   EXPECT_EQ(state().findValue("a"), nullptr);
 }
 
+TEST_F(ConsulValues, DeletingALargeTreeReleasesItsLocksAndWakesEveryWatcherBelowIt) {
+  for (int i = 0; i < 10'100; ++i) set("tree/" + std::to_string(i) + "/key", "v");
+  lock("tree/1/key", ann_);
+  set("treetop", "stays");
+  std::vector<TreeIndex> watchers{TreeIndex(""), TreeIndex("tree/"), TreeIndex("tree/1/"),
+                                  TreeIndex("tree/9999/")};
+  for (TreeIndex& watcher : watchers) watcher.at(state());
+  const LogIndex deleted = change({{Verb::DeleteTree, "tree/"}}).index;
+  EXPECT_EQ(state().consulValues.size(), 1U);
+  EXPECT_TRUE(state().locks.empty());
+  for (int i = 0; i < 999; ++i)
+    set("other", std::to_string(i));  // the record of recent changes is full again
+  for (TreeIndex& watcher : watchers) EXPECT_GE(watcher.at(state()), deleted);
+  EXPECT_EQ(TreeIndex("tree/").at(state()), deleted);
+}
+
 TEST_F(ConsulValues, ATransactionIsMadeAsAWholeOrNotAtAll) {
   set("a", "1");
   const Outcome refusal =

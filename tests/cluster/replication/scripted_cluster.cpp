@@ -4,11 +4,16 @@ namespace clusterkit::test {
 
 using namespace std::chrono_literals;
 
+// The script offers each entry once, so the coordinator has no limit on the work of a turn.
 ScriptedNode::ScriptedNode(MemberId id, std::uint64_t boot, std::optional<EngineReport> engine)
-    : member(id), coordinator(loop, log, [this](const std::string& reason) {
-        brokenBy = reason;
-        EXPECT_TRUE(mayBreak) << reason;
-      }) {
+    : member(id),
+      coordinator(
+          loop, log,
+          [this](const std::string& reason) {
+            brokenBy = reason;
+            EXPECT_TRUE(mayBreak) << reason;
+          },
+          &workers, WorkBudget().limit()) {
   consensus.commits = consensus.changesMembers = false;  // the test does it
   consensus.engine = std::move(engine);
   make();

@@ -10,6 +10,7 @@
 
 #include "cluster/codec/event_codec.hpp"
 #include "net/named_key.hpp"
+#include "support/held_workers.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -45,7 +46,7 @@ class Duties : public testing::Test {
       self.transportKey = net::namedKey(self.id);
       duties_[member] = std::make_unique<LeaderDuties>(
           LeaderDuties::Parts{node.loop, node.log, node.coordinator, node.stack->transport(),
-                              node.stack->consensus()},
+                              node.stack->consensus(), &planner_},
           quiet(), LeaderDuties::Founding{{}, self});
     }
     cluster_.found();
@@ -82,7 +83,11 @@ class Duties : public testing::Test {
   }
   // The index of the command that carried it out; 0 and the reason when it was not.
   std::uint64_t indexOf(const Answer& answer) {
-    if (!cluster_.runUntil([&] { return answer->has_value(); })) ADD_FAILURE() << "never answered";
+    const auto planAndLook = [&] {
+      planner_.runAll();
+      return answer->has_value();
+    };
+    if (!cluster_.runUntil(planAndLook)) ADD_FAILURE() << "never answered";
     reason_ = *answer && !**answer ? (*answer)->failure().text : "";
     if (!*answer || !**answer) return 0;
     reason_ = (*answer)->value().outcomeMessage;
@@ -100,6 +105,7 @@ class Duties : public testing::Test {
   }
 
   ScriptedCluster cluster_;
+  HeldWorkers planner_;
   std::map<std::uint64_t, std::unique_ptr<LeaderDuties>> duties_;
   std::uint64_t leader_ = 1;
   std::string reason_;
@@ -116,6 +122,39 @@ TEST_F(Duties, ARefusedVoterChangeIsLoggedWithAReasonAlsoWhenTheConsensusGivesNo
   EXPECT_TRUE(leader.log.has("voter_change_refused status=conflict reason=\"another change is in progress"));
   consensus.host.fail(consensus.changes.back(), CK_CONFLICT, "in its own words");
   EXPECT_TRUE(cluster_.runUntil([&] { return leader.log.has("reason=\"in its own words\""); }));
+}
+
+TEST_F(Duties, DryRunsShareOnePlanThatIsComputedOffTheLoop) {
+  const Answer first = handle(PreviewDuty()), second = handle(PreviewDuty());
+  cluster_.runFor(100ms);
+  EXPECT_FALSE(first->has_value());
+  EXPECT_EQ(planner_.held(), 1U);
+  planner_.runAll();
+  cluster_.runFor(1ms);
+  apply(SetValue{"unrelated", "", {}});
+  const Answer later = handle(PreviewDuty()), manual = rebalance("r-1");
+  ASSERT_TRUE(cluster_.runUntil([&] { return manual->has_value(); })) << "the rebalance uses the same plan";
+  EXPECT_TRUE((*manual)->ok());
+  for (const Answer& answer : {first, second, later}) {
+    ASSERT_TRUE(answer->has_value() && (*answer)->ok());
+    EXPECT_EQ((*answer)->value().moves.size(), 4U);
+  }
+}
+
+TEST_F(Duties, RebalanceDoesNotUseAPlanWhoseInputChangedMeanwhile) {
+  const Answer manual = rebalance("r-1");
+  apply(DrainNode{MemberId(2)});
+  EXPECT_NE(indexOf(manual), 0U) << reason_;
+  ASSERT_TRUE(cluster_.runUntil([&] { return !state().rebalance; }));
+  EXPECT_TRUE(state().partitions->ownsAny(MemberId(1)));
+  EXPECT_FALSE(state().partitions->ownsAny(MemberId(2)));
+}
+
+TEST_F(Duties, DryRunIsRefusedWhenLeadershipChangesDuringThePlan) {
+  const Answer preview = handle(PreviewDuty());
+  elect(2, 3);
+  EXPECT_EQ(indexOf(preview), 0U);
+  EXPECT_EQ((*preview)->failure().status, Status::NotLeader);
 }
 
 TEST_F(Duties, ARepeatedRebalanceIsStartedOnceAndGetsTheFirstPlan) {

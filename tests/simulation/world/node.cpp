@@ -1,5 +1,7 @@
 #include "simulation/world/node.hpp"
 
+#include <algorithm>
+
 namespace clusterkit::sim {
 
 NodeSpec nodeSpecOf(MemberId member, std::uint64_t boot) {
@@ -100,7 +102,10 @@ void SimNode::fatal(const std::string& reason, PluginExit exit) {
 
 bool SimNode::commit(std::span<const Committed> entries) {
   if (!power_.isOn()) return false;
-  parts_.witness.committed(identity_.member, entries);
+  // A batch that the coordinator has refused is offered again.
+  const auto firstNew = std::ranges::upper_bound(entries, offered_, {}, &Committed::index);
+  if (firstNew != entries.end()) parts_.witness.committed(identity_.member, {firstNew, entries.end()});
+  offered_ = entries.back().index;
   return coordinator_.commit(entries);
 }
 

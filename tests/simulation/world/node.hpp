@@ -112,6 +112,7 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   const ck_config consensusConfig_;
   LoopWorkers workers_;
   Coordinator coordinator_;
+  LogIndex offered_;  // the last entry that the consensus has handed over
   Instances instances_;
   std::optional<PluginStack> stack_;
   std::optional<Duties> duties_;

@@ -1,4 +1,6 @@
 // Transactions on the values of Consul's clients.
+#include <span>
+
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/model/consul_values.hpp"
@@ -8,6 +10,9 @@ namespace {
 
 using Kind = ConsulChange::Kind;
 using Refusal = std::optional<Outcome>;
+
+constexpr std::size_t kMaxNotedDeletions = 10'000;
+constexpr std::uint64_t kKeysScannedPerWorkUnit = 32;
 
 Refusal otherIndex(const ConsulChange& change, LogIndex present) {
   if (!change.expected || *change.expected == present.value) return std::nullopt;
@@ -63,21 +68,39 @@ Refusal check(const ApplyStep& step, const ConsulChange& change, LogIndex presen
   return whyNotRelease(step.state, LockSpace::Consul, change.key, change.session);
 }
 
+// The index of changes would forget these deletions anyway. Noting each would take most of the time.
+void eraseWithoutIndex(ApplyStep& step, std::span<const std::string> keys) {
+  for (const std::string& key : keys) {
+    step.state.consulValues.erase(key);
+    release(step, LockSpace::Consul, key);
+  }
+  step.state.consulIndex.recent = PersistentMap<std::string>(step.seed());
+  countConsulAsChanged(step.state);
+}
+
 void eraseTree(ApplyStep& step, std::string_view prefix) {
   std::vector<std::string> keys;
-  for (auto at = step.state.consulValues.from(prefix); at && at->key.starts_with(prefix); ++at)
+  for (auto at = step.state.consulValues.from(prefix); at && at->key.starts_with(prefix); ++at) {
+    step.spend(2);
     keys.push_back(at->key);
-  for (const std::string& key : keys) eraseConsulValue(step, key);
+  }
+  // The last key is always noted, so that the prefix keeps the index of its deletion.
+  const std::size_t unnoted = keys.size() > kMaxNotedDeletions ? keys.size() - 1 : 0;
+  if (unnoted > 0) eraseWithoutIndex(step, std::span(keys).first(unnoted));
+  for (const std::string& key : std::span(keys).subspan(unnoted)) eraseConsulValue(step, key);
 }
 
 Refusal makeChange(ApplyStep& step, const ConsulChange& change) {
+  step.spend(2);
   if (change.kind == Kind::DeleteTree) {
     eraseTree(step, change.key);
     return std::nullopt;
   }
   if (change.kind == Kind::CheckTree) {
     const TreeStamp expected{LogIndex(change.expected.value_or(0)), change.flags};
-    if (treeStamp(step.state, change.key) == expected) return std::nullopt;
+    const TreeStamp found = treeStamp(step.state, change.key);
+    step.spend(found.values / kKeysScannedPerWorkUnit);
+    if (found == expected) return std::nullopt;
     return refused(OutcomeCode::VersionConflict, "keys below \"" + change.key + "\" have changed meanwhile");
   }
   if (auto refusal = badKey(change.key)) return refusal;

@@ -48,6 +48,13 @@ PartitionChanges changesBy(const ClusterState& state, const SetGroup& command) {
   return changes;
 }
 
+std::size_t namesCompared(const Group* group, const SetGroup& command) {
+  const std::size_t named = command.tasks ? command.tasks->names.size() : command.partitions.value_or(0);
+  const bool replacesAll = group != nullptr && (command.partitions || command.tasks);
+  return named + command.addedTasks.size() + command.removedTasks.size() +
+         (replacesAll ? group->partitions : 0);
+}
+
 std::string faultOfTasks(const SetGroup& command) {
   if (command.tasks && (!command.addedTasks.empty() || !command.removedTasks.empty()))
     return "tasks replaces all tasks, and goes with neither add_tasks nor remove_tasks";
@@ -127,8 +134,9 @@ std::optional<Outcome> whyNotSet(const ClusterState& state, const SetGroup& comm
 }
 
 Outcome applyBody(ApplyStep& step, const SetGroup& command) {
-  if (auto refusal = whyNotSet(step.state, command)) return *std::move(refusal);
   const Group* known = step.state.groups.find(command.group);
+  step.spend(namesCompared(known, command));
+  if (auto refusal = whyNotSet(step.state, command)) return *std::move(refusal);
   const GroupSettings settings = settingsAfter(known, command);
   const auto [added, removed] = changesBy(step.state, command);
   GroupEdit edit(step, known != nullptr ? *known : newGroup(step, command));

@@ -40,6 +40,7 @@ std::vector<GroupPartition> GroupEdit::partitionsOf(const WorkerRecord& worker) 
 }
 
 void GroupEdit::putWorker(const WorkerRecord& worker) {
+  step_.spend();
   if (put(step_.state.workers, step_.seed(), worker)) ++group_.workers;
 }
 
@@ -76,6 +77,7 @@ void GroupEdit::evictAll() {
 }
 
 void GroupEdit::forget(const WorkerRecord& worker) {
+  step_.spend();
   step_.state.workers.erase(keyOf(worker));
   --group_.workers;
 }
@@ -120,6 +122,7 @@ void GroupEdit::vacate(GroupPartition partition, bool reserve) {
 // `after` null: it goes.
 void GroupEdit::replace(const std::string& name, const GroupPartition* after) {
   ClusterState& state = step_.state;
+  step_.spend(2);
   const std::string key = partitionKey(group_.name, name);
   if (const GroupPartitionPointer* known = state.groupPartitions.find(key)) {
     const GroupPartition& before = **known;

@@ -84,6 +84,18 @@ TEST_F(Ttls, HaveTheirWholeTimeAgainAfterARestore) {
   EXPECT_EQ(deadlines_.next(), clock_ + 10s);
 }
 
+TEST_F(Ttls, GetTheirDeadlinesInSlicesAfterASnapshotAndKeepThoseOfLaterWrites) {
+  for (int i = 10'000; i < 15'000; ++i) run(SetValue{std::to_string(i), "v", {}, {}, 10s});
+  deadlines_.onState(state(), {}, clock_);
+  ASSERT_TRUE(deadlines_.isScanning());
+  clock_ += 5s;
+  set("14999", 10s);
+  while (deadlines_.isScanning()) deadlines_.scanMore(state());
+  for (ExpireValues due = dueAfter(5s); !due.values.empty(); due = dueAfter({})) commit(due);
+  EXPECT_EQ(state().values.size(), 1U);
+  EXPECT_EQ(deadlines_.next(), clock_ + 5s);
+}
+
 TEST_F(Ttls, ThatEndTogetherAreTakenInCommandsThatFitTheSmallestEntry) {
   for (int i = 0; i < 2500; ++i) set(std::to_string(i) + std::string(i < 300 ? 500 : 0, 'k'), 1s);
   for (ExpireValues due = dueAfter(1s); !due.values.empty(); due = dueAfter({})) {

@@ -1,0 +1,50 @@
+// Computes rebalance plans off the node loop, one at a time, and keeps the last plan while its input is unchanged.
+//
+// All functions are [loop]. Callbacks run on the loop, never inside a call, and not after this object is destroyed.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "base/unique_function.hpp"
+#include "controller/planning/plan_input.hpp"
+#include "runtime/background_work.hpp"
+
+namespace clusterkit {
+
+class BackgroundPlanner {
+ public:
+  using Planned = UniqueFunction<void(const RebalancePlan&)>;
+
+  // `workers` is as for BackgroundWork. `onPlan` is called after each computation.
+  BackgroundPlanner(EventLoop& loop, Workers* workers, Task onPlan);
+
+  // Returns the plan for exactly this input. Otherwise it returns null and has the plan computed: ask again after
+  // `onPlan`.
+  std::shared_ptr<const RebalancePlan> find(PlanInput input);
+  // Calls `planned` with the plan for this input or for a later one. It waits for at most two computations, however
+  // fast the inputs change.
+  void get(PlanInput input, Planned planned);
+  // The number of get() calls that wait for a computation.
+  std::size_t waiting() const;
+
+ private:
+  struct Request {
+    PlanInput input;
+    std::vector<Planned> waiting;
+  };
+
+  Request& requestFor(PlanInput input);
+  void compute(const PlanInput& input);
+  void finish(const std::shared_ptr<const RebalancePlan>& plan);
+
+  BackgroundWork background_;
+  LoopMailbox mailbox_;
+  Task onPlan_;
+  std::optional<Request> running_, next_;  // `next_` has the newest input that was asked for
+  PlanInput cachedInput_;
+  std::shared_ptr<const RebalancePlan> cachedPlan_;
+};
+
+}  // namespace clusterkit
