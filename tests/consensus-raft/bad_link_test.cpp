@@ -90,6 +90,18 @@ TEST(BadLink, LeaderSurvivesLongStallsAfterShortOnesAndIsReplacedQuicklyOnceTheN
   EXPECT_TRUE(cluster.awaitLeader(2 * timeout + 50ms));
 }
 
+TEST(BadLink, LeaderWhoseOwnLinksBecomeSlowIsNotElectedAgain) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    SimCluster cluster(seed, {A, B, C});
+    const MemberId slow = convergedLeader(cluster, seed);
+    cluster.network().extraDelay[slow] = 200ms;
+    cluster.runFor(1s);
+    EXPECT_TRUE(cluster.leader()) << seed;
+    cluster.runFor(5s);
+    EXPECT_NE(cluster.leader(), slow) << seed;
+  }
+}
+
 TEST(BadLink, LeaderWhoseEntriesAreLostHandsOver) {
   SimCluster cluster(2, {A, B, C});
   const MemberId leader = convergedLeader(cluster, 2);

@@ -13,6 +13,20 @@ namespace {
 // When entries do not arrive from the next leader either, the fault is not in one node's links.
 constexpr int kKeepLeadTimeouts = 100;
 
+// Returns the voter with the longest log among those that have not responded after `since`.
+MemberId furthestSilentVoter(const LeaderState& leader, const Configuration& configuration,
+                             MonotonicTime since) {
+  MemberId best;
+  LogIndex match;
+  for (const auto& [member, progress] : leader.progress) {
+    if (!configuration.isVoter(member) || progress.lastContact > since) continue;
+    if (best && progress.matchIndex <= match) continue;
+    best = member;
+    match = progress.matchIndex;
+  }
+  return best;
+}
+
 }  // namespace
 
 void Raft::tickElection() {
@@ -213,6 +227,10 @@ void Raft::checkQuorum() {
     leader->heardUntil = *leader->forgivenUntil;
     return;
   }
+  // The silent voters may still hear this node. If only its links are slow, it would win the next election, because they
+  // have learned to wait for it.
+  const MemberId heir = furthestSilentVoter(*leader, configuration(), now_ - timeout_.at(now_));
+  if (heir && !leader->transfer) send(heir, TimeoutNow{});
   ready_.alarms.push_back(Alarm::QuorumLost);
   becomeFollower(term_, MemberId{});
 }
