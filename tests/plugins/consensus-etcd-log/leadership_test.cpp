@@ -83,6 +83,18 @@ TEST_F(EtcdLog, ALeaderWithAFullDiskHandsOver) {
   EXPECT_EQ(await(pending).status, Status::Ok);
 }
 
+TEST_F(EtcdLog, ALeaderHandsOverWhenItsHangingDiskTakesNoMoreEntries) {
+  found(2);
+  folder(1).disk.faults.hangsUntil = scheduler.now() + 1h;
+  for (int sent = 0; sent < 1000 && node(1).leads(); ++sent) {
+    propose(1, "command");
+    runFor(10ms);
+  }
+  EXPECT_FALSE(node(1).leads());
+  ASSERT_TRUE(eventually([&] { return node(2).leads(); }, 1s));
+  EXPECT_EQ(write(2, "after"), Status::Ok);
+}
+
 TEST_F(EtcdLog, ACopyOfADataFolderDoesNotCampaignAndSaysWhy) {
   found(1);
   Folder& copy = folders[9] = folder(1);

@@ -36,11 +36,11 @@ void Office::keep(const Leader& term, bool appending) {
   const std::uint64_t unheard = mayResign && std::exchange(judgedSurvey_, view.survey) != view.survey
                                     ? heirOfTheUnheard(term.epoch)
                                     : 0;
-  const std::uint64_t fitter = mayResign && replica_.storeIsFull() ? bestFollower(replica_.end().index) : 0;
+  const std::uint64_t fitter = mayResign ? heirOfABadDisk() : 0;
   if (unheard == 0 && fitter == 0) return;
-  context_.host.log(
-      CK_LOG_WARN, "etcd_leader_resigns",
-      {{"reason", unheard != 0 ? "most nodes cannot reach this one" : "this node's disk is full"}});
+  const char* disk = replica_.storeIsFull() ? "this node's disk is full" : "this node's disk hangs";
+  context_.host.log(CK_LOG_WARN, "etcd_leader_resigns",
+                    {{"reason", unheard != 0 ? "most nodes cannot reach this one" : disk}});
   shunned_ = unheard != 0;
   leave(unheard != 0 ? unheard : fitter);
 }
@@ -57,6 +57,15 @@ std::uint64_t Office::heirOfTheUnheard(std::uint64_t epoch) const {
     heir = member;
   }
   return 2 * unheard > holders ? heir : 0;
+}
+
+// A leader that cannot apply renews no lease of a session or a worker. Behind a hanging disk its log still grows, so a
+// follower's last report may never reach the end of that log. A follower that has applied more is good enough.
+std::uint64_t Office::heirOfABadDisk() {
+  if (replica_.storeIsFull()) return bestFollower(replica_.end().index);
+  const std::optional<MonotonicTime> since = replica_.stalledSince();
+  return since && context_.due(*since + context_.longPause()) ? bestFollower(replica_.applied().index + 1)
+                                                              : 0;
 }
 
 std::uint64_t Office::bestFollower(std::uint64_t leastApplied) const {

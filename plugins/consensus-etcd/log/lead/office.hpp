@@ -53,6 +53,7 @@ class Office {
 
   void keep(const Leader& term, bool appending);
   void leave(std::uint64_t heir);
+  std::uint64_t heirOfABadDisk();
   std::uint64_t bestFollower(std::uint64_t leastApplied) const;
   std::uint64_t heirOfTheUnheard(std::uint64_t epoch) const;
 

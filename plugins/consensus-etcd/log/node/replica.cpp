@@ -86,8 +86,11 @@ bool Replica::store() {
   batch.meta = disputeChanged_ ? &dispute : nullptr;
   batch.meta_count = disputeChanged_ ? 1 : 0;
   refusal_ = context_.store->submit(context_.storeSelf, &batch, lastSeq_ + 1);
-  if (refusal_ == CK_NO_SPACE) context_.again();
-  if (refusal_ == CK_AGAIN || refusal_ == CK_NO_SPACE) return false;
+  if (refusal_ == CK_AGAIN || refusal_ == CK_NO_SPACE) {
+    refusedAt_ = context_.now();
+    context_.again();
+    return false;
+  }
   if (refusal_ != CK_OK)
     throw Error(refusal_, "the store refused the log up to index " + std::to_string(last));
 

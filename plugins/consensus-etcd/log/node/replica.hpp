@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -36,6 +37,10 @@ class Replica {
   }
   bool hasRoom() const;
   bool storeIsFull() const { return refusal_ == CK_NO_SPACE; }
+  // Returns since when the store's queue has been full, if it is. Nothing is applied meanwhile.
+  std::optional<MonotonicTime> stalledSince() const {
+    return refusal_ == CK_AGAIN ? std::optional(refusedAt_) : std::nullopt;
+  }
   // The log is as a founding or a restore has made it, so the engine may never have seen it.
   bool isAtOrigin() const;
   // A crash can no longer make the folder look new, or just restored.
@@ -88,6 +93,7 @@ class Replica {
   ck_hard_state hard_;
   MonotonicTime nextHardAt_;
   ck_status refusal_ = CK_OK;
+  MonotonicTime refusedAt_;
   bool disputed_ = false, disputeChanged_ = false;
 
   std::uint64_t writingSnapshot_ = 0;  // its index
