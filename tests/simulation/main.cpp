@@ -1,4 +1,4 @@
-// The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd] [--until-broken] [--trace]
+// The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd] [--gray] [--until-broken] [--trace]
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -6,6 +6,7 @@
 #include <iostream>
 #include <string_view>
 
+#include "simulation/gray/gray_run.hpp"
 #include "simulation/simulation.hpp"
 
 namespace {
@@ -17,11 +18,12 @@ struct Arguments {
   Trace::Echo echo = Trace::Echo::Silent;
   Backend backend = Backend::Raft;
   bool untilBroken = false;
+  bool onlyGray = false;
 };
 
 [[noreturn]] void usage(std::string_view wrong) {
   std::cerr << "clusterkit_sim: '" << wrong
-            << "': expected --seed S, --seeds N, --consensus raft|etcd, --until-broken and --trace\n";
+            << "': expected --seed S, --seeds N, --consensus raft|etcd, --gray, --until-broken and --trace\n";
   std::exit(2);
 }
 
@@ -36,6 +38,8 @@ Arguments parse(int argc, char** argv) {
     const std::string_view name = argv[i];
     if (name == "--until-broken")
       arguments.untilBroken = true;
+    else if (name == "--gray")
+      arguments.onlyGray = true;
     else if (name == "--trace")
       arguments.echo = Trace::Echo::Everything;
     else if (name == "--consensus" && i + 1 < argc)
@@ -86,6 +90,8 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
     if (sum.told[type] != 0) print("event " + std::string(types[type]), static_cast<double>(sum.told[type]));
   for (std::size_t fault = 0; fault < kFaults; ++fault)
     print("fault " + std::string(name(static_cast<Fault>(fault))), static_cast<double>(sum.injected[fault]));
+  for (std::size_t fault = 0; fault < kGrayFaults; ++fault)
+    print("fault " + std::string(name(static_cast<GrayFault>(fault))), static_cast<double>(sum.gray[fault]));
   static constexpr std::string_view parts[] = {"flip entry", "flip snapshot", "flip hard-state",
                                                "flip mark",  "flip wal",      "flip log"};
   for (std::size_t part = 0; part < std::size(parts); ++part)
@@ -106,9 +112,12 @@ int main(int argc, char** argv) {
   const Arguments arguments = parse(argc, argv);
   const double begun = cpuSeconds();
   SeedResult sum;
-  std::uint64_t broken = 0;
+  std::uint64_t seeds = 0, broken = 0;
+  const auto run = arguments.onlyGray ? simulateGray : simulate;
   for (std::uint64_t seed = arguments.first; seed < arguments.first + arguments.count; ++seed) {
-    const SeedResult r = simulate(seed, std::cout, arguments.echo, arguments.backend);
+    if (arguments.onlyGray && !hasGrayRun(seed)) continue;
+    ++seeds;
+    const SeedResult r = run(seed, std::cout, arguments.echo, arguments.backend);
     if (r.violation) {
       ++broken;
       report(r);
@@ -119,7 +128,7 @@ int main(int argc, char** argv) {
       std::printf("trace hash %016llx\n", static_cast<unsigned long long>(r.traceHash));
     sum.add(r);
   }
-  summarize(sum, arguments.count, broken, cpuSeconds() - begun);
+  summarize(sum, seeds, broken, cpuSeconds() - begun);
   if (arguments.backend == Backend::Etcd) summarizeEngine(sum);
   return broken == 0 ? 0 : 1;
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "simulation/engine/rewind.hpp"
+#include "simulation/gray/gray_run.hpp"
 #include "simulation/groups/worker_fleet.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/clients.hpp"
@@ -199,15 +200,24 @@ void SeedResult::add(const SeedResult& other) {
   addTo(injected, other.injected);
   addTo(flipped, other.flipped);
   addTo(injectedInEngine, other.injectedInEngine);
+  addTo(gray, other.gray);
   rewinds += other.rewinds;
   stoppedByRewinds += other.stoppedByRewinds;
 }
 
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Backend backend) {
   const Plan plan(seed, backend);
-  Run run(plan, echo);
-  run.run();
-  return run.result(out);
+  SeedResult result = [&] {
+    Run run(plan, echo);
+    run.run();
+    return run.result(out);
+  }();
+  if (result.violation || !hasGrayRun(seed)) return result;
+  const SeedResult gray = simulateGray(seed, out, echo, backend);
+  result.add(gray);
+  result.violation = gray.violation;
+  result.traceHash ^= gray.traceHash;
+  return result;
 }
 
 }  // namespace clusterkit::sim

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "simulation/engine/engine_nemesis.hpp"
+#include "simulation/gray/gray_plan.hpp"
 #include "simulation/invariants/state_invariants.hpp"
 #include "simulation/invariants/verdict.hpp"
 #include "simulation/world/nemesis.hpp"
@@ -32,12 +33,13 @@ struct SeedResult {
   Nemesis::Flipped flipped{};
   EngineNemesis::Counts injectedInEngine{};
   std::size_t rewinds = 0, stoppedByRewinds = 0;  // runs; nodes
+  GrayCounts gray{};                              // runs, by their fault
 
   // Only what can be added up.
   void add(const SeedResult& other);
 };
 
-// A failure's last steps go to `out`.
+// Includes the seed's gray run, if it has one. A failure's last steps go to `out`.
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent,
                     Backend backend = Backend::Raft);
 

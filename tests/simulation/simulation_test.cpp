@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "simulation/gray/gray_run.hpp"
 #include "simulation/simulation.hpp"
 
 namespace clusterkit::sim {
@@ -27,6 +28,15 @@ TEST(Simulation, AHistoryDoesNotDependOnWhatRanBeforeIt) {
   const std::uint64_t hash = simulateQuietly(9).traceHash;
   simulateQuietly(10);
   EXPECT_EQ(simulateQuietly(9).traceHash, hash);
+}
+
+TEST(Simulation, RepeatsAGrayRunWithoutTheOrdinaryRunOfItsSeed) {
+  std::ostringstream steps;
+  const SeedResult once = simulateGray(kGraySeedInterval, steps),
+                   again = simulateGray(kGraySeedInterval, steps);
+  EXPECT_FALSE(once.violation) << steps.str();
+  EXPECT_EQ(once.traceHash, again.traceHash);
+  EXPECT_EQ(simulateQuietly(kGraySeedInterval).gray, once.gray);
 }
 
 // Fails when the seed breaks an invariant.
@@ -62,6 +72,8 @@ TEST(SimulationOnEtcd, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   EXPECT_GT(sum.stoppedByRewinds, seeds / 10);
   for (std::size_t fault = 0; fault < kEngineFaults; ++fault)
     EXPECT_GT(sum.injectedInEngine[fault], seeds / 10) << name(static_cast<EngineFault>(fault));
+  if (seeds < kGraySeedInterval * kGrayFaults) return;
+  for (const std::size_t runs : sum.gray) EXPECT_GT(runs, 0u);
 }
 
 // Each shard is a test of its own, so that ctest can spread them over the cores.
@@ -89,6 +101,8 @@ TEST_P(SimulatedSeeds, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   for (std::size_t fault = 0; fault < kFaults; ++fault)
     EXPECT_GT(sum.injected[fault], seeds / 10) << name(static_cast<Fault>(fault));
   for (const std::size_t flipped : sum.flipped) EXPECT_GT(flipped, seeds / 100);
+  for (std::size_t fault = 0; fault < static_cast<std::size_t>(GrayFault::EngineCutOff); ++fault)
+    EXPECT_GT(sum.gray[fault], seeds / 200) << name(static_cast<GrayFault>(fault));
 }
 
 INSTANTIATE_TEST_SUITE_P(Shards, SimulatedSeeds, testing::Range<std::uint64_t>(0, 8));

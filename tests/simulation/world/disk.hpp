@@ -77,6 +77,7 @@ struct DiskFaults {
   Duration syncMin{50'000}, syncMax{500'000};
   std::uint32_t syncFailsPercent = 0;
   bool full = false;
+  MonotonicTime hangsUntil{};  // No sync, read or write of a snapshot completes before this time.
 };
 
 class Disk {

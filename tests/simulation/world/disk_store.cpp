@@ -9,7 +9,8 @@ DiskStore::DiskStore(const Setup& setup)
       parts_(partsOf<DiskStoreParts>(setup)),
       upcalls_(host_.iface<ck_store_host_1>(CK_STORE_HOST)),
       shape_(parts_.disk.submitted),
-      syncTimer_(host_, [this] { endSync(); }) {
+      syncTimer_(host_, [this] { endSync(); }),
+      hangTimer_(host_, [this] { resume(); }) {
   Disk& disk = parts_.disk;
   disk.verify();
   disk.submitted = disk.durable.shape;
@@ -75,6 +76,17 @@ ck_status DiskStore::submit(const ck_store_batch& batch, std::uint64_t seq) {
   return CK_OK;
 }
 
+bool DiskStore::hangs() const { return MonotonicTime(Duration(host_.now())) < parts_.disk.faults.hangsUntil; }
+
+void DiskStore::afterHang(Task call) {
+  stalled_.push_back(std::move(call));
+  hangTimer_.startAt(static_cast<std::uint64_t>(parts_.disk.faults.hangsUntil.time_since_epoch().count()));
+}
+
+void DiskStore::resume() {
+  for (Task& call : std::exchange(stalled_, {})) call();
+}
+
 // One sync at a time; what comes meanwhile shares the next one.
 void DiskStore::startSync() {
   syncing_ = parts_.disk.unsynced.size();
@@ -84,6 +96,7 @@ void DiskStore::startSync() {
 }
 
 void DiskStore::endSync() {
+  if (hangs()) return afterHang([this] { endSync(); });
   Disk& disk = parts_.disk;
   if (!parts_.power.spend()) return;
   if (parts_.dice.chance(disk.faults.syncFailsPercent)) return fail();
@@ -118,6 +131,7 @@ DiskImage DiskStore::whole() const {
 }
 
 void DiskStore::read(std::uint64_t lo, std::uint64_t hi, std::uint64_t maxBytes, ck_token token) {
+  if (hangs()) return afterHang([=, this] { read(lo, hi, maxBytes, token); });
   struct Slice {
     std::vector<ck_log_entry> records;
     std::vector<std::shared_ptr<const std::string>> bytes;
@@ -159,6 +173,7 @@ void DiskStore::metaGet(const char* name, ck_token token) {
 
 void DiskStore::stop(ck_token token) {
   syncTimer_.cancel();
+  hangTimer_.cancel();
   host_.complete(token, CK_OK);
 }
 

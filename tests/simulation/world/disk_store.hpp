@@ -3,6 +3,7 @@
 #pragma once
 
 #include <clusterkit/store.hpp>
+#include <deque>
 #include <functional>
 #include <memory>
 
@@ -51,6 +52,9 @@ class DiskStore final : public Store {
     DiskSnapshot snapshot;
   };
 
+  bool hangs() const;
+  void afterHang(Task call);
+  void resume();
   void startSync();
   void endSync();
   void fail();
@@ -69,6 +73,8 @@ class DiskStore final : public Store {
   std::map<std::uint64_t, std::shared_ptr<const DiskSnapshot>> readable_;
   std::uint64_t lastHandle_ = 0;
   Timer syncTimer_;
+  std::deque<Task> stalled_;  // Calls that wait for the end of a hang, in their order.
+  Timer hangTimer_;
 };
 
 const ck_component& diskStoreComponent();

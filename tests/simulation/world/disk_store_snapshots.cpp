@@ -17,6 +17,9 @@ ck_status DiskStore::snapCreate(const ck_snap_meta& meta, std::uint64_t& handle)
 }
 
 void DiskStore::snapWrite(std::uint64_t handle, std::uint64_t offset, Buffer chunk, ck_token token) {
+  if (hangs())
+    return afterHang(
+        [=, this, c = std::move(chunk)]() mutable { snapWrite(handle, offset, std::move(c), token); });
   if (!incoming_ || handle != incoming_->handle) {
     host_.fail(token, CK_STALE, "this snapshot is not being written");
   } else if (offset != incoming_->snapshot.bytes.size()) {
@@ -30,6 +33,7 @@ void DiskStore::snapWrite(std::uint64_t handle, std::uint64_t offset, Buffer chu
 }
 
 void DiskStore::snapCommit(std::uint64_t handle, ck_token token) {
+  if (hangs()) return afterHang([=, this] { snapCommit(handle, token); });
   if (!incoming_ || handle != incoming_->handle) {
     host_.fail(token, CK_STALE, "this snapshot is not being written");
     return;
@@ -64,6 +68,7 @@ void DiskStore::snapAbort(std::uint64_t handle) {
 }
 
 void DiskStore::snapOpen(ck_token token) {
+  if (hangs()) return afterHang([=, this] { snapOpen(token); });
   const std::shared_ptr<const DiskSnapshot> snapshot = parts_.disk.durable.snapshot;
   if (snapshot == nullptr) {
     host_.fail(token, CK_NOT_FOUND, "there is no snapshot");
@@ -87,6 +92,7 @@ void DiskStore::snapOpen(ck_token token) {
 }
 
 void DiskStore::snapRead(std::uint64_t handle, std::uint64_t offset, std::uint64_t max, ck_token token) {
+  if (hangs()) return afterHang([=, this] { snapRead(handle, offset, max, token); });
   const auto found = readable_.find(handle);
   if (found == readable_.end()) {
     host_.fail(token, CK_STALE, "this snapshot is not open");

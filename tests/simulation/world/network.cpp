@@ -11,8 +11,6 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kPileMax = 1024, kLetterMax = 4096;
 constexpr Duration kConnectMin = 1ms, kConnectMax = 20ms;
-// How long a peer takes to see that a connection is dead.
-constexpr Duration kNoticeMin = 1ms, kNoticeMax = 300ms;
 
 std::vector<std::unique_ptr<Letter>> pile;  // of blank ones
 
@@ -55,6 +53,12 @@ void Network::reset(MemberId member) {
   connectSoon(member);
 }
 
+void Network::close(MemberId one, MemberId other) {
+  if (connected_.erase(std::minmax(one, other)) == 0) return;
+  at(one)->peer(other, false);
+  at(other)->peer(one, false);
+}
+
 // The others notice it after a while, unless it is back by then. Returns them.
 std::vector<MemberId> Network::disconnect(MemberId member) {
   std::vector<MemberId> others;
@@ -77,7 +81,7 @@ void Network::drop(MemberId member, const MemberSet& peers) {
 }
 
 void Network::noticeLater(MemberId member, MemberId gone) {
-  scheduler_.after(dice_.between(kNoticeMin, kNoticeMax), [this, member, gone] {
+  scheduler_.after(dice_.between(noticeMin, noticeMax), [this, member, gone] {
     NetworkTransport* const transport = at(member);
     if (transport != nullptr && !connected_.contains(std::minmax(member, gone))) transport->peer(gone, false);
   });
@@ -99,6 +103,7 @@ void Network::connect(MemberId member) {
 }
 
 void Network::send(MemberId from, MemberId to, std::uint32_t lane, Letter::Ptr letter) {
+  if (route) return sendByRoute(from, to, lane, std::move(letter));
   if (cuts_.contains(from, to) || dice_.chance(faults.lossPercent)) {
     trace_.note(Step::Lost, from.value, to.value, letter->bytes.size());
     return;
@@ -110,6 +115,15 @@ void Network::send(MemberId from, MemberId to, std::uint32_t lane, Letter::Ptr l
     post(from, to, lane, 2 * faults.delayMax, std::move(copy));
   }
   post(from, to, lane, faults.delayMax, std::move(letter));
+}
+
+void Network::sendByRoute(MemberId from, MemberId to, std::uint32_t lane, Letter::Ptr letter) {
+  const auto arrival = route(from, to, lane, letter->bytes.size());
+  trace_.note(arrival ? Step::Sent : Step::Lost, from.value, to.value, letter->bytes.size());
+  if (!arrival) return;
+  scheduler_.at(*arrival, [this, from, to, lane, l = std::move(letter)]() mutable {
+    deliver(from, to, lane, std::move(l));
+  });
 }
 
 void Network::post(MemberId from, MemberId to, std::uint32_t lane, Duration delayMax, Letter::Ptr letter) {

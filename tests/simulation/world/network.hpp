@@ -4,8 +4,10 @@
 
 #include <clusterkit/transport.h>
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -52,18 +54,27 @@ class Network {
   void send(MemberId from, MemberId to, std::uint32_t lane, Letter::Ptr letter);
 
   LinkFaults faults;
+  // If set, this decides instead of `faults` and the cuts when a message arrives. An empty result loses the message.
+  std::function<std::optional<MonotonicTime>(MemberId from, MemberId to, std::uint32_t lane,
+                                             std::size_t bytes)>
+      route;
+  // How long a peer takes to see that a connection is dead.
+  Duration noticeMin = std::chrono::milliseconds(1), noticeMax = std::chrono::milliseconds(300);
   void cut(MemberId from, MemberId to) { cuts_.insert(from, to); }
   void mend(MemberId from, MemberId to) { cuts_.erase(from, to); }
   void mendAll() { cuts_.clear(); }
   bool isCut(MemberId from, MemberId to) const { return cuts_.contains(from, to); }
   // All connections of a member end, and begin anew.
   void reset(MemberId member);
+  // Both transports report the other member as down, until connectSoon() is called for one of them.
+  void close(MemberId one, MemberId other);
   // `member` has dropped these peers.
   void drop(MemberId member, const MemberSet& peers);
 
  private:
   using Link = std::pair<MemberId, MemberId>;
 
+  void sendByRoute(MemberId from, MemberId to, std::uint32_t lane, Letter::Ptr letter);
   void post(MemberId from, MemberId to, std::uint32_t lane, Duration delayMax, Letter::Ptr letter);
   void deliver(MemberId from, MemberId to, std::uint32_t lane, Letter::Ptr letter);
   void connect(MemberId member);

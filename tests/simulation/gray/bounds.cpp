@@ -1,0 +1,97 @@
+#include "simulation/gray/bounds.hpp"
+
+namespace clusterkit::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kNormalLatency = 100ms;
+constexpr std::uint64_t kMaxTerms = 3;
+
+// Includes the time in which the fault is noticed.
+Duration failoverTime(const GrayPlan& plan) {
+  return plan.cluster.engine ? plan.cluster.engine->settings.lease + 2s : Duration(2s);
+}
+
+// A forwarded read crosses four links, and at both nodes it may first wait for the read before it. It is repeated once if
+// that takes longer than the consensus allows.
+Duration latencyOverSlowLinks(const GrayPlan& plan) { return kNormalLatency + 16 * plan.delay; }
+
+Duration latencyUnder(const GrayPlan& plan) {
+  switch (plan.fault) {
+    // A write waits for the sync that is under way, and then for its own.
+    case GrayFault::AllDisksSlow: return kNormalLatency + 3 * plan.delay;
+    case GrayFault::AllLinksSlow: return latencyOverSlowLinks(plan);
+    case GrayFault::PacketLoss: return 8s;
+    default: return kNormalLatency;
+  }
+}
+
+// A leader hears nothing for a round trip when its links become slow at once. It may then step down.
+bool mayLoseQuorum(const GrayPlan& plan) {
+  return 2 * (plan.delay + plan.cluster.raft.heartbeat) > plan.cluster.raft.electionTimeout;
+}
+
+// With slow links a victim can lead for as long as a round trip fits into the time after which it counts as unreachable.
+bool slowVictimMayLead(const GrayPlan& plan) {
+  if (plan.fault != GrayFault::SlowLinks) return false;
+  return plan.cluster.engine ||
+         2 * plan.delay <= plan.cluster.raft.electionTimeout + plan.cluster.raft.heartbeat;
+}
+
+// On etcd the leader's disk is not on the path of a write. It matters only when its queue is full.
+bool diskIsOffPath(const GrayPlan& plan) {
+  return plan.cluster.engine && (plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk);
+}
+
+// Under the other faults a node completes some requests and not others, so one client cannot tell whether it serves.
+bool serviceIsAllOrNothing(const GrayPlan& plan) {
+  switch (plan.fault) {
+    case GrayFault::SlowDisk:
+    case GrayFault::AllLinksSlow:
+    case GrayFault::PacketLoss: return false;
+    case GrayFault::SlowLinks: return !plan.cluster.engine && plan.delay > 1s;
+    default: return true;
+  }
+}
+
+}  // namespace
+
+Bounds boundsUnderFault(const GrayPlan& plan) {
+  Bounds bounds{.latency = latencyUnder(plan),
+                .probesShowService = serviceIsAllOrNothing(plan),
+                .victimsAreCutOff = plan.idleVictims};
+  if (plan.fault == GrayFault::PacketLoss) bounds.terms = kMaxTerms;
+  if (!plan.hitsLeader && !(plan.fault == GrayFault::AllLinksSlow && mayLoseQuorum(plan))) return bounds;
+  bounds.terms = kMaxTerms;
+  if (diskIsOffPath(plan)) return bounds;
+  bounds.recovery = failoverTime(plan);
+  if (plan.fault == GrayFault::AllLinksSlow || slowVictimMayLead(plan)) {
+    bounds.recovery += 8 * plan.delay;
+    bounds.latency = latencyOverSlowLinks(plan);
+    return bounds;
+  }
+  // The leader must not take a short loss of packets for this fault.
+  if (plan.fault == GrayFault::LargeMessageLoss) bounds.recovery += 10 * plan.cluster.raft.electionTimeout;
+  bounds.replacement = bounds.recovery;
+  // A leader waits for its own disk only to take a snapshot.
+  const bool hitsDisk = plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk;
+  if (hitsDisk && plan.cluster.raft.snapshotEntries == RaftOptions().snapshotEntries) bounds.recovery = {};
+  return bounds;
+}
+
+Bounds boundsAfterCrash(const GrayPlan& plan) {
+  Bounds bounds{.recovery = failoverTime(plan),
+                .latency = latencyUnder(plan),
+                .terms = kMaxTerms,
+                .probesShowService = serviceIsAllOrNothing(plan)};
+  if (plan.fault == GrayFault::AllDisksSlow || plan.fault == GrayFault::AllLinksSlow)
+    bounds.recovery += 8 * plan.delay;
+  if (slowVictimMayLead(plan)) bounds.latency = latencyOverSlowLinks(plan);
+  if (plan.fault == GrayFault::LeaderCrash && !plan.crashIsSilent && !plan.cluster.engine)
+    bounds.recovery = plan.cluster.raft.electionTimeout / 2;
+  bounds.replacement = bounds.recovery;
+  return bounds;
+}
+
+}  // namespace clusterkit::sim

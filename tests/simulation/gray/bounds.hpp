@@ -1,0 +1,25 @@
+// What the cluster must achieve while a fault lasts. All limits of the gray runs are computed here, from the plan alone.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "simulation/gray/gray_plan.hpp"
+
+namespace clusterkit::sim {
+
+// Times count from the start of the fault, or from the crash of the leader.
+struct Bounds {
+  Duration recovery{};      // Requests at healthy nodes may wait until this time has passed.
+  Duration latency{};       // After the recovery, each one completes within this time, retries included.
+  std::uint64_t terms = 0;  // The term may rise by this much. With 0, the leader must stay.
+  std::optional<Duration> replacement = {};  // Another node leads after this time at the latest.
+  bool probesShowService =
+      true;  // While a probe's request fails at a node, all requests of its kind fail there.
+  bool victimsAreCutOff = false;  // No read can complete at a victim, whether a client tries or not.
+};
+
+Bounds boundsUnderFault(const GrayPlan& plan);
+Bounds boundsAfterCrash(const GrayPlan& plan);
+
+}  // namespace clusterkit::sim

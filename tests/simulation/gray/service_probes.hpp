@@ -1,0 +1,45 @@
+// One writer and one reader at every node. Each stays with its node, and repeats its request until the request succeeds.
+// They measure for how long a node has not served.
+#pragma once
+
+#include <deque>
+#include <optional>
+
+#include "simulation/cluster.hpp"
+
+namespace clusterkit::sim {
+
+class ServiceProbes {
+ public:
+  struct Probe {
+    MemberId member;
+    bool writes = false;
+    std::optional<MonotonicTime> waitsSince = {};  // The first attempt of the open request began then.
+    bool stopped = false;
+  };
+
+  ServiceProbes(Cluster& cluster, Dice& dice, std::size_t valueBytes)
+      : cluster_(cluster), dice_(dice), valueBytes_(valueBytes) {}
+  ServiceProbes(const ServiceProbes&) = delete;
+  ServiceProbes& operator=(const ServiceProbes&) = delete;
+
+  // A probe ends with its node's process.
+  void begin();
+  void stop() { stopped_ = true; }
+  void stopAt(MemberId member);
+
+  const std::deque<Probe>& probes() const { return probes_; }
+
+ private:
+  void pause(Probe& probe);
+  void attempt(Probe& probe);
+  void finish(Probe& probe, bool served);
+
+  Cluster& cluster_;
+  Dice& dice_;
+  const std::size_t valueBytes_;
+  std::deque<Probe> probes_;
+  bool stopped_ = false;
+};
+
+}  // namespace clusterkit::sim
