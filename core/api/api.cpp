@@ -1,6 +1,7 @@
 #include "api/api.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/data/routes.hpp"
 #include "api/explain/routes.hpp"
 #include "api/groups/routes.hpp"
@@ -96,7 +97,9 @@ void Api::handle(const Request& request, Responder& responder) {
   const bool nodeReads = betweenNodes && route->method == Method::get && memberGate_->hasSecret();
   const std::string by = nodeReads ? std::string(kByNode) : AccessGate::callerOf(*route, request);
   Call call{request, path, responder, by, route->need.ruleFor(request, path)};
-  route->endpoint(call);
+  if (route->need.letsNodesIn())
+    return route->endpoint(call);  // a join must be answered without a quorum, too
+  callEndpoint(cluster_, route->endpoint, call, clusterDeadline());
 }
 
 // Not of polls and streams: they last as long as nothing happens.

@@ -1,6 +1,7 @@
 #include "consul/api.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "base/json_body.hpp"
 #include "consul/agent_handler.hpp"
 #include "consul/catalog_handler.hpp"
@@ -16,6 +17,7 @@
 #include "consul/transaction_handler.hpp"
 #include "consul/wire/credentials.hpp"
 #include "consul/wire/errors.hpp"
+#include "consul/writes.hpp"
 #include "http/common/query.hpp"
 #include "http/server/origin_check.hpp"
 
@@ -106,11 +108,14 @@ void Api::handle(const http::Request& request, http::Responder& responder) {
   const std::string by =
       http::AccessGate::callerOf(route, withToken(request, cluster_.reader.state()->accessClosed));
   http::Call call{request, path, responder, by, route.need.ruleFor(request, path)};
-  try {
-    route.endpoint(call);
-  } catch (const JsonError& fault) {
-    http::refuseRequest(std::string("Request decode failed: ") + fault.what());
-  }
+  const auto decoding = [&route](http::Call& attempt) {
+    try {
+      route.endpoint(attempt);
+    } catch (const JsonError& fault) {
+      http::refuseRequest(std::string("Request decode failed: ") + fault.what());
+    }
+  };
+  http::callEndpoint(cluster_, decoding, call, answerDeadline());
 }
 
 http::Position Api::position() const { return http::positionOf(*cluster_.reader.state()); }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "api/common/endpoint_call.hpp"
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/wire/check_fields.hpp"
@@ -135,7 +136,13 @@ void ExternalNodes::add(http::Call& call) const {
   requireDatacenter(fields.text("Datacenter"), datacenter_);
   const auto state = api_.reader.state();
   IgnoredFields ignored(state->level);
-  RegisterService command = commandIn(fields, *state, ignored);
+  RegisterService command;
+  try {
+    command = commandIn(fields, *state, ignored);
+  } catch (const http::RequestError&) {
+    http::requireCurrentState(call);  // also a 400 may be about what is registered
+    throw;
+  }
   log_.tell("node " + inQuotes(command.service.node), ignored);
   propose(api_, call, std::move(command), [](const Outcome& outcome) {
     requireApplied(outcome);
@@ -156,6 +163,7 @@ void ExternalNodes::remove(http::Call& call) const {
     if (!outcome.applied() && outcome.code != OutcomeCode::NotFound) fail(outcome.message);
     return sayTrue();
   };
+  if (!check.empty()) http::requireCurrentState(call);  // an unknown check is a success that proposes nothing
   const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(node, check));
   if (!service.empty() && owner != nullptr && *owner != service)
     http::refuseRequest("check " + check + " is not of service " + service +

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/common/endpoint_call.hpp"
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/wire/check_fields.hpp"
@@ -149,6 +150,7 @@ void RegistrationHandler::updateCheck(http::Call& call) const {
 
 void RegistrationHandler::report(http::Call& call, CheckStatus status, std::string output) const {
   const std::string id = call.path[0];
+  if (findCheck(*api_.reader.state(), api_.local.node().id, id) == nullptr) http::requireCurrentState(call);
   auto respond = http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); });
   const auto words = [this, id] { return withoutTtl(*api_.reader.state(), api_.local.node().id, id); };
   services_.reportCheck({id, status, std::move(output)}, answerDeadline(),

@@ -172,8 +172,12 @@ void SessionHandler::create(http::Call& call) const {
 
 void SessionHandler::renew(http::Call& call) const {
   const std::string id = call.path[0];
-  auto respond = http::answerTo<LogIndex>(
-      call.responder, [this, id](LogIndex) { return oneSession(*api_.reader.state(), id); });
+  auto respond = http::answerTo<LogIndex>(call.responder, [this, id](LogIndex changedAt) {
+    const auto state = api_.reader.state();
+    // The response names no locks, so any state that has the session is recent enough.
+    if (state->sessions.find(id) == nullptr) http::requireRenewalApplied(*state, changedAt);
+    return oneSession(*state, id);
+  });
   facade::renewSession(api_, id, answerDeadline(), whenNotFound(std::move(respond), [id] {
                          return "Session id '" + id + "' not found";
                        }));

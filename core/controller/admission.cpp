@@ -46,13 +46,14 @@ Result<DutyResult> dutyResultOf(const WriteResult& result, ClusterId cluster) {
 }
 
 Admission::Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport,
-                     const NodeSpec& self, LastSeen lastSeen, WhyNotRemove whyNotRemove,
+                     const NodeSpec& self, LastSeen lastSeen, HoldsBack holdsBack, WhyNotRemove whyNotRemove,
                      WhyNotTransfer whyNotTransfer)
     : loop_(loop),
       coordinator_(coordinator),
       transport_(transport),
       self_(peerOf(self)),
       lastSeen_(std::move(lastSeen)),
+      holdsBack_(std::move(holdsBack)),
       whyNotRemove_(std::move(whyNotRemove)),
       whyNotTransfer_(std::move(whyNotTransfer)) {}
 
@@ -179,6 +180,7 @@ void Admission::admit(std::shared_ptr<Candidate> candidate) {
   candidate->command.lastSeenAt = WallTime();
   const MemberId member = candidate->command.node.member;
   AddNode command = candidate->command;
+  command.heldBack = holdsBack_(member);
   proposeNode(
       std::move(command), candidate->by, candidate->deadline,
       [this, alive = lifetime_.watch(), member, candidate](Result<DutyResult> result) {
@@ -205,6 +207,7 @@ void Admission::announce(const AnnounceDuty& duty, MonotonicTime deadline, DutyA
     if (auto refusal = certificateRefusal(membership->members, peerOf(command->node)))
       return answerLater(std::move(answer), Failure{Status::Conflict, std::move(*refusal)});
   command->lastSeenAt = lastSeen_(command->node.member);
+  command->heldBack = holdsBack_(command->node.member);
   const NodeSpec spec = command->node;  // the command is moved into the handler
   updatePeer(spec, [this, alive = lifetime_.watch(), command = std::move(*command), deadline,
                     answer = std::move(answer)](std::optional<Failure> failure) mutable {

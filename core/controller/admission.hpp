@@ -15,12 +15,14 @@ class Admission {
  public:
   // When the leader last heard of a member; epoch start: never since it leads.
   using LastSeen = UniqueFunction<WallTime(MemberId)>;
+  // Whether a member that returns now is flapping (RejoinNode::heldBack).
+  using HoldsBack = UniqueFunction<bool(MemberId)>;
   // What would break if a node was removed now, or leadership handed over to it (0: to any); empty: nothing.
   using WhyNotRemove = UniqueFunction<std::string(MemberId, RemoveNode::Consent)>;
   using WhyNotTransfer = UniqueFunction<std::string(MemberId)>;
 
   Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport, const NodeSpec& self,
-            LastSeen lastSeen, WhyNotRemove whyNotRemove, WhyNotTransfer whyNotTransfer);
+            LastSeen lastSeen, HoldsBack holdsBack, WhyNotRemove whyNotRemove, WhyNotTransfer whyNotTransfer);
 
   void join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer answer);
   // On any node, while nobody leads: a member that asks from another address is tried there, for it may be its
@@ -64,6 +66,7 @@ class Admission {
   TransportPort& transport_;
   Peer self_;
   LastSeen lastSeen_;
+  HoldsBack holdsBack_;
   WhyNotRemove whyNotRemove_;
   WhyNotTransfer whyNotTransfer_;
   std::shared_ptr<int> underWay_ = std::make_shared<int>(0);  // announcements of this term

@@ -114,18 +114,22 @@ void Controller::onBecomeLeader(const ClusterState& state, ConsensusView consens
   runs_.clear();
   rebalancer_.reset();
   levelRise_.reset();
+  clockSteps_ = {};
+  clockSteps_.onState(state);
   watchNodes(state_, now.steady);
 }
 
 void Controller::onStepDown() {
   leads_ = false;
   // Answers to proposals of this term may still come; they name ids that no lane waits for.
-  statusLane_ = rebalanceLane_ = policyLane_ = levelLane_ = voterLane_ = Lane{};
+  statusLane_ = rebalanceLane_ = policyLane_ = levelLane_ = clockLane_ = voterLane_ = Lane{};
   downLanes_.clear();
 }
 
 bool Controller::onState(const ClusterState& state, Now now) {
-  if (!leads_ || sameTopology(state, state_)) return false;
+  if (!leads_) return false;
+  clockSteps_.onState(state);
+  if (sameTopology(state, state_)) return false;
   const ClusterState before = std::exchange(state_, topologyOf(state));
   votersAtRest_ = false;
   watchNodes(before, now.steady);
@@ -190,7 +194,7 @@ void Controller::onProposalDone(ProposalId id, ProposalResult result, Now now) {
     rebalanceLane_.done(result, now.steady);
     if (result != ProposalResult::Applied) rebalancer_.failed(now.steady);
   }
-  for (Lane* lane : {&policyLane_, &levelLane_})
+  for (Lane* lane : {&policyLane_, &levelLane_, &clockLane_})
     if (lane->busy && lane->id == id) lane->done(result, now.steady);
   for (auto& [member, lane] : downLanes_)
     if (lane.busy && lane.id == id) lane.done(result, now.steady);
@@ -224,6 +228,9 @@ Actions Controller::onTick(Now now) {
     if (levelLane_.ready(now.steady)) {
       if (auto command = levelRise_.next(state_, versionsAreSettled(), now.steady))
         propose(levelLane_, *command, actions);
+    }
+    if (state_.level >= AdjustClock::since && clockLane_.ready(now.steady)) {
+      if (auto command = clockSteps_.next(now)) propose(clockLane_, *command, actions);
     }
     if (!votersAtRest_ && voterLane_.ready(now.steady)) {
       VoterChange change = nextVoterChange(consensus_, state_, state_.facts->maxVoters);
@@ -344,6 +351,9 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
     return SetNodeStatus{member, node.incarnation, status, lastSeenAt(member, now), {}, Epoch()};
   };
   const Verdict verdict = seen(node);
+  if (node.heldBack && isLive(node.status) && verdict == Verdict::Alive &&
+      !damping_.holds(node.spec.member, now.steady))
+    return ReadmitNode{node.spec.member, node.incarnation};
   switch (node.status) {
     case NodeStatus::Joining:
       if (verdict == Verdict::Alive && mayBecomeActive(node)) return become(NodeStatus::Active);
@@ -360,7 +370,8 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
     case NodeStatus::Down:
       // It was cut off and not restarted: nobody but the leader knows that it is back, and it may lead itself
       // by now. A new run tells of itself.
-      if (verdict == Verdict::Alive && isSameRun(node)) return RejoinNode{node.spec, node.lastSeenAt};
+      if (verdict == Verdict::Alive && isSameRun(node))
+        return RejoinNode{node.spec, node.lastSeenAt, holdsBackReturn(node.spec.member, now)};
       return std::nullopt;
     case NodeStatus::Left: return std::nullopt;
   }
@@ -438,6 +449,11 @@ WallTime Controller::lastSignOfLife(MemberId node, Now now) const {
 WallTime Controller::lastSeenAt(MemberId member, Now now) const {
   const auto seen = detector_.lastSeen(member);
   return seen ? now.wall - (now.steady - *seen) : seenEarlier(member, now);
+}
+
+bool Controller::holdsBackReturn(MemberId node, Now now) const {
+  return state_.level >= ReadmitNode::since &&
+         damping_.wouldHold(node, state_.isLiveMember(node), now.steady);
 }
 
 std::vector<HeldNode> Controller::heldNodes(Now now) const {

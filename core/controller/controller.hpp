@@ -20,6 +20,7 @@
 
 #include "cluster/model/command.hpp"
 #include "cluster/model/state.hpp"
+#include "cluster/replication/clock_steps.hpp"
 #include "cluster/replication/cluster_clock.hpp"
 #include "cluster/replication/node_conditions.hpp"
 #include "clusterkit/types.hpp"
@@ -95,6 +96,8 @@ class Controller {
   std::string whyNotTransfer(MemberId to) const { return clusterkit::whyNotTransfer(to, consensus_, state_); }
   // Nodes that get nothing new for a while: they went down too often.
   std::vector<HeldNode> heldNodes(Now now) const;
+  // Whether a return of this node is to order no copies (RejoinNode::heldBack).
+  bool holdsBackReturn(MemberId node, Now now) const;
   // The beginning of time when nothing is known of the node.
   WallTime lastSignOfLife(MemberId node, Now now) const;
   // What this node has in its configuration.
@@ -148,9 +151,10 @@ class Controller {
   RebalancePolicy ownPolicy_;
   Rebalancer rebalancer_;
   LevelRise levelRise_;
+  ClockSteps clockSteps_;
   LogIndex plan_;               // the rebalance that runs
   MonotonicTime planSeenAt_{};  // when this leader first saw it
-  Lane statusLane_, rebalanceLane_, policyLane_, levelLane_, voterLane_;
+  Lane statusLane_, rebalanceLane_, policyLane_, levelLane_, clockLane_, voterLane_;
   std::map<MemberId, Lane> downLanes_;  // one for each dead node that the state has as live
   bool votersAtRest_ = false;           // nothing to change in them, as the state and the consensus are
   ProposalId lastProposal_;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/codec/event_json.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -46,6 +48,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
       admission_(
           parts.loop, parts.coordinator, parts.transport, founding_.self,
           [this](MemberId member) { return controller_.lastSignOfLife(member, now()); },
+          [this](MemberId member) { return controller_.holdsBackReturn(member, now()); },
           [this](MemberId member, RemoveNode::Consent consent) {
             lookAtConsensus();
             return controller_.whyNotRemove(member, consent);
@@ -335,6 +338,9 @@ void LeaderDuties::propose(Proposal proposal) {
     manual_->stage = ManualRebalance::Stage::Proposed;
     request = manual_->request;
   }
+  if (const auto* step = std::get_if<AdjustClock>(&proposal.body))
+    parts_.log.warn("clock_stepped",
+                    {{"from", rfc3339Seconds(step->from)}, {"to", rfc3339Seconds(step->to)}});
   const std::string command(commandName(proposal.body));
   parts_.log.debug("duty", {{"command", command}});
   parts_.coordinator.propose(

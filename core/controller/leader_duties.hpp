@@ -85,6 +85,8 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   ConsensusView consensusView(const ConsensusStatus& status);
   std::optional<ConsensusView> lookAtConsensus();
   bool someoneCatchesUp(const ConsensusView& view) const;
+  LocalRefusal dispatch(const Duty& duty, MonotonicTime deadline, DutyAnswer& answer);
+  void dispatchAfterBarrier(Duty duty, MonotonicTime deadline, DutyAnswer answer);
   void startRebalance(const RebalanceDuty& duty, DutyAnswer answer);
   std::optional<Result<DutyResult>> answerWithoutPlan(const std::optional<Idempotency>& key) const;
   void beginManual(CommandRequest request, const RebalancePlan& plan, DutyAnswer answer);

@@ -8,6 +8,12 @@ namespace {
 
 constexpr std::size_t kMaxWaiting = 64;  // for one rebalance by hand, or for a plan
 
+// These rare requests are decided by the state also when they succeed, and no apply checks that decision again.
+bool needsCurrentState(const Duty& duty) {
+  return !isRenewal(duty) && !std::holds_alternative<AcquireLockDuty>(duty) &&
+         !std::holds_alternative<GroupLoadsDuty>(duty) && !std::holds_alternative<PreviewDuty>(duty);
+}
+
 }  // namespace
 
 void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer answer) {
@@ -17,6 +23,29 @@ void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer a
     });
     return;
   }
+  if (!needsCurrentState(duty) && !dispatch(duty, deadline, answer)) return;
+  dispatchAfterBarrier(duty, deadline, std::move(answer));
+}
+
+// This node may lack a write that another node has acknowledged, or may have been deposed. Behind the barrier it has every
+// write from before the request, so what it decides then is linearizable.
+void LeaderDuties::dispatchAfterBarrier(Duty duty, MonotonicTime deadline, DutyAnswer answer) {
+  parts_.coordinator.readBarrier(
+      deadline, [this, alive = lifetime_.watch(), term = term_, duty = std::move(duty), deadline,
+                 a = std::move(answer)](const Result<LogIndex>& barrier) mutable {
+        if (alive.expired() || term_ != term || !barrier)
+          return a(Failure{Status::NotLeader, "leadership was lost meanwhile"});
+        if (LocalRefusal refusal = dispatch(duty, deadline, a)) a(*std::move(refusal));
+      });
+}
+
+LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, DutyAnswer& answer) {
+  if (const auto* renewal = std::get_if<RenewSessionDuty>(&duty))
+    return sessions_.renew(*renewal, deadline, answer);
+  if (const auto* lock = std::get_if<AcquireLockDuty>(&duty))
+    return sessions_.acquire(*lock, deadline, answer);
+  if (const auto* worker = std::get_if<RenewWorkerDuty>(&duty))
+    return groups_->renew(*worker, deadline, answer);
   if (const auto* join = std::get_if<JoinDuty>(&duty))
     admission_.join(*join, deadline, std::move(answer));
   else if (const auto* announcement = std::get_if<AnnounceDuty>(&duty))
@@ -29,16 +58,11 @@ void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer a
     startRebalance(*rebalance, std::move(answer));
   else if (const auto* finish = std::get_if<FinishUpgradeDuty>(&duty))
     admission_.finishUpgrade(*finish, deadline, std::move(answer));
-  else if (const auto* renewal = std::get_if<RenewSessionDuty>(&duty))
-    sessions_.renew(*renewal, deadline, std::move(answer));
-  else if (const auto* lock = std::get_if<AcquireLockDuty>(&duty))
-    sessions_.acquire(*lock, deadline, std::move(answer));
-  else if (const auto* worker = std::get_if<RenewWorkerDuty>(&duty))
-    groups_->renew(*worker, deadline, std::move(answer));
   else if (const auto* loads = std::get_if<GroupLoadsDuty>(&duty))
     groups_->tellLoads(*loads, std::move(answer));
   else
     preview(std::move(answer));
+  return std::nullopt;
 }
 
 void LeaderDuties::noLeaderFor(const Duty& duty) {

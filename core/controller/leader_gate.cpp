@@ -65,18 +65,24 @@ LeaderGate::~LeaderGate() { coordinator_.leaderPath().serve(nullptr); }
 
 void LeaderGate::ask(Duty duty, MonotonicTime deadline, DutyAnswer answer) {
   if (!coordinator_.leading() && !coordinator_.membership()->leader) handler_.noLeaderFor(duty);
-  coordinator_.leaderPath().ask(
-      DutyRecord::encode({}, duty), deadline,
-      [answer = std::move(answer)](Result<std::string> bytes) mutable {
-        DutyResult result;
-        if (!bytes)
-          answer(bytes.failure());
-        else if (fields::decode(bytes.value(), result))
-          answer(std::move(result));
-        else
-          answer(Failure{Status::Unknown, "the leader's response cannot be read"});
-      },
-      settledBy(duty, coordinator_), neverDoneBy(duty, coordinator_));
+  std::string request = DutyRecord::encode({}, duty);
+  LeaderForwarder::SettledBy settled = settledBy(duty, coordinator_);
+  const MemberId handsOver = neverDoneBy(duty, coordinator_);
+  auto answered = [this, alive = lifetime_.watch(), duty = std::move(duty), deadline,
+                   answer = std::move(answer)](Result<std::string> bytes) mutable {
+    const bool leaderWasLost = !bytes && bytes.failure().status == Status::Unknown && !alive.expired();
+    if (leaderWasLost && isRenewal(duty) && coordinator_.now() < deadline)
+      return ask(std::move(duty), deadline, std::move(answer));
+    DutyResult result;
+    if (!bytes)
+      answer(bytes.failure());
+    else if (fields::decode(bytes.value(), result))
+      answer(std::move(result));
+    else
+      answer(Failure{Status::Unknown, "the leader's response cannot be read"});
+  };
+  coordinator_.leaderPath().ask(std::move(request), deadline, std::move(answered), std::move(settled),
+                                handsOver);
 }
 
 void LeaderGate::handle(std::string_view request, MonotonicTime deadline, RequestAnswer answer) {

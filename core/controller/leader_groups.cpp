@@ -23,6 +23,10 @@ Outcome runIsOver(const ReportWorker& report, std::string_view why) {
   return {OutcomeCode::WorkerEnded, {}, 0, "worker " + inQuotes(report.worker) + " " + std::string(why)};
 }
 
+Result<DutyResult> resultWith(Outcome outcome) {
+  return dutyResultOf({WriteResult::Fate::Applied, std::move(outcome), {}, {}}, {});
+}
+
 }  // namespace
 
 LeaderGroups::LeaderGroups(EventLoop& loop, Log& log, Coordinator& coordinator)
@@ -52,20 +56,21 @@ void LeaderGroups::onState(const ClusterState& state, ClusterObserver::Events ev
 }
 
 // Most requests only renew, and write nothing to the log.
-void LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
+LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& answer) {
   const ClusterState& state = coordinator_.current();
-  if (auto refusal = whyNotReport(state, duty.report))
-    return refuse(*std::move(refusal), deadline, std::move(answer));
+  if (auto refusal = whyNotReport(state, duty.report)) return resultWith(*std::move(refusal));
   if (const WorkerRecord* worker = findRun(state, duty.report)) {
     for (const PartitionLoad& one : duty.loads)
       planner_.onLoad(state, *worker, one.partition, one.load(), loop_.now());
     wake();
   } else if (leases_.hasJustLeft(duty.report, loop_.now())) {
-    return refuse(runIsOver(duty.report, "has left with this run: join with another one"), deadline,
-                  std::move(answer));
+    return resultWith(runIsOver(duty.report, "has left with this run: join with another one"));
   }
-  if (isNews(state, duty.report)) return report(duty, deadline, std::move(answer));
-  confirm(duty.report, deadline, std::move(answer));
+  if (isNews(state, duty.report))
+    report(duty, deadline, std::move(answer));
+  else
+    confirm(duty.report, deadline, std::move(answer));
+  return std::nullopt;
 }
 
 // A worker that has a lease keeps it although the log takes nothing, as on full disks. It repeats its report.
@@ -94,30 +99,31 @@ void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, D
 // The lease counts from now, and a majority must say after now that this node still leads. A newer leader, if there is
 // one, then gives the worker its whole time later than now.
 void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer) {
-  const ClusterState& state = coordinator_.current();
-  const WorkerRecord* worker = findRun(state, report);
-  if (worker != nullptr && worker->status == WorkerStatus::Evicted)
-    return refuse(evictedWorker(state, *worker), deadline, std::move(answer));
-  if (worker == nullptr || !leases_.renew(*worker, loop_.now()))
-    return refuse(runIsOver(report, "has lost its lease: stop all work, and ask again"), deadline,
-                  std::move(answer));
-  ReadHandler confirmed = ifStillLeading({}, std::move(answer));
+  const WorkerRecord* worker = findRun(coordinator_.current(), report);
+  const bool renewed =
+      worker != nullptr && worker->status != WorkerStatus::Evicted && leases_.renew(*worker, loop_.now());
+  ReadHandler confirmed =
+      [this, alive = lifetime_.watch(), renewed, a = std::move(answer),
+       run = ReportWorker{report.group, report.worker, report.run}](const Result<LogIndex>& barrier) mutable {
+        if (alive.expired() || !barrier) return a(deposed());
+        a(resultOfRenewal(run, renewed));
+      };
   coordinator_.readBarrier(deadline, std::move(confirmed));  // rule Confirm
 }
 
-// A leader that stood still must not stop a worker whose lease its successor keeps.
-void LeaderGroups::refuse(Outcome refusal, MonotonicTime deadline, DutyAnswer answer) {
-  coordinator_.readBarrier(deadline, ifStillLeading(std::move(refusal), std::move(answer)));
-}
-
-ReadHandler LeaderGroups::ifStillLeading(Outcome outcome, DutyAnswer answer) const {
-  return [this, alive = lifetime_.watch(), outcome = std::move(outcome),
-          a = std::move(answer)](const Result<LogIndex>& barrier) mutable {
-    if (alive.expired() || !barrier) return a(deposed());
-    // Only behind the barrier has this node applied all that a follower may have told the worker.
-    if (outcome.applied()) outcome.index = coordinator_.current().appliedIndex;
-    a(dutyResultOf({WriteResult::Fate::Applied, std::move(outcome), {}, {}}, {}));
-  };
+// Only behind the barrier has this node applied all that a follower may have told the worker.
+Result<DutyResult> LeaderGroups::resultOfRenewal(const ReportWorker& run, bool renewed) const {
+  const ClusterState& state = coordinator_.current();
+  const WorkerRecord* worker = findRun(state, run);
+  if (worker == nullptr)
+    return resultWith(runIsOver(run, "has lost its lease: stop all work, and ask again"));
+  if (worker->status == WorkerStatus::Evicted) return resultWith(evictedWorker(state, *worker));
+  // Until the end of the lease is committed, another leader could still keep it. The asking node retries.
+  if (!renewed)
+    return Failure{Status::Unavailable, "the lease of worker " + inQuotes(run.worker) +
+                                            " has expired, and its end is not committed yet"};
+  // A node that has applied the last change of the worker's grants can respond, however far behind it is otherwise.
+  return resultWith({OutcomeCode::Applied, worker->version, 0, {}});
 }
 
 void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {

@@ -17,14 +17,13 @@ class LeaderGroups {
   LeaderGroups& operator=(const LeaderGroups&) = delete;
 
   void onState(const ClusterState& state, ClusterObserver::Events events);
-  void renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);
+  LocalRefusal renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
   void tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer);
 
  private:
   void report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);
   void confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer);
-  void refuse(Outcome refusal, MonotonicTime deadline, DutyAnswer answer);
-  ReadHandler ifStillLeading(Outcome outcome, DutyAnswer answer) const;
+  Result<DutyResult> resultOfRenewal(const ReportWorker& run, bool renewed) const;
   void wake();
   void tick();
   void end(const EndWorker& command);

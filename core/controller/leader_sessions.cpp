@@ -55,6 +55,8 @@ Result<Command> lockCommandIn(const std::string& bytes) {
   return std::move(*command);
 }
 
+Failure noSuchSession(const std::string& id) { return {Status::NotFound, "there is no session " + id}; }
+
 // Clients try again after `pause`.
 Outcome delayed(Duration left, const std::string& why, Duration pause) {
   const auto millis = [](Duration time) {
@@ -159,19 +161,23 @@ void LeaderSessions::end(const std::string& id) {
 
 // The time counts from now, and a majority must say after now that this node still leads: a newer leader, if there is
 // one, then gives the session its whole time later than now.
-void LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
-  const bool renewed = keeper_.renew(coordinator_.current(), duty.session, loop_.now());
+LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& answer) {
+  if (coordinator_.current().sessions.find(duty.session) == nullptr) return noSuchSession(duty.session);
+  // Until its end is committed, another leader could still keep the session. The asking node retries.
+  if (!keeper_.renew(coordinator_.current(), duty.session, loop_.now()))
+    return Failure{Status::Unavailable,
+                   "session " + duty.session + " has expired, and its end is not committed yet"};
   wake();
-  coordinator_.readBarrier(deadline,
-                           [this, alive = lifetime_.watch(), office = office_, renewed, id = duty.session,
-                            a = std::move(answer)](const Result<LogIndex>& confirmed) mutable {
-                             if (alive.expired() || office != office_ || !confirmed)
-                               return a(Failure{Status::NotLeader, "leadership was lost meanwhile"});
-                             if (!renewed) return a(Failure{Status::NotFound, "there is no session " + id});
-                             DutyResult result;
-                             result.index = coordinator_.current().appliedIndex;
-                             a(std::move(result));
-                           });
+  coordinator_.readBarrier(deadline, [this, alive = lifetime_.watch(), office = office_, id = duty.session,
+                                      a = std::move(answer)](const Result<LogIndex>& confirmed) mutable {
+    if (alive.expired() || office != office_ || !confirmed)
+      return a(Failure{Status::NotLeader, "leadership was lost meanwhile"});
+    if (coordinator_.current().sessions.find(id) == nullptr) return a(noSuchSession(id));
+    DutyResult result;
+    result.index = keeper_.changedAt(id);
+    a(std::move(result));
+  });
+  return std::nullopt;
 }
 
 // A lock that is held is refused here: a command would find it free, without its delay, when the holder's session ends
@@ -195,22 +201,22 @@ std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const 
   return std::nullopt;
 }
 
-void LeaderSessions::acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
+LocalRefusal LeaderSessions::acquire(const AcquireLockDuty& duty, MonotonicTime deadline,
+                                     DutyAnswer& answer) {
   Result<Command> read = lockCommandIn(duty.command);
-  if (!read) return loop_.post([a = std::move(answer), f = read.failure()]() mutable { a(std::move(f)); });
+  if (!read) return read.failure();
   Command& command = read.value();
   const ClusterState& state = coordinator_.current();
-  auto answered = [cluster = state.facts->id, a = std::move(answer)](const WriteResult& result) mutable {
-    a(dutyResultOf(result, cluster));
-  };
   // What became of a repeated request is in the state, whoever has the lock now.
   const bool repeated = command.idempotency && state.idempotency.find(command.idempotency->key) != nullptr;
   if (auto refusal = repeated ? std::nullopt : whyNotNow(command.body))
-    return loop_.post([answered = std::move(answered), refusal = *std::move(refusal)]() mutable {
-      answered({WriteResult::Fate::Applied, std::move(refusal), Status::Ok, {}});
-    });
+    return dutyResultOf({WriteResult::Fate::Applied, *std::move(refusal), Status::Ok, {}}, state.facts->id);
+  auto answered = [cluster = state.facts->id, a = std::move(answer)](const WriteResult& result) mutable {
+    a(dutyResultOf(result, cluster));
+  };
   coordinator_.propose(std::move(command.body), {std::move(command.idempotency), std::move(command.by)},
                        deadline, std::move(answered), Route::HereOnly);
+  return std::nullopt;
 }
 
 }  // namespace clusterkit

@@ -20,8 +20,8 @@ class LeaderSessions {
   void leaveOffice();
 
   // While this node leads:
-  void renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer answer);
-  void acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer answer);
+  LocalRefusal renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
+  LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
 
  private:
   std::optional<Outcome> whyNotNow(const CommandBody& wish) const;

@@ -15,8 +15,15 @@ void SessionKeeper::onState(const ClusterState& state, Events events, MonotonicT
   seed_ = state.facts->seed;
   for (Delays* delays : {&shortDelays_, &longDelays_}) delays->dropExpired(now);
   if (events.empty() && nextEvent_ != state.nextEvent) catchUp(state, now);
-  for (const auto& event : events)
-    if (const auto* change = std::get_if<SessionChange>(&event->body)) take(state, *change, now);
+  for (const auto& event : events) {
+    const auto* change = std::get_if<SessionChange>(&event->body);
+    if (change == nullptr) continue;
+    take(state, *change, now);
+    if (change->kind == SessionChange::Kind::Ended)
+      changedAt_.erase(change->session);
+    else
+      changedAt_[change->session] = event->index;
+  }
   indexPendingDelays(now);
   nextEvent_ = state.nextEvent;
   if (state.lockWait > Duration{}) return;
@@ -73,6 +80,8 @@ void SessionKeeper::indexPendingDelays(MonotonicTime now) {
 
 // From a snapshot. What is over by the stamps of the leaders is over here.
 void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
+  changedAt_.clear();
+  snapshotIndex_ = state.appliedIndex;
   static const std::size_t kSessionChange = EventBody(SessionChange()).index();
   for (EventSeq seq = std::max(state.oldestEvent(), nextEvent_); seq < state.nextEvent; ++seq.value) {
     if (state.events.typeOf(seq) != kSessionChange) continue;
@@ -105,6 +114,11 @@ bool SessionKeeper::renew(const ClusterState& state, const std::string& id, Mono
   if (session == nullptr || ending_.contains(id)) return false;
   countFrom(id, *session, now);
   return true;
+}
+
+LogIndex SessionKeeper::changedAt(const std::string& id) const {
+  const auto known = changedAt_.find(id);
+  return known != changedAt_.end() ? known->second : snapshotIndex_;
 }
 
 std::vector<std::string> SessionKeeper::takeExpired(MonotonicTime now, std::size_t most) {

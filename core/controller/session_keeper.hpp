@@ -42,6 +42,9 @@ class SessionKeeper {
 
   // False: its end is under way, or there is no such session.
   bool renew(const ClusterState& state, const std::string& id, MonotonicTime now);
+  // An index at or after the last change of this session or its locks. A node that has applied it can describe the
+  // session, however far behind it is otherwise.
+  LogIndex changedAt(const std::string& id) const;
   // Sessions whose time is up, each once. From now on they are not renewed any more.
   std::vector<std::string> takeExpired(MonotonicTime now, std::size_t most);
   // Its end was not committed, or nobody knows: it is to be proposed again.
@@ -89,7 +92,9 @@ class SessionKeeper {
   Deadlines expiry_;                           // by session, on the leader
   std::set<std::string, std::less<>> ending_;  // expired, and the end is not applied yet
   Delays shortDelays_, longDelays_;
-  std::deque<PendingDelay> pending_;  // oldest first
+  std::deque<PendingDelay> pending_;                     // oldest first
+  std::unordered_map<std::string, LogIndex> changedAt_;  // by session, since the last snapshot was loaded
+  LogIndex snapshotIndex_;
   HashSeed seed_;
   EventSeq nextEvent_;
   MonotonicTime waitsUntil_ = {}, resumesAt_ = MonotonicTime::max();  // on the leader

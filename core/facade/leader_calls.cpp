@@ -58,8 +58,14 @@ void renewSession(const Cluster& cluster, std::string session, MonotonicTime dea
 // An older leader would not know the request.
 void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime deadline,
                  Callback<Outcome> done) {
-  if (auto refusal = notYet(*cluster.reader.state(), ReportWorker())) return done(*std::move(refusal));
-  cluster.leader.ask(std::move(duty), deadline, converted(std::move(done), outcomeOf));
+  if (!notYet(*cluster.reader.state(), ReportWorker()))
+    return cluster.leader.ask(std::move(duty), deadline, converted(std::move(done), outcomeOf));
+  cluster.proposer.readBarrier(deadline, [&cluster, duty = std::move(duty), deadline,
+                                          done = std::move(done)](Answer<LogIndex> barrier) {
+    if (auto* failure = std::get_if<Failure>(&barrier)) return done(std::move(*failure));
+    if (auto refusal = notYet(*cluster.reader.state(), ReportWorker())) return done(*std::move(refusal));
+    renewWorker(cluster, duty, deadline, done);
+  });
 }
 
 void groupLoads(const Cluster& cluster, std::string group, MonotonicTime deadline,

@@ -1,5 +1,6 @@
 #include "node/node_api.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "cluster/replication/serving_monitor.hpp"
@@ -125,12 +126,13 @@ void NodeApi::ask(Duty duty, MonotonicTime deadline, facade::Callback<DutyResult
   // A node that is removed sees no more of the log.
   const auto* removal = std::get_if<RemoveDuty>(&duty);
   const bool waits = removal == nullptr || removal->node != self_;
-  auto answer = [this, alive = lifetime_.watch(), deadline, waits,
+  auto answer = [this, alive = lifetime_.watch(), deadline, waits, renews = isRenewal(duty),
                  done = std::move(done)](Result<DutyResult> result) mutable {
     if (alive.expired()) return;
     if (!result) return done(failureOf(result.failure(), coordinator_.current()));
     const LogIndex index = waits ? result.value().index : LogIndex();
-    whenApplied(index, deadline, [done = std::move(done), result = std::move(result)]() mutable {
+    const MonotonicTime until = renews ? std::min(deadline, loop_.now() + kRenewalApplyTimeout) : deadline;
+    whenApplied(index, until, [done = std::move(done), result = std::move(result)]() mutable {
       done(std::move(result.value()));
     });
   };

@@ -31,6 +31,7 @@ class EveryCommand {
     pinPrimaries();
     serveConsulsClients();
     transact();
+    holdBackAndAdjustTheClock();
   }
   History take() { return std::move(history_); }
 
@@ -429,6 +430,26 @@ class EveryCommand {
         {put, {Kind::Get, "lease"}, {Kind::Delete, "none"}, {Kind::DeletePrefix, "old/", {}, {}, 7}}});
     history_.add(commandOf(ChangeValues{{{{}, {}, Fence{"mail", "partition-1", old}}}, {put}}, ""));
     runThrice(ExpireValues{{{"brief", brief.value}, {"lease", 1}}});
+  }
+
+  void holdBackAndAdjustTheClock() {
+    const auto nodes = state().nodes;
+    for (const auto& entry : nodes) {
+      NodeSpec spec = entry.value->spec;
+      spec.version = "0.4.0+level.3";
+      run(UpdateNode{spec});
+    }
+    run(RaiseLevel{3});
+    NodeSpec spec = state().findNode(memberOf(1))->spec;
+    ++spec.boot;
+    run(AddNode{spec, now_ - 1s, true});
+    runThrice(ReadmitNode{spec.member, state().findNode(spec.member)->incarnation});
+    ++spec.boot;
+    run(RejoinNode{spec, now_ - 1s, true});
+    run(CreateToken{
+        "set-back", std::string(kSecretHashBytes, 'h'), {{AccessArea::Nodes, AccessRight::Read}}, 1h});
+    now_ -= 10s;
+    runThrice(AdjustClock{now_ + 10s, now_, now_ - 1min});
   }
 
   History history_;

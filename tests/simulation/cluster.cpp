@@ -210,6 +210,13 @@ void Cluster::start(MemberId member) {
                               member == MemberId(1) ? BootKind::New : BootKind::Join,
                               plan_.mixesVersions && dice_.oneIn(2) ? Version::Other : Version::Ours};
   nodes_[member] = std::make_unique<SimNode>(parts, identity, disks_.at(member), everybody);
+  nodes_[member]->loop().shiftWall(clockShift_);
+}
+
+void Cluster::shiftAllClocks(Duration by) {
+  clockShift_ += by;
+  for (auto& [member, node] : nodes_)
+    if (node) node->loop().shiftWall(by);
 }
 
 void Cluster::kill(MemberId member) {

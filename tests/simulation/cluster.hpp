@@ -50,6 +50,9 @@ class Cluster {
   Verdict& verdict() { return verdict_; }
   Oracle& oracle() { return oracle_; }
 
+  // Steps the wall clocks of all members, also of those that start later.
+  void shiftAllClocks(Duration by);
+
   // From now on no hook sink fails any more.
   void calmSinks() { calmSinks_ = true; }
 
@@ -79,6 +82,7 @@ class Cluster {
   Network network_;
   bool somebodyLostPower_ = false;
   bool calmSinks_ = false;
+  Duration clockShift_{};
   std::map<MemberId, std::unique_ptr<SimNode>> nodes_;
 };
 

@@ -136,6 +136,8 @@ void Plan::drawDuties(Dice& dice) {
   options.health.threshold = static_cast<std::uint32_t>(dice.between(1, 4));
   options.rebalance.delay = dice.between(Duration(10ms), Duration(300ms));
   options.rebalance.grace = dice.between(Duration(100ms), Duration(3s));
+  options.damping.hold = options.rebalance.grace;
+  options.damping.maxHold = 2 * options.rebalance.grace;
   options.rebalance.maxMoves = static_cast<std::uint32_t>(dice.between(1, 8));
   if (dice.oneIn(2)) options.rebalance.handoff = HandoffMode::Acknowledged;
   options.rebalance.handoffTimeout = dice.between(Duration(1s), Duration(3s));

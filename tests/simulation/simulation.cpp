@@ -10,6 +10,7 @@
 #include "simulation/groups/worker_fleet.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/clients.hpp"
+#include "simulation/workloads/clock_excursion.hpp"
 #include "simulation/workloads/expiring_values.hpp"
 #include "simulation/workloads/lockers.hpp"
 #include "simulation/workloads/operator.hpp"
@@ -39,6 +40,7 @@ class Run {
         lockers_(cluster_),
         transactors_(cluster_),
         expiring_(cluster_),
+        excursion_(cluster_),
         sinkOrders_(cluster_),
         stores_(cluster_),
         nemesis_(cluster_) {
@@ -52,6 +54,7 @@ class Run {
     if (cluster_.verdict().holds()) liveness();
     tooHard_ = clients_.judge(cluster_.verdict());
     stores_.judge(cluster_.verdict());
+    cluster_.oracle().leases.judge(cluster_.verdict());
     if (workers_) workers_->holders().judge();
     if (cluster_.verdict().holds() && plan_.engine && plan_.engine->rewinds)
       stoppedByRewind_ = rewind(cluster_, *plan_.engine);
@@ -96,6 +99,7 @@ class Run {
     lockers_.begin();
     transactors_.begin();
     expiring_.begin();
+    excursion_.begin();
     sinkOrders_.begin();
     stores_.begin();
     if (workers_) workers_->begin();
@@ -108,6 +112,7 @@ class Run {
     lockers_.stop();
     transactors_.stop();
     expiring_.stop();
+    excursion_.stop();
     sinkOrders_.stop();
     stores_.stop();
     if (workers_) workers_->calmDown();
@@ -123,6 +128,7 @@ class Run {
     cluster_.replaceUnreadable();
     if (workers_) workers_->finish();
     expect([this] { return expiring_.haveEnded(); }, "a value with a ttl ends");
+    excursion_.awaitRecovery();
     expect([this] { return isAtRest(); }, "all members reach the same state");
     if (!cluster_.verdict().holds()) return;
     // A transfer that was still under way may refuse the first round.
@@ -163,6 +169,7 @@ class Run {
   Lockers lockers_;
   Transactors transactors_;
   ExpiringValues expiring_;
+  ClockExcursion excursion_;
   SinkOrders sinkOrders_;
   Stores stores_;
   std::optional<WorkerFleet> workers_;

@@ -1,6 +1,7 @@
 // /v1/nodes/{id}: the node, its drain and removal.
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/common/topology_view.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
@@ -114,6 +115,7 @@ void NodesHandler::change(Call& call, const char* verb) const {
   const NodeId& id = call.path[0];
   WriteOptions options = writeOptions(call);
   const NodeRecord* node = api_.reader.state()->findNode(id);
+  if (node == nullptr) requireCurrentState(call);
   const MemberId member = node == nullptr && options.idempotency ? MemberId() : memberOf(id);
   if (options.idempotency) options.idempotency->request = std::string(verb) + " " + id;
   api_.proposer.propose(

@@ -79,7 +79,7 @@ AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState&
   Caller caller{"certificate " + inQuotes(head.certificate)};
   const AccessToken* rights = state.tokens.find(std::string(kCertificateToken) + head.certificate);
   if (rights == nullptr) return caller;
-  if (rights->expired(std::chrono::system_clock::now()))
+  if (rights->expired(std::chrono::system_clock::now(), state.lastStamp))
     refuse(ErrorCode::unauthorized,
            "the permissions of " + caller.name + " expired at " + rfc3339Seconds(rights->expiresAt));
   caller.rules = &rights->rules;
@@ -107,7 +107,7 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
              ? "this operator token belongs to another node or an earlier run: read operator.token again"
              : "this token is not known here; it may have been revoked or replaced");
   if (operates) return {"the operator", &everyRule()};
-  if (token->expired(std::chrono::system_clock::now()))
+  if (token->expired(std::chrono::system_clock::now(), state.lastStamp))
     fail("token " + inQuotes(shown.name) + " expired at " + rfc3339Seconds(token->expiresAt));
   return {"token " + inQuotes(shown.name), &token->rules};
 }

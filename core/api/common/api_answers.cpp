@@ -104,6 +104,12 @@ const NodeRecord& requireNode(const ClusterState& state, const NodeId& id) {
                      Applied::no);
 }
 
+void requireRenewalApplied(const ClusterState& state, LogIndex index) {
+  if (state.appliedIndex < index)
+    throw RequestError(ErrorCode::unavailable, "this node is behind the leader: try another node",
+                       Applied::unknown);
+}
+
 Response respondWithIndex(const Outcome& outcome) {
   JsonText json;
   return jsonResponse(json.beginObject().field("index", outcome.index.value).endObject().take());

@@ -95,6 +95,8 @@ void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond res
 void requireCluster(const ClusterState& state);
 // Likewise, and 404 when there is no such node.
 const NodeRecord& requireNode(const ClusterState& state, const NodeId& id);
+// For a renewal that the leader has confirmed. Throws RequestError 503 when `state` is older than its index.
+void requireRenewalApplied(const ClusterState& state, LogIndex index);
 // For a change that has nothing else to show.
 Response respondWithIndex(const Outcome& outcome);
 

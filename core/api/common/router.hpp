@@ -23,6 +23,8 @@ struct Call {
   Responder& responder;
   std::string_view by = {};             // who asks: "token deploy", "certificate alice"; empty: nobody knows
   std::optional<AccessRule> rule = {};  // that the request needs; none: it needs none
+  bool stateIsCurrent =
+      false;  // this node has applied every write from before the request (endpoint_call.hpp)
 };
 
 using Endpoint = std::function<void(Call&)>;

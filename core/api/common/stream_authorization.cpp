@@ -26,7 +26,7 @@ bool StreamAuthorization::holds(const ClusterState& state) const {
   if (kind_ == Kind::Everybody) return !state.accessClosed;
   const AccessToken* token = tokenOf(by_, state);
   return token != nullptr && token->secretHash == secretHash_ &&
-         !token->expired(std::chrono::system_clock::now()) && permits(token->rules, rule_);
+         !token->expired(std::chrono::system_clock::now(), state.lastStamp) && permits(token->rules, rule_);
 }
 
 void StreamAuthorization::require(const ClusterState& state) const {

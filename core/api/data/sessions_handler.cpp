@@ -172,8 +172,10 @@ void SessionsHandler::show(Call& call) const {
 void SessionsHandler::renew(Call& call) const {
   const Query query(call.request.query, {});
   facade::renewSession(api_, call.path[0], clusterDeadline(),
-                       answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex) {
-                         return sessionResponse(*api_.reader.state(), id);
+                       answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex changedAt) {
+                         const auto state = api_.reader.state();
+                         requireRenewalApplied(*state, changedAt);
+                         return sessionResponse(*state, id);
                        }));
 }
 

@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
@@ -210,6 +211,7 @@ void GroupsHandler::show(Call& call) {
 
 void GroupsHandler::showLoads(Call& call) const {
   const Query query(call.request.query, {});
+  if (api_.reader.state()->groups.find(call.path[0]) == nullptr) requireCurrentState(call);
   requireGroup(*api_.reader.state(), call.path[0]);
   auto done = withAnswer<std::vector<PartitionLoad>>(
       call.responder, [this, name = call.path[0]](Responder& to, std::vector<PartitionLoad> loads) {

@@ -142,9 +142,7 @@ void WorkersHandler::renew(Call& call) const {
     if (!outcome.applied()) throw RequestError(errorOf(outcome));
     const auto state = api_.reader.state();
     // An older state may have grants that are over.
-    if (state->appliedIndex < outcome.index)
-      throw RequestError(ErrorCode::unavailable, "this node is behind the leader: try another node",
-                         Applied::unknown);
+    requireRenewalApplied(*state, outcome.index);
     const WorkerRecord* worker = findRun(*state, run);
     const Duration longest = worker != nullptr ? worker->ttl / 3 : Duration{};
     to.poll(came + std::min(wait, longest), std::make_unique<GrantsPoll>(api_, run, version, permit));

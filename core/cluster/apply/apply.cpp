@@ -113,6 +113,7 @@ Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command, W
   step.by = command.by;
   step.budget = budget;
   const Epoch epochBefore = state_.mapEpoch();
+  step.stamp = command.stamp;
   const ClusterHealth healthBefore = state_.health;
   Outcome outcome = applyOnce(step, command);
   if (state_.exists()) {

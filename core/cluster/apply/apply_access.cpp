@@ -58,6 +58,8 @@ std::string faultOf(std::string_view name, const AccessToken& token) {
   const std::size_t hashBytes = name.starts_with(kCertificateToken) ? 0 : kSecretHashBytes;
   if (token.secretHash.size() != hashBytes)
     return "the hash of this token's secret must have " + std::to_string(hashBytes) + " bytes";
+  if (token.setBack < Duration::zero() || token.expiresAt > WallTime::max() - token.setBack)
+    return "the dates of this token are out of range";
   if (token.rules.empty() || token.rules.size() > kMostRules) return "a token must have 1 to 100 rules";
   for (const AccessRule& rule : token.rules) {
     if (rule.prefix.size() > kMaxKeyBytes || !isUtf8(rule.prefix))
@@ -68,10 +70,13 @@ std::string faultOf(std::string_view name, const AccessToken& token) {
 }
 
 Outcome applyBody(ApplyStep& step, const CreateToken& command) {
-  AccessToken token{command.secretHash, command.rules, step.now, {}, std::string(step.by)};
-  if (command.lifetime < Duration::zero() || command.lifetime > WallTime::max() - step.now)
+  // Nodes check a token by their clocks, and the time of the state may be ahead of those.
+  const WallTime now =
+      step.state.level >= AdjustClock::since && step.stamp > WallTime{} ? step.stamp : step.now;
+  AccessToken token{command.secretHash, command.rules, now, {}, std::string(step.by)};
+  if (command.lifetime < Duration::zero() || command.lifetime > WallTime::max() - now)
     return refused(OutcomeCode::InvalidArgument, "a token cannot end at that time");
-  if (command.lifetime > Duration::zero()) token.expiresAt = step.now + command.lifetime;
+  if (command.lifetime > Duration::zero()) token.expiresAt = now + command.lifetime;
   if (std::string fault = faultOf(command.token, token); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
   AccessTokens tokens = step.state.tokens;

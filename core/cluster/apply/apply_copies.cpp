@@ -60,9 +60,20 @@ void CopyChanges::settle(PartitionId partition, Change& change) {
   change.released = change.gathering.dismissed();
   change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
   endHandoff(partition, change);
+  withdrawOrdersOfHeldNodes(change.copies);
   const auto hasStarted = [&state](MemberId member) { return storeAnswers(state, member); };
   if (std::ranges::any_of(change.copies.whole(), hasStarted)) change.copies.setUnwritten(false);
   save(partition, change);
+}
+
+// A node that is held back gets no new order to copy, whatever has caused the order. Where no owner is whole the
+// partition is offline, and its merge does not wait.
+void CopyChanges::withdrawOrdersOfHeldNodes(PartitionCopies& copies) const {
+  if (copies.whole().empty()) return;
+  for (const FillingOwner& copier : std::vector(copies.filling())) {
+    const NodeRecord* node = step_.state.findNode(copier.member);
+    if (copier.order == step_.index && node != nullptr && node->heldBack) copies.away(copier.member);
+  }
 }
 
 void CopyChanges::save(PartitionId partition, const Change& change) {
@@ -132,6 +143,14 @@ void nodeCameBack(ApplyStep& step, MemberId member) {
   CopyChanges changes(step, ChangeReason::Rejoin);
   for (const PartitionId partition : ownedBy(step.state, member).all())
     changes.of(partition).returned(member, StoredData::Complete, step.index);
+  changes.commit();
+}
+
+void nodeIsReadmitted(ApplyStep& step, MemberId member) {
+  CopyChanges changes(step, ChangeReason::Rejoin);
+  for (const PartitionId partition : ownedBy(step.state, member).all())
+    if (!step.state.copiesOf(partition).takesWrites(member))
+      changes.of(partition).returned(member, StoredData::Complete, step.index);
   changes.commit();
 }
 

@@ -47,6 +47,7 @@ class CopyChanges {
   bool giveUp(Change& change);
   bool givesUpByItself(const Change& change) const;
   void settle(PartitionId partition, Change& change);
+  void withdrawOrdersOfHeldNodes(PartitionCopies& copies) const;
   void endHandoff(PartitionId partition, Change& change);
   void save(PartitionId partition, const Change& change);
   void tell(PartitionId partition, const Change& change);
@@ -62,6 +63,7 @@ class CopyChanges {
 
 void nodeWentAway(ApplyStep& step, MemberId member, const std::vector<OwnerChange>& promotions);
 void nodeCameBack(ApplyStep& step, MemberId member);
+void nodeIsReadmitted(ApplyStep& step, MemberId member);
 void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id);
 // Each names the primary that it would like; who is not whole or not up becomes none.
 void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& changes);

@@ -122,12 +122,13 @@ NodeStatus statusAfterReturn(const ClusterState& state, const NodeRecord& node) 
   return node.drainRequested ? NodeStatus::Draining : NodeStatus::Active;
 }
 
-Outcome returnOf(ApplyStep& step, const NodeRecord& old, const NodeSpec& spec, WallTime lastSeenAt) {
+Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& command) {
+  const NodeSpec& spec = command.node;
   const bool sameRun = spec.boot != 0 && spec.boot == old.spec.boot;
   if (sameRun && isLive(old.status)) return {};  // an announcement repeated
   NodeRecord node = old;
   const EarlierLife before{
-      old.incarnation, old.joinedAt, lastSign(step, old, lastSeenAt),
+      old.incarnation, old.joinedAt, lastSign(step, old, command.lastSeenAt),
       isLive(old.status) ? ownedBy(step.state, spec.member).all() : old.partitionsBeforeLeave};
   node.spec = spec;
   if (!sameRun && node.leaving) node.drainRequested = node.leaving = false;
@@ -135,14 +136,16 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const NodeSpec& spec, W
   node.incarnation = old.incarnation + 1;
   node.lastSeenAt = step.now;
   node.absentSince = {};
+  node.heldBack = command.heldBack;
   node.partitionsBeforeLeave.clear();
   const auto record = std::make_shared<const NodeRecord>(std::move(node));
-  const bool wasLive = isLive(old.status);
+  const bool wasLive = isLive(old.status), wasHeldBack = old.heldBack;
   emitRejoin(step, record, before);
   if (!sameRun && !wasLive) forgetCheckResults(step, spec.id);
   putNode(step, record);
   // A store that restarts with its node says so itself.
   if (isSafe(step.state) && !wasLive) nodeCameBack(step, spec.member);
+  if (isSafe(step.state) && wasLive && wasHeldBack && !command.heldBack) nodeIsReadmitted(step, spec.member);
   if (movesAtOnce(step.state)) serveAfterOthers(step, spec.member);
   return {};
 }
@@ -191,7 +194,8 @@ Outcome applyBody(ApplyStep& step, const CreateCluster& command) {
 Outcome applyBody(ApplyStep& step, const AddNode& command) {
   if (auto refusal = checkAnnouncement(step.state, command.node)) return *std::move(refusal);
   const NodeRecord* known = step.state.findNode(command.node.member);
-  return known ? returnOf(step, *known, command.node, command.lastSeenAt) : addUnknownMember(step, command);
+  if (!known) return addUnknownMember(step, command);
+  return returnOf(step, *known, {command.node, command.lastSeenAt, command.heldBack});
 }
 
 Outcome applyBody(ApplyStep& step, const RejoinNode& command) {
@@ -199,7 +203,21 @@ Outcome applyBody(ApplyStep& step, const RejoinNode& command) {
   const NodeRecord* known = step.state.findNode(command.node.member);
   if (!known)
     return refused(OutcomeCode::NotFound, "node " + command.node.id + " is not known with this data folder");
-  return returnOf(step, *known, command.node, command.lastSeenAt);
+  return returnOf(step, *known, command);
+}
+
+Outcome applyBody(ApplyStep& step, const ReadmitNode& command) {
+  const NodeRecord* known = step.state.findNode(command.member);
+  if (!known) return refused(OutcomeCode::NotFound, "no such member in the cluster");
+  if (known->incarnation != command.incarnation || !isLive(known->status))
+    return refused(OutcomeCode::StaleNode, "node " + known->spec.id + " has gone down again");
+  if (!known->heldBack) return {};
+  NodeRecord node = *known;
+  node.heldBack = false;
+  putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
+  if (isSafe(step.state)) nodeIsReadmitted(step, command.member);
+  if (movesAtOnce(step.state)) copyToReplica(step, command.member);
+  return {};
 }
 
 Outcome applyBody(ApplyStep& step, const UpdateNode& command) {

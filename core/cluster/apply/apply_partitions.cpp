@@ -46,6 +46,14 @@ void emitNewPrimary(ApplyStep& step, PartitionId partition, std::string_view old
                             state.partitions->epochOf(partition)});
 }
 
+void emitRejoinCopy(ApplyStep& step, PartitionId partition, MemberId member, const NodeId& oldPrimary) {
+  const ClusterState& state = step.state;
+  const auto owners = state.partitions->ownersOf(partition);
+  step.emit(PartitionChange{partition, copySources(state, {owners.begin(), owners.end()}, member),
+                            NodeId(state.nodeIdOf(member)), ChangeReason::Rejoin, oldPrimary,
+                            NodeId(state.nodeIdOf(owners.front())), state.partitions->epochOf(partition)});
+}
+
 // `change` says why; the rest is of this moment. An epoch that rises for the same nodes is no change.
 void recordOwners(ApplyStep& step, PartitionId partition, PastOwners change) {
   ClusterState& state = step.state;
@@ -128,6 +136,7 @@ void stripOwner(ApplyStep& step, MemberId member, const NodeId& id) {
 
 void serveAfterOthers(ApplyStep& step, MemberId member) {
   const ClusterState& state = step.state;
+  const bool heldBack = state.findNode(member)->heldBack;
   std::vector<OwnerChange> changes;
   std::vector<NodeId> oldPrimaries;
   for (const PartitionId partition : ownedBy(state, member).all()) {
@@ -138,17 +147,25 @@ void serveAfterOthers(ApplyStep& step, MemberId member) {
     });
     if (rest == owners.begin()) continue;  // nobody has more than it
     std::stable_partition(rest, owners.end(), [member](MemberId owner) { return owner == member; });
+    if (heldBack && std::ranges::equal(owners, present)) continue;
     changes.push_back({partition, std::move(owners)});
     oldPrimaries.emplace_back(state.nodeIdOf(present.front()));
   }
   setOwners(step, changes, ChangeReason::Rejoin);
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    const PartitionId partition = changes[i].partition;
-    step.emit(PartitionChange{partition, copySources(state, changes[i].owners, member),
-                              NodeId(state.nodeIdOf(member)), ChangeReason::Rejoin, oldPrimaries[i],
-                              NodeId(state.nodeIdOf(state.partitions->primaryOf(partition))),
-                              state.partitions->epochOf(partition)});
+    if (heldBack)
+      emitOwners(step, changes[i].partition, oldPrimaries[i], ChangeReason::Rejoin);
+    else
+      emitRejoinCopy(step, changes[i].partition, member, oldPrimaries[i]);
   }
+}
+
+// Where it has become the primary meanwhile, its promotion has told it what to copy.
+void copyToReplica(ApplyStep& step, MemberId member) {
+  const ClusterState& state = step.state;
+  for (const PartitionId partition : ownedBy(state, member).asReplica)
+    if (const MemberId primary = state.partitions->primaryOf(partition); state.isLiveMember(primary))
+      emitRejoinCopy(step, partition, member, NodeId(state.nodeIdOf(primary)));
 }
 
 void emitOwners(ApplyStep& step, PartitionId partition, NodeId oldPrimary, ChangeReason reason) {

@@ -29,6 +29,7 @@ struct ApplyStep {
   bool nodesChanged = false;       // health has to be computed anew
   std::string_view by = {};        // who asked for the command
   WorkBudget* budget = nullptr;
+  WallTime stamp{};  // as the leader wrote it, also if that is below `now`; 0: it knew no time
 
   HashSeed seed() const { return state.facts->seed; }
   // A loop whose length depends on the state calls this, or emit(), in each iteration. Both may throw.
@@ -137,8 +138,10 @@ void markOwnerHistory(ApplyStep& step, HistoryMark mark);
 // Takes the member (whose node had this id) out of every owner list and tells of it.
 void stripOwner(ApplyStep& step, MemberId member, const NodeId& id);
 // A node is back and may lack something, with handoff = immediate: the other live owners of its partitions come before
-// it, and it is told to copy from them.
+// it, and it is told to copy from them unless it is held back.
 void serveAfterOthers(ApplyStep& step, MemberId member);
+// With handoff = immediate: tells a node to copy the partitions of which it is a replica.
+void copyToReplica(ApplyStep& step, MemberId member);
 // Tells of owners that have changed without anything to copy.
 void emitOwners(ApplyStep& step, PartitionId partition, NodeId oldPrimary, ChangeReason reason);
 // Why these reorderings cannot be made; empty when they can. `gone` counts as not live.
@@ -179,6 +182,7 @@ void promoteWhatWaits(ApplyStep& step);
 Outcome applyBody(ApplyStep& step, const CreateCluster& command);
 Outcome applyBody(ApplyStep& step, const AddNode& command);
 Outcome applyBody(ApplyStep& step, const RejoinNode& command);
+Outcome applyBody(ApplyStep& step, const ReadmitNode& command);
 Outcome applyBody(ApplyStep& step, const UpdateNode& command);
 Outcome applyBody(ApplyStep& step, const SetNodeStatus& command);
 Outcome applyBody(ApplyStep& step, const DrainNode& command);
@@ -199,6 +203,7 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command);
 Outcome applyBody(ApplyStep& step, const StartStore& command);
 Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command);
 Outcome applyBody(ApplyStep& step, const TransferLeadership& command);
+Outcome applyBody(ApplyStep& step, const AdjustClock& command);
 
 // --- Audit (apply_audit.cpp) ---
 

@@ -35,8 +35,14 @@ auto tableOf(Type<RecoverCluster>)
              Fixed64<3, &RecoverCluster::survivor>, Varint<4, &RecoverCluster::missed>,
              Since<2, Varint<5, &RecoverCluster::lockWait>>,
              Since<2, Varint<6, &RecoverCluster::keepsNodes>>>;
-auto tableOf(Type<AddNode>) -> Table<Message<1, &AddNode::node>, Varint<2, &AddNode::lastSeenAt>>;
-auto tableOf(Type<RejoinNode>) -> Table<Message<1, &RejoinNode::node>, Varint<2, &RejoinNode::lastSeenAt>>;
+auto tableOf(Type<AddNode>) -> Table<Message<1, &AddNode::node>, Varint<2, &AddNode::lastSeenAt>,
+                                     Since<3, Varint<3, &AddNode::heldBack>>>;
+auto tableOf(Type<RejoinNode>) -> Table<Message<1, &RejoinNode::node>, Varint<2, &RejoinNode::lastSeenAt>,
+                                        Since<3, Varint<3, &RejoinNode::heldBack>>>;
+auto tableOf(Type<ReadmitNode>)
+    -> Table<Fixed64<1, &ReadmitNode::member>, Varint<2, &ReadmitNode::incarnation>>;
+auto tableOf(Type<AdjustClock>) -> Table<Varint<1, &AdjustClock::from>, Varint<2, &AdjustClock::to>,
+                                         Varint<3, &AdjustClock::steadySince>>;
 auto tableOf(Type<UpdateNode>) -> Table<Message<1, &UpdateNode::node>>;
 auto tableOf(Type<SetNodeStatus>)
     -> Table<Fixed64<1, &SetNodeStatus::member>, Varint<2, &SetNodeStatus::incarnation>,

@@ -27,8 +27,14 @@ struct AccessToken {
   WallTime createdAt{};
   WallTime expiresAt{};        // epoch start: never
   std::string createdBy = {};  // who asked for it, as in events
+  Duration setBack{};          // since level 3; how far AdjustClock has moved its dates back
 
   bool expired(WallTime now) const { return expiresAt != WallTime{} && expiresAt <= now; }
+  // For a node's own clock. After that clock was set back, and until AdjustClock has corrected the dates, a token that
+  // had expired by the newest timestamp of the state stays expired.
+  bool expired(WallTime now, WallTime lastStamp) const {
+    return expired(now) || (createdAt > now && expired(lastStamp));
+  }
   bool administers() const {
     return !secretHash.empty() && permits(rules, {AccessArea::Admin, AccessRight::Write});
   }
@@ -70,7 +76,8 @@ Outcome applyBody(ApplyStep& step, const SetAccess& command);
 auto tableOf(fields::Type<AccessToken>)
     -> fields::Table<fields::Data<2, &AccessToken::secretHash>, fields::Message<3, &AccessToken::rules>,
                      fields::Varint<4, &AccessToken::createdAt>, fields::Varint<5, &AccessToken::expiresAt>,
-                     fields::Data<6, &AccessToken::createdBy>>;
+                     fields::Data<6, &AccessToken::createdBy>,
+                     fields::Since<3, fields::Varint<7, &AccessToken::setBack>>>;
 auto tableOf(fields::Type<CreateToken>)
     -> fields::Table<fields::Data<1, &CreateToken::token>, fields::Data<2, &CreateToken::secretHash>,
                      fields::Message<3, &CreateToken::rules>, fields::Varint<4, &CreateToken::lifetime>,

@@ -67,6 +67,7 @@ struct AddNode {
   static constexpr std::string_view name = "add_node";
   NodeSpec node;
   WallTime lastSeenAt{};  // the leader's last sign of life from an earlier life; epoch start: unknown
+  bool heldBack = false;  // since level 3; as in RejoinNode, for a member that is known
 };
 
 // A node that comes back with its data folder, after a restart or after it was declared Down. Addresses may
@@ -75,6 +76,16 @@ struct RejoinNode {
   static constexpr std::string_view name = "rejoin_node";
   NodeSpec node;
   WallTime lastSeenAt{};
+  bool heldBack =
+      false;  // since level 3; the node is flapping, and is told to copy nothing until ReadmitNode
+};
+
+// A node that was held back has stayed up long enough. It is told to copy what it has missed.
+struct ReadmitNode {
+  static constexpr std::string_view name = "readmit_node";
+  static constexpr std::uint32_t since = 3;
+  MemberId member;
+  std::uint64_t incarnation = 0;  // guard
 };
 
 // A running node's new addresses, name, zone, weight or services.
@@ -247,6 +258,18 @@ struct TransferLeadership {
   MemberId to;
 };
 
+// --- Time ---
+
+// The clocks of the cluster were stepped. After a step back, timestamps continue from this command's own, and dates that
+// the old clocks wrote are corrected. A step forward undoes that correction for tokens, because then the step back was
+// the mistake.
+struct AdjustClock {
+  static constexpr std::string_view name = "adjust_clock";
+  static constexpr std::uint32_t since = 3;
+  WallTime from{}, to{};   // one moment, by the old clocks and by the new ones
+  WallTime steadySince{};  // the old clocks are known to have run without a step from here to `from`
+};
+
 // --- Hook sinks of the leader ---
 
 struct NamedCursor {
@@ -263,16 +286,15 @@ struct SetSinkCursor {
   CursorChange change = CursorChange::Progress;
 };
 
-using CommandKinds =
-    std::variant<CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode,
-                 RemoveNode, AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady,
-                 ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
-                 RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
-                 RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
-                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
-                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
-                 ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions,
-                 PinPrimary, SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues>;
+using CommandKinds = std::variant<
+    CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode, RemoveNode,
+    AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady, ControlRebalance,
+    PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster, RaiseLevel, SetRebalancePolicy,
+    StartStore, GiveUpWaiting, SetClusterSettings, CreateToken, RevokeToken, SetAccess, TransferLeadership,
+    RegisterService, DeregisterService, SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock,
+    ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
+    ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary,
+    SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode, AdjustClock>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 
@@ -304,7 +326,7 @@ struct CommandRequest {
 
 struct Command {
   CommandOrigin origin;
-  WallTime stamp{};  // the leader's clock; apply never lets it go back
+  WallTime stamp{};  // the leader's clock; only AdjustClock lets the time of the state go back
   std::optional<Idempotency> idempotency;
   CommandBody body;
   // Who asked for it, for the events: "token deploy". Empty: nobody who is known, or the cluster itself. Since feature

@@ -71,8 +71,9 @@ Owners outOfSync(const ClusterState& state, PartitionId partition) {
   if (!state.holdsLiveCopy(state.partitions->primaryOf(partition), partition)) return {};
   const PartitionCopies copies = state.copiesOf(partition);
   Owners owners = copies.owners();
-  std::erase_if(owners,
-                [&](MemberId owner) { return copies.takesWrites(owner) || !storeWorks(state, owner); });
+  std::erase_if(owners, [&](MemberId owner) {
+    return copies.takesWrites(owner) || !storeWorks(state, owner) || state.findNode(owner)->heldBack;
+  });
   return owners;
 }
 

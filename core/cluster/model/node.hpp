@@ -81,7 +81,8 @@ struct NodeRecord {
   std::vector<PartitionId>
       partitionsBeforeLeave;  // owned when it was last declared Down, or drained; ascending
   std::vector<PartitionId> primariesBeforeDrain;  // of these, while it is drained
-  LogIndex storeStart;  // of the last StartStore; 0: its application has never started a store
+  LogIndex storeStart;    // of the last StartStore; 0: its application has never started a store
+  bool heldBack = false;  // since level 3; it came back while flapping, and has not been told to copy yet
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

@@ -75,6 +75,15 @@ OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change) {
   return {history.partition, std::move(all)};
 }
 
+OwnerHistory withDatesUpTo(const OwnerHistory& history, WallTime limit) {
+  OwnerChanges all;
+  for (PastOwners& change : changesIn(history)) {
+    change.at = std::min(change.at, limit);
+    all.changes.push_back({std::move(change)});
+  }
+  return {history.partition, fields::encode(all)};
+}
+
 bool fits(const PersistentMap<OwnerHistory>::Entry& entry) {
   const std::vector<PastOwners> changes = changesIn(entry.value);
   return !changes.empty() && changes.size() <= kKeptOwnerChanges &&

@@ -52,6 +52,8 @@ std::vector<PastOwners> changesIn(const OwnerHistory& history);
 std::optional<PastOwners> newestIn(const OwnerHistory& history);
 // `change` comes first. It replaces a change of the same log entry, which no reader has seen. The oldest may go.
 OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change);
+// Returns the history in which changes that are dated after `limit` have that date.
+OwnerHistory withDatesUpTo(const OwnerHistory& history, WallTime limit);
 
 auto tableOf(fields::Type<OwnerHistory>)
     -> fields::Table<fields::Varint<1, &OwnerHistory::partition>, fields::Data<2, &OwnerHistory::changes>>;

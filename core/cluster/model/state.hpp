@@ -91,7 +91,7 @@ struct LeaderRecord {
 struct StateHeader {
   LogIndex appliedIndex;  // of the last command; entries without a command do not count
   Term appliedTerm;
-  WallTime lastStamp{};  // never falls
+  WallTime lastStamp{};  // falls only by AdjustClock
 
   std::shared_ptr<const ClusterFacts> facts;  // never null; id 0 before CreateCluster
   FeatureLevel level = 0;                     // what apply may do (feature_level.hpp)

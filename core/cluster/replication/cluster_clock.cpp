@@ -35,7 +35,8 @@ void ClusterClock::answered(MemberId member, std::uint64_t question, WallTime th
   Clock& clock = found->second;
   clock.question = 0;
   if (theirs == WallTime()) return;
-  lastWord_ = now.steady;
+  lastWord_ = clock.answeredAt = now.steady;
+  if (!firstAnswer_) firstAnswer_ = now.steady;
   clock.distance = distance(theirs, clock.askedAt + (now.steady - clock.askedAt) / 2);
   if (!isKnown() && mostAgree(now)) return trustOwn(now);
   arrange();
@@ -52,6 +53,7 @@ bool ClusterClock::mostAgree(Now now) const {
 
 void ClusterClock::heard(WallTime time, Now now) {
   lastWord_ = now.steady;
+  firstAnswer_.reset();
   told_ = distance(time, now.steady);
   for (auto& [member, clock] : others_) clock.distance.reset();
   arrange();
@@ -63,12 +65,15 @@ void ClusterClock::trustOwn(Now now) {
 }
 
 // A member that does not answer counts as having the time that the cluster had. So does one more clock where the
-// number is even: of two clocks that differ, the one that goes on as before is right.
+// number is even: of two clocks that differ, the one that goes on as before is right. A member that has been silent
+// for kRemembered while others answered does not count, or absent members could keep a wrong time for good.
 void ClusterClock::arrange() {
   std::vector<Duration> clocks;
   clocks.reserve(others_.size() + 1);
-  for (const auto& [member, clock] : others_)
+  for (const auto& [member, clock] : others_) {
+    if (firstAnswer_ && lastWord_ - std::max(clock.answeredAt, *firstAnswer_) > kRemembered) continue;
     if (clock.distance || told_) clocks.push_back(clock.distance ? *clock.distance : *told_);
+  }
   if (told_ && clocks.size() % 2 == 1) clocks.push_back(*told_);
   std::sort(clocks.begin(), clocks.end());
   const std::size_t below = clocks.size() / 2, above = (clocks.size() + 1) / 2;

@@ -53,6 +53,7 @@ class ClusterClock {
     std::optional<Duration> distance;
     std::uint64_t question = 0;  // 0: none waits for an answer
     MonotonicTime askedAt;
+    MonotonicTime answeredAt = MonotonicTime::min();
   };
   bool mostAgree(Now now) const;
   void arrange();
@@ -60,6 +61,7 @@ class ClusterClock {
   std::map<MemberId, Clock> others_;
   std::optional<Duration> told_;               // the cluster's time, as last told or heard
   MonotonicTime lastWord_{};                   // of another clock
+  std::optional<MonotonicTime> firstAnswer_;   // since this node last followed a leader
   std::optional<Duration> earliest_, latest_;  // between them this node's clock is in the middle of all
 };
 

@@ -71,11 +71,17 @@ void Coordinator::stop() {
 
 void Coordinator::propose(CommandBody body, CommandRequest request, MonotonicTime deadline,
                           WriteHandler handler, Route route) {
-  if (auto refusal = notYet(current(), body)) {
-    loop_.post([h = std::move(handler), r = *std::move(refusal)]() mutable {
-      h({WriteResult::Fate::Applied, std::move(r), Status::Ok, {}});
-    });
-    return;
+  if (notYet(current(), body)) {
+    // The level may have risen without this node having applied that yet.
+    return readBarrier(
+        deadline, [this, alive = lifetime_.watch(), body = std::move(body), request = std::move(request),
+                   deadline, h = std::move(handler), route](const Result<LogIndex>& barrier) mutable {
+          if (alive.expired()) return h({WriteResult::Fate::NotDone, {}, Status::Unavailable, kNodeStops});
+          auto refusal = notYet(current(), body);
+          if (!refusal) return propose(std::move(body), std::move(request), deadline, std::move(h), route);
+          if (!barrier) return h({WriteResult::Fate::NotDone, {}, Status::NotLeader, barrier.failure().text});
+          h({WriteResult::Fate::Applied, *std::move(refusal), Status::Ok, {}});
+        });
   }
   request.by = mayNameAsker(current(), body) ? shortened(std::move(request.by)) : std::string();
   leaderPath_->propose(std::move(body), std::move(request), deadline, std::move(handler), route);

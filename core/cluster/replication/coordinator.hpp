@@ -65,6 +65,7 @@ class Coordinator final : public ConsensusListener {
   const ClusterState& current() const { return current_; }
   MemberId self() const { return self_; }
   std::uint64_t boot() const { return boot_; }
+  MonotonicTime now() const { return loop_.now(); }
   bool leading() const { return membership()->role == Role::Leader; }
   PeerLink& peers() { return *peers_; }
   LeaderForwarder& leaderPath() { return *leaderPath_; }
@@ -74,7 +75,8 @@ class Coordinator final : public ConsensusListener {
   const ClusterClock& clock() const { return clock_; }
   bool storeIsFull() const { return stack_->store().isFull(); }
 
-  // What needs a higher feature level than the cluster's is refused here, before it is sent to anybody.
+  // What needs a higher feature level than the cluster's is refused here, after a read barrier and before it is
+  // sent to anybody.
   void propose(CommandBody body, CommandRequest request, MonotonicTime deadline, WriteHandler handler,
                Route route = Route::ToLeader);
   // A linearizable read point: when it comes, state() contains every write acknowledged before the call.

@@ -33,6 +33,14 @@ bool FlapDamping::holds(MemberId node, MonotonicTime now) const {
   return found != nodes_.end() && now < found->second.heldUntil;
 }
 
+bool FlapDamping::wouldHold(MemberId node, bool unseenFall, MonotonicTime now) const {
+  FlapDamping trial(options_);
+  if (const auto found = nodes_.find(node); found != nodes_.end()) trial.nodes_.insert(*found);
+  if (unseenFall) trial.wentDown(node, now);
+  trial.cameBack(node, now);
+  return trial.holds(node, now);
+}
+
 std::map<MemberId, MonotonicTime> FlapDamping::held(MonotonicTime now) const {
   std::map<MemberId, MonotonicTime> held;
   for (const auto& [node, history] : nodes_)

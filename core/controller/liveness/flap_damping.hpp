@@ -28,6 +28,8 @@ class FlapDamping {
   void wentDown(MemberId node, MonotonicTime now);
   void cameBack(MemberId node, MonotonicTime now);
   bool holds(MemberId node, MonotonicTime now) const;
+  // Whether the node would be held if it came back now. `unseenFall`: it has restarted without having been seen down.
+  bool wouldHold(MemberId node, bool unseenFall, MonotonicTime now) const;
   // Those that are held now, and until when.
   std::map<MemberId, MonotonicTime> held(MonotonicTime now) const;
   // The next time at which some hold ends; MonotonicTime::max() when there is none.

@@ -144,6 +144,11 @@ Outcome FakeCluster::apply(CommandBody body, std::optional<Idempotency> idempote
   return outcome;
 }
 
+void FakeCluster::applyAtNextBarrier(CommandBody body) {
+  const std::lock_guard lock(mutex_);
+  unapplied_.push_back(std::move(body));
+}
+
 void FakeCluster::upgrade() {
   for (const std::uint64_t number : {1u, 2u, 3u}) {
     NodeSpec spec = specOf(number);
@@ -233,10 +238,13 @@ void FakeCluster::propose(CommandBody body, WriteOptions options, Callback<Outco
 void FakeCluster::readBarrier(MonotonicTime, Callback<LogIndex> done) {
   if (failed(done)) return;
   post([this, done] {
+    std::vector<CommandBody> unapplied;
     {
       const std::lock_guard lock(mutex_);
       ++barriers_;
+      unapplied.swap(unapplied_);
     }
+    for (CommandBody& body : unapplied) apply(std::move(body));
     done(state()->appliedIndex);
   });
 }

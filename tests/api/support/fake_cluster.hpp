@@ -33,6 +33,8 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
 
   // Applies a command as if the log had brought it.
   Outcome apply(CommandBody body, std::optional<Idempotency> idempotency = {});
+  // The cluster has acknowledged this command, and this node applies it only when it has to.
+  void applyAtNextBarrier(CommandBody body);
   void upgrade();  // all nodes and the cluster to the newest feature level
   // From now on every call is answered with this; nothing is applied.
   void fail(std::optional<Failure> failure);
@@ -111,6 +113,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   std::vector<JoinRequest> joins_;
   std::vector<WriteOptions> writes_;
   int barriers_ = 0;
+  std::vector<CommandBody> unapplied_;
   std::function<void()> eventNotice_, changeNotice_;
   std::mutex applying_;
   StateBuilder builder_;

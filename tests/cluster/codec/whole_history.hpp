@@ -9,7 +9,7 @@
 namespace clusterkit {
 
 // Empty, or the first thing that does not hold.
-inline std::string faultOfOwnerHistory(const ClusterState& state) {
+inline std::string faultOfOwnerHistory(const ClusterState& state, bool datesAreOrdered = true) {
   const PartitionMap& map = *state.partitions;
   if (state.ownerHistory.size() != (state.level < kOwnerHistoryLevel ? 0 : map.partitionCount()))
     return "a partition has no history, or has one below its feature level";
@@ -21,7 +21,7 @@ inline std::string faultOfOwnerHistory(const ClusterState& state) {
         changes[0].epoch > map.epochOf(partition))
       return "the history of " + toString(partition) + " does not end with the map";
     for (std::size_t i = 1; i < changes.size(); ++i)
-      if (changes[i].epoch > changes[i - 1].epoch || changes[i].at > changes[i - 1].at)
+      if (changes[i].epoch > changes[i - 1].epoch || (datesAreOrdered && changes[i].at > changes[i - 1].at))
         return "the history of " + toString(partition) + " is out of order";
   }
   return {};

@@ -118,6 +118,16 @@ TEST_F(Clocks, AClockThatMostHaveSetAnewCounts) {
   EXPECT_EQ(errorOfStamp(), 1h);
 }
 
+TEST_F(Clocks, AbsentMembersDoNotKeepAWrongTimeForGood) {
+  others({kSecond, kThird, kFourth, MemberId(5)});
+  clock_.heard(day_ + passed_ + 1h, now());
+  answers(kSecond, 0s);
+  EXPECT_EQ(errorOfStamp(), 1h);
+  passed_ += 11s;
+  answers(kSecond, 0s);
+  EXPECT_EQ(errorOfStamp(), 0s);
+}
+
 TEST_F(Clocks, AnAnswerToAnEarlierQuestionSaysNothing) {
   others({kSecond, kThird});
   clock_.asked(kSecond, 7, now().steady);

@@ -49,18 +49,21 @@ void WorkerRoute::propose(MemberId member, CommandBody body, std::function<void(
 
 void WorkerRoute::ask(SimNode& node, const SharedCall& call) {
   call->came = node.loop().now();
-  node.gate().ask(RenewWorkerDuty{call->report}, call->came + kRouteLimit,
-                  [this, &node, call](const Result<DutyResult>& result) {
-                    if (!node.power().isOn()) return;
-                    if (!result) return finish(*call, {});
-                    call->result = result.value();
-                    std::vector<SharedCall>& waiting = waiting_[node.member()];
-                    std::erase_if(waiting, [&node](const SharedCall& one) {
-                      return one->stage == Call::Stage::Done || one->boot != node.boot();
-                    });
-                    waiting.push_back(call);
-                    enter(node, call, Call::Stage::Applying, call->came + kRouteLimit);
-                  });
+  node.gate().ask(
+      RenewWorkerDuty{call->report}, call->came + kRouteLimit,
+      [this, &node, call, invoked = cluster_.oracle().leases.tick()](const Result<DutyResult>& result) {
+        if (!node.power().isOn()) return;
+        cluster_.oracle().leases.workerRenewed(invoked, call->report, result);
+        if (!result) return finish(*call, {});
+        call->result = result.value();
+        std::vector<SharedCall>& waiting = waiting_[node.member()];
+        std::erase_if(waiting, [&node](const SharedCall& one) {
+          return one->stage == Call::Stage::Done || one->boot != node.boot();
+        });
+        waiting.push_back(call);
+        enter(node, call, Call::Stage::Applying,
+              std::min(call->came + kRouteLimit, node.loop().now() + kRenewalApplyTimeout));
+      });
 }
 
 void WorkerRoute::enter(SimNode& node, const SharedCall& call, Call::Stage stage, MonotonicTime until) {

@@ -14,6 +14,7 @@ std::string dutyLeft(Cluster& cluster, const ClusterState& state) {
     return "the rebalance " + text(state.rebalance->plan.value) + " does not end";
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
+    if (node.heldBack && isLive(node.status)) return node.spec.id + " is held back";
     if (node.status != NodeStatus::Active && node.status != NodeStatus::Left)
       return node.spec.id + " is " + std::string(toString(node.status));
   }

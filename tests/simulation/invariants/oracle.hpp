@@ -5,6 +5,8 @@
 #include <optional>
 
 #include "simulation/engine/engine_invariants.hpp"
+#include "simulation/invariants/held_nodes.hpp"
+#include "simulation/invariants/lease_history.hpp"
 #include "simulation/invariants/log_invariants.hpp"
 #include "simulation/invariants/promises.hpp"
 #include "simulation/invariants/state_invariants.hpp"
@@ -48,6 +50,8 @@ class Oracle final : public Witness {
   bool watchesSinks = false;
   std::optional<EngineInvariants> engine;  // they stand for those about votes and majorities
 
+  LeaseHistory leases;  // workloads add what they were told
+
   // See SinkDeliveries.
   void sinkOrdered(MemberId member, const SinkRules& sink, std::optional<EventSeq> after);
   std::size_t deliveries() const { return sinks_.count(); }
@@ -80,6 +84,7 @@ class Oracle final : public Witness {
   EventsDenseAndInOrder events_;
   EpochsNeverOwnedTwice epochs_;
   HistoryFollowsTheMap ownerHistory_;
+  HeldNodesCopyNothing heldNodes_;
   SinkDeliveries sinks_;
 };
 

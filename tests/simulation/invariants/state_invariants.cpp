@@ -66,9 +66,10 @@ void EpochsNeverOwnedTwice::state(MemberId member, const ClusterState& state, Ve
 }
 
 void HistoryFollowsTheMap::state(MemberId member, const ClusterState& state, Verdict& verdict) {
+  if (state.lastStamp < state.facts->createdAt) datesAreOrdered_ = false;
   const std::pair seen(state.mapEpoch(), state.ownerHistory.hash());
   if (std::exchange(last_[member], seen) == seen) return;
-  if (const std::string fault = faultOfOwnerHistory(state); !fault.empty())
+  if (const std::string fault = faultOfOwnerHistory(state, datesAreOrdered_); !fault.empty())
     verdict.broken("HistoryFollowsTheMap", "member " + text(member.value) + ": " + fault);
 }
 

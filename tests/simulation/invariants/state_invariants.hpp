@@ -58,6 +58,8 @@ class HistoryFollowsTheMap {
  private:
   std::map<MemberId, std::pair<Epoch, std::uint64_t>>
       last_;  // of the map and the history that were looked at
+  bool datesAreOrdered_ =
+      true;  // until the time is set back to before the cluster's creation, which keeps the dates
 };
 
 }  // namespace clusterkit::sim

@@ -29,10 +29,16 @@ void Lockers::turn(Program& program) {
                              [this, &program] { turn(program); });
   const std::vector<SimNode*> nodes = cluster_.running();
   if (nodes.empty() || cluster_.scheduler().now() < program.patienceEnds) return;
-  SimNode& node = *dice_.pick(nodes);
+  SimNode* chosen = dice_.pick(nodes);
+  // A deposed leader has the stalest state.
+  if (dice_.oneIn(3))
+    for (SimNode* other : nodes)
+      if (other->leads() && (!chosen->leads() || other->term() < chosen->term())) chosen = other;
+  SimNode& node = *chosen;
   if (!node.coordinator().current().exists()) return;
-  if (program.session.empty() || cluster_.scheduler().now() >= program.renewedAt + kTtl)
-    return create(program, node);
+  if (program.session.empty()) return create(program, node);
+  if (cluster_.scheduler().now() >= program.renewedAt + kTtl)
+    return dice_.oneIn(3) ? renew(program, node) : create(program, node);
   if (dice_.oneIn(12)) {  // it falls silent
     newRequest(program, dice_.between(Duration(), 2 * kTtl));
     return;
@@ -70,11 +76,13 @@ void Lockers::create(Program& program, SimNode& node) {
 
 void Lockers::renew(Program& program, SimNode& node) {
   const MonotonicTime begun = cluster_.scheduler().now();
-  node.gate().ask(RenewSessionDuty{program.session}, begun + kLockLimit,
-                  [this, &program, &node, begun,
-                   request = newRequest(program, kLockLimit)](const Result<DutyResult>& result) {
-                    if (waitsFor(program, request, node) && result) program.renewedAt = begun;
-                  });
+  node.gate().ask(
+      RenewSessionDuty{program.session}, begun + kLockLimit,
+      [this, &program, &node, begun, session = program.session, invoked = cluster_.oracle().leases.tick(),
+       request = newRequest(program, kLockLimit)](const Result<DutyResult>& result) {
+        if (node.power().isOn()) cluster_.oracle().leases.sessionRenewed(invoked, session, result);
+        if (waitsFor(program, request, node) && result) program.renewedAt = begun;
+      });
 }
 
 void Lockers::acquire(Program& program, SimNode& node) {
@@ -82,7 +90,9 @@ void Lockers::acquire(Program& program, SimNode& node) {
   command.body = AcquireLock{kKey, text(program.request), program.session};
   node.gate().ask(
       AcquireLockDuty{encodeCommand(command)}, cluster_.scheduler().now() + kLockLimit,
-      [this, &program, &node, request = newRequest(program, kLockLimit)](const Result<DutyResult>& result) {
+      [this, &program, &node, session = program.session, invoked = cluster_.oracle().leases.tick(),
+       request = newRequest(program, kLockLimit)](const Result<DutyResult>& result) {
+        if (node.power().isOn()) cluster_.oracle().leases.lockRequested(invoked, kKey, session, result);
         if (!waitsFor(program, request, node) || !result) return;
         if (result.value().outcomeCode == static_cast<std::uint32_t>(OutcomeCode::Applied))
           took(program, LogIndex(result.value().outcomeVersion));

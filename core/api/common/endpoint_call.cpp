@@ -1,0 +1,63 @@
+#include "api/common/endpoint_call.hpp"
+
+#include <exception>
+#include <memory>
+#include <utility>
+
+#include "api/common/api_answers.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+struct StateMayBeStale : std::exception {};
+
+// Owns what a Call only refers to.
+struct KeptCall {
+  Endpoint endpoint;
+  Request request;
+  std::vector<std::string> path;
+  std::string by;
+  std::optional<AccessRule> rule;
+};
+
+bool mayDependOnState(const Call& call, const Error& refusal) {
+  const bool writes = call.rule && call.rule->right == AccessRight::Write;
+  return writes && refusal.applied == Applied::no &&
+         (refusal.code == ErrorCode::notFound || refusal.code == ErrorCode::conflict ||
+          refusal.code == ErrorCode::internal);
+}
+
+void callAfterBarrier(const Cluster& api, const Endpoint& endpoint, Call& call, MonotonicTime deadline) {
+  if (!api.reader.state()->exists()) {  // it has no cluster to ask
+    call.stateIsCurrent = true;
+    return endpoint(call);
+  }
+  const auto kept = std::make_shared<const KeptCall>(
+      KeptCall{endpoint, call.request, call.path, std::string(call.by), call.rule});
+  const auto callAgain = [kept](Responder& resumed) {
+    Call again{kept->request, kept->path, resumed, kept->by, kept->rule, true};
+    kept->endpoint(again);
+  };
+  api.proposer.readBarrier(
+      deadline,
+      withAnswer<LogIndex>(call.responder, [callAgain](Responder& to, LogIndex) { to.resume(callAgain); }));
+}
+
+}  // namespace
+
+void callEndpoint(const Cluster& api, const Endpoint& endpoint, Call& call, MonotonicTime deadline) {
+  try {
+    return endpoint(call);
+  } catch (const RequestError& refused) {
+    if (!call.responder.pending() || !mayDependOnState(call, refused.error())) throw;
+  } catch (const StateMayBeStale&) {
+    // Goes on below, like a refusal.
+  }
+  callAfterBarrier(api, endpoint, call, deadline);
+}
+
+void requireCurrentState(const Call& call) {
+  if (!call.stateIsCurrent) throw StateMayBeStale();
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,29 @@
+// Checks that the return of a flapping node orders no copies. It counts the failures of each node from the events, so it
+// does not depend on what the leader says about holding nodes back.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+
+#include "cluster/replication/coordinator.hpp"
+#include "simulation/invariants/verdict.hpp"
+
+namespace clusterkit::sim {
+
+class HeldNodesCopyNothing {
+ public:
+  // Takes the new events of every member.
+  void state(ClusterObserver::Events events, Verdict& verdict);
+
+ private:
+  void take(const ClusterEvent& event, Verdict& verdict);
+
+  EventSeq nextEvent_;
+  std::map<MemberId, std::uint32_t> failures_;  // under the present leader
+  std::set<MemberId> away_;
+  NodeId flapping_;  // it has returned at this index:
+  LogIndex returnedAt_;
+};
+
+}  // namespace clusterkit::sim
