@@ -170,7 +170,8 @@ TEST_P(OldData, HasEveryValueWithItsVersion) {
 
 TEST_P(OldData, KeepsItsFormatUntilTheUpgradeIsFinishedAndThenTakesTheNewest) {
   start();
-  EXPECT_EQ(formatOf(node()), GetParam() == "902bc94" ? "3" : "4");
+  const std::map<std::string, std::string> formats{{"902bc94", "3"}, {"cc25dd8", "4"}, {"84f50ccd", "5"}};
+  EXPECT_EQ(formatOf(node()), formats.at(GetParam()));
   start();
   for (const std::string old : {"node-2", "node-3"}) {
     const HttpAnswer removed = node().send({.method = "DELETE", .target = "/v1/nodes/" + old});
