@@ -86,7 +86,7 @@ Subject nodesOf(const ClusterAnswer& cluster) {
   }
   for (std::string& stall : stallFindings(cluster)) subject.findings.push_back(std::move(stall));
   if (auto split = splitOf(cluster)) subject.findings.push_back(*std::move(split));
-  subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " respond";
+  subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " answer";
   if (const std::size_t left = withStatus(cluster, "left"); left > 0)
     subject.summary += ", " + std::to_string(left) + " left the cluster";
   return subject;
@@ -117,7 +117,7 @@ Subject votersOf(const ClusterAnswer& cluster) {
   }
   const std::size_t live = all - silent.size();
   const std::size_t spare = live > majority ? live - majority : 0;
-  Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " respond, ", {}};
+  Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
   subject.summary += spare == 0 ? "none may fail" : std::to_string(spare) + " may fail";
   if (silent.empty()) return subject;
   const std::string who = allOf(silent) + (silent.size() == 1 ? " does not respond: " : " do not respond: ");

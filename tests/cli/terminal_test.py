@@ -122,7 +122,7 @@ class EveryCommand(Story):
         yield Step("rebalance show", r"\d of \d partitions? moved")
         for action in ("pause", "resume", "cancel"):
             yield Step("rebalance " + action, "no rebalance is under way", 1)
-        yield Step("check", r"ok  nodes +2 of 2 respond", -1)
+        yield Step("check", r"ok  nodes +2 of 2 answer", -1)
         yield Step("explain partition-1", "partition-1")
         yield Step("simulate --add n3", "n3")
         yield Step("owners partition-1", "n1")

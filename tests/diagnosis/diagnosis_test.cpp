@@ -61,9 +61,9 @@ TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
     EXPECT_THAT(subject.findings, IsEmpty()) << subject.name;
   }
   EXPECT_EQ(screen,
-            "nodes: 3 of 3 respond\n"
+            "nodes: 3 of 3 answer\n"
             "leader: n1, term 2\n"
-            "voters: 3 of 3 respond, 1 may fail\n"
+            "voters: 3 of 3 answer, 1 may fail\n"
             "lag: no node is behind\n"
             "disks: least space on n1, 40 GiB of 50 GiB free\n"
             "clocks: agree\n"

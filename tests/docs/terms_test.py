@@ -45,6 +45,7 @@ DATA = (
     "clusterkit question",  # likewise, a request
     "ClusterKit authority",  # the subject of the generated CA certificate
     "The node's store is not here",  # the content of a marker file
+    " answer",  # "3 of 3 answer" in the output of `check`, which scripts match
     "a head is stored as it is in memory",  # a static_assert
 )
 

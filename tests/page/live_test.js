@@ -36,7 +36,7 @@ stories('Live', {
   async SaysWhatToDoAsTheCommandDoes({ cluster, window }) {
     const nodes = await cluster().start(3);
     const page = await (await window()).open(nodes.url());
-    await sees(page, '3 of 3 respond');
+    await sees(page, '3 of 3 answer');
     await eventually('the verdict is that of the node', async () => (await nodes.get('/v1/check')).well === (await page.getByText('The cluster is healthy').isVisible()));
     await nodes.kill(3);
     await nodes.noticeDeaths();

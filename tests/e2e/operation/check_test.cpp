@@ -21,7 +21,7 @@ TEST(Check, SaysWhatIsWrongAndWhatHelps) {
   Finished well{};
   EXPECT_TRUE(eventually([&] { return (well = command(leader.address(), {"check"})).exitCode == 0; }))
       << well.output;
-  EXPECT_THAT(well.output, HasSubstr("ok  nodes       3 of 3 respond\n"));
+  EXPECT_THAT(well.output, HasSubstr("ok  nodes       3 of 3 answer\n"));
   EXPECT_THAT(well.output, HasSubstr("ok  leader      " + leader.id()));
 
   ASSERT_EQ(leader.send({"PUT", "/v1/services/kv/kv", R"({"checks":[{"ttl":"1h"}]})"}).status, 200);

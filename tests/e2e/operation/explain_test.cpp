@@ -29,7 +29,7 @@ TEST(CheckRoute, NamesFrozenAndDeadNodesAlsoWithoutAMajority) {
   cluster.startThree();
   TestNode& asked = cluster.node(1);
   EXPECT_TRUE(checkSays(
-      asked, R"({"well":true,"subjects":[{"subject":"nodes","well":true,"summary":"3 of 3 respond")"));
+      asked, R"({"well":true,"subjects":[{"subject":"nodes","well":true,"summary":"3 of 3 answer")"));
   cluster.node(2).process().freeze();
   EXPECT_TRUE(checkSays(asked, cluster.node(2).address() + " does not respond"));
   cluster.node(3).kill9();
@@ -74,7 +74,7 @@ TEST(CheckRoute, WorksInAClosedClusterAndShowsATokenOnlyWhatItMayRead) {
                                  {"DIR", cluster.folder()}});
   ASSERT_EQ(low.exitCode, 0) << low.output;
   EXPECT_THAT(low.output,
-              testing::AllOf(HasSubstr("2 of 2 respond"), HasSubstr(R"("last_error":"")"),
+              testing::AllOf(HasSubstr("2 of 2 answer"), HasSubstr(R"("last_error":"")"),
                              HasSubstr("lacks the permission groups=read"), Not(HasSubstr("mail"))));
 }
 
