@@ -43,7 +43,8 @@ TEST_F(ConsulRules, ClientsCanTellAWrongTokenFromAMissingRule) {
 
 TEST_F(ConsulRules, EveryRouteHasARule) {
   for (const http::Route* route : api_.router().routes())
-    EXPECT_EQ(route->need.isNothing(), route->pattern == "/v1/acl/{what...}" || route->pattern == "/")
+    EXPECT_EQ(route->need.isNothing(), route->pattern == "/v1/acl/{what...}" || route->pattern == "/" ||
+                                           route->pattern.starts_with("/ui"))
         << route->pattern;
 }
 

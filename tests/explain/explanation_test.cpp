@@ -126,7 +126,7 @@ TEST(Explain, NamesTheStoreThatASafePartitionWaitsFor) {
 
 TEST(Explain, NamesPinsZonesDrainsAndTooFewNodes) {
   ClusterSim sim(newestOptions(HandoffMode::Immediate, 3));
-  EXPECT_THAT(why(sim, PartitionId(0)), HasSubstr("wants 3 copies, and has 1 node"));
+  EXPECT_THAT(why(sim, PartitionId(0)), HasSubstr("needs 3 copies, and has 1 node"));
   for (const std::uint64_t n : {2U, 3U}) sim.join(n, "b");
   sim.run(seconds(3));
   const PartitionId partition = firstLedBy(sim, 1);

@@ -42,7 +42,7 @@ TEST(Printer, SaysThatATableIsEmptyOnlyToPeople) {
   std::ostringstream out;
   Printer(out).table(Table({"KEY"}), "no keys");
   Printer(out, {.present = true}).table(Table({"KEY"}), "no keys");
-  EXPECT_EQ(out.str(), "KEY\nno values\n");
+  EXPECT_EQ(out.str(), "KEY\nno keys\n");
 }
 
 TEST(Words, GiveSizesAndTimesAsPeopleSayThem) {

@@ -52,7 +52,7 @@ TEST_F(WorkCommand, ItsCommandEndsInTimeWhileItStandsStillAndItsFencedWriteIsRef
   EXPECT_THAT(outputOf("second"), Not(HasSubstr("TWO HOLDERS")));
   const Finished late = runToEnd({cliPath(), "--address", node.address(), "kv", "put", "checkpoint", "late",
                                   "--group", "mail", "--partition", "partition-0", "--epoch", epoch});
-  EXPECT_THAT(late.output, HasSubstr("(fenced, "));
+  EXPECT_THAT(late.output, HasSubstr("(fenced)"));
   EXPECT_EQ(node.value("checkpoint"), "b");
   first.signal(SIGCONT);
   second.signal(SIGTERM);
