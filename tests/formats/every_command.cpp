@@ -440,7 +440,7 @@ class EveryCommand {
       run(UpdateNode{spec});
     }
     run(RaiseLevel{3});
-    NodeSpec spec = state().findNode(memberOf(1))->spec;
+    NodeSpec spec = state().nodes.first()->value->spec;
     ++spec.boot;
     run(AddNode{spec, now_ - 1s, true});
     runThrice(ReadmitNode{spec.member, state().findNode(spec.member)->incarnation});

@@ -146,7 +146,8 @@ void RaftAtMercy::takeSnapshot(SnapshotMeta meta) {
 void RaftAtMercy::applyEntries(const std::vector<Entry>& entries) {
   for (const Entry& entry : entries) {
     require(entry.index == next(applied_), "committed entries come one after another");
-    require(disk_.durable().holds(entry.index, entry.term), "what is applied is on disk");
+    require(raft_->role() == Role::Leader || disk_.durable().holds(entry.index, entry.term),
+            "what a follower applies is on its disk");
     applied_ = entry.index;
   }
   if (!entries.empty()) inbox_.push_back(Applied{applied_});
