@@ -2447,7 +2447,7 @@ components:
             reasons: {type: array, items: {type: string}, description: Why the cluster is not healthy}
     Serving:
       type: object
-      description: Whether the writes and linearizable reads of this node complete, and what they wait for
+      description: What the writes and linearizable reads of this node wait for. It is absent while they complete and the disk is not slow.
       required: [stalled]
       properties:
         stalled: {type: boolean, description: The node is not ready for this reason. It stays false while only writes wait for disk space.}

@@ -45,7 +45,7 @@ interface Status {
   leader: { id: string } | null;
   cluster: { name: string };
   age_ms: number | null;
-  serving: { stalled: boolean; message?: string };
+  serving?: { stalled: boolean; message?: string };
   time: string;
 }
 interface Member {

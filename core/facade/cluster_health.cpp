@@ -81,6 +81,7 @@ std::string stallText(const ClusterState& state, const Membership& membership, c
 
 void writeServing(JsonText& json, const ClusterState& state, const Membership& membership,
                   const NodeView& node) {
+  if (!node.stall && node.diskDelay == Duration()) return;
   json.key("serving").beginObject().flag("stalled", node.isStalled());
   if (node.stall) {
     json.flag("writes_wait", node.stall->writes).flag("reads_wait", node.stall->reads);

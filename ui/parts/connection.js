@@ -32,6 +32,6 @@ export function connection(contact) {
     const age = data.age_ms === null ? 'old' : `${span(data.age_ms)} old`;
     return trouble('bad', 'no leader', `${outage()}.`, `${name} has no contact with a leader. Its data may be ${age}.`);
   }
-  if (data?.serving.stalled) return trouble('bad', 'stalled', `${name} is not serving.`, `${sentence(data.serving.message ?? '')} Its data may be out of date.`);
+  if (data?.serving?.stalled) return trouble('bad', 'stalled', `${name} is not serving.`, `${sentence(data.serving.message ?? '')} Its data may be out of date.`);
   return { state: badge('live', 'good'), banner: null, old: false };
 }

@@ -19,7 +19,7 @@ class StalledNode : public EventsTest {
 };
 
 TEST_F(StalledNode, IsNotReadyAndNamesTheCauseEverywhere) {
-  EXPECT_THAT(get("/v1/status").body, HasSubstr(R"("serving":{"stalled":false})"));
+  EXPECT_THAT(get("/v1/status").body, Not(HasSubstr("serving")));
   stall();
   for (const char* target : {"/readyz", "/ready"}) EXPECT_EQ(get(target).status, 503) << target;
   for (const char* target : {"/readyz", "/ready", "/health/detailed", "/v1/status"})

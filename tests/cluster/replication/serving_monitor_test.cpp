@@ -16,6 +16,7 @@ class ServingMonitoring : public testing::Test {
     cluster_.start(1);
     cluster_.start(2);
     cluster_.found();
+    cluster_.node(2).consensus.object->lastIndex = 0;  // its commit index: nothing is left to apply
     for (const std::uint64_t member : {1U, 2U}) at(member).start();
     at(2).onStall([this] { ++notices_; });
     cluster_.runFor(10ms);
