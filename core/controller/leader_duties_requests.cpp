@@ -94,11 +94,16 @@ void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer answer) 
   });
 }
 
-// Another rebalance may have started while the plan was computed.
+// While the plan was computed, another rebalance may have started or the plan's input may have changed.
 void LeaderDuties::beginManual(CommandRequest request, const RebalancePlan& plan, DutyAnswer answer) {
   if (auto known = answerWithoutPlan(request.idempotency)) return answer(*std::move(known));
   if (!manual_) {
     if (plan.empty()) return answer(Failure{Status::Conflict, "nothing to move"});
+    if (!planner_.find(controller_.planInput(now())))
+      return dryRun(std::move(answer),
+                    [this, request = std::move(request)](RebalancePlan newer, DutyAnswer a) mutable {
+                      beginManual(std::move(request), newer, std::move(a));
+                    });
     manual_.emplace(ManualRebalance{std::move(request), parts_.loop.now() + kProposalLimit, {}, {}});
     controller_.requestRebalance();
     wake();

@@ -22,12 +22,12 @@ class UpgradeApi : public ApiTest {
 };
 
 TEST_F(UpgradeApi, ShowsWhichNodesAreOlderAndFinishesOnlyWithoutThem) {
-  restart(1, "0.3.0+level.2");
-  restart(2, "0.3.0+level.2");
+  restart(1, "0.4.0+level.3");
+  restart(2, "0.4.0+level.3");
   restart(3, "0.1.0");
   const std::string before = R"({"level":0,"possible":0,"newest":3,"nodes":[)"
-                             R"({"id":"node-1","version":"0.3.0+level.2","level":2,"status":"active"},)"
-                             R"({"id":"node-2","version":"0.3.0+level.2","level":2,"status":"active"},)"
+                             R"({"id":"node-1","version":"0.4.0+level.3","level":3,"status":"active"},)"
+                             R"({"id":"node-2","version":"0.4.0+level.3","level":3,"status":"active"},)"
                              R"({"id":"node-3","version":"0.1.0","level":0,"status":"active"}]})";
   EXPECT_EQ(get("/v1/upgrade").body, before);
   const RawResponse early = post("/v1/upgrade/finish");
@@ -35,8 +35,8 @@ TEST_F(UpgradeApi, ShowsWhichNodesAreOlderAndFinishesOnlyWithoutThem) {
   EXPECT_THAT(early.body, HasSubstr("the upgrade cannot be finished: upgrade or remove node-3 (0.1.0)"));
   EXPECT_EQ(get("/v1/upgrade").body, before);
   restart(3, "0.3.0+level.2");
-  EXPECT_THAT(post("/v1/upgrade/finish").body, HasSubstr(R"({"level":2,"possible":2,"newest":3,)"));
-  for (const std::uint64_t number : {1, 2, 3}) restart(number, "0.4.0+level.3");
+  EXPECT_THAT(post("/v1/upgrade/finish").body, HasSubstr("upgrade or remove node-3 (0.3.0+level.2)"));
+  restart(3, "0.4.0+level.3");
   EXPECT_THAT(post("/v1/upgrade/finish").body, HasSubstr(R"({"level":3,"possible":3,"newest":3,)"));
   EXPECT_EQ(post("/v1/upgrade/finish").status, 200) << "nothing is left to do";
 }

@@ -144,9 +144,8 @@ TEST_F(Duties, DryRunsShareOnePlanThatIsComputedOffTheLoop) {
 TEST_F(Duties, RebalanceDoesNotUseAPlanWhoseInputChangedMeanwhile) {
   const Answer manual = rebalance("r-1");
   apply(DrainNode{MemberId(2)});
-  EXPECT_NE(indexOf(manual), 0U) << reason_;
-  ASSERT_TRUE(cluster_.runUntil([&] { return !state().rebalance; }));
-  EXPECT_TRUE(state().partitions->ownsAny(MemberId(1)));
+  EXPECT_EQ(indexOf(manual), 0U);
+  EXPECT_EQ(reason_, "nothing to move");
   EXPECT_FALSE(state().partitions->ownsAny(MemberId(2)));
 }
 
@@ -218,7 +217,7 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
     return handle(AnnounceDuty{encodeCommand({{MemberId(member), 0, 1}, {}, {}, RejoinNode{spec, {}}})});
   };
   for (const std::uint64_t member : {1, 2})
-    EXPECT_NE(indexOf(announce(member, "0.3.0+level.2")), 0U) << reason_;
+    EXPECT_NE(indexOf(announce(member, "0.4.0+level.3")), 0U) << reason_;
   cluster_.commits = false;
   const Answer goesBack = announce(2, "0.1.0");
   cluster_.runFor(10ms);
@@ -229,9 +228,9 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
   EXPECT_NE(indexOf(goesBack), 0U);
   EXPECT_EQ(indexOf(handle(FinishUpgradeDuty())), 0U);
   EXPECT_EQ(reason_, "the upgrade cannot be finished: upgrade or remove node-2 (0.1.0)");
-  EXPECT_NE(indexOf(announce(2, "0.3.0+level.2")), 0U);
+  EXPECT_NE(indexOf(announce(2, "0.4.0+level.3")), 0U);
   EXPECT_NE(indexOf(handle(FinishUpgradeDuty{"token deploy"})), 0U);
-  EXPECT_EQ(state().level, 2U);
+  EXPECT_EQ(state().level, 3U);
   EXPECT_EQ(findEvent(state(), state().events.newest())->by, "token deploy") << "no older node is left";
 }
 
