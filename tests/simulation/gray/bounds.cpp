@@ -50,7 +50,8 @@ bool serviceIsAllOrNothing(const GrayPlan& plan) {
     case GrayFault::SlowDisk:
     case GrayFault::AllLinksSlow:
     case GrayFault::PacketLoss: return false;
-    case GrayFault::SlowLinks: return !plan.cluster.engine && plan.delay > 1s;
+    case GrayFault::LargeMessageLoss: return plan.blocksLane;
+    case GrayFault::SlowLinks: return plan.delay > 1s;
     default: return true;
   }
 }

@@ -59,7 +59,9 @@ void GrayNemesis::harm(MemberId victim) {
   switch (plan_.fault) {
     case GrayFault::SlowDisk: disk.syncMin = disk.syncMax = plan_.delay; return;
     case GrayFault::HangingDisk:
-      disk.hangsUntil = cluster_.scheduler().now() + plan_.duration + plan_.afterCrash.value_or(Duration());
+      // The hang outlasts the last check of the invariants.
+      disk.hangsUntil =
+          cluster_.scheduler().now() + plan_.duration + plan_.afterCrash.value_or(Duration()) + 1ms;
       return;
     case GrayFault::ConnectionResets: return resetConnection(victim);
     case GrayFault::EngineCutOff: cluster_.etcd()->cutOff.insert(victim); return;
@@ -114,7 +116,8 @@ void GrayNemesis::heal() {
   links_.heal();
   if (FakeEtcd* etcd = cluster_.etcd()) etcd->cutOff.clear();
   for (const MemberId member : cluster_.members()) {
-    cluster_.disk(member).faults = {};
+    DiskFaults& disk = cluster_.disk(member).faults;
+    disk = {.hangsUntil = disk.hangsUntil};
     cluster_.start(member);
     cluster_.network().connectSoon(member);
   }

@@ -51,6 +51,8 @@ void GrayPlan::drawCluster(Dice& dice) {
   cluster.sinks.clear();
   if (!cluster.engine) return;
   cluster.engine->settings = {};
+  // A lock holder has 5 s for a renewal, and a failover with the default lease can take slightly longer.
+  cluster.engine->settings.lease = 3s;
   cluster.engine->settings.snapshotEntries = static_cast<std::uint64_t>(cluster.raft.snapshotEntries);
   cluster.engine->limits = {};
 }
@@ -80,7 +82,8 @@ void GrayPlan::drawSeverity(Dice& dice) {
     case GrayFault::SlowDisk: delay = dice.between(Duration(400ms), Duration(3s)); break;
     case GrayFault::AllDisksSlow: delay = dice.between(Duration(400ms), Duration(700ms)); break;
     case GrayFault::SlowLinks:
-      delay = dice.between(Duration(20ms), dice.oneIn(2) ? Duration(200ms) : Duration(2s));
+      // On etcd a leader with slow links stays, so its round trips must fit into the clients' timeouts.
+      delay = dice.between(Duration(20ms), dice.oneIn(2) ? 200ms : cluster.engine ? 400ms : 2000ms);
       break;
     case GrayFault::AllLinksSlow: delay = dice.between(Duration(50ms), Duration(200ms)); break;
     case GrayFault::OneWayLinks:
