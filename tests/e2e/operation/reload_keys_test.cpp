@@ -41,6 +41,7 @@ const std::map<std::string, std::string> kValues = {
     {"service.orders.check", "script"},
     {"service.orders.check_command", "/bin/true"},
     {"service.orders.output_bytes", "100"},
+    {"http.max_body_size", "8MiB"},
     {"checks.targets", "127.0.0.0/8"},
     {"consul.listen", "127.0.0.1:1"},
     {"consul.datacenter", "dc2"},
