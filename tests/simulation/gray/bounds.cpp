@@ -77,7 +77,10 @@ Bounds boundsUnderFault(const GrayPlan& plan) {
   bounds.replacement = bounds.recovery;
   // A leader waits for its own disk only to take a snapshot.
   const bool hitsDisk = plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk;
-  if (hitsDisk && plan.cluster.raft.snapshotEntries == RaftOptions().snapshotEntries) bounds.recovery = {};
+  if (hitsDisk && plan.cluster.raft.snapshotEntries == RaftOptions().snapshotEntries) {
+    bounds.recovery = {};
+    bounds.renewal = 4 * kNormalLatency;  // The change of leader may cost it an attempt.
+  }
   return bounds;
 }
 

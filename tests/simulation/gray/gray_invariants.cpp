@@ -60,7 +60,11 @@ void GrayInvariants::checkService() {
 
 void GrayInvariants::checkLeases() {
   for (const NodeLeases& at : parts_.leases) {
-    if (!parts_.nemesis.isHealthy(at.member) || (at.lock.holds() && at.worker.holds())) continue;
+    if (!parts_.nemesis.isHealthy(at.member)) continue;
+    if (bounds_.renewal && isOverdue(at.lock.renewsAt(), *bounds_.renewal))
+      broken("RenewalsWaitForNoDisk", "a renewal at member " + text(at.member.value) + " has waited for " +
+                                          inMilliseconds(*bounds_.renewal));
+    if (at.lock.holds() && at.worker.holds()) continue;
     broken("LeasesSurvive", std::string(at.lock.holds() ? "the worker" : "the lock holder") + " at member " +
                                 text(at.member.value) + " has lost its lease");
   }

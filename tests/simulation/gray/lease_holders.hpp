@@ -16,6 +16,8 @@ class LockHolder {
   LockHolder& operator=(const LockHolder&) = delete;
 
   bool holds() const;
+  // Returns when the open renewal began, or when the next one will begin.
+  MonotonicTime renewsAt() const { return renewalBegan_; }
   void stop() { stopped_ = true; }
 
  private:
