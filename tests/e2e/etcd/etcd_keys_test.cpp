@@ -50,7 +50,7 @@ TEST_F(EtcdKeys, OfARecoveredClusterRefuseAnOldNode) {
   EXPECT_EQ(survivor.stop(), 0);  // so that only etcd can tell the old node
 
   old.start();
-  expectStoppedBy(old, "superseded", "folder");
+  expectStoppedBy(old, "superseded", "data directory");
 }
 
 TEST_F(EtcdKeys, OfAnotherClusterAreLeftAlone) {
