@@ -37,7 +37,8 @@ stories('Live', {
     const nodes = await cluster().start(3);
     const page = await (await window()).open(nodes.url());
     await sees(page, '3 of 3 answer');
-    await eventually('the verdict is that of the node', async () => (await nodes.get('/v1/check')).well === (await page.getByRole('heading', { name: 'The cluster is healthy' }).isVisible()));
+    const healthy = page.getByRole('heading', { name: 'The cluster is healthy' });
+    await eventually('the verdict is that of the node', async () => (await nodes.get('/v1/check')).well === (await healthy.isVisible()));
     await nodes.kill(3);
     await nodes.noticeDeaths();
     await sees(page, /needs? your attention/);
