@@ -48,6 +48,8 @@ if(CLUSTERKIT_HAS_STD_FORMAT AND Poco_VERSION VERSION_LESS 1.13)
 endif()
 
 add_subdirectory(core)
+add_subdirectory(clients/cpp)
+add_subdirectory(cli)
 add_subdirectory(plugins)
 include(Package)
 if(PROJECT_IS_TOP_LEVEL)

@@ -1,7 +1,8 @@
 # clusterkit_folder(FOLDER [PURE] [IN name] [USES folder...] [LINK target...] [EXPOSES target...] [EXCEPT file...])
 #
-# The sources of a folder of core as the static library clusterkit_FOLDER (slashes become underscores), or as a part of the
-# library clusterkit_NAME. Includes are written from core: #include "cluster/model/state.hpp".
+# The sources of a folder as the static library clusterkit_FOLDER (slashes become underscores), or as a part of the library
+# clusterkit_NAME. A folder is named as includes name it: from core if it lies there ("cluster/model/state.hpp"), and otherwise
+# from the root of the repository ("cli/common/arguments.hpp").
 #
 #   USES     the folders that it may include, and with them all that these may include; each was declared before
 #   PURE     it uses no clock, thread, file, socket or random source
@@ -22,9 +23,15 @@ function(clusterkit_folder folder)
   list(JOIN ARG_USES " " uses)
   set_property(GLOBAL APPEND PROPERTY clusterkit_folders "${folder} ${ARG_PURE} ${uses}")
 
-  file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/core/${folder}/*.cpp)
+  set(root ${PROJECT_SOURCE_DIR}/core)
+  if(NOT CMAKE_CURRENT_SOURCE_DIR STREQUAL root)
+    set(root ${PROJECT_SOURCE_DIR})
+    target_include_directories(${library} PUBLIC $<BUILD_INTERFACE:${root}>)
+  endif()
+
+  file(GLOB sources CONFIGURE_DEPENDS ${root}/${folder}/*.cpp)
   foreach(file ${ARG_EXCEPT})
-    list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/core/${folder}/${file})
+    list(REMOVE_ITEM sources ${root}/${folder}/${file})
   endforeach()
   clusterkit_sources(${library} ${sources})
 

@@ -13,7 +13,7 @@ if(PROJECT_IS_TOP_LEVEL)
     set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
   endif()
   # The daemon links only two digests: linked in, they are 40 KB; the shared library is 3 MB of every idle node. TLS loads the shared
-  # library when it is used (core/tls), and the command clusterkit links it (core/cli).
+  # library when it is used (core/tls), and the command clusterkit links it (cli).
   set(OPENSSL_USE_STATIC_LIBS TRUE)
 else()
   set(CLUSTERKIT_TESTS OFF)

@@ -69,9 +69,6 @@ clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp)
 clusterkit_folder(discovery PURE USES pattern cluster/model)
 clusterkit_folder(dns USES runtime discovery LINK ${CMAKE_DL_LIBS})
 clusterkit_folder(diagnosis USES http/client LINK Poco::Foundation)
-clusterkit_folder(client USES os placement http/client)
-clusterkit_folder(client/groups IN client USES client)
-clusterkit_folder(sharding USES runtime cluster/model client LINK Poco::Foundation)
 
 # Front ends
 clusterkit_folder(facade USES controller)
@@ -90,33 +87,14 @@ clusterkit_folder(consul/filter PURE USES pattern)
 clusterkit_folder(consul/wire IN consul USES discovery api/common)
 clusterkit_folder(consul USES consul/filter consul/wire)
 
-# A node, and the programs
+# A node, and the daemon
 clusterkit_folder(datadir USES host/loader host/ports)
 clusterkit_folder(config/sections IN config USES tls http/common events)
 clusterkit_folder(config USES host/loader datadir config/sections LINK Poco::XML Poco::Foundation)
 clusterkit_folder(node/reload IN node USES facade config)
 clusterkit_folder(node/frontends IN node USES dns api consul config)
 clusterkit_folder(node USES isolation services/agent node/reload node/frontends)
-clusterkit_folder(library IN node USES sharding node)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
-clusterkit_folder(cli/output IN cli_parts USES base)
-clusterkit_folder(cli/common IN cli_parts USES os http/client cli/output)
-clusterkit_folder(cli/table IN cli_parts USES cli/common)
-clusterkit_folder(cli/values IN cli_parts USES client cluster/model cli/common)
-clusterkit_folder(cli/groups IN cli_parts USES cluster/groups cli/common)
-clusterkit_folder(cli/remote IN cli_parts USES diagnosis client cluster/settings cli/groups)
-clusterkit_folder(cli/run IN cli_parts USES client/groups cli/common)
-clusterkit_folder(cli/local IN cli_parts USES config cli/common)
-clusterkit_folder(cli IN cli_parts USES cli/table cli/values cli/remote cli/run cli/local EXCEPT main.cpp)
-
-# The kit for authors of plugins
-clusterkit_folder(kit/harness IN kit_parts USES runtime host/loader LINK ${CMAKE_DL_LIBS})
-clusterkit_folder(kit/store IN kit_parts USES kit/harness EXCEPT interposed.cpp)
-clusterkit_folder(kit/transport IN kit_parts USES kit/harness)
-clusterkit_folder(kit/sink IN kit_parts USES net kit/harness)
-clusterkit_folder(kit/consensus IN kit_parts USES kit/store)
-clusterkit_folder(kit/common IN kit_parts USES kit/transport kit/sink kit/consensus)
-clusterkit_folder(kit IN kit_parts USES kit/common EXCEPT main.cpp)
 
 # Only their headers: these three libraries are loaded at run time.
 target_include_directories(clusterkit_services_checks SYSTEM PRIVATE ${NGHTTP2_INCLUDE_DIR})
@@ -134,6 +112,4 @@ file(GLOB_RECURSE page_files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/ui
 clusterkit_embed(clusterkit_api FUNCTION pageFiles FOLDER ${PROJECT_SOURCE_DIR}/ui FILES ${page_files})
 
 add_subdirectory(daemon)
-add_subdirectory(cli)
 add_subdirectory(isolation/program)
-add_subdirectory(kit)

@@ -1,4 +1,4 @@
-# The tests of core, in the order of core/CMakeLists.txt. Neighbors share a program: each one more costs seconds to build.
+# The tests of core, of the C++ libraries and of the CLI, from the bottom up. Neighbors share a program: each one more costs seconds to build.
 clusterkit_test_library(simulated_loop SOURCES support/event_order.cpp support/simulated_loop.cpp LINK clusterkit_runtime)
 clusterkit_test_library(scripted_cluster SOURCES cluster/replication/scripted_cluster.cpp host/ports/runtime_fakes.cpp
   LINK clusterkit_replication simulated_loop GTest::gtest)
@@ -32,12 +32,14 @@ clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterki
 set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
 clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation simulated_loop)
 clusterkit_test(dns_test LABEL unit FOLDERS discovery dns LINK clusterkit_dns)
-clusterkit_test(client_test LABEL unit FOLDERS client client/groups LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
+clusterkit_test(client_test LABEL unit FOLDERS clients/cpp/client clients/cpp/client/groups
+  LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
 
-clusterkit_test_library(simulated_stores SOURCES sharding/simulated_store.cpp sharding/store_clients.cpp
+clusterkit_test_library(simulated_stores SOURCES clients/cpp/sharding/simulated_store.cpp clients/cpp/sharding/store_clients.cpp
   LINK clusterkit_sharding linearizability simulated_loop)
-clusterkit_test(sharding_test LABEL unit FOLDERS sharding
-  SOURCES sharding/store_faults.cpp sharding/store_ledger.cpp sharding/store_world.cpp LINK simulated_stores)
+clusterkit_test(sharding_test LABEL unit FOLDERS clients/cpp/sharding
+  SOURCES clients/cpp/sharding/store_faults.cpp clients/cpp/sharding/store_ledger.cpp clients/cpp/sharding/store_world.cpp
+  LINK simulated_stores)
 if(CLUSTERKIT_SANITIZE)
   set_tests_properties(sharding_test PROPERTIES ENVIRONMENT CLUSTERKIT_STORE_SEEDS=5)  # 100 would take longer than its limit
 endif()
@@ -51,7 +53,7 @@ clusterkit_test(config_test LABEL unit FOLDERS config datadir LINK clusterkit_no
 target_compile_definitions(config_test PRIVATE CLUSTERKIT_CONFIG_DIR="${CMAKE_SOURCE_DIR}/config"
   CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(config_test store-memory store-sqlite)
-clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends library daemon
+clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends clients/cpp/embedded daemon
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft store-memory store-sqlite transport-inproc transport-zmq)

@@ -12,7 +12,7 @@ add_test(NAME clients_stories_python COMMAND clients_stories)
 set_tests_properties(clients_stories_python PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/python")
 add_test(NAME clients_stories_asyncio COMMAND clients_stories)
 set_tests_properties(clients_stories_asyncio PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/asyncio")
-add_test(NAME clients_stories_go COMMAND clients_stories)  # ../clients-go builds its driver
+add_test(NAME clients_stories_go COMMAND clients_stories)  # go/CMakeLists.txt builds its driver
 set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
 # A test sets the clock that counts a suspend forward.

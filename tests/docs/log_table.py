@@ -1,4 +1,4 @@
-"""log_table.py [--write]: compares the table of events in docs/reference/logs.md with what core/ and plugins/ log.
+"""log_table.py [--write]: compares the table of events in docs/reference/logs.md with what the C++ sources log.
 
 --write renews names, levels and fields. The meanings are written in the page, and stay.
 """
@@ -59,7 +59,7 @@ def main(arguments: list[str]) -> int:
         print(__doc__, file=sys.stderr)
         return 2
     try:
-        calls = calls_below(ROOT / "core", ROOT / "plugins")
+        calls = calls_below(ROOT / "core", ROOT / "cli", ROOT / "clients/cpp", ROOT / "plugins")
     except Unreadable as error:
         print(f"{error}. Write level, event and fields into the call, or extend logged_events.py", file=sys.stderr)
         return 1

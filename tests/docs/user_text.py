@@ -80,7 +80,9 @@ def all_lines(source: str) -> Found:
 MANUAL: dict[str, Reader] = {"README.md": markdown_prose, "docs/**/*.md": markdown_prose}
 PRODUCT: dict[str, Reader] = {
     "core/**/*.[ch]pp": cpp_literals,
-    "core/**/*.in": cpp_literals,
+    "cli/**/*.[ch]pp": cpp_literals,
+    "cli/**/*.in": cpp_literals,
+    "clients/cpp/**/*.[ch]pp": cpp_literals,
     "plugins/**/*.[ch]pp": cpp_literals,
     "ui/**/*.js": script_literals,
     "clients/go/*.go": script_literals,

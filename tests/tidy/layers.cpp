@@ -5,6 +5,11 @@
 
 namespace clusterkit::tidy {
 
+std::string pathOf(const std::string& included) {
+  const std::string top = included.substr(0, included.find('/'));
+  return top == "cli" || top == "clients" ? included : "core/" + included;
+}
+
 const std::map<std::string, Layer>& layers() {
   static const std::map<std::string, Layer> all = [] {
     std::map<std::string, Layer> found;
@@ -13,9 +18,9 @@ const std::map<std::string, Layer>& layers() {
       std::istringstream words(line);
       std::string folder, pure;
       words >> folder >> pure;
-      Layer& layer = found["core/" + folder] = {pure == "TRUE", {"core/" + folder}};
+      Layer& layer = found[pathOf(folder)] = {pure == "TRUE", {pathOf(folder)}};
       for (std::string used; words >> used;) {
-        const auto& below = found.at("core/" + used).mayInclude;
+        const auto& below = found.at(pathOf(used)).mayInclude;
         layer.mayInclude.insert(below.begin(), below.end());
       }
     }

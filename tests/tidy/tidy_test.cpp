@@ -39,7 +39,7 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^Poco/(JSON|Dynamic)/)"), {"core/base/", "plugins/hooks-script"}},
       {std::regex(R"(^Poco/Net/)"), {"core/http/server/", "plugins/hooks-webhook"}},
       {std::regex(R"(^Poco/Crypto/)"), {}},
-      {std::regex(R"(^openssl/)"), {"core/base/", "core/cli/local/", "core/placement/", "core/tls/"}},
+      {std::regex(R"(^openssl/)"), {"core/base/", "cli/local/", "core/placement/", "core/tls/"}},
       {std::regex(R"(^nghttp2/)"), {"core/services/checks/"}},
       {std::regex(R"(^ldns/)"), {"core/dns/"}},
       {std::regex(R"(^re2/)"), {"core/pattern/"}},
@@ -59,7 +59,13 @@ bool isPure(const SourceFile& file) {
 }
 
 const std::vector<SourceFile>& product() {
-  static const std::vector<SourceFile> all = sourcesBelow({"core", "plugins"});
+  static const std::vector<SourceFile> all = sourcesBelow({"core", "cli", "clients/cpp", "plugins"});
+  return all;
+}
+
+const std::vector<SourceFile>& everySource() {
+  static const std::vector<SourceFile> all =
+      sourcesBelow({"core", "cli", "clients/cpp", "plugins", "tests", "examples", "bench"});
   return all;
 }
 
@@ -69,7 +75,7 @@ std::string at(const SourceFile& file, int line) {
 
 // "cluster/model/state.hpp" -> "core/cluster/model"; empty for headers that are not core's, and for its public ones.
 std::string folderOf(const std::string& header) {
-  const fs::path path = fs::path("core") / header;
+  const fs::path path = pathOf(header);
   return fs::is_regular_file(CLUSTERKIT_SOURCE_DIR / path) ? path.parent_path().generic_string() : "";
 }
 
@@ -82,10 +88,10 @@ bool mayInclude(const std::string& from, const std::string& to) {
   return layer != layers().end() && layer->second.mayInclude.contains(to);
 }
 
-TEST(Tidy, EveryFolderOfCoreIsDeclared) {
-  for (const SourceFile& file : sourcesBelow({"core"}))
+TEST(Tidy, EveryFolderIsDeclared) {
+  for (const SourceFile& file : sourcesBelow({"core", "cli", "clients/cpp"}))
     EXPECT_TRUE(layers().contains(file.folder()) || file.folder().starts_with("core/include/clusterkit"))
-        << file.path << ": core/CMakeLists.txt does not know its folder";
+        << file.path << ": no clusterkit_folder() declares its folder";
 }
 
 TEST(Tidy, FoldersIncludeOnlyWhatTheyDeclare) {
@@ -128,7 +134,7 @@ TEST(Tidy, PureFoldersUseNoThreadClockFileSocketOrRandomSource) {
 }
 
 TEST(Tidy, FilesAndFunctionsStayShort) {
-  for (const SourceFile& file : sourcesBelow({"core", "plugins", "tests", "examples", "bench"})) {
+  for (const SourceFile& file : everySource()) {
     EXPECT_LE(file.lines.size(), static_cast<std::size_t>(kFileLimit))
         << file.path << " is too long: split it";
     for (const Function& function : file.functions())
@@ -138,8 +144,7 @@ TEST(Tidy, FilesAndFunctionsStayShort) {
 
 TEST(Tidy, FoldersStaySmall) {
   std::map<std::string, int> sources;
-  for (const SourceFile& file : sourcesBelow({"core", "plugins", "tests", "examples", "bench"}))
-    ++sources[file.folder()];
+  for (const SourceFile& file : everySource()) ++sources[file.folder()];
   for (const auto& [folder, count] : sources)
     EXPECT_LE(count, kFolderLimit) << folder << " has too many sources: split it";
 }

@@ -1,4 +1,4 @@
-"""The cluster's part of core/sharding/protocol.md: who is whole, who fills, who is the primary."""
+"""The cluster's part of clients/cpp/sharding/protocol.md: who is whole, who fills, who is the primary."""
 
 from __future__ import annotations
 

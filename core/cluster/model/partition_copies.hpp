@@ -1,4 +1,4 @@
-// Who has one partition's data, in a cluster with `handoff = safe`: the coordinator's rules of core/sharding/protocol.md.
+// Who has one partition's data, in a cluster with `handoff = safe`: the coordinator's rules of clients/cpp/sharding/protocol.md.
 // Pure, and about one partition.
 //
 // An owner is whole (it has every answered write) or filling (it takes the new writes and copies the old ones). An

@@ -1,5 +1,5 @@
 // The applications' stores beside the nodes, with `handoff = safe`: what the cluster knows of each, and what they tell
-// it. Since feature level 2. core/sharding/protocol.md has the rules.
+// it. Since feature level 2. clients/cpp/sharding/protocol.md has the rules.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
 // A store of your own, spread over the nodes of the cluster, that loses nothing it has acknowledged. You give four
-// functions and keep the data; this keeps the rules of core/sharding/protocol.md: who writes where, who copies what from
+// functions and keep the data; this keeps the rules of clients/cpp/sharding/protocol.md: who writes where, who copies what from
 // whom, and when a copy may be dropped. The cluster needs `rebalance.handoff = safe`.
 //
 //   clusterkit::ShardedStore store(node, {.keep = ..., .read = ..., .copy = ..., .drop = ...}, {.service = "kv"});

@@ -1,5 +1,5 @@
 // A lock holder and a worker that stay with one node. They use the default leases, and renew and give up when the client
-// library does (core/client). Nobody competes with them, so only a missed renewal can take what they hold.
+// library does (clients/cpp/client). Nobody competes with them, so only a missed renewal can take what they hold.
 #pragma once
 
 #include <string>

@@ -8,7 +8,7 @@
 #include <memory>
 #include <vector>
 
-#include "client/worker_state.hpp"
+#include "clients/cpp/client/worker_state.hpp"
 #include "simulation/cluster.hpp"
 
 namespace clusterkit::sim {

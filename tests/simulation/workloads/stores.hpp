@@ -1,11 +1,11 @@
-// The application's stores beside the simulated nodes, with the rules of core/sharding, and their clients: on the real
+// The application's stores beside the simulated nodes, with the rules of clients/cpp/sharding, and their clients: on the real
 // coordinator and the leader's real duties. They lose nothing that they have acknowledged.
 #pragma once
 
 #include <map>
 #include <memory>
 
-#include "sharding/store_clients.hpp"
+#include "clients/cpp/sharding/store_clients.hpp"
 #include "simulation/cluster.hpp"
 
 namespace clusterkit::sim {

@@ -34,7 +34,7 @@ type Response struct {
 }
 
 // A Worker decides what a worker may work on, and what it has to tell the cluster. It is pure, and for one
-// goroutine. It is the twin of core/client/worker_state.cpp; core/groups/README.md has the rules that comments name.
+// goroutine. It is the twin of clients/cpp/client/worker_state.cpp; core/groups/README.md has the rules that comments name.
 type Worker struct {
 	stopTime time.Duration
 	lease    time.Duration

@@ -57,11 +57,11 @@ func Start(t *testing.T, count int, settings ...string) *Cluster {
 	return c
 }
 
-// needNodes skips the test unless tests/clients-go/run has said where the daemon is, and which ports are free.
+// needNodes skips the test unless tests/clients/go/run has said where the daemon is, and which ports are free.
 func needNodes(t *testing.T) (ports int) {
 	ports, err := strconv.Atoi(os.Getenv("NODES_PORTS"))
 	if err != nil {
-		t.Skip("needs real nodes: run it with tests/clients-go/run")
+		t.Skip("needs real nodes: run it with tests/clients/go/run")
 	}
 	return ports
 }

@@ -1,6 +1,6 @@
 """What a worker may work on, and what it has to tell the cluster. Pure; one thread.
 
-The twin of core/client/worker_state.cpp. core/groups/README.md has the rules that the comments name.
+The twin of clients/cpp/client/worker_state.cpp. core/groups/README.md has the rules that the comments name.
 """
 
 from __future__ import annotations

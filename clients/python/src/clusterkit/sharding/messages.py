@@ -1,4 +1,4 @@
-"""What stores say to each other, as core/sharding/proto/store.proto has it."""
+"""What stores say to each other, as clients/cpp/sharding/proto/store.proto has it."""
 
 from __future__ import annotations
 

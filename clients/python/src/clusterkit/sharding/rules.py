@@ -1,4 +1,4 @@
-"""The rules that a store beside a node keeps so that nothing is lost: core/sharding/protocol.md.
+"""The rules that a store beside a node keeps so that nothing is lost: clients/cpp/sharding/protocol.md.
 
 For all its partitions, as primary, as another owner, and while it copies. All of it runs on one event loop
 and does no I/O: StorePorts reaches the other stores and the cluster, StoreData is the application's data.

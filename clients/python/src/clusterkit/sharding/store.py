@@ -1,6 +1,6 @@
 """A store of your own, spread over the nodes of the cluster, that loses nothing it has acknowledged.
 
-You give four functions and keep the data; this follows core/sharding/protocol.md: who writes where,
+You give four functions and keep the data; this follows clients/cpp/sharding/protocol.md: who writes where,
 who copies what from whom, and when a copy may be dropped. The cluster needs `rebalance.handoff = safe`.
 """
 

@@ -1,0 +1,72 @@
+// What clusterkit/consensus_engine.h promises. The engine is the user's, so the kit makes no faults in it.
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "base/text.hpp"
+#include "cli/kit/consensus/cluster.hpp"
+#include "cli/kit/consensus/consensus_rules.hpp"
+
+namespace clusterkit::kit::consensus_rules {
+namespace {
+
+EngineSight sightOf(const Instance& instance) {
+  std::optional<EngineSight> sight = engineOf(instance);
+  if (!sight) skip("the consensus does not offer " CK_CONSENSUS_ENGINE);
+  return *std::move(sight);
+}
+
+// Skips the rule unless the quorum is outside.
+EngineSight factsBeforeStart(Trial& trial) {
+  EngineSight facts = sightOf(Instance(trial, {}));
+  if (!facts.quorumOutside()) skip("the nodes of the consensus vote");
+  return facts;
+}
+
+void awaitHolders(Trial& trial, Cluster& cluster, const std::string& which) {
+  std::set<std::uint64_t> running;
+  for (const ConsensusNode* node : cluster.running()) running.insert(node->identity().member);
+  trial.loop().await([&] { return sightOf(cluster.awaitLeader().instance()).holders == running; },
+                     "the leader to tell that " + which + " hold a lease");
+}
+
+}  // namespace
+
+void leases(Trial& trial) {
+  const EngineSight facts = factsBeforeStart(trial);
+  const auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
+  if (facts.name.empty() || !std::ranges::all_of(facts.name, allowed))
+    fail("the name of the engine is " + inQuotes(facts.name) + "; allowed: a-z, 0-9 and -");
+  if (facts.told.failover == 0) fail("the failover time of the engine is 0");
+  Cluster cluster(trial, 3);
+  awaitHolders(trial, cluster, "all three members");
+  const EngineSight running = sightOf(cluster.awaitLeader().instance());
+  if (running.name != facts.name || !running.quorumOutside())
+    fail("the name of the engine or CK_ENGINE_QUORUM_OUTSIDE has changed since the start");
+  if (running.stopsWrites())
+    fail("the cluster commits, and its leader tells the problem " + inQuotes(running.text));
+  const int gone = cluster.follower().identity().node;
+  cluster.stop(gone);
+  awaitHolders(trial, cluster, "only the two members that run");
+  cluster.start(gone);
+  awaitHolders(trial, cluster, "all three members again");
+}
+
+void oneSurvivor(Trial& trial) {
+  factsBeforeStart(trial);
+  Cluster cluster(trial, 3);
+  for (const int survivor : {3, 1}) {
+    cluster.converge();
+    const int second = survivor % 3 + 1, third = second % 3 + 1;
+    const Circumstance after("after a power cut of all nodes but node " + std::to_string(survivor));
+    cluster.cutPower({second, third});
+    cluster.write();
+    cluster.start(second);
+    cluster.start(third);
+  }
+  cluster.converge();
+}
+
+}  // namespace clusterkit::kit::consensus_rules

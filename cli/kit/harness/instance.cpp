@@ -1,0 +1,195 @@
+#include "cli/kit/harness/instance.hpp"
+
+#include <array>
+#include <cstring>
+#include <utility>
+
+#include "cli/kit/harness/host_services.hpp"
+#include "cli/kit/harness/lent_buffers.hpp"
+
+namespace clusterkit::kit {
+namespace {
+
+bool anyHasStarted = false;
+int living = 0;
+
+}  // namespace
+
+Instance::Instance(Trial& trial, Plan plan)
+    : trial_(trial), loop_(trial.loop()), plan_(std::move(plan)), dice_(trial.dice().next()) {
+  // Not on the heap, where they would look like a leak of the plugin.
+  static std::array<Seat, 8192> seats;
+  static std::size_t taken = 0;
+  seat_ = &seats.at(taken++);
+  seat_->host = HostServices::table(seat_);
+  seat_->lenient = trial.conditions().lenient;
+  seat_->instance = this;
+  if (plan_.component == nullptr) plan_.component = &trial.component();
+  if (plan_.folder.empty()) plan_.folder = trial.newFolder();
+  if (trial.has(CK_COMPONENT_SINGLETON) && living > 0)
+    skip("the rule needs two instances, and the component is a SINGLETON");
+  create();
+}
+
+void Instance::create() {
+  try {
+    const CheckedOptions options = trial_.options(plan_.node, plan_.folder, plan_.settings);
+    const ck_config config = options.config();
+    const InCall call("create");
+    const ck_status status = plan_.component->create(&seat_->host, &config, &self_, &refusal_);
+    refusal_.code = status;
+  } catch (const ConfigError& error) {
+    if (!plan_.mayRefuse) conclude(Outcome::Unusable, error.what());
+    refusal_ = makeError(CK_INVALID, error.what());
+  }
+  phase_ = Phase::Running;
+  if (created()) {
+    ++living;
+  } else if (!plan_.mayRefuse) {
+    cannotStart("create returned " + statusName(refusal_.code) + " (" + messageOf(refusal_) + ")");
+  }
+}
+
+void Instance::hasStarted() { anyHasStarted = true; }
+
+void Instance::cannotStart(const std::string& why) {
+  if (anyHasStarted) fail(why);
+  conclude(Outcome::Unusable, why + "; --set KEY=VALUE gives it options");
+}
+
+Instance::~Instance() {
+  if (created()) {
+    // A posted function frees its argument. One that posts itself for ever is dropped, as in a node.
+    int turns = 0;
+    loop_.await([&] { return offloaded_ == 0 && (posted_ == 0 || ++turns > 100); }, "offloaded work to end");
+    phase_ = Phase::Destroying;
+    const InCall call("destroy");
+    plan_.component->destroy(self_);
+    --living;
+  }
+  seat_->instance = nullptr;
+  for (const int descriptor : watched_) loop_.descriptors().unwatch(descriptor);
+  for (const auto& [id, alarm] : timers_) loop_.cancel(alarm.ofLoop);
+  if (const std::size_t kept = buffersHeldBy(seat_); kept != 0)
+    fail("the plugin did not drop " + std::to_string(kept) + " of the buffers that it had taken");
+}
+
+const void* Instance::find(const char* id) const {
+  const InCall call("iface");
+  return plan_.component->iface(self_, id);
+}
+
+const void* Instance::wholeTable(const char* id, std::size_t bytes) const {
+  const auto* found = static_cast<const char*>(find(id));
+  if (found == nullptr) fail(std::string("iface offers no table ") + id);
+  std::uint32_t size = 0;
+  std::memcpy(&size, found, sizeof size);
+  if (size < bytes)
+    fail(std::string("the table ") + id + " has the size " + std::to_string(size) + ", expected " +
+         std::to_string(bytes) + " or more");
+  for (std::size_t at = 8; at < bytes; at += sizeof(void*)) {  // behind size and flags
+    const void* function = nullptr;
+    std::memcpy(&function, found + at, sizeof function);
+    if (function == nullptr)
+      fail("function " + std::to_string(at / sizeof(void*)) + " of the table " + id + " is null");
+  }
+  return found;
+}
+
+ck_token Instance::issue(const char* call, Handler handler) {
+  const std::lock_guard lock(mutex_);
+  pending_.emplace(++lastToken_, Pending{call, std::move(handler)});
+  return lastToken_;
+}
+
+Answer Instance::await(const char* call, const Call& begin) {
+  Answer answer;
+  bool answered = false;
+  const ck_token token = issue(call, [&](Answer given) {
+    answer = std::move(given);
+    answered = true;
+  });
+  {
+    const InCall inCall(call);
+    begin(token);
+  }
+  loop_.await([&] { return answered; }, std::string("the token of ") + call + " to be completed");
+  return answer;
+}
+
+Answer Instance::stop(const Call& begin) { return await("stop", begin); }
+
+const char* Instance::openCall() const {
+  const std::lock_guard lock(mutex_);
+  return pending_.empty() ? nullptr : pending_.begin()->second.call;
+}
+
+void Instance::complete(ck_token token, const ck_result& result) {
+  Answer answer{result.status, result.value0, Buffer(result.payload_take),
+                result.error.code != CK_OK ? messageOf(result.error) : ""};
+  std::unique_lock lock(mutex_);
+  auto found = pending_.extract(token);
+  if (found.empty())
+    fail(token != 0 && token <= lastToken_ ? "the plugin completed a token twice"
+                                           : "the plugin completed a token that the host never issued");
+  lock.unlock();
+  const std::string_view call = found.mapped().call;
+  if (result.status < CK_OK || result.status > CK_FATAL)
+    fail(std::string(call) + " returned " + statusName(result.status));
+  if (call == "stop") phase_ = Phase::Stopped;
+  if (onCompletion_) onCompletion_(call);
+  post([handler = std::move(found.mapped().handler), answer = std::move(answer)]() mutable {
+    if (handler) handler(std::move(answer));
+  });
+}
+
+ck_buf Instance::lend(std::string bytes) { return lendBuffer(seat_, std::move(bytes)); }
+
+Task Instance::whileAlive(Task task) const {
+  return [seat = seat_, task = std::move(task)]() mutable {
+    if (seat->instance != nullptr) task();
+  };
+}
+
+void Instance::post(Task task) {
+  ++posted_;
+  loop_.post(whileAlive([this, task = std::move(task)]() mutable {
+    --posted_;
+    task();
+  }));
+}
+
+void Instance::after(Duration delay, Task task) { loop_.at(loop_.in(delay), whileAlive(std::move(task))); }
+
+void Instance::fire(std::uint64_t timer) {
+  if (timersHeld_)
+    overdue_.push_back(timer);
+  else if (const auto found = timers_.extract(timer))
+    found.mapped().task();
+}
+
+void Instance::holdTimers(bool hold) {
+  timersHeld_ = hold;
+  for (const std::uint64_t timer : std::exchange(overdue_, {})) fire(timer);
+}
+
+Instance* Instance::enter(void* cx, const char* function, Thread thread) {
+  const Seat& seat = *static_cast<Seat*>(cx);
+  Instance* instance = seat.instance;
+  if (instance == nullptr && !seat.lenient)
+    fail(std::string("the plugin called ") + function + " after destroy");
+  if (instance != nullptr && thread == Thread::Loop && !instance->loop_.onLoop())
+    fail(std::string("the plugin called ") + function + " from another thread than the loop");
+  return instance;
+}
+
+void* Instance::enterUpcall(void* cx, const char* upcall, Thread thread) {
+  const Instance* instance = enter(cx, upcall, thread);
+  if (instance == nullptr) return nullptr;
+  if (!instance->stopped()) return instance->plan_.owner;
+  if (!instance->seat_->lenient)
+    fail(std::string("the plugin called ") + upcall + " after stop had completed");
+  return nullptr;
+}
+
+}  // namespace clusterkit::kit

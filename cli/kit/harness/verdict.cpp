@@ -1,0 +1,100 @@
+#include "cli/kit/harness/verdict.hpp"
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <array>
+#include <atomic>
+#include <cerrno>
+#include <cstring>
+#include <new>
+#include <system_error>
+
+#include "base/text.hpp"
+
+namespace clusterkit::kit {
+
+struct VerdictBoard::Shared {
+  std::atomic<bool> written{false};
+  Outcome outcome = Outcome::Passed;
+  std::array<char, 2048> reason{};
+  std::array<char, 256> circumstance{};
+  std::atomic<const char*> call{nullptr};  // a literal has the same address in parent and child
+};
+
+namespace {
+
+VerdictBoard::Shared* board = nullptr;
+
+template <std::size_t Size>
+void keep(std::array<char, Size>& into, std::string_view text) {
+  into[text.copy(into.data(), Size - 1)] = '\0';
+}
+
+std::string prefixOf(const VerdictBoard::Shared& shared) {
+  return shared.circumstance[0] == '\0' ? "" : std::string(shared.circumstance.data()) + ": ";
+}
+
+}  // namespace
+
+VerdictBoard::VerdictBoard() {
+  void* memory = ::mmap(nullptr, sizeof(Shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (memory == MAP_FAILED) throw std::system_error(errno, std::generic_category(), "mmap");
+  shared_ = new (memory) Shared;
+}
+
+VerdictBoard::~VerdictBoard() { ::munmap(shared_, sizeof(Shared)); }
+
+void VerdictBoard::adopt() { board = shared_; }
+
+std::optional<Verdict> VerdictBoard::verdict() const {
+  if (!shared_->written) return std::nullopt;
+  const std::string prefix = shared_->outcome == Outcome::Failed ? prefixOf(*shared_) : "";
+  return Verdict{shared_->outcome, oneLine(prefix + shared_->reason.data())};
+}
+
+std::string VerdictBoard::located(const std::string& what) const {
+  const char* call = shared_->call;
+  return oneLine(prefixOf(*shared_) + what + (call != nullptr ? std::string(" in ") + call : ""));
+}
+
+void conclude(Outcome outcome, std::string_view reason) {
+  static std::atomic<bool> taken{false};
+  if (taken.exchange(true))
+    for (;;) ::pause();   // the other thread ends the process
+  if (!board->written) {  // else a child of this process was first
+    board->outcome = outcome;
+    keep(board->reason, reason);
+    board->written = true;
+  }
+  ::_exit(0);
+}
+
+std::string statusName(ck_status status) {
+  static constexpr std::array names{"OK",          "AGAIN",       "RETRY",    "INVALID", "NOT_FOUND",
+                                    "CONFLICT",    "UNSUPPORTED", "DENIED",   "TIMEOUT", "CANCELLED",
+                                    "UNAVAILABLE", "NO_SPACE",    "IO",       "CORRUPT", "STALE",
+                                    "NOT_LEADER",  "UNKNOWN",     "INTERNAL", "FATAL"};
+  static_assert(names.size() == CK_FATAL + 1);
+  if (status < CK_OK || status > CK_FATAL) return "the unknown status " + std::to_string(status);
+  return std::string("CK_") + names[static_cast<std::size_t>(status)];
+}
+
+void expectStatus(ck_status got, ck_status expected, std::string_view call) {
+  if (got != expected)
+    fail(std::string(call) + " returned " + statusName(got) + ", expected " + statusName(expected));
+}
+
+std::string messageOf(const ck_error& error) {
+  if (::strnlen(error.msg, sizeof error.msg) == sizeof error.msg)
+    fail("the msg of a ck_error is not zero-terminated");
+  return error.msg;
+}
+
+Circumstance::Circumstance(std::string_view text) { keep(board->circumstance, text); }
+Circumstance::~Circumstance() { board->circumstance[0] = '\0'; }
+
+InCall::InCall(const char* name) : before_(board->call.exchange(name, std::memory_order_relaxed)) {}
+InCall::~InCall() { board->call.store(before_, std::memory_order_relaxed); }
+
+}  // namespace clusterkit::kit

@@ -1,0 +1,160 @@
+#include "cli/kit/rule_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstdlib>
+#include <cstring>
+#include <deque>
+#include <fstream>
+#include <system_error>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "os/exit_status.hpp"
+#include "os/spawn.hpp"
+
+namespace clusterkit::kit {
+namespace {
+
+namespace fs = std::filesystem;
+using Clock = std::chrono::steady_clock;
+
+int checked(int result, const std::string& what) {
+  if (result < 0) throw std::system_error(errno, std::generic_category(), what);
+  return result;
+}
+
+// As a node has it: without input, and SIGPIPE ends nothing.
+void becomeRuleProcess(int output) {
+  ::setpgid(0, 0);
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  const rlimit noCore{0, 0};
+  ::setrlimit(RLIMIT_CORE, &noCore);
+  ::signal(SIGPIPE, SIG_IGN);
+  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  ::dup2(output, STDOUT_FILENO);
+  ::dup2(output, STDERR_FILENO);
+}
+
+[[noreturn]] void runRule(const Rule& rule, const Subject& subject, const Conditions& conditions,
+                          const fs::path& folder) {
+  try {
+    Trial trial(subject, conditions, folder, rule.number);
+    rule.run(trial);
+    conclude(Outcome::Passed, "");
+  } catch (const std::exception& error) {
+    fail(std::string("the rule ended by an exception: ") + error.what());
+  }
+}
+
+std::string lastLinesOf(const fs::path& file) {
+  std::ifstream in(file, std::ios::binary | std::ios::ate);
+  in.seekg(std::max<std::streamoff>(0, in.tellg() - std::streamoff{4000}));
+  std::deque<std::string> lines;
+  for (std::string line; std::getline(in, line);) {
+    lines.push_back(oneLine(line));
+    if (lines.size() > 12) lines.pop_front();
+  }
+  std::string text;
+  for (const std::string& line : lines) text += line + "\n";
+  return text;
+}
+
+std::string endOf(const ExitStatus& status) {
+  if (status.kind != ExitStatus::Kind::signal) return "the plugin ended the process with " + describe(status);
+  const char* name = ::sigabbrev_np(status.number);
+  return "the plugin crashed with " +
+         (name != nullptr ? std::string("SIG") + name : "signal " + std::to_string(status.number));
+}
+
+struct Ending {
+  bool late = false;
+  int interrupt = 0;
+  ExitStatus status = {};
+};
+
+// Ends the child's process group, too.
+Ending awaitChild(pid_t child, int signals, Clock::time_point deadline) {
+  Ending ending;
+  siginfo_t info{};
+  const auto hasEnded = [&] {
+    checked(::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED | WNOHANG | WNOWAIT), "waitid");
+    return info.si_pid != 0;
+  };
+  while (ending.interrupt == 0 && !hasEnded() && !(ending.late = Clock::now() >= deadline)) {
+    pollfd wait{signals, POLLIN, 0};
+    ::poll(&wait, 1,
+           static_cast<int>(std::max<std::int64_t>(
+               1, std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count())));
+    signalfd_siginfo came{};
+    if (::read(signals, &came, sizeof came) > 0 && came.ssi_signo != SIGCHLD)
+      ending.interrupt = static_cast<int>(came.ssi_signo);
+  }
+  signalGroup(child, SIGKILL);
+  ::kill(child, SIGKILL);  // it may have left its group
+  checked(::waitid(P_PID, static_cast<id_t>(child), &info, WEXITED), "waitid");
+  ending.status = statusOf(info);
+  return ending;
+}
+
+}  // namespace
+
+RuleProcesses::RuleProcesses() {
+  sigset_t watched;
+  sigemptyset(&watched);
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGCHLD}) sigaddset(&watched, signal);
+  ::signal(SIGCHLD, SIG_DFL);  // where it is ignored, children leave no status
+  signals_ = OwnedDescriptor(checked(::signalfd(-1, &watched, SFD_CLOEXEC | SFD_NONBLOCK), "signalfd"));
+  std::string pattern = fs::absolute(fs::temp_directory_path() / "clusterkit-check-XXXXXX");
+  checked(::mkdtemp(pattern.data()) != nullptr ? 0 : -1, "cannot make the directory " + pattern);
+  folder_ = pattern;
+  ::sigprocmask(SIG_BLOCK, &watched, &maskBefore_);
+}
+
+RuleProcesses::~RuleProcesses() {
+  std::error_code kept;  // a folder that stays behind changes no result
+  fs::remove_all(folder_, kept);
+  ::sigprocmask(SIG_SETMASK, &maskBefore_, nullptr);
+}
+
+Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Conditions& conditions) {
+  const fs::path folder = folder_ / (subject.note.id + "-" + std::to_string(rule.number)),
+                 printed = folder / "output";
+  fs::create_directories(folder);
+  const OwnedDescriptor output(
+      checked(::open(printed.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600), printed));
+  VerdictBoard board;
+  const auto start = Clock::now();
+  const pid_t child = checked(::fork(), "fork");
+  if (child == 0) {
+    board.adopt();
+    becomeRuleProcess(output.get());
+    ::sigprocmask(SIG_SETMASK, &maskBefore_, nullptr);
+    runRule(rule, subject, conditions, folder);
+  }
+  ::setpgid(child, child);
+  const Ending ending = awaitChild(child, signals_.get(), start + conditions.timeLimit);
+  if (ending.interrupt != 0) throw Interrupted{ending.interrupt};
+
+  const std::string accident =
+      ending.late ? "the time limit of " + formatDuration(conditions.timeLimit) + " was reached"
+                  : endOf(ending.status);
+  Result result{&rule, board.verdict().value_or(Verdict{Outcome::Failed, board.located(accident)})};
+  result.took = Clock::now() - start;
+  if (result.verdict.outcome == Outcome::Failed) result.output = lastLinesOf(printed);
+  std::error_code later;
+  fs::remove_all(folder, later);
+  return result;
+}
+
+}  // namespace clusterkit::kit

@@ -1,0 +1,190 @@
+#include "cli/kit/sink/sink_client.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+
+namespace clusterkit::kit {
+namespace {
+
+constexpr std::uint32_t kMostAttempts = 5;
+
+Reply replyOf(ck_status status) {
+  switch (status) {
+    case CK_OK: return Reply::Done;
+    case CK_RETRY:
+    case CK_AGAIN:
+    case CK_TIMEOUT:
+    case CK_CANCELLED:
+    case CK_UNAVAILABLE: return Reply::Again;
+    default: return Reply::DeadLetter;
+  }
+}
+
+std::string answerText(ck_status status, const ck_error& error) {
+  const std::string message = messageOf(error);
+  return statusName(status) + (message.empty() ? "" : " (" + message + ")");
+}
+
+}  // namespace
+
+void SinkClient::checkTables(const Instance& instance) {
+  if (instance.kind() == CK_SINK_SIMPLE_KIND) {
+    instance.wholeTable(CK_SINK_SIMPLE_KIND, offsetof(ck_sink_simple_1, cancel));
+  } else if (const auto* table = &instance.table<ck_sink_1>(CK_SINK_KIND, offsetof(ck_sink_1, probe));
+             !CK_HAS(table, stop)) {
+    fail("the table " CK_SINK_KIND " lacks stop");
+  }
+}
+
+SinkClient::SinkClient(Trial& trial, const ck_component* component, int node)
+    : receiver_(trial),
+      instance_(trial, {.node = node,
+                        .component = component,
+                        .upcallsId = CK_SINK_HOST,
+                        .upcalls = &kUpcalls,
+                        .owner = this}) {
+  checkTables(instance_);
+  if (instance_.kind() == CK_SINK_SIMPLE_KIND)
+    simple_ = static_cast<const ck_sink_simple_1*>(instance_.find(CK_SINK_SIMPLE_KIND));
+  else
+    start();
+  Instance::hasStarted();
+}
+
+SinkClient::~SinkClient() {
+  if (!stopped_) stop();
+}
+
+void SinkClient::start() {
+  async_ = static_cast<const ck_sink_1*>(instance_.find(CK_SINK_KIND));
+  ck_error error = makeError(CK_OK, "");
+  const InCall call("start");
+  if (const ck_status status = async_->start(instance_.self(), &error); status != CK_OK)
+    Instance::cannotStart("start returned " + answerText(status, error));
+}
+
+void SinkClient::probe() {
+  if (async_ == nullptr || !CK_HAS(async_, probe)) return;
+  ck_error error = makeError(CK_OK, "");
+  std::atomic<ck_status> status{-1};
+  std::atomic<bool> ended{false};
+  std::thread worker([&] {
+    const InCall call("probe");
+    status = async_->probe(instance_.self(), &error);
+    ended = true;
+  });
+  instance_.loop().await([&] { return ended.load(); }, "probe to return");
+  worker.join();
+  if (status != CK_OK && receiver_.used()) fail("probe returned " + answerText(status, error));
+}
+
+TestEvent::Plan SinkClient::nextEvent() {
+  return {.seq = ++lastSeq_, .deadline = instance_.loop().in(instance_.loop().patience() / 2)};
+}
+
+// The receiver is asked here, before the sink's thread can go on.
+void SinkClient::answer(Delivery& delivery, Reply reply, const std::string& text) {
+  const std::string event = "event " + std::to_string(delivery.seq);
+  if (delivery.answered.exchange(true)) fail("the sink completed " + event + " twice");
+  delivery.event.revoke();
+  if (reply == Reply::Done && delivery.isUsual && receiver_.used() &&
+      receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) == std::string::npos)
+    fail("the sink acknowledged " + event + ", and the receiver has not taken it");
+  instance_.post([&delivery, reply, text] {
+    delivery.reply = reply;
+    delivery.text = text;
+  });
+}
+
+void SinkClient::callSimple(Delivery& delivery) {
+  ck_error error = makeError(CK_OK, "");
+  const InCall call("deliver");
+  const ck_status status = simple_->deliver(instance_.self(), delivery.event.abi(), &error);
+  if (status < CK_OK || status > CK_FATAL) fail("deliver returned " + statusName(status));
+  answer(delivery, replyOf(status), answerText(status, error));
+}
+
+const Delivery& SinkClient::begin(const TestEvent::Plan& plan) {
+  std::unique_lock lock(mutex_);
+  Delivery& delivery = deliveries_.emplace_back(plan);
+  const std::uint64_t batch = deliveries_.size();
+  lock.unlock();
+  if (simple_ != nullptr) {
+    threads_.emplace_back([this, &delivery] { callSimple(delivery); });
+    return delivery;
+  }
+  const InCall call("deliver");
+  if (const ck_status status = async_->deliver(instance_.self(), delivery.event.abi(), 1, batch);
+      status != CK_OK)
+    answer(delivery, replyOf(status), statusName(status));
+  return delivery;
+}
+
+const Delivery& SinkClient::await(const Delivery& delivery) {
+  instance_.loop().await([&] { return delivery.reply != Reply::None; },
+                         "the result for event " + std::to_string(delivery.seq));
+  return delivery;
+}
+
+const Delivery& SinkClient::deliver(TestEvent::Plan plan) {
+  for (;; ++plan.attempt) {
+    plan.deadline = instance_.loop().in(instance_.loop().patience() / 2);
+    const Delivery& delivery = await(begin(plan));
+    if (delivery.reply != Reply::Again || !receiver_.used() || plan.attempt >= kMostAttempts) return delivery;
+    instance_.loop().runFor(std::chrono::milliseconds(50) * (1 << plan.attempt));
+  }
+}
+
+Delivery& SinkClient::named(const char* upcall, std::uint64_t batch, std::uint64_t seq) {
+  const std::lock_guard lock(mutex_);
+  if (batch == 0 || batch > deliveries_.size())
+    fail(std::string(upcall) + " names the batch " + std::to_string(batch) +
+         ", which the sink was not given");
+  Delivery& delivery = deliveries_[batch - 1];
+  if (seq < delivery.seq)
+    fail(std::string(upcall) + " names event " + std::to_string(seq) + ", and its batch has event " +
+         std::to_string(delivery.seq));
+  return delivery;
+}
+
+void SinkClient::ackUpcall(void* cx, std::uint64_t batch, std::uint64_t uptoSeq) noexcept {
+  if (auto* client = Instance::ownerOf<SinkClient>(cx, "ack", Thread::Any))
+    client->answer(client->named("ack", batch, uptoSeq), Reply::Done, "ack");
+}
+
+void SinkClient::nackUpcall(void* cx, std::uint64_t batch, std::uint64_t seq, std::uint32_t disposition,
+                            const ck_error* why) noexcept {
+  auto* client = Instance::ownerOf<SinkClient>(cx, "nack", Thread::Any);
+  if (client == nullptr) return;
+  if (disposition > CK_NACK_DEAD_LETTER)
+    fail("nack has the unknown disposition " + std::to_string(disposition));
+  constexpr Reply replies[] = {Reply::Again, Reply::Dropped, Reply::DeadLetter};
+  constexpr const char* names[] = {"CK_NACK_RETRY", "CK_NACK_DROP", "CK_NACK_DEAD_LETTER"};
+  client->answer(client->named("nack", batch, seq), replies[disposition],
+                 names[disposition] + (why != nullptr ? " (" + messageOf(*why) + ")" : ""));
+}
+
+void SinkClient::stop() {
+  stopped_ = true;
+  Loop& loop = instance_.loop();
+  if (async_ != nullptr) {
+    instance_.stop([&](ck_token token) {
+      async_->stop(instance_.self(), loop.in(std::chrono::milliseconds(200)), token);
+    });
+    return;
+  }
+  if (CK_HAS(simple_, cancel)) {
+    const InCall call("cancel");
+    simple_->cancel(instance_.self());
+  }
+  loop.await(
+      [&] {
+        return std::ranges::none_of(deliveries_,
+                                    [](const Delivery& one) { return one.reply == Reply::None; });
+      },
+      "deliver to return at the end of the sink");
+  for (std::thread& thread : threads_) thread.join();
+}
+
+}  // namespace clusterkit::kit

@@ -1,0 +1,185 @@
+#include "cli/kit/sink/sink_rules.hpp"
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "cli/kit/sink/sink_client.hpp"
+
+namespace clusterkit::kit {
+namespace {
+
+using namespace std::chrono_literals;
+
+void needServer(SinkClient& sink) {
+  if (!sink.receiver().usesServer())
+    skip("no option has {url}, so the kit cannot make the sink's receiver fail or wait");
+}
+
+void expectDone(const Delivery& delivery) {
+  if (delivery.reply != Reply::Done)
+    fail("the sink completed event " + std::to_string(delivery.seq) + " with " + delivery.text +
+         ", and its receiver takes every event");
+}
+
+void expectKept(const Delivery& delivery, const char* receiver) {
+  if (delivery.reply == Reply::Dropped)
+    fail("the sink dropped event " + std::to_string(delivery.seq) + ", because its receiver " + receiver);
+}
+
+const Delivery& beginStalled(Trial& trial, SinkClient& sink, const TestEvent::Plan& event) {
+  const int before = sink.receiver().requests();
+  sink.receiver().set(Receiver::Mood::Stalls);
+  const Delivery& delivery = sink.begin(event);
+  trial.loop().await([&] { return sink.receiver().requests() > before || delivery.reply != Reply::None; },
+                     "the sink's request");
+  return delivery;
+}
+
+void answers(Trial& trial) {
+  SinkClient sink(trial);
+  sink.probe();
+  for (int i = 0; i < 10; ++i) sink.deliver(sink.nextEvent());
+  trial.loop().runFor(50ms);  // for a second answer
+}
+
+void delivers(Trial& trial) {
+  SinkClient sink(trial);
+  if (!sink.receiver().used())
+    skip("no option has {file} or {url}, so the kit does not see where the events go");
+  constexpr std::uint64_t count = 20;
+  for (std::uint64_t i = 0; i < count; ++i) expectDone(sink.deliver(sink.nextEvent()));
+  const std::string taken = sink.receiver().taken();
+  std::size_t last = 0;
+  for (std::uint64_t seq = 1; seq <= count; ++seq) {
+    const std::size_t at = taken.find(TestEvent::subjectOf(seq));
+    if (at == std::string::npos)
+      fail("the receiver has lost event " + std::to_string(seq) + " after it was acknowledged");
+    if (at < last)
+      fail("the receiver has event " + std::to_string(seq) + " before event " + std::to_string(seq - 1));
+    last = at;
+  }
+}
+
+void oddEvents(Trial& trial) {
+  SinkClient sink(trial);
+  const auto deliver = [&](const char* what, const TestEvent::Plan& event) {
+    const Circumstance with(std::string("with ") + what);
+    sink.deliver(event);
+  };
+  deliver("an event of an unknown type", {.seq = 1, .type = "type_of_a_later_version"});
+  deliver("an event of 1 MiB", {.seq = 2, .note = std::string(1 << 20, 'x')});
+  deliver("quotes, percent signs and UTF-8 in an event",
+          {.seq = 3, .note = "%s%n \" ' \\ \n \xc3\xa4\xf0\x9f\x99\x82"});
+  deliver("an event that was delivered before", {.seq = 3, .attempt = 2});
+  deliver("a gap in the numbers of events", {.seq = std::uint64_t{1} << 40});
+}
+
+void failingReceiver(Trial& trial) {
+  SinkClient sink(trial);
+  needServer(sink);
+  TestEvent::Plan event = sink.nextEvent();
+  {
+    const Circumstance during("while the receiver returned 503");
+    sink.receiver().set(Receiver::Mood::Fails);
+    event.deadline = trial.loop().in(1s);
+    const Delivery& refused = sink.begin(event);
+    trial.loop().await([&] { return sink.receiver().requests() > 0 || refused.reply != Reply::None; },
+                       "the sink's request");
+    trial.loop().runUntil([&] { return refused.reply != Reply::None; },
+                          1s);  // a sink may also try again by itself
+    sink.receiver().set(Receiver::Mood::Takes);
+    expectKept(sink.await(refused), "had failed");
+  }
+  const Circumstance after("after the receiver had failed once");
+  ++event.attempt;
+  expectDone(sink.deliver(event));
+}
+
+void slowReceiver(Trial& trial) {
+  SinkClient sink(trial);
+  needServer(sink);
+  TestEvent::Plan event = sink.nextEvent();
+  {
+    const Circumstance during("while the receiver did not respond");
+    event.deadline = trial.loop().in(200ms);
+    const Delivery& late = beginStalled(trial, sink, event);
+    // sink.h lets it block beyond the deadline.
+    trial.loop().runUntil([&] { return late.reply != Reply::None; }, 3s);
+    sink.receiver().set(Receiver::Mood::Takes);
+    expectKept(sink.await(late), "was slow");
+  }
+  const Circumstance after("after the receiver had been slow once");
+  ++event.attempt;
+  expectDone(sink.deliver(event));
+}
+
+void endInDelivery(Trial& trial) {
+  SinkClient sink(trial);
+  if (!sink.canEndDelivery()) skip("the sink has no cancel");
+  TestEvent::Plan event = sink.nextEvent();
+  event.deadline = 0;
+  const Delivery& delivery =
+      sink.receiver().usesServer() ? beginStalled(trial, sink, event) : sink.begin(event);
+  sink.stop();
+  if (sink.receiver().used() && (delivery.reply == Reply::Dropped || delivery.reply == Reply::DeadLetter))
+    fail("the sink completed the event that its end had interrupted with " + delivery.text +
+         ", so it is not repeated");
+}
+
+void concurrent(Trial& trial) {
+  if (!trial.has(CK_COMPONENT_CONCURRENT)) skip("the component is not CONCURRENT");
+  SinkClient sink(trial);
+  for (int round = 0; round < 10; ++round) {
+    std::vector<const Delivery*> deliveries;
+    for (int i = 0; i < 4; ++i) deliveries.push_back(&sink.begin(sink.nextEvent()));
+    for (const Delivery* delivery : deliveries)
+      if (sink.await(*delivery).reply != Reply::Again && sink.receiver().used()) expectDone(*delivery);
+  }
+}
+
+constexpr Rule kSinkRules[] = {
+    {401, "sink-answers", "Every event gets one result, and is not read past its end or after the result.",
+     answers},
+    {402, "sink-delivers",
+     "The receiver has each event when the sink acknowledges it, and has them in order.", delivers},
+    {403, "sink-odd-events", "Events that are large, repeated or of an unknown type get a result, too.",
+     oddEvents},
+    {404, "sink-failing-receiver",
+     "An event that the receiver refuses is not acknowledged or dropped, and arrives later.",
+     failingReceiver},
+    {405, "sink-slow-receiver", "The same holds for a receiver that responds after the deadline.",
+     slowReceiver},
+    {406, "sink-end", "cancel or stop ends a delivery that is in progress, and its event is not dropped.",
+     endInDelivery},
+    {407, "sink-concurrent", "A CONCURRENT sink delivers four events at once.", concurrent},
+};
+
+class SinkLife final : public Life {
+ public:
+  SinkLife(Trial& trial, const ck_component& component, int number) : sink_(trial, &component, number) {}
+
+  void work() override {
+    for (int i = 0; i < 2; ++i) sink_.deliver(sink_.nextEvent());
+  }
+  void beginWork() override { sink_.begin(sink_.nextEvent()); }
+  void stop() override { sink_.stop(); }
+
+ private:
+  SinkClient sink_;
+};
+
+std::unique_ptr<Life> beginSink(Trial& trial, const ck_component& component, int number) {
+  return std::make_unique<SinkLife>(trial, component, number);
+}
+
+std::shared_ptr<void> receiverFor(Trial& trial) { return std::make_shared<Receiver>(trial); }
+
+}  // namespace
+
+const Kind& sinkKind() {
+  static constexpr Kind kind{"sink", kSinkRules, SinkClient::checkTables, beginSink, receiverFor};
+  return kind;
+}
+
+}  // namespace clusterkit::kit

@@ -1,0 +1,263 @@
+// What the calls of an open store answer.
+#include <clusterkit/store_names.h>
+
+#include <clusterkit/checksum.hpp>
+#include <cstring>
+#include <string>
+#include <vector>
+
+#include "cli/kit/store/store_client.hpp"
+#include "cli/kit/store/store_rules.hpp"
+
+namespace clusterkit::kit::store_rules {
+namespace {
+
+// A new store that is open, and has the entries 1 to `last` of the term 1.
+class FilledStore : public StoreClient {
+ public:
+  FilledStore(Trial& trial, std::uint64_t last) : StoreClient(trial) {
+    open();
+    if (last != 0)
+      store({.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(trial.dice(), 1, last, 1, 100)});
+  }
+
+  // Reads must see it before it is durable, and afterwards.
+  void check(const std::string& what, const Batch& batch) {
+    const Circumstance after("after " + what);
+    take(batch);
+    expectModel();
+    awaitDurable();
+    expectModel();
+  }
+
+  void check(const std::string& what, const Snapshot& newer) {
+    const Circumstance after("after " + what);
+    snapshot(newer);
+    expectModel();
+  }
+
+  void expectRefused(const std::string& what, const Batch& batch) {
+    expectStatus(submit(batch), CK_INVALID, "submit of " + what);
+  }
+
+  void expectRead(std::uint64_t low, std::uint64_t high, std::uint64_t maxBytes, std::size_t most) {
+    const std::string call =
+        "read(" + std::to_string(low) + ", " + std::to_string(high) + ", " + std::to_string(maxBytes) + ")";
+    std::vector<Entry> got;
+    expectStatus(read(low, high, maxBytes, got).status, CK_OK, call);
+    if (got.size() > most)
+      fail(call + " gave " + std::to_string(got.size()) + " entries of 100 bytes, expected " +
+           std::to_string(most) + " at most");
+    for (const Entry& entry : got)
+      if (const std::string wrong = difference(entry, *model().find(low++)); !wrong.empty())
+        fail(call + ": " + wrong);
+  }
+};
+
+void expectUnfinishedSnapshotsVanish(FilledStore& store) {
+  const Circumstance after("after snapshots that were not committed");
+  const Snapshot first{15, 1, "first"}, second{16, 1, "second", "its bytes"};
+  const std::uint64_t aborted = store.createSnapshot(first.abi());
+  expectStatus(store.writeSnapshot(aborted, 0, "abc").status, CK_OK, "snap_write");
+  store.table().snap_abort(store.self(), aborted);
+  store.expectModel();
+  const std::uint64_t replaced = store.createSnapshot(first.abi());
+  expectStatus(store.writeSnapshot(replaced, 0, "abc").status, CK_OK, "snap_write");
+  expectStatus(store.writeSnapshot(replaced, 9, "abc").status, CK_INVALID, "snap_write after a gap");
+  store.snapshot(second);
+  if (store.commitSnapshot(replaced).status == CK_OK)
+    fail("snap_commit took a snapshot that a second create had aborted");
+  store.expectModel();
+}
+
+void expectClosedRefuses(StoreClient& store, const std::string& when) {
+  std::vector<Entry> none;
+  expectStatus(store.submit({.values = {{"name", "value"}}}), CK_UNAVAILABLE, "submit " + when);
+  expectStatus(store.read(1, 2, 100, none).status, CK_UNAVAILABLE, "read " + when);
+  expectStatus(store.value("name").status, CK_UNAVAILABLE, "meta_get " + when);
+  expectStatus(store.openSnapshot().status, CK_UNAVAILABLE, "snap_open " + when);
+}
+
+void expectHandlesRefused(StoreClient& store) {
+  constexpr std::uint64_t unknown = 0x7777777;
+  const Snapshot none;
+  const ck_snap_meta atZero = none.abi();
+  std::uint64_t handle = 0;
+  expectStatus(store.table().snap_create(store.self(), &atZero, &handle), CK_INVALID,
+               "snap_create at index 0");
+  expectStatus(store.writeSnapshot(unknown, 0, "x").status, CK_STALE, "snap_write with an unknown handle");
+  expectStatus(store.commitSnapshot(unknown).status, CK_STALE, "snap_commit with an unknown handle");
+  expectStatus(store.readSnapshot(unknown, 0, 10).status, CK_STALE, "snap_read with an unknown handle");
+  store.table().snap_abort(store.self(), unknown);
+  store.closeSnapshot(unknown);
+}
+
+}  // namespace
+
+void entries(Trial& trial) {
+  FilledStore store(trial, 0);
+  const StoreClient::Found found = store.contents({"name"});
+  if (const std::string wrong = found.refusal + difference(found.contents, {}); !wrong.empty())
+    fail("in a new store " + wrong);
+  if ((store.image().flags & CK_STORE_REPAIRING) != 0) fail("a new store says CK_STORE_REPAIRING");
+  store.expectModel();
+  Dice& dice = trial.dice();
+  store.check("the first entries",
+              Batch{.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(dice, 1, 10, 2, 100)});
+  store.expectRead(3, 6, 10'000, 3);
+  store.expectRead(8, 99, 10'000, 3);
+  store.expectRead(1, 11, 350, 3);
+  store.expectRead(5, 11, 1, 1);
+  store.expectRead(5, 11, 0, 1);
+  store.check("an entry without bytes", Batch{.entries = entriesOf(dice, 11, 11, 5, 0)});
+  store.check("an entry of 4 MiB", Batch{.entries = entriesOf(dice, 12, 12, 6, 4 << 20)});
+}
+
+void truncation(Trial& trial) {
+  FilledStore store(trial, 10);
+  Dice& dice = trial.dice();
+  store.check("a truncation from 8", Batch{.truncateFrom = 8});
+  store.check("a truncation from 5 with new entries",
+              Batch{.truncateFrom = 5, .entries = entriesOf(dice, 5, 6, 2)});
+  store.check("a truncation after the end", Batch{.truncateFrom = 7});
+  store.check("a truncation from 1", Batch{.truncateFrom = 1});
+  store.check("a truncation from 1, and new entries", Batch{.entries = entriesOf(dice, 1, 3, 4)});
+}
+
+void values(Trial& trial) {
+  FilledStore store(trial, 0);
+  store.check("values were set", Batch{.values = {{"color", "red"}, {"colors", "many"}, {"empty", ""}}});
+  store.check("a value was replaced", Batch{.values = {{"color", std::string("b\0ue", 4)}}});
+  store.check("values were deleted",
+              Batch{.values = {{"color", std::nullopt}, {"never there", std::nullopt}}});
+  store.check("the longest value was set",
+              Batch{.values = {{std::string(255, 'n'), trial.dice().bytes(64 << 10)}}});
+}
+
+void names(Trial& trial) {
+  FilledStore store(trial, 3);
+  if (store.instance().find(CK_STORE_NAMES) == nullptr) skip("the store does not offer " CK_STORE_NAMES);
+  store.expectNames();
+  store.take({.values = {{"a", "1"}, {"a/b", ""}, {std::string(255, 'n'), "3"}, {"gone", "4"}}});
+  store.expectNames();
+  store.take({.values = {{"a", "again"}, {"gone", std::nullopt}}});
+  store.expectNames();
+}
+
+void snapshots(Trial& trial) {
+  FilledStore store(trial, 20);
+  store.check("a snapshot without bytes", Snapshot{2, 1});
+  const Snapshot kept{5, 1, "voters", trial.dice().bytes(300'000)};
+  store.check("a snapshot", kept);
+  const Answer opened = store.openSnapshot();
+  for (std::uint64_t index = 6; index <= 9; ++index)
+    store.check("newer snapshots", Snapshot{index, 1, "c", trial.dice().bytes(100)});
+  const Answer part = store.readSnapshot(opened.value0, 0, 1000);
+  expectStatus(part.status, CK_OK, "snap_read of an open snapshot, after newer ones,");
+  if (part.payload.bytes().empty() || !kept.data.starts_with(part.payload.bytes()))
+    fail("an open snapshot gives other bytes after newer ones have come");
+  store.closeSnapshot(opened.value0);
+  for (const Snapshot& stale : {Snapshot{9, 1, "c", "equal"}, Snapshot{8, 1, "c", "older"}})
+    expectStatus(store.trySnapshot(stale, stale.abi()).status, CK_STALE,
+                 "snap_commit of an " + stale.data + " snapshot");
+  expectUnfinishedSnapshotsVanish(store);
+}
+
+void compaction(Trial& trial) {
+  FilledStore store(trial, 10);
+  Dice& dice = trial.dice();
+  store.check("a snapshot at 5", Snapshot{5, 1, "c", "five"});
+  store.expectRefused("a compaction above the snapshot", {.compactTo = 6});
+  store.check("a compaction to 3", Batch{.compactTo = 3});
+  store.check("a batch with all its parts",
+              Batch{ck_hard_state{9, 1, 5}, 9, entriesOf(dice, 9, 12, 2), 5, {{"name", "value"}}, true});
+  store.check("a snapshot at the last entry", Snapshot{12, 2, "c", "twelve"});
+  store.check("a compaction of the whole log", Batch{.compactTo = 12});
+  store.check("entries after the snapshot", Batch{.entries = entriesOf(dice, 13, 20, 2)});
+  store.check("a snapshot with another term than its entry", Snapshot{15, 3, "c", "fifteen"});
+  store.check("entries after that snapshot", Batch{.entries = entriesOf(dice, 16, 17, 3)});
+  store.check("a snapshot after the end of the log", Snapshot{500, 7, "c", "far"});
+  store.check("entries after that snapshot", Batch{.entries = entriesOf(dice, 501, 502, 7)});
+}
+
+void queue(Trial& trial) {
+  FilledStore store(trial, 0);
+  for (std::uint64_t index = 1; index <= 1000; ++index)
+    store.take({.entries = entriesOf(trial.dice(), index, index, 1), .sync = index % 4 == 0});
+  store.awaitDurable();
+  store.expectModel();
+  // More than the queue of a store usually takes, while the loop stands still.
+  Batch large{.entries = entriesOf(trial.dice(), 1, 1, 1, 1 << 20)};
+  for (int i = 0; i < 40; ++i) {
+    large.entries[0].index = store.model().next();
+    store.take(large);
+  }
+  store.awaitDurable();
+}
+
+void model(Trial& trial) {
+  const Script script(trial.dice(), 150);
+  StoreClient store(trial);
+  store.open(StoreClient::Form::Newest);
+  for (std::size_t done = 0; done < script.steps.size(); ++done) {
+    const Circumstance at("at step " + std::to_string(done + 1));
+    store.perform(script.steps[done]);
+    store.expectModel();
+  }
+}
+
+void refusals(Trial& trial) {
+  Dice& dice = trial.dice();
+  {
+    StoreClient unopened(trial);
+    expectClosedRefuses(unopened, "before open");
+  }
+  FilledStore store(trial, 10);
+  store.snapshot({5, 1, "c", "five"});
+  expectStatus(store.tryOpen().status, CK_CONFLICT, "a second open");
+  for (const std::uint64_t seq : {store.submitted(), store.submitted() + 2})
+    expectStatus(store.submit({}, seq), CK_INVALID, "submit with a seq that does not rise by one");
+  store.expectRefused("entries after a gap",
+                      {.entries = entriesOf(dice, 12, 12, 1), .values = {{"name", "value"}}});
+  store.expectRefused("an entry that is there already", {.entries = entriesOf(dice, 10, 10, 1)});
+  store.expectRefused("entries with a gap between them", {.entries = {{11, 1}, {13, 1}}});
+  store.expectRefused("a truncation that reaches the snapshot", {.truncateFrom = 5});
+  store.expectRefused("a value without a name", {.values = {{"", "value"}}});
+  store.expectRefused("a name of 256 bytes", {.values = {{std::string(256, 'n'), "value"}}});
+  store.expectRefused("a value of more than 64 KiB",
+                      {.values = {{"name", std::string((64 << 10) + 1, 'v')}}});
+  std::vector<Entry> none;
+  expectStatus(store.read(7, 7, 100, none).status, CK_INVALID, "read of an empty range");
+  expectStatus(store.read(0, 7, 100, none).status, CK_INVALID, "read from index 0");
+  expectHandlesRefused(store);
+  store.check("refused calls", Batch{.entries = entriesOf(dice, 11, 11, 1), .values = {{"other", "value"}}});
+  expectStatus(store.value("name").status, CK_NOT_FOUND, "meta_get of a value of a refused batch");
+  store.stop();
+  expectClosedRefuses(store, "after stop");
+}
+
+void checksums(Trial& trial) {
+  FilledStore store(trial, 10);
+  const Snapshot snapshot{5, 1, "c", trial.dice().bytes(20'000)};
+  const auto announced = [&](std::uint64_t size, std::uint64_t checksum) {
+    ck_snap_meta meta = snapshot.abi();
+    meta.total_size = size;
+    meta.checksum = checksum;
+    return store.trySnapshot(snapshot, meta).status;
+  };
+  const std::uint64_t size = snapshot.data.size(), checksum = crc64(snapshot.data);
+  expectStatus(announced(0, checksum + 1), CK_CORRUPT, "snap_commit with another checksum than announced");
+  expectStatus(announced(size + 1, 0), CK_INVALID, "snap_commit with another size than announced");
+  store.expectModel();
+  expectStatus(announced(size, checksum), CK_OK, "snap_commit with the announced size and checksum");
+  store.model().install(snapshot);
+  store.check("a snapshot without an announced checksum", Snapshot{6, 1, "c", snapshot.data});
+  const Answer opened = store.openSnapshot();
+  ck_snap_meta meta{};
+  std::memcpy(&meta, opened.payload.bytes().data(), sizeof meta);
+  if (meta.checksum != checksum)
+    fail("the checksum that snap_open tells is not the CRC-64/XZ of the snapshot");
+  store.closeSnapshot(opened.value0);
+}
+
+}  // namespace clusterkit::kit::store_rules

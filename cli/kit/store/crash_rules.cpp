@@ -1,0 +1,201 @@
+// What a store holds after a stop, a kill and a power cut.
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <functional>
+#include <mutex>
+#include <new>
+#include <string>
+#include <vector>
+
+#include "cli/kit/store/disk.hpp"
+#include "cli/kit/store/store_client.hpp"
+#include "cli/kit/store/store_rules.hpp"
+#include "cli/kit/store/survival.hpp"
+
+namespace clusterkit::kit::store_rules {
+namespace {
+
+namespace fs = std::filesystem;
+using Form = StoreClient::Form;
+
+constexpr std::size_t kCrashSteps = 30;
+
+// How far a script is, in steps. The store's threads write it, and for a kill another process reads it.
+struct Progress {
+  std::atomic<std::size_t> begun{0}, promised{0};
+  std::array<std::atomic<std::size_t>, 2 * kCrashSteps + 2> stepOfSeq{};
+};
+
+// Runs the script on a new store, and calls `onPromise` inside each durable and each completion of snap_commit.
+void runScript(Trial& trial, const fs::path& folder, const Script& script, Form form, Progress& progress,
+               const std::function<void()>& onPromise) {
+  const auto promise = [&](std::size_t step) {
+    if (step > progress.promised) progress.promised = step;
+    onPromise();
+  };
+  StoreClient store(trial, folder);
+  store.onDurable([&](std::uint64_t seq) {
+    if (seq < progress.stepOfSeq.size()) promise(progress.stepOfSeq[seq]);
+  });
+  store.instance().onCompletion([&](std::string_view call) {
+    if (call == "snap_commit") promise(progress.begun);
+  });
+  store.open(form);
+  for (const Step& step : script.steps) {
+    const std::size_t before = progress.begun++;
+    progress.stepOfSeq[store.submitted() + 1] = step.snapshot ? before : before + 1;
+    store.perform(step);
+  }
+  progress.stepOfSeq[store.submitted() + 1] = progress.begun.load();
+  store.store({});
+}
+
+// The store must hold the contents after a step from `promised` to `begun`, and take a further batch.
+void expectPrefix(Trial& trial, const fs::path& folder, const Script& script, std::size_t promised,
+                  std::size_t begun) {
+  StoreClient store(trial, folder);
+  const Contents found = reopened(store, script.names);
+  const auto fits = [&](const Contents& expected) { return difference(found, expected).empty(); };
+  const auto steps = script.after.begin();
+  if (std::none_of(steps + static_cast<std::ptrdiff_t>(promised),
+                   steps + static_cast<std::ptrdiff_t>(begun) + 1, fits))
+    fail(difference(found, script.after[promised]));
+  store.model() = found;
+  store.store({.entries = entriesOf(trial.dice(), found.next(), found.next(), found.hard.term)});
+  store.expectModel();
+}
+
+std::string crashText(const char* crash, std::size_t promised, std::size_t begun) {
+  return std::string("after ") + crash + " in step " + std::to_string(begun) + ", with step " +
+         std::to_string(promised) + " reported as durable";
+}
+
+struct Victim {
+  fs::path folder;
+  Progress* progress;
+};
+
+// In a child, which kills itself at its `count`th promise, or before its `count`th write or sync after open.
+[[noreturn]] void runAndDie(Trial& trial, const Victim& victim, const Script& script, Form form,
+                            bool atPromise, std::uint64_t count) {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  std::atomic<std::uint64_t> left{count};
+  const auto countDown = [&](bool isPromise) {
+    if (isPromise == atPromise && victim.progress->begun > 0 && --left == 0) ::raise(SIGKILL);
+  };
+  const Disk disk(victim.folder, {.beforeChange = [&] { countDown(false); }});
+  runScript(trial, victim.folder, script, form, *victim.progress, [&] { countDown(true); });
+  ::raise(SIGKILL);
+  ::_exit(1);
+}
+
+void awaitDeath(pid_t child) {
+  int status = 0;
+  if (child < 0 || ::waitpid(child, &status, 0) != child)
+    conclude(Outcome::Unusable, "the kit cannot start a process");
+  if (WIFEXITED(status)) ::_exit(WEXITSTATUS(status));  // it has given the verdict, or the plugin called exit
+  if (WTERMSIG(status) != SIGKILL) ::raise(WTERMSIG(status));
+}
+
+struct Cut {
+  DiskImage image;
+  std::size_t promised, begun;
+  int syncs;
+};
+
+// One at each promise, and one before each write and sync.
+std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form) {
+  const fs::path folder = trial.newFolder();
+  Progress progress;
+  std::mutex mutex;
+  std::vector<Cut> cuts;
+  std::atomic<const Disk*> seen{nullptr};
+  const auto cut = [&] {
+    if (progress.begun == 0) return;
+    const std::size_t promised = progress.promised;  // what is promised before the image, and begun after it
+    Cut one{seen.load()->cut(), promised, progress.begun, seen.load()->syncs()};
+    const std::lock_guard lock(mutex);
+    cuts.push_back(std::move(one));
+  };
+  const Disk disk(folder, {.keepsSynced = true, .beforeChange = cut});
+  seen = &disk;
+  runScript(trial, folder, script, form, progress, cut);
+  skipIfItKeepsNothing(trial, folder);
+  return cuts;
+}
+
+}  // namespace
+
+void reopening(Trial& trial) {
+  const Script script(trial.dice(), 48);
+  const fs::path folder = trial.newFolder();
+  for (std::size_t done = 0;;) {
+    StoreClient store(trial, folder);
+    const Circumstance after("after a stop after step " + std::to_string(done));
+    store.model() = reopened(store, script.names, done >= 24 ? Form::Newest : Form::Oldest);
+    if (const std::string wrong = difference(store.model(), script.after[done]); !wrong.empty()) fail(wrong);
+    store.expectNames();
+    if (done == script.steps.size()) return;
+    for (const std::size_t end = done + (done < 12 ? 2 : 6); done < end; ++done)
+      store.perform(script.steps[done]);
+    store.store({});
+    store.stop();
+    skipIfItKeepsNothing(trial, folder);
+  }
+}
+
+// All children come first: a library may keep threads that a later fork would lose.
+void kills(Trial& trial) {
+  constexpr std::size_t count = 12;
+  const Script script(trial.dice(), kCrashSteps);
+  void* shared =
+      ::mmap(nullptr, count * sizeof(Progress), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (shared == MAP_FAILED) conclude(Outcome::Unusable, "the kit has no memory");
+  const fs::path folders = trial.newFolder();
+  std::vector<Victim> victims;
+  for (std::size_t i = 0; i < count; ++i) {
+    victims.push_back({folders / std::to_string(i), new (static_cast<Progress*>(shared) + i) Progress});
+    fs::create_directory(victims.back().folder);
+    const bool atPromise = i % 2 == 0;
+    const std::uint64_t when = trial.dice().between(1, atPromise ? 15 : 80);
+    const pid_t child = ::fork();
+    if (child == 0)
+      runAndDie(trial, victims.back(), script, i % 4 < 2 ? Form::Oldest : Form::Newest, atPromise, when);
+    awaitDeath(child);
+  }
+  Instance::hasStarted();
+  skipIfItKeepsNothing(trial, folders);
+  for (const auto& [folder, progress] : victims) {
+    const Circumstance after(crashText("SIGKILL", progress->promised, progress->begun));
+    expectPrefix(trial, folder, script, progress->promised, progress->begun);
+  }
+}
+
+void powerLoss(Trial& trial) {
+  constexpr std::size_t tried = 16;
+  for (const Form form : {Form::Oldest, Form::Newest}) {
+    const Script script(trial.dice(), kCrashSteps);
+    const std::vector<Cut> cuts = cutsOf(trial, script, form);
+    // Of the cuts after one promise, the first is the hardest. The others meet a step in its middle.
+    for (std::size_t i = 0; i < cuts.size(); ++i) {
+      const Cut& cut = cuts[i];
+      const bool isPromise = cut.promised != (i == 0 ? 0 : cuts[i - 1].promised);
+      if (!isPromise && trial.dice().below(cuts.size()) >= tried) continue;
+      const fs::path folder = trial.newFolder();
+      cut.image.writeTo(folder);
+      const Circumstance after(crashText("a power cut", cut.promised, cut.begun) + " and " +
+                               std::to_string(cut.syncs) + " syncs seen");
+      expectPrefix(trial, folder, script, cut.promised, cut.begun);
+      fs::remove_all(folder);
+    }
+  }
+}
+
+}  // namespace clusterkit::kit::store_rules

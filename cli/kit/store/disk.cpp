@@ -1,0 +1,214 @@
+#include "cli/kit/store/disk.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <fstream>
+#include <limits>
+#include <mutex>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "cli/kit/harness/verdict.hpp"
+
+namespace clusterkit::kit {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr off_t kBlock = 16 << 10;
+constexpr off_t kPage = 4096;
+constexpr off_t kWholeFile = std::numeric_limits<off_t>::max();
+
+std::atomic<Disk*> theDisk{nullptr};
+std::recursive_mutex diskMutex;  // beforeChange may cut
+
+std::string linkOf(int descriptor) { return "/proc/self/fd/" + std::to_string(descriptor); }
+
+bool isSynchronous(int descriptor) { return (::fcntl(descriptor, F_GETFL) & O_DSYNC) != 0; }
+
+bool needsNewBlocks(const struct stat& file, off_t end) {
+  return end > (file.st_size + kPage - 1) / kPage * kPage;
+}
+
+// The inode of each file, and 0 for a folder.
+std::map<fs::path, ino_t> listingOf(const fs::path& folder) {
+  std::map<fs::path, ino_t> listing;
+  std::error_code gone;  // another thread renames and removes
+  for (fs::recursive_directory_iterator at(folder, gone), end; !gone && at != end; at.increment(gone)) {
+    struct stat file {};
+    if (::lstat(at->path().c_str(), &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)))
+      listing[at->path().lexically_relative(folder)] = S_ISREG(file.st_mode) ? file.st_ino : 0;
+  }
+  return listing;
+}
+
+std::string mappedFileAt(const void* address) {
+  std::ifstream maps("/proc/self/maps");
+  for (std::string line; std::getline(maps, line);) {
+    std::uintptr_t from = 0, to = 0;
+    char dash = 0;
+    std::istringstream(line) >> std::hex >> from >> dash >> to;
+    const auto wanted = reinterpret_cast<std::uintptr_t>(address);
+    if (from <= wanted && wanted < to) return line.substr(std::min(line.find('/'), line.size()));
+  }
+  return "";
+}
+
+// Replaces the bytes from `from` to `to`, which lie in the block at `start`, by those of the file.
+void copyIntoBlock(int descriptor, DiskImage::File& file, off_t start, off_t from, off_t to) {
+  static const std::string zeros(kBlock, '\0');
+  const auto known = file.blocks.find(start);
+  const std::string& before = known != file.blocks.end() ? *known->second : zeros;
+  std::string block = to - from == kBlock ? zeros : before;
+  if (::pread(descriptor, block.data() + (from - start), static_cast<std::size_t>(to - from), from) < 0)
+    conclude(Outcome::Unusable,
+             "the kit cannot read a file of the store: " + std::generic_category().message(errno));
+  if (block != before) file.blocks[start] = std::make_shared<const std::string>(std::move(block));
+}
+
+}  // namespace
+
+void DiskImage::writeTo(const fs::path& folder) const {
+  for (const auto& [name, file] : files) {
+    if (file.size < 0) {
+      fs::create_directories(folder / name);
+      continue;
+    }
+    std::ofstream out(folder / name, std::ios::binary);
+    for (const auto& [offset, block] : file.blocks) out.seekp(offset) << *block;
+    out.close();
+    if (!out) conclude(Outcome::Unusable, "the kit cannot write " + (folder / name).string());
+    fs::resize_file(folder / name, static_cast<std::uintmax_t>(file.size));
+  }
+}
+
+Disk::Disk(const fs::path& folder, Plan plan)
+    : folder_(fs::canonical(folder)), prefix_(folder_.string() + "/"), plan_(std::move(plan)) {
+  theDisk = this;
+}
+
+Disk::~Disk() {
+  const std::lock_guard lock(diskMutex);
+  theDisk = nullptr;
+}
+
+DiskImage Disk::cut() const {
+  const std::lock_guard lock(diskMutex);
+  auto listing = listingOf(folder_);
+  for (int again = 0; again < 100; ++again) {
+    const auto before = std::exchange(listing, listingOf(folder_));
+    if (before == listing) break;
+  }
+  DiskImage image;
+  for (const auto& [name, inode] : listing) {
+    const auto known = synced_.find(inode);
+    image.files[name] =
+        known != synced_.end() ? known->second.file : DiskImage::File{inode == 0 ? -1 : 0, {}};
+  }
+  return image;
+}
+
+// Reading the file, and not replaying the writes, also finds what came by stdio or through a mapping.
+void Disk::keep(const std::string& path, off_t from, off_t to) {
+  struct stat now {};
+  if (!plan_.keepsSynced || ::stat(path.c_str(), &now) != 0) return;
+  auto& [descriptor, file] = synced_[now.st_ino];
+  if (!descriptor.open()) descriptor = OwnedDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (to != kWholeFile) {
+    file.size = std::max(file.size, to);
+    for (off_t start = from / kBlock * kBlock; start < to; start += kBlock)
+      copyIntoBlock(descriptor.get(), file, start, std::max(from, start), std::min(to, start + kBlock));
+    return;
+  }
+  const auto before = std::exchange(file, {now.st_size, {}}).blocks;
+  for (off_t data = 0; (data = ::lseek(descriptor.get(), data, SEEK_DATA)) >= 0 && data < now.st_size;) {
+    const off_t start = data / kBlock * kBlock;
+    if (const auto known = before.find(start); known != before.end()) file.blocks.insert(*known);
+    data = start + kBlock;
+    copyIntoBlock(descriptor.get(), file, start, start, data);
+  }
+}
+
+int Disk::change(bool writes, bool syncs, bool grows) {
+  if (plan_.beforeChange) plan_.beforeChange();
+  const Trouble trouble = trouble_;
+  const bool fails =
+      (trouble == Trouble::NextSyncFails && syncs) || (trouble == Trouble::NextWriteFails && writes);
+  if (fails) trouble_ = Trouble::None;
+  if (fails || (trouble == Trouble::Full && grows)) {
+    ++refused_;
+    return fails ? EIO : ENOSPC;
+  }
+  syncs_ += syncs ? 1 : 0;
+  return 0;
+}
+
+// Without the lock for all but regular files: a signal handler may write to a pipe.
+template <class Action>
+int Disk::onFile(int descriptor, const Action& action) {
+  struct stat file {};
+  if (theDisk == nullptr || ::fstat(descriptor, &file) != 0 || !S_ISREG(file.st_mode)) return 0;
+  const std::lock_guard lock(diskMutex);
+  Disk* disk = theDisk;
+  std::error_code closed;
+  return disk != nullptr && disk->holds(fs::read_symlink(linkOf(descriptor), closed)) ? action(*disk, file)
+                                                                                      : 0;
+}
+
+int Disk::beforeWrite(int descriptor, off_t offset, std::size_t size, bool syncs) {
+  return onFile(descriptor, [&](Disk& disk, const struct stat& file) {
+    const bool appends = (::fcntl(descriptor, F_GETFL) & O_APPEND) != 0;
+    const off_t start = appends ? file.st_size : offset >= 0 ? offset : ::lseek(descriptor, 0, SEEK_CUR);
+    return disk.change(true, syncs || isSynchronous(descriptor),
+                       needsNewBlocks(file, start + static_cast<off_t>(size)));
+  });
+}
+
+void Disk::afterWrite(int descriptor, off_t offset, std::size_t size, bool syncs) {
+  onFile(descriptor, [&](Disk& disk, const struct stat&) {
+    if (!syncs && !isSynchronous(descriptor)) return 0;
+    const off_t end = offset >= 0 ? offset + static_cast<off_t>(size) : ::lseek(descriptor, 0, SEEK_CUR);
+    disk.keep(linkOf(descriptor), end - static_cast<off_t>(size), end);
+    return 0;
+  });
+}
+
+int Disk::beforeAllocation(int descriptor, off_t end) {
+  return onFile(descriptor, [&](Disk& disk, const struct stat& file) {
+    return disk.change(false, false, needsNewBlocks(file, end));
+  });
+}
+
+int Disk::syncFile(int descriptor) {
+  return onFile(descriptor, [&](Disk& disk, const struct stat&) {
+    const int error = disk.change(false, true, false);
+    if (error == 0) disk.keep(linkOf(descriptor), 0, kWholeFile);
+    return error;
+  });
+}
+
+int Disk::syncMapping(const void* address) {
+  const std::lock_guard lock(diskMutex);
+  Disk* disk = theDisk;
+  const std::string path = disk != nullptr ? mappedFileAt(address) : "";
+  if (disk == nullptr || !disk->holds(path)) return 0;
+  const int error = disk->change(false, true, false);
+  if (error == 0) disk->keep(path, 0, kWholeFile);
+  return error;
+}
+
+int Disk::syncAll() {
+  const std::lock_guard lock(diskMutex);
+  Disk* disk = theDisk;
+  if (disk == nullptr) return 0;
+  if (const int error = disk->change(false, true, false); error != 0) return error;
+  for (const auto& [name, inode] : listingOf(disk->folder_))
+    if (inode != 0) disk->keep(disk->folder_ / name, 0, kWholeFile);
+  return 0;
+}
+
+}  // namespace clusterkit::kit

@@ -1,0 +1,23 @@
+#include "cli/kit/store/survival.hpp"
+
+#include <utility>
+
+namespace clusterkit::kit {
+
+void skipIfItKeepsNothing(const Trial& trial, const std::filesystem::path& folder) {
+  if (!trial.has(CK_COMPONENT_DETERMINISTIC)) return;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder))
+    if (!entry.is_directory()) return;
+  skip("the store is DETERMINISTIC and writes no file: it keeps nothing by design");
+}
+
+Contents reopened(StoreClient& store, const std::set<std::string>& names, StoreClient::Form form) {
+  store.open(form);
+  if ((store.image().flags & CK_STORE_REPAIRING) != 0)
+    fail("the store says CK_STORE_REPAIRING: it has lost what it had reported as durable");
+  StoreClient::Found found = store.contents(names);
+  if (!found.refusal.empty()) fail(found.refusal);
+  return std::move(found.contents);
+}
+
+}  // namespace clusterkit::kit

@@ -1,0 +1,125 @@
+#include "cli/run/partition_commands.hpp"
+
+#include <signal.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+
+#include "base/command_variables.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "clients/cpp/client/groups/grant_lease.hpp"
+#include "os/alarm.hpp"
+#include "os/open_files.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kFirstRestartPause = 100ms, kLongestRestartPause = 30s;
+constexpr Duration kSoundRun = 10s;  // after so long the pauses begin anew
+constexpr int kStartsInARow = 8;     // then signals and the lease are looked at again
+constexpr std::uint64_t kOtherDescriptors = 64;
+
+}  // namespace
+
+void PartitionCommands::begin(const Grant& grant) { partitions_.emplace(grant.partition, Partition{grant}); }
+
+void PartitionCommands::end(const std::string& name) {
+  Partition& partition = partitions_.at(name);
+  partition.stopEnd = bootNow() + plan_.stopTimeout;
+  if (!partition.command) return;
+  partition.command->signal(SIGTERM);
+  partition.command->killAt(lastMoment(partition));
+}
+
+void PartitionCommands::signal(int number) const {
+  for (const auto& [name, partition] : partitions_)
+    if (partition.command) partition.command->signal(number);
+}
+
+// A command has the time until another worker may have its partition, but for a little.
+MonotonicTime PartitionCommands::lastMoment(const Partition& partition) const {
+  return std::min(partition.stopEnd, partition.grant.lease->endsAt() - plan_.ttl / 15);
+}
+
+// Renewals may follow each other closely, and each order wakes a process.
+void PartitionCommands::extend() {
+  for (auto& [name, partition] : partitions_) {
+    if (!partition.command) continue;
+    const MonotonicTime last = lastMoment(partition);
+    if (last == partition.stopEnd || last > partition.command->killsAt() + plan_.ttl / 20)
+      partition.command->killAt(last);
+  }
+}
+
+void PartitionCommands::startDue(const std::string& node) {
+  const MonotonicTime now = bootNow();
+  int left = kStartsInARow;
+  for (auto& [name, partition] : partitions_)
+    if (partition.startsAt <= now && partition.waitsForStart() && left-- > 0) start(partition, node);
+}
+
+MonotonicTime PartitionCommands::nextStart() const {
+  MonotonicTime next = MonotonicTime::max();
+  for (const auto& [name, partition] : partitions_)
+    if (partition.waitsForStart()) next = std::min(next, partition.startsAt);
+  return next;
+}
+
+void PartitionCommands::start(Partition& partition, const std::string& node) {
+  const Grant& grant = partition.grant;
+  std::vector<std::string> variables = plan_.variables;
+  variables.push_back(variables::kAddress + ("=" + node));
+  variables.push_back("CLUSTERKIT_PARTITION=" + grant.partition);
+  variables.push_back("CLUSTERKIT_EPOCH=" + std::to_string(grant.epoch.value));
+  allowOpenFiles(partitions_.size() + kOtherDescriptors);
+  partition.startsAt = bootNow();
+  partition.command.emplace(parent_, plan_.command, std::move(variables), lastMoment(partition),
+                            Supervision{.apart = true,
+                                        .whenLate = "the command of " + inQuotes(grant.partition) +
+                                                    " has not ended in time, and is killed"});
+}
+
+std::vector<std::string> PartitionCommands::takeEnded() {
+  reap();
+  std::vector<std::string> names;
+  for (const auto& [name, partition] : partitions_)
+    if (partition.ends() && !partition.command) names.push_back(name);
+  for (const std::string& name : names) partitions_.erase(name);
+  return names;
+}
+
+void PartitionCommands::reap() {
+  int status = 0;
+  bool hasOrphans = false;
+  for (pid_t process = 0; (process = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+    for (auto& [name, partition] : partitions_) {
+      if (!partition.command || partition.command->supervisor() != process) continue;
+      hasOrphans |= WIFSIGNALED(status);
+      ended(partition, status);
+    }
+  }
+  if (!hasOrphans) return;
+  std::vector<pid_t> supervisors;
+  for (const auto& [name, partition] : partitions_)
+    if (partition.command) supervisors.push_back(partition.command->supervisor());
+  parent_.killOrphans(std::move(supervisors));
+}
+
+void PartitionCommands::ended(Partition& partition, int waitStatus) {
+  partition.command.reset();
+  if (!partition.waitsForStart()) return;
+  const MonotonicTime now = bootNow();
+  if (now >= partition.startsAt + kSoundRun) partition.pause = {};
+  partition.pause = std::clamp(2 * partition.pause, kFirstRestartPause, kLongestRestartPause);
+  partition.startsAt = now + partition.pause;
+  const std::string how = WIFSIGNALED(waitStatus)
+                              ? "was killed with its process ck-supervisor"
+                              : "has ended with exit code " + std::to_string(exitCodeOf(waitStatus));
+  sayIfHeard("the command of " + inQuotes(partition.grant.partition) + " " + how + "; it starts again in " +
+             formatDuration(partition.pause));
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,132 @@
+// `clusterkit work`: runs a command for each partition that it gets of a group.
+#include <signal.h>
+
+#include <cstdint>
+#include <exception>
+#include <limits>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cli/common/command_line.hpp"
+#include "cli/run/partition_commands.hpp"
+#include "cli/run/run_options.hpp"
+#include "clients/cpp/client/groups/kept_worker.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kStopTimeout = 30s;  // half a group's default release_timeout
+
+// The cluster knows the upper limits.
+std::uint32_t countOfFlag(const Arguments& arguments, const std::string& flag, std::uint32_t otherwise) {
+  const auto text = arguments.value(flag);
+  if (!text) return otherwise;
+  const std::int64_t count = parseInteger(*text).value_or(0);
+  if (count < 1 || count > std::numeric_limits<std::uint32_t>::max())
+    throw UsageError(flag + " " + inQuotes(*text) + ": expected a whole number from 1");
+  return static_cast<std::uint32_t>(count);
+}
+
+Duration timeUpToADay(const Arguments& arguments, const std::string& flag, Duration otherwise,
+                      Duration least) {
+  const Duration time = timeIn(arguments, flag, otherwise);
+  if (time < least || time > 24h)
+    throw UsageError(flag + " '" + formatDuration(time) + "': expected " + formatDuration(least) + " to 24h");
+  return time;
+}
+
+WorkerOptions workerOptionsIn(const Arguments& arguments) {
+  if (arguments.value("--id") == "") throw UsageError("--id is empty: name an id, or leave the option out");
+  return {.partitions = countOfFlag(arguments, "--partitions", 0),
+          .id = arguments.value("--id").value_or(""),
+          .ttl = timeUpToADay(arguments, "--ttl", WorkerOptions().ttl, 1s),
+          .weight = countOfFlag(arguments, "--weight", 1),
+          .address = arguments.value("--advertise").value_or(""),
+          .zone = arguments.value("--zone").value_or("")};
+}
+
+KnownNodes nodesToWorkWith(const Session& session, const Arguments& arguments) {
+  const http::HttpClient& client = session.client;
+  std::vector<std::string> nodes{client.address()};
+  for (const std::string& node : arguments.values("--node")) {
+    if (!http::isAddress(node))
+      throw UsageError("--node " + inQuotes(node) + ": expected an address such as 127.0.0.1:8080");
+    if (node != client.address()) nodes.push_back(node);
+  }
+  return arguments.has("--node") ? KnownNodes{nodes} : nodesOf(session);
+}
+
+std::string warningAbout(const KnownNodes& nodes) {
+  if (nodes.whyNoOthers.empty()) return {};
+  return nodes.addresses.front() + " does not list the other nodes (" + nodes.whyNoOthers +
+         "), so the work ends while it is away; you can name them by --node";
+}
+
+// With the nodes and the files, `clusterkit` in the command asks as this process does.
+std::vector<std::string> variablesFor(const http::HttpClient& client, const std::string& group,
+                                      const std::string& id, const std::vector<std::string>& nodes) {
+  std::string list;
+  for (const std::string& node : nodes) list += (list.empty() ? "" : ",") + node;
+  std::vector<std::string> all{"CLUSTERKIT_GROUP=" + group, "CLUSTERKIT_WORKER=" + id,
+                               kWorkerNodes + ("=" + list)};
+  if (const http::ClientAccess* access = client.access().get())
+    for (const AccessOption& option : accessOptions())
+      if (const std::string& file = access->*option.value; !file.empty())
+        all.push_back(option.variable + ("=" + file));
+  return all;
+}
+
+// A command that cannot be started makes the worker leave; the error follows the leave.
+// `warning` waits for the join, because a worker that is refused has a worse problem.
+void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const CommandParent& parent,
+                   std::string warning) {
+  std::exception_ptr failure;
+  for (bool left = false; !left;) {
+    const KeptWorker::News news = worker.next(commands.nextStart(), parent.signals());
+    const std::string node = worker.lastNode();
+    if (!node.empty() && !warning.empty()) sayIfHeard(std::exchange(warning, {}));
+    for (const KeptWorker::Step& step : news.steps)
+      step.starts ? commands.begin(step.grant) : commands.end(step.grant.partition);
+    for (const CommandParent::Signal& signal : parent.takeSignals())
+      signal.number == SIGTERM || signal.number == SIGINT ? worker.leave() : commands.signal(signal.number);
+    for (const std::string& partition : commands.takeEnded()) worker.stopped(partition);
+    commands.extend();
+    try {
+      commands.startDue(node);
+    } catch (const CommandFailed&) {
+      failure = std::current_exception();
+      worker.leave();
+    }
+    for (const ClientError& problem : news.problems)
+      sayIfHeard(problem.what() + (" (" + problem.code() + ")"));
+    left = news.left;
+  }
+  if (failure) std::rethrow_exception(failure);
+}
+
+}  // namespace
+
+void work(const Session& session, const Arguments& arguments) {
+  const std::string& group = arguments.word(0);
+  const WorkerOptions options = workerOptionsIn(arguments);
+  const Duration stopTimeout = timeUpToADay(arguments, "--stop-timeout", kStopTimeout, 0s);
+  const std::vector<std::string> command = arguments.values("--");
+  requireProgram(command[0]);  // before the join takes partitions from others
+  const KnownNodes nodes = nodesToWorkWith(session, arguments);
+  const CommandParent parent;
+  KeptWorker worker(nodes.addresses, group, options, session.client.access(), ClientOptions().timeout);
+  PartitionCommands commands(
+      parent,
+      {command, variablesFor(session.client, group, worker.id(), nodes.addresses), options.ttl, stopTimeout});
+  workUntilLeft(worker, commands, parent, warningAbout(nodes));
+  try {
+    worker.awaitStart({});
+  } catch (const ClientError& refusal) {
+    throw RequestRefused(refusal.what() + (" (" + refusal.code() + ")"));
+  }
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,30 @@
+#include "cli/values/value_cells.hpp"
+
+#include <algorithm>
+
+#include "cli/common/answers.hpp"
+#include "cli/output/printable.hpp"
+#include "cli/output/words.hpp"
+#include "clients/cpp/client/value_json.hpp"
+
+namespace clusterkit::cli {
+
+Span valueSpan(const JsonBody& entry, const Terminal& terminal, std::size_t columnsBefore) {
+  constexpr std::size_t kLeastColumns = 20, kMostBytesOfAColumn = 8;
+  const std::string bytes = valueBytesIn(entry).value_or("");
+  if (!terminal.present) return bytes;
+  if (bytes.empty()) return {"(empty)", Tone::Faint};
+  if (!isUtf8(bytes)) return {"(" + sizeInWords(bytes.size()) + " of binary data)", Tone::Faint};
+  const std::size_t room = std::max(terminal.columns, columnsBefore + kLeastColumns) - columnsBefore;
+  return cutToColumns(printable(cutUtf8(bytes, room * kMostBytesOfAColumn)), room);
+}
+
+bool lacksRoute(const http::ClientAnswer& response) {
+  return response.status == 404 || response.status == 405;
+}
+
+std::string valuesResponse(const http::ClientAnswer& response, const std::string& feature) {
+  return lacksRoute(response) ? checked({404, {}, {}}, feature) : checked(response);
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,72 @@
+#include "clients/cpp/client/attempts.hpp"
+
+#include <algorithm>
+
+#include "http/client/error_response.hpp"
+
+namespace clusterkit {
+namespace {
+
+http::ErrorResponse told(const http::ClientAnswer& answer) {
+  if (auto refusal = http::refusalIn(answer)) return *std::move(refusal);
+  return {.code = "bad_answer",
+          .message = "no response from a node: status " + std::to_string(answer.status) + ": " +
+                     answer.body.substr(0, 200),
+          .outcome = "unknown",
+          .version = {}};
+}
+
+// Every node knows the same tokens. One that has not joined yet has no index either.
+bool isAccessRefused(const http::ClientAnswer& answer) {
+  return (answer.status == 401 || answer.status == 403) && http::refusalIn(answer);
+}
+
+}  // namespace
+
+bool isFinal(const http::ClientAnswer& answer) {
+  if (answer.status >= 500 || answer.status == 408 || answer.status == 429) return false;
+  if (isAccessRefused(answer)) return true;
+  if (answer.headers.find(http::kIndexHeader) == nullptr) return false;  // no node
+  return answer.status != 410 || told(answer).code != "gone";            // the node was removed
+}
+
+Duration pauseAfter(const http::ClientAnswer& answer) {
+  if (answer.status != 429) return {};
+  return std::chrono::seconds(std::clamp<std::uint64_t>(answer.number("Retry-After").value_or(1), 1, 3600));
+}
+
+void Attempts::silent(const http::ClientError& error) {
+  maybeApplied_ |= changes_ && error.reached() == http::ClientError::Reached::Possibly;
+  code_ = "unreachable";
+  message_ = error.what();
+  answered_ = false;
+}
+
+void Attempts::cutShort(const http::ClientError& error) {
+  if (!answered_) return silent(error);
+  maybeApplied_ |= changes_ && error.reached() == http::ClientError::Reached::Possibly;
+}
+
+bool Attempts::decided(const http::ClientAnswer& answer) {
+  if (isFinal(answer)) return true;
+  http::ErrorResponse refusal = told(answer);
+  maybeApplied_ |= changes_ && refusal.outcome == "unknown";
+  code_ = std::move(refusal.code);
+  message_ = std::move(refusal.message);
+  answered_ = true;
+  return false;
+}
+
+ClientError Attempts::refused(const http::ClientAnswer& answer) const {
+  const http::ErrorResponse refusal = told(answer);
+  // Of these the log has decided, under the request's key and so for all attempts. Others may come from one node alone.
+  const bool forAll = answer.status == 404 || answer.status == 409;
+  const bool unknown = changes_ && (refusal.outcome == "unknown" || (maybeApplied_ && !forAll));
+  return {refusal.code, refusal.message, unknown ? Applied::Unknown : Applied::No, refusal.condition};
+}
+
+OutageError Attempts::givenUp() const {
+  return {code_, message_, maybeApplied_ ? Applied::Unknown : Applied::No};
+}
+
+}  // namespace clusterkit

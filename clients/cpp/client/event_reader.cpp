@@ -1,0 +1,63 @@
+// The library's EventReader: an EventFeed, told one event at a time.
+#include <clusterkit/client.hpp>
+
+#include <chrono>
+#include <deque>
+#include <iterator>
+
+#include "clients/cpp/client/event_feed.hpp"
+#include "os/fork.hpp"
+
+namespace clusterkit {
+
+struct EventReader::Parts {
+  EventFeed feed;
+  std::deque<NodeEvent> untold;
+  EventSeq behindUntold = {};  // changes together with it, so that the child of a fork misses nothing
+};
+
+EventReader::EventReader(std::vector<std::string> addresses, EventOptions options, ClientOptions client)
+    : parts_(new Parts{EventFeed(addresses, options.types, accessOf(client, addresses)), {}}) {
+  if (options.since)
+    parts_->feed.beginAfter(*options.since);
+  else
+    parts_->feed.beginNow(endOf(client.timeout));
+  parts_->behindUntold = parts_->feed.last();
+}
+
+EventReader::~EventReader() = default;
+EventReader::EventReader(EventReader&& other) noexcept = default;
+EventReader& EventReader::operator=(EventReader&& other) noexcept = default;
+
+std::optional<NodeEvent> EventReader::next(Duration wait) {
+  const MonotonicTime until = endOf(wait);
+  auto& [feed, untold, behindUntold] = *parts_;
+  while (!feed.connections().aborted()) {
+    if (!untold.empty()) {
+      const ForkGuard whole;
+      NodeEvent event = std::move(untold.front());
+      untold.pop_front();
+      return event;
+    }
+    try {
+      feed.beginAfter(behindUntold);
+      std::vector<NodeEvent> page = feed.next(until);
+      const ForkGuard whole;
+      behindUntold = feed.last();
+      std::move(page.begin(), page.end(), std::back_inserter(untold));
+    } catch (const ClientError&) {
+      if (!feed.connections().aborted()) throw;
+    }
+    if (untold.empty() && std::chrono::steady_clock::now() >= until) break;
+  }
+  return std::nullopt;
+}
+
+EventSeq EventReader::position() const {
+  const auto& untold = parts_->untold;
+  return untold.empty() ? parts_->behindUntold : EventSeq(untold.front().seq.value - 1);
+}
+
+void EventReader::stop() { parts_->feed.connections().abort(); }
+
+}  // namespace clusterkit

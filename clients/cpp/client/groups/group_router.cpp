@@ -1,0 +1,128 @@
+// The library's GroupRouter: the map of a group, kept fresh by long polls.
+#include <clusterkit/group_router.hpp>
+
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include "base/units.hpp"
+#include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/event_feed.hpp"
+#include "clients/cpp/client/groups/group_map.hpp"
+#include "clients/cpp/client/requests.hpp"
+#include "clients/cpp/client/thread_without_signals.hpp"
+#include "http/common/query.hpp"
+#include "os/fork.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kMapWait = 3s, kMapPatience = 2s;
+constexpr Duration kMapPause = 250ms;     // after an older map, and while there is no group
+constexpr Duration kMapFailedPause = 1s;  // after a refusal
+
+// The map, and the thread that follows it.
+struct FollowedGroup {
+  FollowedGroup(const std::vector<std::string>& addresses, const std::string& group, Access access,
+                Duration timeout)
+      : path("/v1/groups/" + http::percentEncode(group)), connections(addresses, std::move(access)) {
+    // Without a name the path would be another one.
+    if (group.empty()) throw ClientError("invalid", "a group's name must not be empty");
+    refresh(endOf(timeout));
+    thread = threadWithoutSignals([this] { follow(); });
+  }
+  ~FollowedGroup() {
+    connections.abort();
+    thread.join();
+  }
+
+  void follow() {
+    while (!connections.aborted()) {
+      try {
+        if (!refresh(endOf(2 * (kMapWait + kMapPatience)))) connections.pause(kMapPause);
+      } catch (const ClientError& error) {
+        publish(std::nullopt, error);
+        connections.moveOn();
+        connections.pause(kMapFailedPause);
+      }
+    }
+  }
+
+  // False: the next request would not wait at the node. Only the caller changes the map, so it reads without the mutex.
+  bool refresh(MonotonicTime until) {
+    NodeRequest request{.target = path, .silence = kMapPatience};
+    if (!map.etag.empty()) {
+      request.target += "?wait=" + formatDuration(kMapWait);
+      request.headers = {{"If-None-Match", map.etag}};
+      request.silence += kMapWait;
+    }
+    const http::ClientAnswer answer = ask(connections, request, until, {304, 404});
+    if (answer.status == 404) {
+      publish(GroupMap{map.cluster, map.version, {}, 0, {}}, Attempts(false).refused(answer));
+      return false;
+    }
+    std::optional<GroupMap> told;
+    if (answer.status != 304) told = read([&answer] { return groupMapIn(answer); });
+    if (told && told->isOlderThan(map)) {
+      connections.moveOn();
+      return false;
+    }
+    publish(std::move(told), std::nullopt);
+    return true;
+  }
+
+  // The old map is freed after the mutex.
+  void publish(std::optional<GroupMap> newer, std::optional<ClientError> error) {
+    const std::lock_guard guard(mutex);
+    if (newer) std::swap(map, *newer);
+    problem = std::move(error);
+    changed.notify_all();
+  }
+
+  const std::string path;
+  Connections connections;
+  std::mutex mutex;  // guards map and problem
+  std::condition_variable changed;
+  GroupMap map;
+  std::optional<ClientError> problem;
+  std::thread thread;
+};
+
+}  // namespace
+
+struct GroupRouter::Parts {
+  Parts(const std::vector<std::string>& addresses, const std::string& group, const ClientOptions& client)
+      : followed([addresses, group, access = accessOf(client, addresses), timeout = client.timeout] {
+          return std::make_unique<FollowedGroup>(addresses, group, access, timeout);
+        }) {}
+
+  PerProcess<FollowedGroup> followed;
+};
+
+GroupRouter::GroupRouter(std::vector<std::string> addresses, std::string group, ClientOptions client)
+    : parts_(std::make_unique<Parts>(addresses, group, client)) {}
+
+GroupRouter::~GroupRouter() = default;
+
+std::optional<GroupOwner> GroupRouter::owner(std::string_view key, Duration wait) const {
+  std::unique_lock guard(parts_->followed->mutex);
+  std::optional<GroupOwner> found;
+  const auto isHeld = [&] { return (found = parts_->followed->map.owner(key)).has_value(); };
+  if (!isHeld() && wait > Duration{}) parts_->followed->changed.wait_until(guard, endOf(wait), isHeld);
+  return found;
+}
+
+std::optional<std::string> GroupRouter::partitionOf(std::string_view key) const {
+  const std::lock_guard guard(parts_->followed->mutex);
+  return parts_->followed->map.partitionOf(key);
+}
+
+std::optional<ClientError> GroupRouter::problem() const {
+  const std::lock_guard guard(parts_->followed->mutex);
+  return parts_->followed->problem;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,275 @@
+#include "clients/cpp/client/groups/kept_worker.hpp"
+
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cctype>
+#include <system_error>
+#include <utility>
+
+#include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/event_feed.hpp"
+#include "clients/cpp/client/groups/grant_lease.hpp"
+#include "clients/cpp/client/requests.hpp"
+#include "clients/cpp/client/thread_without_signals.hpp"
+#include "os/random.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kOutageWorthTelling = 2s;  // an election is shorter
+constexpr Duration kLongestRetryAfter = 10s;
+constexpr std::size_t kMostProblems = 16;  // that nobody has taken
+constexpr const char* kOutage = "outage";  // one cause, whatever each node says
+constexpr const char* kNoResponse = "no node has responded in time";
+
+// Containers on one machine may have the same host name and process id.
+std::string newWorkerId() {
+  char host[64] = "";
+  ::gethostname(host, sizeof host - 1);
+  std::string id = host;
+  std::ranges::replace_if(
+      id, [](unsigned char c) { return c > 127 || (std::isalnum(c) == 0 && c != '.'); }, '-');
+  return id + "-" + std::to_string(::getpid()) + "-" + hex64(random64()).substr(0, 6);
+}
+
+WorkerOptions withId(WorkerOptions options, const std::string& id) {
+  options.id = id;
+  return options;
+}
+
+ClientError errorIn(const http::ClientAnswer& answer) { return Attempts(false).refused(answer); }
+
+}  // namespace
+
+KeptWorker::KeptWorker(const std::vector<std::string>& addresses, std::string group,
+                       const WorkerOptions& options, Access access, Duration timeout)
+    : group_(std::move(group)),
+      id_(options.id.empty() ? newWorkerId() : options.id),
+      timeout_(timeout),
+      connections_(addresses, std::move(access)),
+      state_(options.ttl / 5),
+      requests_(group_, withId(options, id_), hex64(random64()) + hex64(random64())),
+      lastFailure_("unreachable", kNoResponse) {
+  // Without a name the path would be another one.
+  if (group_.empty()) throw ClientError("invalid", "a group's name must not be empty");
+  thread_ = threadWithoutSignals([this] { keep(); });
+}
+
+KeptWorker::~KeptWorker() {
+  {
+    const std::lock_guard guard(mutex_);
+    closing_ = true;
+    connections_.abort();
+  }
+  thread_.join();
+}
+
+bool KeptWorker::awaitStart(Duration wait) {
+  std::unique_lock guard(mutex_);
+  started_.wait_until(guard, endOf(wait), [this] { return start_ != Start::Asking; });
+  if (start_ == Start::Refused) throw lastFailure_;
+  return start_ == Start::Answered;
+}
+
+ClientError KeptWorker::lastFailure() const {
+  const std::lock_guard guard(mutex_);
+  return lastFailure_;
+}
+
+std::string KeptWorker::lastNode() const {
+  const std::lock_guard guard(mutex_);
+  return lastNode_;
+}
+
+KeptWorker::News KeptWorker::next(MonotonicTime until, int other) {
+  std::unique_lock guard(mutex_);
+  alarm_.setTo(std::min(until, state_.stopsAt()));
+  guard.unlock();
+  pollfd ready[] = {{wake_.descriptor(), POLLIN, 0}, {alarm_.descriptor(), POLLIN, 0}, {other, POLLIN, 0}};
+  ::poll(ready, std::size(ready), -1);
+  guard.lock();
+  advance();
+  wake_.lower();
+  return std::exchange(news_, {});
+}
+
+void KeptWorker::stopped(const std::string& partition) {
+  const std::lock_guard guard(mutex_);
+  work_.erase(partition);
+  state_.stopped(partition);
+  advance();
+}
+
+void KeptWorker::leave() {
+  const std::lock_guard guard(mutex_);
+  leaving_ = true;
+  state_.leave();
+  advance();
+}
+
+std::vector<Grant> KeptWorker::grants() const {
+  const std::lock_guard guard(mutex_);
+  std::vector<Grant> held;
+  for (const auto& [partition, work] : work_)
+    if (work.grant.held()) held.push_back(work.grant);
+  return held;
+}
+
+void KeptWorker::setLoad(const std::string& partition, double load) {
+  const std::lock_guard guard(mutex_);
+  const auto work = work_.find(partition);
+  if (work != work_.end() && !work->second.stopping) requests_.setLoad(partition, load);
+}
+
+void KeptWorker::keep() {
+  for (bool goesOn = true; goesOn;) {
+    try {
+      goesOn = renew();
+      if (!goesOn) sayGoodbye();
+    } catch (const std::system_error& error) {  // the process has no descriptor left
+      std::unique_lock guard(mutex_);
+      fail(Refusal::Outage, {"unreachable", error.what()});
+      guard.unlock();
+      std::this_thread::sleep_for(100ms);
+    }
+  }
+  const std::lock_guard guard(mutex_);
+  news_.left = true;
+  wake_.raise();
+}
+
+// One request, and the pause after it. False: none is needed any more.
+bool KeptWorker::renew() {
+  std::unique_lock guard(mutex_);
+  waits_ = false;
+  advance();
+  if (isDone()) return false;
+  connections_.resume();
+  const bool hasNews = state_.hasNews();
+  WorkerState::Request request = state_.request(bootNow());
+  if (hasNews) request.wait = {};
+  waits_ = request.wait > Duration{};
+  const NodeRequest sent = requests_.renewal(request);
+  guard.unlock();
+
+  Duration pause{};
+  try {
+    const http::ClientAnswer answer = connections_.askOne(sent, sent.silence);
+    guard.lock();
+    waits_ = false;
+    pause = hear(request, answer);
+  } catch (const http::ClientError& error) {
+    guard.lock();
+    if (!connections_.aborted()) pause = fail(Refusal::Outage, {"unreachable", error.what()});
+  }
+  waits_ = pause > Duration{};
+  advance();
+  guard.unlock();
+  if (pause > Duration{}) connections_.pause(pause);
+  return true;
+}
+
+void KeptWorker::sayGoodbye() {
+  std::unique_lock guard(mutex_);
+  if (closing_ || start_ == Start::Refused) return;
+  connections_.resume();
+  const Duration worthIt = std::min(timeout_, std::max<Duration>(state_.leaseEnd() - bootNow(), 1s));
+  const NodeRequest request = requests_.leave();
+  guard.unlock();
+  try {
+    ask(connections_, request, endOf(worthIt), {404, 409});  // the run is gone already
+  } catch (const ClientError& error) {
+    guard.lock();
+    tell("leave",
+         {error.code(),
+          std::string("the leave was not confirmed, so the partitions move when the lease expires: ") +
+              error.what()});
+  }
+}
+
+Duration KeptWorker::hear(const WorkerState::Request& request, const http::ClientAnswer& answer) {
+  if (answer.status == 200) {
+    try {
+      if (accept(request, WorkerRequests::responseIn(answer))) return {};
+      connections_.moveOn();
+      return fail(Refusal::Outage, {"unavailable", "a response was too late, or older than the last one"});
+    } catch (const ClientError& error) {
+      connections_.moveOn();
+      return fail(Refusal::Outage, error);
+    }
+  }
+  const ClientError error = errorIn(answer);
+  const Refusal refusal = WorkerRequests::refusalOf(answer, error);
+  if (refusal == Refusal::Ended || refusal == Refusal::NoGroup) state_.ended(request);
+  if (refusal == Refusal::NoGroup && requests_.groupIsMissing()) return {};
+  return std::max(fail(refusal, error), std::min(pauseAfter(answer), kLongestRetryAfter));
+}
+
+bool KeptWorker::accept(const WorkerState::Request& request, const WorkerState::Response& response) {
+  if (!state_.heard(request, response, bootNow())) return false;
+  bool inTime = true;
+  for (const WorkerState::Grant& grant : response.grants) {
+    const auto work = work_.find(grant.partition);
+    if (work == work_.end() || work->second.grant.epoch.value != grant.epoch) continue;
+    if (!work->second.grant.lease->renew(state_.stopsAt(), state_.leaseEnd()) && !work->second.stopping)
+      inTime = false;
+  }
+  // Grant::held() was false a moment ago. Work that has ended for this reason must be begun again.
+  if (!inTime) state_.ended(request);
+  requests_.groupExists();
+  lastNode_ = connections_.current();
+  failures_ = 0;
+  toldCause_.clear();
+  lastFailure_ = {"unreachable", kNoResponse};
+  start_ = Start::Answered;
+  started_.notify_all();
+  wake_.raise();
+  return true;
+}
+
+Duration KeptWorker::fail(Refusal refusal, const ClientError& error) {
+  if (failures_++ == 0) failsSince_ = bootNow();
+  lastFailure_ = error;
+  if (refusal == Refusal::Outage) {
+    if (!hasLease() && bootNow() >= failsSince_ + kOutageWorthTelling) tell(kOutage, error);
+  } else {
+    if (start_ == Start::Asking) start_ = refusal == Refusal::Ended ? Start::Answered : Start::Refused;
+    started_.notify_all();
+    if (start_ == Start::Answered) tell(error.code(), error);
+  }
+  return requests_.pauseAfter(refusal, failures_, connections_.nodes());
+}
+
+void KeptWorker::advance() {
+  const bool hadLease = hasLease();
+  for (const WorkerState::Step& step : state_.advance(bootNow())) {
+    Work& work = work_[step.partition];
+    work.stopping = step.kind == WorkerState::Step::Kind::Stop;
+    if (work.stopping) {
+      work.grant.lease->stop();
+      requests_.forgetLoad(step.partition);
+    } else {
+      work.grant = {group_, step.partition, Epoch(step.epoch),
+                    std::make_shared<GrantLease>(state_.stopsAt(), state_.leaseEnd())};
+    }
+    news_.steps.push_back({!work.stopping, work.grant});
+  }
+  if (!news_.steps.empty()) wake_.raise();
+  const bool lapsed = hadLease && !hasLease();
+  if (lapsed)
+    tell(kOutage,
+         {"lease_over", std::string("the lease was not renewed, so all work ends: ") + lastFailure_.what()});
+  if (waits_ && (lapsed || isDone() || state_.hasNews())) connections_.abort();
+}
+
+void KeptWorker::tell(const std::string& cause, const ClientError& problem) {
+  if (std::exchange(toldCause_, cause) == cause || news_.problems.size() >= kMostProblems) return;
+  news_.problems.push_back(problem);
+  wake_.raise();
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,109 @@
+#include "clients/cpp/client/groups/worker_requests.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "base/units.hpp"
+#include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/requests.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kLongestWorkerWait = 30s;
+constexpr Duration kLongestWaitWithLoads = 5s;  // the leader keeps the mean of about 30 s
+constexpr Duration kFirstWorkerPause = 50ms;
+
+}  // namespace
+
+WorkerRequests::WorkerRequests(const std::string& group, const WorkerOptions& options, std::string run)
+    : path_("/v1/groups/" + http::percentEncode(group) + "/workers/" + http::percentEncode(options.id)),
+      run_(std::move(run)),
+      options_{options.partitions, options.id, options.ttl, options.weight, options.address, options.zone},
+      namesPartitions_(options.partitions != 0) {}
+
+// How long a node may take beside the wait. A leader whose log takes nothing responds to a release after 500 ms.
+Duration WorkerRequests::patience() const {
+  return std::clamp<Duration>(options_.ttl / 10, std::clamp<Duration>(options_.ttl / 4, 250ms, 750ms), 10s);
+}
+
+// Each one has all that a join needs: the cluster may have forgotten the run.
+NodeRequest WorkerRequests::renewal(const WorkerState::Request& request) {
+  JsonText json;
+  json.beginObject().field("run", run_).field("version", request.version);
+  json.field("ttl", formatDuration(options_.ttl)).field("weight", options_.weight);
+  json.field("address", options_.address).field("zone", options_.zone);
+  if (namesPartitions_ && !request.leaving) json.field("partitions", options_.partitions);
+  if (request.leaving) json.flag("leaving", true);
+  json.key("released").beginArray();
+  for (std::size_t i = 0; i < std::min(request.released.size(), kLongestList); ++i) {
+    const WorkerState::Grant& grant = request.released[i];
+    json.beginObject().field("partition", grant.partition).field("epoch", grant.epoch).endObject();
+  }
+  json.endArray();
+  if (!loads_.empty()) writeLoads(json);
+  const auto wait = std::chrono::floor<std::chrono::milliseconds>(
+      std::min(request.wait, loads_.empty() ? kLongestWorkerWait : kLongestWaitWithLoads));
+  return {.method = http::Method::post,
+          .target = path_ + "?wait=" + std::to_string(wait.count()) + "ms",
+          .body = json.endObject().take(),
+          .silence = wait + patience()};
+}
+
+void WorkerRequests::writeLoads(JsonText& json) {
+  json.key("load").beginObject();
+  auto load = loads_.upper_bound(lastLoad_);
+  for (std::size_t left = std::min(loads_.size(), kLongestList); left > 0; --left, ++load) {
+    if (load == loads_.end()) load = loads_.begin();
+    std::array<char, 32> text{};
+    const auto end =
+        std::to_chars(text.data(), text.data() + text.size(), load->second, std::chars_format::scientific, 6);
+    json.key(load->first).raw(std::string_view(text.data(), end.ptr));
+    lastLoad_ = load->first;
+  }
+  json.endObject();
+}
+
+NodeRequest WorkerRequests::leave() const {
+  return {.method = http::Method::del, .target = path_ + "?run=" + run_, .silence = patience()};
+}
+
+WorkerState::Response WorkerRequests::responseIn(const http::ClientAnswer& answer) {
+  return read([&] {
+    const JsonBody body(answer.body);
+    const std::uint64_t millis = std::min<std::uint64_t>(body.requiredNumber("lease_ms"), 24h / 1ms);
+    WorkerState::Response response{body.requiredNumber("version"), std::chrono::milliseconds(millis), {}};
+    for (const JsonBody& grant : body.objects("grants"))
+      response.grants.push_back(
+          {grant.requiredText("partition"), grant.requiredNumber("epoch"), grant.flag("release") == true});
+    return response;
+  });
+}
+
+WorkerRequests::Refusal WorkerRequests::refusalOf(const http::ClientAnswer& answer,
+                                                  const ClientError& error) {
+  const std::string& code = error.code();
+  if (!isFinal(answer) || code == "bad_answer") return Refusal::Outage;
+  if (code == "worker_ended" || code == "worker_runs" || code == "group_in_use") return Refusal::Ended;
+  return answer.status == 404 ? Refusal::NoGroup : Refusal::Lasting;
+}
+
+bool WorkerRequests::groupIsMissing() {
+  return options_.partitions != 0 && !std::exchange(namesPartitions_, true);
+}
+
+// In an outage the next node is asked at once, until all were asked.
+Duration WorkerRequests::pauseAfter(Refusal refusal, std::size_t failures, std::size_t nodes) const {
+  if (refusal == Refusal::Outage && failures % nodes != 0) return {};
+  const std::size_t rounds = refusal == Refusal::Outage ? failures / nodes : failures;
+  const Duration longest = std::clamp<Duration>(options_.ttl / (refusal == Refusal::Lasting ? 10 : 40),
+                                                kFirstWorkerPause, refusal == Refusal::Lasting ? 5s : 1s);
+  return std::min(longest, kFirstWorkerPause * (1 << std::min<std::size_t>(rounds - 1, 8)));
+}
+
+}  // namespace clusterkit

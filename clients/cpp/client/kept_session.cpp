@@ -1,0 +1,135 @@
+#include "clients/cpp/client/kept_session.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/json_body.hpp"
+#include "base/json_text.hpp"
+#include "base/units.hpp"
+#include "clients/cpp/client/event_feed.hpp"
+#include "clients/cpp/client/requests.hpp"
+#include "clients/cpp/client/thread_without_signals.hpp"
+#include "os/alarm.hpp"
+#include "os/random.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+using Clock = std::chrono::steady_clock;
+
+constexpr Duration kLongestSleep = 500ms;  // the clock of a sleep stands still during a suspend
+
+std::string bodyFor(const LockOptions& options) {
+  const std::string ttl = formatDuration(options.ttl);
+  JsonText json;
+  // Whoever ends the session by hand leaves its holder the time that a lost connection would.
+  json.beginObject().field("name", options.name).field("ttl", ttl).field("lock_delay", ttl).endObject();
+  return json.take();
+}
+
+bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
+  return read([&] {
+    const auto locks = JsonBody(session.body).objects("locks");
+    return std::any_of(locks.begin(), locks.end(),
+                       [lock](const JsonBody& one) { return one.number("index") == lock.value; });
+  });
+}
+
+}  // namespace
+
+KeptSession::KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
+                         Duration timeout)
+    : addresses_(addresses), options_(options), access_(std::move(access)), renewals_(addresses, access_) {
+  create(endOf(timeout));
+  thread_ = threadWithoutSignals([this] { keep(); });
+}
+
+KeptSession::~KeptSession() {
+  {
+    const std::lock_guard guard(mutex_);
+    ending_ = true;
+  }
+  changed_.notify_all();
+  renewals_.abort();
+  thread_.join();
+  try {
+    Connections last(addresses_, access_);
+    ask(last, {.method = http::Method::del, .target = "/v1/sessions/" + id_, .silence = kGoodbye},
+        endOf(kGoodbye), {404});
+  } catch (const ClientError&) {
+    // It ends when its time is over.
+  }
+}
+
+void KeptSession::create(MonotonicTime until) {
+  renewedAt_ = bootNow();
+  const NodeRequest request{.method = http::Method::post,
+                            .target = "/v1/sessions",
+                            .body = bodyFor(options_),
+                            .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
+  const http::ClientAnswer answer = ask(renewals_, request, until);
+  id_ = read([&] { return JsonBody(answer.body).requiredText("id"); });
+}
+
+bool KeptSession::hold(LogIndex lock) {
+  const std::lock_guard guard(mutex_);
+  lock_ = lock;
+  return !lost_;
+}
+
+bool KeptSession::holds() const {
+  const std::lock_guard guard(mutex_);
+  return static_cast<bool>(lock_);
+}
+
+bool KeptSession::lost() const {
+  const std::lock_guard guard(mutex_);
+  return lost_ || bootNow() >= renewedAt_ + options_.ttl;
+}
+
+MonotonicTime KeptSession::livesUntil() const {
+  const std::lock_guard guard(mutex_);
+  const MonotonicTime now = Clock::now();
+  return now + (renewedAt_ + options_.ttl - bootNow());
+}
+
+// Renewed after a third of its time. After two thirds it is given up, so that its holder has the last one to stop.
+void KeptSession::keep() {
+  std::unique_lock guard(mutex_);
+  while (!ending_) {
+    const MonotonicTime begun = bootNow();
+    if (const Duration left = renewedAt_ + options_.ttl / 3 - begun; left > 0s) {
+      changed_.wait_for(guard, std::min(left, kLongestSleep));
+      continue;
+    }
+    const MonotonicTime last = endOf(renewedAt_ + options_.ttl * 2 / 3 - begun);
+    const LogIndex lock = lock_;
+    guard.unlock();
+    const bool renewed = renew(lock, last);
+    guard.lock();
+    if (renewed) {
+      renewedAt_ = begun;
+      continue;
+    }
+    lost_ = true;
+    const bool tells = lock_ && !ending_ && options_.onLost;
+    guard.unlock();
+    if (tells) options_.onLost();
+    return;
+  }
+}
+
+bool KeptSession::renew(LogIndex lock, MonotonicTime until) {
+  try {
+    const NodeRequest request{.method = http::Method::post,
+                              .target = "/v1/sessions/" + id_ + "/renew",
+                              .silence = std::max<Duration>(options_.ttl / 9, 100ms)};
+    const http::ClientAnswer session = ask(renewals_, request, until);
+    return !lock || hasLock(session, lock);
+  } catch (const ClientError&) {
+    return false;
+  }
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,48 @@
+#include "clients/cpp/client/requests.hpp"
+
+#include <algorithm>
+
+#include "clients/cpp/client/attempts.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+using Clock = std::chrono::steady_clock;
+
+constexpr auto kRoundPause = 50ms;  // after all nodes were asked in vain; an election takes longer
+
+}  // namespace
+
+http::ClientAnswer ask(Connections& connections, const NodeRequest& request, MonotonicTime until,
+                       std::initializer_list<int> also) {
+  return askAnew(
+      connections, [&request] { return request; }, until, also);
+}
+
+http::ClientAnswer askAnew(Connections& connections, const std::function<NodeRequest()>& request,
+                           MonotonicTime until, std::initializer_list<int> also) {
+  NodeRequest next = request();
+  Attempts attempts(next.method != http::Method::get);
+  for (std::size_t made = 1;; ++made) {
+    Duration pause = made % connections.nodes() == 0 ? kRoundPause : 0ms;
+    try {
+      http::ClientAnswer answer = connections.askOne(next, until - Clock::now());
+      if (attempts.decided(answer)) {
+        const bool wanted =
+            answer.status / 100 == 2 || std::find(also.begin(), also.end(), answer.status) != also.end();
+        if (!wanted) throw attempts.refused(answer);
+        return answer;
+      }
+      pause = std::max(pause, pauseAfter(answer));
+    } catch (const http::ClientError& error) {
+      Clock::now() < until ? attempts.silent(error) : attempts.cutShort(error);
+    }
+    const bool isVain = pause > kRoundPause && Clock::now() + pause >= until;
+    if (connections.aborted() || Clock::now() >= until || isVain) throw attempts.givenUp();
+    connections.pause(pause);
+    next = request();
+  }
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,111 @@
+// The library's Watch: long polls of GET /v1/watch, told one change at a time.
+#include <clusterkit/watch.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <deque>
+#include <iterator>
+#include <utility>
+
+#include "base/text.hpp"
+#include "clients/cpp/client/event_feed.hpp"
+#include "clients/cpp/client/requests.hpp"
+#include "clients/cpp/client/value_json.hpp"
+#include "http/common/query.hpp"
+#include "os/fork.hpp"
+
+namespace clusterkit {
+namespace {
+
+WatchedChange::Kind kindOfChange(const std::string& word) {
+  using Kind = WatchedChange::Kind;
+  if (word == "reset") return Kind::Reset;
+  if (word == "present") return Kind::Present;
+  if (word == "synced") return Kind::Synced;
+  if (word == "set") return Kind::Set;
+  if (word == "deleted") return Kind::Deleted;
+  throw JsonError(inQuotes(word) + " is not a kind of change");
+}
+
+WatchedChange changeIn(const JsonBody& json) {
+  return {.kind = kindOfChange(json.requiredText("change")),
+          .key = json.text("key").value_or(""),
+          .bytes = valueBytesIn(json).value_or(""),
+          .version = json.number("version").value_or(0),
+          .expired = json.flag("expired").value_or(false)};
+}
+
+}  // namespace
+
+void WatchedChange::applyTo(std::map<std::string, std::string>& values) const {
+  if (kind == Kind::Reset) values.clear();
+  if (kind == Kind::Present || kind == Kind::Set) values[key] = bytes;
+  if (kind == Kind::Deleted) values.erase(key);
+}
+
+struct Watch::Parts {
+  Parts(const std::vector<std::string>& addresses, const std::string& query, const ClientOptions& client)
+      : connections(addresses, accessOf(client, addresses)), target("/v1/watch?" + query) {
+    take(ask(connections, {.target = target + "&wait=0s"}, endOf(client.timeout)));
+  }
+
+  void take(const http::ClientAnswer& answer) {
+    std::vector<WatchedChange> changes;
+    std::string next = read([&] {
+      const JsonBody page(answer.body);
+      for (const JsonBody& change : page.objects("changes")) changes.push_back(changeIn(change));
+      return page.requiredText("cursor");
+    });
+    const ForkGuard whole;
+    cursor = std::move(next);
+    std::move(changes.begin(), changes.end(), std::back_inserter(untold));
+  }
+
+  void poll(MonotonicTime until) {
+    take(longPoll(connections, target + "&cursor=" + http::percentEncode(cursor), until));
+    if (untold.empty()) connections.moveOn();  // a node that is cut off has no news either
+  }
+
+  Connections connections;
+  const std::string target;
+  std::string cursor;  // behind `untold`
+  std::deque<WatchedChange> untold;
+};
+
+Watch Watch::ofKey(const std::vector<std::string>& addresses, const std::string& key,
+                   const ClientOptions& client) {
+  return Watch(std::make_unique<Parts>(addresses, "key=" + http::percentEncode(key), client));
+}
+
+Watch Watch::ofPrefix(const std::vector<std::string>& addresses, const std::string& prefix,
+                      const ClientOptions& client) {
+  return Watch(std::make_unique<Parts>(addresses, "prefix=" + http::percentEncode(prefix), client));
+}
+
+Watch::Watch(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
+Watch::~Watch() = default;
+Watch::Watch(Watch&& other) noexcept = default;
+Watch& Watch::operator=(Watch&& other) noexcept = default;
+
+std::optional<WatchedChange> Watch::next(Duration wait) {
+  const MonotonicTime until = endOf(wait);
+  while (!parts_->connections.aborted()) {
+    if (!parts_->untold.empty()) {
+      const ForkGuard whole;
+      WatchedChange change = std::move(parts_->untold.front());
+      parts_->untold.pop_front();
+      return change;
+    }
+    try {
+      parts_->poll(until);
+    } catch (const ClientError&) {
+      if (!parts_->connections.aborted()) throw;
+    }
+    if (parts_->untold.empty() && std::chrono::steady_clock::now() >= until) break;
+  }
+  return std::nullopt;
+}
+
+void Watch::stop() { parts_->connections.abort(); }
+
+}  // namespace clusterkit

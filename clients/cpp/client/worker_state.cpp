@@ -1,0 +1,75 @@
+#include "clients/cpp/client/worker_state.hpp"
+
+#include <algorithm>
+
+namespace clusterkit {
+
+// Rules Stop and Unseen.
+bool WorkerState::isReleased(const Grant& grant) const {
+  return (grant.release || leaving_) && !work_.contains(grant.partition);
+}
+
+// Two waits pass from one request to the response of the next. Half the lease is then left for another node to be asked.
+WorkerState::Request WorkerState::request(MonotonicTime now) {
+  Request request{++lastRequest_, now, version_, {}, leaving_};
+  told_.clear();
+  toldLeaving_ = leaving_;
+  for (const auto& [partition, grant] : grants_) {
+    if (!isReleased(grant)) continue;
+    request.released.push_back(grant);
+    told_.emplace(partition, grant.epoch);
+  }
+  if (hasLease_) request.wait = std::clamp<Duration>(leaseEnd_ - now - lease_ / 2, {}, lease_ / 4);
+  return request;
+}
+
+bool WorkerState::hasNews() const {
+  return leaving_ != toldLeaving_ || std::ranges::any_of(grants_, [this](const auto& one) {
+           const auto told = told_.find(one.first);
+           return isReleased(one.second) && (told == told_.end() || told->second != one.second.epoch);
+         });
+}
+
+bool WorkerState::heard(const Request& request, const Response& response, MonotonicTime now) {
+  const MonotonicTime end = request.sent + response.lease;  // rule Sent
+  if (request.number <= lastIgnored_ || (!hasLease_ && now >= end - stopTime_)) return false;
+  if (response.version < version_) return false;  // rule Order
+  version_ = response.version;
+  lease_ = response.lease;
+  leaseEnd_ = std::max(leaseEnd_, end);
+  hasLease_ = true;
+  grants_.clear();
+  for (const Grant& grant : response.grants) grants_.emplace(grant.partition, grant);
+  return true;
+}
+
+void WorkerState::ended(const Request& request) {
+  if (request.number > lastIgnored_) lapse();
+}
+
+// The version is forgotten, because a cluster that was founded anew has lower ones. Earlier requests must not profit.
+void WorkerState::lapse() {
+  hasLease_ = false;
+  grants_.clear();
+  version_ = 0;
+  lastIgnored_ = lastRequest_;
+}
+
+std::vector<WorkerState::Step> WorkerState::advance(MonotonicTime now) {
+  if (now >= stopsAt()) lapse();
+  std::vector<Step> steps;
+  for (auto& [partition, work] : work_) {
+    const auto grant = grants_.find(partition);
+    const bool goesOn =
+        !leaving_ && grant != grants_.end() && grant->second.epoch == work.epoch && !grant->second.release;
+    if (goesOn || work.stopping) continue;
+    work.stopping = true;
+    steps.push_back({Step::Kind::Stop, partition, work.epoch});
+  }
+  for (const auto& [partition, grant] : grants_)
+    if (!leaving_ && !grant.release && work_.try_emplace(partition, Work{grant.epoch}).second)
+      steps.push_back({Step::Kind::Start, partition, grant.epoch});
+  return steps;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,231 @@
+// The library's Node: the daemon's parts behind the public header.
+#include <clusterkit/node.hpp>
+
+#include <condition_variable>
+#include <mutex>
+#include <utility>
+
+#include "base/exit_code.hpp"
+#include "base/text.hpp"
+#include "clients/cpp/embedded/answered.hpp"
+#include "clients/cpp/embedded/node_parts.hpp"
+#include "clients/cpp/embedded/public_view.hpp"
+#include "config/load_settings.hpp"
+#include "facade/cluster_health.hpp"
+#include "facade/leader_calls.hpp"
+#include "host/loader/plugin_refused.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+Settings settingsOf(const NodeOptions& options) {
+  ConfigSources sources;
+  sources.workingFolder = std::filesystem::current_path();
+  sources.assignments = {"node.id=" + options.nodeId, "http.listen=" + options.httpListen};
+  for (const auto& [key, value] : options.settings) sources.assignments.push_back(key + "=" + value);
+  return loadSettings(sources).settings;
+}
+
+std::vector<std::filesystem::path> absolute(const std::vector<std::string>& paths) {
+  std::vector<std::filesystem::path> out;
+  for (const std::string& path : paths) out.push_back(std::filesystem::absolute(path));
+  return out;
+}
+
+// What the plugins and the configuration throw, as the library's one error.
+template <class F>
+auto translated(F&& call) {
+  try {
+    return call();
+  } catch (const NodeFailure& error) {
+    throw NodeError(error.what(), error.exitCode);
+  } catch (const ConfigError& error) {
+    throw NodeError(error.what(), kExitConfiguration);
+  } catch (const PluginRefused& error) {
+    throw NodeError(error.what(), kExitPlugin);
+  } catch (const PluginError& error) {
+    throw NodeError(error.what(), kExitPlugin);
+  }
+}
+
+}  // namespace
+
+Node::Parts::Parts(const NodeOptions& options)
+    : settings(settingsOf(options)),
+      log({settings.log.format,
+           settings.log.level,
+           settings.log.file ? settings.log.file->string() : "",
+           {}}),
+      catalog(findPlugins(absolute(options.pluginPath), settings.plugins)),
+      libraries(settings.node.dataDir / "plugins", PluginTrust::ofThisProcess(settings.plugins.allow)),
+      node(settings, choosePlugins(settings, catalog, libraries, DataFolder::Prepare, {&log}), log,
+           [this](int exitCode, const std::string& reason) {
+             const std::lock_guard lock(mutex);
+             failure = reason;
+             failureExit = exitCode;
+           },
+           {.hooks = options.hooks, .dataHooks = {}, .source = {}, .droppedLogLines = [this] {
+              return log.lost();
+            }}) {}
+
+std::string Node::Parts::whyNotRunning() {
+  const std::lock_guard lock(mutex);
+  if (!failure.empty()) return "the node has failed: " + failure;
+  switch (phase) {
+    case Phase::Created: return "the node is not started";
+    case Phase::Stopped: return "the node is stopped";
+    case Phase::Running: break;
+  }
+  return {};
+}
+
+void Node::Parts::requireRunning() {
+  const std::string why = whyNotRunning();
+  const std::lock_guard lock(mutex);
+  if (!why.empty()) throw NodeError(why, failure.empty() ? kExitConfiguration : failureExit);
+}
+
+RunningNode& Node::running() const { return parts_->node; }
+
+Node::Node(const NodeOptions& options)
+    : parts_(translated([&] { return std::make_unique<Parts>(options); })) {}
+
+Node::~Node() { stop(); }
+
+void Node::onDataChange(DataHook hook) {
+  if (!hook) throw NodeError("the hook for changes of data is empty; give a function", kExitConfiguration);
+  const std::lock_guard lock(parts_->mutex);
+  if (parts_->phase != Parts::Phase::Created)
+    throw NodeError("a hook is given before the node is started", kExitConfiguration);
+  parts_->node.addDataHook(std::move(hook));
+}
+
+void Node::start() {
+  {
+    const std::lock_guard lock(parts_->mutex);
+    if (parts_->phase != Parts::Phase::Created)
+      throw NodeError("a node is started once; make another one to start again", kExitConfiguration);
+    parts_->phase = Parts::Phase::Stopped;  // until it runs
+  }
+  translated([&] { parts_->node.start(); });
+  parts_->enter(Parts::Phase::Running);
+}
+
+void Node::stop() {
+  parts_->enter(Parts::Phase::Stopped);
+  parts_->node.stop();
+}
+
+bool Node::waitReady(Duration limit) {
+  parts_->requireRunning();
+  const MonotonicTime until = parts_->node.loop().now() + limit;
+  std::mutex mutex;
+  std::condition_variable never;
+  std::unique_lock lock(mutex);
+  while (!health().ready) {
+    if (parts_->node.loop().now() >= until) return false;
+    never.wait_for(lock, 5ms);
+  }
+  return true;
+}
+
+std::string Node::myNodeId() const { return parts_->settings.node.id; }
+
+Partition Node::getPartition(std::string_view key) const {
+  const auto state = parts_->node.coordinator().state();
+  if (!state->exists()) throw NodeError("this node is not part of a cluster yet", 0);
+  return publicPartition(*state, state->partitions->partitionOf(key));
+}
+
+std::optional<ClusterNode> Node::getPrimary(const Partition& partition) const {
+  const auto state = parts_->node.coordinator().state();
+  const NodeRecord* record = state->findNode(partition.primary);
+  return record != nullptr ? std::optional(publicNode(*record)) : std::nullopt;
+}
+
+std::vector<ClusterNode> Node::getReplicas(const Partition& partition) const {
+  const auto state = parts_->node.coordinator().state();
+  std::vector<ClusterNode> out;
+  for (const std::string& id : partition.replicas)
+    if (const NodeRecord* record = state->findNode(id)) out.push_back(publicNode(*record));
+  return out;
+}
+
+std::vector<ClusterNode> Node::getNodes() const { return cluster().nodes; }
+
+std::vector<ClusterNode> Node::getNodes(const Partition& partition) const {
+  std::vector<ClusterNode> owners = getReplicas(partition);
+  if (auto primary = getPrimary(partition)) owners.insert(owners.begin(), *std::move(primary));
+  return owners;
+}
+
+bool Node::isPrimary(const Partition& partition) const { return partition.primary == myNodeId(); }
+
+bool Node::isReplica(const Partition& partition) const {
+  for (const std::string& id : partition.replicas)
+    if (id == myNodeId()) return true;
+  return false;
+}
+
+ClusterSummary Node::cluster() const {
+  const auto state = parts_->node.coordinator().state();
+  ClusterSummary out;
+  out.id = hex64(state->facts->id.value);
+  out.name = state->facts->name;
+  out.partitionCount = state->facts->partitionCount;
+  out.replicationFactor = state->facts->replicationFactor;
+  out.epoch = state->mapEpoch();
+  out.index = state->appliedIndex;
+  for (const auto& entry : state->nodes) out.nodes.push_back(publicNode(*entry.value));
+  for (std::uint32_t i = 0; i < state->partitions->partitionCount(); ++i)
+    out.partitions.push_back(publicPartition(*state, PartitionId(i)));
+  return out;
+}
+
+NodeMetrics Node::metrics() const {
+  parts_->requireRunning();
+  const facade::NodeView view = parts_->node.cluster().local.node();
+  const auto state = parts_->node.coordinator().state();
+  NodeMetrics out;
+  out.nodeCount = state->nodes.size();
+  out.partitionCount = state->partitions->partitionCount();
+  const http::HttpStats& stats = parts_->node.httpStats();
+  out.requestCount = stats.requests;
+  out.errorCount = stats.byClass[4] + stats.byClass[5];
+  out.isLeader = view.role == facade::ConsensusRole::Leader;
+  out.raftState = facade::raftStateName(view.role);
+  out.uptime = view.uptime;
+  return out;
+}
+
+NodeHealth Node::health() const {
+  NodeHealth out;
+  if (const std::string why = parts_->whyNotRunning(); !why.empty()) {
+    out.clusterHealth = toString(HealthStatus::Critical);
+    out.reasons.push_back(why);
+    return out;
+  }
+  const facade::Cluster& api = parts_->node.cluster();
+  const auto state = api.reader.state();
+  const auto membership = api.reader.membership();
+  const facade::NodeView view = api.local.node();
+  out.clusterHealth = toString(facade::healthSeenBy(*state, *membership, view));
+  out.reasons = facade::healthReasons(*state, *membership, view);
+  out.ready = !facade::whyNotReady(*state, facade::livePrimariesOf(*state), *membership, view);
+  return out;
+}
+
+std::uint32_t Node::rebalance() {
+  parts_->requireRunning();
+  Answered<Outcome> answered;
+  facade::startRebalance(parts_->node.cluster(), {parts_->deadline(), std::nullopt}, answered.callback());
+  const Outcome outcome = answered.wait();
+  if (!outcome.applied()) throw NodeError(outcome.message, 0);
+  const auto state = parts_->node.coordinator().state();
+  if (state->rebalance) return state->rebalance->partitionsToMove;
+  return state->lastRebalance ? state->lastRebalance->rebalance.partitionsToMove : 0;
+}
+
+}  // namespace clusterkit

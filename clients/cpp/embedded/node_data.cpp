@@ -1,0 +1,71 @@
+// The replicated values of the library's Node.
+#include "clients/cpp/embedded/answered.hpp"
+#include "clients/cpp/embedded/node_parts.hpp"
+
+namespace clusterkit {
+namespace {
+
+std::optional<DataValue> valueIn(const ClusterState& state, const std::string& key) {
+  const StoredValue* value = state.findValue(key);
+  return value != nullptr ? std::optional(DataValue{*value->bytes, value->version}) : std::nullopt;
+}
+
+// Of a change that was tied to a version.
+DataChange changeOf(const Outcome& outcome) {
+  const bool otherVersion =
+      outcome.code == OutcomeCode::VersionConflict || outcome.code == OutcomeCode::NotFound;
+  if (!outcome.applied() && !otherVersion) throw NodeError(outcome.message, 0);
+  return {outcome.applied(), outcome.version};
+}
+
+}  // namespace
+
+Outcome Node::Parts::propose(CommandBody change) {
+  requireRunning();
+  Answered<Outcome> answered;
+  node.cluster().proposer.propose(std::move(change), {deadline(), std::nullopt}, answered.callback());
+  return answered.wait();
+}
+
+std::uint64_t Node::setData(const std::string& key, const std::string& bytes) {
+  const Outcome outcome = parts_->propose(SetValue{key, bytes, std::nullopt});
+  if (!outcome.applied()) throw NodeError(outcome.message, 0);
+  return outcome.version;
+}
+
+DataChange Node::setDataIf(const std::string& key, const std::string& bytes, std::uint64_t expectedVersion) {
+  return changeOf(parts_->propose(SetValue{key, bytes, expectedVersion}));
+}
+
+std::optional<DataValue> Node::getData(const std::string& key) const {
+  parts_->requireRunning();
+  Answered<LogIndex> answered;
+  parts_->node.cluster().proposer.readBarrier(parts_->deadline(), answered.callback());
+  answered.wait();
+  return valueIn(*parts_->node.coordinator().state(), key);
+}
+
+std::optional<DataValue> Node::getLocalData(const std::string& key) const {
+  return valueIn(*parts_->node.coordinator().state(), key);
+}
+
+bool Node::deleteData(const std::string& key) {
+  const Outcome outcome = parts_->propose(DeleteValue{key, std::nullopt});
+  if (outcome.code == OutcomeCode::NotFound) return false;
+  if (!outcome.applied()) throw NodeError(outcome.message, 0);
+  return true;
+}
+
+DataChange Node::deleteDataIf(const std::string& key, std::uint64_t expectedVersion) {
+  return changeOf(parts_->propose(DeleteValue{key, expectedVersion}));
+}
+
+std::vector<DataEntry> Node::listData(const std::string& prefix) const {
+  const auto state = parts_->node.coordinator().state();
+  std::vector<DataEntry> out;
+  for (auto at = state->values.from(prefix); at && at->key.starts_with(prefix); ++at)
+    out.push_back({at->key, at->value.version, at->value.bytes->size()});
+  return out;
+}
+
+}  // namespace clusterkit

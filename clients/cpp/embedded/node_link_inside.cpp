@@ -1,0 +1,108 @@
+#include "clients/cpp/embedded/node_link_inside.hpp"
+
+#include <mutex>
+
+#include "clients/cpp/embedded/public_view.hpp"
+#include "node/running_node.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kProposalLimit = 10s;
+
+// Lives as long as the node, for nobody can leave its observers; passes on what it hears while there is a store.
+class Relay final : public ClusterObserver {
+ public:
+  explicit Relay(NodeLink::News news) : news_(std::move(news)) {}
+  // Afterwards nothing of the store is called any more.
+  void end() {
+    const std::lock_guard lock(mutex_);
+    news_ = nullptr;
+  }
+  void onState(const ClusterState& state, Events) override {
+    const std::lock_guard lock(mutex_);
+    tell(state);
+  }
+  void onRole(Role, Term, MemberId) override {}
+  void onMembers(std::span<const Member>, LogIndex) override {}
+
+  // The answer to a call. The node's own news may come later than that, so the state goes first.
+  void answer(const NodeLink::Told& told, RunningNode& node, bool done, const std::string& reason) {
+    const std::lock_guard lock(mutex_);
+    if (!news_) return;
+    if (done) tell(*node.cluster().reader.state());
+    told(done, reason);
+  }
+
+ private:
+  void tell(const ClusterState& state) {
+    if (state.topologyIndex <= told_ || !news_) return;
+    told_ = state.topologyIndex;
+    news_(ownershipOf(state));
+  }
+
+  std::mutex mutex_;
+  NodeLink::News news_;  // guarded by mutex_
+  LogIndex told_;        // guarded by mutex_
+};
+
+class LinkInside final : public NodeLink {
+ public:
+  explicit LinkInside(RunningNode& node) : node_(node) {}
+  ~LinkInside() override {
+    if (relay_) relay_->end();
+  }
+
+  MemberId self() const override { return node_.coordinator().self(); }
+  void follow(News news) override {
+    relay_ = std::make_shared<Relay>(std::move(news));
+    node_.addObserver(relay_);
+  }
+  std::optional<ClusterNode> nodeOf(MemberId member) const override {
+    const auto state = node_.cluster().reader.state();
+    const NodeRecord* record = state->findNode(member);
+    return record != nullptr ? std::optional(publicNode(*record)) : std::nullopt;
+  }
+
+  void report(StoreReport report, Told told) override {
+    std::optional<Idempotency> idempotency;
+    if (std::string key = startKey_->of(report); !key.empty()) idempotency = {std::move(key), {}};
+    const auto key = idempotency ? startKey_ : nullptr;
+    node_.cluster().proposer.propose(
+        std::visit([](auto& command) { return CommandBody(std::move(command)); }, report),
+        {node_.loop().now() + kProposalLimit, std::move(idempotency)},
+        [relay = relay_, &node = node_, told = std::move(told), key](const facade::Answer<Outcome>& answer) {
+          const auto* outcome = std::get_if<Outcome>(&answer);
+          if (outcome != nullptr && key) key->decided();
+          relay->answer(told, node, outcome != nullptr && outcome->applied(),
+                        outcome != nullptr ? outcome->message : std::get<facade::Failure>(answer).message);
+        });
+  }
+  void refresh(Told told) override {
+    relay_->answer(told, node_, node_.cluster().reader.state()->exists(),
+                   "this node is not yet part of a cluster");
+  }
+  void catchUp(Duration limit, Told told) override {
+    node_.cluster().proposer.readBarrier(
+        node_.loop().now() + limit,
+        [relay = relay_, &node = node_, told = std::move(told)](const facade::Answer<LogIndex>& answer) {
+          const auto* failure = std::get_if<facade::Failure>(&answer);
+          relay->answer(told, node, failure == nullptr, failure != nullptr ? failure->message : "");
+        });
+  }
+  void heartbeat(std::uint64_t run) override { node_.cluster().local.storeHeartbeat(run); }
+  Log& log() override { return node_.log(); }
+
+ private:
+  RunningNode& node_;
+  const std::shared_ptr<StartKey> startKey_ = std::make_shared<StartKey>();
+  std::shared_ptr<Relay> relay_;
+};
+
+}  // namespace
+
+std::unique_ptr<NodeLink> linkInside(RunningNode& node) { return std::make_unique<LinkInside>(node); }
+
+}  // namespace clusterkit

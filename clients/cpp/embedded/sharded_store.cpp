@@ -1,0 +1,252 @@
+// The library's ShardedStore: StoreRules on a thread of their own, between the application's functions, the other
+// stores and the node.
+#include <clusterkit/sharded_store.hpp>
+
+#include <future>
+#include <tuple>
+
+#include "clients/cpp/embedded/node_link_inside.hpp"
+#include "clients/cpp/sharding/history_file.hpp"
+#include "clients/cpp/sharding/store_codec.hpp"
+#include "clients/cpp/sharding/store_requests.hpp"
+#include "clients/cpp/sharding/store_rules.hpp"
+#include "os/fork.hpp"
+#include "placement/partition_hash.hpp"
+#include "runtime/line_log.hpp"
+#include "runtime/thread_loop.hpp"
+
+namespace clusterkit {
+
+namespace {
+
+// A call that is dropped unanswered ends, too: the store is being destroyed.
+template <class T>
+T waitFor(std::future<T>& answer) {
+  try {
+    return answer.get();
+  } catch (const std::future_error&) {
+    throw StoreError("the store has ended", 0, Applied::Unknown);
+  }
+}
+
+class CallbackLog final : public Log {
+ public:
+  explicit CallbackLog(std::function<void(const std::string&)> callback) : callback_(std::move(callback)) {}
+  bool enabled(LogLevel) const override { return true; }
+  void write(LogLevel level, std::string_view event, Fields fields) override {
+    callback_(formatLogLine(LogFormat::Text, std::chrono::system_clock::now(), level, event, fields));
+  }
+
+ private:
+  const std::function<void(const std::string&)> callback_;
+};
+
+}  // namespace
+
+struct ShardedStore::Parts final : StoreData, StorePorts {
+  Parts(std::unique_ptr<NodeLink> given, StoreFunctions functionsGiven, StoreOptions chosen)
+      : home(std::move(given)),
+        functions(std::move(functionsGiven)),
+        options(std::move(chosen)),
+        requests(options),
+        rules(loop.loop(), home->self(), loop.loop().random64() | 1, *this, *this) {
+    home->follow([this](const OwnershipMap& map) { loop.loop().post([this, map] { rules.follow(map); }); });
+  }
+  ~Parts() override { loop.stop(); }  // before anything that the rules use
+
+  void refuseAfterFork() const {
+    if (!process.isThis())
+      throw StoreError(
+          "this ShardedStore belongs to the parent of this process: make a new one after the fork", 0);
+  }
+
+  // --- StoreData ---
+
+  void keep(PartitionId partition, const std::string& key, const VersionedValue& value) override {
+    functions.keep(partition.value, key, value);
+  }
+  std::optional<VersionedValue> read(PartitionId partition, const std::string& key) override {
+    return functions.read(partition.value, key);
+  }
+  void drop(PartitionId partition) override { functions.drop(partition.value); }
+
+  // --- StorePorts ---
+
+  void send(MemberId to, const StoreRequest& request, Replied replied) override {
+    auto answer = std::make_shared<Replied>(std::move(replied));
+    const auto node = home->nodeOf(to);
+    const auto reply = [this, answer](const std::optional<std::string>& bytes) {
+      loop.loop().post(
+          [answer, reply = bytes ? decodeStoreReply(*bytes) : std::nullopt] { (*answer)(reply); });
+    };
+    if (node)
+      requests.send(*node, encode(request), reply);
+    else
+      reply(std::nullopt);
+  }
+
+  void copy(PartitionId partition, MemberId from, Told told) override {
+    auto answer = std::make_shared<Told>(std::move(told));
+    const bool taken = copies.tryRun([this, partition, node = home->nodeOf(from), answer] {
+      std::string problem;
+      try {
+        if (node && !functions.copy(partition.value, *node)) problem = "it has returned false";
+      } catch (const std::exception& error) {
+        problem = "it throws: " + std::string(error.what());
+      }
+      loop.loop().post([this, answer, partition, node, problem] {
+        if (!problem.empty()) rules.copyFailed(partition, "from node " + node->id + " " + problem);
+        (*answer)(node && problem.empty());
+      });
+    });
+    if (!taken) loop.loop().post([answer] { (*answer)(false); });
+  }
+
+  void report(StoreReport report, Told told) override {
+    home->report(std::move(report), onLoop(std::move(told)));
+  }
+  void refresh(Told told) override { home->refresh(onLoop(std::move(told))); }
+  void heartbeat(std::uint64_t run) override { home->heartbeat(run); }
+  Log& log() override { return callbackLog ? *callbackLog : home->log(); }
+  void catchUp(Told told) override { home->catchUp(options.timeout, onLoop(std::move(told))); }
+
+  NodeLink::Told onLoop(Told told) {
+    return [this, answer = std::make_shared<Told>(std::move(told))](bool done, const std::string& reason) {
+      loop.loop().post([this, answer, done, reason] {
+        if (!done) lastRefusal = reason;
+        (*answer)(done);
+      });
+    };
+  }
+
+  // --- Calls of the application ---
+
+  // Runs `ask` on the store's loop and waits for its answer.
+  template <class Ask>
+  StoreResult call(Ask ask) {
+    auto promise = std::make_shared<std::promise<StoreResult>>();
+    auto answer = promise->get_future();
+    loop.loop().post([this, promise, ask = std::move(ask)]() mutable {
+      ask(loop.loop().now() + options.timeout,
+          [promise](StoreResult result) { promise->set_value(std::move(result)); });
+    });
+    StoreResult result = waitFor(answer);
+    if (result.thrown) std::rethrow_exception(result.thrown);
+    if (result.code == StoreResult::Code::NotPrimary)
+      throw NotPrimary(home->nodeOf(result.primary), result.reason);
+    if (result.code == StoreResult::Code::Done) return result;
+    throw StoreError(
+        result.reason.empty() ? "an owner did not respond in time, or others own the key now" : result.reason,
+        0, result.code == StoreResult::Code::Unknown ? Applied::Unknown : Applied::No);
+  }
+
+  void start(StoreClaim claim, Duration limit) {
+    auto promise = std::make_shared<std::optional<std::promise<void>>>(std::in_place);
+    auto end = (*promise)->get_future();
+    // After a refusal it is called again, when the cluster has adopted the data.
+    const auto started = [this, promise](const std::optional<std::string>& refusal) {
+      auto waiting = std::exchange(*promise, std::nullopt);
+      try {
+        if (refusal) throw StoreError(*refusal, 0);
+        if (!options.historyFile.empty()) HistoryFile(options.historyFile).create();
+        if (waiting) waiting->set_value();
+      } catch (const StoreError& error) {
+        if (waiting) waiting->set_exception(std::current_exception());
+        if (!refusal) log().error("store_history_not_written", {{"error", error.what()}});
+      }
+    };
+    loop.loop().post([this, claim, started] { rules.start(claim, started); });
+    if (end.wait_for(limit) == std::future_status::ready) return waitFor(end);
+    std::string reason;
+    loop.call([&] { reason = lastRefusal; });
+    throw StoreError("the cluster has not accepted the store's start" + (reason.empty() ? "" : ": " + reason),
+                     0);
+  }
+
+  RunningLoop loop;  // outlives all that posts to it
+  const std::unique_ptr<NodeLink> home;
+  const StoreFunctions functions;
+  const StoreOptions options;
+  const std::unique_ptr<Log> callbackLog = options.log ? std::make_unique<CallbackLog>(options.log) : nullptr;
+  std::string lastRefusal;  // by the cluster; [loop]
+  StoreRequests requests;
+  ThreadWorkers copies{{.threads = 4, .queued = kMaxPartitionCount}};
+  StoreRules rules;
+  const OwningProcess process;
+};
+
+ShardedStore::ShardedStore(Node& node, StoreFunctions functions, StoreOptions options)
+    : parts_(std::make_unique<Parts>(linkInside(node.running()), std::move(functions), std::move(options))) {}
+
+ShardedStore::ShardedStore(const std::string& nodeAddress, StoreFunctions functions, StoreOptions options)
+    : parts_(std::make_unique<Parts>(linkBeside(nodeAddress, options), std::move(functions), options)) {}
+
+ShardedStore::~ShardedStore() {
+  if (!parts_->process.isThis()) std::ignore = parts_.release();  // its threads are the parent's
+}
+
+void ShardedStore::start(StoreHistory history, Duration limit) {
+  parts_->refuseAfterFork();
+  const std::string& path = parts_->options.historyFile;
+  const bool hasFile = !path.empty() && HistoryFile(path).exists();
+  if (history == StoreHistory::FromFile && path.empty())
+    throw StoreError("StoreHistory::FromFile needs StoreOptions::historyFile", 0);
+  if (history == StoreHistory::Complete) return parts_->start(StoreClaim::Complete, limit);
+  if (history == StoreHistory::FromFile && hasFile)
+    return parts_->start(StoreClaim::CompleteUnlessWiped, limit);
+  if (hasFile) HistoryFile(path).remove();
+  parts_->start(StoreClaim::Incomplete, limit);
+}
+
+std::optional<ClusterNode> ShardedStore::primaryOf(const std::string& key) const {
+  parts_->refuseAfterFork();
+  MemberId primary;
+  parts_->loop.call([&] { primary = parts_->rules.primaryOf(key); });
+  return parts_->home->nodeOf(primary);
+}
+
+void ShardedStore::set(const std::string& key, const std::string& bytes) {
+  parts_->refuseAfterFork();
+  parts_->call([this, key, bytes](MonotonicTime deadline, StoreRules::Done done) {
+    parts_->rules.write(key, bytes, deadline, std::move(done));
+  });
+}
+
+void ShardedStore::remove(const std::string& key) {
+  parts_->refuseAfterFork();
+  parts_->call([this, key](MonotonicTime deadline, StoreRules::Done done) {
+    parts_->rules.write(key, std::nullopt, deadline, std::move(done));
+  });
+}
+
+std::optional<std::string> ShardedStore::get(const std::string& key) {
+  parts_->refuseAfterFork();
+  const StoreResult result = parts_->call([this, key](MonotonicTime deadline, StoreRules::Done done) {
+    parts_->rules.read(key, deadline, std::move(done));
+  });
+  return result.value ? result.value->bytes : std::nullopt;
+}
+
+std::string ShardedStore::answer(const std::string& request) {
+  parts_->refuseAfterFork();
+  auto question = decodeStoreRequest(request);
+  if (!question) return encode(StoreReply{StoreReply::Code::NotReady, {}});
+  auto promise = std::make_shared<std::promise<std::string>>();
+  auto reply = promise->get_future();
+  parts_->loop.loop().post([this, promise, question = std::move(*question)]() mutable {
+    parts_->rules.receive(std::move(question),
+                          [promise](const StoreReply& answer) { promise->set_value(encode(answer)); });
+  });
+  return waitFor(reply);
+}
+
+NotPrimary::NotPrimary(std::optional<ClusterNode> primary) : NotPrimary(std::move(primary), "") {}
+
+NotPrimary::NotPrimary(std::optional<ClusterNode> primary, const std::string& reason)
+    : StoreError(
+          (primary ? "the key is served by node " + primary->id : "nobody serves the key at this moment") +
+              (reason.empty() ? "" : ": " + reason),
+          0),
+      primary_(std::move(primary)) {}
+
+}  // namespace clusterkit

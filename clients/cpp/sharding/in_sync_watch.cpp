@@ -1,0 +1,58 @@
+#include "clients/cpp/sharding/in_sync_watch.hpp"
+
+#include <algorithm>
+
+#include "clients/cpp/sharding/store_marks.hpp"
+
+namespace clusterkit {
+
+void InSyncWatch::tick(const Ticks& waits) {
+  if (!map_.tracksStores) return;
+  for (auto& [member, owner] : owners_) {
+    owner.idleTicks = waits.contains(member) ? 0 : std::min(owner.idleTicks + 1, kStorePatience);
+    if (owner.idleTicks == kStorePatience) owner.silentTicks = 0;
+  }
+  for (const auto& [member, ticks] : waits) {
+    Owner& owner = owners_[member];
+    if (std::max(++owner.silentTicks, ticks) >= kStorePatience && !owner.busy) report(member, false);
+  }
+  for (std::uint32_t p = 0; p < map_.partitions.size(); ++p) {
+    if (map_.partitions[p].primary != self_) continue;
+    for (const MemberId member : map_.partitions[p].outOfSync) {
+      const Owner& owner = owners_[member];
+      if (!owner.busy && owner.backoff.isOver(loop_.now())) probe(member, PartitionId(p));
+    }
+  }
+}
+
+void InSyncWatch::report(MemberId owner, bool inSync) {
+  owners_[owner].busy = true;
+  ports_.report(ReportOwnerSync{self_, owner, inSync}, [=, this, alive = lifetime_.watch()](bool accepted) {
+    if (alive.expired()) return;
+    Owner& known = owners_[owner];
+    known.busy = false;
+    if (!accepted) return;
+    known.silentTicks = 0;
+    if (inSync) return;
+    known.backoff.failed(loop_.now());
+    ports_.log().warn("store_out_of_sync",
+                      {{"node", map_.idOf(owner)}, {"effect", "writes continue without it"}});
+  });
+}
+
+void InSyncWatch::probe(MemberId owner, PartitionId partition) {
+  owners_[owner].busy = true;
+  const StoreRequest request{.kind = StoreRequest::Kind::Read,
+                             .partition = partition,
+                             .epoch = map_.partitions[partition.value].epoch,
+                             .key = markKey(partition),
+                             .cluster = map_.cluster};
+  ports_.send(owner, request,
+              [this, alive = lifetime_.watch(), owner](const std::optional<StoreReply>& reply) {
+                if (alive.expired()) return;
+                owners_[owner].busy = false;
+                if (reply && reply->code == StoreReply::Code::Done) report(owner, true);
+              });
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,239 @@
+#include <clusterkit/sharded_store.hpp>
+
+#include <condition_variable>
+#include <mutex>
+#include <thread>
+
+#include "base/json_body.hpp"
+#include "clients/cpp/sharding/cluster_map.hpp"
+#include "clients/cpp/sharding/node_link.hpp"
+#include "clients/cpp/sharding/store_access.hpp"
+#include "clients/cpp/sharding/store_report_request.hpp"
+#include "http/client/error_response.hpp"
+#include "http/client/node_url.hpp"
+#include "runtime/line_log.hpp"
+#include "runtime/workers.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kNodeAway = 200ms;  // after a node that did not answer
+constexpr http::ClientTimeouts kPollTimeouts{.connect = 1000ms, .answer = 35'000ms, .whole = 40'000ms};
+constexpr http::ClientTimeouts kRequest{.connect = 1000ms, .answer = 12'000ms, .whole = 15'000ms};
+constexpr http::ClientTimeouts kHeartbeat{.connect = 1000ms, .answer = 1000ms, .whole = 1500ms};
+
+using Access = std::shared_ptr<const http::ClientAccess>;
+
+const std::string& checkedAddress(const std::string& address) {
+  try {
+    http::parseNodeUrl(address);
+  } catch (const std::invalid_argument& error) {
+    throw StoreError(error.what(), 0);
+  }
+  return address;
+}
+
+std::string nodeIdAt(const std::string& address, const Access& access) {
+  try {
+    const http::ClientAnswer answer = http::HttpClient(address, kRequest, nullptr, access).get("/v1/status");
+    if (const auto refusal = http::refusalIn(answer)) throw std::runtime_error(refusal->message);
+    return JsonBody(answer.body).object("node").value().requiredText("id");
+  } catch (const std::exception& error) {
+    throw StoreError("no node responds at " + address + ": " + error.what(), 0);
+  }
+}
+
+class LinkBeside final : public NodeLink {
+ public:
+  LinkBeside(const std::string& address, const StoreOptions& options)
+      : address_(checkedAddress(address)),
+        access_(storeAccessOf(options, {address})),
+        nodeId_(nodeIdAt(address, access_)),
+        self_(reader_.memberOf(nodeId_)) {}
+  ~LinkBeside() override {
+    abort_->abort();
+    {
+      const std::lock_guard lock(mutex_);
+      ends_ = true;
+    }
+    changed_.notify_all();
+    if (watcher_.joinable()) watcher_.join();
+    heart_.finish();
+    workers_.finish();
+  }
+
+  MemberId self() const override { return self_; }
+  void follow(News news) override {
+    news_ = std::move(news);
+    watcher_ = std::thread([this] { watch(); });
+  }
+  std::optional<ClusterNode> nodeOf(MemberId member) const override {
+    const std::lock_guard lock(mutex_);
+    const auto found = nodes_.find(member);
+    return found != nodes_.end() ? std::optional(found->second) : std::nullopt;
+  }
+
+  void report(StoreReport report, Told told) override {
+    run([this, report = std::move(report), told = std::move(told)](http::HttpClient& client) {
+      tell(told, [&] { post(client, report); });
+    });
+  }
+  void refresh(Told told) override {
+    run([this, told = std::move(told)](http::HttpClient& client) { tell(told, [&] { readMap(client); }); });
+  }
+
+  // On a thread of their own, for other requests may wait long. A node that is away says so at those.
+  void heartbeat(std::uint64_t storeRun) override {
+    heart_.tryRun([this, storeRun] {
+      try {
+        const StoreReportRequest request = heartbeatRequest(nodeId_, storeRun);
+        const http::ClientAnswer answer = heartClient_.post(request.target, request.body);
+        if (answer.status != 200) return;
+        const bool isNews = std::exchange(lastBeat_, answer.body) != answer.body;
+        if (mapIsOld_.exchange(false) || isNews)
+          refresh([this](bool done, const std::string&) { mapIsOld_ = mapIsOld_ || !done; });
+      } catch (const std::exception&) {
+        mapIsOld_ = true;
+      }
+    });
+  }
+  Log& log() override { return log_; }
+
+  // Those who wait when a worker begins share its answer.
+  void catchUp(Duration, Told told) override {
+    {
+      const std::lock_guard lock(mutex_);
+      behind_.push_back(std::move(told));
+      if (behind_.size() > 1) return;
+    }
+    run([this](http::HttpClient& client) {
+      std::vector<Told> waiting;
+      {
+        const std::lock_guard lock(mutex_);
+        waiting.swap(behind_);
+      }
+      bool done = false;
+      std::string reason;
+      try {
+        const http::ClientAnswer answer = client.get("/v1/kv?limit=1");  // linearizable
+        done = answer.status == 200;
+        done ? readMap(client) : void(reason = answer.body);
+      } catch (const std::exception& error) {
+        done = false;
+        reason = error.what();
+      }
+      for (const Told& one : waiting) one(done, reason);
+    });
+  }
+
+ private:
+  template <class Work>
+  void run(Work work) {
+    const auto task = [this, work = std::move(work)] {
+      thread_local std::unique_ptr<http::HttpClient> client;
+      if (!client || client->address() != address_)
+        client = std::make_unique<http::HttpClient>(address_, kRequest, abort_, access_);
+      work(*client);
+    };
+    while (!workers_.tryRun(task)) std::this_thread::yield();  // 65,536 wait already
+  }
+
+  static void tell(const Told& told, const std::function<void()>& work) {
+    try {
+      work();
+    } catch (const std::exception& error) {
+      return told(false, error.what());
+    }
+    told(true, "");
+  }
+
+  void post(http::HttpClient& client, const StoreReport& report) {
+    const StoreReportRequest request =
+        requestFor(report, [this](MemberId member) { return member == self_ ? nodeId_ : idOf(member); });
+    std::vector<http::Header> headers;
+    if (std::string key = startKey_.of(report); !key.empty()) headers.push_back({"Idempotency-Key", key});
+    const http::ClientAnswer answer = client.post(request.target, request.body, headers);
+    const bool isRefused = answer.status / 100 == 4;
+    if (answer.status == 200) readMap(client);
+    if (!headers.empty() && (answer.status == 200 || isRefused)) startKey_.decided();
+    if (answer.status != 200) throw std::runtime_error(answer.body);
+  }
+
+  NodeId idOf(MemberId member) const {
+    const auto node = nodeOf(member);
+    return node ? node->id : NodeId();
+  }
+
+  void readMap(http::HttpClient& client) {
+    const std::lock_guard order(refreshing_);  // maps are told in their order
+    std::vector<http::Header> known;
+    if (!etag_.empty()) known.push_back({"If-None-Match", etag_});
+    const http::ClientAnswer answer = client.get("/cluster", known);
+    if (answer.status == 304) return;
+    ClusterMap map = reader_.read(answer, client);
+    const std::string* etag = answer.headers.find("ETag");
+    etag_ = etag != nullptr ? *etag : "";
+    {
+      const std::lock_guard lock(mutex_);
+      nodes_ = std::move(map.nodes);
+    }
+    news_(map.ownership);
+  }
+
+  // Each change of owners has its event.
+  void watch() {
+    http::HttpClient client(address_, kPollTimeouts, abort_, access_);
+    std::string since;
+    while (!abort_->aborted()) {
+      try {
+        const http::ClientAnswer events =
+            client.get("/v1/events?types=partition_change&limit=1000&wait=30s" + since);
+        if (events.status == 410) {
+          since.clear();  // the history is cut: begin anew
+          continue;
+        }
+        if (events.status == 200)
+          since = "&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
+        readMap(client);
+        if (events.status == 200) continue;  // a stalled node is asked again after the pause
+      } catch (const std::exception&) {
+        // the node is away, or not part of a cluster: the store's own calls say so
+      }
+      std::unique_lock lock(mutex_);
+      changed_.wait_for(lock, kNodeAway, [this] { return ends_; });
+    }
+  }
+
+  const std::string address_;
+  const Access access_;
+  const std::string nodeId_;
+  ClusterMapReader reader_;  // guarded by refreshing_
+  const MemberId self_;
+  News news_;
+  const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
+  std::mutex refreshing_;
+  std::string etag_;  // guarded by refreshing_
+  StartKey startKey_;
+  mutable std::mutex mutex_;
+  std::condition_variable changed_;
+  bool ends_ = false;                      // guarded by mutex_
+  std::map<MemberId, ClusterNode> nodes_;  // guarded by mutex_
+  std::vector<Told> behind_;               // guarded by mutex_
+  LineLog log_{{}};
+  http::HttpClient heartClient_{address_, kHeartbeat, abort_, access_};  // on heart_
+  std::string lastBeat_;                                                 // likewise
+  std::atomic<bool> mapIsOld_{false};
+  ThreadWorkers heart_{{.threads = 1, .queued = 1}};
+  ThreadWorkers workers_{{.threads = 4, .queued = 65'536}};
+  std::thread watcher_;
+};
+
+}  // namespace
+
+std::unique_ptr<NodeLink> linkBeside(const std::string& address, const StoreOptions& options) {
+  return std::make_unique<LinkBeside>(address, options);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,147 @@
+// The library's ShardedStoreClient: ClientRules, the map of GET /cluster, and HTTP to the stores.
+#include <clusterkit/sharded_store_client.hpp>
+
+#include <future>
+#include <thread>
+
+#include "clients/cpp/sharding/client_rules.hpp"
+#include "clients/cpp/sharding/cluster_map.hpp"
+#include "clients/cpp/sharding/store_access.hpp"
+#include "clients/cpp/sharding/store_codec.hpp"
+#include "clients/cpp/sharding/store_requests.hpp"
+#include "os/fork.hpp"
+#include "os/random.hpp"
+#include "placement/partition_hash.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kPause = 50ms;  // between two attempts
+constexpr http::ClientTimeouts kAsk{.connect = 1000ms, .answer = 2000ms, .whole = 3000ms};
+
+// The client in one process. It writes under a name of its own.
+struct OwnersClient final : ClientPorts {
+  OwnersClient(const std::vector<std::string>& addresses, ShardedStoreClientOptions chosen,
+               const std::shared_ptr<const http::ClientAccess>& access)
+      : options(std::move(chosen)),
+        requests({.service = options.service,
+                  .path = options.path,
+                  .authorities = options.authorities,
+                  .certificate = options.certificate,
+                  .key = options.key,
+                  .https = options.https}),
+        rules(*this, hex64(random64())) {
+    if (addresses.empty()) throw StoreError("a client needs the address of a node", 0);
+    try {
+      for (const std::string& address : addresses)
+        nodes.push_back(std::make_unique<http::HttpClient>(address, kAsk, nullptr, access));
+    } catch (const std::invalid_argument& error) {
+      throw StoreError(error.what(), 0);
+    }
+  }
+
+  // The map is asked for again only after something went wrong.
+  void ownersOf(const std::string& key, Owners told) override {
+    const auto& partitions = map.ownership.partitions;
+    for (std::size_t i = 0; i < nodes.size() && partitions.empty(); ++i) {
+      try {
+        map = reader.read(nodes[next]->get("/cluster"), *nodes[next]);
+      } catch (const std::runtime_error& error) {
+        lastProblem = std::string("; ") + error.what();
+        next = (next + 1) % nodes.size();
+      }
+    }
+    if (partitions.empty()) return told(std::nullopt);
+    const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(partitions.size()));
+    const PartitionOwnership& known = partitions[partition.value];
+    OwnersOfKey owners{partition, known.epoch, {}};
+    for (const MemberId member : known.whole) owners.nodes.push_back(map.nodes[member].id);
+    for (const FillingOwner& copier : known.filling) owners.nodes.push_back(map.nodes[copier.member].id);
+    told(std::move(owners));
+  }
+
+  void ask(const std::vector<std::string>& owners, const StoreRequest& asked, Replies replied) override {
+    StoreRequest request = asked;
+    request.cluster = map.ownership.cluster;
+    std::vector<std::future<std::optional<std::string>>> answers;
+    const std::string bytes = encode(request);
+    for (const std::string& owner : owners) {
+      auto promise = std::make_shared<std::promise<std::optional<std::string>>>();
+      answers.push_back(promise->get_future());
+      requests.send(map.nodes[reader.memberOf(owner)], bytes,
+                    [promise](std::optional<std::string> answer) { promise->set_value(std::move(answer)); });
+    }
+    std::vector<std::optional<StoreReply>> replies;
+    for (auto& answer : answers) {
+      const auto body = answer.get();
+      replies.push_back(body ? decodeStoreReply(*body) : std::nullopt);
+    }
+    replied(std::move(replies));
+  }
+
+  void retry(UniqueFunction<void(bool)> again) override { nextAttempt = std::move(again); }
+
+  // Every port above answers before it returns, so that an attempt is over when the rules return.
+  template <class Ask>
+  std::optional<std::string> call(Ask ask) {
+    const MonotonicTime until = std::chrono::steady_clock::now() + options.timeout;
+    lastProblem.clear();
+    ClientRules::Result result;
+    ask([&result](ClientRules::Result answer) { result = std::move(answer); });
+    while (auto again = std::exchange(nextAttempt, nullptr)) {
+      map = {};
+      next = (next + 1) % nodes.size();
+      std::this_thread::sleep_for(kPause);
+      again(std::chrono::steady_clock::now() < until);
+    }
+    if (!result.done)
+      throw StoreError("the owners of the key did not all respond in time" + lastProblem, 0,
+                       result.value ? Applied::Unknown : Applied::No);
+    return result.value ? result.value->bytes : std::nullopt;
+  }
+
+  const ShardedStoreClientOptions options;
+  std::vector<std::unique_ptr<http::HttpClient>> nodes;
+  std::size_t next = 0;  // the one to ask
+  ClusterMapReader reader;
+  ClusterMap map;  // empty: to be asked for
+  std::string lastProblem;
+  UniqueFunction<void(bool)> nextAttempt;  // of the call; empty: it has ended
+  StoreRequests requests;
+  ClientRules rules;
+};
+
+}  // namespace
+
+struct ShardedStoreClient::Parts {
+  Parts(std::vector<std::string> addresses, ShardedStoreClientOptions options)
+      : client([addresses, options, access = storeAccessOf(options, addresses)] {
+          return std::make_unique<OwnersClient>(addresses, options, access);
+        }) {}
+
+  PerProcess<OwnersClient> client;
+};
+
+ShardedStoreClient::ShardedStoreClient(std::vector<std::string> nodes, ShardedStoreClientOptions options)
+    : parts_(std::make_unique<Parts>(std::move(nodes), std::move(options))) {}
+
+ShardedStoreClient::~ShardedStoreClient() = default;
+
+void ShardedStoreClient::set(const std::string& key, const std::string& bytes) {
+  parts_->client->call(
+      [&](ClientRules::Done done) { parts_->client->rules.write(key, bytes, std::move(done)); });
+}
+
+void ShardedStoreClient::remove(const std::string& key) {
+  parts_->client->call(
+      [&](ClientRules::Done done) { parts_->client->rules.write(key, std::nullopt, std::move(done)); });
+}
+
+std::optional<std::string> ShardedStoreClient::get(const std::string& key) {
+  return parts_->client->call(
+      [&](ClientRules::Done done) { parts_->client->rules.read(key, std::move(done)); });
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,24 @@
+// What stores and their clients show to the nodes.
+#pragma once
+
+#include <clusterkit/sharded_store.hpp>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "clients/cpp/client/option_access.hpp"
+
+namespace clusterkit {
+
+// Throws StoreError for files that cannot be used.
+template <class Options>
+std::shared_ptr<const http::ClientAccess> storeAccessOf(const Options& options,
+                                                        const std::vector<std::string>& addresses) {
+  try {
+    return http::checkedAccess(givenBy(options), addresses);
+  } catch (const std::runtime_error& error) {
+    throw StoreError(error.what(), 0);
+  }
+}
+
+}  // namespace clusterkit

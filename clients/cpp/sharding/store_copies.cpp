@@ -1,0 +1,130 @@
+// What a store does with whole partitions: it copies, merges, marks and drops them.
+#include <algorithm>
+
+#include "clients/cpp/sharding/store_rules.hpp"
+
+namespace clusterkit {
+
+// --- Copying ---
+
+bool StoreRules::copies(const Copy& copy) const {
+  return started_ && copy.cluster == map_.cluster && shards_[copy.partition.value].order == copy.order;
+}
+
+// It begins with a mark, which takes the time of the application's disk.
+void StoreRules::queueCopy(Copy copy) {
+  const PartitionId partition = copy.partition;
+  shards_[partition.value].due = std::move(copy);
+  addChore(partition);
+}
+
+// From one whole owner, or in a merge from everybody who has offered data.
+void StoreRules::beginCopy(Copy copy) {
+  const PartitionOwnership& now = at(copy.partition);
+  const Owners& whole = now.whole;  // rule CopyFromWholeOwner
+  if (!whole.empty()) copy.sources = {whole[copy.attempt % whole.size()]};
+  if (copy.sources.empty()) copy.sources = now.mergeFrom;
+  std::erase(copy.sources, self_);
+  if (copy.sources.empty() || !tryToMark(copy.partition)) return copyAgain(std::move(copy));
+  copyFromNext(std::move(copy));
+}
+
+void StoreRules::copyAgain(Copy copy) {
+  ++copy.attempt;
+  loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch(), copy = std::move(copy)] {
+    if (!alive.expired() && copies(copy)) queueCopy(copy);
+  });
+}
+
+// `then` gets the source's `run`. In a merge nobody is whole.
+void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind,
+                           std::function<void(std::uint64_t)> then) {
+  send(copy.sources.back(), {kind, copy.partition, at(copy.partition).epoch},
+       [this, copy, then = std::move(then)](const std::optional<StoreReply>& reply) {
+         if (!copies(copy)) return;
+         const bool merges = at(copy.partition).whole.empty();
+         const bool may = reply && (reply->code == StoreReply::Code::Done ||
+                                    (merges && reply->code == StoreReply::Code::NotWhole));
+         may ? then(reply->run) : copyAgain(copy);
+       });
+}
+
+// The source knows of this copy: what it does not have by then comes here as a new write.
+void StoreRules::copyFromNext(Copy copy) {
+  if (copy.sources.empty()) return reportCopy(copy);
+  askSource(copy, StoreRequest::Kind::BeginCopy, [this, copy](std::uint64_t run) {
+    ports_.copy(copy.partition, copy.sources.back(),
+                [this, alive = lifetime_.watch(), copy, run](bool copied) {
+                  if (alive.expired() || !started_ || copy.cluster != map_.cluster) return;
+                  marks_.doubt(copy.partition);
+                  addChore(copy.partition);
+                  if (copies(copy)) copied ? endCopy(copy, run) : copyAgain(copy);
+                });
+  });
+}
+
+// A source that has started anew, or was not whole all the time, may have lost what was still to come.
+void StoreRules::endCopy(const Copy& copy, std::uint64_t run) {
+  askSource(copy, StoreRequest::Kind::EndCopy, [this, rest = copy, run](std::uint64_t runNow) mutable {
+    if (runNow != run) return copyAgain(std::move(rest));
+    rest.sources.pop_back();
+    copyFromNext(std::move(rest));
+  });
+}
+
+void StoreRules::reportCopy(const Copy& copy) {
+  if (!tryToMark(copy.partition)) return copyAgain(copy);
+  ports_.report(ReportPartitionReady{copy.partition, self_, copy.order},
+                [this, alive = lifetime_.watch(), copy](bool accepted) {
+                  if (!alive.expired() && copies(copy) && !accepted) copyAgain(copy);
+                });
+}
+
+// --- Marks and drops ---
+
+bool StoreRules::tryToMark(PartitionId partition) try {
+  marks_.mark(partition);
+  return true;
+} catch (const std::exception&) {
+  return false;  // it is logged
+}
+
+// One in each turn of the loop, so that thousands hold up neither writes nor heartbeats.
+void StoreRules::addChore(PartitionId partition) {
+  chores_.insert(partition);
+  if (!std::exchange(doesChores_, true)) doNextChore();
+}
+
+void StoreRules::doNextChore() {
+  loop_.post([this, alive = lifetime_.watch()] {
+    if (alive.expired()) return;
+    doesChores_ = !chores_.empty();
+    if (!doesChores_) return;
+    const PartitionId partition = chores_.extract(chores_.begin()).value();
+    const PartitionOwnership& now = at(partition);
+    if (const auto due = std::exchange(shards_[partition.value].due, std::nullopt); due && copies(*due))
+      beginCopy(*due);
+    else if (!now.isOwner(self_))
+      dropIfOthersHaveIt(partition);
+    else if (now.isWhole(self_) && !marks_.isCurrent(partition))
+      tryToMark(partition);
+    doNextChore();
+  });
+}
+
+void StoreRules::dropIfOthersHaveIt(PartitionId partition) {
+  Shard& shard = shards_[partition.value];
+  const PartitionMark* mark = marks_.find(partition);
+  const bool isForgotten = !map_.tracksStores && mark != nullptr && mark->cluster != map_.cluster;
+  if (!shard.mayHaveData || !at(partition).primary || isForgotten) return;  // rule DropOnlyWhenOthersServe
+  shard.mayHaveData = false;
+  shard.life = ++lastLife_;
+  try {
+    data_.drop(partition);
+    if (mark != nullptr) marks_.mark(partition, Holding::Dropped);
+  } catch (const std::exception&) {
+    // It is logged. Data that is too much does no harm.
+  }
+}
+
+}  // namespace clusterkit

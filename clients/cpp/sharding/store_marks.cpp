@@ -1,0 +1,193 @@
+#include "clients/cpp/sharding/store_marks.hpp"
+
+#include <Poco/Exception.h>
+#include <Poco/URI.h>
+
+#include <algorithm>
+#include <charconv>
+#include <stdexcept>
+
+#include "base/text.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr std::size_t kMarkParts = 7;
+
+std::string escaped(const NodeId& id) {
+  std::string text;
+  Poco::URI::encode(id, "/,", text);
+  return text;
+}
+
+NodeId unescaped(const std::string& text) {
+  NodeId id;
+  Poco::URI::decode(text, id);
+  return id;
+}
+
+std::string listOf(const std::vector<NodeId>& ids) {
+  std::string text;
+  for (const NodeId& id : ids) text += (text.empty() ? "" : ",") + escaped(id);
+  return text;
+}
+
+std::vector<NodeId> idsIn(const std::string& list) {
+  std::vector<NodeId> ids;
+  for (const std::string& id : splitTrimmed(list, ','))
+    if (!id.empty()) ids.push_back(unescaped(id));
+  return ids;
+}
+
+template <class Number>
+bool readNumber(std::string_view text, Number& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc() && end == text.data() + text.size();
+}
+
+}  // namespace
+
+std::string markKey(PartitionId partition) { return "clusterkit.mark." + std::to_string(partition.value); }
+
+std::string markText(const StoredMark& stored) {
+  const PartitionMark& mark = stored.mark;
+  return hex64(mark.cluster.value) + "/" + std::to_string(stored.partitionCount) + "/" +
+         std::to_string(mark.epoch.value) + "/" + std::string(toString(mark.holding)) + "/" +
+         escaped(stored.author) + "/" + listOf(mark.whole) + "/" + listOf(mark.filling);
+}
+
+std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text) try {
+  const std::vector<std::string> parts = splitTrimmed(text, '/');
+  if (parts.size() < kMarkParts) return std::nullopt;
+  const ClusterId cluster(parseHex64(parts[0]).value_or(0));
+  const auto holding = parseHolding(parts[3]);
+  StoredMark stored{
+      {partition, cluster, {}, idsIn(parts[5]), holding.value_or(Holding::Partial), idsIn(parts[6])},
+      0,
+      unescaped(parts[4])};
+  if (!cluster || !holding || !readNumber(parts[1], stored.partitionCount) ||
+      !readNumber(parts[2], stored.mark.epoch.value))
+    return std::nullopt;
+  return stored;
+} catch (const Poco::SyntaxException&) {
+  return std::nullopt;
+}
+
+void StoreMarks::readAll() {
+  std::vector<std::optional<StoredMark>> marks(map_.partitions.size());
+  blind_ = false;
+  for (std::uint32_t p = 0; p < marks.size(); ++p) {
+    const PartitionId partition(p);
+    try {
+      const auto value = data_.unwatched().read(partition, markKey(partition));
+      if (value) marks[p] = parseMark(partition, value->version.writer);
+    } catch (const std::exception& error) {
+      data_.logThrown("read", partition, error.what());
+      if (accepted_ || p > 0) throw;
+      blind_ = true;
+      break;
+    }
+    if (!marks[p]) continue;
+    accepted_ = true;
+    if (marks[p]->author != map_.idOf(self_))
+      marks[p]->mark.holding = Holding::Partial;  // rule CopiedMarkIsPartial
+  }
+  marks_ = std::move(marks);
+  if (partialIsDue_) markAllPartial();
+}
+
+bool StoreMarks::seesAgain() try {
+  if (blind_) data_.unwatched().read(PartitionId(0), markKey(PartitionId(0)));
+  return blind_;
+} catch (const std::exception&) {
+  return false;  // as before, when it was logged
+}
+
+MarkList StoreMarks::list() const {
+  MarkList list;
+  for (const auto& stored : marks_) {
+    if (!stored) continue;
+    list.add(stored->mark);
+    if (stored->mark.hasData() || list.partitionCount == 0) list.partitionCount = stored->partitionCount;
+  }
+  return list;
+}
+
+bool StoreMarks::hasOwn() const {
+  const NodeId self = map_.idOf(self_);
+  return std::ranges::any_of(marks_,
+                             [&self](const auto& stored) { return stored && stored->author == self; });
+}
+
+const PartitionMark* StoreMarks::find(PartitionId partition) const {
+  const auto& stored = marks_[partition.value];
+  return stored ? &stored->mark : nullptr;
+}
+
+StoredMark StoreMarks::present(PartitionId partition, Holding holding) const {
+  const PartitionOwnership& now = map_.partitions[partition.value];
+  StoredMark stored{{partition, map_.cluster, now.epoch, {}, holding},
+                    static_cast<std::uint32_t>(map_.partitions.size()),
+                    map_.idOf(self_)};
+  for (const MemberId owner : now.whole) stored.mark.whole.push_back(map_.idOf(owner));
+  for (const FillingOwner& copier : now.filling) stored.mark.filling.push_back(map_.idOf(copier.member));
+  return stored;
+}
+
+bool StoreMarks::isCurrent(PartitionId partition) const {
+  const PartitionMark* known = find(partition);
+  const PartitionMark now = present(partition, Holding::Complete).mark;
+  return known != nullptr && known->cluster == now.cluster && known->holding == now.holding &&
+         std::ranges::is_permutation(known->whole, now.whole) &&
+         std::ranges::is_permutation(known->filling, now.filling);
+}
+
+void StoreMarks::mark(PartitionId partition, Holding holding) {
+  const PartitionMark* known = find(partition);
+  const bool isThere = known != nullptr && known->epoch == map_.partitions[partition.value].epoch &&
+                       known->cluster == map_.cluster && known->holding == holding;
+  if (!isThere) write(present(partition, holding));
+}
+
+void StoreMarks::doubt(PartitionId partition) {
+  if (partition.value >= marks_.size()) return;
+  if (auto& stored = marks_[partition.value]) stored->mark.holding = Holding::Partial;
+}
+
+void StoreMarks::markAllPartial() {
+  for (auto stored : marks_) {
+    if (!stored || stored->mark.holding != Holding::Complete) continue;
+    stored->mark.holding = Holding::Partial;
+    write(*stored);
+  }
+  partialIsDue_ = blind_;
+}
+
+void StoreMarks::renewOne() {
+  const auto found = std::ranges::find_if(marks_, [](const auto& stored) { return stored.has_value(); });
+  if (found != marks_.end() && accepted_) write(StoredMark(**found));
+}
+
+// The version only makes `keep` take it.
+void StoreMarks::write(const StoredMark& stored) {
+  const PartitionId partition = stored.mark.partition;
+  const std::string key = markKey(partition);
+  if (seesAgain()) throw std::runtime_error("the store could not be read at its start, and starts again");
+  if (blind_) return;
+  try {
+    const auto before = data_.unwatched().read(partition, key);
+    const std::uint64_t epoch = std::max(stored.mark.epoch.value, before ? before->version.epoch : 0);
+    const std::uint64_t number = before ? before->version.number + 1 : 1;
+    data_.unwatched().keep(partition, key, {{epoch, number, markText(stored)}, std::nullopt});
+    accepted_ = true;
+  } catch (const std::exception& error) {
+    if (accepted_) {
+      data_.keepFailed(partition, error.what());
+      throw;
+    }
+    data_.logThrown("keep", partition, error.what());
+  }
+  marks_[partition.value] = stored;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,249 @@
+#include "clients/cpp/sharding/store_rules.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kCatchUpLimit = 2s;       // how long a request waits for this node to hear of its epoch
+constexpr std::size_t kMaxWaiting = 10'000;  // of these
+
+}  // namespace
+
+StoreRules::StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreData& data, StorePorts& ports)
+    : loop_(loop),
+      self_(self),
+      run_(run),
+      ports_(ports),
+      data_(loop, data, ports.log()),
+      marks_(data_, map_, self),
+      registration_({loop, ports, map_, marks_, data_}, self, run,
+                    [this](bool serves) { serves ? beginToServe() : stopServing(); }),
+      inSync_(loop, ports, map_, self) {}
+
+void StoreRules::start(StoreClaim claim, StoreRegistration::Started started) {
+  registration_.start(claim, std::move(started));
+  if (!std::exchange(ticks_, true)) tick();
+}
+
+void StoreRules::tick() {
+  loop_.timerAfter(kStoreTick, [this, alive = lifetime_.watch()] {
+    if (!alive.expired()) tick();
+  });
+  registration_.tick();
+  if (!started_) return;
+  inSync_.tick(countWaits());
+  if (behindFor_ && ++*behindFor_ % kStorePatience == 0)
+    registration_.reportFailure("its node does not get the newest changes of the cluster");
+}
+
+void StoreRules::beginToServe() {
+  started_ = true;
+  shards_.assign(map_.partitions.size(), Shard());
+  for (std::uint32_t p = 0; p < shards_.size(); ++p) {
+    const PartitionMark* mark = marks_.find(PartitionId(p));
+    shards_[p].mayHaveData = mark != nullptr ? mark->hasData() : !marks_.isBlind();  // to drop
+    shards_[p].life = ++lastLife_;
+    followOne(PartitionId(p));
+  }
+  answerWaiting();
+}
+
+void StoreRules::stopServing() {
+  started_ = false;
+  chores_.clear();
+  while (!writes_.empty()) expire(writes_.rbegin()->first);
+}
+
+void StoreRules::follow(OwnershipMap map) {
+  if (map.partitions.empty() || !map.isNewerThan(map_)) return;       // told twice, or too late
+  if (registration_.isForgottenIn(map)) registration_.stopServing();  // rule ReportAgainWhenForgotten
+  map_ = std::move(map);
+  behindFor_.reset();
+  registration_.onMap();
+  if (!started_) return;
+  for (std::uint32_t p = 0; p < shards_.size(); ++p)
+    if (shards_[p].epoch != map_.partitions[p].epoch) followOne(PartitionId(p));
+  answerWaiting();
+}
+
+// What the newest map says about a partition. What came between this one and the last one known needs no
+// attention: who was away meanwhile copies by a new order.
+void StoreRules::followOne(PartitionId partition) {
+  Shard& shard = shards_[partition.value];
+  shard.epoch = at(partition).epoch;
+  shard.mayHaveData = shard.mayHaveData || at(partition).isOwner(self_);
+  if (std::exchange(shard.whole, at(partition).isWhole(self_)) && !shard.whole)
+    shard.life = ++lastLife_;  // rule SourceWholeThroughoutCopy
+  if (shard.mayHaveData) addChore(partition);
+  const PartitionMark* mark = marks_.find(partition);
+  if (at(partition).whole.empty() && !at(partition).isOwner(self_) && mark != nullptr && mark->hasData())
+    registration_.offer();
+
+  const auto why = whyNotPrimary(partition);
+  if (why)
+    shard.office = Epoch();
+  else if (!shard.office)
+    shard.office = shard.epoch;
+
+  const LogIndex order = at(partition).orderFor(self_);
+  const bool isNew = order && order != shard.order;
+  shard.order = order;
+  if (isNew) queueCopy({map_.cluster, partition, order});
+
+  // Writes under way begin again under the new epoch, or at the new primary.
+  std::vector<WriteId> begun, queued;
+  for (const auto& [key, line] : shard.lines) {
+    begun.push_back(line.front());
+    queued.insert(queued.end(), line.begin() + 1, line.end());
+  }
+  for (const WriteId id : why ? queued : std::vector<WriteId>()) finish(id, *why);
+  for (const WriteId id : begun) why ? handOver(id) : begin(id);  // rule RestartWriteOnNewEpoch
+}
+
+void StoreRules::send(MemberId to, StoreRequest request, StorePorts::Replied replied) {
+  request.cluster = map_.cluster;
+  ports_.send(
+      to, request,
+      [alive = lifetime_.watch(), replied = std::move(replied)](std::optional<StoreReply> reply) mutable {
+        if (!alive.expired()) replied(std::move(reply));
+      });
+}
+
+MemberId StoreRules::primaryOf(const std::string& key) const {
+  if (map_.partitions.empty()) return {};
+  return at(partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()))).primary;
+}
+
+std::optional<StoreResult> StoreRules::whyNotPrimary(PartitionId partition) const {
+  const MemberId primary = at(partition).primary;
+  if (started_ && primary == self_) return std::nullopt;
+  StoreResult result{StoreResult::Code::NotPrimary, primary};
+  const std::vector<NodeId>& awaited = at(partition).waitsFor;
+  if (!primary)
+    result.reason = toString(partition) + (awaited.empty() ? " has no in-sync owner: see 'clusterkit check'"
+                                                           : " waits for the store of " + joined(awaited));
+  return result;
+}
+
+// --- Reads ---
+
+void StoreRules::read(std::string key, MonotonicTime deadline, Done done) {
+  // rule ConfirmPrimaryBeforeRead
+  ports_.catchUp([this, alive = lifetime_.watch(), key = std::move(key), deadline,
+                  done = std::move(done)](bool caughtUp) mutable {
+    if (alive.expired()) return;
+    caughtUp ? answerRead(key, deadline, std::move(done)) : done({StoreResult::Code::NotPrimary});
+  });
+}
+
+// What is older than this primary's time in office may not have reached every owner.
+void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done done) {
+  if (!started_) return done({StoreResult::Code::NotPrimary});
+  const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
+  const auto why = whyNotPrimary(partition);
+  if (why) return done(*why);  // rule OnlyPrimaryReads
+  if (key == markKey(partition)) return done({});
+  std::optional<VersionedValue> value;
+  try {
+    value = data_.read(partition, key);
+  } catch (const std::exception&) {
+    return done(thrownByData());
+  }
+  const bool settled = !value || value->version.epoch >= shards_[partition.value].office.value;
+  if (settled) return done({.value = value});  // rule RewriteInheritedValue
+  enqueue({partition, key, {}, deadline, std::move(done), true});
+}
+
+// --- Requests of others ---
+
+void StoreRules::receive(StoreRequest request, Reply reply) {
+  StoreReply answer = answerTo(request);
+  if (!isEarly(request) || waiting_.size() >= kMaxWaiting)
+    return respond(std::move(request), std::move(answer), std::move(reply));
+  const MonotonicTime until = loop_.now() + kCatchUpLimit;
+  waiting_.push_back({std::move(request), std::move(reply), until});
+  loop_.timerAt(until, [this, alive = lifetime_.watch()] {
+    if (!alive.expired()) answerWaiting();
+  });
+}
+
+void StoreRules::answerWaiting() {
+  std::deque<Waiting> waiting = std::exchange(waiting_, {});
+  for (Waiting& one : waiting) {
+    StoreReply answer = answerTo(one.request);
+    if (isEarly(one.request) && loop_.now() < one.until)
+      waiting_.push_back(std::move(one));
+    else
+      respond(std::move(one.request), std::move(answer), std::move(one.reply));
+  }
+}
+
+void StoreRules::respond(StoreRequest request, StoreReply answer, Reply reply) {
+  if (request.kind != StoreRequest::Kind::Finish || answer.code != StoreReply::Code::Done)
+    return reply(std::move(answer));
+  auto done = [reply = std::move(reply), answer = std::move(answer)](const StoreResult& result) mutable {
+    const bool isReplaced = result.code == StoreResult::Code::Unknown && result.value;
+    if (result.code != StoreResult::Code::Done)
+      answer.code = isReplaced ? StoreReply::Code::Replaced : StoreReply::Code::NotReady;
+    reply(std::move(answer));
+  };
+  enqueue({.partition = request.partition,
+           .key = std::move(request.key),
+           .bytes = std::move(request.value.bytes),
+           .deadline = loop_.now() + kCatchUpLimit,
+           .done = std::move(done),
+           .earlier = std::move(request.value.version)});
+}
+
+bool StoreRules::isEarly(const StoreRequest& request) const {
+  return !started_ || (request.cluster && request.cluster != map_.cluster) ||
+         request.partition.value >= shards_.size() ||
+         request.epoch >
+             shards_[request.partition.value].epoch;  // rules LearnNewerEpochFirst, CopyRequestsCheckEpoch
+}
+
+StoreReply StoreRules::answerTo(const StoreRequest& request) {
+  using Code = StoreReply::Code;
+  if (isEarly(request)) return {Code::NotReady, {}};
+  const Epoch epoch = shards_[request.partition.value].epoch;
+  if (request.kind == StoreRequest::Kind::Finish)
+    return {whyNotPrimary(request.partition) ? Code::OldEpoch : Code::Done, epoch, run_};
+  if (request.epoch < epoch) return {Code::OldEpoch, epoch};  // rule RefuseOlderEpoch
+  try {
+    return answerFromData(request, epoch);
+  } catch (const std::exception&) {
+    return {Code::NotReady, epoch};
+  }
+}
+
+StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) {
+  using Code = StoreReply::Code;
+  const PartitionId partition = request.partition;
+  const Shard& shard = shards_[partition.value];
+  const bool isServed = !at(partition).whole.empty();
+  switch (request.kind) {
+    case StoreRequest::Kind::Keep:
+      if (!isServed || request.key == markKey(partition)) break;
+      marks_.mark(partition);  // rule MarkBeforeNewEpoch
+      data_.keep(partition, request.key, request.value);
+      return {Code::Done, epoch, run_};
+    case StoreRequest::Kind::Read:
+      if (!isServed) break;
+      return {Code::Done, epoch, run_, data_.read(partition, request.key)};
+    case StoreRequest::Kind::BeginCopy:
+    case StoreRequest::Kind::EndCopy:
+      if (shard.whole || !at(partition).mergeFrom.empty())
+        tryToMark(partition);  // a full disk must not keep the last copy from getting away
+      return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.life};
+    case StoreRequest::Kind::Finish: break;  // above
+  }
+  return {Code::NotReady, epoch};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,210 @@
+// Writes of a primary: to all owners, one after the other for each key, and what becomes of them when owners change.
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "base/text.hpp"
+#include "clients/cpp/sharding/store_rules.hpp"
+
+namespace clusterkit {
+namespace {
+
+std::uint64_t numberOf(const std::optional<VersionedValue>& value) {
+  return value ? value->version.number : 0;
+}
+
+// What is written a second time names the version that it had.
+std::string nameOf(const WriteVersion& version) {
+  return "@" + std::to_string(version.epoch) + "." + std::to_string(version.number) + "." + version.writer;
+}
+
+WriteVersion before(const WriteVersion& version) {
+  if (!version.writer.starts_with('@')) return version;
+  WriteVersion named;
+  const char *at = version.writer.data(), *const end = at + version.writer.size();
+  for (std::uint64_t* number : {&named.epoch, &named.number})
+    if (at != end) at = std::from_chars(at + 1, end, *number).ptr;  // behind the @ or the point
+  if (at != end) named.writer.assign(at + 1, end);
+  return named;
+}
+
+// Without the repetitions for reads, which have the number 0: they do not make a value newer.
+WriteVersion writtenAs(const std::optional<VersionedValue>& value) {
+  if (!value) return {};
+  return value->version.number == 0 ? before(value->version) : value->version;
+}
+
+// Data without marks has come into a new cluster: `keep` would ignore the write.
+StoreResult foreignValue(const VersionedValue& sent, const VersionedValue& present) {
+  return {.code = sent.version.epoch == 0 ? StoreResult::Code::Refused : StoreResult::Code::Unknown,
+          .reason = "the key has a value of epoch " + std::to_string(present.version.epoch) +
+                    ", which this cluster has not reached: if the data is of an earlier cluster, run " +
+                    "'clusterkit adopt --above EPOCH' with the highest epoch in all stores"};
+}
+
+}  // namespace
+
+void StoreRules::write(std::string key, std::optional<std::string> bytes, MonotonicTime deadline, Done done) {
+  if (!started_) return done({StoreResult::Code::NotPrimary});
+  const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
+  if (const auto why = whyNotPrimary(partition)) return done(*why);
+  if (key == markKey(partition))
+    return done({.code = StoreResult::Code::Refused, .reason = "the key " + key + " is the library's own"});
+  enqueue({partition, std::move(key), std::move(bytes), deadline, std::move(done)});
+}
+
+// Writes of one key go one after the other.
+void StoreRules::enqueue(Write write) {
+  const WriteId id = ++lastWrite_;
+  auto& line = shards_[write.partition.value].lines[write.key];
+  line.push_back(id);
+  const bool first = line.size() == 1;
+  loop_.timerAt(write.deadline, [this, alive = lifetime_.watch(), id] {
+    if (!alive.expired()) expire(id);
+  });
+  writes_.emplace(id, std::move(write));
+  if (first) begin(id);
+}
+
+// To all owners, whole and filling; the primary itself has it last.
+void StoreRules::begin(WriteId id) {
+  Write& write = writes_.at(id);
+  Shard& shard = shards_[write.partition.value];
+  write.epoch = shard.epoch;
+  std::optional<VersionedValue> present;
+  try {
+    marks_.mark(write.partition);  // rule MarkBeforeNewEpoch
+    present = data_.read(write.partition, write.key);
+  } catch (const std::exception&) {
+    return finish(id, thrownByData());
+  }
+  if (present && present->version.epoch > shard.epoch.value)
+    return finish(id, foreignValue(write.value, *present));
+  const WriteVersion written = writtenAs(present);
+  const bool isPresent = write.earlier && before(written) == *write.earlier;
+  // It may have been replaced, and does not come back. Or it began after the other was done, and is in no store.
+  if (write.earlier && !isPresent && written > *write.earlier)
+    return finish(id, {StoreResult::Code::Unknown, self_, present});
+  if (write.again || isPresent) {
+    // The write before in this line has settled it.
+    if (!present || present->version.epoch >= shard.office.value) return finish(id, {.value = present});
+    write.value = {{shard.epoch.value, 0, nameOf(written)}, present->bytes};
+  } else {
+    // Clients that write to all owners themselves have numbers of their own.
+    shard.lastNumber = std::max(shard.lastNumber, numberOf(present));  // rule UniqueVersionPerWrite
+    write.value = {{shard.epoch.value, ++shard.lastNumber, write.earlier ? nameOf(*write.earlier) : ""},
+                   write.bytes};
+  }
+  const PartitionOwnership& owners = at(write.partition);
+  write.missing = {owners.whole.begin(), owners.whole.end()};
+  for (const FillingOwner& copier : owners.filling)
+    write.missing.insert(copier.member);  // rule WriteToFillingOwners
+  write.missing.erase(self_);
+  if (write.missing.empty()) return complete(id);
+  for (const MemberId owner : std::set<MemberId>(write.missing)) sendTo(id, owner);
+}
+
+bool StoreRules::isAt(WriteId id, Epoch epoch) const {
+  const auto found = writes_.find(id);
+  return found != writes_.end() && found->second.epoch == epoch;
+}
+
+// Some owners may have this write already. The new primary sees to it that all have it; told twice, it does it once.
+void StoreRules::handOver(WriteId id) {
+  Write& write = writes_.at(id);
+  const PartitionOwnership& now = at(write.partition);
+  if (write.again) return finish(id, {StoreResult::Code::NotPrimary, now.primary});
+  if (!write.earlier) write.earlier = write.value.version;
+  write.epoch = now.epoch;
+  write.missing.clear();
+  if (!now.primary) return;  // there will be one in another epoch
+  send(now.primary,
+       {StoreRequest::Kind::Finish, write.partition, write.epoch, write.key, {*write.earlier, write.bytes}},
+       [this, alive = lifetime_.watch(), id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
+         if (!isAt(id, epoch)) return;
+         // Not the version of a later attempt, which the new primary may never have seen.
+         const VersionedValue value{*writes_.at(id).earlier, writes_.at(id).bytes};
+         if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
+         if (reply && reply->code == StoreReply::Code::Replaced)
+           return finish(id, {StoreResult::Code::Unknown, {}, value});
+         loop_.timerAfter(kStoreRetry, [this, alive, id, epoch] {
+           if (!alive.expired() && isAt(id, epoch)) handOver(id);
+         });
+       });
+}
+
+void StoreRules::sendTo(WriteId id, MemberId owner) {
+  const Write& write = writes_.at(id);
+  send(owner, {StoreRequest::Kind::Keep, write.partition, write.epoch, write.key, write.value},
+       [this, id, epoch = write.epoch, owner](const std::optional<StoreReply>& reply) {
+         onReply(id, epoch, owner, reply);
+       });
+}
+
+// Who does not answer holds the write up until the cluster takes it out: then the epoch is another one.
+void StoreRules::onReply(WriteId id, Epoch epoch, MemberId owner, const std::optional<StoreReply>& reply) {
+  const bool answers = reply && reply->code != StoreReply::Code::NotReady;
+  if (answers) inSync_.answered(owner);
+  if (!isAt(id, epoch)) return;
+  if (answers) writes_.at(id).waited.erase(owner);
+  if (reply && reply->code == StoreReply::Code::OldEpoch && !behindFor_) behindFor_ = 0;
+  if (!reply || reply->code != StoreReply::Code::Done) {
+    loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch(), id, epoch, owner] {
+      if (!alive.expired() && isAt(id, epoch)) sendTo(id, owner);
+    });
+    return;
+  }
+  Write& write = writes_.at(id);
+  write.missing.erase(owner);
+  if (write.missing.empty()) complete(id);  // rule WaitForAllOwners
+}
+
+InSyncWatch::Ticks StoreRules::countWaits() {
+  InSyncWatch::Ticks longest;
+  for (auto& entry : writes_) {
+    Write& write = entry.second;
+    std::erase_if(write.waited, [&write](const auto& owner) { return !write.missing.contains(owner.first); });
+    for (const MemberId owner : write.missing)
+      longest[owner] = std::max(longest[owner], ++write.waited[owner]);
+  }
+  return longest;
+}
+
+void StoreRules::complete(WriteId id) {
+  const Write& write = writes_.at(id);
+  try {
+    data_.keep(write.partition, write.key, write.value);  // rule PrimaryWritesLast
+  } catch (const std::exception&) {
+    return finish(id, thrownByData());
+  }
+  finish(id, {.value = write.value});
+}
+
+void StoreRules::finish(WriteId id, StoreResult result) {
+  const auto found = writes_.find(id);
+  Write write = std::move(found->second);
+  writes_.erase(found);
+  auto& lines = shards_[write.partition.value].lines;
+  const auto line = lines.find(write.key);
+  const bool wasFirst = line->second.front() == id;
+  std::erase(line->second, id);
+  const WriteId next = wasFirst && !line->second.empty() ? line->second.front() : 0;
+  if (line->second.empty()) lines.erase(line);
+  if (next != 0 && !whyNotPrimary(write.partition)) begin(next);
+  write.done(std::move(result));
+}
+
+void StoreRules::expire(WriteId id) {
+  const auto found = writes_.find(id);
+  if (found == writes_.end()) return;
+  const bool begun = found->second.epoch != Epoch();
+  // Whoever is sent to a primary asks it at once, and this one has its hands full.
+  StoreResult result{begun ? StoreResult::Code::Unknown : StoreResult::Code::NotPrimary};
+  const Write& first = writes_.at(shards_[found->second.partition.value].lines.at(found->second.key).front());
+  std::vector<NodeId> silent;
+  for (const MemberId owner : first.missing) silent.push_back(map_.idOf(owner));
+  if (!silent.empty()) result.reason = "the store of " + joined(silent) + " did not take the write in time";
+  finish(id, std::move(result));
+}
+
+}  // namespace clusterkit

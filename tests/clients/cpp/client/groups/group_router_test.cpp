@@ -1,0 +1,73 @@
+// The public GroupRouter in front of nodes with maps of several ages.
+#include <clusterkit/group_router.hpp>
+
+#include <gmock/gmock.h>
+
+#include <atomic>
+
+#include "base/cluster_generation.hpp"
+#include "clients/cpp/client/groups/group_map.hpp"
+#include "http/support/answering_server.hpp"
+#include "support/eventually.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr ClusterId kRoutedCluster = foundingId(0x1234'5678'0000'0000);
+
+http::Response tasksAt(const std::string& worker, int version) {
+  const std::string number = std::to_string(version);
+  return http::jsonResponse(R"({"kind":"tasks","version":)" + number + R"(,"workers":[{"id":")" + worker +
+                            R"(","address":"h:1"}],"partitions":[
+        {"partition":"acme","state":"releasing","epoch":5,"worker":")" +
+                            worker + R"("},{"partition":"kept","state":"reserved","epoch":4,"worker":"x"},
+        {"partition":"gone","state":"releasing","epoch":3,"worker":"x","removed":true}]})")
+      .with("ETag", "\"" + hex64(kRoutedCluster.value) + "-" + number + "\"");
+}
+
+TEST(GroupRouters, KnowTheOwnersOfTasksAndNeverGoBackToAnOlderMap) {
+  std::atomic<bool> told = false;
+  const http::test::AnsweringServer first([&](const http::Request&) {
+    return told.exchange(true) ? http::test::refusal(503, "no_leader") : tasksAt("new", 9);
+  });
+  const http::test::AnsweringServer lagging([](const http::Request&) { return tasksAt("old", 8); });
+  const GroupRouter router({first.address(), lagging.address()}, "tenants");
+  ASSERT_TRUE(test::eventually([&] { return lagging.asked().size() >= 2; }));
+  const GroupOwner owner = router.owner("acme").value_or(GroupOwner{});
+  EXPECT_EQ(owner.worker, "new");
+  EXPECT_EQ(owner.address, "h:1");
+  EXPECT_EQ(owner.epoch, Epoch(5));
+  EXPECT_FALSE(router.owner("kept"));
+  EXPECT_EQ(router.partitionOf("kept"), "kept");
+  EXPECT_FALSE(router.partitionOf("gone"));
+  EXPECT_EQ(lagging.asked().front().query, "wait=3s");
+}
+
+TEST(GroupRouters, WaitForAGroupThatIsMissingAndThrowARefusal) {
+  std::atomic<int> status = 403;
+  const http::test::AnsweringServer node([&](const http::Request&) {
+    if (status == 200) return tasksAt("pod", 1);
+    return http::test::refusal(status, status == 403 ? "forbidden" : "not_found");
+  });
+  EXPECT_THROW(GroupRouter({node.address()}, "tenants"), ClientError);
+  status = 404;
+  const GroupRouter router({node.address()}, "tenants");
+  EXPECT_EQ(router.problem().value_or(ClientError("none", "")).code(), "not_found");
+  EXPECT_FALSE(router.owner("acme"));
+  status = 200;
+  EXPECT_TRUE(router.owner("acme", std::chrono::minutes(1)));
+  EXPECT_FALSE(router.problem());
+}
+
+TEST(GroupRouters, PassOverTheMapsOfAGenerationThatWasLeftBehind) {
+  const auto map = [](ClusterId cluster, std::uint64_t version) {
+    return GroupMap{cluster, version, {}, 0, {}};
+  };
+  const ClusterId recovered = nextGeneration(kRoutedCluster, 1).value_or(ClusterId());
+  EXPECT_TRUE(map(kRoutedCluster, 900).isOlderThan(map(recovered, 5)));
+  EXPECT_FALSE(map(recovered, 5).isOlderThan(map(kRoutedCluster, 900)));
+  EXPECT_FALSE(map(foundingId(~0ULL), 5).isOlderThan(map(recovered, 900))) << "founded anew";
+}
+
+}  // namespace
+}  // namespace clusterkit

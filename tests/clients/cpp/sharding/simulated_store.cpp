@@ -1,0 +1,116 @@
+#include "clients/cpp/sharding/simulated_store.hpp"
+
+#include <stdexcept>
+
+namespace clusterkit {
+
+using namespace std::chrono_literals;
+
+void SimulatedStore::start() {
+  loop_ = std::make_unique<SimulatedLoop>(around_.scheduler());
+  run_ += std::uint64_t{1} << 32;
+  rules_ = std::make_unique<StoreRules>(*loop_, member_, run_, *this, *this);
+  rules_->follow(map_);
+  const StoreClaim claim = lost_ || hasOldMarks_ ? StoreClaim::Incomplete : StoreClaim::Complete;
+  rules_->start(claim, [this](const auto& refusal) {
+    refusal_ = refusal.value_or("");
+    lost_ = lost_ && refusal;
+  });
+}
+
+void SimulatedStore::die() {
+  life_ = std::make_shared<char>();
+  rules_.reset();
+  loop_.reset();
+  map_ = {};
+}
+
+void SimulatedStore::replaceDisk(Disk disk) {
+  data_ = std::move(disk);
+  lost_ = true;
+  hasOldMarks_ = !data_.empty();
+}
+
+bool SimulatedStore::has(const std::string& key, const WriteVersion& version,
+                         std::uint32_t partitions) const {
+  const auto values = data_.find(partitionOfKey(key, partitions));
+  return values != data_.end() && values->second.contains(key) && values->second.at(key).version >= version;
+}
+
+void SimulatedStore::hear(OwnershipMap map) {
+  map_ = std::move(map);
+  if (rules_) rules_->follow(map_);
+}
+
+StorePorts::Told SimulatedStore::ofThisLife(Told told) {
+  return [life = std::weak_ptr(life_), told = std::move(told)](bool done) mutable {
+    if (!life.expired()) told(done);
+  };
+}
+
+void SimulatedStore::keep(PartitionId partition, const std::string& key, const VersionedValue& value) {
+  if (broken_) throw std::runtime_error("the disk is full");
+  hasOldMarks_ = false;
+  VersionedValue& mine = data_[partition][key];
+  if (value.version > mine.version) mine = value;
+}
+
+std::optional<VersionedValue> SimulatedStore::read(PartitionId partition, const std::string& key) {
+  if (broken_) throw std::runtime_error("the disk is full");
+  const auto found = data_[partition].find(key);
+  return found != data_[partition].end() ? std::optional(found->second) : std::nullopt;
+}
+
+void SimulatedStore::send(MemberId to, const StoreRequest& request, Replied replied) {
+  auto waiting = std::make_shared<Replied>(std::move(replied));
+  const auto answer = [waiting](std::optional<StoreReply> reply) {
+    if (Replied once = std::exchange(*waiting, nullptr)) once(std::move(reply));
+  };
+  loop_->timerAfter(500ms, [answer] { answer(std::nullopt); });
+  if (!around_.arrives(member_, to)) return;
+  around_.scheduler().after(around_.delay(), [this, life = std::weak_ptr(life_), to, request, answer] {
+    SimulatedStore* other = around_.storeOf(to);
+    if (other == nullptr) return;
+    other->rules().receive(request, [this, life, to, answer](const StoreReply& reply) {
+      if (!around_.arrives(to, member_)) return;
+      around_.scheduler().after(around_.delay(), [this, life, answer, reply] {
+        if (!life.expired()) loop_->post([answer, reply] { answer(reply); });
+      });
+    });
+  });
+}
+
+void SimulatedStore::copy(PartitionId partition, MemberId from, Told told) {
+  std::vector<std::string> keys;
+  if (SimulatedStore* source = around_.storeOf(from))
+    for (const auto& [key, value] : source->data_[partition]) keys.push_back(key);
+  copyNext(partition, from, std::move(keys), std::move(told));
+}
+
+// Key by key, so that much can happen meanwhile.
+void SimulatedStore::copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys,
+                              Told told) {
+  loop_->timerAfter(around_.copyDelay(),
+                    [this, partition, from, keys = std::move(keys), told = std::move(told)]() mutable {
+                      SimulatedStore* source = around_.storeOf(from);
+                      if (source == nullptr || !around_.arrives(from, member_)) return told(false);
+                      if (source->broken_ || broken_) return told(false);
+                      if (keys.empty()) return told(true);
+                      if (const auto value = source->read(partition, keys.back()))
+                        keep(partition, keys.back(), *value);
+                      keys.pop_back();
+                      copyNext(partition, from, std::move(keys), std::move(told));
+                    });
+}
+
+void SimulatedStore::drop(PartitionId partition) {
+  around_.dropped(member_, partition);
+  data_.erase(partition);
+}
+
+// Its node has told it all that it knows.
+void SimulatedStore::refresh(Told told) {
+  loop_->post([told = std::move(told)]() mutable { told(true); });
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,92 @@
+// A store that keeps its rules, on simulated time. What it has written outlives its process, unless that is lost.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "clients/cpp/sharding/store_rules.hpp"
+#include "runtime/line_log.hpp"
+#include "support/simulated_loop.hpp"
+
+namespace clusterkit {
+
+class SimulatedStore;
+
+// The wires, the other stores, and the node beside each.
+class StoreSurroundings {
+ public:
+  virtual ~StoreSurroundings() = default;
+  virtual Scheduler& scheduler() = 0;
+  virtual Duration delay() = 0;                          // of the next message
+  virtual bool arrives(MemberId from, MemberId to) = 0;  // the next one
+  virtual SimulatedStore* storeOf(MemberId member) = 0;  // null: it is dead
+  // Both answer on any occasion, once; true: the node knows everything that it was about, and so does its store.
+  virtual void propose(MemberId from, StoreReport report, StorePorts::Told told) = 0;
+  virtual void catchUp(MemberId from, StorePorts::Told told) = 0;
+  virtual void heartbeat(MemberId, std::uint64_t /*run*/) {}
+  virtual void dropped(MemberId, PartitionId) {}
+  virtual Duration copyDelay() { return delay(); }  // of the next key
+};
+
+class SimulatedStore final : public StoreData, public StorePorts {
+ public:
+  using Disk = std::map<PartitionId, std::map<std::string, VersionedValue>>;
+
+  SimulatedStore(StoreSurroundings& around, MemberId member) : around_(around), member_(member) {}
+
+  MemberId member() const { return member_; }
+  bool runs() const { return rules_ != nullptr; }
+  bool hasLostData() const { return lost_; }
+  StoreRules& rules() { return *rules_; }
+  const OwnershipMap& map() const { return map_; }
+
+  const Disk& disk() const { return data_; }
+  bool has(const std::string& key, const WriteVersion& version,
+           std::uint32_t partitions) const;  // or a higher one
+  bool isBroken() const { return broken_; }
+  const std::string& refusal() const { return refusal_; }  // of its last start
+
+  void start();
+  void die();
+  // While it is dead: the disk is empty, or an older copy of itself.
+  void replaceDisk(Disk disk);
+  void hear(OwnershipMap map);
+  void breakData(bool broken) { broken_ = broken; }  // it can neither be read nor written
+
+  // StoreData
+  void keep(PartitionId partition, const std::string& key, const VersionedValue& value) override;
+  std::optional<VersionedValue> read(PartitionId partition, const std::string& key) override;
+  void drop(PartitionId partition) override;
+  // StorePorts
+  void send(MemberId to, const StoreRequest& request, Replied replied) override;
+  void copy(PartitionId partition, MemberId from, Told told) override;
+  void report(StoreReport report, Told told) override {
+    around_.propose(member_, std::move(report), ofThisLife(std::move(told)));
+  }
+  void refresh(Told told) override;
+  void heartbeat(std::uint64_t run) override { around_.heartbeat(member_, run); }
+  Log& log() override { return log_; }
+  void catchUp(Told told) override { around_.catchUp(member_, ofThisLife(std::move(told))); }
+
+ private:
+  void copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys, Told told);
+  // Says nothing once the store has died.
+  Told ofThisLife(Told told);
+
+  StoreSurroundings& around_;
+  const MemberId member_;
+  Disk data_;
+  NoLog log_;
+  std::string refusal_;
+  std::unique_ptr<SimulatedLoop> loop_;
+  std::unique_ptr<StoreRules> rules_;  // null: it is dead
+  std::shared_ptr<char> life_ = std::make_shared<char>();
+  OwnershipMap map_;
+  std::uint64_t run_ = 0;
+  bool lost_ = false, broken_ = false;
+  bool hasOldMarks_ =
+      false;  // of an image that it could not write to yet: it starts as incomplete, as the manual says
+};
+
+}  // namespace clusterkit

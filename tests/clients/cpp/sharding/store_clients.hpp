@@ -1,0 +1,65 @@
+// Clients of simulated stores: they ask any store, go where it sends them, or write to all owners themselves. What they
+// were told is kept as the history of each key.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "clients/cpp/sharding/client_rules.hpp"
+#include "clients/cpp/sharding/simulated_store.hpp"
+#include "simulation/invariants/history.hpp"
+
+namespace clusterkit {
+
+class StoreClients {
+ public:
+  enum class Way : std::uint8_t { ByPrimary, ToAllOwners };
+
+  StoreClients(StoreSurroundings& around, std::vector<MemberId> members, Way way);
+  ~StoreClients();
+
+  void addMember(MemberId member) { members_.push_back(member); }
+  void giveNothingUp() { patient_ = true; }
+  // Hears of each write that a primary answers: at which store, and when it began.
+  using Answered =
+      std::function<void(const SimulatedStore&, const std::string& key, const WriteVersion&, MonotonicTime)>;
+  void onAnswer(Answered answered) { onAnswer_ = std::move(answered); }
+  void write(const std::string& key);
+  void read(const std::string& key);
+
+  const std::map<std::string, sim::History>& histories() const { return histories_; }
+  std::uint64_t answered() const { return answered_; }    // writes
+  std::uint64_t unknown() const { return unknown_; }      // writes that failed, and may have taken effect
+  std::uint64_t overruled() const { return overruled_; }  // later writes, by one that got no answer
+  std::uint64_t readsAnswered() const { return read_; }
+
+ private:
+  class Writer;
+  struct Call {
+    std::string key;
+    std::uint64_t value = 0;  // 0: a read
+    std::uint64_t started = 0;
+    int redirects = 3;
+    std::size_t number = 0;  // of the operation, for a write
+  };
+
+  void begin(Call call);
+  void ask(const Call& call, MemberId member);
+  bool overrules(const Call& read, std::uint64_t value) const;
+  void end(const Call& call, const std::optional<VersionedValue>& value);
+  MemberId anybody();
+
+  StoreSurroundings& around_;
+  std::vector<MemberId> members_;
+  const Way way_;
+  bool patient_ = false;
+  Answered onAnswer_;
+  std::vector<std::unique_ptr<Writer>> writers_;
+  std::map<std::string, sim::History> histories_;
+  std::uint64_t clock_ = 0, lastValue_ = 0, answered_ = 0, unknown_ = 0, read_ = 0, overruled_ = 0;
+  std::map<std::uint64_t, std::uint64_t> givenUp_;  // value of a write: when
+};
+
+}  // namespace clusterkit

@@ -1,0 +1,144 @@
+// What goes wrong in a StoreWorld.
+#include <algorithm>
+
+#include "base/cluster_generation.hpp"
+#include "clients/cpp/sharding/store_world.hpp"
+#include "cluster/apply/restored_state.hpp"
+#include "cluster/codec/snapshot.hpp"
+
+namespace clusterkit {
+
+using namespace std::chrono_literals;
+
+void StoreWorld::nemesis() {
+  if (peace_) return;
+  scheduler_.after(50ms, [this] { nemesis(); });
+  Node& node = *nodes_[below(nodes_.size())];
+  const auto now = [this](double perSecond) { return chance(perSecond / 20); };
+  if (now(1) && knowsAllNodes(state())) backups_.push_back(state());
+  if (now(1)) node.image = node.store.disk();
+  if (now(plan_.crashes)) {
+    crashStore(node, true);
+    stopNode(node, true);
+  } else if (now(plan_.storesAlone)) {
+    crashStore(node, true);
+  } else if (now(plan_.losses) && mayLoseData(node)) {
+    crashStore(node, false);
+    if (chance(0.5)) stopNode(node, plan_.lostFolders == 0 || chance(0.5));
+  } else if (now(plan_.lostFolders)) {
+    if (chance(0.5)) crashStore(node, true);
+    stopNode(node, false);
+  } else if (now(plan_.removals) && node.runs && mayLoseData(node) &&
+             commit(RemoveNode{node.member}).applied()) {
+    stopNode(node, false);
+  } else if (now(plan_.restores) && !backups_.empty()) {
+    restore(ClusterState(backups_[below(backups_.size())]), node);
+  } else if (now(plan_.recoveries) && knowsAllNodes(node.heard)) {
+    restore(ClusterState(node.heard), node);
+  } else if (now(plan_.newClusters)) {
+    foundAnew(node);
+  } else if (const bool disk = now(plan_.brokenDisks); disk || now(plan_.cuts)) {
+    breakForAWhile(node, disk);
+  } else if (now(plan_.suspicions)) {
+    setStatus(node, NodeStatus::Down);
+  } else if (now(plan_.moves)) {
+    beginMove();
+  }
+}
+
+void StoreWorld::crashStore(Node& node, bool withData) {
+  if (!node.store.runs()) return;
+  node.store.die();
+  if (!withData) {
+    node.store.replaceDisk(chance(0.3) ? node.image : SimulatedStore::Disk());
+    ledger_.lostDisk(node.store.member(), scheduler_.now());
+  }
+  scheduler_.after(chance(0.5) ? Duration(50ms) : upTo(5s), [this, &node] {
+    node.store.start();
+    deliver(node);
+  });
+}
+
+// leader() lets it join or come back.
+void StoreWorld::stopNode(Node& node, bool withFolder) {
+  if (std::exchange(node.runs, false)) node.diedAt = scheduler_.now();
+  if (!withFolder) node.member = MemberId(++lastMember_);
+  if (!withFolder) node.heard = {};
+  for (auto& [index, told] : std::exchange(node.waiting, {})) told(false);
+  scheduler_.after(chance(0.5) ? Duration(50ms) : upTo(3s), [this, &node, boot = ++node.boot] {
+    if (node.boot != boot) return;
+    node.runs = true;
+    node.beatAt = scheduler_.now();
+    if (isMember(node)) commit(RejoinNode{specOf(node), {}});
+  });
+}
+
+void StoreWorld::stopAll(const Node* survivor) {
+  for (auto& node : nodes_) {
+    if (chance(0.5)) crashStore(*node, true);
+    stopNode(*node, node.get() == survivor);
+  }
+}
+
+void StoreWorld::breakForAWhile(Node& node, bool disk) {
+  const std::pair link(node.store.member(), nodes_[below(nodes_.size())]->store.member());
+  if (disk && !awaitsAdoption_) node.store.breakData(true);
+  if (!disk && link.first != link.second) cuts_.insert(link);
+  scheduler_.after(upTo(6s), [this, &node, link] {
+    node.store.breakData(false);
+    cuts_.erase(link);
+  });
+}
+
+// A recovery is a restore from what the survivor has heard.
+void StoreWorld::restore(const ClusterState& copy, Node& survivor) {
+  const NodeRecord* known = copy.findNode(specOf(survivor).id);
+  if (known == nullptr || awaitsAdoption_ || !sameCluster(copy.facts->id, state().facts->id)) return;
+  stopAll(&survivor);
+  survivor.member = known->spec.member;
+  const ClusterId next = *nextGeneration(copy.facts->id, below(0x10000));
+  const auto read = readSnapshot(writeSnapshot(copy));
+  builder_ =
+      StateBuilder(restoredState(std::get<ClusterState>(read), {next, survivor.member, {}, {}, wallTime()}));
+  survivor.heard = state();
+}
+
+// A new cluster cannot know that its empty stores ought to have data: its first one is to be refused.
+void StoreWorld::foundAnew(Node& founder) {
+  const auto hasValues = [](const auto& partition) {
+    const auto mark = partition.second.find(markKey(partition.first));
+    return mark != partition.second.end() &&
+           parseMark(partition.first, mark->second.version.writer)->mark.hasData();
+  };
+  if (awaitsAdoption_ || founder.store.isBroken() || std::ranges::none_of(founder.store.disk(), hasValues))
+    return;
+  crashStore(founder, true);
+  stopAll(nullptr);
+  awaitsAdoption_ = true;
+  found(founder);
+}
+
+// Stores that joined after the copy was made are a limit of the promise when others have lost their data.
+bool StoreWorld::knowsAllNodes(const ClusterState& copy) const {
+  return std::ranges::all_of(nodes_, [&](const auto& node) {
+    return copy.findNode(specOf(*node).id) != nullptr || copy.stores.find(specOf(*node).id) != nullptr;
+  });
+}
+
+// The promise counts on one whole owner of each partition that lives and has its data. And it counts on the cluster's
+// knowledge: a copy is released when enough others are whole, so fewer than that may lose their data unnoticed.
+bool StoreWorld::mayLoseData(const Node& node) const {
+  if (awaitsAdoption_ || plan_.losesAll) return !awaitsAdoption_;
+  const auto lost = std::ranges::count_if(nodes_, [](const auto& one) { return one->store.hasLostData(); });
+  if (lost + 1 >= static_cast<int>(plan_.replicas)) return false;
+  for (std::uint32_t p = 0; p < plan_.partitions; ++p) {
+    const PartitionCopies copies = state().copiesOf(PartitionId(p));
+    const bool another = std::ranges::any_of(nodes_, [&](const auto& other) {
+      return other.get() != &node && copies.isWhole(other->member) && !other->store.hasLostData();
+    });
+    if (!another) return false;
+  }
+  return true;
+}
+
+}  // namespace clusterkit

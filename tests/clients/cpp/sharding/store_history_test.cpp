@@ -1,0 +1,175 @@
+// Nothing that a store has acknowledged is lost, whatever happens to nodes, stores and messages: histories of clients
+// are linearizable, and afterwards every owner has everything.
+#include <gtest/gtest.h>
+
+#include "clients/cpp/sharding/store_world.hpp"
+#include "simulation/invariants/linearizability.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::uint64_t numberIn(const char* variable, std::uint64_t otherwise) {
+  const char* text = std::getenv(variable);
+  return text != nullptr ? std::stoull(text) : otherwise;
+}
+
+const std::uint64_t kSeeds = numberIn("CLUSTERKIT_STORE_SEEDS", 100);  // of each kind
+const std::uint64_t kFirstSeed = numberIn("CLUSTERKIT_STORE_SEED", 1);
+
+struct Trouble {
+  const char* name;
+  StorePlan plan;
+  Duration time = 8s;  // of faults
+
+  friend void PrintTo(const Trouble& trouble, std::ostream* out) { *out << trouble.name; }
+};
+
+class StoreHistory : public ::testing::TestWithParam<Trouble> {};
+
+TEST_P(StoreHistory, IsLinearizableAndEveryOwnerHasEverythingInTheEnd) {
+  const StorePlan& plan = GetParam().plan;
+  std::uint64_t writes = 0;
+  for (std::uint64_t seed = kFirstSeed; seed < kFirstSeed + kSeeds; ++seed) {
+    StoreWorld world(seed, plan);
+    ASSERT_EQ(world.run(GetParam().time), "") << "seed " << seed;
+    writes += world.clients().answered();
+    if (plan.losesAll) continue;
+    ASSERT_EQ(world.clients().overruled(), 0u) << "seed " << seed;
+    for (const auto& [key, history] : world.clients().histories())
+      ASSERT_NE(sim::check(history), sim::Linearizability::Broken) << key << ", seed " << seed;
+  }
+  EXPECT_GT(writes, kSeeds * 40) << "hardly anything was written";
+}
+
+const Trouble kEverydayTroubles[] = {
+    {"Peace", {}},
+    {"MovesOfPartitions", {.nodes = 4, .moves = 2}},
+    {"CrashesOfNodes", {.crashes = 0.5}},
+    {"CrashesOfStoresAlone", {.storesAlone = 0.7}},
+    {"LossOfData", {.losses = 0.5, .moves = 0.5}},
+    {"FalseSuspicions", {.suspicions = 1, .messageLoss = 0.05}},
+    {"Everything",
+     {.nodes = 4,
+      .partitions = 3,
+      .crashes = 0.2,
+      .losses = 0.2,
+      .suspicions = 0.3,
+      .moves = 1,
+      .storesAlone = 0.2,
+      .messageLoss = 0.05}},
+    {"EverythingAtFeatureLevel1",
+     {.nodes = 4,
+      .crashes = 0.2,
+      .losses = 0.2,
+      .suspicions = 0.3,
+      .moves = 1,
+      .storesAlone = 0.2,
+      .messageLoss = 0.05,
+      .level = 1}},
+    {"ThreeCopies",
+     {.nodes = 4,
+      .partitions = 1,
+      .replicas = 3,
+      .crashes = 0.3,
+      .losses = 0.2,
+      .suspicions = 0.3,
+      .moves = 1,
+      .messageLoss = 0.02}},
+    {"ClientsThatWriteThemselves",
+     {.crashes = 0.3,
+      .losses = 0.2,
+      .suspicions = 0.3,
+      .moves = 0.5,
+      .messageLoss = 0.02,
+      .clients = StoreClients::Way::ToAllOwners}},
+    {"BrokenDisksAndLinks", {.replicas = 3, .moves = 0.3, .brokenDisks = 0.2, .cuts = 0.4}, 16s},
+    {"SlowCopies",
+     {.nodes = 4, .partitions = 1, .keys = 300, .moves = 4, .removals = 0.3, .slowCopies = 0.02},
+     16s},
+};
+
+const Trouble kDisasters[] = {
+    {"LostFolders", {.losses = 0.2, .suspicions = 0.3, .moves = 0.5, .lostFolders = 0.4}, 16s},
+    {"LostFoldersWithOneCopy", {.replicas = 1, .moves = 0.5, .lostFolders = 0.4}, 16s},
+    {"Restores", {.nodes = 5, .suspicions = 0.5, .moves = 1, .restores = 0.1}, 20s},
+    {"Recoveries", {.replicas = 3, .suspicions = 0.5, .recoveries = 0.1, .messageLoss = 0.02}, 20s},
+    {"NewClusters", {.nodes = 4, .suspicions = 0.3, .moves = 1, .newClusters = 0.1}, 20s},
+    {"AllAtOnce",
+     {.nodes = 4,
+      .crashes = 0.1,
+      .losses = 0.2,
+      .suspicions = 0.3,
+      .moves = 1,
+      .storesAlone = 0.1,
+      .brokenDisks = 0.05,
+      .cuts = 0.05,
+      .lostFolders = 0.1,
+      .removals = 0.05,
+      .restores = 0.05,
+      .recoveries = 0.05,
+      .newClusters = 0.03,
+      .messageLoss = 0.03},
+     30s},
+    {"AllAtOnceWithClientsThatWriteThemselves",
+     {.losses = 0.2,
+      .suspicions = 0.3,
+      .moves = 0.5,
+      .lostFolders = 0.1,
+      .restores = 0.1,
+      .clients = StoreClients::Way::ToAllOwners},
+     20s},
+    {"AllAtOnceAndTooManyLostDisks",
+     {.nodes = 4,
+      .keys = 30,
+      .crashes = 0.1,
+      .losses = 0.3,
+      .suspicions = 0.5,
+      .moves = 1,
+      .lostFolders = 0.15,
+      .restores = 0.05,
+      .recoveries = 0.05,
+      .newClusters = 0.03,
+      .messageLoss = 0.03,
+      .losesAll = true},
+     30s},
+};
+
+const auto kName = [](const auto& kind) { return std::string(kind.param.name); };
+INSTANTIATE_TEST_SUITE_P(Under, StoreHistory, ::testing::ValuesIn(kEverydayTroubles), kName);
+INSTANTIATE_TEST_SUITE_P(After, StoreHistory, ::testing::ValuesIn(kDisasters), kName);
+
+// The stores' marks say who has everything: the operator is needed only when a disaster meets another one.
+TEST(StoreRestores, GoOnByThemselvesWhenNoStoreHasLostAnything) {
+  int promotions = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    StoreWorld world(seed, {.nodes = 4, .suspicions = 0.3, .moves = 1, .restores = 0.1});
+    ASSERT_EQ(world.run(10s), "") << "seed " << seed;
+    promotions += world.promotions();
+  }
+  EXPECT_LE(promotions, 5);
+}
+
+// A primary hands a write on, gets it back, and hands it on again to a store that has missed the epoch in between.
+TEST(StoreMoves, AWriteThatIsHandedOnTwiceIsAnsweredWithAVersionThatAllOwnersHave) {
+  StoreWorld world(
+      1225, {.nodes = 4, .partitions = 1, .keys = 300, .moves = 4, .removals = 0.3, .slowCopies = 0.02});
+  EXPECT_EQ(world.run(16s), "");
+}
+
+// Without that, one request in 45 fails here.
+TEST(StoreMoves, AWriteUnderWayIsFinishedByTheNextPrimary) {
+  std::uint64_t writes = 0, unknown = 0;
+  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    StoreWorld world(seed, {.nodes = 4, .keys = 100, .moves = 2});
+    world.clients().giveNothingUp();
+    ASSERT_EQ(world.run(8s), "") << "seed " << seed;
+    writes += world.clients().answered();
+    unknown += world.clients().unknown();
+  }
+  EXPECT_LT(unknown * 300, writes);  // only where another write came in between
+}
+
+}  // namespace
+}  // namespace clusterkit

@@ -1,0 +1,43 @@
+// Promise P9 as an invariant. A store holds an answered write from when it is a whole owner until it loses or drops the
+// data. While any store holds a write, every whole owner has it; and only a lost disk takes its last holder away.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "clients/cpp/sharding/simulated_store.hpp"
+
+namespace clusterkit {
+
+class StoreLedger {
+ public:
+  explicit StoreLedger(std::uint32_t partitions) : partitions_(partitions) {}
+
+  // `whole`: the owners that the primary had, without those whose loss of data is still to be reported.
+  void answered(const std::string& key, const WriteVersion& version, MonotonicTime began,
+                const Owners& whole);
+  void isWhole(const SimulatedStore& store, PartitionId partition);
+  void lostDisk(MemberId store, MonotonicTime now);
+  void dropped(MemberId store, PartitionId partition);
+
+  const std::string& broken() const { return broken_; }  // empty: the promise holds
+
+ private:
+  struct Write {
+    std::string key;
+    WriteVersion version;
+    std::set<MemberId> holders;
+    bool hasLostHolder = false;
+  };
+
+  void fail(const std::string& what, MemberId store, const Write& write);
+
+  const std::uint32_t partitions_;
+  std::map<PartitionId, std::vector<Write>> writes_;
+  std::map<MemberId, MonotonicTime> lostAt_;
+  std::string broken_;
+};
+
+}  // namespace clusterkit

@@ -1,0 +1,131 @@
+// A few stores that keep their rules, on the real replicated state, from a seed: each node hears of the state late,
+// messages are lost, stores die with or without their data, nodes are declared down rightly and wrongly, partitions
+// move, and the cluster forgets: by lost node folders, restores, recoveries and new clusters.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "clients/cpp/sharding/store_clients.hpp"
+#include "clients/cpp/sharding/store_ledger.hpp"
+#include "cluster/apply/apply.hpp"
+
+namespace clusterkit {
+
+struct StorePlan {
+  int nodes = 3;
+  std::uint32_t partitions = 2;
+  std::uint32_t replicas = 2;
+  int keys = 2;
+  // Per second, each:
+  double crashes = 0, losses = 0, suspicions = 0, moves = 0, storesAlone = 0;
+  double brokenDisks = 0, cuts = 0, lostFolders = 0, removals = 0, restores = 0, recoveries = 0,
+         newClusters = 0;
+  double messageLoss = 0;
+  double slowCopies = 0;  // of the keys that are copied
+  bool losesAll = false;  // also the last whole owners lose their data: only the ledger can judge
+  FeatureLevel level = kNewestLevel;
+  StoreClients::Way clients = StoreClients::Way::ByPrimary;
+};
+
+// Stores, their clients and the maps that they get know node N as MemberId(N), whatever its data folder.
+class StoreWorld final : private StoreSurroundings {
+ public:
+  StoreWorld(std::uint64_t seed, const StorePlan& plan);
+  ~StoreWorld() override;
+
+  // Clients and faults, then peace until everything is at rest. Empty, or what is wrong.
+  std::string run(Duration faults);
+  const StoreClients& clients() const { return clients_; }
+  StoreClients& clients() { return clients_; }
+  int promotions() const { return promotions_; }  // that the operator had to make
+
+  // --- For stories ---
+
+  std::string comeToRest();
+  void pass(Duration time) { scheduler_.runFor(time); }
+  MonotonicTime now() const { return scheduler_.now(); }
+  const ClusterState& state() const { return builder_.state(); }
+  SimulatedStore& store(MemberId name) { return at(name).store; }
+  void cut(MemberId from, MemberId to) { cuts_.emplace(from, to); }
+  void heal() { cuts_.clear(); }
+  void stopLog(MemberId name, bool stops);  // its node hears of nothing new
+
+ private:
+  // The node beside a store: what it has heard of the state.
+  struct Node {
+    Node(StoreSurroundings& around, MemberId name) : store(around, name), member(name) {}
+    SimulatedStore store;
+    MemberId member;  // of its data folder
+    bool runs = true, isDeaf = false;
+    std::uint64_t boot = 1;
+    ClusterState heard;
+    LogIndex newest;  // that it will hear last
+    MonotonicTime hearsAt{}, diedAt{}, beatAt{};
+    std::vector<std::pair<LogIndex, StorePorts::Told>> waiting;  // for it to have heard of an index
+    SimulatedStore::Disk image;                                  // an older copy of the store's disk
+  };
+
+  // StoreSurroundings
+  Scheduler& scheduler() override { return scheduler_; }
+  Duration delay() override { return std::chrono::microseconds(100 + below(chance(0.1) ? 300'000 : 3'000)); }
+  Duration copyDelay() override { return chance(plan_.slowCopies) ? upTo(std::chrono::seconds(4)) : delay(); }
+  bool arrives(MemberId from, MemberId to) override;
+  SimulatedStore* storeOf(MemberId name) override;
+  void propose(MemberId from, StoreReport report, StorePorts::Told told) override;
+  void catchUp(MemberId from, StorePorts::Told told) override;
+  void heartbeat(MemberId from, std::uint64_t run) override;
+  void dropped(MemberId name, PartitionId partition) override { ledger_.dropped(name, partition); }
+
+  Node& at(MemberId name) { return *nodes_[name.value - 1]; }
+  const Node& at(MemberId name) const { return *nodes_[name.value - 1]; }
+  NodeSpec specOf(const Node& node) const;
+  bool isMember(const Node& node) const { return state().findNode(node.member) != nullptr; }
+  void found(Node& founder);
+  Outcome commit(CommandBody body);
+  void judge();
+  void deliver(Node& node);
+  static void tellWhatIsHeard(Node& node);
+  void waitFor(Node& node, LogIndex index, StorePorts::Told told);
+
+  void clientTurn();
+  void leader();
+  void watchStore(Node& node);
+  void operate();
+  void beginMove();
+  void setStatus(const Node& node, NodeStatus status);
+  std::string whatIsWrong() const;
+  std::string readAllAt(std::uint32_t turn);
+
+  // store_faults.cpp
+  void nemesis();
+  void crashStore(Node& node, bool withData);
+  void stopNode(Node& node, bool withFolder);
+  void stopAll(const Node* survivor);
+  void breakForAWhile(Node& node, bool disk);
+  void restore(const ClusterState& copy, Node& survivor);
+  void foundAnew(Node& founder);
+  bool mayLoseData(const Node& node) const;
+  bool knowsAllNodes(const ClusterState& copy) const;
+
+  std::uint64_t below(std::uint64_t limit) { return scheduler_.randomness()() % limit; }
+  bool chance(double probability) { return static_cast<double>(below(1'000'000)) < probability * 1e6; }
+  Duration upTo(Duration most) { return Duration(below(static_cast<std::uint64_t>(most.count()))); }
+  WallTime wallTime() const { return WallTime(scheduler_.now().time_since_epoch()); }
+
+  Scheduler scheduler_;
+  StorePlan plan_;
+  StateBuilder builder_{ClusterState()};
+  std::uint64_t sequence_ = 0, lastMember_ = 100;
+  std::vector<std::unique_ptr<Node>> nodes_;
+  StoreClients clients_;
+  StoreLedger ledger_;
+  std::set<std::pair<MemberId, MemberId>> cuts_;
+  std::vector<ClusterState> backups_;
+  bool leads_ = false, peace_ = false, awaitsAdoption_ = false;
+  int promotions_ = 0;
+};
+
+}  // namespace clusterkit
