@@ -150,7 +150,7 @@ void printCommand(Printer& out, const Command& command) {
   out.line("Example:");
   out.line("  " + std::string(trimmed(std::string("clusterkit ") + command.name + " " + command.example)));
   std::vector<std::string> others;
-  for (const Habit& habit : otherNames())
+  for (const Alias& habit : otherNames())
     if (habit.ours == command.name) others.emplace_back(habit.typed);
   if (others.empty()) return;
   out.line();

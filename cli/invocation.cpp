@@ -61,7 +61,7 @@ std::string nearestCommand(const std::vector<std::string>& words) {
   if (!owners.empty())
     return (owners.size() > 1 ? "one of " : "") + joined(owners);  // "export" is "kv export"
   firsts.insert(firsts.end(), {"help", "version"});
-  for (const Habit& habit : otherNames())
+  for (const Alias& habit : otherNames())
     if (habit.typed.find(' ') == std::string_view::npos) firsts.emplace_back(habit.typed);
   const std::string first = nearestName(lowered(words[0]), firsts);
   if (!first.empty()) return nearestBelow(first, words);

@@ -100,7 +100,7 @@ void controlWorker(const Session& session, const Arguments& arguments, const cha
 }
 
 // "7" is partition-7, unless the group has tasks.
-std::string partitionIn(const Session& session, const Arguments& arguments) {
+std::string parsePartition(const Session& session, const Arguments& arguments) {
   const std::string& name = arguments.word(1);
   const bool numbered = http::parseDecimal(name) && mapOf(session, arguments.word(0)).text("kind") != "tasks";
   return numbered ? "partition-" + name : name;
@@ -205,7 +205,7 @@ void evictWorker(const Session& session, const Arguments& arguments) {
 }
 
 void pinToWorker(const Session& session, const Arguments& arguments) {
-  const std::string partition = partitionIn(session, withNames(arguments));
+  const std::string partition = parsePartition(session, withNames(arguments));
   JsonText json;
   json.beginObject().field("worker", arguments.word(2));
   tellDone(session, putJson(session, pinTarget(arguments.word(0), partition), json),
@@ -213,7 +213,7 @@ void pinToWorker(const Session& session, const Arguments& arguments) {
 }
 
 void unpinFromWorker(const Session& session, const Arguments& arguments) {
-  const std::string partition = partitionIn(session, withNames(arguments));
+  const std::string partition = parsePartition(session, withNames(arguments));
   tellDone(session, session.client.del(pinTarget(arguments.word(0), partition)),
            partition + " is not pinned");
 }

@@ -8,7 +8,7 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr std::size_t kMostRows = 64;
+constexpr std::size_t kMaxRows = 64;
 
 using LoadTexts = std::map<std::string, std::string>;
 
@@ -60,7 +60,7 @@ void printSection(Printer& out, const Section& section, const JsonBody& map, con
                   Rows rows) {
   std::vector<JsonBody> all = listIn(map, section.field);
   if (all.empty()) return;
-  const std::size_t count = rows == Rows::All ? all.size() : std::min(all.size(), kMostRows);
+  const std::size_t count = rows == Rows::All ? all.size() : std::min(all.size(), kMaxRows);
   if (count < all.size()) std::stable_partition(all.begin(), all.end(), section.isUnusual);
   const LoadTexts known = loads.requiredObject(section.field).scalars();
   Table table(section.heading);

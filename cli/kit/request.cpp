@@ -36,9 +36,9 @@ Setting settingOf(const std::string& flag, const std::string& text) {
   const std::size_t colon = setting.key.find(':');
   if (colon == std::string::npos || flag != "--set") return setting;
   const auto node = parseInteger(setting.key.substr(0, colon));
-  if (!node || *node < 1 || *node > kMostNodes)
+  if (!node || *node < 1 || *node > kMaxTrialNodes)
     refuseValue(flag, setting.key,
-                "KEY=VALUE, or NODE:KEY=VALUE with a node from 1 to " + std::to_string(kMostNodes));
+                "KEY=VALUE, or NODE:KEY=VALUE with a node from 1 to " + std::to_string(kMaxTrialNodes));
   return {setting.key.substr(colon + 1), setting.value, static_cast<int>(*node)};
 }
 

@@ -64,7 +64,7 @@ Holder serverOf(const std::string& word) {
   return server;
 }
 
-std::vector<Holder> holdersIn(const Arguments& arguments) {
+std::vector<Holder> parseHolders(const Arguments& arguments) {
   std::vector<Holder> holders;
   std::set<std::string> names;
   for (const auto& [flag, name] : std::span(arguments.inOrder()).subspan(1)) {  // behind the folder
@@ -126,7 +126,7 @@ void print(Printer& out, const Holder& holder, const Files& files, const fs::pat
 void newCertificates(const Session& session, const Arguments& arguments) {
   if (arguments.inOrder().size() < 2) arguments.refuse();
   const fs::path folder = fs::absolute(arguments.word(0)).lexically_normal();
-  const std::vector<Holder> holders = holdersIn(arguments);
+  const std::vector<Holder> holders = parseHolders(arguments);
   for (const Holder& holder : holders)
     for (const fs::path& file : {Files(folder, holder.name).certificate, Files(folder, holder.name).key})
       if (fs::exists(fs::symlink_status(file)))

@@ -10,11 +10,11 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr std::size_t kMostNamed = 20;
-constexpr Duration kLongestLockWait = kMaxSessionTtl + kMaxLockDelay;
+constexpr std::size_t kMaxNamed = 20;
+constexpr Duration kMaxLockWait = kMaxSessionTtl + kMaxLockDelay;
 
 std::string someOf(std::vector<std::string> names) {
-  const std::size_t more = names.size() - std::min(names.size(), kMostNamed);
+  const std::size_t more = names.size() - std::min(names.size(), kMaxNamed);
   names.resize(names.size() - more);
   return oneLine(joined(names)) + (more > 0 ? " and " + std::to_string(more) + " more" : "");
 }
@@ -96,9 +96,9 @@ LifeOptions lifeOptionsOf(const Arguments& arguments) {
   const auto value = arguments.value("--lock-wait");
   if (!value) return options;
   options.lockWait = parseDuration(*value);
-  if (!options.lockWait || *options.lockWait > kLongestLockWait)
+  if (!options.lockWait || *options.lockWait > kMaxLockWait)
     throw UsageError("--lock-wait " + inQuotes(*value) + ": expected a time from 0s to " +
-                     formatDuration(kLongestLockWait));
+                     formatDuration(kMaxLockWait));
   return options;
 }
 

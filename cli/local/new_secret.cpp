@@ -54,7 +54,7 @@ void writeSecret(const fs::path& file) {
 void addSecret(const fs::path& file) {
   std::string text;
   try {
-    if (readClusterSecrets(file).size() == kMostSecrets)
+    if (readClusterSecrets(file).size() == kMaxSecrets)
       throw std::invalid_argument(
           "has 4 secrets already; remove those that no node uses any more, from its end");
     text = readSecretFile(file);

@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 namespace clusterkit::cli {
 namespace {
 
-constexpr int kMostLinks = 40;  // as Linux follows
+constexpr int kMaxLinks = 40;  // as Linux follows
 
 class FileTarget final : public SnapshotTarget {
  public:
@@ -55,7 +55,7 @@ class OutputTarget final : public SnapshotTarget {
 
 // Also when there is nothing yet where the link leads.
 fs::path withoutLinks(fs::path path) {
-  for (int links = 0; links < kMostLinks && fs::is_symlink(fs::symlink_status(path)); ++links)
+  for (int links = 0; links < kMaxLinks && fs::is_symlink(fs::symlink_status(path)); ++links)
     path = path.parent_path() / fs::read_symlink(path);
   return path;
 }

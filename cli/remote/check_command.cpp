@@ -16,14 +16,14 @@ namespace {
 using diagnosis::Subject;
 
 constexpr int kSomethingToDo = 1, kNotAsked = 2;
-constexpr http::ClientTimeouts kNodePatience{std::chrono::seconds(2), std::chrono::seconds(5),
-                                             std::chrono::seconds(5)};
+constexpr http::ClientTimeouts kNodeTimeout{std::chrono::seconds(2), std::chrono::seconds(5),
+                                            std::chrono::seconds(5)};
 
 std::vector<Subject> subjectsOf(http::HttpClient& client) {
-  client.setTimeouts(kNodePatience);
+  client.setTimeouts(kNodeTimeout);
   HttpSource first(client);
   const auto connect = [access = client.access()](const diagnosis::NodeAnswer& node) {
-    return std::make_unique<HttpSource>(clientFor(node.address, access, kNodePatience));
+    return std::make_unique<HttpSource>(clientFor(node.address, access, kNodeTimeout));
   };
   std::vector<Subject> subjects = diagnosis::diagnose(diagnosis::askCluster(first, connect));
   if (const auto groups = diagnosis::checkGroups(first))

@@ -124,7 +124,7 @@ std::optional<WallTime> lastTimeOfDay(const std::string& text, WallTime now) {
 }
 
 // The node reads RFC 3339, and refuses what only begins like it.
-std::string momentIn(const Arguments& arguments, const std::string& text) {
+std::string parseMoment(const Arguments& arguments, const std::string& text) {
   const WallTime now = std::chrono::system_clock::now();
   if (const auto ago = parseDuration(text)) return rfc3339(now - *ago);
   if (const auto time = lastTimeOfDay(text, now)) return rfc3339(*time);
@@ -177,7 +177,7 @@ void simulateChanges(const Session& session, const Arguments& arguments) {
 void pastOwners(const Session& session, const Arguments& arguments) {
   std::string target = "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/owners";
   if (const auto at = arguments.value("--at"))
-    target += "?at=" + http::percentEncode(momentIn(arguments, *at));
+    target += "?at=" + http::percentEncode(parseMoment(arguments, *at));
   const auto answer = shown(session, explainedBody(session.client.get(target), "a history of owners"));
   if (!answer) return;
   Table table({"SINCE", "EPOCH", "PRIMARY", "REPLICAS", "WHY"});

@@ -19,7 +19,7 @@ std::string readToken(const Session& session) {
     standardError().exact() << "token for " + printable(session.client.address()) + ": " << std::flush;
   std::string line;
   std::getline(session.in, line);
-  return http::tokenIn(line).value_or(std::string(trimmed(line)));  // what is none is refused later
+  return http::parseToken(line).value_or(std::string(trimmed(line)));  // what is none is refused later
 }
 
 std::vector<std::string> keptAs(const Session& session) {

@@ -17,7 +17,7 @@ std::string sinkTarget(const Arguments& arguments) {
   return "/v1/sinks/" + http::percentEncode(arguments.word(0));
 }
 
-std::string eventNumberIn(const Arguments& arguments) {
+std::string parseEventNumber(const Arguments& arguments) {
   if (!http::parseDecimal(arguments.word(1)))
     arguments.refuse("'" + arguments.word(1) + "' is not an event number");
   return arguments.word(1);
@@ -143,12 +143,12 @@ void skipEventOfSink(const Session& session, const Arguments& arguments) {
 }
 
 void replaySink(const Session& session, const Arguments& arguments) {
-  const std::string since = eventNumberIn(arguments);
+  const std::string since = parseEventNumber(arguments);
   controlSink(session, arguments, "replay?since=" + since, "continues after event " + since);
 }
 
 void sendLetter(const Session& session, const Arguments& arguments) {
-  const std::string seq = eventNumberIn(arguments);
+  const std::string seq = parseEventNumber(arguments);
   controlSink(session, arguments, "dead-letters/" + seq + "/send", "has received event " + seq + " again");
 }
 

@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr const char* kLongest = "30s";
+constexpr const char* kMaxPoll = "30s";
 
 struct Readiness {
   bool ready;
@@ -35,7 +35,7 @@ Readiness ask(Reader& reader) {
 }  // namespace
 
 void waitUntilReady(const Session& session, const Arguments& arguments) {
-  const std::string longest = arguments.word(0, kLongest);
+  const std::string longest = arguments.word(0, kMaxPoll);
   const auto time = parseDuration(longest);
   if (!time) throw UsageError("wait '" + longest + "': expected a time such as 30s or 2m");
   session.client.setTimeouts({.connect = 2s, .answer = 2s, .whole = 2s});

@@ -16,7 +16,7 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr int kWitnessPatienceMillis = 1000;
+constexpr int kWitnessTimeoutMillis = 1000;
 constexpr const char* kWitnessName = "ck-witness";
 
 // A request, and with `seen` its response.
@@ -74,7 +74,7 @@ bool GroupWitness::sawToo(int signal, pid_t sender) {
   Testimony told{++requests_, signal, sender, 0};
   if (::send(socket_.get(), &told, sizeof told, MSG_NOSIGNAL | MSG_DONTWAIT) != sizeof told) return false;
   pollfd response{socket_.get(), POLLIN, 0};
-  while (::poll(&response, 1, kWitnessPatienceMillis) == 1 &&
+  while (::poll(&response, 1, kWitnessTimeoutMillis) == 1 &&
          ::read(socket_.get(), &told, sizeof told) == sizeof told)
     if (told.number == requests_) return told.seen != 0;
   return false;

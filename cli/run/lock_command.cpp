@@ -18,14 +18,14 @@ namespace {
 
 constexpr int kNotAcquired = 124;  // as `timeout` has it
 
-struct LockWish {
+struct LockRequest {
   std::string key;
   Duration ttl, wait;
 };
 
-LockWish lockWishOf(const Arguments& arguments) {
-  LockWish wish{arguments.word(0), timeIn(arguments, "--ttl", std::chrono::seconds(15)),
-                timeIn(arguments, "--wait", Duration::max())};
+LockRequest lockWishOf(const Arguments& arguments) {
+  LockRequest wish{arguments.word(0), parseTime(arguments, "--ttl", std::chrono::seconds(15)),
+                   parseTime(arguments, "--wait", Duration::max())};
   if (wish.ttl < std::chrono::seconds(1) || wish.ttl > std::chrono::hours(48))
     throw UsageError("--ttl '" + formatDuration(wish.ttl) + "': expected 1s to 48h");
   return wish;
@@ -47,7 +47,7 @@ std::string holderName() {
 }
 
 // The command has the time until another program may have the lock, but for a little.
-MonotonicTime lastMoment(const Lock& held, const LockWish& wish) {
+MonotonicTime lastMoment(const Lock& held, const LockRequest& wish) {
   // From the steady clock to CLOCK_BOOTTIME. In this order, a suspend between two of these lines makes the moment earlier.
   const MonotonicTime boot = bootNow();
   const MonotonicTime steady = std::chrono::steady_clock::now();
@@ -55,7 +55,7 @@ MonotonicTime lastMoment(const Lock& held, const LockWish& wish) {
 }
 
 // The exit code of the command. Nothing: the lock is lost, which `lost` tells at once.
-std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockWish& wish, int lost) {
+std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockRequest& wish, int lost) {
   do {
     if (const auto code = command.wait(std::chrono::steady_clock::now() + wish.ttl / 10, lost)) return code;
     command.killAt(lastMoment(held, wish));
@@ -64,14 +64,14 @@ std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const 
 }
 
 // The signal comes before the words: their reader may stand still.
-int endWithoutLock(ChildProcess& command, const LockWish& wish) {
+int endWithoutLock(ChildProcess& command, const LockRequest& wish) {
   command.signal(SIGTERM);
   say("the lock '" + wish.key + "' is lost; the command has to end");
   return *command.wait(MonotonicTime::max());
 }
 
 // False: the lock was lost before.
-bool releaseAfterCommand(Lock& held, const LockWish& wish) {
+bool releaseAfterCommand(Lock& held, const LockRequest& wish) {
   try {
     return held.release();
   } catch (const ClientError& error) {
@@ -84,7 +84,7 @@ bool releaseAfterCommand(Lock& held, const LockWish& wish) {
 }  // namespace
 
 void lock(const Session& session, const Arguments& arguments) {
-  const LockWish wish = lockWishOf(arguments);
+  const LockRequest wish = lockWishOf(arguments);
   const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   LockOptions options{.ttl = wish.ttl, .name = holderName()};
   options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };

@@ -17,7 +17,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kFirstRestartPause = 100ms, kLongestRestartPause = 30s;
+constexpr Duration kFirstRestartPause = 100ms, kMaxRestartPause = 30s;
 constexpr Duration kSoundRun = 10s;  // after so long the pauses begin anew
 constexpr int kStartsInARow = 8;     // then signals and the lease are looked at again
 constexpr std::uint64_t kOtherDescriptors = 64;
@@ -113,7 +113,7 @@ void PartitionCommands::ended(Partition& partition, int waitStatus) {
   if (!partition.waitsForStart()) return;
   const MonotonicTime now = bootNow();
   if (now >= partition.startsAt + kSoundRun) partition.pause = {};
-  partition.pause = std::clamp(2 * partition.pause, kFirstRestartPause, kLongestRestartPause);
+  partition.pause = std::clamp(2 * partition.pause, kFirstRestartPause, kMaxRestartPause);
   partition.startsAt = now + partition.pause;
   const std::string how = WIFSIGNALED(waitStatus)
                               ? "was killed with its process ck-supervisor"

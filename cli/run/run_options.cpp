@@ -8,7 +8,7 @@
 
 namespace clusterkit::cli {
 
-Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time) {
+Duration parseTime(const Arguments& arguments, const std::string& flag, Duration time) {
   for (const std::string& text : arguments.values(flag)) {
     const auto given = parseDuration(text);
     if (!given) throw UsageError(flag + " '" + text + "': expected a time such as 30s or 2m");

@@ -10,7 +10,7 @@
 namespace clusterkit::cli {
 
 // The flag's value, or `time`. Throws UsageError.
-Duration timeIn(const Arguments& arguments, const std::string& flag, Duration time);
+Duration parseTime(const Arguments& arguments, const std::string& flag, Duration time);
 
 struct KnownNodes {
   std::vector<std::string> addresses;  // the asked node, those that the user has named, then the others

@@ -32,13 +32,13 @@ std::uint32_t countOfFlag(const Arguments& arguments, const std::string& flag, s
 
 Duration timeUpToADay(const Arguments& arguments, const std::string& flag, Duration otherwise,
                       Duration least) {
-  const Duration time = timeIn(arguments, flag, otherwise);
+  const Duration time = parseTime(arguments, flag, otherwise);
   if (time < least || time > 24h)
     throw UsageError(flag + " '" + formatDuration(time) + "': expected " + formatDuration(least) + " to 24h");
   return time;
 }
 
-WorkerOptions workerOptionsIn(const Arguments& arguments) {
+WorkerOptions parseWorkerOptions(const Arguments& arguments) {
   if (arguments.value("--id") == "") throw UsageError("--id is empty: name an id, or leave the option out");
   return {.partitions = countOfFlag(arguments, "--partitions", 0),
           .id = arguments.value("--id").value_or(""),
@@ -111,7 +111,7 @@ void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const Comman
 
 void work(const Session& session, const Arguments& arguments) {
   const std::string& group = arguments.word(0);
-  const WorkerOptions options = workerOptionsIn(arguments);
+  const WorkerOptions options = parseWorkerOptions(arguments);
   const Duration stopTimeout = timeUpToADay(arguments, "--stop-timeout", kStopTimeout, 0s);
   const std::vector<std::string> command = arguments.values("--");
   requireProgram(command[0]);  // before the join takes partitions from others

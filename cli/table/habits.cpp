@@ -9,7 +9,7 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr Habit kOtherNames[] = {{"members", "nodes"},
+constexpr Alias kOtherNames[] = {{"members", "nodes"},
                                  {"member list", "nodes"},
                                  {"node list", "nodes"},
                                  {"catalog nodes", "nodes"},
@@ -46,7 +46,7 @@ constexpr Habit kOtherNames[] = {{"members", "nodes"},
                                  {"move-leader", "transfer"},
                                  {"operator raft transfer-leader", "transfer"}};
 
-constexpr Habit kRelatedNames[] = {{"member remove", "remove"},
+constexpr Alias kRelatedNames[] = {{"member remove", "remove"},
                                    {"force-leave", "remove"},
                                    {"operator raft remove-peer", "remove"},
                                    {"leave", "drain"},
@@ -78,7 +78,7 @@ constexpr Habit kRelatedNames[] = {{"member remove", "remove"},
 
 constexpr const char* kStartsANode = "nodes are started and joined with clusterkitd; see clusterkitd --help";
 constexpr const char* kNeedsNoCare = "a node compacts its log automatically";
-constexpr Habit kWithoutCommand[] = {
+constexpr Alias kWithoutCommand[] = {
     {"agent", kStartsANode},
     {"join", kStartsANode},
     {"member add", kStartsANode},
@@ -88,8 +88,8 @@ constexpr Habit kWithoutCommand[] = {
     {"ui", "every node serves the web UI at /ui/; clusterkit status prints the URL"}};
 
 // The first that fits, so longer names stand before shorter ones.
-const Habit* habitOf(std::span<const Habit> habits, const std::vector<std::string>& words) {
-  for (const Habit& habit : habits)
+const Alias* habitOf(std::span<const Alias> habits, const std::vector<std::string>& words) {
+  for (const Alias& habit : habits)
     if (wordsNaming(habit.typed, words) > 0) return &habit;
   return nullptr;
 }
@@ -123,8 +123,8 @@ void translateFlags(std::vector<std::string>& words) {
 
 }  // namespace
 
-std::span<const Habit> otherNames() { return kOtherNames; }
-std::span<const Habit> relatedNames() { return kRelatedNames; }
+std::span<const Alias> otherNames() { return kOtherNames; }
+std::span<const Alias> relatedNames() { return kRelatedNames; }
 
 std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& words) {
   const std::vector<std::string> parts = splitTrimmed(name, ' ');
@@ -133,7 +133,7 @@ std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& w
 }
 
 std::vector<std::string> inOurWords(std::vector<std::string> words) {
-  if (const Habit* habit = habitOf(kOtherNames, words)) {
+  if (const Alias* habit = habitOf(kOtherNames, words)) {
     std::vector<std::string> ours = splitTrimmed(habit->ours, ' ');
     ours.insert(ours.end(), words.begin() + static_cast<std::ptrdiff_t>(wordsNaming(habit->typed, words)),
                 words.end());
@@ -144,8 +144,8 @@ std::vector<std::string> inOurWords(std::vector<std::string> words) {
 }
 
 std::string adviceFor(const std::vector<std::string>& words) {
-  if (const Habit* habit = habitOf(kWithoutCommand, words)) return std::string(habit->ours);
-  const Habit* habit = habitOf(kRelatedNames, words);
+  if (const Alias* habit = habitOf(kWithoutCommand, words)) return std::string(habit->ours);
+  const Alias* habit = habitOf(kRelatedNames, words);
   return habit != nullptr ? std::string("see clusterkit help ").append(habit->ours) : "";
 }
 

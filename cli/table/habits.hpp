@@ -8,15 +8,15 @@
 
 namespace clusterkit::cli {
 
-struct Habit {
+struct Alias {
   std::string_view typed;  // one word or more
   std::string_view ours;   // the name of a command
 };
 
 // These run our command.
-std::span<const Habit> otherNames();
+std::span<const Alias> otherNames();
 // These are refused with the name of ours: it takes other arguments, or does something that has to be meant.
-std::span<const Habit> relatedNames();
+std::span<const Alias> relatedNames();
 
 // How many of the first words are `name`; 0: they are not.
 std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& words);

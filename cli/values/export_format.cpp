@@ -14,7 +14,7 @@ namespace clusterkit::cli {
 namespace {
 
 // Throws JsonError.
-ExportedValue exportedValueIn(const JsonBody& entry, const std::string& prefix) {
+ExportedValue parseExportedValue(const JsonBody& entry, const std::string& prefix) {
   entry.allowOnly({"key", "flags", "value", "ttl"});
   if (!entry.has("value")) throw JsonError("field value is missing");
   const std::string key = prefix + entry.requiredText("key"), ttl = entry.text("ttl").value_or("");
@@ -29,7 +29,7 @@ ExportedValue exportedValueIn(const JsonBody& entry, const std::string& prefix) 
   return {key, *std::move(bytes), ttl};
 }
 
-std::vector<JsonBody> entriesIn(std::string_view text, const std::string& name) try {
+std::vector<JsonBody> parseEntries(std::string_view text, const std::string& name) try {
   const std::string utf8 = hasUtf16Mark(text) ? utf8From("UTF-16", text) : withoutUtf8Mark(std::string(text));
   const JsonBody whole("{\"entries\":" + utf8 + "}");  // the reader takes only objects
   whole.allowOnly({"entries"});
@@ -51,12 +51,12 @@ std::string exportedJson(const ExportedValue& value) {
   return json.endObject().take();
 }
 
-Export exportIn(std::string_view text, const std::string& name, const std::string& prefix) {
+Export parseExport(std::string_view text, const std::string& name, const std::string& prefix) {
   Export all;
-  for (const JsonBody& entry : entriesIn(text, name)) {
+  for (const JsonBody& entry : parseEntries(text, name)) {
     try {
       all.withFlags += entry.number("flags") > 0U ? 1U : 0U;
-      all.values.push_back(exportedValueIn(entry, prefix));
+      all.values.push_back(parseExportedValue(entry, prefix));
     } catch (const JsonError& error) {
       throw UsageError(name + ", entry " + std::to_string(all.values.size() + 1) + ": " + error.what());
     }

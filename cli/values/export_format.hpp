@@ -20,6 +20,6 @@ struct Export {
   std::size_t withFlags = 0;  // Consul's number beside a value, which the API cannot set
 };
 // `prefix` goes before each key. Throws UsageError with `name` for anything that a node would refuse by its form.
-Export exportIn(std::string_view text, const std::string& name, const std::string& prefix);
+Export parseExport(std::string_view text, const std::string& name, const std::string& prefix);
 
 }  // namespace clusterkit::cli

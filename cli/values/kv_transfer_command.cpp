@@ -82,7 +82,7 @@ void kvExport(const Session& session, const Arguments& arguments) {
     for (const JsonBody& entry : listIn(page, "keys")) {
       if (count++ > 0) session.out.json("  " + held + ",");
       held = exportedJson(
-          {entry.requiredText("key"), valueBytesIn(entry).value_or(""), entry.text("ttl").value_or("")});
+          {entry.requiredText("key"), parseValueBytes(entry).value_or(""), entry.text("ttl").value_or("")});
     }
     if (page.flag("has_more") != true) break;
     if (!session.out.terminal().present) progress.show("has exported " + counted(count, "value"));
@@ -97,7 +97,7 @@ void kvImport(const Session& session, const Arguments& arguments) {
   std::string file = arguments.word(0, "-");
   if (file.starts_with('@')) file.erase(0, 1);  // as consul has it
   const Export all =
-      exportIn(readInput(session, file), nameOfInput(file), arguments.value("--prefix").value_or(""));
+      parseExport(readInput(session, file), nameOfInput(file), arguments.value("--prefix").value_or(""));
   if (all.withFlags > 0)
     say("the flags of " + counted(all.withFlags, "value") +
         " are not imported: only Consul's API can set them");

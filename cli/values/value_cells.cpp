@@ -10,13 +10,13 @@
 namespace clusterkit::cli {
 
 Span valueSpan(const JsonBody& entry, const Terminal& terminal, std::size_t columnsBefore) {
-  constexpr std::size_t kLeastColumns = 20, kMostBytesOfAColumn = 8;
-  const std::string bytes = valueBytesIn(entry).value_or("");
+  constexpr std::size_t kMinColumns = 20, kMaxBytesPerColumn = 8;
+  const std::string bytes = parseValueBytes(entry).value_or("");
   if (!terminal.present) return bytes;
   if (bytes.empty()) return {"(empty)", Tone::Faint};
   if (!isUtf8(bytes)) return {"(" + sizeInWords(bytes.size()) + " of binary data)", Tone::Faint};
-  const std::size_t room = std::max(terminal.columns, columnsBefore + kLeastColumns) - columnsBefore;
-  return cutToColumns(printable(cutUtf8(bytes, room * kMostBytesOfAColumn)), room);
+  const std::size_t room = std::max(terminal.columns, columnsBefore + kMinColumns) - columnsBefore;
+  return cutToColumns(printable(cutUtf8(bytes, room * kMaxBytesPerColumn)), room);
 }
 
 bool lacksRoute(const http::ClientAnswer& response) {

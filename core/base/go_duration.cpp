@@ -58,8 +58,8 @@ std::optional<Duration> parseGoDuration(std::string_view text) {
     sum += *number * *unit;
   }
   // The sum of a few parts is exact enough: a double has 53 bits, which are 104 days in nanoseconds.
-  constexpr double kLongest = 9.2e18;
-  if (sum > kLongest) return std::nullopt;
+  constexpr double kMaxNanoseconds = 9.2e18;
+  if (sum > kMaxNanoseconds) return std::nullopt;
   return Duration(static_cast<Duration::rep>(std::floor(sum + 1e-3)));
 }
 

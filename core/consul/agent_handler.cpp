@@ -102,7 +102,7 @@ void AgentHandler::members(http::Call& call) const {
 }
 
 void AgentHandler::listServices(http::Call& call) const {
-  const std::string expression = filterIn(Parameters(call.request.query)),
+  const std::string expression = parseFilter(Parameters(call.request.query)),
                     prefix = keyOnNode(api_.local.node().id, "");
   const bool slow = !expression.empty() || http::isLargeRange(api_.reader.state()->services, prefix);
   http::respondWithList(api_, call.responder, slow, [expression, prefix](const ClusterState& state) {
@@ -141,7 +141,7 @@ void AgentHandler::showService(http::Call& call) const {
 }
 
 void AgentHandler::listChecks(http::Call& call) const {
-  const std::string expression = filterIn(Parameters(call.request.query)),
+  const std::string expression = parseFilter(Parameters(call.request.query)),
                     prefix = keyOnNode(api_.local.node().id, "");
   const bool slow = !expression.empty() || http::isLargeRange(api_.reader.state()->services, prefix);
   http::respondWithList(api_, call.responder, slow, [this, expression, prefix](const ClusterState& state) {

@@ -15,7 +15,7 @@
 namespace clusterkit::consul {
 namespace {
 
-NodeMeta nodeMetaIn(const Parameters& parameters) {
+NodeMeta parseNodeMeta(const Parameters& parameters) {
   NodeMeta meta;
   for (const std::string& pair : parameters.all("node-meta")) {
     const std::size_t colon = pair.find(':');
@@ -149,8 +149,8 @@ void CatalogHandler::read(http::Call& call, const List& list) {
   };
   const auto asked = std::make_shared<const Asked>(
       Asked{list,
-            {call.path.empty() ? "" : call.path.front(), nodeMetaIn(parameters), nearIn(parameters, api_),
-             parameters.all("tag"), parameters.flag("passing"), filterIn(parameters)},
+            {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters), nearIn(parameters, api_),
+             parameters.all("tag"), parameters.flag("passing"), parseFilter(parameters)},
             answerKeyOf(call.request),
             http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
   const Selection refusedBeforeTheWait(asked->wanted.filter, list.fields);

@@ -93,7 +93,7 @@ std::string nodeNamedIn(const RequestFields& fields, const ClusterState& state) 
   return state.level >= 2 ? spellingOfNode(state, fields.text("Node")) : fields.text("Node");
 }
 
-RegisterService commandIn(const RequestFields& fields, const ClusterState& state, IgnoredFields& ignored) {
+RegisterService parseCommand(const RequestFields& fields, const ClusterState& state, IgnoredFields& ignored) {
   ignored.refuseOthers(fields, std::string(kCatalogFields) +
                                    "ID TaggedAddresses NodeMeta SkipNodeUpdate Service Check Checks");
   const std::string name = nodeNamedIn(fields, state);
@@ -113,7 +113,7 @@ RegisterService commandIn(const RequestFields& fields, const ClusterState& state
     if (!of.empty() && service->spec.id != of)
       http::refuseRequest("checks of the services \"" + service->spec.id + "\" and \"" + of +
                           "\"; allowed is one service in a request");
-    attachCheck(of.empty() ? *node : *service, reportedCheckIn(check, ignored));
+    attachCheck(of.empty() ? *node : *service, parseReportedCheck(check, ignored));
   }
   if (!node && !service)
     http::refuseRequest("node " + name + " is a member of the cluster, and there is no Service");
@@ -138,7 +138,7 @@ void ExternalNodes::add(http::Call& call) const {
   IgnoredFields ignored(state->level);
   RegisterService command;
   try {
-    command = commandIn(fields, *state, ignored);
+    command = parseCommand(fields, *state, ignored);
   } catch (const http::RequestError&) {
     http::requireCurrentState(call);  // also a 400 may be about what is registered
     throw;

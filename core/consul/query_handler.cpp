@@ -107,7 +107,7 @@ void QueryHandler::addTo(http::Router& router) {
 
 void QueryHandler::set(http::Call& call) const {
   const bool replaces = !call.path.empty();
-  PreparedQuery query = preparedQueryIn(call.request.body);
+  PreparedQuery query = parsePreparedQuery(call.request.body);
   if (!replaces && !query.id.empty()) fail("ID must be empty when creating a new prepared query");
   query.id = replaces ? lowered(call.path[0]) : uuidOfHalves(random64(), random64());
   requireUsable(query);

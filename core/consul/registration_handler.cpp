@@ -143,7 +143,7 @@ void RegistrationHandler::deregisterCheck(http::Call& call) const {
 void RegistrationHandler::updateCheck(http::Call& call) const {
   const RequestFields fields(call.request.body);
   fields.refuseMeaningful("Status Output Note");
-  const auto status = statusIn(fields);
+  const auto status = parseStatus(fields);
   if (!status) http::refuseRequest("Invalid check status: ''");
   report(call, *status, fields.text(fields.isSet("Output") ? "Output" : "Note"));
 }

@@ -6,7 +6,7 @@
 
 namespace clusterkit::consul {
 
-std::string filterIn(const Parameters& parameters) {
+std::string parseFilter(const Parameters& parameters) {
   if (parameters.all("filter").size() > 1)
     http::refuseRequest("a request may have one filter; join the expressions by and");
   return parameters.text("filter");

@@ -14,7 +14,7 @@
 namespace clusterkit::consul {
 
 // Empty: the request has none.
-std::string filterIn(const Parameters& parameters);
+std::string parseFilter(const Parameters& parameters);
 bool takesFilter(std::string_view path);
 
 // For one pass over one list, because the filter's budget of work is that of the pass.

@@ -20,7 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t kSessionBytes = 16 * 1024;
-constexpr Duration kLockDelay = 15s, kLongestLockDelay = 60s, kShortestTtl = 10s, kLongestTtl = 24h;
+constexpr Duration kLockDelay = 15s, kMaxConsulLockDelay = 60s, kMinTtl = 10s, kMaxTtl = 24h;
 constexpr Duration kFirstNanoseconds{1000};  // a lower number is one of seconds
 
 // The session lives twice as long, for clients halve what they need.
@@ -29,22 +29,22 @@ void readTtl(const RequestFields& fields, SessionSpec& spec) {
   if (text.empty()) return;
   const auto ttl = parseGoDuration(text);
   if (ttl == Duration::zero()) return;
-  if (!ttl || *ttl < kShortestTtl || *ttl > kLongestTtl)
+  if (!ttl || *ttl < kMinTtl || *ttl > kMaxTtl)
     fail("Invalid Session TTL '" + text + "', must be between [10s=24h0m0s]");
   spec.ttl = 2 * *ttl;
   spec.consulTtl = text;
 }
 
-Duration lockDelayIn(const RequestFields& fields) {
+Duration parseLockDelay(const RequestFields& fields) {
   const bool isText = fields.isText("LockDelay");
   if (isText ? fields.text("LockDelay").empty() : !fields.has("LockDelay")) return kLockDelay;
   const Duration delay = fields.time("LockDelay");
   const bool inSeconds = !isText && delay < kFirstNanoseconds;
-  return std::min(inSeconds ? std::chrono::seconds(delay.count()) : delay, kLongestLockDelay);
+  return std::min(inSeconds ? std::chrono::seconds(delay.count()) : delay, kMaxConsulLockDelay);
 }
 
 // Checks of services come on top of the node's health, unless the checks of the node are named.
-std::vector<std::string> checksIn(const RequestFields& fields) {
+std::vector<std::string> parseChecks(const RequestFields& fields) {
   std::vector<std::string> checks;
   if (!fields.has("Checks") && !fields.has("NodeChecks")) checks.emplace_back(kNodeCheck);
   for (const char* field : {"Checks", "NodeChecks"})
@@ -56,13 +56,13 @@ std::vector<std::string> checksIn(const RequestFields& fields) {
   return checks;
 }
 
-SessionSpec specIn(const RequestFields& fields, const ClusterState& state, const NodeId& self) {
+SessionSpec parseSpec(const RequestFields& fields, const ClusterState& state, const NodeId& self) {
   fields.refuseMeaningful("Name Node Checks NodeChecks ServiceChecks LockDelay TTL Behavior");
   SessionSpec spec;
   spec.name = fields.text("Name");
   spec.node = fields.isSet("Node") ? spellingOfNode(state, fields.text("Node")) : self;
-  spec.checks = checksIn(fields);
-  spec.lockDelay = lockDelayIn(fields);
+  spec.checks = parseChecks(fields);
+  spec.lockDelay = parseLockDelay(fields);
   readTtl(fields, spec);
   const std::string behavior = fields.text("Behavior");
   if (behavior == "delete") spec.behavior = SessionBehavior::Delete;
@@ -159,7 +159,7 @@ void SessionHandler::addTo(http::Router& router) {
 
 void SessionHandler::create(http::Call& call) const {
   const SessionSpec spec =
-      specIn(RequestFields(call.request.body), *api_.reader.state(), api_.local.node().id);
+      parseSpec(RequestFields(call.request.body), *api_.reader.state(), api_.local.node().id);
   propose(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
     if (outcome.code == OutcomeCode::NotFound || outcome.code == OutcomeCode::CheckFails)
       requireHealthy(*api_.reader.state(), spec);

@@ -19,12 +19,12 @@ void answerRolledBack(http::Responder& responder, const RolledBack& failure) {
 }
 
 void answerResults(const facade::Cluster& api, http::Responder& responder,
-                   const std::shared_ptr<const Rehearsal>& rehearsal, LogIndex appliedAt) {
+                   const std::shared_ptr<const TransactionPlan>& rehearsal, LogIndex appliedAt) {
   http::Continuation write = [&api, rehearsal, appliedAt](http::Responder& resumed) {
     resumed.respond(http::jsonResponse(resultsJson(*rehearsal, appliedAt, *api.reader.state())));
   };
   std::size_t bytes = 0;
-  for (const Rehearsal::Result& result : rehearsal->results) bytes += result.value.bytes.size();
+  for (const TransactionPlan::Result& result : rehearsal->results) bytes += result.value.bytes.size();
   if (rehearsal->results.size() > http::kMaxInlineEntries || bytes > http::kMaxInlineBytes)
     return responder.offload(std::move(write));
   responder.resume(std::move(write));
@@ -45,7 +45,7 @@ void TransactionHandler::addTo(http::Router& router) {
 void TransactionHandler::run(http::Call& call) const {
   const bool stale = Parameters(call.request.query).consistency() == Parameters::Consistency::Local;
   const auto transaction =
-      std::make_shared<const Transaction>(Transaction{operationsIn(call.request.body), optionsFor(call)});
+      std::make_shared<const Transaction>(Transaction{parseOperations(call.request.body), optionsFor(call)});
   if (!stale || !onlyReads(transaction->operations)) return begin(call.responder, transaction);
   http::requireCluster(*api_.reader.state());
   attempt(call.responder, transaction);
@@ -66,7 +66,7 @@ void TransactionHandler::attempt(http::Responder& responder,
                                  const std::shared_ptr<const Transaction>& transaction) const {
   auto tried = rehearse(transaction->operations, *api_.reader.state());
   if (const auto* failure = std::get_if<RolledBack>(&tried)) return answerRolledBack(responder, *failure);
-  const auto rehearsal = std::make_shared<const Rehearsal>(std::get<Rehearsal>(std::move(tried)));
+  const auto rehearsal = std::make_shared<const TransactionPlan>(std::get<TransactionPlan>(std::move(tried)));
   if (!rehearsal->writes) return answerResults(api_, responder, rehearsal, {});
 
   const auto finish = [this, transaction, rehearsal](http::Responder& kept, const Outcome& outcome) {

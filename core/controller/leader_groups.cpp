@@ -14,8 +14,8 @@ using namespace std::chrono_literals;
 
 constexpr Duration kGroupCommandLimit = 10s;
 constexpr Duration kEndWorkerAgain = 200ms;
-constexpr Duration kLeastReportTime = 500ms;
-constexpr std::size_t kMostWorkersEnding = 256;  // at once; many expire together when their machine does
+constexpr Duration kMinReportTime = 500ms;
+constexpr std::size_t kMaxWorkersEnding = 256;  // at once; many expire together when their machine does
 
 Failure deposed() { return {Status::NotLeader, "leadership was lost meanwhile"}; }
 
@@ -78,7 +78,7 @@ void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, D
   const WorkerRecord* worker = findRun(coordinator_.current(), duty.report);
   const bool hasLease = worker != nullptr && leases_.renew(*worker, loop_.now());
   const MonotonicTime limit =
-      hasLease ? std::min(deadline, loop_.now() + std::max(kLeastReportTime, worker->ttl / 20)) : deadline;
+      hasLease ? std::min(deadline, loop_.now() + std::max(kMinReportTime, worker->ttl / 20)) : deadline;
   ReportWorker command = forTheLog(coordinator_.current(), duty.report);
   planner_.onReport(command, loop_.now());
   coordinator_.propose(
@@ -138,7 +138,7 @@ void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
 }
 
 void LeaderGroups::wake() {
-  const MonotonicTime expiry = ending_ < kMostWorkersEnding ? leases_.nextExpiry() : MonotonicTime::max();
+  const MonotonicTime expiry = ending_ < kMaxWorkersEnding ? leases_.nextExpiry() : MonotonicTime::max();
   const MonotonicTime next = std::min(expiry, planner_.nextWake());
   if (next == MonotonicTime::max() || (waking_ && wakesAt_ <= next)) return;
   if (waking_) loop_.cancel(waking_);
@@ -152,7 +152,7 @@ void LeaderGroups::wake() {
 // One group at a time: the loop has other work between two plans.
 void LeaderGroups::tick() {
   const ClusterState& state = coordinator_.current();
-  for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), kMostWorkersEnding - ending_)) end(one);
+  for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), kMaxWorkersEnding - ending_)) end(one);
   if (auto decision = planner_.decide(state, loop_.now())) propose(*std::move(decision));
   wake();
 }

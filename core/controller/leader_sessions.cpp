@@ -18,7 +18,7 @@ constexpr Duration kEndRetry = 200ms;
 constexpr Duration kAskAgain = 5s;      // after a restore: an operator may end the wait early
 constexpr std::size_t kMaxEnding = 64;  // at once; many expire together when their programs do
 
-struct LockWish {
+struct LockRequest {
   LockSpace space;
   std::string_view key, session;
   std::optional<std::size_t> place = {};  // in its transaction
@@ -31,11 +31,11 @@ bool frees(const ConsulChange& change, std::string_view key) {
   return (change.kind == Kind::Unlock || change.kind == Kind::Delete) && change.key == key;
 }
 
-std::vector<LockWish> wishesIn(const CommandBody& body) {
+std::vector<LockRequest> lockRequestsOf(const CommandBody& body) {
   if (const auto* one = std::get_if<AcquireLock>(&body)) return {{LockSpace::Values, one->key, one->session}};
   const auto* many = std::get_if<ChangeConsulValues>(&body);
   if (many == nullptr) return {};
-  std::vector<LockWish> wishes;
+  std::vector<LockRequest> wishes;
   for (std::size_t i = 0; i < many->changes.size(); ++i) {
     const ConsulChange& change = many->changes[i];
     if (change.kind != ConsulChange::Kind::Lock) continue;
@@ -47,10 +47,10 @@ std::vector<LockWish> wishesIn(const CommandBody& body) {
   return wishes;
 }
 
-Result<Command> lockCommandIn(const std::string& bytes) {
+Result<Command> parseLockCommand(const std::string& bytes) {
   auto decoded = decodeCommand(bytes);
   auto* command = std::get_if<Command>(&decoded);
-  if (command == nullptr || wishesIn(command->body).empty())
+  if (command == nullptr || lockRequestsOf(command->body).empty())
     return Failure{Status::Invalid, "the request for a lock cannot be read"};
   return std::move(*command);
 }
@@ -70,7 +70,7 @@ Outcome delayed(Duration left, const std::string& why, Duration pause) {
 
 // A session must be able to end at any time, so its delays are refused when it takes the locks.
 std::optional<Outcome> noRoomForDelay(const ClusterState& state, const SessionKeeper& keeper,
-                                      const LockWish& wish, MonotonicTime now) {
+                                      const LockRequest& wish, MonotonicTime now) {
   const Session* session = state.sessions.find(wish.session);
   const bool holdsIt = !wish.freedBefore && state.findLock(wish.space, wish.key) != nullptr;
   if (session == nullptr || holdsIt || keeper.hasRoomForDelay(session->spec.lockDelay, now))
@@ -184,7 +184,7 @@ LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime d
 // before it.
 std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const {
   const ClusterState& state = coordinator_.current();
-  for (const LockWish& wish : wishesIn(body)) {
+  for (const LockRequest& wish : lockRequestsOf(body)) {
     auto refusal = wish.freedBefore ? std::nullopt : whyNotAcquire(state, wish.space, wish.key, wish.session);
     const Duration delay = keeper_.delayOf(wish.space, wish.key, loop_.now());
     const Duration wait = keeper_.lockWait(loop_.now());
@@ -203,7 +203,7 @@ std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const 
 
 LocalRefusal LeaderSessions::acquire(const AcquireLockDuty& duty, MonotonicTime deadline,
                                      DutyAnswer& answer) {
-  Result<Command> read = lockCommandIn(duty.command);
+  Result<Command> read = parseLockCommand(duty.command);
   if (!read) return read.failure();
   Command& command = read.value();
   const ClusterState& state = coordinator_.current();

@@ -23,8 +23,8 @@ void StoreWatch::onState(const ClusterState& state, Events) {
 void StoreWatch::look() {
   looks_ = run_ != 0;
   if (!looks_) return;
-  if (++missed_ > kStorePatience) {
-    missed_ = kStorePatience - 1;  // a report that comes to nothing is made again
+  if (++missed_ > kStoreTimeoutTicks) {
+    missed_ = kStoreTimeoutTicks - 1;  // a report that comes to nothing is made again
     coordinator_.propose(ReportStoreFailure{coordinator_.self(), run_, StoreState::Silent}, {},
                          loop_.now() + 2 * kStoreTick, [](const WriteResult&) {});
   }

@@ -21,8 +21,8 @@ namespace {
 constexpr const char* kSocketVariable = "CLUSTERKITD_RELOAD_SOCKET";
 constexpr int kWaitingReloads = 16;
 constexpr int kExitNotReloaded = 1;
-constexpr timeval kLongestReload{60, 0};
-constexpr std::size_t kLongestResponse = 16 * 1024;
+constexpr timeval kMaxReload{60, 0};
+constexpr std::size_t kMaxResponse = 16 * 1024;
 
 // `call` is bind or connect. False with errno.
 bool withAddress(int (*call)(int, const sockaddr*, socklen_t), const OwnedDescriptor& socket,
@@ -68,7 +68,7 @@ void takeReloads(EventLoop& loop, int listener, const ReloadSocket::Reload& relo
         std::make_shared<OwnedDescriptor>(::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC));
     if (client->open()) {
       reload([client](const facade::Answer<facade::ReloadView>& answer) {
-        const std::string response = responseTo(answer).substr(0, kLongestResponse);
+        const std::string response = responseTo(answer).substr(0, kMaxResponse);
         // For a client that has left, the log has it.
         (void)::send(client->get(), response.data(), response.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
       });
@@ -110,12 +110,12 @@ void ReloadSocket::serve(EventLoop& loop, Reload reload) {
 void reloadNodeAt(const std::string& path) {
   const OwnedDescriptor socket = unixSocket(SOCK_SEQPACKET, 0);
   for (const int direction : {SO_SNDTIMEO, SO_RCVTIMEO})
-    ::setsockopt(socket.get(), SOL_SOCKET, direction, &kLongestReload, sizeof kLongestReload);
+    ::setsockopt(socket.get(), SOL_SOCKET, direction, &kMaxReload, sizeof kMaxReload);
   if (!withAddress(::connect, socket, path)) {
     const std::string reason = std::generic_category().message(errno);
     throw NodeFailure(kExitNotReloaded, "--reload " + inQuotes(path) + ": no node listens there: " + reason);
   }
-  std::string response(kLongestResponse, '\0');
+  std::string response(kMaxResponse, '\0');
   const ssize_t size = ::recv(socket.get(), response.data(), response.size(), 0);
   if (size <= 0)
     throw NodeFailure(kExitNotReloaded,

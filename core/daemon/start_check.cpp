@@ -81,11 +81,11 @@ void checkNewKey(const Settings& settings, const CheckedOptions& transport) {
 }
 
 // The plugins of the settings, on a copy. Both functions throw std::filesystem::filesystem_error when they cannot copy.
-class Rehearsal {
+class TrialStart {
  public:
   // All outlive it.
-  Rehearsal(const Settings& settings, const ChosenPlugins& chosen, const PluginCatalog& catalog,
-            PluginLibraries& libraries)
+  TrialStart(const Settings& settings, const ChosenPlugins& chosen, const PluginCatalog& catalog,
+             PluginLibraries& libraries)
       : settings_(settings), chosen_(chosen), catalog_(catalog), libraries_(libraries) {}
 
   // Only when it is created does a plugin say what is wrong with its options together.
@@ -195,7 +195,7 @@ std::string noteOfLostStore(const Settings& settings) {
 std::vector<std::string> checkStart(Settings settings, const PluginCatalog& catalog,
                                     PluginLibraries& libraries) {
   const ChosenPlugins chosen = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
-  Rehearsal rehearsal(settings, chosen, catalog, libraries);
+  TrialStart rehearsal(settings, chosen, catalog, libraries);
   std::vector<std::string> notes;
   const auto attempt = [&](const char* what, const auto& step) {
     try {

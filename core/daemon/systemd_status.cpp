@@ -13,9 +13,9 @@ using namespace std::chrono_literals;
 
 constexpr Duration kLook = 1s;
 
-class ServiceReport {
+class SystemdStatus {
  public:
-  ServiceReport(EventLoop& loop, SystemdNotifier& manager, std::function<std::string()> status)
+  SystemdStatus(EventLoop& loop, SystemdNotifier& manager, std::function<std::string()> status)
       : loop_(loop), manager_(manager), status_(std::move(status)) {}
 
   // A status that has not changed is repeated four times in the watchdog's time.
@@ -29,7 +29,7 @@ class ServiceReport {
     toldAt_ = now;
   }
 
-  static void goOn(std::unique_ptr<ServiceReport> report) {
+  static void goOn(std::unique_ptr<SystemdStatus> report) {
     report->tell();
     EventLoop& loop = report->loop_;
     const Duration pause = std::min(kLook, report->manager_.watchdog().value_or(kLook * 8) / 8);
@@ -59,8 +59,8 @@ std::string readinessOf(const facade::Cluster& api) {
 
 void reportFrom(EventLoop& loop, SystemdNotifier& manager, std::function<std::string()> status) {
   if (!manager.listens()) return;
-  loop.post([report = std::make_unique<ServiceReport>(loop, manager, std::move(status))]() mutable {
-    ServiceReport::goOn(std::move(report));
+  loop.post([report = std::make_unique<SystemdStatus>(loop, manager, std::move(status))]() mutable {
+    SystemdStatus::goOn(std::move(report));
   });
 }
 

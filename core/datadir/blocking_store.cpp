@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint64_t kBytesAtOnce = 1u << 20, kEntriesAtOnce = 8192;
 constexpr std::chrono::milliseconds kLookInterval{200};
-constexpr std::chrono::seconds kLongestCall{600}, kLongestStop{30};
+constexpr std::chrono::seconds kCallTimeout{600}, kStopTimeout{30};
 
 }  // namespace
 
@@ -97,7 +97,7 @@ void BlockingStore::writable() {
 // A store waits in silence for room for what it has taken. Only a further batch is told that the disk is full.
 void BlockingStore::waitUntil(const std::function<bool()>& done, Wait wait) {
   const bool stopping = wait == Wait::Stopping;
-  const std::chrono::seconds limit = stopping ? kLongestStop : kLongestCall;
+  const std::chrono::seconds limit = stopping ? kStopTimeout : kCallTimeout;
   for (const auto end = std::chrono::steady_clock::now() + limit; std::chrono::steady_clock::now() < end;) {
     if (!stopping && cancelled_ && cancelled_()) refuse(Status::Cancelled, "it was told to stop");
     std::unique_lock lock(mutex_);
@@ -206,7 +206,7 @@ bool BlockingStore::submit(const ck_store_batch& batch) {
 void BlockingStore::write(ck_store_batch batch) {
   batch.size = sizeof batch;
   batch.flags = CK_BATCH_SYNC;
-  for (const auto end = std::chrono::steady_clock::now() + kLongestCall;;) {
+  for (const auto end = std::chrono::steady_clock::now() + kCallTimeout;;) {
     std::uint64_t before = 0;
     tell([&] { before = timesWritable_; });
     if (submit(batch)) break;

@@ -35,7 +35,7 @@ std::optional<milliseconds> aheadOfUs(const std::string& time, WallTime before, 
   return duration_cast<milliseconds>(theirs - (before + (after - before) / 2).time_since_epoch());
 }
 
-std::optional<EngineAnswer> engineIn(const JsonBody& status) {
+std::optional<EngineAnswer> parseEngine(const JsonBody& status) {
   const auto engine = status.object("engine");
   if (!engine) return std::nullopt;
   return EngineAnswer{textIn(*engine, "name"),
@@ -48,7 +48,7 @@ std::optional<EngineAnswer> engineIn(const JsonBody& status) {
                       engine->number("quota_bytes").value_or(0)};
 }
 
-ServingAnswer servingIn(const JsonBody& status) {
+ServingAnswer parseServing(const JsonBody& status) {
   const auto serving = status.object("serving");
   if (!serving) return {};
   const auto waits = serving->objects("waits_for");
@@ -65,8 +65,8 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAns
   node.problem = textIn(status, "problem");
   node.warnings = status.texts("warnings");
   node.appliedIndex = status.number("applied_index").value_or(0);
-  node.engine = engineIn(status);
-  node.serving = servingIn(status);
+  node.engine = parseEngine(status);
+  node.serving = parseServing(status);
   for (const JsonBody& one : status.objects("expiries"))
     node.expiries.push_back({textIn(one, "what"), textIn(one, "port"), textIn(one, "name"),
                              one.requiredNumber("seconds_left"), one.flag("soon") == true});
@@ -134,7 +134,7 @@ void readConsensus(const JsonBody& status, ClusterAnswer& cluster) {
   cluster.term = status.requiredNumber("term");
   cluster.commitIndex = status.requiredNumber("commit_index");
   cluster.voters = status.texts("voters");
-  cluster.engine = engineIn(status);
+  cluster.engine = parseEngine(status);
   cluster.quotas.clear();
   for (const JsonBody& quota : status.objects("quotas"))
     cluster.quotas.push_back({textIn(quota, "of"), textIn(quota, "setting"),

@@ -9,7 +9,7 @@ namespace {
 
 using Shares = std::map<std::string, EvennessAnswer::Share>;
 
-constexpr std::size_t kNamedAtMost = 5;  // nodes or pins in one finding
+constexpr std::size_t kMaxNamed = 5;  // nodes or pins in one finding
 
 // Empty where the node does not have it: an older version, or a leader that was just elected.
 JsonBody optionalAnswer(Source& client, const std::string& target) {
@@ -32,10 +32,9 @@ void countOwners(EvennessAnswer& map, const std::vector<std::string>& owners,
 
 std::string firstOf(const std::vector<std::string>& parts) {
   std::string text;
-  for (std::size_t i = 0; i < std::min(parts.size(), kNamedAtMost); ++i)
-    text += (i == 0 ? "" : ", ") + parts[i];
-  return parts.size() > kNamedAtMost ? text + " and " + std::to_string(parts.size() - kNamedAtMost) + " more"
-                                     : text;
+  for (std::size_t i = 0; i < std::min(parts.size(), kMaxNamed); ++i) text += (i == 0 ? "" : ", ") + parts[i];
+  return parts.size() > kMaxNamed ? text + " and " + std::to_string(parts.size() - kMaxNamed) + " more"
+                                  : text;
 }
 
 // "node-1 has 64 instead of 22, ...", the largest difference first. Empty: each node has its share.

@@ -15,7 +15,7 @@ namespace clusterkit::diagnosis {
 namespace {
 
 constexpr std::chrono::milliseconds kBetweenLooks{200}, kHandOver{2000};
-constexpr std::size_t kMostPartitionsNamed = 3, kMostGroupsNamed = 20;
+constexpr std::size_t kMaxPartitionsNamed = 3, kMaxGroupsNamed = 20;
 
 // A partition that was granted between two looks has another epoch.
 using FreePartition = std::pair<std::string, std::uint64_t>;
@@ -148,7 +148,7 @@ void keepLasting(const GroupsLook& earlier, GroupsLook& later) {
 std::string findingOf(const std::string& group, const IdleGroup& idle) {
   std::vector<std::string> names;
   for (const FreePartition& one : idle.partitions)
-    if (names.size() < kMostPartitionsNamed) names.push_back(oneLine(one.first));
+    if (names.size() < kMaxPartitionsNamed) names.push_back(oneLine(one.first));
   const std::string named =
       names.empty() ? "" : " (" + joined(names) + (idle.count > names.size() ? ", ...)" : ")");
   return group + " has " + numberOf(idle.count, idle.unit) + " without a worker" + named + ": " + idle.reason;
@@ -161,9 +161,9 @@ GroupsReport reportOf(const GroupsLook& look) {
   if (look.reserved > 0)
     report.summary += ", " + std::to_string(look.reserved) + " reserved for a worker's return";
   for (const auto& [name, idle] : look.idle)
-    if (report.findings.size() < kMostGroupsNamed) report.findings.push_back(findingOf(name, idle));
-  if (look.idle.size() > kMostGroupsNamed)
-    report.findings.push_back("and " + numberOf(look.idle.size() - kMostGroupsNamed, "more group") +
+    if (report.findings.size() < kMaxGroupsNamed) report.findings.push_back(findingOf(name, idle));
+  if (look.idle.size() > kMaxGroupsNamed)
+    report.findings.push_back("and " + numberOf(look.idle.size() - kMaxGroupsNamed, "more group") +
                               ": see clusterkit group list");
   return report;
 }

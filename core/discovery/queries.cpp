@@ -13,7 +13,7 @@ namespace {
 
 using Meta = std::map<std::string, std::string>;
 
-constexpr std::size_t kLongestFilledName = 512;  // a template may repeat the name hundreds of times
+constexpr std::size_t kMaxFilledName = 512;  // a template may repeat the name hundreds of times
 
 bool hasAllOf(const Meta& meta, const Meta& wanted) {
   return std::ranges::all_of(wanted, [&meta](const auto& entry) {
@@ -65,7 +65,7 @@ std::optional<PreparedQuery> findQuery(const ClusterState& state, std::string_vi
   for (const auto* queries : {&state.queries, &state.queryIndex.byName})
     if (const QueryPointer* query = queries->find(lower); query != nullptr && !(*query)->isTemplate)
       return **query;
-  if (name.size() > kLongestFilledName || state.queries.find(lower) != nullptr) return std::nullopt;
+  if (name.size() > kMaxFilledName || state.queries.find(lower) != nullptr) return std::nullopt;
   for (std::size_t length = lower.size() + 1; length-- > 0;) {
     const QueryPointer* query = state.queryIndex.byName.find(std::string_view(lower).substr(0, length));
     if (query != nullptr && (*query)->isTemplate) return fillTemplate(**query, name);

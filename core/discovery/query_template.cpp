@@ -23,7 +23,7 @@ std::vector<std::string> matchesOf(const std::string& regexp, std::string_view n
 }
 
 // N of "match(N)".
-std::optional<std::size_t> groupIn(std::string_view placeholder) {
+std::optional<std::size_t> parseGroupNumber(std::string_view placeholder) {
   constexpr std::string_view kBefore = "match(";
   if (!placeholder.starts_with(kBefore) || !placeholder.ends_with(')')) return std::nullopt;
   const std::string_view digits =
@@ -62,7 +62,7 @@ class Placeholders {
     if (placeholder == "name.prefix") return prefix_;
     if (placeholder == "name.suffix") return name_.substr(std::min(prefix_.size(), name_.size()));
     if (placeholder == "agent.segment") return {};  // a cluster has only the default segment
-    if (const auto group = groupIn(placeholder))
+    if (const auto group = parseGroupNumber(placeholder))
       return *group < matches_.size() ? std::string_view(matches_[*group]) : std::string_view();
     throw std::invalid_argument("unknown placeholder " + inQuotes(placeholder) +
                                 "; allowed: name.full, name.prefix, name.suffix, match(N), agent.segment");

@@ -9,10 +9,10 @@
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kLongestChain = 8;
-constexpr std::size_t kMostSteps = 16'384;  // names and endpoints behind the host names of one answer
-constexpr std::size_t kMostOfHost = 64;     // addresses behind one host name of the zone
-constexpr std::uint64_t kShares = 720;      // of a weight, so that several addresses can divide it
+constexpr std::size_t kMaxChain = 8;
+constexpr std::size_t kMaxSteps = 16'384;  // names and endpoints behind the host names of one answer
+constexpr std::size_t kMaxPerHost = 64;    // addresses behind one host name of the zone
+constexpr std::uint64_t kShares = 720;     // of a weight, so that several addresses can divide it
 
 // Empty unless all endpoints have the same host name.
 std::string commonHostName(const Endpoints& endpoints) {
@@ -134,7 +134,7 @@ Answer EndpointRecords::servers(Found found, const Name& suffix) {
 }
 
 Found EndpointRecords::enter(const Name& name) {
-  Found found = steps_ < kMostSteps && entered_.size() < kLongestChain ? find_(name) : Found{};
+  Found found = steps_ < kMaxSteps && entered_.size() < kMaxChain ? find_(name) : Found{};
   steps_ += 1 + found.endpoints.size();
   enter(name, found);
   return found;
@@ -171,7 +171,7 @@ const HostAddresses& EndpointRecords::addressesOf(const std::string& hostName) {
     const Found found = enter(name);
     host.ttl = found.ttl;
     for (const Endpoint& one : found.endpoints) {
-      if (host.addresses.size() >= kMostOfHost) break;
+      if (host.addresses.size() >= kMaxPerHost) break;
       for (std::string& address : addressesOf(one, host.ttl))
         if (std::ranges::find(host.addresses, address) == host.addresses.end())
           host.addresses.push_back(std::move(address));

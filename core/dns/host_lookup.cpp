@@ -30,7 +30,7 @@ std::size_t addAddresses(const ldns_pkt* packet, Type type, HostAddresses& found
       addresses.push_back(std::move(data));
   }
   std::sort(addresses.begin(), addresses.end());
-  addresses.resize(std::min(addresses.size(), HostLookup::kMostAddresses));
+  addresses.resize(std::min(addresses.size(), HostLookup::kMaxAddresses));
   found.addresses.insert(found.addresses.end(), addresses.begin(), addresses.end());
   std::sort(found.addresses.begin(), found.addresses.end());
   return addresses.size();

@@ -12,7 +12,7 @@ namespace clusterkit::dns {
 
 class HostLookup {
  public:
-  static constexpr std::size_t kMostAddresses = 32;  // of each family
+  static constexpr std::size_t kMaxAddresses = 32;  // of each family
 
   HostLookup(Name host, std::uint64_t random);
 

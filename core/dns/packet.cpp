@@ -8,8 +8,8 @@
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kShortestRecord = 16;
-constexpr std::size_t kBytesWithoutEdns = 512, kMostUdpBytes = 65'507, kMostTcpBytes = 65'535;
+constexpr std::size_t kMinRecord = 16;
+constexpr std::size_t kBytesWithoutEdns = 512, kMaxUdpBytes = 65'507, kMaxTcpBytes = 65'535;
 
 // False: it has not exactly one question.
 bool readQuestion(const ldns_pkt* packet, Asked& asked) {
@@ -39,14 +39,14 @@ std::optional<Reply> answerPacket(std::string_view bytes, bool udp,
   asked.edns = l.ldns_pkt_edns(packet.get());
   asked.wantsDnssec = l.ldns_pkt_edns_do(packet.get());
   const std::size_t offered = l.ldns_pkt_edns_udp_size(packet.get());
-  asked.most = udp ? std::clamp(offered, kBytesWithoutEdns, kMostUdpBytes) : kMostTcpBytes;
+  asked.most = udp ? std::clamp(offered, kBytesWithoutEdns, kMaxUdpBytes) : kMaxTcpBytes;
   const bool hasQuestion = readQuestion(packet.get(), asked);
   if (l.ldns_pkt_edns_version(packet.get()) != 0) return writeReply(asked, {Code::BadVersion});
   if (!isQuery) return writeReply(asked, {Code::Unsupported});
   if (!hasQuestion) return writeReply(asked, {Code::Malformed});
   auto name = readWireName(asked.owner);
   if (!name || asked.recordClass != kClassInternet) return writeReply(asked, {Code::Refused});
-  return writeReply(asked, ask({*std::move(name), Type{asked.type}, asked.most / kShortestRecord + 1}));
+  return writeReply(asked, ask({*std::move(name), Type{asked.type}, asked.most / kMinRecord + 1}));
 }
 
 }  // namespace clusterkit::dns

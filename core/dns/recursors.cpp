@@ -17,10 +17,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kMostHosts = 16'384, kMostPending = 4096, kMostAttempts = 64, kMostWaiters = 256;
+constexpr std::size_t kMaxHosts = 16'384, kMaxPending = 4096, kMaxAttempts = 64, kMaxWaiters = 256;
 constexpr std::size_t kFewestAttempts = 2;  // a packet may get lost
-constexpr Duration kShortestHold = 1s, kLongestHold = 5min, kRetryAfter = 5s;
-constexpr Duration kLongestOutage = 1h;  // for so long the last addresses are better than none (RFC 8767)
+constexpr Duration kMinHold = 1s, kMaxHold = 5min, kRetryAfter = 5s;
+constexpr Duration kMaxOutage = 1h;  // for so long the last addresses are better than none (RFC 8767)
 
 std::string lastSystemError() { return std::generic_category().message(errno); }
 
@@ -53,11 +53,11 @@ const Recursors::Host* Recursors::find(const std::string& host) const {
 }
 
 bool Recursors::lookUp(std::vector<std::string> hosts, Task done) {
-  hosts.resize(std::min(hosts.size(), kMostPending));
+  hosts.resize(std::min(hosts.size(), kMaxPending));
   for (const std::string& host : hosts)
-    if (pending_.size() < kMostPending && pending_.insert(host).second) queue_.push_back(host);
+    if (pending_.size() < kMaxPending && pending_.insert(host).second) queue_.push_back(host);
   beginQueued();
-  if (waiters_.size() >= kMostWaiters) return false;
+  if (waiters_.size() >= kMaxWaiters) return false;
   const std::uint64_t waiter = ++lastWaiter_;
   const TimerId timeout = after(3 * timeout_, [this, waiter] { wake(waiter); });
   waiters_.emplace(waiter, Waiter{std::move(hosts), std::move(done), timeout});
@@ -65,7 +65,7 @@ bool Recursors::lookUp(std::vector<std::string> hosts, Task done) {
 }
 
 void Recursors::beginQueued() {
-  for (; !queue_.empty() && attempts_.size() < kMostAttempts; queue_.pop_front())
+  for (; !queue_.empty() && attempts_.size() < kMaxAttempts; queue_.pop_front())
     begin(queue_.front(), preferred_, 1);
 }
 
@@ -111,15 +111,15 @@ void Recursors::end(std::string host, const std::string& fault) {
 }
 
 void Recursors::keep(const std::string& name, const HostAddresses& found, const std::string& problem) {
-  if (hosts_.size() >= kMostHosts && !hosts_.contains(name)) hosts_.clear();
+  if (hosts_.size() >= kMaxHosts && !hosts_.contains(name)) hosts_.clear();
   Host& host = hosts_[name];
   const MonotonicTime now = loop_.now();
   const bool isWhole = problem.empty() && !found.addresses.empty();
   const bool fails = !problem.empty() && found.addresses.empty();
   const Duration ttl = std::chrono::seconds(found.ttl);
-  host.until = now + std::clamp(ttl, kShortestHold, isWhole ? kLongestHold : kRetryAfter);
+  host.until = now + std::clamp(ttl, kMinHold, isWhole ? kMaxHold : kRetryAfter);
   if (!fails) host.answeredAt = now;
-  if (!fails || now - host.answeredAt > kLongestOutage)
+  if (!fails || now - host.answeredAt > kMaxOutage)
     host.known = problem.empty() ? found : withMissingFamily(found, host.known);
   if (std::exchange(host.failing, fails) != fails && fails && onFailure_) onFailure_(name, problem);
 }

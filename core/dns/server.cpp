@@ -15,7 +15,7 @@ namespace {
 
 constexpr int kBacklog = 64;
 constexpr int kQuestionsPerTurn = 64;  // of one socket, then others have their turn
-constexpr std::size_t kLongestQuestion = 4096;
+constexpr std::size_t kMaxDatagramBytes = 4096;
 
 // The same address and port as that of TCP.
 net::Socket udpBeside(const net::Socket& tcp) {
@@ -69,7 +69,7 @@ Server::Server(ServerOptions options, Ask ask, ChangedAt changedAt)
       ask_(std::move(ask)),
       changedAt_(std::move(changedAt)),
       tcp_((ldns(), net::listenOn(options_.listen, kBacklog))),
-      buffer_(kLongestQuestion, '\0') {
+      buffer_(kMaxDatagramBytes, '\0') {
   for (const net::Socket& socket : tcp_.sockets) udp_.push_back(udpBeside(socket));
 }
 

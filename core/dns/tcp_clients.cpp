@@ -14,7 +14,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kMostClients = 256, kLengthBytes = 2, kMostInput = 16 * 1024;
+constexpr std::size_t kMaxClients = 256, kLengthBytes = 2, kMaxInput = 16 * 1024;
 constexpr Duration kIdle = 10s, kLook = 2s;
 constexpr int kSendBuffer = 256 * 1024;  // an answer fits into it as a whole
 
@@ -33,7 +33,7 @@ void TcpClients::accept(const net::Socket& listening) {
   auto socket = net::acceptFrom(listening);
   if (!socket) return;
   const std::size_t limit =
-      mayKeepDescriptor(socket->descriptor(), DescriptorUse::Client) ? kMostClients : kMinClientsPerListener;
+      mayKeepDescriptor(socket->descriptor(), DescriptorUse::Client) ? kMaxClients : kMinClientsPerListener;
   if (clients_.size() > limit) return;  // replacing another client would move one more into the reserve
   if (clients_.size() == limit)
     close(std::min_element(clients_.begin(), clients_.end(), [](const auto& a, const auto& b) {
@@ -62,7 +62,7 @@ bool TcpClients::serve(Client& client) {
   while (rest.size() >= kLengthBytes) {
     const std::size_t length = static_cast<std::size_t>(static_cast<unsigned char>(rest[0])) << 8 |
                                static_cast<unsigned char>(rest[1]);
-    if (length > kMostInput) return false;
+    if (length > kMaxInput) return false;
     if (rest.size() < kLengthBytes + length) break;
     if (!answer_(rest.substr(kLengthBytes, length), reply) || client.tooSlow) return false;
     rest.remove_prefix(kLengthBytes + length);

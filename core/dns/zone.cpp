@@ -16,7 +16,7 @@
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kMostText = 255;
+constexpr std::size_t kMaxText = 255;
 
 std::optional<std::uint32_t> numberIn(std::string_view text, int base) {
   std::uint32_t number = 0;
@@ -112,7 +112,7 @@ Answer Zone::answer(const ClusterState& state, const Question& question) {
     for (const std::string& text : textsOfNode(state, node))
       answer.answers.push_back({.name = name,
                                 .type = Type::Txt,
-                                .text = text.substr(0, kMostText),
+                                .text = text.substr(0, kMaxText),
                                 .ttl = options_.ttl,
                                 .standing = {1, 1}});
   if (!isAlias) answer.authority.assign(answer.answers.empty() ? 1 : 0, soa);

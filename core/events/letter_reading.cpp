@@ -38,7 +38,7 @@ bool isLetterOf(const std::string& line, EventSeq seq) {
 }
 
 // The same bytes that the sink got. The event is the last field.
-std::string eventIn(const std::string& line) {
+std::string parseEvent(const std::string& line) {
   const std::size_t field = line.find(kEventField);
   if (field == std::string::npos) throw JsonError("event is missing");
   return line.substr(field + kEventField.size(), line.size() - field - kEventField.size() - 1);
@@ -62,7 +62,7 @@ std::string shownLetter(const std::string& line) try {
 
 LetterFiles::Stored storedLetter(const std::string& line) {
   const JsonBody letter(line);
-  LetterFiles::Stored stored{nullptr, eventIn(line),
+  LetterFiles::Stored stored{nullptr, parseEvent(line),
                              static_cast<std::uint32_t>(letter.requiredNumber("attempts"))};
   auto event = std::make_shared<ClusterEvent>();
   const auto record = consul::fromBase64(letter.text("record").value_or(""));

@@ -217,7 +217,7 @@ class NodeExplainer {
 
   const Situation& situation_;
   const ClusterState& state_;
-  const Outlook outlook_;
+  const Forecast outlook_;
   const NodeRecord& node_;
   const NodeId& id_;
   const MemberId member_;

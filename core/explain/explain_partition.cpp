@@ -241,7 +241,7 @@ class PartitionExplainer {
 
   const Situation& situation_;
   const ClusterState& state_;
-  const Outlook outlook_;
+  const Forecast outlook_;
   const PartitionId partition_;
   const std::span<const MemberId> owners_;
   const std::string name_;

@@ -44,7 +44,7 @@ WallTime countedFrom(const ClusterState& state, WallTime since) {
 }
 
 // The nodes as the leader's rebalancer sees them, with the stamps of the state in the place of its clock.
-Outlook::Outlook(const Situation& situation)
+Forecast::Forecast(const Situation& situation)
     : situation_(situation),
       state_(situation.state),
       policy_(state_.rebalancePolicy.value_or(RebalancePolicy())) {
@@ -67,22 +67,22 @@ Outlook::Outlook(const Situation& situation)
   });
 }
 
-bool Outlook::graceIsOver(const NodeRecord& node) const {
+bool Forecast::graceIsOver(const NodeRecord& node) const {
   return !isLive(node.status) && situation_.now >= countedFrom(state_, node.absentSince) + policy_.grace;
 }
 
-std::size_t Outlook::nodesThatMayOwn() const {
+std::size_t Forecast::nodesThatMayOwn() const {
   return static_cast<std::size_t>(std::ranges::count_if(nodes_, mayOwn));
 }
 
-std::size_t Outlook::zonesThatMayOwn() const {
+std::size_t Forecast::zonesThatMayOwn() const {
   std::set<std::string> zones;
   for (const PlacementNode& node : nodes_)
     if (mayOwn(node)) zones.insert(node.zone);
   return zones.size();
 }
 
-std::string Outlook::shareOf(const NodeRecord& node) const {
+std::string Forecast::shareOf(const NodeRecord& node) const {
   const std::string& id = node.spec.id;
   if (node.spec.weight == 0) return id + " has weight 0, so it is assigned no partitions.";
   if (state_.facts->strategy != "balanced")
@@ -94,7 +94,7 @@ std::string Outlook::shareOf(const NodeRecord& node) const {
          std::to_string(node.spec.weight) + " of " + std::to_string(total) + ".";
 }
 
-Wait Outlook::waitForAbsent(const NodeRecord& node) const {
+Wait Forecast::waitForAbsent(const NodeRecord& node) const {
   const std::string& id = node.spec.id;
   if (node.status == NodeStatus::Left)
     return {id + " has left the cluster on purpose.", node.absentSince,
@@ -115,7 +115,7 @@ Wait Outlook::waitForAbsent(const NodeRecord& node) const {
           "Start " + id + " again, or run clusterkit remove " + id + " if it is lost."};
 }
 
-std::optional<Wait> Outlook::troubleOf(const NodeRecord& node) const {
+std::optional<Wait> Forecast::troubleOf(const NodeRecord& node) const {
   const std::string& id = node.spec.id;
   if (!isLive(node.status)) return waitForAbsent(node);
   if (node.status == NodeStatus::Suspect)
@@ -140,7 +140,7 @@ std::optional<Wait> Outlook::troubleOf(const NodeRecord& node) const {
 }
 
 // The leader plans again as soon as nodes, pins or settings change.
-bool Outlook::isCancelled() const {
+bool Forecast::isCancelled() const {
   const auto& last = state_.lastRebalance;
   if (!lastWasCancelled(state_) || hasChangedSince(state_, *last)) return false;
   for (const auto& node : state_.nodes)
@@ -148,7 +148,7 @@ bool Outlook::isCancelled() const {
   return true;
 }
 
-Wait Outlook::waitForPlan(const Move& move, const std::string& what) const {
+Wait Forecast::waitForPlan(const Move& move, const std::string& what) const {
   if (isCancelled())
     return {what +
                 " But the last rebalance was cancelled, and the next one begins only when nodes, pins or "
@@ -168,7 +168,7 @@ Wait Outlook::waitForPlan(const Move& move, const std::string& what) const {
 }
 
 // As PrimaryReturn::dueAt().
-Wait Outlook::waitForPrimary(const Move& move, const std::string& what) const {
+Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
   const NodeRecord& heir = *state_.findNode(move.to.front());
   const std::string now = "clusterkit rebalance does it now.";
   const auto isWhole = [&](MemberId owner) { return state_.holdsLiveCopy(owner, move.partition); };
@@ -195,7 +195,7 @@ Wait Outlook::waitForPrimary(const Move& move, const std::string& what) const {
 }
 
 // As Rebalancer::movesToBegin().
-Wait Outlook::waitForTurn(const OwnerChange& move, const std::string& what) const {
+Wait Forecast::waitForTurn(const OwnerChange& move, const std::string& what) const {
   const Rebalance& rebalance = *state_.rebalance;
   if (rebalance.phase == RebalancePhase::Paused)
     return {what + " The rebalance is paused.", timeOfLastAction(state_, ControlRebalance::name, ""),

@@ -15,10 +15,10 @@ std::optional<Wait> waitForLeader(const Situation& situation);
 // A new leader counts all times anew.
 WallTime countedFrom(const ClusterState& state, WallTime since);
 
-class Outlook {
+class Forecast {
  public:
   // `situation` outlives it.
-  explicit Outlook(const Situation& situation);
+  explicit Forecast(const Situation& situation);
 
   // Below feature level 1 these are the defaults, and the leader goes by its own file.
   const RebalancePolicy& policy() const { return policy_; }

@@ -9,14 +9,14 @@
 namespace clusterkit::explain {
 namespace {
 
-constexpr std::size_t kMostEventsRead = 2000;
+constexpr std::size_t kMaxEventsRead = 2000;
 
 // `decide`: true for the wanted event, false to go on, none to give up.
 template <class Event>
 std::optional<WallTime> timeOfNewest(const ClusterState& state, const auto& decide) {
   const std::size_t type = EventBody(Event{}).index();
   std::size_t read = 0;
-  for (std::size_t back = 0; back < state.events.size() && read < kMostEventsRead; ++back) {
+  for (std::size_t back = 0; back < state.events.size() && read < kMaxEventsRead; ++back) {
     const EventSeq seq(state.events.newest().value - back);
     if (state.events.typeOf(seq) != type) continue;
     ++read;

@@ -32,7 +32,7 @@ Duration shortestAbsence(const Situation& situation) {
 
 }  // namespace
 
-Rehearsal::Rehearsal(const Situation& situation, std::set<MemberId> dead, std::function<bool()> goesOn)
+DryRun::DryRun(const Situation& situation, std::set<MemberId> dead, std::function<bool()> goesOn)
     : state_(situation.state),
       dead_(std::move(dead)),
       goesOn_(std::move(goesOn)),
@@ -59,13 +59,13 @@ Rehearsal::Rehearsal(const Situation& situation, std::set<MemberId> dead, std::f
   if (stays) now_.steady += shortestAbsence(situation);
 }
 
-void Rehearsal::elect(MemberId leader) {
+void DryRun::elect(MemberId leader) {
   consensus_.leader = leader;
   controller_.emplace(NodeRun{leader, state_.findNode(leader)->spec.boot}, options_);
   controller_->onBecomeLeader(state_, consensus_, std::nullopt, now_);
 }
 
-Outcome Rehearsal::commit(CommandBody command) {
+Outcome DryRun::commit(CommandBody command) {
   Command entry;
   entry.stamp = now_.wall;
   entry.body = std::move(command);
@@ -77,7 +77,7 @@ Outcome Rehearsal::commit(CommandBody command) {
 }
 
 // False: the controller has asked for nothing.
-bool Rehearsal::turn() {
+bool DryRun::turn() {
   if (turnsLeft_ == 0 || !goesOn_()) {
     turnsLeft_ = 0;
     return false;
@@ -98,7 +98,7 @@ bool Rehearsal::turn() {
          !actions.inquiries.empty();
 }
 
-void Rehearsal::answerProbes(const Actions& actions) {
+void DryRun::answerProbes(const Actions& actions) {
   for (const SendProbe& probe : actions.probes)
     if (isAlive(probe.node))
       controller_->onProbeAnswered(probe.node, probe.seq, state_.findNode(probe.node)->spec.boot, now_);
@@ -107,7 +107,7 @@ void Rehearsal::answerProbes(const Actions& actions) {
       controller_->onIndirectAnswer(ask.target, ask.via, ask.seq, Reachability::Unreachable, now_);
 }
 
-void Rehearsal::changeVoters(const VoterChange& change) {
+void DryRun::changeVoters(const VoterChange& change) {
   using Kind = VoterChange::Kind;
   if (change.kind == Kind::TransferLeadership) return elect(change.member);
   std::vector<ConsensusMember>& members = consensus_.members;
@@ -122,7 +122,7 @@ void Rehearsal::changeVoters(const VoterChange& change) {
   controller_->onVoterChangeDone(ProposalResult::Applied, now_);
 }
 
-void Rehearsal::noticeDeaths() {
+void DryRun::noticeDeaths() {
   const auto countsAsLive = [this](MemberId member) { return state_.isLiveMember(member); };
   options_.healthChecks = HealthChecks::Enabled;
   controller_->configure(options_, now_);
@@ -134,19 +134,19 @@ void Rehearsal::noticeDeaths() {
   }
 }
 
-Outcome Rehearsal::apply(CommandBody command) {
+Outcome DryRun::apply(CommandBody command) {
   Outcome outcome = commit(std::move(command));
   while (turn()) {
   }
   return outcome;
 }
 
-std::string Rehearsal::whyNotRemove(MemberId member, RemoveNode::Consent consent) const {
+std::string DryRun::whyNotRemove(MemberId member, RemoveNode::Consent consent) const {
   return controller_->whyNotRemove(member, consent);
 }
 
 // All reports in one step: a command for each would count the health of the whole map thousands of times.
-bool Rehearsal::finishCopies() {
+bool DryRun::finishCopies() {
   const ClusterState before = state_;
   std::vector<EventBody> untold;
   state_.appliedIndex = LogIndex(state_.appliedIndex.value + 1);
@@ -173,7 +173,7 @@ bool Rehearsal::finishCopies() {
   return state_.copies.hash() != before.copies.hash() || state_.handoffs.hash() != before.handoffs.hash();
 }
 
-bool Rehearsal::runToRest() {
+bool DryRun::runToRest() {
   movesCopies_ = true;
   if (state_.rebalance) commit(ControlRebalance{{}, ControlRebalance::Action::Resume});
   while (turnsLeft_ > 0) {

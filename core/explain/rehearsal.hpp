@@ -12,10 +12,10 @@
 
 namespace clusterkit::explain {
 
-class Rehearsal {
+class DryRun {
  public:
   // `dead`: live nodes that answer no more. `goesOn` is asked now and then; after false all calls return early.
-  Rehearsal(const Situation& situation, std::set<MemberId> dead, std::function<bool()> goesOn);
+  DryRun(const Situation& situation, std::set<MemberId> dead, std::function<bool()> goesOn);
 
   const ClusterState& state() const { return state_; }
   const ConsensusView& consensus() const { return consensus_; }

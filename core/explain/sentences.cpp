@@ -8,8 +8,8 @@
 namespace clusterkit::explain {
 
 std::string listOf(const std::vector<std::string>& names) {
-  constexpr std::size_t kMostNamed = 5;
-  const std::size_t named = std::min(names.size(), kMostNamed);
+  constexpr std::size_t kMaxNamed = 5;
+  const std::size_t named = std::min(names.size(), kMaxNamed);
   std::string text;
   for (std::size_t i = 0; i < named; ++i)
     text.append(i == 0 ? "" : i + 1 == names.size() ? " and " : ", ").append(names[i]);

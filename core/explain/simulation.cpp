@@ -37,8 +37,8 @@ std::set<MemberId> failingMembers(const ClusterState& state, const WhatIf& chang
 }
 
 void checkNames(const ClusterState& state, const WhatIf& changes) {
-  if (changes.add.size() + changes.remove.size() > kMostChangedNodes)
-    throw std::invalid_argument("at most " + std::to_string(kMostChangedNodes) +
+  if (changes.add.size() + changes.remove.size() > kMaxChangedNodes)
+    throw std::invalid_argument("at most " + std::to_string(kMaxChangedNodes) +
                                 " nodes may be added and removed");
   std::set<NodeId> named;
   const auto once = [&named](const NodeId& id) {
@@ -269,7 +269,7 @@ class Simulator {
   const ClusterState& live_;
   const WhatIf& changes_;
   const std::set<MemberId> failing_;
-  Rehearsal rehearsal_;
+  DryRun rehearsal_;
   std::map<NodeId, Simulation::Node> nodes_;
   std::vector<PartitionId> ownerless_;  // among the offline ones
   std::uint64_t lastMember_ = 0;

@@ -11,7 +11,7 @@
 
 namespace clusterkit::explain {
 
-inline constexpr std::size_t kMostChangedNodes = 200;  // that are added or removed
+inline constexpr std::size_t kMaxChangedNodes = 200;  // that are added or removed
 
 // The failures come first, all at once. Then nodes are added, then removed, and only then copies move.
 struct WhatIf {

@@ -15,14 +15,14 @@ constexpr Duration kPlanAgain = 200ms;  // after a command that failed
 // A plan looks at every partition and worker. With this pause for each, planning takes a small part of the leader's time.
 constexpr Duration kPausePerPartition = 4us;
 constexpr Duration kBetweenLooks = 5s;
-constexpr int kLongestDelay = 5;  // times `delay`: joins that never end put no plan off for ever
-constexpr std::size_t kMostMovesOfALook = 200;  // they fit one command, whatever their names
+constexpr int kMaxDelay = 5;                   // times `delay`: joins that never end put no plan off for ever
+constexpr std::size_t kMaxMovesPerPlan = 200;  // they fit one command, whatever their names
 
 // False: some were cut off.
 bool cutToFit(std::vector<PartitionAssignment>& assignments) {
   std::size_t bytes = 0;
   const auto end = std::ranges::find_if(assignments, [&bytes](const PartitionAssignment& one) {
-    return (bytes += one.partition.size() + one.worker.size() + kBytesBesideNames) > kMostListBytes;
+    return (bytes += one.partition.size() + one.worker.size() + kBytesBesideNames) > kMaxListBytes;
   });
   const bool fits = end == assignments.end();
   assignments.erase(end, assignments.end());
@@ -50,7 +50,7 @@ void GroupPlanner::onChange(const ClusterState& state, const GroupChange& change
   if (change.kind == GroupChange::Kind::WorkerJoined) {
     if (now >= memory.joinsUntil) memory.firstJoin = now;
     const Duration delay = group->settings.delay;
-    memory.joinsUntil = std::min(now + delay, memory.firstJoin + kLongestDelay * delay);
+    memory.joinsUntil = std::min(now + delay, memory.firstJoin + kMaxDelay * delay);
   }
   wakeBy(change.group, std::max(now, memory.notBefore));
 }
@@ -183,7 +183,7 @@ std::optional<GroupPlanner::Decision> GroupPlanner::lookAtLoads(GroupView& view,
   view.rest(memory.pace);
   const double tolerance = group.settings.tolerance / 100.0, margin = tolerance / 2;
   memory.relieving = excessOf(view.problem()) > (memory.relieving ? margin : tolerance);
-  const std::size_t most = std::min(kMostMovesOfALook, memory.pace.movesLeft(group.partitions, now));
+  const std::size_t most = std::min(kMaxMovesPerPlan, memory.pace.movesLeft(group.partitions, now));
   if (!memory.relieving || most == 0) return std::nullopt;
   const std::vector<std::size_t> moved = relieveBusiest(view.problem(), margin, most);
   memory.relieving = !moved.empty();

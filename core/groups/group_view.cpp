@@ -8,7 +8,7 @@ namespace clusterkit {
 namespace {
 
 // Of the mean load: also a partition that is idle costs something, and may wake up.
-constexpr double kLeastLoad = 0.001;
+constexpr double kMinLoad = 0.001;
 
 }  // namespace
 
@@ -45,7 +45,7 @@ void GroupView::weigh(const LoadMeter& loads) {
   const double mean = loads.mean();
   if (mean <= 0) return;
   for (std::size_t p = 0; p < partitions_.size(); ++p)
-    problem_.partitions[p].load = loads.find(nameOf(p)).value_or(mean) / mean + kLeastLoad;
+    problem_.partitions[p].load = loads.find(nameOf(p)).value_or(mean) / mean + kMinLoad;
 }
 
 void GroupView::rest(const LoadPace& pace) {

@@ -10,9 +10,9 @@ namespace {
 // A move must still help when its partition is this much heavier. So noise moves nothing back and forth.
 constexpr double kDoubt = 1.5;
 // Bounds of the search for room: heavy partitions of a worker, receivers for each, workers that nothing helps.
-constexpr std::size_t kHeavyTried = 4, kReceiversTried = 8, kMostStuck = 16;
+constexpr std::size_t kHeavyTried = 4, kReceiversTried = 8, kMaxStuck = 16;
 // Partitions that one plan may look at, some milliseconds. The next plan goes on.
-constexpr std::size_t kMostSteps = 2'000'000;
+constexpr std::size_t kMaxSteps = 2'000'000;
 
 // The workers in the order of their levels, while partitions move.
 class Levels {
@@ -32,7 +32,7 @@ class Levels {
   double load(std::size_t p) const { return problem_.partitions[p].load; }
   double cost(std::size_t p, std::size_t w) const { return load(p) / problem_.workers[w].weight; }
   const std::set<std::pair<double, std::size_t>>& ascending() const { return order_; }
-  bool isExhausted() const { return steps_ > kMostSteps; }
+  bool isExhausted() const { return steps_ > kMaxSteps; }
   std::size_t idlest() const { return order_.begin()->second; }
   std::size_t countOf(std::size_t w) const { return partitions_[w].size(); }
   const std::vector<std::size_t>& partitionsOf(std::size_t w) const { return partitions_[w]; }
@@ -111,7 +111,7 @@ class Relief {
 
   std::vector<std::size_t> run() {
     std::set<std::size_t> stuck;
-    while (moved_.size() < most_ && stuck.size() < kMostStuck && !levels_.isExhausted()) {
+    while (moved_.size() < most_ && stuck.size() < kMaxStuck && !levels_.isExhausted()) {
       const auto busiest = std::find_if(levels_.ascending().rbegin(), levels_.ascending().rend(),
                                         [&stuck](const auto& one) { return !stuck.contains(one.second); });
       if (busiest == levels_.ascending().rend() || busiest->first <= limit_) break;
@@ -224,7 +224,7 @@ bool fillNewWorkers(ShareProblem& problem) {
     if (levels.of(to) >= mean || static_cast<double>(levels.countOf(to) + 1) > share) continue;
     std::optional<std::size_t> taken;
     std::size_t asked = 0;
-    for (auto from = levels.ascending().rbegin(); from->second != to && !taken && ++asked <= kMostStuck;
+    for (auto from = levels.ascending().rbegin(); from->second != to && !taken && ++asked <= kMaxStuck;
          ++from)
       if (!problem.workers[from->second].isNew) taken = levels.bestMove(from->second, to, {});
     if (!taken) continue;

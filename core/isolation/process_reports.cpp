@@ -9,7 +9,7 @@ namespace clusterkit::isolation {
 namespace {
 
 // A host allows 256 names, some under two spellings, and has a few of its own.
-constexpr std::size_t kMostSeries = 1024;
+constexpr std::size_t kMaxSeries = 1024;
 constexpr std::size_t kLineOverhead = 64;  // time, level and separators
 
 bool isMetricName(std::string_view name) {
@@ -67,10 +67,10 @@ void ProcessReports::take(const Measure& measure) {
   }
   auto known = series_.find(series);
   if (known == series_.end()) {
-    if (series_.size() == kMostSeries) return;  // each run of a plugin may invent other names
+    if (series_.size() == kMaxSeries) return;  // each run of a plugin may invent other names
     known = series_.emplace(std::move(series), instrumentFor(measure, labels)).first;
-    if (series_.size() == kMostSeries)
-      log_.warn("sink_metrics_limited", {{"sink", sink_}, {"count", kMostSeries}});
+    if (series_.size() == kMaxSeries)
+      log_.warn("sink_metrics_limited", {{"sink", sink_}, {"count", kMaxSeries}});
   }
   known->second(std::bit_cast<double>(measure.bits));
 }
@@ -105,7 +105,7 @@ void ProcessReports::printed(std::string_view bytes, MonotonicTime now) {
   renewWindow(now);
   for (; !bytes.empty() && lines_ < kLinesPerWindow; bytes.remove_prefix(1)) {
     if (bytes.front() != '\n') line_ += bytes.front();
-    if (bytes.front() == '\n' || line_.size() == kLongestLine) endLine();
+    if (bytes.front() == '\n' || line_.size() == kMaxLine) endLine();
   }
   droppedBytes_ += bytes.size();
 }

@@ -16,7 +16,7 @@ namespace clusterkit::isolation {
 
 class ProcessReports {
  public:
-  static constexpr std::size_t kLongestLine = 2000;  // bytes; a longer one is logged in pieces
+  static constexpr std::size_t kMaxLine = 2000;  // bytes; a longer one is logged in pieces
   static constexpr std::uint64_t kLinesPerWindow = 1000;
   static constexpr std::uint64_t kLoggedBytesPerWindow = 2 * 1024 * 1024;  // by ck_host.log
   static constexpr Duration kWindow = std::chrono::seconds(10);

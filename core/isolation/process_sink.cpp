@@ -8,7 +8,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr Duration kLongestDelayOfTheNode = std::chrono::seconds(5);
+constexpr Duration kMaxNodeDelay = std::chrono::seconds(5);
 constexpr Duration kLookForAStopEvery = std::chrono::milliseconds(100);
 constexpr Duration kTimeToEndUnstopped = std::chrono::seconds(1);
 
@@ -42,7 +42,7 @@ ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules
   if (use_ == SinkUse::Check)
     awaitNews(lock, created_);
   else if (plugin_->knowsOptions())  // or it has had its time already
-    news_.wait_for(lock, kLongestDelayOfTheNode, [this] { return created_ || firstEnd_; });
+    news_.wait_for(lock, kMaxNodeDelay, [this] { return created_ || firstEnd_; });
   if (use_ == SinkUse::Run) awaited_ = false;
   if (created_ || !firstEnd_ || (use_ == SinkUse::Run && !firstEnd_->refusal)) return;
   lock.unlock();

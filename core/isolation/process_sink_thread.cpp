@@ -22,11 +22,11 @@ using isolation::SinkProcess;
 constexpr Duration kHangsAfter = std::chrono::seconds(2);
 constexpr Duration kLastLook = std::chrono::milliseconds(100);
 // For each step of a start: the sink's timeout, within these bounds.
-constexpr Duration kShortestStep = std::chrono::seconds(10), kLongestStep = std::chrono::seconds(60);
+constexpr Duration kMinStep = std::chrono::seconds(10), kMaxStep = std::chrono::seconds(60);
 constexpr Duration kTimeToDestroy = std::chrono::seconds(1);
 // After so long a life, the next pause is the shortest again.
 constexpr Duration kSoundLife = std::chrono::minutes(1);
-constexpr Duration kLongestRetryAfter = std::chrono::milliseconds(UINT32_MAX);
+constexpr Duration kMaxRetryAfter = std::chrono::milliseconds(UINT32_MAX);
 
 MonotonicTime steadyNow() { return std::chrono::steady_clock::now(); }
 
@@ -135,7 +135,7 @@ void ProcessSink::leave(SinkProcess& process, MonotonicTime deadline) {
 }
 
 Reply ProcessSink::ask(SinkProcess& process, const isolation::Message& request, const char* doing) {
-  const Duration limit = std::clamp(rules_.timeout, kShortestStep, kLongestStep);
+  const Duration limit = std::clamp(rules_.timeout, kMinStep, kMaxStep);
   process.send(request);
   for (MonotonicTime end = steadyNow() + limit; steadyNow() < end;) {
     end = std::min(end, stopTime().value_or(end));
@@ -173,7 +173,7 @@ void ProcessSink::take(const isolation::Answer& told) {
   if (!sent) isolation::refuseGarbage();
   if (told.status == CK_OK) hasDelivered_ = true;
   answer(std::move(sent.mapped().answered), {toStatus(told.status), oneLine(told.text),
-                                             std::clamp(told.retryAfter, Duration(0), kLongestRetryAfter)});
+                                             std::clamp(told.retryAfter, Duration(0), kMaxRetryAfter)});
 }
 
 void ProcessSink::bury(const End& end, Duration pause) {

@@ -15,7 +15,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kSinkProgram = "clusterkit-sink";
-constexpr std::size_t kShortestSecret = 6;  // shorter values, such as 1 and true, are everywhere
+constexpr std::size_t kMinSecret = 6;  // shorter values, such as 1 and true, are everywhere
 
 fs::path trustedProgram(const fs::path& found) {
   const fs::path program = fs::canonical(found);
@@ -39,7 +39,7 @@ bool isOfTheNode(std::string_view variable) {
 bool isSecret(std::string_view value, const std::vector<std::string>& secrets) {
   const auto holdsIt = [value](const std::string& secret) { return secret.find(value) != std::string::npos; };
   std::error_code ignored;
-  return value.size() >= kShortestSecret && std::any_of(secrets.begin(), secrets.end(), holdsIt) &&
+  return value.size() >= kMinSecret && std::any_of(secrets.begin(), secrets.end(), holdsIt) &&
          !(value.starts_with('/') && fs::exists(value, ignored));
 }
 

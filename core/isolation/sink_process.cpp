@@ -22,7 +22,7 @@ namespace clusterkit::isolation {
 namespace {
 
 constexpr std::size_t kLargestReport = 4 * 1024 * 1024;  // one frame from the process
-constexpr Duration kGuardPatience = std::chrono::seconds(1);
+constexpr Duration kGuardTimeout = std::chrono::seconds(1);
 constexpr int kLastReads = 64;  // of the output: more than a pipe holds
 
 using Chunk = std::array<char, 16 * 1024>;
@@ -76,7 +76,7 @@ SinkProcess::SinkProcess(const SinkLaunch& launch, Printed printed)
 // The guard ends all others when the lifeline ends. Only a guard that was stopped or killed leaves that to the node.
 SinkProcess::~SinkProcess() {
   ::shutdown(lifeline_.get(), SHUT_WR);
-  awaitReport(present() + kGuardPatience);
+  awaitReport(present() + kGuardTimeout);
   if (report_.value_or("").empty()) signalGroup(guard_, SIGKILL);
   while (::waitpid(guard_, nullptr, 0) < 0 && errno == EINTR) {
   }
@@ -141,7 +141,7 @@ bool SinkProcess::awaitReport(MonotonicTime until) {
 }
 
 void SinkProcess::explainEnd() {
-  if (!awaitReport(present() + kGuardPatience)) throw ProcessEnded("its process has closed the channel");
+  if (!awaitReport(present() + kGuardTimeout)) throw ProcessEnded("its process has closed the channel");
   const std::string report = report_.value_or("");
   throw ProcessEnded(report.empty() ? "its process was killed, or did not start" : report);
 }

@@ -18,10 +18,10 @@ std::vector<PeerScanRound::Target> PeerScanRound::next(const ClusterState& state
   }
   for (const std::string& seed : seeds_)
     if (whom == Whom::Everybody && known.insert(seed).second) all.push_back({seed});
-  if (all.size() <= kMostAsked) return all;
+  if (all.size() <= kMaxAsked) return all;
   std::rotate(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(asked_ % all.size()), all.end());
-  asked_ += kMostAsked;
-  all.resize(kMostAsked);
+  asked_ += kMaxAsked;
+  all.resize(kMaxAsked);
   return all;
 }
 

@@ -11,7 +11,7 @@ namespace clusterkit {
 class PeerScanRound {
  public:
   // Of one round, so that many dead addresses do not keep a worker.
-  static constexpr std::size_t kMostAsked = 8;
+  static constexpr std::size_t kMaxAsked = 8;
   enum class Whom { Everybody, TheSilent };  // the silent: those that the cluster does not hear
 
   struct Target {
@@ -24,7 +24,7 @@ class PeerScanRound {
   PeerScanRound(MemberId self, std::string address, std::vector<std::string> seeds)
       : self_(self), address_(std::move(address)), seeds_(std::move(seeds)) {}
 
-  // At most kMostAsked. Where there are more, each call goes on where the one before has ended, so that all have their
+  // At most kMaxAsked. Where there are more, each call goes on where the one before has ended, so that all have their
   // turn. Seeds that are no node's address belong to everybody.
   std::vector<Target> next(const ClusterState& state, Whom whom);
   void setSeeds(std::vector<std::string> seeds) { seeds_ = std::move(seeds); }

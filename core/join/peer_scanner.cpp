@@ -15,7 +15,7 @@ using Whom = PeerScanRound::Whom;
 
 constexpr Duration kFirstScanPause = 200ms, kPause = 3s, kPauseSlack = 500ms;
 constexpr Duration kRemembered = 90s;  // of a caller who does not call again
-constexpr std::size_t kMostCallers = 8;
+constexpr std::size_t kMaxCallers = 8;
 constexpr unsigned kRoundsBetweenSeeds = 20;
 
 std::string clusterOf(const ScannedPeer& seen) {
@@ -95,7 +95,7 @@ void PeerScanner::addCallers(std::vector<Target>& targets) {
 
 void PeerScanner::addMisfits(std::vector<Target>& targets) const {
   for (const auto& [address, expected] : misfits_) {
-    if (targets.size() >= PeerScanRound::kMostAsked) return;
+    if (targets.size() >= PeerScanRound::kMaxAsked) return;
     const auto isThere = [&address = address](const Target& target) { return target.address == address; };
     if (std::none_of(targets.begin(), targets.end(), isThere)) targets.push_back({address, expected});
   }
@@ -107,7 +107,7 @@ void PeerScanner::seenBy(const Asker& asker) {
   const NodeRecord* known = coordinator_.current().findNode(asker.member);
   const bool isWhereItWas = known != nullptr && known->spec.httpAddress == asker.address;
   if (sameCluster(asker.cluster, self_.cluster) && isWhereItWas) return;
-  if (callers_.size() >= kMostCallers && !callers_.contains(asker.address)) return;
+  if (callers_.size() >= kMaxCallers && !callers_.contains(asker.address)) return;
   callers_[asker.address] = {asker.expected, loop_.now() + kRemembered};
   if (pause_ == kFirstScanPause) return;
   pause_ = kFirstScanPause;
@@ -125,7 +125,7 @@ bool PeerScanner::look(std::vector<Target> targets) {
       if (abort->aborted()) return;
       self.expected = target.expected;
       auto answer = questions.lookAt(target.address, self, abort);
-      if (auto* sighting = std::get_if<ScannedPeer>(&answer)) seen.nodes.push_back(std::move(*sighting));
+      if (auto* peer = std::get_if<ScannedPeer>(&answer)) seen.nodes.push_back(std::move(*peer));
       const auto* nobody = std::get_if<NobodyThere>(&answer);
       if (nobody != nullptr && nobody->isStranger) seen.unproved[target.address] = nobody->reason;
     }

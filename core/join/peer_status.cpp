@@ -11,7 +11,7 @@
 namespace clusterkit {
 namespace {
 
-std::uint64_t hexIn(const JsonBody& body, std::string_view name) {
+std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
   return parseHex64(body.text(name).value_or("")).value_or(0);
 }
 
@@ -26,8 +26,8 @@ std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_vi
     ScannedPeer seen;
     seen.address = address;
     seen.node = node->text("id").value_or("");
-    seen.peer.member = MemberId(hexIn(*node, "member"));
-    seen.cluster = ClusterId(hexIn(*cluster, "id"));
+    seen.peer.member = MemberId(parseHex(*node, "member"));
+    seen.cluster = ClusterId(parseHex(*cluster, "id"));
     seen.clusterName = cluster->text("name").value_or("");
     const std::string role = body.text("role").value_or("");
     seen.takesPart = role != "not_started" && role != "removed";
@@ -35,8 +35,8 @@ std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_vi
     if (const auto peer = body.object("peer")) {
       seen.peer.endpoint = peer->text("transport_address").value_or("");
       seen.peer.publicKey = bytesOfHex(peer->text("transport_key").value_or("")).value_or("");
-      seen.boot = hexIn(*peer, "boot");
-      seen.previousBoot = hexIn(*peer, "previous_boot");
+      seen.boot = parseHex(*peer, "boot");
+      seen.previousBoot = parseHex(*peer, "previous_boot");
     }
     if (const auto forming = body.object("forming")) seen.founder = forming->text("founder").value_or("");
     for (const JsonBody& plugin : body.objects("plugins"))
@@ -52,7 +52,7 @@ std::string toText(const Asker& asker) {
          hex64(asker.cluster.value) + ' ' + asker.expected;
 }
 
-std::optional<Asker> askerIn(const std::string& text) {
+std::optional<Asker> parseAsker(const std::string& text) {
   std::istringstream words(text);
   std::string member, boot, cluster;
   Asker asker;

@@ -42,7 +42,7 @@ struct Asker {
   friend bool operator==(const Asker&, const Asker&) = default;
 };
 std::string toText(const Asker& asker);
-std::optional<Asker> askerIn(const std::string& text);
+std::optional<Asker> parseAsker(const std::string& text);
 
 // The latest generation among these that supersedes `own`; 0 when none does.
 ClusterId successorOf(ClusterId own, std::span<const ScannedPeer> seen);

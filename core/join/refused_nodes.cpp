@@ -6,7 +6,7 @@ namespace clusterkit {
 
 void RefusedNodes::note(const http::Request& request, const std::string& reason, MonotonicTime now) {
   const std::string* header = request.headers.find(http::kAskerHeader);
-  const auto asker = header != nullptr ? askerIn(*header) : std::nullopt;
+  const auto asker = header != nullptr ? parseAsker(*header) : std::nullopt;
   const std::string address = asker ? asker->address : request.remoteAddress;
   if (isNews(address + " " + reason, now))
     log_.warn("node_refused", {{"address", address}, {"reason", reason}, {"effect", "it cannot join"}});
@@ -15,7 +15,7 @@ void RefusedNodes::note(const http::Request& request, const std::string& reason,
 bool RefusedNodes::isNews(const std::string& line, MonotonicTime now) {
   const std::lock_guard lock(mutex_);
   std::erase_if(told_, [now](const auto& entry) { return entry.second + kRemembered <= now; });
-  return told_.size() < kMost && told_.emplace(line, now).second;
+  return told_.size() < kMaxRefused && told_.emplace(line, now).second;
 }
 
 }  // namespace clusterkit

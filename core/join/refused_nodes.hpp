@@ -13,7 +13,7 @@ namespace clusterkit {
 
 class RefusedNodes {
  public:
-  static constexpr std::size_t kMost = 64;
+  static constexpr std::size_t kMaxRefused = 64;
   static constexpr std::chrono::minutes kRemembered{10};
 
   explicit RefusedNodes(Log& log) : log_(log) {}

@@ -131,7 +131,7 @@ void ClusterEntry::lookOut() {
                                            startup_.stack().transport(), peers_, base_.log, asker(), seeds_,
                                            std::move(findings));
   status_.onSeen([this](const std::string& text) {
-    if (const auto by = askerIn(text)) scanner_->seenBy(*by);
+    if (const auto by = parseAsker(text)) scanner_->seenBy(*by);
   });
 }
 

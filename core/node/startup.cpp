@@ -15,7 +15,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::chrono::seconds kLongestSearchForFault{10};
+constexpr std::chrono::seconds kFaultSearchTimeout{10};
 
 // A transport calls an address invalid that this machine does not have. It may come, with a late network.
 bool lacksAddressOf(const ConfigSection& transport) {
@@ -93,7 +93,7 @@ void Startup::open(std::function<void()> then) {
 void Startup::pluginFailed(const std::string& reason, PluginExit exit) {
   const auto fail = [this, reason, exit] { base_.fail(static_cast<int>(exit), reason); };
   if (exit == PluginExit::StoreFailed || !restarted_ || base_.coordinator.current().exists()) return fail();
-  base_.loop.timerAfter(kLongestSearchForFault, fail);
+  base_.loop.timerAfter(kFaultSearchTimeout, fail);
   findFault(stack_.store(), image_, [this, fail](const std::string& fault) {
     if (fault.empty() || base_.stopping)
       fail();

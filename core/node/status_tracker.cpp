@@ -151,7 +151,7 @@ std::optional<facade::DiskRoom> StatusTracker::disk() const {
 std::vector<facade::CertificateEnd> StatusTracker::certificates() const {
   std::vector<facade::CertificateEnd> all;
   if (sources_.httpCertificates) all = sources_.httpCertificates();
-  const auto timeIn = [](const MetricFamily::Sample& gauge) {
+  const auto parseTime = [](const MetricFamily::Sample& gauge) {
     constexpr double kYear10000 = 253'402'300'800;
     const double seconds = gauge.value > 0 ? std::min(gauge.value, kYear10000) : 0;
     return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(seconds)));
@@ -160,7 +160,7 @@ std::vector<facade::CertificateEnd> StatusTracker::certificates() const {
     const auto begins = metrics_.samples("clusterkit_transport_" + kind + "_begin_seconds");
     const auto ends = metrics_.samples("clusterkit_transport_" + kind + "_end_seconds");
     if (!begins.empty() && !ends.empty())
-      all.push_back({"transport", kind, "", timeIn(begins.front()), timeIn(ends.front())});
+      all.push_back({"transport", kind, "", parseTime(begins.front()), parseTime(ends.front())});
   }
   return all;
 }

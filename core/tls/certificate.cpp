@@ -10,7 +10,7 @@
 namespace clusterkit::tls {
 namespace {
 
-constexpr std::size_t kLongestName = 256;
+constexpr std::size_t kMaxName = 256;
 
 std::string_view bytesOf(const ASN1_STRING* text) {
   const OpenSsl& ssl = openssl();
@@ -66,7 +66,7 @@ bool isPlain(std::string_view name) {
     if (byte < 0x20 || byte == 0x7f || (before == 0xc2 && byte < 0xa0)) return false;
     before = byte;
   }
-  return !name.empty() && name.size() <= kLongestName;
+  return !name.empty() && name.size() <= kMaxName;
 }
 
 std::string addressIn(std::string_view bytes) {

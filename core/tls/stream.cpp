@@ -17,7 +17,7 @@ namespace clusterkit::tls {
 namespace {
 
 constexpr std::size_t kRecord = 16 * 1024;  // the most that TLS seals in one piece
-constexpr std::size_t kMostUnsent = 16 * kRecord;
+constexpr std::size_t kMaxUnsent = 16 * kRecord;
 constexpr std::size_t kReceive = 32 * 1024;  // with a record that was begun before, less than kRoom
 
 Stream& streamOf(BIO* bio) { return *static_cast<Stream*>(openssl().BIO_get_data(bio)); }
@@ -150,7 +150,7 @@ Stream::Moved Stream::read(char* into, std::size_t size) {
   if (!established_) established_ = ssl.SSL_is_init_finished(ssl_) == 1;
   if (moved.bytes > 0) moved.state = State::Ready;  // an end or a failure shows again at the next call
   // Whoever asks for ever more alerts and takes none is cut off.
-  if (!flush() && pending_.size() > kMostUnsent) return {State::Failed};
+  if (!flush() && pending_.size() > kMaxUnsent) return {State::Failed};
   return moved;
 }
 

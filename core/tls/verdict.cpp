@@ -7,10 +7,10 @@ namespace clusterkit::tls {
 namespace {
 
 std::string listed(const std::vector<std::string>& names) {
-  constexpr std::size_t kMost = 8;
+  constexpr std::size_t kMaxNames = 8;
   std::string out;
-  for (std::size_t i = 0; i < names.size() && i < kMost; ++i) out += (i == 0 ? "" : ", ") + names[i];
-  return out.empty() ? "no host" : out + (names.size() > kMost ? ", …" : "");
+  for (std::size_t i = 0; i < names.size() && i < kMaxNames; ++i) out += (i == 0 ? "" : ", ") + names[i];
+  return out.empty() ? "no host" : out + (names.size() > kMaxNames ? ", …" : "");
 }
 
 Stream& streamOfChain(X509_STORE_CTX* chain) {

@@ -12,7 +12,7 @@ using Poco::JSON::Object;
 
 namespace {
 
-constexpr auto kPatience = 10s;  // for a cluster without a leader
+constexpr auto kTimeout = 10s;  // for a cluster without a leader
 
 std::string textOf(const Object& object) {
   std::ostringstream out;
@@ -75,7 +75,7 @@ std::uint64_t SharedData::count(const std::string& who, std::uint64_t number) {
 
 // Reads the value, changes it, and writes it back only if nobody else was faster; else the same with theirs.
 std::uint64_t SharedData::update(const std::string& key, const Change& change) {
-  const auto end = std::chrono::steady_clock::now() + kPatience;
+  const auto end = std::chrono::steady_clock::now() + kTimeout;
   for (;;) {
     const DataValue now = node_.getLocalData(key).value_or(DataValue{"{}", 0});
     Object::Ptr object = objectIn(key, now.bytes);

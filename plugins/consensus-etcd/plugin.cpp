@@ -11,11 +11,11 @@ namespace clusterkit::etcd {
 namespace {
 
 LogSettings logSettingsOf(const Config& config) {
-  constexpr std::size_t kLongestPrefix = 256;
+  constexpr std::size_t kMaxPrefix = 256;
   LogSettings settings;
   settings.prefix = config.str("prefix");
   while (settings.prefix.ends_with('/')) settings.prefix.pop_back();
-  if (settings.prefix.empty() || settings.prefix.size() > kLongestPrefix || !isVisibleAscii(settings.prefix))
+  if (settings.prefix.empty() || settings.prefix.size() > kMaxPrefix || !isVisibleAscii(settings.prefix))
     throw Error(CK_INVALID,
                 "prefix: '" + config.str("prefix").substr(0, 64) +
                     "'; allowed: up to 256 characters of ASCII without spaces, such as /clusterkit");

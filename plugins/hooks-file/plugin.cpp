@@ -6,7 +6,7 @@
 namespace clusterkit::file {
 namespace {
 
-mode_t modeIn(const std::string& text) {
+mode_t parseMode(const std::string& text) {
   const bool octal =
       text.size() >= 3 && text.size() <= 4 && text.find_first_not_of("01234567") == std::string::npos;
   const auto mode = static_cast<mode_t>(octal ? std::stoul(text, nullptr, 8) : 0);
@@ -26,7 +26,7 @@ class FileSink final : public Sink {
 
   explicit FileSink(const Setup& setup)
       : path_(setup.config.str("path")),
-        file_(path_, modeIn(setup.config.str("mode")),
+        file_(path_, parseMode(setup.config.str("mode")),
               setup.config.flag("sync") ? LineFile::Sync::Yes : LineFile::Sync::No) {
     try {
       file_.check();

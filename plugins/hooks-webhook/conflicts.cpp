@@ -6,7 +6,7 @@ Conflict Conflicts::meaningOf(const Answer& answer, std::uint64_t seq, bool repe
   const std::lock_guard lock(mutex_);
   if (answer.status == 409 && repeated) {
     const std::uint64_t since = since_.emplace(seq, now).first->second;
-    if (now - since < static_cast<std::uint64_t>(kLongest.count())) return Conflict::StillWorks;
+    if (now - since < static_cast<std::uint64_t>(kMaxRetryTime.count())) return Conflict::StillWorks;
   }
   since_.erase(seq);
   return Conflict::Refusal;

@@ -15,7 +15,7 @@ namespace clusterkit::webhook {
 class Conflicts {
  public:
   // No receiver works for longer on one request: what it says then is no.
-  static constexpr std::chrono::nanoseconds kLongest = std::chrono::minutes(2);
+  static constexpr std::chrono::nanoseconds kMaxRetryTime = std::chrono::minutes(2);
 
   // The answer to event `seq`, which an earlier request may have brought when `repeated`.
   Conflict meaningOf(const Answer& answer, std::uint64_t seq, bool repeated, std::uint64_t now);

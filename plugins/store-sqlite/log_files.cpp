@@ -217,7 +217,7 @@ std::unique_ptr<LogSlice> LogFiles::read(std::uint64_t lo, std::uint64_t hi, std
   for (auto extent = extentOf(lo); whole && !full && next < hi && extent != extents_.end(); ++extent) {
     const std::string& frame = slice->records.emplace_back(bytesOf(*extent));
     std::vector<ck_log_entry> held;
-    whole = frameIn(frame, extent->offset) &&
+    whole = parseFrame(frame, extent->offset) &&
             readRecords(std::string_view(frame).substr(sizeof(Frame)), extent->first, held);
     for (const ck_log_entry& e : held) {
       if (e.index < next || e.index > extent->last) continue;

@@ -28,7 +28,7 @@ std::optional<Frame> headAt(std::string_view bytes, std::uint64_t offset) {
 // The stamp is compared first: a value full of heads would otherwise cost a long checksum for each of them.
 std::optional<Frame> frameAt(std::string_view segment, std::uint64_t offset, std::uint64_t stamp) {
   const auto head = headAt(segment, offset);
-  return head && head->stamp == stamp ? frameIn(segment.substr(offset), offset) : std::nullopt;
+  return head && head->stamp == stamp ? parseFrame(segment.substr(offset), offset) : std::nullopt;
 }
 
 // No value has the salt, so each frame with the header's stamp is one, wherever it stands.
@@ -65,14 +65,14 @@ std::uint64_t addFrame(std::string& out, Frame frame, std::string_view body) {
   return frame.crc;
 }
 
-std::optional<Frame> frameIn(std::string_view bytes, std::uint64_t offset) {
+std::optional<Frame> parseFrame(std::string_view bytes, std::uint64_t offset) {
   const auto frame = headAt(bytes, 0);
   if (!frame || frame->offset != offset || frame->size > bytes.size() - sizeof(Frame)) return std::nullopt;
   return frame->crc == crcOf(*frame, bytes.substr(sizeof(Frame), frame->size)) ? frame : std::nullopt;
 }
 
 std::vector<Frame> framesOf(std::string_view segment) {
-  std::optional<Frame> frame = frameIn(segment, 0);
+  std::optional<Frame> frame = parseFrame(segment, 0);
   const auto next = frame && useOf(*frame).salt != 0 ? nextByStamp : nextByChain;
   std::vector<Frame> frames;
   for (; frame; frame = next(segment, *frame)) frames.push_back(*frame);

@@ -53,7 +53,7 @@ constexpr SegmentUse useOf(const Frame& header) { return {header.stamp ^ header.
 // Adds a frame to `out`, with size and checksum filled in; gives the checksum.
 std::uint64_t addFrame(std::string& out, Frame frame, std::string_view body);
 // The whole frame that `bytes` begin with, if it belongs at this offset.
-std::optional<Frame> frameIn(std::string_view bytes, std::uint64_t offset);
+std::optional<Frame> parseFrame(std::string_view bytes, std::uint64_t offset);
 // The header of a segment and the whole frames of that use, in their order; none without a whole header.
 // Without a salt they end where a frame is too damaged to tell where the next one begins.
 std::vector<Frame> framesOf(std::string_view segment);

@@ -23,7 +23,7 @@ void Callers::admit(net::Socket socket, std::string source) try {
 
 // The oldest of the address that has the most goes: a flood from one machine evicts only its own connections.
 void Callers::makeRoomForStranger() {
-  if (all_.size() < kMostStrangers) return;
+  if (all_.size() < kMaxUnauthenticated) return;
   std::vector<Place> strangers;
   std::map<std::string_view, std::size_t> bySource;
   for (Place caller = all_.begin(); caller != all_.end(); ++caller) {
@@ -31,7 +31,7 @@ void Callers::makeRoomForStranger() {
     strangers.push_back(caller);
     ++bySource[caller->source()];
   }
-  if (strangers.size() < kMostStrangers) return;
+  if (strangers.size() < kMaxUnauthenticated) return;
   const Place evicted = *std::max_element(strangers.begin(), strangers.end(), [&](Place a, Place b) {
     return bySource[a->source()] < bySource[b->source()];
   });
@@ -70,7 +70,7 @@ void Callers::greeted(Place caller) {
     else
       otherSessions.push_back(other);
   }
-  if (otherSessions.size() >= kMostSessions) all_.erase(otherSessions.front());
+  if (otherSessions.size() >= kMaxPeerSessions) all_.erase(otherSessions.front());
   Link* const sender = caller->sender();
   if (sender == nullptr) return;
   listener_.refund(caller->charged);

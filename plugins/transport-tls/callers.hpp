@@ -12,9 +12,9 @@ namespace clusterkit::tls_transport {
 class Callers {
  public:
   // Connections in their handshake, and those of nodes that are no peers.
-  static constexpr std::size_t kMostStrangers = 128;
+  static constexpr std::size_t kMaxUnauthenticated = 128;
   // Connections of one peer on one lane. There are several while those of an earlier run time out.
-  static constexpr std::size_t kMostSessions = 4;
+  static constexpr std::size_t kMaxPeerSessions = 4;
 
   Callers(Wiring& wiring, Links& links);  // throws Error
 

@@ -15,7 +15,7 @@ namespace clusterkit::tls_transport {
 namespace {
 
 // Of one call, so that a large message on one lane holds up neither the other lanes nor the loop.
-constexpr std::size_t kMostAtOnce = 256 * 1024;
+constexpr std::size_t kMaxAtOnce = 256 * 1024;
 // A read that brings less has emptied the socket.
 constexpr std::size_t kFullRead = 16 * 1024;
 // Only the control lane has heartbeats. On the others, TCP gives up when it gets no acknowledgement for so long.
@@ -74,7 +74,7 @@ bool Connection::hungUp() const {
 void Connection::receive(FrameReader::Handler& handler) {
   using State = tls::Stream::State;
   if (connecting_) finishConnecting();
-  for (std::size_t total = 0; total < kMostAtOnce;) {
+  for (std::size_t total = 0; total < kMaxAtOnce;) {
     const tls::Stream::Moved moved = stream_.read(wiring_.room.data(), wiring_.room.size());
     if (moved.state == State::Failed) fail();
     if (moved.state == State::Ended) throw Error(CK_UNAVAILABLE, "the connection was closed");
@@ -106,7 +106,7 @@ void Connection::flush(bool more) {
   using State = tls::Stream::State;
   if (connecting_) return;
   if (staged_.empty()) (void)stream_.flush();
-  for (const std::size_t end = written_ + kMostAtOnce; written_ < staged_.size() && written_ < end;) {
+  for (const std::size_t end = written_ + kMaxAtOnce; written_ < staged_.size() && written_ < end;) {
     const iovec rest{staged_.data() + written_, staged_.size() - written_};
     const tls::Stream::Moved moved = stream_.write({&rest, 1});
     if (moved.state == State::Failed) throw Error(CK_UNAVAILABLE, stream_.failure().text);

@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::uint64_t kNever = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t kBetweenAddresses = 250 * kMillisecond;
-constexpr std::uint64_t kShortestPause = 50 * kMillisecond;  // and up to twice as long
-constexpr std::uint64_t kPauseAfterRefusal = kSecond;        // a handshake costs both nodes' loops
+constexpr std::uint64_t kMinPause = 50 * kMillisecond;  // and up to twice as long
+constexpr std::uint64_t kPauseAfterRefusal = kSecond;   // a handshake costs both nodes' loops
 constexpr std::uint64_t kBetweenLookUps = kSecond;
 
 }  // namespace
@@ -30,7 +30,7 @@ Dialer::Dialer(Wiring& wiring, Address endpoint, Addressee peer, Outcomes outcom
   lookUpAt_ = kNever;
 }
 
-std::uint64_t Dialer::pause() const { return kShortestPause + randomNumber(wiring_.host) % kShortestPause; }
+std::uint64_t Dialer::pause() const { return kMinPause + randomNumber(wiring_.host) % kMinPause; }
 
 void Dialer::start() { timer_.startAt(wiring_.host.now()); }
 

@@ -51,7 +51,7 @@ std::string frameOf(const ck_message& message, std::size_t bytes) {
   return frame;
 }
 
-std::optional<Greeting> greetingIn(std::string_view payload) {
+std::optional<Greeting> parseGreeting(std::string_view payload) {
   if (payload.size() < kGreetingBytes) return std::nullopt;
   const Greeting greeting{numberIn(payload.substr(0, 8)), numberIn(payload.substr(8, 8)),
                           numberIn(payload.substr(16, 8)),

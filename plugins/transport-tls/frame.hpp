@@ -29,7 +29,7 @@ struct Greeting {
 std::string frameOf(FrameKind kind);  // without a payload
 std::string frameOf(FrameKind kind, const Greeting& greeting);
 std::string frameOf(const ck_message& message, std::size_t bytes);  // `bytes`: of all its parts
-std::optional<Greeting> greetingIn(std::string_view payload);
+std::optional<Greeting> parseGreeting(std::string_view payload);
 
 class FrameReader {
  public:

@@ -43,7 +43,7 @@ bool Inbound::wants(FrameKind kind, std::size_t size) {
 
 void Inbound::take(FrameKind kind, std::string payload) {
   if (kind == FrameKind::Hello) {
-    const std::optional<Greeting> hello = greetingIn(payload);
+    const std::optional<Greeting> hello = parseGreeting(payload);
     if (!hello) throw Error(CK_DENIED, "it does not greet as a node does");
     hello_ = *hello;
     return connection_.stage(

@@ -15,8 +15,7 @@ constexpr std::uint64_t kTimePerHandshakeTime = 4;  // strangers get a quarter o
 // At most 500 connections a second, so that a flood leaves a node the time for its handshake before it is evicted.
 constexpr std::uint64_t kTimePerAccept = 2 * kMillisecond;
 constexpr std::uint64_t kBurst = 200 * kMillisecond;
-constexpr std::uint64_t kLongestDebt =
-    kSecond;  // a process that was stopped in a handshake has spent nothing
+constexpr std::uint64_t kMaxDebt = kSecond;  // a process that was stopped in a handshake has spent nothing
 constexpr std::uint64_t kPauseWithoutDescriptors = 100 * kMillisecond;
 
 std::string sourceOf(const net::Socket& socket) {
@@ -45,7 +44,7 @@ void Listener::refund(std::uint64_t time) {
 
 void Listener::owe(std::uint64_t time) {
   const std::uint64_t now = host_.now();
-  paidUntil_ = std::min(std::max(paidUntil_, now) + time, now + kLongestDebt);
+  paidUntil_ = std::min(std::max(paidUntil_, now) + time, now + kMaxDebt);
 }
 
 void Listener::accept(const net::Socket& listening) {

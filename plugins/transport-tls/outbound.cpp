@@ -8,7 +8,7 @@ namespace {
 // TCP itself would wait longer and longer between its attempts, and find a network that has healed late.
 constexpr std::uint64_t kConnectTime = 2 * kSecond;
 // Counted and not timed: when this node's own loop has stood still, no peer is to blame.
-constexpr unsigned kMostUnanswered = 3;
+constexpr unsigned kMaxUnanswered = 3;
 
 }  // namespace
 
@@ -37,7 +37,7 @@ bool Outbound::wants(FrameKind kind, std::size_t size) {
 }
 
 void Outbound::take(FrameKind, std::string payload) {
-  const std::optional<Greeting> welcome = greetingIn(payload);
+  const std::optional<Greeting> welcome = parseGreeting(payload);
   if (!welcome) throw Error(CK_DENIED, "another program responds there");
   if (welcome->from != peer_.member)
     throw Error(CK_DENIED, "another member responds there: " + hex64(welcome->from));
@@ -49,7 +49,7 @@ bool Outbound::overdue() const {
 }
 
 void Outbound::beat() {
-  if (unanswered_++ >= kMostUnanswered) throw Error(CK_UNAVAILABLE, "it does not respond to heartbeats");
+  if (unanswered_++ >= kMaxUnanswered) throw Error(CK_UNAVAILABLE, "it does not respond to heartbeats");
   connection_.stage(frameOf(FrameKind::Ping));
 }
 

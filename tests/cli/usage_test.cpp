@@ -37,12 +37,12 @@ TEST(Commands, NameTheNearestWordForAWrongOne) {
 }
 
 TEST(Commands, TakeTheHabitsOfConsulAndEtcdctlOrNameOurs) {
-  for (const Habit& habit : otherNames()) {
+  for (const Alias& habit : otherNames()) {
     const Command* command = commandNamedBy(splitTrimmed(habit.typed, ' ')).command;
     ASSERT_NE(command, nullptr) << habit.typed;
     EXPECT_EQ(command->name, habit.ours);
   }
-  for (const Habit& habit : relatedNames()) {
+  for (const Alias& habit : relatedNames()) {
     EXPECT_THAT(outcomeOf(splitTrimmed(habit.typed, ' ')),
                 testing::EndsWith(std::string("help ").append(habit.ours)));
     EXPECT_NE(commandNamedBy(splitTrimmed(habit.ours, ' ')).command, nullptr) << habit.ours;

@@ -16,7 +16,7 @@ const std::string kFirst = "first-0123456789abcdef0123456789", kSecond = "second
 
 std::string refusalOf(const std::string& text) {
   try {
-    clusterSecretsIn(text);
+    parseClusterSecrets(text);
     return "";
   } catch (const std::invalid_argument& error) {
     return error.what();
@@ -24,11 +24,11 @@ std::string refusalOf(const std::string& text) {
 }
 
 TEST(ClusterSecrets, OneALineTheNewestFirst) {
-  EXPECT_THAT(clusterSecretsIn(kFirst + "\n" + kSecond + "\n"), ElementsAre(kFirst, kSecond));
+  EXPECT_THAT(parseClusterSecrets(kFirst + "\n" + kSecond + "\n"), ElementsAre(kFirst, kSecond));
 }
 
 TEST(ClusterSecrets, ReadsWhatEditorsMakeOfAFile) {
-  EXPECT_THAT(clusterSecretsIn("# since may\r\n  " + kFirst + " \t\r\n\r\n" + kSecond),
+  EXPECT_THAT(parseClusterSecrets("# since may\r\n  " + kFirst + " \t\r\n\r\n" + kSecond),
               ElementsAre(kFirst, kSecond));
   TempDir folder;
   folder.write("secret", "\xEF\xBB\xBF" + kFirst + "\r\n");

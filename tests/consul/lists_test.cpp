@@ -24,7 +24,7 @@ class ConsulLists : public ConsulTest {
     return get(route + "?filter=" + http::percentEncode(expression));
   }
   // Which of the ids id-a to id-e a body names, in the order of their first places.
-  static std::string idsIn(const std::string& body) {
+  static std::string parseIds(const std::string& body) {
     std::string ids;
     for (std::size_t at = 0; (at = body.find("\"id-", at + 1)) != std::string::npos;)
       if (ids.find(body[at + 4]) == std::string::npos) ids += body[at + 4];
@@ -53,8 +53,8 @@ TEST_F(ConsulLists, EveryListTakesAFilterOnItsOwnFields) {
       {"health/checks/web", "ServiceID == `id-a`"},
       {"health/state/critical", "not ServiceTags is empty"}};
   for (const auto& [route, expression] : requests) {
-    EXPECT_EQ(idsIn(filtered(route, "").body), "ab") << route;
-    EXPECT_EQ(idsIn(filtered(route, expression).body), "a") << route;
+    EXPECT_EQ(parseIds(filtered(route, "").body), "ab") << route;
+    EXPECT_EQ(parseIds(filtered(route, expression).body), "a") << route;
     EXPECT_EQ(filtered(route, "Nothing == 1").status, 500) << route;
   }
   EXPECT_EQ(filtered("catalog/services", "ServicePort == 80").body, R"({"web":["eu"]})");
@@ -78,13 +78,13 @@ TEST_F(ConsulLists, NamesAndTagsMatchInAnyCase) {
   add(R"("Name":"ORDERS","ID":"id-c")");
   put("catalog/register",
       R"({"Node":"Rack-9","Address":"10.0.0.9","Service":{"Service":"orders","ID":"id-d"}})");
-  EXPECT_EQ(idsIn(bodyOf("health/service/oRDERS")), "dabc");
-  EXPECT_EQ(idsIn(bodyOf("catalog/service/oRDERS?near=NODE-1")), "abcd");
-  EXPECT_EQ(idsIn(bodyOf("catalog/service/orders?tag=Eu")), "ab");
-  EXPECT_EQ(idsIn(bodyOf("health/checks/orders")), "b");
-  EXPECT_EQ(idsIn(bodyOf("health/node/NODE-1")), "b");
-  EXPECT_EQ(idsIn(bodyOf("catalog/node/rack-9")), "d");
-  EXPECT_EQ(idsIn(bodyOf("catalog/node-services/Node-1")), "abc");
+  EXPECT_EQ(parseIds(bodyOf("health/service/oRDERS")), "dabc");
+  EXPECT_EQ(parseIds(bodyOf("catalog/service/oRDERS?near=NODE-1")), "abcd");
+  EXPECT_EQ(parseIds(bodyOf("catalog/service/orders?tag=Eu")), "ab");
+  EXPECT_EQ(parseIds(bodyOf("health/checks/orders")), "b");
+  EXPECT_EQ(parseIds(bodyOf("health/node/NODE-1")), "b");
+  EXPECT_EQ(parseIds(bodyOf("catalog/node/rack-9")), "d");
+  EXPECT_EQ(parseIds(bodyOf("catalog/node-services/Node-1")), "abc");
   EXPECT_EQ(bodyOf("catalog/service/Consul"), bodyOf("catalog/service/consul"));
   EXPECT_EQ(bodyOf("catalog/node-services/none"), R"({"Node":null,"Services":null})");
 }
@@ -98,7 +98,7 @@ TEST_F(ConsulLists, ASpellingThatComesOrGoesWakesTheWatchersOfAll) {
     change();
     const RawResponse response = watcher.receive().value();
     EXPECT_GT(indexOf(response), before);
-    return idsIn(response.body);
+    return parseIds(response.body);
   };
   EXPECT_EQ(idsAfter([&] { add(R"("Name":"Web","ID":"id-b")"); }), "ab");
   EXPECT_EQ(idsAfter([&] { put("agent/service/deregister/id-b"); }), "a");
@@ -126,7 +126,7 @@ TEST_F(ConsulLists, WatchersOfOneChangeEachGetWhatTheyAskedFor) {
     watchers.emplace_back(watch("health/service/web?filter=Service.Port==82"), "");
   }
   add(R"("Name":"web","ID":"id-b","Port":81)");
-  for (auto& [watcher, ids] : watchers) EXPECT_EQ(idsIn(watcher.receive().value().body), ids);
+  for (auto& [watcher, ids] : watchers) EXPECT_EQ(parseIds(watcher.receive().value().body), ids);
 }
 
 TEST_F(ConsulLists, AKeptListIsNeverOlderThanTheState) {

@@ -41,7 +41,8 @@ TEST_F(ConsulSameValue, GetsANewIndexWithAnotherHolder) {
 TEST_F(ConsulSameValue, ATransactionGivesTheTrueIndexAlthoughAnotherWriteCameBetween) {
   for (const auto& [before, between] : {std::pair("1", "2"), std::pair("2", "1")}) {
     put("kv/a", before);
-    const Rehearsal rehearsal = std::get<Rehearsal>(rehearse(operationsIn(kWriteOne), *cluster_.state()));
+    const TransactionPlan rehearsal =
+        std::get<TransactionPlan>(rehearse(parseOperations(kWriteOne), *cluster_.state()));
     put("kv/a", between);
     const LogIndex applied = cluster_.apply(rehearsal.command).index;
     EXPECT_THAT(resultsJson(rehearsal, applied, *cluster_.state()), HasSubstr(indexOfKey())) << before;

@@ -17,9 +17,9 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-class ServiceReport : public testing::Test {
+class SystemdStatus : public testing::Test {
  protected:
-  ServiceReport() {
+  SystemdStatus() {
     setenv("NOTIFY_SOCKET", socket_.path().c_str(), 1);
     setenv("WATCHDOG_USEC", "30000000", 1);
   }
@@ -31,7 +31,7 @@ class ServiceReport : public testing::Test {
   std::string status_ = "ready";
 };
 
-TEST_F(ServiceReport, ALoopThatTurnsIsHeardOfTwiceInTheWatchdogsTime) {
+TEST_F(SystemdStatus, ALoopThatTurnsIsHeardOfTwiceInTheWatchdogsTime) {
   SystemdNotifier manager(log_);
   reportFrom(loop_, manager, [this] { return status_; });
   for (int i = 0; i < 10; ++i) {
@@ -41,7 +41,7 @@ TEST_F(ServiceReport, ALoopThatTurnsIsHeardOfTwiceInTheWatchdogsTime) {
   }
 }
 
-TEST_F(ServiceReport, ALoopThatHangsFallsSilent) {
+TEST_F(SystemdStatus, ALoopThatHangsFallsSilent) {
   SystemdNotifier manager(log_);
   reportFrom(loop_, manager, [this] { return status_; });
   scheduler_.runFor(1s);
@@ -51,7 +51,7 @@ TEST_F(ServiceReport, ALoopThatHangsFallsSilent) {
   EXPECT_THAT(socket_.messages(), IsEmpty());
 }
 
-TEST_F(ServiceReport, ANewStatusIsToldAtOnce) {
+TEST_F(SystemdStatus, ANewStatusIsToldAtOnce) {
   unsetenv("WATCHDOG_USEC");
   SystemdNotifier manager(log_);
   reportFrom(loop_, manager, [this] { return status_; });

@@ -34,10 +34,10 @@ bool isRich(const ClusterState& s) {
 }
 
 History randomHistory(unsigned seed) {
-  constexpr std::size_t kLongest = 400;
+  constexpr std::size_t kMaxLength = 400;
   RandomCommands commands(seed);
   History history;
-  while (history.entries().size() < kLongest && !isRich(history.state()))
+  while (history.entries().size() < kMaxLength && !isRich(history.state()))
     history.add(commands.next(history.state()));
   return history;
 }

@@ -43,13 +43,13 @@ TEST(ScannedPeer, AnotherProgramIsNoNode) {
 
 TEST(Asker, IsTheSameOnTheOtherSide) {
   const Asker seed{"10.0.0.1:8080", MemberId(7), 9, ClusterId(3)};
-  EXPECT_EQ(askerIn(toText(seed)), seed);
+  EXPECT_EQ(parseAsker(toText(seed)), seed);
   Asker expecting = seed;
   expecting.expected = "n1";
-  EXPECT_EQ(askerIn(toText(expecting)), expecting);
+  EXPECT_EQ(parseAsker(toText(expecting)), expecting);
   for (const char* other :
        {"", "10.0.0.1:8080", "10.0.0.1 7 9 3", "10.0.0.1:8080 x 9 3", "10.0.0.1:8080 7 9"})
-    EXPECT_FALSE(askerIn(other)) << other;
+    EXPECT_FALSE(parseAsker(other)) << other;
 }
 
 ClusterId generation(std::uint64_t number, std::uint64_t founded = 0x11223344, std::uint64_t drawn = 1) {

@@ -16,7 +16,7 @@ using namespace clusterkit;
 using namespace clusterkit::sim;
 using namespace std::chrono_literals;
 
-constexpr Duration kPatience = 300s, kIdle = 10s;
+constexpr Duration kTimeout = 300s, kIdle = 10s;
 
 struct Counter final : Witness {
   void sent(MemberId member, std::uint32_t, std::string_view) override { ++messages[member]; }
@@ -107,7 +107,7 @@ class ManyNodes {
       nextLook = scheduler_.now() + 10ms;
       return condition();
     };
-    if (scheduler_.runUntil(isOver, kPatience)) return;
+    if (scheduler_.runUntil(isOver, kTimeout)) return;
     std::cerr << plan_.nodes << " nodes: " << activeNodes() << " are active after 300 s\n";
     std::exit(1);
   }

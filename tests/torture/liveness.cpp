@@ -12,7 +12,7 @@ std::chrono::milliseconds millisecondsBetween(Moment from, Moment to) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(to - from);
 }
 
-std::string offsetIn(FaultPeriod fault, Moment moment) {
+std::string parseOffset(FaultPeriod fault, Moment moment) {
   return std::to_string(millisecondsBetween(fault.begin, moment).count()) + " ms after the fault began";
 }
 
@@ -39,7 +39,7 @@ std::vector<std::string> violationsOfService(const NodeHistory& history, FaultPe
     if (const auto gap = longestGap(served, fault); gap > kServeBound)
       found.push_back("no " + kind + " succeeded for " + std::to_string(gap.count()) + " ms");
   for (auto lost = history.lostLeases.lower_bound(fault.begin); lost != history.lostLeases.end(); ++lost)
-    found.push_back("the lease of a " + lost->second + " was lost " + offsetIn(fault, lost->first));
+    found.push_back("the lease of a " + lost->second + " was lost " + parseOffset(fault, lost->first));
   return found;
 }
 
@@ -50,7 +50,7 @@ std::vector<std::string> violationsOfReadiness(const NodeHistory& history, Fault
       return ready >= fault.begin && ready <= fault.end && !servedAround(history.served.at(kind), ready);
     });
     if (wrong != history.ready.end())
-      found.push_back("ready " + offsetIn(fault, *wrong) + ", although no " + kind + " succeeds");
+      found.push_back("ready " + parseOffset(fault, *wrong) + ", although no " + kind + " succeeds");
   }
   return found;
 }

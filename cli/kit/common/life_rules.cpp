@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration kLinger = std::chrono::milliseconds(100);
 
-std::unique_ptr<Life> lifeOf(Trial& trial, const ck_component& component, int number = 1) {
+std::unique_ptr<PluginSession> lifeOf(Trial& trial, const ck_component& component, int number = 1) {
   return kindOf(trial.subject().note).begin(trial, component, number);
 }
 

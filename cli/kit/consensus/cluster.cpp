@@ -160,7 +160,7 @@ void Cluster::write() {
 }
 
 void Cluster::load(Duration time) {
-  Dice& dice = trial_.dice();
+  Random& dice = trial_.dice();
   for (const std::uint64_t end = loop_.in(time); loop_.now() < end;) {
     ConsensusNode* leading = leader();
     ConsensusNode& chosen = leading != nullptr && dice.percent(40) ? *leading : any();

@@ -1,4 +1,4 @@
-// A whole cluster of the consensus under test in one thread. Nodes have the numbers 1 to kMostNodes.
+// A whole cluster of the consensus under test in one thread. Nodes have the numbers 1 to kMaxTrialNodes.
 #pragma once
 
 #include <cstdint>

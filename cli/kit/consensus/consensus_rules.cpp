@@ -50,7 +50,7 @@ constexpr Rule kConsensusRules[] = {
      consensus_rules::oneSurvivor},
 };
 
-class ConsensusLife final : public Life {
+class ConsensusLife final : public PluginSession {
  public:
   ConsensusLife(Trial& trial, const ck_component& component, int number)
       : number_(number), cluster_(trial, 1, &component, number) {}
@@ -77,7 +77,7 @@ void checkConsensusTables(const Instance& instance) {
   engineOf(instance);
 }
 
-std::unique_ptr<Life> beginConsensus(Trial& trial, const ck_component& component, int number) {
+std::unique_ptr<PluginSession> beginConsensus(Trial& trial, const ck_component& component, int number) {
   return std::make_unique<ConsensusLife>(trial, component, number);
 }
 

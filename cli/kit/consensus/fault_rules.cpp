@@ -23,7 +23,7 @@ int cutOffLeader(Cluster& cluster) {
 }
 
 void partitions(Trial& trial, Cluster& cluster, int rounds) {
-  Dice& dice = trial.dice();
+  Random& dice = trial.dice();
   for (int round = 0; round < rounds; ++round) {
     cluster.network().lose(dice.below(20));
     const int alone = dice.percent(60) ? cutOffLeader(cluster) : cluster.any().identity().node;

@@ -42,7 +42,7 @@ class Network {
   void carry(std::uint64_t from, const ck_message& message);
 
   Loop& loop_;
-  Dice dice_;
+  Random dice_;
   const Arrival arrival_;
   std::set<std::uint64_t> island_;
   std::uint64_t loss_ = 0, lastFlight_ = 0;

@@ -23,7 +23,7 @@ std::string endedText(const char* text, std::size_t capacity, const char* field)
 std::optional<EngineSight> engineOf(const Instance& instance) {
   if (instance.find(CK_CONSENSUS_ENGINE) == nullptr) return std::nullopt;
   const auto& table = instance.table<ck_consensus_engine_1>(CK_CONSENSUS_ENGINE);
-  std::array<std::uint64_t, 2 * std::size_t{kMostNodes}> holders{};
+  std::array<std::uint64_t, 2 * std::size_t{kMaxTrialNodes}> holders{};
   EngineSight sight;
   ck_engine_status& told = sight.told;
   told.size = sizeof told;
@@ -40,7 +40,7 @@ std::optional<EngineSight> engineOf(const Instance& instance) {
   return sight;
 }
 
-std::string stateBytes(std::size_t position) { return Dice(position).bytes(3000); }
+std::string stateBytes(std::size_t position) { return Random(position).bytes(3000); }
 
 struct ConsensusNode::Upcalls {
   static ConsensusNode* of(void* cx, const char* upcall) {

@@ -50,7 +50,7 @@ class NodeStore {
   void flush(std::size_t batches);
 
   Instance& user_;
-  Dice dice_;
+  Random dice_;
   const Listener listener_;
   Contents live_, durable_;
   LogShape shape_;

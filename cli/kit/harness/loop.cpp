@@ -11,10 +11,10 @@
 namespace clusterkit::kit {
 namespace {
 
-constexpr Duration kSimulatedPatience = std::chrono::seconds(60);
+constexpr Duration kSimulatedTimeout = std::chrono::seconds(60);
 constexpr std::uint64_t kSimulatedStart = 1'000'000'000'000;
 // A condition may depend on what another thread changes without a post.
-constexpr Duration kLongestSleep = std::chrono::milliseconds(10);
+constexpr Duration kMaxSleep = std::chrono::milliseconds(10);
 
 MonotonicTime timeOf(std::uint64_t ns) {
   return MonotonicTime(Duration(static_cast<std::int64_t>(std::min<std::uint64_t>(ns, INT64_MAX / 2))));
@@ -23,7 +23,7 @@ MonotonicTime timeOf(std::uint64_t ns) {
 }  // namespace
 
 Loop::Loop(Time time, Duration patience)
-    : time_(time), patience_(simulated() ? kSimulatedPatience : patience), simulatedNow_(kSimulatedStart) {}
+    : time_(time), patience_(simulated() ? kSimulatedTimeout : patience), simulatedNow_(kSimulatedStart) {}
 
 Loop::~Loop() {
   if (workers_) workers_->finish();
@@ -66,7 +66,7 @@ void Loop::turn(std::uint64_t until) {
   if (simulated())
     simulatedNow_ += static_cast<std::uint64_t>(idle.count());
   else
-    descriptors_.poll(std::min(idle, kLongestSleep));
+    descriptors_.poll(std::min(idle, kMaxSleep));
   for (Task& task : tasks) task();
   for (const TimerId timer : timers_.due(timeOf(now())))
     if (Task task = timers_.take(timer)) task();

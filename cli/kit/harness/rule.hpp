@@ -22,9 +22,9 @@ struct Rule {
 };
 
 // A started plugin in ordinary use. Destruction stops and destroys it.
-class Life {
+class PluginSession {
  public:
-  virtual ~Life() = default;
+  virtual ~PluginSession() = default;
   virtual void work() = 0;       // a little of all that the kind does, to its end
   virtual void beginWork() = 0;  // leaves calls under way
   virtual void stop() = 0;
@@ -36,7 +36,7 @@ struct Kind {
   // Fails unless the instance offers the whole table of its kind, and whole extensions.
   void (*checkTables)(const Instance& instance);
   // `number` is 1, or 2 for a life beside another one.
-  std::unique_ptr<Life> (*begin)(Trial& trial, const ck_component& component, int number);
+  std::unique_ptr<PluginSession> (*begin)(Trial& trial, const ck_component& component, int number);
   // What the options may name, for an instance without a life. Null: nothing.
   std::shared_ptr<void> (*surroundings)(Trial& trial) = nullptr;
 };

@@ -18,7 +18,7 @@
 
 namespace clusterkit::kit {
 
-inline constexpr int kMostNodes = 4;
+inline constexpr int kMaxTrialNodes = 4;
 
 // One --set.
 struct Setting {
@@ -48,7 +48,7 @@ class Trial {
   const Subject& subject() const { return subject_; }
   const Conditions& conditions() const { return conditions_; }
   bool has(std::uint32_t componentFlag) const { return (subject_.note.flags & componentFlag) != 0; }
-  Dice& dice() { return dice_; }
+  Random& dice() { return dice_; }
 
   // These two begin at their first use, so a rule may fork before it.
   const ck_component& component();
@@ -72,7 +72,7 @@ class Trial {
   const Subject& subject_;
   const Conditions& conditions_;
   const std::filesystem::path folder_;
-  Dice dice_;
+  Random dice_;
   const ck_component* component_ = nullptr;
   std::unique_ptr<Loop> loop_;
   std::map<std::string, std::string> placeholders_;

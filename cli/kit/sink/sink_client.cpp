@@ -7,7 +7,7 @@
 namespace clusterkit::kit {
 namespace {
 
-constexpr std::uint32_t kMostAttempts = 5;
+constexpr std::uint32_t kMaxAttempts = 5;
 
 Reply replyOf(ck_status status) {
   switch (status) {
@@ -131,7 +131,7 @@ const Delivery& SinkClient::deliver(TestEvent::Plan plan) {
   for (;; ++plan.attempt) {
     plan.deadline = instance_.loop().in(instance_.loop().patience() / 2);
     const Delivery& delivery = await(begin(plan));
-    if (delivery.reply != Reply::Again || !receiver_.used() || plan.attempt >= kMostAttempts) return delivery;
+    if (delivery.reply != Reply::Again || !receiver_.used() || plan.attempt >= kMaxAttempts) return delivery;
     instance_.loop().runFor(std::chrono::milliseconds(50) * (1 << plan.attempt));
   }
 }

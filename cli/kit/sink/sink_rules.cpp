@@ -155,7 +155,7 @@ constexpr Rule kSinkRules[] = {
     {407, "sink-concurrent", "A CONCURRENT sink delivers four events at once.", concurrent},
 };
 
-class SinkLife final : public Life {
+class SinkLife final : public PluginSession {
  public:
   SinkLife(Trial& trial, const ck_component& component, int number) : sink_(trial, &component, number) {}
 
@@ -169,7 +169,7 @@ class SinkLife final : public Life {
   SinkClient sink_;
 };
 
-std::unique_ptr<Life> beginSink(Trial& trial, const ck_component& component, int number) {
+std::unique_ptr<PluginSession> beginSink(Trial& trial, const ck_component& component, int number) {
   return std::make_unique<SinkLife>(trial, component, number);
 }
 

@@ -101,7 +101,7 @@ void entries(Trial& trial) {
     fail("in a new store " + wrong);
   if ((store.image().flags & CK_STORE_REPAIRING) != 0) fail("a new store says CK_STORE_REPAIRING");
   store.expectModel();
-  Dice& dice = trial.dice();
+  Random& dice = trial.dice();
   store.check("the first entries",
               Batch{.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(dice, 1, 10, 2, 100)});
   store.expectRead(3, 6, 10'000, 3);
@@ -115,7 +115,7 @@ void entries(Trial& trial) {
 
 void truncation(Trial& trial) {
   FilledStore store(trial, 10);
-  Dice& dice = trial.dice();
+  Random& dice = trial.dice();
   store.check("a truncation from 8", Batch{.truncateFrom = 8});
   store.check("a truncation from 5 with new entries",
               Batch{.truncateFrom = 5, .entries = entriesOf(dice, 5, 6, 2)});
@@ -165,7 +165,7 @@ void snapshots(Trial& trial) {
 
 void compaction(Trial& trial) {
   FilledStore store(trial, 10);
-  Dice& dice = trial.dice();
+  Random& dice = trial.dice();
   store.check("a snapshot at 5", Snapshot{5, 1, "c", "five"});
   store.expectRefused("a compaction above the snapshot", {.compactTo = 6});
   store.check("a compaction to 3", Batch{.compactTo = 3});
@@ -207,7 +207,7 @@ void model(Trial& trial) {
 }
 
 void refusals(Trial& trial) {
-  Dice& dice = trial.dice();
+  Random& dice = trial.dice();
   {
     StoreClient unopened(trial);
     expectClosedRefuses(unopened, "before open");

@@ -96,7 +96,7 @@ bool flipBit(const fs::path& folder, const std::string& bytes, std::size_t at) {
 }
 
 Contents writeMarked(Trial& trial, const fs::path& folder, std::uint64_t seed, StoreClient::Form form) {
-  Dice dice(seed);
+  Random dice(seed);
   StoreClient store(trial, folder);
   store.open(form);
   store.store({.hard = ck_hard_state{3, dice.next(), 2}, .values = {{"name", dice.bytes(40)}}});

@@ -24,11 +24,11 @@ constexpr std::array kMoves{Move::Vote,    Move::Append,          Move::Value,  
 
 std::uint64_t committedOf(const Contents& now) { return std::max(now.hard.commit, now.snapshot.index); }
 
-ck_hard_state nextTerm(Dice& dice, const Contents& now) {
+ck_hard_state nextTerm(Random& dice, const Contents& now) {
   return {now.hard.term + dice.between(1, 3), dice.next() | 1, now.hard.commit};
 }
 
-Batch appended(Dice& dice, const Contents& now) {
+Batch appended(Random& dice, const Contents& now) {
   const std::size_t bytes = dice.percent(10) ? dice.between(3000, 9000) : dice.below(200);
   Batch batch{.entries = entriesOf(dice, now.next(), now.next() + dice.between(2, 5), now.hard.term, bytes)};
   if (now.next() > committedOf(now) + 1)
@@ -36,7 +36,7 @@ Batch appended(Dice& dice, const Contents& now) {
   return batch;
 }
 
-Batch valued(Dice& dice) {
+Batch valued(Random& dice) {
   Batch batch{.values = {{"value/" + std::to_string(dice.below(4)), dice.bytes(dice.below(300))}}};
   if (dice.percent(30))
     batch.values.emplace_back("rare", dice.bytes(20));
@@ -46,7 +46,7 @@ Batch valued(Dice& dice) {
 }
 
 // Only what is not committed is cut.
-Batch truncated(Dice& dice, const Contents& now, bool replace) {
+Batch truncated(Random& dice, const Contents& now, bool replace) {
   const std::uint64_t lowest = committedOf(now) + 1;
   Batch batch{.hard = nextTerm(dice, now),
               .truncateFrom = dice.between(lowest, std::max(lowest, now.last()))};
@@ -54,11 +54,11 @@ Batch truncated(Dice& dice, const Contents& now, bool replace) {
   return batch;
 }
 
-Step snapshotAt(Dice& dice, std::uint64_t index, std::uint64_t term) {
+Step snapshotAt(Random& dice, std::uint64_t index, std::uint64_t term) {
   return {.snapshot = Snapshot{index, term, dice.bytes(30), dice.bytes(dice.between(1, 20'000))}};
 }
 
-Step stepOf(Move move, Dice& dice, const Contents& now) {
+Step stepOf(Move move, Random& dice, const Contents& now) {
   switch (move) {
     case Move::Append: break;
     case Move::Vote: return {.batch = {.hard = nextTerm(dice, now)}};
@@ -79,7 +79,7 @@ Step stepOf(Move move, Dice& dice, const Contents& now) {
 
 }  // namespace
 
-Script::Script(Dice& dice, std::size_t length) : after(1) {
+Script::Script(Random& dice, std::size_t length) : after(1) {
   for (std::size_t i = 0; i < length; ++i) {
     Contents now = after.back();
     Step step = stepOf(kMoves[i < kMoves.size() ? i : dice.below(kMoves.size())], dice, now);
@@ -95,7 +95,7 @@ Script::Script(Dice& dice, std::size_t length) : after(1) {
   }
 }
 
-std::vector<Entry> entriesOf(Dice& dice, std::uint64_t first, std::uint64_t last, std::uint64_t term,
+std::vector<Entry> entriesOf(Random& dice, std::uint64_t first, std::uint64_t last, std::uint64_t term,
                              std::size_t bytes) {
   std::vector<Entry> entries;
   for (std::uint64_t index = first; index <= last; ++index)

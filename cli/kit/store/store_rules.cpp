@@ -51,7 +51,7 @@ constexpr Rule kStoreRules[] = {
      store_rules::damage, Stated::Later},
 };
 
-class StoreLife final : public Life {
+class StoreLife final : public PluginSession {
  public:
   StoreLife(Trial& trial, const ck_component& component, int number)
       : dice_(trial.dice().next()), store_(trial, {}, &component, number) {
@@ -89,7 +89,7 @@ class StoreLife final : public Life {
     store_.take({.hard = ck_hard_state{1, 7, 0}, .entries = entriesOf(dice_, next, next + 2, 1)});
   }
 
-  Dice dice_;
+  Random dice_;
   StoreClient store_;
 };
 
@@ -99,7 +99,7 @@ void checkStoreTables(const Instance& instance) {
   if (instance.find(CK_STORE_NAMES) != nullptr) instance.table<ck_store_names_1>(CK_STORE_NAMES);
 }
 
-std::unique_ptr<Life> beginStore(Trial& trial, const ck_component& component, int number) {
+std::unique_ptr<PluginSession> beginStore(Trial& trial, const ck_component& component, int number) {
   return std::make_unique<StoreLife>(trial, component, number);
 }
 

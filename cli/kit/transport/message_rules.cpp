@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t kLargestTried = 256 << 20;
 
-std::uint64_t maxMessageOf(Station& station) {
+std::uint64_t maxMessageOf(TransportNode& station) {
   const InCall call("max_message");
   const std::uint64_t most = station.table().max_message(station.instance().self());
   if (most < 1024) fail("max_message returned " + std::to_string(most) + " bytes");
@@ -28,7 +28,7 @@ std::vector<std::string_view> partsOf(std::string_view block, std::uint64_t size
 }
 
 // A message that was sent more than once may arrive at any of its places.
-void expectOrder(const Pair& pair, const Station& receiver) {
+void expectOrder(const Pair& pair, const TransportNode& receiver) {
   std::array<std::uint64_t, CK_LANE_COUNT> last{};
   for (const Parcel& parcel : receiver.arrivals()) {
     const Ledger::Record& record = pair.ledger.records.at(parcel);
@@ -39,7 +39,7 @@ void expectOrder(const Pair& pair, const Station& receiver) {
   }
 }
 
-ck_peer_stats statsOf(Station& station, const Station& peer) {
+ck_peer_stats statsOf(TransportNode& station, const TransportNode& peer) {
   ck_peer_stats counted{};
   counted.size = sizeof counted;
   const InCall call("stats");

@@ -12,7 +12,7 @@ namespace clusterkit::kit::transport_rules {
 namespace {
 
 // Sends in both directions for a while, and fails if one of these messages arrives.
-void expectSilence(Trial& trial, Station& one, Station& other, const std::string& who) {
+void expectSilence(Trial& trial, TransportNode& one, TransportNode& other, const std::string& who) {
   for (int round = 0; round < 10; ++round) {
     for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane) {
       const std::uint64_t soon = trial.loop().in(std::chrono::seconds(1));
@@ -27,7 +27,7 @@ void expectSilence(Trial& trial, Station& one, Station& other, const std::string
   }
 }
 
-void reachEachOther(Station& one, Station& other) {
+void reachEachOther(TransportNode& one, TransportNode& other) {
   one.reach(other);
   other.reach(one);
 }
@@ -37,7 +37,7 @@ void reachEachOther(Station& one, Station& other) {
 void peers(Trial& trial) {
   Pair pair(trial);
   auto& [ledger, a, b] = pair;
-  Station c(trial, ledger, {.node = 3});
+  TransportNode c(trial, ledger, {.node = 3});
   expectStatus(a.send(c.member(), CK_LANE_LOG, {"to nobody"}), CK_OK, "send to an unknown peer");
   a.setPeers({c.asPeer(), a.asPeer()});
   c.setPeers({a.asPeer()});
@@ -54,18 +54,18 @@ void peers(Trial& trial) {
 // With its folder, and so with its key. Port 0 gives it another endpoint, unless it takes the old one as `listen`.
 void restart(Trial& trial) {
   Ledger ledger{.records = {}, .reconnects = true};
-  Station a(trial, ledger, {.node = 1});
+  TransportNode a(trial, ledger, {.node = 1});
   const std::filesystem::path folder = trial.newFolder();
   std::string endpoint;
   for (int start = 1; start <= 4; ++start) {
     const Circumstance after("after start " + std::to_string(start) + " of member 2");
-    std::optional<Station> b;
+    std::optional<TransportNode> b;
     if (start % 2 == 0)
-      b.emplace(
-          trial, ledger,
-          Station::Plan{.node = 2, .folder = folder, .settings = {{"listen", endpoint}}, .mayRefuse = true});
-    Station& again =
-        b && b->started() ? *b : b.emplace(trial, ledger, Station::Plan{.node = 2, .folder = folder});
+      b.emplace(trial, ledger,
+                TransportNode::Plan{
+                    .node = 2, .folder = folder, .settings = {{"listen", endpoint}}, .mayRefuse = true});
+    TransportNode& again =
+        b && b->started() ? *b : b.emplace(trial, ledger, TransportNode::Plan{.node = 2, .folder = folder});
     if (std::exchange(endpoint, again.endpoint()) != again.endpoint()) a.setPeers({again.asPeer()});
     again.setPeers({a.asPeer()});
     reachEachOther(a, again);
@@ -94,7 +94,8 @@ void wrongKey(Trial& trial) {
         "--wrong-key");
   b.stop();
   ledger.reconnects = true;
-  Station impostor(trial, ledger, {.node = 3, .member = b.member(), .settings = wrong, .mayRefuse = true});
+  TransportNode impostor(trial, ledger,
+                         {.node = 3, .member = b.member(), .settings = wrong, .mayRefuse = true});
   if (!impostor.started()) {
     const std::string why = "member 2 does not start with a wrong key: " + impostor.refusal();
     conclude(wrong.empty() ? Outcome::Skipped : Outcome::Unusable, why);

@@ -25,7 +25,7 @@ Parcel Parcel::of(std::uint64_t from, std::uint64_t to, std::uint32_t lane, std:
   return {from, to, lane, bytes.size(), std::hash<std::string_view>()(bytes)};
 }
 
-Station::Station(Trial& trial, Ledger& ledger, const Plan& plan)
+TransportNode::TransportNode(Trial& trial, Ledger& ledger, const Plan& plan)
     : ledger_(ledger),
       member_(plan.member != 0 ? plan.member : static_cast<std::uint64_t>(plan.node)),
       instance_(trial, {.node = plan.node,
@@ -42,11 +42,11 @@ Station::Station(Trial& trial, Ledger& ledger, const Plan& plan)
     refusal_ = messageOf(instance_.refusal());
 }
 
-Station::~Station() {
+TransportNode::~TransportNode() {
   if (started_ && !instance_.stopped()) stop();
 }
 
-void Station::start(bool mayRefuse) {
+void TransportNode::start(bool mayRefuse) {
   table_ = &instance_.table<ck_transport_1>(CK_TRANSPORT_KIND);
   std::array<char, 128> endpoint{};
   ck_span key{};
@@ -66,22 +66,22 @@ void Station::start(bool mayRefuse) {
   key_ = view(key);
 }
 
-void Station::stop() {
+void TransportNode::stop() {
   const Answer answer = instance_.stop([&](ck_token token) { table_->stop(instance_.self(), token); });
   if (answer.status != CK_OK) fail("stop returned " + answer.text());
 }
 
-ck_peer Station::asPeer(std::uint32_t flags) const {
+ck_peer TransportNode::asPeer(std::uint32_t flags) const {
   return {sizeof(ck_peer), flags, member_, endpoint_.c_str(), span(key_)};
 }
 
-void Station::setPeers(const std::vector<ck_peer>& peers) {
+void TransportNode::setPeers(const std::vector<ck_peer>& peers) {
   const InCall call("set_peers");
   expectStatus(table_->set_peers(instance_.self(), peers.data(), peers.size()), CK_OK, "set_peers");
 }
 
-ck_status Station::send(std::uint64_t to, std::uint32_t lane, const std::vector<std::string_view>& parts,
-                        std::uint64_t expiresAt) {
+ck_status TransportNode::send(std::uint64_t to, std::uint32_t lane,
+                              const std::vector<std::string_view>& parts, std::uint64_t expiresAt) {
   std::string lent = concatenated(parts);
   const Parcel parcel = Parcel::of(member_, to, lane, lent);
   std::vector<ck_span> spans;
@@ -103,7 +103,8 @@ ck_status Station::send(std::uint64_t to, std::uint32_t lane, const std::vector<
   return CK_OK;
 }
 
-void Station::deliver(const Station& to, std::uint32_t lane, const std::vector<std::string_view>& parts) {
+void TransportNode::deliver(const TransportNode& to, std::uint32_t lane,
+                            const std::vector<std::string_view>& parts) {
   const Parcel parcel = Parcel::of(member_, to.member(), lane, concatenated(parts));
   const auto attempt = [&] {
     if (const ck_status status = send(to.member(), lane, parts); status != CK_AGAIN)
@@ -114,22 +115,22 @@ void Station::deliver(const Station& to, std::uint32_t lane, const std::vector<s
       attempt, pause, [&] { return to.got(parcel); }, textOf(parcel));
 }
 
-void Station::reach(const Station& to) {
+void TransportNode::reach(const TransportNode& to) {
   const std::string hello = "hello " + std::to_string(ledger_.records.size());
   for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane) deliver(to, lane, {hello});
 }
 
-bool Station::got(const Parcel& parcel) const {
+bool TransportNode::got(const Parcel& parcel) const {
   for (auto arrival = arrivals_.rbegin(); arrival != arrivals_.rend(); ++arrival)
     if (*arrival == parcel) return true;
   return false;
 }
 
-bool Station::got(std::uint64_t from, std::uint32_t lane, std::string_view bytes) const {
+bool TransportNode::got(std::uint64_t from, std::uint32_t lane, std::string_view bytes) const {
   return got(Parcel::of(from, member_, lane, bytes));
 }
 
-void Station::arrive(const Parcel& parcel) {
+void TransportNode::arrive(const Parcel& parcel) {
   const auto found = ledger_.records.find(parcel);
   if (found == ledger_.records.end()) fail("recv gave " + textOf(parcel) + ", which was not sent so");
   if (++found->second.arrived > found->second.sent && !ledger_.reconnects)
@@ -137,24 +138,24 @@ void Station::arrive(const Parcel& parcel) {
   arrivals_.push_back(parcel);
 }
 
-void Station::recvUpcall(void* cx, std::uint64_t from, std::uint32_t lane, ck_buf* message) noexcept {
+void TransportNode::recvUpcall(void* cx, std::uint64_t from, std::uint32_t lane, ck_buf* message) noexcept {
   const Buffer taken = Buffer::take(message);
-  if (auto* station = Instance::ownerOf<Station>(cx, "recv", Thread::Any))
+  if (auto* station = Instance::ownerOf<TransportNode>(cx, "recv", Thread::Any))
     station->instance_.post([station, parcel = Parcel::of(from, station->member_, lane, taken.bytes())] {
       station->arrive(parcel);
     });
 }
 
-void Station::peerUpcall(void* cx, std::uint64_t member, std::int32_t up, const ck_error*) noexcept {
-  if (auto* station = Instance::ownerOf<Station>(cx, "peer", Thread::Any))
+void TransportNode::peerUpcall(void* cx, std::uint64_t member, std::int32_t up, const ck_error*) noexcept {
+  if (auto* station = Instance::ownerOf<TransportNode>(cx, "peer", Thread::Any))
     station->instance_.post([station, member, up] {
       if (up == 0 && station->seesUp(member)) station->ledger_.reconnects = true;
       station->up_[member] = up != 0;
     });
 }
 
-void Station::writableUpcall(void* cx, std::uint64_t member, std::uint32_t lane) noexcept {
-  if (auto* station = Instance::ownerOf<Station>(cx, "writable", Thread::Any))
+void TransportNode::writableUpcall(void* cx, std::uint64_t member, std::uint32_t lane) noexcept {
+  if (auto* station = Instance::ownerOf<TransportNode>(cx, "writable", Thread::Any))
     station->instance_.post([station, member, lane] { ++station->writables_[{member, lane}]; });
 }
 

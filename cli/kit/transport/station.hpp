@@ -36,7 +36,7 @@ struct Ledger {
   bool reconnects = false;  // then a message may come twice
 };
 
-class Station {
+class TransportNode {
  public:
   struct Plan {
     int node = 1;
@@ -47,8 +47,8 @@ class Station {
     bool mayRefuse = false;  // to be created, or to start
   };
 
-  Station(Trial& trial, Ledger& ledger, const Plan& plan);  // started, unless it may refuse
-  ~Station();
+  TransportNode(Trial& trial, Ledger& ledger, const Plan& plan);  // started, unless it may refuse
+  ~TransportNode();
 
   bool started() const { return started_; }
   const std::string& refusal() const { return refusal_; }
@@ -64,8 +64,8 @@ class Station {
   ck_status send(std::uint64_t to, std::uint32_t lane, const std::vector<std::string_view>& parts,
                  std::uint64_t expiresAt = 0);
   // Messages may be lost, so this sends again until the message has arrived.
-  void deliver(const Station& to, std::uint32_t lane, const std::vector<std::string_view>& parts);
-  void reach(const Station& to);  // on every lane
+  void deliver(const TransportNode& to, std::uint32_t lane, const std::vector<std::string_view>& parts);
+  void reach(const TransportNode& to);  // on every lane
   void stop();
 
   bool got(std::uint64_t from, std::uint32_t lane, std::string_view bytes) const;
@@ -100,7 +100,7 @@ struct Pair {
                 std::uint32_t flags = 0);
 
   Ledger ledger;
-  Station a, b;
+  TransportNode a, b;
 };
 
 }  // namespace clusterkit::kit

@@ -37,7 +37,7 @@ constexpr Rule kTransportRules[] = {
      transport_rules::wrongKey},
 };
 
-class TransportLife final : public Life {
+class TransportLife final : public PluginSession {
  public:
   TransportLife(Trial& trial, const ck_component& component, int number)
       : pair_(trial, &component, 2 * number - 1) {}
@@ -67,7 +67,7 @@ class TransportLife final : public Life {
 
 void checkTransportTables(const Instance& instance) { instance.table<ck_transport_1>(CK_TRANSPORT_KIND); }
 
-std::unique_ptr<Life> beginTransport(Trial& trial, const ck_component& component, int number) {
+std::unique_ptr<PluginSession> beginTransport(Trial& trial, const ck_component& component, int number) {
   return std::make_unique<TransportLife>(trial, component, number);
 }
 

@@ -39,18 +39,18 @@ std::uint64_t versionOf(const http::ClientAnswer& answer) {
   throw ClientError("bad_answer", "the response has no version", Applied::Unknown);
 }
 
-std::optional<DataValue> valueIn(http::ClientAnswer answer) {
+std::optional<DataValue> parseDataValue(http::ClientAnswer answer) {
   if (answer.status == 404) return std::nullopt;
   const std::uint64_t version = versionOf(answer);
   return DataValue{std::move(answer.body), version};
 }
 
-TransactionResult resultIn(const JsonBody& body) {
+TransactionResult parseResult(const JsonBody& body) {
   TransactionResult result{
       .applied = true, .failedCondition = 0, .index = LogIndex(body.requiredNumber("index")), .results = {}};
   for (const JsonBody& one : body.objects("results"))
     result.results.push_back(
-        {one.number("version").value_or(0), one.number("deleted").value_or(0), valueBytesIn(one)});
+        {one.number("version").value_or(0), one.number("deleted").value_or(0), parseValueBytes(one)});
   return result;
 }
 
@@ -149,11 +149,11 @@ std::uint64_t Client::setData(const std::string& key, const std::string& bytes) 
 }
 
 std::optional<DataValue> Client::getData(const std::string& key) const {
-  return valueIn(parts_->get(valueTarget(key)));
+  return parseDataValue(parts_->get(valueTarget(key)));
 }
 
 std::optional<DataValue> Client::getLocalData(const std::string& key) const {
-  return valueIn(parts_->get(valueTarget(key) + "?consistency=local"));
+  return parseDataValue(parts_->get(valueTarget(key) + "?consistency=local"));
 }
 
 bool Client::deleteData(const std::string& key) {
@@ -172,7 +172,7 @@ std::vector<DataEntry> Client::listData(const std::string& prefix) const {
 std::vector<NamedValue> Client::listValues(const std::string& prefix) const {
   std::vector<NamedValue> values;
   parts_->list("values=true&prefix=" + http::percentEncode(prefix), [&values](const JsonBody& entry) {
-    auto bytes = valueBytesIn(entry);
+    auto bytes = parseValueBytes(entry);
     if (!bytes) throw JsonError("an entry of the list has no value");
     values.push_back({entry.requiredText("key"), *std::move(bytes), entry.requiredNumber("version")});
   });
@@ -194,7 +194,7 @@ TransactionResult Client::transact(const Transaction& transaction) {
   const http::ClientAnswer answer =
       parts_->change({.method = http::Method::post, .target = "/v1/kv", .body = transaction.json()}, {409});
   if (answer.status != 409)
-    return read([&answer] { return resultIn(JsonBody(answer.body)); }, Applied::Unknown);
+    return read([&answer] { return parseResult(JsonBody(answer.body)); }, Applied::Unknown);
   const auto refusal = http::refusalIn(answer);
   if (!refusal || refusal->code != "version_conflict") throw Attempts(true).refused(answer);
   return {.applied = false, .failedCondition = refusal->condition.value_or(0), .index = {}, .results = {}};

@@ -40,14 +40,14 @@ EventFeed::EventFeed(const std::vector<std::string>& addresses, const std::vecto
 
 LogIndex EventFeed::beginNow(MonotonicTime until) {
   const http::ClientAnswer answer = ask(connections_, {.target = target_}, until);
-  last_ = read([&] { return pageIn(answer, {}).last; });
+  last_ = read([&] { return parsePage(answer, {}).last; });
   return indexOf(answer);
 }
 
 std::vector<NodeEvent> EventFeed::next(MonotonicTime until) {
   const http::ClientAnswer answer =
       longPoll(connections_, target_ + "&since=" + std::to_string(last_.value), until, {410});
-  EventPage page = read([&] { return pageIn(answer, last_); });
+  EventPage page = read([&] { return parsePage(answer, last_); });
   last_ = page.last;
   if (page.events.empty()) connections_.moveOn();
   return std::move(page.events);

@@ -9,7 +9,7 @@ namespace clusterkit {
 namespace {
 
 // RFC 3339 as nodes write it: in UTC, with nanoseconds.
-WallTime timeIn(const std::string& text) {
+WallTime parseTime(const std::string& text) {
   using namespace std::chrono;
   int year = 0;
   unsigned month = 0, day = 0, hour = 0, minute = 0, second = 0;
@@ -21,13 +21,13 @@ WallTime timeIn(const std::string& text) {
   return WallTime(date) + hours(hour) + minutes(minute) + seconds(second) + nanoseconds(fraction);
 }
 
-NodeEvent eventIn(std::string_view text) {
+NodeEvent parseEvent(std::string_view text) {
   const JsonBody json(text);
   NodeEvent event;
   event.seq = EventSeq(json.requiredNumber("seq"));
   event.index = LogIndex(json.requiredNumber("index"));
   event.epoch = Epoch(json.requiredNumber("epoch"));
-  event.time = timeIn(json.requiredText("timestamp"));
+  event.time = parseTime(json.requiredText("timestamp"));
   event.type = json.requiredText("type");
   event.json = text;
   return event;
@@ -70,14 +70,14 @@ NodeEvent gapBehind(EventSeq since, const http::ClientAnswer& answer) {
 
 }  // namespace
 
-EventPage pageIn(const http::ClientAnswer& answer, EventSeq since) {
+EventPage parsePage(const http::ClientAnswer& answer, EventSeq since) {
   if (answer.status == 410) {
     NodeEvent gap = gapBehind(since, answer);
     const EventSeq last = gap.seq;
     return {{std::move(gap)}, last};
   }
   EventPage page{{}, EventSeq(JsonBody(answer.body).requiredNumber("last_seq"))};
-  for (const std::string_view event : elementsOf(answer.body)) page.events.push_back(eventIn(event));
+  for (const std::string_view event : elementsOf(answer.body)) page.events.push_back(parseEvent(event));
   return page;
 }
 

@@ -16,6 +16,6 @@ struct EventPage {
 
 // `since` is what was asked for. An answer 410 is a page with one event, a gap up to the oldest one that is kept. Throws
 // http::RequestError when it is no such answer.
-EventPage pageIn(const http::ClientAnswer& answer, EventSeq since);
+EventPage parsePage(const http::ClientAnswer& answer, EventSeq since);
 
 }  // namespace clusterkit

@@ -18,7 +18,7 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr Duration kLongestSleep = 500ms;  // the clock of a sleep stands still during a suspend
+constexpr Duration kMaxSleep = 500ms;  // the clock of a sleep stands still during a suspend
 
 std::string bodyFor(const LockOptions& options) {
   const std::string ttl = formatDuration(options.ttl);
@@ -100,7 +100,7 @@ void KeptSession::keep() {
   while (!ending_) {
     const MonotonicTime begun = bootNow();
     if (const Duration left = renewedAt_ + options_.ttl / 3 - begun; left > 0s) {
-      changed_.wait_for(guard, std::min(left, kLongestSleep));
+      changed_.wait_for(guard, std::min(left, kMaxSleep));
       continue;
     }
     const MonotonicTime last = endOf(renewedAt_ + options_.ttl * 2 / 3 - begun);

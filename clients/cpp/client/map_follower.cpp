@@ -71,7 +71,7 @@ bool MapFollower::refresh(LogIndex least) {
     if (!etag_.empty()) known.push_back({"If-None-Match", etag_});
     const http::ClientAnswer answer = askFor("/cluster", known);
     if (answer.status == 200) {
-      Topology told = read([&] { return topologyIn(answer, askFor); });
+      Topology told = read([&] { return parseTopology(answer, askFor); });
       const bool isFirst = map_ == nullptr;
       if (isFirst || isNewer(told, *map_)) {
         const bool isOther = !isFirst && told.cluster != map_->cluster;

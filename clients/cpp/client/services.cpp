@@ -58,7 +58,7 @@ std::string bodyOf(const NewService& service) {
   return json.take();
 }
 
-ServiceStatus statusIn(const std::string& word) {
+ServiceStatus parseStatus(const std::string& word) {
   if (word == "passing") return ServiceStatus::Passing;
   return word == "warning" ? ServiceStatus::Warning : ServiceStatus::Critical;
 }
@@ -81,7 +81,7 @@ Service serviceIn(const JsonBody& body) {
   service.port = static_cast<std::uint16_t>(body.number("port").value_or(0));
   service.tags = body.texts("tags");
   if (const auto meta = body.object("meta")) service.meta = meta->textMap();
-  service.status = statusIn(body.requiredText("status"));
+  service.status = parseStatus(body.requiredText("status"));
   return service;
 }
 

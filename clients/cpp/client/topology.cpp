@@ -9,7 +9,7 @@
 namespace clusterkit {
 namespace {
 
-ClusterNode nodeIn(const JsonBody& json) {
+ClusterNode parseClusterNode(const JsonBody& json) {
   ClusterNode node;
   node.id = json.requiredText("id");
   node.name = json.text("name").value_or("");
@@ -22,7 +22,7 @@ ClusterNode nodeIn(const JsonBody& json) {
   return node;
 }
 
-ClusterId clusterIdIn(const std::string& text) {
+ClusterId parseClusterId(const std::string& text) {
   std::uint64_t id = 0;
   const char* const end = text.data() + text.size();
   if (std::from_chars(text.data(), end, id, 16).ptr != end)
@@ -43,25 +43,25 @@ void takeAddresses(std::map<std::string, ClusterNode>& nodes, const AskNode& ask
 
 }  // namespace
 
-JsonBody partitionsIn(const JsonBody& answer) {
+JsonBody parsePartitions(const JsonBody& answer) {
   return answer.requiredObject("cluster").requiredObject("partition_map").requiredObject("partitions");
 }
 
-Topology topologyIn(const http::ClientAnswer& answer, const AskNode& ask) {
+Topology parseTopology(const http::ClientAnswer& answer, const AskNode& ask) {
   const JsonBody body(answer.body);
   const JsonBody cluster = body.requiredObject("cluster");
-  Topology topology{.cluster = clusterIdIn(cluster.requiredText("id")),
+  Topology topology{.cluster = parseClusterId(cluster.requiredText("id")),
                     .index = LogIndex(answer.number(http::kIndexHeader).value_or(0)),
                     .partitions = {},
                     .nodes = {}};
   for (const JsonBody& json : cluster.objects("nodes")) {
-    ClusterNode node = nodeIn(json);
+    ClusterNode node = parseClusterNode(json);
     topology.nodes.emplace(node.id, std::move(node));
   }
   const auto hasPortOnly = [](const auto& node) { return node.second.ip.starts_with(':'); };
   if (std::any_of(topology.nodes.begin(), topology.nodes.end(), hasPortOnly))
     takeAddresses(topology.nodes, ask);
-  const JsonBody partitions = partitionsIn(body);
+  const JsonBody partitions = parsePartitions(body);
   for (std::uint32_t number = 0;; ++number) {
     const auto json = partitions.object(toString(PartitionId(number)));
     if (!json) break;

@@ -31,7 +31,7 @@ using AskNode = std::function<http::ClientAnswer(const std::string& target)>;
 
 // Throw http::RequestError when it is no such answer. `ask`: for the addresses, where the answer has only their ports
 // (http.ip_format).
-Topology topologyIn(const http::ClientAnswer& answer, const AskNode& ask);
-JsonBody partitionsIn(const JsonBody& answer);  // by id, with what Topology leaves out
+Topology parseTopology(const http::ClientAnswer& answer, const AskNode& ask);
+JsonBody parsePartitions(const JsonBody& answer);  // by id, with what Topology leaves out
 
 }  // namespace clusterkit

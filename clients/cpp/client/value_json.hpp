@@ -17,7 +17,7 @@ inline JsonText& writeValueBytes(JsonText& json, std::string_view bytes) {
 }
 
 // Nothing: the object has no value. Throws JsonError.
-inline std::optional<std::string> valueBytesIn(const JsonBody& json) {
+inline std::optional<std::string> parseValueBytes(const JsonBody& json) {
   const auto encoded = json.text("value_base64");
   if (!encoded) return json.text("value");
   if (auto bytes = consul::fromBase64(*encoded)) return bytes;

@@ -27,10 +27,10 @@ WatchedChange::Kind kindOfChange(const std::string& word) {
   throw JsonError(inQuotes(word) + " is not a kind of change");
 }
 
-WatchedChange changeIn(const JsonBody& json) {
+WatchedChange parseChange(const JsonBody& json) {
   return {.kind = kindOfChange(json.requiredText("change")),
           .key = json.text("key").value_or(""),
-          .bytes = valueBytesIn(json).value_or(""),
+          .bytes = parseValueBytes(json).value_or(""),
           .version = json.number("version").value_or(0),
           .expired = json.flag("expired").value_or(false)};
 }
@@ -53,7 +53,7 @@ struct Watch::Parts {
     std::vector<WatchedChange> changes;
     std::string next = read([&] {
       const JsonBody page(answer.body);
-      for (const JsonBody& change : page.objects("changes")) changes.push_back(changeIn(change));
+      for (const JsonBody& change : page.objects("changes")) changes.push_back(parseChange(change));
       return page.requiredText("cursor");
     });
     const ForkGuard whole;

@@ -11,7 +11,7 @@ namespace clusterkit {
 namespace {
 
 // A state of a later version counts as one in which the cluster does not know the store.
-StoreStanding standingIn(const JsonBody& json) {
+StoreStanding parseStanding(const JsonBody& json) {
   return {parseStoreState(json.requiredText("state")).value_or(StoreState::Awaited),
           parseHex64(json.text("run").value_or("")).value_or(0), LogIndex(json.number("start").value_or(0)),
           json.text("problem").value_or("")};
@@ -30,7 +30,8 @@ ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpCl
   try {
     map.ownership.epoch = Epoch(answer.number(http::kEpochHeader).value_or(0));
     const JsonBody body(answer.body);
-    const Topology told = topologyIn(answer, [&](const std::string& target) { return client.get(target); });
+    const Topology told =
+        parseTopology(answer, [&](const std::string& target) { return client.get(target); });
     map.ownership.cluster = told.cluster;
     map.ownership.index = told.index;
     for (const auto& [id, node] : told.nodes) {
@@ -39,8 +40,8 @@ ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpCl
     }
     map.ownership.tracksStores = body.has("stores");
     for (const JsonBody& store : body.objects("stores"))
-      map.ownership.stores[memberOf(store.requiredText("node"))] = standingIn(store);
-    const JsonBody partitions = partitionsIn(body);
+      map.ownership.stores[memberOf(store.requiredText("node"))] = parseStanding(store);
+    const JsonBody partitions = parsePartitions(body);
     for (const Partition& known : told.partitions)
       if (const auto json = partitions.object(known.id))
         map.ownership.partitions.push_back(ownershipOf(known, *json));

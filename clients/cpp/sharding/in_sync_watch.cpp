@@ -9,12 +9,12 @@ namespace clusterkit {
 void InSyncWatch::tick(const Ticks& waits) {
   if (!map_.tracksStores) return;
   for (auto& [member, owner] : owners_) {
-    owner.idleTicks = waits.contains(member) ? 0 : std::min(owner.idleTicks + 1, kStorePatience);
-    if (owner.idleTicks == kStorePatience) owner.silentTicks = 0;
+    owner.idleTicks = waits.contains(member) ? 0 : std::min(owner.idleTicks + 1, kStoreTimeoutTicks);
+    if (owner.idleTicks == kStoreTimeoutTicks) owner.silentTicks = 0;
   }
   for (const auto& [member, ticks] : waits) {
     Owner& owner = owners_[member];
-    if (std::max(++owner.silentTicks, ticks) >= kStorePatience && !owner.busy) report(member, false);
+    if (std::max(++owner.silentTicks, ticks) >= kStoreTimeoutTicks && !owner.busy) report(member, false);
   }
   for (std::uint32_t p = 0; p < map_.partitions.size(); ++p) {
     if (map_.partitions[p].primary != self_) continue;

@@ -32,7 +32,7 @@ std::string listOf(const std::vector<NodeId>& ids) {
   return text;
 }
 
-std::vector<NodeId> idsIn(const std::string& list) {
+std::vector<NodeId> parseIds(const std::string& list) {
   std::vector<NodeId> ids;
   for (const std::string& id : splitTrimmed(list, ','))
     if (!id.empty()) ids.push_back(unescaped(id));
@@ -62,7 +62,7 @@ std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text
   const ClusterId cluster(parseHex64(parts[0]).value_or(0));
   const auto holding = parseHolding(parts[3]);
   StoredMark stored{
-      {partition, cluster, {}, idsIn(parts[5]), holding.value_or(Holding::Partial), idsIn(parts[6])},
+      {partition, cluster, {}, parseIds(parts[5]), holding.value_or(Holding::Partial), parseIds(parts[6])},
       0,
       unescaped(parts[4])};
   if (!cluster || !holding || !readNumber(parts[1], stored.partitionCount) ||

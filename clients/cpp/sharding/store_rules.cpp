@@ -38,7 +38,7 @@ void StoreRules::tick() {
   registration_.tick();
   if (!started_) return;
   inSync_.tick(countWaits());
-  if (behindFor_ && ++*behindFor_ % kStorePatience == 0)
+  if (behindFor_ && ++*behindFor_ % kStoreTimeoutTicks == 0)
     registration_.reportFailure("its node does not get the newest changes of the cluster");
 }
 

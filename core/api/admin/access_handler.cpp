@@ -74,7 +74,7 @@ const AccessToken& tokenNamed(const ClusterState& state, const std::string& name
   return *token;
 }
 
-CreateToken commandIn(const JsonBody& body, const std::string& name) {
+CreateToken parseCommand(const JsonBody& body, const std::string& name) {
   body.allowOnly({"rules", "expires_in"});
   CreateToken command{.token = name};
   try {
@@ -176,12 +176,12 @@ void AccessHandler::showToken(Call& call) const {
 void AccessHandler::createToken(Call& call) const {
   const Query query(call.request.query, {"replace"});
   const std::string& name = call.path[0];
-  CreateToken command = commandIn(JsonBody(jsonIn(call.request)), name);
+  CreateToken command = parseCommand(JsonBody(jsonIn(call.request)), name);
   command.replace = query.flag("replace");
   std::string text;
   if (!name.starts_with(kCertificateToken)) {
     text = tokenText(name, randomBytes(kSecretBytes));
-    command.secretHash = secretHash(tokenIn(text)->secret);
+    command.secretHash = secretHash(parseToken(text)->secret);
   }
   proposeFor(api_, call, std::move(command), [this, name, text](const Outcome&) {
     const auto state = api_.reader.state();

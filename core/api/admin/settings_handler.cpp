@@ -40,8 +40,8 @@ std::size_t optionNamed(const SettingsGroup& group, const Membership& membership
                 (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") + allowed);
 }
 
-SettingsGroup::Values valuesIn(const SettingsGroup& group, const Membership& membership,
-                               const JsonBody& body) {
+SettingsGroup::Values parseValues(const SettingsGroup& group, const Membership& membership,
+                                  const JsonBody& body) {
   SettingsGroup::Values values;
   for (const auto& [name, value] : body.scalars())
     values.emplace_back(optionNamed(group, membership, name, value), value);
@@ -110,7 +110,8 @@ void SettingsHandler::show(Call& call) const {
 
 void SettingsHandler::change(Call& call) const {
   const Query query(call.request.query, {"cas"});
-  SettingsGroup::Values values = valuesIn(group_, *api_.reader.membership(), JsonBody(jsonIn(call.request)));
+  SettingsGroup::Values values =
+      parseValues(group_, *api_.reader.membership(), JsonBody(jsonIn(call.request)));
   CommandBody command;
   try {
     dropUnchangedNewSettings(group_, *api_.reader.state(), values);

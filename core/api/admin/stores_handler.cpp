@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kLargestStoreStart = std::size_t{1} << 20;  // a mark for each partition
 constexpr std::size_t kLargestStoreReport = 4096;
 
-std::uint64_t hexIn(const JsonBody& body, std::string_view name) {
+std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
   const std::string text = body.requiredText(name);
   const auto number = parseHex64(text);
   if (!number || *number == 0)
@@ -25,7 +25,7 @@ std::uint64_t hexIn(const JsonBody& body, std::string_view name) {
   return *number;
 }
 
-std::uint32_t partitionsIn(const JsonBody& body, std::string_view name) {
+std::uint32_t parsePartitions(const JsonBody& body, std::string_view name) {
   const auto number = body.number(name);
   if (!number || *number > kMaxPartitionCount)
     refuseRequest(std::string(name) + " must be a number up to " + std::to_string(kMaxPartitionCount));
@@ -34,8 +34,8 @@ std::uint32_t partitionsIn(const JsonBody& body, std::string_view name) {
 
 MarkList::Entry markIn(const JsonBody& body) {
   body.allowOnly({"partition", "cluster", "epoch", "holding", "whole", "filling"});
-  MarkList::Entry mark{PartitionId(partitionsIn(body, "partition")),
-                       ClusterId(hexIn(body, "cluster")),
+  MarkList::Entry mark{PartitionId(parsePartitions(body, "partition")),
+                       ClusterId(parseHex(body, "cluster")),
                        Epoch(body.number("epoch").value_or(0)),
                        {}};
   for (const auto& [name, places] : {std::pair("whole", &mark.whole), std::pair("filling", &mark.filling)})
@@ -51,13 +51,13 @@ MarkList::Entry markIn(const JsonBody& body) {
 void readStart(const JsonBody& body, StartStore& start) {
   body.allowOnly({"run", "cluster", "after", "partition_count", "nodes", "marks"});
   if (body.names().empty()) return;
-  start.run = hexIn(body, "run");
-  if (body.has("cluster")) start.cluster = ClusterId(hexIn(body, "cluster"));
+  start.run = parseHex(body, "run");
+  if (body.has("cluster")) start.cluster = ClusterId(parseHex(body, "cluster"));
   start.after = body.number("after");
   MarkList& marks = start.marks.emplace();
   marks.nodes = body.texts("nodes");
   for (const JsonBody& mark : body.objects("marks")) marks.entries.push_back(markIn(mark));
-  if (!marks.entries.empty()) marks.partitionCount = partitionsIn(body, "partition_count");
+  if (!marks.entries.empty()) marks.partitionCount = parsePartitions(body, "partition_count");
   std::ranges::sort(marks.entries, {}, &MarkList::Entry::partition);
 }
 
@@ -168,7 +168,7 @@ void StoresHandler::heartbeat(Call& call) const {
   body.allowOnly({"run"});
   if (const NodeId self = api_.local.node().id; self != call.path[0])
     refuseRequest("a store sends heartbeats to its own node, and this is node " + self);
-  api_.local.storeHeartbeat(hexIn(body, "run"));
+  api_.local.storeHeartbeat(parseHex(body, "run"));
   const auto state = api_.reader.state();
   requireCluster(*state);
   JsonText json;
@@ -182,8 +182,8 @@ void StoresHandler::failure(Call& call) const {
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"run", "problem"});
   const MemberId member = requireNode(*api_.reader.state(), call.path[0]).spec.member;
-  report(call,
-         ReportStoreFailure{member, hexIn(body, "run"), StoreState::Failing, body.requiredText("problem")});
+  report(call, ReportStoreFailure{member, parseHex(body, "run"), StoreState::Failing,
+                                  body.requiredText("problem")});
 }
 
 void StoresHandler::sync(Call& call) const {

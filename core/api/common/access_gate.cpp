@@ -88,7 +88,7 @@ AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState&
 
 AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Request& head,
                                        const ClusterState& state) const {
-  const TokenText shown = tokenIn(credentials).value_or(TokenText{});
+  const TokenText shown = parseToken(credentials).value_or(TokenText{});
   const bool operates = !control_->operatorHash.empty() && shown.name == control_->operatorName;
   const AccessToken* token = operates ? nullptr : state.tokens.find(shown.name);
   if (!operates && !state.exists()) return everybody(state);
@@ -117,7 +117,7 @@ std::string AccessGate::callerOf(const Route& route, const Request& request) {
   const std::string* credentials = checked ? credentialsIn(request) : nullptr;
   if (credentials == nullptr)
     return request.certificate.empty() ? "" : std::string(kByCertificate) + oneLine(request.certificate);
-  const std::string_view name = tokenIn(textIn(*credentials)).value_or(TokenText{}).name;
+  const std::string_view name = parseToken(textIn(*credentials)).value_or(TokenText{}).name;
   if (name.starts_with(kOperatorToken))
     return std::string(kByOperator).append(name.substr(kOperatorToken.size()));
   return std::string(kByToken).append(name);

@@ -8,14 +8,14 @@
 
 namespace clusterkit::http {
 
-std::optional<Duration> timeIn(const JsonBody& body, std::string_view name) {
+std::optional<Duration> parseTime(const JsonBody& body, std::string_view name) {
   const auto text = body.text(name);
   if (!text) return std::nullopt;
   if (const auto time = parseDuration(*text)) return time;
   refuseRequest(std::string(name) + " must be a time such as 15s, it is " + inQuotes(*text));
 }
 
-std::optional<std::uint32_t> countIn(const JsonBody& body, std::string_view name) {
+std::optional<std::uint32_t> parseCount(const JsonBody& body, std::string_view name) {
   const auto number = body.number(name);
   if (!number) return std::nullopt;
   if (*number > std::numeric_limits<std::uint32_t>::max())

@@ -11,8 +11,8 @@
 
 namespace clusterkit::http {
 
-std::optional<Duration> timeIn(const JsonBody& body, std::string_view name);
-std::optional<std::uint32_t> countIn(const JsonBody& body, std::string_view name);
+std::optional<Duration> parseTime(const JsonBody& body, std::string_view name);
+std::optional<std::uint32_t> parseCount(const JsonBody& body, std::string_view name);
 // The parameter `wait` of a long poll.
 Duration waitIn(const Query& query, Duration otherwise);
 

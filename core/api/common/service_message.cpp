@@ -28,7 +28,7 @@ Duration durationIn(const JsonBody& body, std::string_view name, Duration fallba
   return *duration;
 }
 
-CheckStatus statusIn(const JsonBody& body) {
+CheckStatus parseStatus(const JsonBody& body) {
   const std::string text = body.text("status").value_or("critical");
   for (const CheckStatus status : {CheckStatus::Passing, CheckStatus::Warning, CheckStatus::Critical})
     if (text == toString(status)) return status;
@@ -36,7 +36,7 @@ CheckStatus statusIn(const JsonBody& body) {
 }
 
 // A check is of the kind that it names a target for.
-CheckKind kindIn(const JsonBody& body) {
+CheckKind parseKind(const JsonBody& body) {
   std::optional<CheckKind> found;
   for (const CheckKind kind :
        {CheckKind::Ttl, CheckKind::Http, CheckKind::Tcp, CheckKind::Grpc, CheckKind::Script}) {
@@ -99,7 +99,7 @@ void takeOptions(CheckSpec& spec, const JsonBody& body) {
 ServiceCheck parseCheck(const JsonBody& body, const std::string& fallbackId) {
   ServiceCheck check;
   CheckSpec& spec = check.spec;
-  spec.kind = kindIn(body);
+  spec.kind = parseKind(body);
   allowFieldsOf(spec.kind, body);
   spec.id = body.text("id").value_or(fallbackId);
   spec.name = body.text("name").value_or("");
@@ -110,7 +110,7 @@ ServiceCheck parseCheck(const JsonBody& body, const std::string& fallbackId) {
   spec.interval = reports ? durationIn(body, "ttl", {}) : durationIn(body, "interval", kCheckInterval);
   if (!reports) spec.timeout = durationIn(body, "timeout", kCheckTimeout);
   spec.deregisterAfter = durationIn(body, "deregister_after", {});
-  check.status = statusIn(body);
+  check.status = parseStatus(body);
   return check;
 }
 

@@ -14,14 +14,14 @@ namespace {
 constexpr std::size_t kBodyLimit = 4096;
 constexpr Duration kDefaultTtl = std::chrono::seconds(15);
 
-SessionSpec specIn(const JsonBody& body) {
+SessionSpec parseSpec(const JsonBody& body) {
   body.allowOnly({"name", "node", "checks", "ttl", "lock_delay", "behavior"});
   SessionSpec spec;
   spec.name = body.text("name").value_or("");
   spec.node = body.text("node").value_or("");
   spec.checks = body.texts("checks");
-  spec.ttl = timeIn(body, "ttl").value_or(kDefaultTtl);
-  spec.lockDelay = timeIn(body, "lock_delay").value_or(spec.lockDelay);
+  spec.ttl = parseTime(body, "ttl").value_or(kDefaultTtl);
+  spec.lockDelay = parseTime(body, "lock_delay").value_or(spec.lockDelay);
   const std::string behavior = body.text("behavior").value_or("release");
   for (const auto one : {SessionBehavior::Release, SessionBehavior::Delete}) {
     spec.behavior = one;
@@ -79,7 +79,7 @@ Response pageResponse(const ClusterState& state, const std::string& after, std::
 }
 
 // A lock is named SPACE/KEY in `after`.
-std::string lockNameIn(const std::string& after) {
+std::string parseLockName(const std::string& after) {
   if (after.empty()) return {};
   for (const LockSpace space : {LockSpace::Values, LockSpace::Consul})
     if (const std::string word = std::string(toString(space)) + '/'; after.starts_with(word))
@@ -144,7 +144,7 @@ void SessionsHandler::addTo(Router& router) {
 // A repeated request is answered like the first one, also when the session has ended meanwhile.
 void SessionsHandler::create(Call& call) const {
   const Query query(call.request.query, {});
-  const SessionSpec spec = specIn(JsonBody(jsonIn(call.request)));
+  const SessionSpec spec = parseSpec(JsonBody(jsonIn(call.request)));
   proposeFor(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
     JsonText json;
     writeSession(json, sessionId(api_.reader.state()->facts->seed, outcome.index), {spec, outcome.index});
@@ -185,7 +185,7 @@ void SessionsHandler::listLocks(Call& call) const {
   listFromState(
       api_, call, query,
       [limit](const ClusterState& state) { return limit > kMaxInlineEntries && isLargeMap(state.locks); },
-      [after = lockNameIn(query.text("after").value_or("")), limit](const ClusterState& state) {
+      [after = parseLockName(query.text("after").value_or("")), limit](const ClusterState& state) {
         return locksResponse(state, after, limit);
       });
 }

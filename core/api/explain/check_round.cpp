@@ -14,7 +14,7 @@ namespace {
 
 using RoundClock = std::chrono::steady_clock;
 
-constexpr std::chrono::milliseconds kPeerPatience{750};  // for all requests to one node
+constexpr std::chrono::milliseconds kPeerTimeout{750};  // for all requests to one node
 // A partition that a worker could take is looked at again, so that a hand-over is no finding.
 constexpr std::chrono::milliseconds kBetweenGroupLooks{150}, kLastGroupLook{900};
 
@@ -42,7 +42,7 @@ class PeerSource final : public diagnosis::Source {
 
   PeerReader reader_;
   const std::string address_;
-  const RoundClock::time_point deadline_ = RoundClock::now() + kPeerPatience;
+  const RoundClock::time_point deadline_ = RoundClock::now() + kPeerTimeout;
 };
 
 class BorrowedSource final : public diagnosis::Source {

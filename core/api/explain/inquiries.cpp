@@ -12,11 +12,10 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kMostCheckWaiters = 4096;
+constexpr std::size_t kMaxCheckWaiters = 4096;
 constexpr ThreadWorkers::Limits kChecker{.threads = 1, .queued = 1}, kExplainers{.threads = 2, .queued = 16};
 // A round serves for four times what it took, within these limits: a cheap check is new, and a costly one is rare.
-constexpr Duration kRoundServesAtLeast = std::chrono::milliseconds(200),
-                   kRoundServesAtMost = std::chrono::seconds(1);
+constexpr Duration kMinRoundReuse = std::chrono::milliseconds(200), kMaxRoundReuse = std::chrono::seconds(1);
 constexpr int kServesPerCost = 4;
 
 Error busyError(const char* why) { return {ErrorCode::unavailable, why, Applied::no}; }
@@ -66,7 +65,7 @@ void Inquiries::check(Responder& responder, Report report) {
     lock.unlock();
     return responder.respond(report(*round));
   }
-  if (waiters_.size() >= kMostCheckWaiters)
+  if (waiters_.size() >= kMaxCheckWaiters)
     throw RequestError(busyError("too many requests are waiting for the check"));
   waiters_.push_back({std::move(responder), std::move(report)});
   if (waiters_.size() == 1) checker_->tryRun([this] { runRound(); });
@@ -90,8 +89,7 @@ void Inquiries::runRound() {
     last_ = round;
     if (round) {
       const Duration took = std::chrono::steady_clock::now() - round->begunAt;
-      lastIsGoodUntil_ =
-          round->begunAt + std::clamp(took * kServesPerCost, kRoundServesAtLeast, kRoundServesAtMost);
+      lastIsGoodUntil_ = round->begunAt + std::clamp(took * kServesPerCost, kMinRoundReuse, kMaxRoundReuse);
     }
   }
   for (Waiter& waiter : waiters) {

@@ -10,11 +10,11 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::chrono::milliseconds kOwnPatience{400};
+constexpr std::chrono::milliseconds kOwnTimeout{400};
 // The plan is made on the leader's loop, and takes it up to 0.1 s.
 constexpr std::string_view kPlanTarget = "/v1/rebalance?dry_run=true";
 constexpr std::chrono::seconds kPlanIsGoodFor{5};
-constexpr std::size_t kWorthKeeping = 16 * 1024, kMostBodiesKept = 3;
+constexpr std::size_t kWorthKeeping = 16 * 1024, kMaxBodiesKept = 3;
 
 // Takes the place of an HTTP loop for one request.
 class OwnExchange {
@@ -64,7 +64,7 @@ ClientAnswer OwnRoutes::get(const std::string& target) {
 }
 
 ClientAnswer OwnRoutes::handle(const std::string& target) {
-  const WaitLimits limits{WaitLimits::Clock::now() + kOwnPatience, "no response in time", abort_.get()};
+  const WaitLimits limits{WaitLimits::Clock::now() + kOwnTimeout, "no response in time", abort_.get()};
   limits.check();
   Request request;
   request.method = Method::get;
@@ -86,7 +86,7 @@ ClientAnswer OwnRoutes::handle(const std::string& target) {
 JsonBody OwnRoutes::parse(const std::string& body) {
   if (body.size() < kWorthKeeping) return Source::parse(body);
   if (const auto known = parsed_.find(body); known != parsed_.end()) return known->second;
-  if (parsed_.size() >= kMostBodiesKept) parsed_.clear();
+  if (parsed_.size() >= kMaxBodiesKept) parsed_.clear();
   return parsed_.emplace(body, Source::parse(body)).first->second;
 }
 

@@ -11,13 +11,13 @@ namespace {
 
 constexpr std::size_t kLargestWhatIf = 64 * 1024;
 
-explain::WhatIf whatIfIn(const JsonBody& body) {
+explain::WhatIf parseWhatIf(const JsonBody& body) {
   body.allowOnly({"remove", "add", "fail", "fail_zones"});
   explain::WhatIf changes{body.texts("remove"), {}, body.texts("fail"), body.texts("fail_zones")};
   for (const JsonBody& node : body.objects("add")) {
     node.allowOnly({"id", "weight", "zone"});
     changes.add.push_back(
-        {node.requiredText("id"), countIn(node, "weight").value_or(1), node.text("zone").value_or("")});
+        {node.requiredText("id"), parseCount(node, "weight").value_or(1), node.text("zone").value_or("")});
   }
   return changes;
 }
@@ -80,7 +80,7 @@ void addSimulateRoutes(Router& router, const Backends& backends,
                        const std::shared_ptr<Inquiries>& inquiries) {
   const auto whatIf = [&cluster = backends.cluster, inquiries](Call& call) {
     const Query none(call.request.query, {});
-    const explain::WhatIf changes = whatIfIn(JsonBody(jsonIn(call.request)));
+    const explain::WhatIf changes = parseWhatIf(JsonBody(jsonIn(call.request)));
     inquiries->answer(call.responder, [&cluster, changes](const AbortSwitch& abort) {
       return simulationResponse(cluster, changes, abort);
     });

@@ -21,7 +21,7 @@ unsigned digitsAt(std::string_view text, std::size_t at, std::size_t count = 2) 
   return static_cast<unsigned>(parseDecimal(text.substr(at, count)).value_or(0));
 }
 
-std::optional<Duration> offsetIn(std::string_view zone) {
+std::optional<Duration> parseOffset(std::string_view zone) {
   if (zone == "z") return Duration{};
   if (!hasShape(zone, "+00:00") && !hasShape(zone, "-00:00")) return std::nullopt;
   if (digitsAt(zone, 1) > 23 || digitsAt(zone, 4) > 59) return std::nullopt;
@@ -51,7 +51,7 @@ std::optional<WallTime> parseRfc3339(std::string_view text) {
     for (const char digit : rest.substr(1, end - 1)) time += (unit /= 10) * (digit - '0');
     rest.remove_prefix(end);
   }
-  const auto offset = offsetIn(rest);
+  const auto offset = parseOffset(rest);
   return offset ? std::optional(time - *offset) : std::nullopt;
 }
 

@@ -23,7 +23,7 @@ constexpr std::size_t kLargestPin = 4096;
 SetGroup settingsIn(const JsonBody& body, const std::string& group) {
   body.allowOnly({"partitions", "tasks", "add_tasks", "remove_tasks", "grace", "delay", "max_ttl",
                   "release_timeout", "tolerance"});
-  SetGroup command{group, countIn(body, "partitions")};
+  SetGroup command{group, parseCount(body, "partitions")};
   const auto tasks = [&body](std::string_view field) {
     std::vector<std::string> names = body.texts(field);
     if (names.size() > kMaxPartitionsOfGroup)
@@ -33,11 +33,11 @@ SetGroup settingsIn(const JsonBody& body, const std::string& group) {
   if (body.has("tasks")) command.tasks = TaskList{tasks("tasks")};
   command.addedTasks = tasks("add_tasks");
   command.removedTasks = tasks("remove_tasks");
-  command.grace = timeIn(body, "grace");
-  command.delay = timeIn(body, "delay");
-  command.maxTtl = timeIn(body, "max_ttl");
-  command.releaseTimeout = timeIn(body, "release_timeout");
-  command.tolerance = countIn(body, "tolerance");
+  command.grace = parseTime(body, "grace");
+  command.delay = parseTime(body, "delay");
+  command.maxTtl = parseTime(body, "max_ttl");
+  command.releaseTimeout = parseTime(body, "release_timeout");
+  command.tolerance = parseCount(body, "tolerance");
   return command;
 }
 

@@ -21,13 +21,13 @@ void limitEntries(std::string_view field, std::size_t entries) {
     refuseRequest(std::string(field) + " may name 16384 partitions, it names " + std::to_string(entries));
 }
 
-ReportWorker reportIn(const JsonBody& body, const std::vector<std::string>& path) {
+ReportWorker parseReport(const JsonBody& body, const std::vector<std::string>& path) {
   ReportWorker report{path[0], path[1], body.requiredText("run")};
-  report.partitions = countIn(body, "partitions");
-  report.ttl = timeIn(body, "ttl");
+  report.partitions = parseCount(body, "partitions");
+  report.ttl = parseTime(body, "ttl");
   report.address = body.text("address");
   report.zone = body.text("zone");
-  report.weight = countIn(body, "weight");
+  report.weight = parseCount(body, "weight");
   report.leaving = body.flag("leaving").value_or(false);
   for (const JsonBody& grant : body.objects("released")) {
     grant.allowOnly({"partition", "epoch", "release"});  // a grant may be sent back as it came
@@ -37,7 +37,7 @@ ReportWorker reportIn(const JsonBody& body, const std::vector<std::string>& path
   return report;
 }
 
-std::vector<PartitionLoad> loadsIn(const JsonBody& body) {
+std::vector<PartitionLoad> parseLoads(const JsonBody& body) {
   std::vector<PartitionLoad> loads;
   const std::optional<JsonBody> all = body.object("load");
   if (!all) return loads;
@@ -134,7 +134,7 @@ void WorkersHandler::renew(Call& call) const {
   const JsonBody body(jsonIn(call.request));
   body.allowOnly(
       {"run", "version", "released", "partitions", "ttl", "address", "zone", "weight", "load", "leaving"});
-  RenewWorkerDuty duty{reportIn(body, call.path), loadsIn(body), std::string(call.by)};
+  RenewWorkerDuty duty{parseReport(body, call.path), parseLoads(body), std::string(call.by)};
   auto renewed = [this, came, wait, run = ReportWorker{call.path[0], call.path[1], duty.report.run},
                   version = LogIndex(body.number("version").value_or(0)),
                   permit = StreamAuthorization(call, *api_.reader.state())](Responder& to,

@@ -8,7 +8,7 @@ namespace {
 
 using OperationKind = ValueOperation::Kind;
 
-ValueCondition conditionIn(const JsonBody& body) {
+ValueCondition parseCondition(const JsonBody& body) {
   if (body.has("lock")) {
     body.allowOnly({"lock", "lock_index"});
     return {{}, {}, Fence{{}, body.requiredText("lock"), LogIndex(body.requiredNumber("lock_index"))}};
@@ -29,10 +29,10 @@ ValueCondition conditionIn(const JsonBody& body) {
   return condition;
 }
 
-ValueOperation operationIn(const JsonBody& body) {
+ValueOperation parseOperation(const JsonBody& body) {
   if (const auto key = body.text("put")) {
     body.allowOnly({"put", "value", "value_base64", "ttl"});
-    return {OperationKind::Put, *key, valueBytesIn(body), valueTtlIn(body.text("ttl"))};
+    return {OperationKind::Put, *key, parseValueBytes(body), valueTtlIn(body.text("ttl"))};
   }
   for (const OperationKind kind : {OperationKind::Delete, OperationKind::DeletePrefix, OperationKind::Get}) {
     const auto key = body.text(toString(kind));
@@ -45,8 +45,8 @@ ValueOperation operationIn(const JsonBody& body) {
 
 // Errors name the place of the entry.
 template <class Entry>
-std::vector<Entry> entriesIn(const std::vector<JsonBody>& list, const std::string& what,
-                             Entry (*read)(const JsonBody&)) {
+std::vector<Entry> parseEntries(const std::vector<JsonBody>& list, const std::string& what,
+                                Entry (*read)(const JsonBody&)) {
   std::vector<Entry> entries;
   const auto place = [&] { return what + " " + std::to_string(entries.size()) + ": "; };
   try {
@@ -77,8 +77,8 @@ void writeResult(JsonText& json, const ValueOperation& operation, const Operatio
 
 ChangeValues transactionIn(const JsonBody& body) {
   body.allowOnly({"if", "then"});
-  ChangeValues transaction{entriesIn(body.objects("if"), "condition", conditionIn),
-                           entriesIn(body.objects("then"), "operation", operationIn)};
+  ChangeValues transaction{parseEntries(body.objects("if"), "condition", parseCondition),
+                           parseEntries(body.objects("then"), "operation", parseOperation)};
   if (const auto bad = badTransaction(transaction)) throw RequestError(errorOf(*bad));
   return transaction;
 }

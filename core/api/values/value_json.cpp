@@ -18,7 +18,7 @@ void writeValueBytes(JsonText& json, std::string_view bytes) {
     json.field("value_base64", consul::toBase64(bytes));
 }
 
-std::string valueBytesIn(const JsonBody& body) {
+std::string parseValueBytes(const JsonBody& body) {
   std::optional<std::string> text = body.text("value");
   const std::optional<std::string> encoded = body.text("value_base64");
   if (text.has_value() == encoded.has_value()) refuseRequest("a put has either value or value_base64");

@@ -14,7 +14,7 @@ namespace clusterkit::http {
 // "value" if the bytes are UTF-8, otherwise "value_base64".
 void writeValueBytes(JsonText& json, std::string_view bytes);
 // From exactly one of these two fields.
-std::string valueBytesIn(const JsonBody& body);
+std::string parseValueBytes(const JsonBody& body);
 
 const std::string& checkedKey(const std::string& key);
 Duration valueTtlIn(const std::optional<std::string>& text);  // 0: there is none

@@ -24,7 +24,7 @@ std::string textOf(const WatchCursor& cursor, const WatchedKeys& keys) {
   return cursor.synced ? text : text + ".p" + hexOfBytes(cursor.given);
 }
 
-WatchCursor watchCursorIn(std::string_view text, const WatchedKeys& keys) {
+WatchCursor parseWatchCursor(std::string_view text, const WatchedKeys& keys) {
   std::vector<std::string> parts = splitTrimmed(text, '.');
   const bool synced = parts.size() == 3;
   const bool whole = synced || (parts.size() == 4 && parts[3].starts_with('p'));

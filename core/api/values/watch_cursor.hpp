@@ -20,6 +20,6 @@ struct WatchCursor {
 // Letters, digits and dots. It fits only these keys.
 std::string textOf(const WatchCursor& cursor, const WatchedKeys& keys);
 // Throws RequestError for any other text.
-WatchCursor watchCursorIn(std::string_view text, const WatchedKeys& keys);
+WatchCursor parseWatchCursor(std::string_view text, const WatchedKeys& keys);
 
 }  // namespace clusterkit::http

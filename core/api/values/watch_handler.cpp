@@ -85,7 +85,7 @@ class WatchStream final : public StreamSource {
   const StreamAuthorization permit_;
 };
 
-WatchedKeys watchedKeysIn(const Query& query) {
+WatchedKeys parseWatchedKeys(const Query& query) {
   const auto key = query.text("key"), prefix = query.text("prefix");
   if (key.has_value() == prefix.has_value()) refuseRequest("a watch names either a key or a prefix");
   if (key) return {checkedKey(*key), false};
@@ -121,7 +121,7 @@ class WatchHandler {
 void WatchHandler::watch(Call& call) {
   const Query query(call.request.query, {"key", "prefix", "cursor", "wait"});
   const auto state = api_.reader.state();
-  WatchRequest request{watchedKeysIn(query),
+  WatchRequest request{parseWatchedKeys(query),
                        {},
                        StreamAuthorization(call, *state),
                        std::chrono::steady_clock::now() + waitIn(query, kWatchWait),
@@ -129,7 +129,7 @@ void WatchHandler::watch(Call& call) {
   // A browser comes back to the address that it began with, and tells in a header where it was.
   const std::string* resumed = request.streams ? call.request.headers.find("Last-Event-ID") : nullptr;
   const std::string cursor = resumed != nullptr ? *resumed : query.text("cursor").value_or("");
-  if (!cursor.empty()) request.cursor = watchCursorIn(cursor, request.keys);
+  if (!cursor.empty()) request.cursor = parseWatchCursor(cursor, request.keys);
   if (request.streams && !state->exists()) return call.responder.respond(endedStream("starting"));
   requireCluster(*state);
   if (request.cursor.cluster == state->facts->id) return begin(call.responder, request);

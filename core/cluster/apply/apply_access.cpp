@@ -11,10 +11,10 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMostTokens = 10'000;
-constexpr std::size_t kMostRules = 100;
-constexpr std::size_t kLongestName = 64;
-constexpr std::size_t kLongestCertificateName = 256;
+constexpr std::size_t kMaxTokens = 10'000;
+constexpr std::size_t kMaxRules = 100;
+constexpr std::size_t kMaxName = 64;
+constexpr std::size_t kMaxCertificateName = 256;
 
 bool isNameCharacter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
@@ -23,12 +23,12 @@ bool isNameCharacter(char c) {
 std::string faultOfName(std::string_view name) {
   if (name.starts_with(kCertificateToken)) {
     name.remove_prefix(kCertificateToken.size());
-    return !name.empty() && name.size() <= kLongestCertificateName && isUtf8(name)
+    return !name.empty() && name.size() <= kMaxCertificateName && isUtf8(name)
                ? ""
                : "the name in a certificate must have 1 to 256 bytes of UTF-8";
   }
   const bool good =
-      !name.empty() && name.size() <= kLongestName && std::all_of(name.begin(), name.end(), isNameCharacter);
+      !name.empty() && name.size() <= kMaxName && std::all_of(name.begin(), name.end(), isNameCharacter);
   return good ? "" : "a token's name must have 1 to 64 of a-z, 0-9, '.', '_' and '-', not " + inQuotes(name);
 }
 
@@ -60,7 +60,7 @@ std::string faultOf(std::string_view name, const AccessToken& token) {
     return "the hash of this token's secret must have " + std::to_string(hashBytes) + " bytes";
   if (token.setBack < Duration::zero() || token.expiresAt > WallTime::max() - token.setBack)
     return "the dates of this token are out of range";
-  if (token.rules.empty() || token.rules.size() > kMostRules) return "a token must have 1 to 100 rules";
+  if (token.rules.empty() || token.rules.size() > kMaxRules) return "a token must have 1 to 100 rules";
   for (const AccessRule& rule : token.rules) {
     if (rule.prefix.size() > kMaxKeyBytes || !isUtf8(rule.prefix))
       return "the prefix of a rule must have 1 to 512 bytes of UTF-8";
@@ -83,7 +83,7 @@ Outcome applyBody(ApplyStep& step, const CreateToken& command) {
   if (tokens.find(command.token) && !command.replace)
     return refused(OutcomeCode::TokenExists, "there is a token " + inQuotes(command.token) + " already");
   const bool isNew = put(tokens, step.seed(), command.token, std::move(token));
-  if (isNew && tokens.size() > kMostTokens)
+  if (isNew && tokens.size() > kMaxTokens)
     return refused(OutcomeCode::QuotaExceeded,
                    "there are 10000 tokens already; revoke those that nobody needs");
   const Quota quota = tokenQuota(step.state);

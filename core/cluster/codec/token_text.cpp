@@ -25,7 +25,7 @@ std::string base64url(std::string_view bytes) {
 
 }  // namespace
 
-std::optional<TokenText> tokenIn(std::string_view text) {
+std::optional<TokenText> parseToken(std::string_view text) {
   if (!text.starts_with(kMark)) return std::nullopt;
   text.remove_prefix(kMark.size());
   const std::size_t dot = text.rfind('.');  // a name may have some

@@ -14,7 +14,7 @@ struct TokenText {
   std::string_view secret;  // base64url (RFC 4648)
 };
 // Nothing for what is no token. The views are into `text`.
-std::optional<TokenText> tokenIn(std::string_view text);
+std::optional<TokenText> parseToken(std::string_view text);
 // `random`: kSecretBytes that nobody can guess.
 std::string tokenText(std::string_view name, std::string_view random);
 

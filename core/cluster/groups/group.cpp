@@ -14,8 +14,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kLongestGroupName = 63;  // a label of DNS
-constexpr std::size_t kLongestName = 128, kLongestAddress = 255;
+constexpr std::size_t kMaxGroupName = 63;  // a label of DNS
+constexpr std::size_t kMaxName = 128, kMaxAddress = 255;
 constexpr std::uint32_t kHighestTolerance = 1000;
 
 bool isMadeOf(std::string_view name, std::size_t longest, std::string_view others) {
@@ -26,7 +26,7 @@ bool isMadeOf(std::string_view name, std::size_t longest, std::string_view other
 
 bool isPlainText(std::string_view text) {
   const auto controls = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
-  return text.size() <= kLongestName && isUtf8(text) && std::ranges::none_of(text, controls);
+  return text.size() <= kMaxName && isUtf8(text) && std::ranges::none_of(text, controls);
 }
 
 std::string timeFault(std::string_view field, Duration value, Duration least, Duration most) {
@@ -82,12 +82,12 @@ std::string partitionKey(std::string_view group, std::string_view name) {
 }
 
 std::string faultOfGroupName(std::string_view name) {
-  if (isMadeOf(name, kLongestGroupName, "_-")) return {};
+  if (isMadeOf(name, kMaxGroupName, "_-")) return {};
   return "a group's name must have 1 to 63 of a-z, 0-9, '_' and '-', not " + inQuotes(name);
 }
 
 std::string faultOfWorkerName(std::string_view field, std::string_view name) {
-  if (isMadeOf(lowered(name), kLongestName, "._-:@")) return {};
+  if (isMadeOf(lowered(name), kMaxName, "._-:@")) return {};
   return std::string(field) + " must have 1 to 128 of letters, digits, '.', '_', '-', ':' and '@', not " +
          inQuotes(name);
 }
@@ -113,7 +113,7 @@ std::string faultOf(const WorkerRecord& worker, const GroupSettings& settings) {
   if (!fault.empty()) return fault;
   if (fault = timeFault("ttl", worker.ttl, kMinWorkerTtl, settings.maxTtl); !fault.empty())
     return worker.ttl > settings.maxTtl ? fault + "; the group's max_ttl is the limit" : fault;
-  if (!worker.address.empty() && (worker.address.size() > kLongestAddress || !parseAddress(worker.address)))
+  if (!worker.address.empty() && (worker.address.size() > kMaxAddress || !parseAddress(worker.address)))
     return "address must be HOST:PORT, not " + inQuotes(worker.address);
   if (!isPlainText(worker.zone))
     return "zone may have 128 bytes of UTF-8 without control characters, not " + inQuotes(worker.zone);

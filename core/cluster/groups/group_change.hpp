@@ -27,7 +27,7 @@ struct GroupChange {
     LogIndex epoch;
   };
   // Of more grants an event has only the number: thousands of events are kept.
-  static constexpr std::size_t kMostListed = 64;
+  static constexpr std::size_t kMaxListed = 64;
 
   Kind kind = Kind::Changed;
   std::string group;

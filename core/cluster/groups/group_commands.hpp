@@ -17,7 +17,7 @@ struct ClusterState;
 struct Outcome;
 
 // The leader cuts its lists of partitions here, so that a command fits the smallest `max_entry`.
-inline constexpr std::size_t kMostListBytes = 60 * 1024, kBytesBesideNames = 16;
+inline constexpr std::size_t kMaxListBytes = 60 * 1024, kBytesBesideNames = 16;
 
 // --- What operators ask for ---
 

@@ -7,7 +7,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMostDeleted = 10'000, kMostRecent = 1000;
+constexpr std::size_t kMaxDeleted = 10'000, kMaxRecent = 1000;
 
 std::string changeKey(LogIndex at, std::string_view key) { return std::string(BigEndianKey(at)).append(key); }
 LogIndex indexOf(std::string_view changeKey) { return LogIndex(BigEndianKey::read(changeKey.substr(0, 8))); }
@@ -59,14 +59,14 @@ void noteChange(ConsulIndex& index, std::string_view key, LogIndex at, Touch tou
   if (touch == Touch::Changed) {
     index.deletedAt.erase(key);
   } else {
-    if (index.deletedAt.size() >= kMostDeleted) {
+    if (index.deletedAt.size() >= kMaxDeleted) {
       index.forgottenAt = index.changedAt;
       index.deletedAt = PersistentMap<LogIndex>();
     }
     index.deletedAt.set(key, at, 0);
   }
   index.recent.set(changeKey(at, key), std::string(key), 0);
-  while (index.recent.size() > kMostRecent) {
+  while (index.recent.size() > kMaxRecent) {
     const std::string oldest = index.recent.first()->key;
     index.recentSince = indexOf(oldest);
     index.recent.erase(oldest);

@@ -21,7 +21,7 @@ struct Outcome;
 inline constexpr FeatureLevel kStoreLevel = 2;
 // A store sends a heartbeat each tick. It counts as failed after so many ticks without a sign of life.
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
-inline constexpr int kStorePatience = 6;
+inline constexpr int kStoreTimeoutTicks = 6;
 inline constexpr std::size_t kMaxStoreProblemBytes = 512;
 inline constexpr std::size_t kMaxAdoptedClusters = 64;
 // Epochs stay exact in programs that read JSON numbers as doubles.

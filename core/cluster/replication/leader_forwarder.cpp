@@ -34,7 +34,7 @@ LeaderForwarder::LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& 
       consensus_(stack.consensus()),
       peers_(peers),
       self_(self),
-      desk_(loop, stack, peers, clock),
+      requestServer_(loop, stack, peers, clock),
       outcomes_(peers, self.boot,
                 [this](std::uint64_t sequence, Outcome outcome) {
                   const auto ticket = tickets_.find(sequence);
@@ -124,17 +124,18 @@ void LeaderForwarder::carryOutHere(std::uint64_t id, Ticket& ticket) {
   ticket.attempt = 0;
   ticket.term = term_;
   if (auto* write = std::get_if<Write>(&ticket.what))
-    return desk_.propose(write->command, [this, id](CallOutcome outcome) {
+    return requestServer_.propose(write->command, [this, id](CallOutcome outcome) {
       refused(id, outcome.status, std::move(outcome.text));
     });
   // The ticket may end before this returns.
   const std::string request = std::get<Request>(ticket.what).bytes;
-  desk_.carryOut(request, ticket.deadline, [this, alive = lifetime_.watch(), id](Result<std::string> result) {
-    if (alive.expired()) return;
-    if (!result) return refused(id, result.failure().status, result.failure().text);
-    const auto found = tickets_.find(id);
-    if (found != tickets_.end()) answer(found, std::move(result.value()));
-  });
+  requestServer_.carryOut(request, ticket.deadline,
+                          [this, alive = lifetime_.watch(), id](Result<std::string> result) {
+                            if (alive.expired()) return;
+                            if (!result) return refused(id, result.failure().status, result.failure().text);
+                            const auto found = tickets_.find(id);
+                            if (found != tickets_.end()) answer(found, std::move(result.value()));
+                          });
 }
 
 void LeaderForwarder::send(std::uint64_t id, Ticket& ticket) {
@@ -234,7 +235,7 @@ void LeaderForwarder::applied(const CommandOrigin& origin, const Outcome& outcom
 
 void LeaderForwarder::roleChanged(Role role, Term term, MemberId leader) {
   if (stopped_) return;
-  desk_.roleChanged(role, term, leader);
+  requestServer_.roleChanged(role, term, leader);
   const bool another = leader != leader_ || term != term_;
   const bool known = static_cast<bool>(leader_);
   term_ = term;
@@ -262,7 +263,7 @@ void LeaderForwarder::stateReplaced() {
 void LeaderForwarder::stop() {
   stopped_ = true;
   leading_ = false;
-  desk_.stop();
+  requestServer_.stop();
   while (!tickets_.empty()) {
     const auto first = tickets_.begin();
     if (first->second.stage == Stage::Waiting)

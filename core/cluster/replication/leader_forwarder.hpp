@@ -65,7 +65,7 @@ class LeaderForwarder {
   void ask(std::string request, MonotonicTime deadline, RequestAnswer answer, SettledBy settledBy = {},
            MemberId neverDoneBy = {});
   // Who carries out requests while this node leads.
-  void serve(RequestHandler* handler) { desk_.serve(handler); }
+  void serve(RequestHandler* handler) { requestServer_.serve(handler); }
 
   // Whether applied() has a use for the outcome of this one's commands.
   bool wants(const CommandOrigin& origin) const { return leading_ || origin.member == self_.member; }
@@ -146,7 +146,7 @@ class LeaderForwarder {
   ConsensusPort& consensus_;
   PeerLink& peers_;
   const Self self_;
-  LeaderRequestServer desk_;
+  LeaderRequestServer requestServer_;
   OutcomeExchange outcomes_;
   Gauge& waitingWrites_;
   bool stopped_ = false;

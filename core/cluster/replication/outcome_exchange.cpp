@@ -17,8 +17,8 @@ OutcomeExchange::OutcomeExchange(PeerLink& peers, std::uint64_t boot, Known know
 
 void OutcomeExchange::remember(const CommandOrigin& origin, const Outcome& outcome) {
   applied_.push_back({origin, outcome});
-  constexpr std::uint64_t kMostResultBytes = 8 * 1024;  // enough for any transaction that reads nothing
-  if (weightOfResults(outcome.results) > kMostResultBytes)
+  constexpr std::uint64_t kMaxResultBytes = 8 * 1024;  // enough for any transaction that reads nothing
+  if (weightOfResults(outcome.results) > kMaxResultBytes)
     applied_.back().outcome.results = std::vector<OperationResult>();
   if (applied_.size() > kRemembered) applied_.pop_front();
 }

@@ -17,9 +17,9 @@ namespace clusterkit {
 struct ApplyStep;
 struct Outcome;
 
-inline constexpr Duration kShortestValueTtl = std::chrono::milliseconds(1);
-inline constexpr Duration kLongestValueTtl = std::chrono::hours(365 * 24);
-constexpr bool isValueTtl(Duration ttl) { return ttl >= kShortestValueTtl && ttl <= kLongestValueTtl; }
+inline constexpr Duration kMinValueTtl = std::chrono::milliseconds(1);
+inline constexpr Duration kMaxValueTtl = std::chrono::hours(365 * 24);
+constexpr bool isValueTtl(Duration ttl) { return ttl >= kMinValueTtl && ttl <= kMaxValueTtl; }
 
 // Under the key of its value. Every write of the value replaces or removes it.
 struct ValueTtl {

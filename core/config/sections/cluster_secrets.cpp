@@ -11,11 +11,11 @@ namespace fs = std::filesystem;
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kShortestSecret = 32;
+constexpr std::size_t kMinSecret = 32;
 
 void check(std::string_view secret, std::size_t line) {
   const std::string at = "line " + std::to_string(line) + " ";
-  if (secret.size() < kShortestSecret)
+  if (secret.size() < kMinSecret)
     throw std::invalid_argument(
         at + "has " + std::to_string(secret.size()) +
         " characters; allowed: secrets of at least 32, as 'clusterkit new secret' writes them");
@@ -26,7 +26,7 @@ void check(std::string_view secret, std::size_t line) {
 
 }  // namespace
 
-std::vector<std::string> clusterSecretsIn(std::string_view text) {
+std::vector<std::string> parseClusterSecrets(std::string_view text) {
   std::vector<std::string> secrets;
   std::size_t number = 0;
   for (const std::string& line : splitTrimmed(text, '\n')) {
@@ -37,7 +37,7 @@ std::vector<std::string> clusterSecretsIn(std::string_view text) {
   }
   if (secrets.empty())
     throw std::invalid_argument("holds no secret; 'clusterkit new secret' writes a file with one");
-  if (secrets.size() > kMostSecrets)
+  if (secrets.size() > kMaxSecrets)
     throw std::invalid_argument("holds " + std::to_string(secrets.size()) +
                                 " secrets; allowed: at most 4, the newest in the first line");
   return secrets;
@@ -49,7 +49,7 @@ std::vector<std::string> readClusterSecrets(const fs::path& file) {
   if (!fs::exists(status)) throw std::invalid_argument("cannot be opened: " + error.message());
   if ((status.permissions() & fs::perms::others_all) != fs::perms::none)
     throw std::invalid_argument("is open to every user of this machine; run: chmod o= " + file.string());
-  return clusterSecretsIn(readSecretFile(file));
+  return parseClusterSecrets(readSecretFile(file));
 }
 
 }  // namespace clusterkit

@@ -10,7 +10,7 @@ bool isInstanceName(std::string_view name) {
 }
 
 void checkName(const CheckedOptions& options, const char* key) {
-  if (options.text(key).size() > kLongestName)
+  if (options.text(key).size() > kMaxName)
     throw options.fault(key, "is too long; allowed: at most 128 bytes");
 }
 

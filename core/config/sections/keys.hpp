@@ -80,7 +80,7 @@ Section readKeys(const SectionKey<Section> (&keys)[count], const CheckedOptions&
 }
 
 // Checks that several sections have. Those that take options throw ConfigError.
-inline constexpr std::size_t kLongestName = 128;
+inline constexpr std::size_t kMaxName = 128;
 bool isInstanceName(std::string_view name);
 void checkName(const CheckedOptions& options, const char* key);
 Address readAddress(const CheckedOptions& options, const char* key);

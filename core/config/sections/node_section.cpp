@@ -35,7 +35,7 @@ bool isNodeId(std::string_view id) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
   };
   const auto allowed = [&](char c) { return plain(c) || c == '.' || c == '-' || c == '_'; };
-  return !id.empty() && id.size() <= kLongestName && plain(id.front()) &&
+  return !id.empty() && id.size() <= kMaxName && plain(id.front()) &&
          std::all_of(id.begin(), id.end(), allowed);
 }
 

@@ -11,7 +11,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::int64_t kMostResults = 1'000'000;
+constexpr std::int64_t kMaxResults = 1'000'000;
 
 constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
     reloadable(withoutBlanks(
@@ -33,12 +33,12 @@ constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
                       "reloads its configuration; 0s: never",
                       0, 8760 * kHour)),
     reloadable(option("successes_before_passing", CK_TYPE_INT, "1",
-                      "Consecutive successes before the status improves", 1, kMostResults)),
+                      "Consecutive successes before the status improves", 1, kMaxResults)),
     reloadable(option("failures_before_warning", CK_TYPE_INT, "0",
                       "Consecutive failures before the status is warning; 0: failures cause no warning", 0,
-                      kMostResults)),
+                      kMaxResults)),
     reloadable(option("failures_before_critical", CK_TYPE_INT, "1",
-                      "Consecutive failures before the status is critical", 1, kMostResults)),
+                      "Consecutive failures before the status is critical", 1, kMaxResults)),
     reloadable(option("output_bytes", CK_TYPE_INT, "4096", "Bytes of the check's output to keep", 1,
                       kMaxCheckOutput)),
     reloadable(option("no_redirects", CK_TYPE_BOOL, "false",

@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kShortestRemoval = 1min, kShortestInterval = 10ms;
+constexpr Duration kMinRemoval = 1min, kMinInterval = 10ms;
 
 // How a check is run. As in Consul, a field of another kind of check has no effect, such as Method beside TCP.
 constexpr const char* kProbeFields =
@@ -27,7 +27,7 @@ constexpr const char* kDerivedFields =
 
 [[noreturn]] void refuseCheck(const std::string& why) { http::refuseRequest("Invalid check: " + why); }
 
-std::uint32_t countIn(const RequestFields& fields, std::string_view name, IgnoredFields& ignored) {
+std::uint32_t parseCount(const RequestFields& fields, std::string_view name, IgnoredFields& ignored) {
   if (!ignored.takes(fields, name)) return 0;
   return static_cast<std::uint32_t>(
       std::min<std::uint64_t>(fields.number(name).value_or(0), std::numeric_limits<std::uint32_t>::max()));
@@ -62,7 +62,7 @@ void readConnection(const RequestFields& fields, const std::string& name, CheckS
 }
 
 // Empty: the check runs none.
-std::vector<std::string> programIn(const RequestFields& fields) {
+std::vector<std::string> parseProgram(const RequestFields& fields) {
   std::vector<std::string> words = fields.texts("Args");
   if (words.empty()) words = fields.texts("ScriptArgs");
   if (words.empty() && fields.isSet("Script")) words = {"/bin/sh", "-c", fields.text("Script")};
@@ -82,7 +82,7 @@ bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ign
   for (const char* kind : {"UDP", "DockerContainerID", "AliasNode", "AliasService", "H2PING", "OSService"})
     if (fields.isSet(kind))
       refuseCheck(std::string(kind) + " is not supported; use TTL, HTTP, TCP, GRPC or Args");
-  std::vector<std::string> program = programIn(fields);
+  std::vector<std::string> program = parseProgram(fields);
   const int targets = fields.isSet("HTTP") + fields.isSet("TCP") + fields.isSet("GRPC") + !program.empty();
   if (targets > 1) refuseCheck("it may have only one of HTTP, TCP, GRPC and Args");
   if (fields.isSet("HTTP")) {
@@ -102,9 +102,9 @@ bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ign
 
 // A report changes the status at once, as in Consul: only probes are counted.
 void readCounts(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
-  spec.successesBeforePassing = countIn(fields, "SuccessBeforePassing", ignored);
-  spec.failuresBeforeWarning = countIn(fields, "FailuresBeforeWarning", ignored);
-  spec.failuresBeforeCritical = countIn(fields, "FailuresBeforeCritical", ignored);
+  spec.successesBeforePassing = parseCount(fields, "SuccessBeforePassing", ignored);
+  spec.failuresBeforeWarning = parseCount(fields, "FailuresBeforeWarning", ignored);
+  spec.failuresBeforeCritical = parseCount(fields, "FailuresBeforeCritical", ignored);
   if (spec.failuresBeforeWarning > std::max(spec.failuresBeforeCritical, 1U))
     refuseCheck("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
 }
@@ -117,32 +117,32 @@ Duration timeOr(const RequestFields& fields, std::string_view name, Duration fal
 
 // Without a target and without TTL, the interval stays zero. So it does for a probe without Interval.
 void readProbe(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
-  spec.interval = timeOr(fields, "TTL", {}, kShortestInterval);
+  spec.interval = timeOr(fields, "TTL", {}, kMinInterval);
   if (readTarget(fields, spec, ignored)) {
     if (spec.interval != Duration{}) refuseCheck("Interval and TTL cannot both be specified");
-    spec.interval = timeOr(fields, "Interval", {}, kShortestInterval);
-    spec.timeout = timeOr(fields, "Timeout", kCheckTimeout, kShortestInterval);
+    spec.interval = timeOr(fields, "Interval", {}, kMinInterval);
+    spec.timeout = timeOr(fields, "Timeout", kCheckTimeout, kMinInterval);
     readCounts(fields, spec, ignored);
   }
-  spec.deregisterAfter = timeOr(fields, "DeregisterCriticalServiceAfter", {}, kShortestRemoval);
-  const std::uint32_t outputBytes = countIn(fields, "OutputMaxSize", ignored);
+  spec.deregisterAfter = timeOr(fields, "DeregisterCriticalServiceAfter", {}, kMinRemoval);
+  const std::uint32_t outputBytes = parseCount(fields, "OutputMaxSize", ignored);
   spec.outputBytes = outputBytes < kMaxCheckOutput ? outputBytes : 0;  // it can only lower the limit
 }
 
-ServiceCheck namedCheckIn(const RequestFields& fields, const std::string& defaultId) {
+ServiceCheck parseNamedCheck(const RequestFields& fields, const std::string& defaultId) {
   ServiceCheck check;
   check.spec.id = fields.text("CheckID");
   if (check.spec.id.empty()) check.spec.id = fields.text("ID");
   if (check.spec.id.empty()) check.spec.id = defaultId;
   check.spec.name = fields.text("Name");
   check.spec.notes = fields.text("Notes");
-  check.status = statusIn(fields).value_or(CheckStatus::Critical);
+  check.status = parseStatus(fields).value_or(CheckStatus::Critical);
   return check;
 }
 
 }  // namespace
 
-std::optional<CheckStatus> statusIn(const RequestFields& fields) {
+std::optional<CheckStatus> parseStatus(const RequestFields& fields) {
   const std::string text = fields.text("Status");
   for (const CheckStatus status : {CheckStatus::Passing, CheckStatus::Warning, CheckStatus::Critical})
     if (text == toString(status)) return status;
@@ -151,7 +151,7 @@ std::optional<CheckStatus> statusIn(const RequestFields& fields) {
 }
 
 ServiceCheck checkIn(const RequestFields& fields, const std::string& defaultId, IgnoredFields& ignored) {
-  ServiceCheck check = namedCheckIn(fields, defaultId);
+  ServiceCheck check = parseNamedCheck(fields, defaultId);
   readProbe(fields, check.spec, ignored);
   ignored.refuseOthers(fields, std::string(kProbeFields) + " CheckID ID Name Notes Status ServiceID Token");
   if (check.spec.interval != Duration{}) return check;
@@ -160,13 +160,13 @@ ServiceCheck checkIn(const RequestFields& fields, const std::string& defaultId, 
                   : "Interval must be > 0 for Script, HTTP, or TCP checks, and for GRPC");
 }
 
-ServiceCheck reportedCheckIn(const RequestFields& fields, IgnoredFields& ignored) {
+ServiceCheck parseReportedCheck(const RequestFields& fields, IgnoredFields& ignored) {
   for (const char* probe : {"TTL", "HTTP", "TCP", "GRPC", "Args", "ScriptArgs", "Script"})
     if (fields.isSet(probe))
       ignored.refuse(probe, "Request decode failed: " + unknownField(probe) + "; it belongs into Definition");
   ignored.refuseOthers(
       fields, std::string("Node CheckID ID Name Notes Status Output ServiceID Definition") + kDerivedFields);
-  ServiceCheck check = namedCheckIn(fields, fields.text("Name"));
+  ServiceCheck check = parseNamedCheck(fields, fields.text("Name"));
   CheckSpec& spec = check.spec;
   if (const auto definition =
           ignored.takes(fields, "Definition") ? fields.object("Definition") : std::nullopt) {

@@ -13,7 +13,7 @@ namespace clusterkit::consul {
 // A check that a member runs; `defaultId` when it has none. ServiceID is for the caller to read.
 ServiceCheck checkIn(const RequestFields& fields, const std::string& defaultId, IgnoredFields& ignored);
 // A check that somebody else runs, with its status and its Definition. Node and ServiceID are for the caller to read.
-ServiceCheck reportedCheckIn(const RequestFields& fields, IgnoredFields& ignored);
-std::optional<CheckStatus> statusIn(const RequestFields& fields);
+ServiceCheck parseReportedCheck(const RequestFields& fields, IgnoredFields& ignored);
+std::optional<CheckStatus> parseStatus(const RequestFields& fields);
 
 }  // namespace clusterkit::consul

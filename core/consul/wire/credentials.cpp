@@ -31,7 +31,7 @@ http::Request withToken(const http::Request& head, bool accessClosed) {
   out.headers = {};
   for (const http::Header& header : head.headers.all())
     if (!equalsIgnoreCase(header.name, kAuthorization)) out.headers.add(header.name, header.value);
-  if (!token.empty() && (accessClosed || tokenIn(token)))
+  if (!token.empty() && (accessClosed || parseToken(token)))
     out.headers.add(kAuthorization, std::string(kBearer) + token);
   return out;
 }

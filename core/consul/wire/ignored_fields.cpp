@@ -8,13 +8,13 @@
 namespace clusterkit::consul {
 namespace {
 
-constexpr std::size_t kMostIgnoredNames = 16, kIgnoredNameBytes = 64, kMostTold = 1000;
+constexpr std::size_t kMaxIgnoredNames = 16, kIgnoredNameBytes = 64, kMaxLogged = 1000;
 
 }  // namespace
 
 void IgnoredFields::add(std::string_view name) {
   std::string shown = oneLine(name.substr(0, kIgnoredNameBytes));
-  if (names_.size() < kMostIgnoredNames && std::ranges::find(names_, shown) == names_.end())
+  if (names_.size() < kMaxIgnoredNames && std::ranges::find(names_, shown) == names_.end())
     names_.push_back(std::move(shown));
 }
 
@@ -43,7 +43,7 @@ void IgnoredFieldsLog::tell(const std::string& registration, const IgnoredFields
   if (ignored.names().empty() || !write_) return;
   const std::string fields = joined(ignored.names());
   const std::lock_guard guard(mutex_);
-  if (told_.size() >= kMostTold) told_.clear();
+  if (told_.size() >= kMaxLogged) told_.clear();
   if (told_.emplace(registration, fields).second) write_(registration, fields);
 }
 

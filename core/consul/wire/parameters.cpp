@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kWait = 5min, kLongestWait = 10min;
+constexpr Duration kWait = 5min, kMaxWait = 10min;
 
 }  // namespace
 
@@ -76,7 +76,7 @@ Duration Parameters::wait() const {
   if (value.empty()) return kWait;
   const auto wait = parseGoDuration(value);
   if (!wait) http::refuseRequest("Invalid wait time: it must be a time such as 30s, not '" + value + "'");
-  return *wait == Duration::zero() ? kWait : std::min(*wait, kLongestWait);
+  return *wait == Duration::zero() ? kWait : std::min(*wait, kMaxWait);
 }
 
 }  // namespace clusterkit::consul

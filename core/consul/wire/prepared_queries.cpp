@@ -91,7 +91,7 @@ void writeTextsOrNull(JsonText& json, const std::map<std::string, std::string>& 
 
 }  // namespace
 
-PreparedQuery preparedQueryIn(std::string_view text) {
+PreparedQuery parsePreparedQuery(std::string_view text) {
   const JsonBody body(text, JsonBody::Names::AnyCase);
   // The indexes come back from clients that change what they have read.
   allowQueryFields(

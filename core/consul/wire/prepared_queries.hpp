@@ -10,7 +10,7 @@ namespace clusterkit::consul {
 
 // Throws RequestError or JsonError, also for a field that is unknown or could have no effect. The placeholders of a
 // template are not checked.
-PreparedQuery preparedQueryIn(std::string_view body);
+PreparedQuery parsePreparedQuery(std::string_view body);
 void requireKnownNear(std::string_view near);
 
 void writePreparedQuery(JsonText& json, const PreparedQuery& query);

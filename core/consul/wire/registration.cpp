@@ -36,7 +36,7 @@ void readWeights(const RequestFields& weights, ServiceRecord& service, IgnoredFi
   service.warningWeight = weight("Warning");
 }
 
-std::vector<TaggedAddress> taggedAddressesIn(const JsonBody& byTag) {
+std::vector<TaggedAddress> parseTaggedAddresses(const JsonBody& byTag) {
   std::vector<TaggedAddress> addresses;
   for (const std::string& tag : byTag.names()) {  // ascending
     const RequestFields one(byTag.requiredObject(tag));
@@ -101,7 +101,7 @@ ServiceRecord serviceIn(const RequestFields& fields, const NodeId& node, Ignored
   service.enableTagOverride = fields.flag("EnableTagOverride");
   if (const auto weights = fields.object("Weights")) readWeights(*weights, service, ignored);
   if (ignored.takes(fields, "TaggedAddresses"))
-    service.taggedAddresses = taggedAddressesIn(fields.map("TaggedAddresses"));
+    service.taggedAddresses = parseTaggedAddresses(fields.map("TaggedAddresses"));
   readChecks(fields, service, ignored);
   return service;
 }

@@ -50,8 +50,8 @@ std::string RequestFields::spelled(std::string_view name) const {
 bool RequestFields::isSet(std::string_view name) const { return meansSomething(body_, spelled(name)); }
 
 Duration RequestFields::time(std::string_view name) const {
-  constexpr std::uint64_t kMostNanoseconds = Duration::max().count();
-  if (!isText(name)) return Duration(std::min(number(name).value_or(0), kMostNanoseconds));
+  constexpr std::uint64_t kMaxNanoseconds = Duration::max().count();
+  if (!isText(name)) return Duration(std::min(number(name).value_or(0), kMaxNanoseconds));
   const std::string value = text(name);
   const auto parsed = value.empty() ? Duration::zero() : parseGoDuration(value);
   if (!parsed) throw JsonError(std::string(name) + " is no time: " + inQuotes(value));

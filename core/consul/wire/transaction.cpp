@@ -49,7 +49,7 @@ constexpr std::array<Verb, 13> kVerbs = {{{"set", Kind::Set, Condition::None, Gi
   throw http::RequestError(http::ErrorCode::tooLarge, std::move(why), http::Applied::no);
 }
 
-Operation operationIn(const RequestFields& fields) {
+Operation parseOperation(const RequestFields& fields) {
   const auto kv = fields.object("KV");
   if (!kv || fields.isSet("Node") || fields.isSet("Service") || fields.isSet("Check"))
     http::refuseRequest("only operations on keys (KV) are supported in a transaction");
@@ -102,7 +102,8 @@ void requireSmallTrees(const std::vector<Operation>& operations, const ClusterSt
 }
 
 // Each read becomes a condition: what it reads is still as in `state`.
-void addCommand(Rehearsal& rehearsal, std::span<const Operation> operations, const ClusterState& state) {
+void addCommand(TransactionPlan& rehearsal, std::span<const Operation> operations,
+                const ClusterState& state) {
   std::vector<ConsulChange>& changes = rehearsal.command.changes;
   for (std::size_t i = 0; i < operations.size(); ++i) {
     ConsulChange change = operations[i].change;
@@ -157,7 +158,7 @@ class Results {
     add(state, key, std::move(value));
     return true;
   }
-  std::vector<Rehearsal::Result> take() { return std::move(list_); }
+  std::vector<TransactionPlan::Result> take() { return std::move(list_); }
 
  private:
   void add(const ClusterState& state, const std::string& key, ConsulValue value) {
@@ -166,13 +167,13 @@ class Results {
     list_.push_back({key, std::move(value), std::string(holderOf(state, key))});
   }
 
-  std::vector<Rehearsal::Result> list_;
+  std::vector<TransactionPlan::Result> list_;
   std::uint64_t bytes_ = 0;
 };
 
 }  // namespace
 
-std::vector<Operation> operationsIn(const std::string& body) try {
+std::vector<Operation> parseOperations(const std::string& body) try {
   const RequestFields wrapped("{\"body\":" + body + "}");
   wrapped.allowOnly("body");
   const std::vector<RequestFields> list = wrapped.objects("body");
@@ -180,7 +181,7 @@ std::vector<Operation> operationsIn(const std::string& body) try {
     refuseAsTooLarge("Transaction contains too many operations (" + std::to_string(list.size()) + " > 128)");
   std::vector<Operation> operations;
   operations.reserve(list.size());
-  for (const RequestFields& one : list) operations.push_back(operationIn(one));
+  for (const RequestFields& one : list) operations.push_back(parseOperation(one));
   return operations;
 } catch (const JsonError& fault) {
   http::refuseRequest(std::string("Failed to parse body: ") + fault.what());
@@ -207,8 +208,8 @@ std::string reasonOf(const ConsulChange& change, const Outcome& refusal, const C
   return (change.kind == Kind::Set ? "failed to set" : "failed to delete") + key + "index is stale";
 }
 
-std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& operations,
-                                             const ClusterState& state) {
+std::variant<TransactionPlan, RolledBack> rehearse(const std::vector<Operation>& operations,
+                                                   const ClusterState& state) {
   requireSmallTrees(operations, state);
   ClusterState copy = state;
   Results results;
@@ -219,9 +220,9 @@ std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& opera
         return RolledBack{i, reasonOf(change, outcome, copy)};
     if (!results.addOf(operations[i], copy)) return RolledBack{i, "key \"" + change.key + "\" doesn't exist"};
   }
-  Rehearsal rehearsal;
+  TransactionPlan rehearsal;
   rehearsal.results = results.take();
-  for (Rehearsal::Result& result : rehearsal.results) {
+  for (TransactionPlan::Result& result : rehearsal.results) {
     const ConsulValue* left = copy.consulValues.find(result.key);
     result.asWritten =
         left != nullptr && left->changedAt == result.value.changedAt && isWrittenBy(operations, result.key);
@@ -230,10 +231,10 @@ std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& opera
   return rehearsal;
 }
 
-std::string resultsJson(const Rehearsal& rehearsal, LogIndex appliedAt, const ClusterState& state) {
+std::string resultsJson(const TransactionPlan& rehearsal, LogIndex appliedAt, const ClusterState& state) {
   JsonText json;
   json.beginObject().key("Results").beginArray();
-  for (const Rehearsal::Result& result : rehearsal.results) {
+  for (const TransactionPlan::Result& result : rehearsal.results) {
     ConsulValue value = result.value;
     if (value.createdAt == kOwnIndex) value.createdAt = appliedAt;
     if (value.changedAt == kOwnIndex) value.changedAt = appliedAt;

@@ -19,10 +19,10 @@ struct Operation {
   Gives gives = Gives::Nothing;
 };
 // Throws RequestError.
-std::vector<Operation> operationsIn(const std::string& body);
+std::vector<Operation> parseOperations(const std::string& body);
 bool onlyReads(const std::vector<Operation>& operations);
 
-struct Rehearsal {
+struct TransactionPlan {
   struct Result {
     std::string key;
     ConsulValue value;
@@ -39,11 +39,11 @@ struct RolledBack {
   std::string reason;
 };
 // Throws RequestError when trees or results are too large.
-std::variant<Rehearsal, RolledBack> rehearse(const std::vector<Operation>& operations,
-                                             const ClusterState& state);
+std::variant<TransactionPlan, RolledBack> rehearse(const std::vector<Operation>& operations,
+                                                   const ClusterState& state);
 
 // `appliedAt`: the index of the command. `state`: from then or later.
-std::string resultsJson(const Rehearsal& rehearsal, LogIndex appliedAt, const ClusterState& state);
+std::string resultsJson(const TransactionPlan& rehearsal, LogIndex appliedAt, const ClusterState& state);
 // In Consul's words, why apply has refused a change; `state` is what the change has found.
 std::string reasonOf(const ConsulChange& change, const Outcome& refusal, const ClusterState& state);
 std::string errorsJson(const RolledBack& failure);

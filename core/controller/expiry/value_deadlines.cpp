@@ -5,7 +5,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMostValues = 1000, kMostBytes = 48 * 1024;  // in one command
+constexpr std::size_t kMaxValues = 1000, kMaxBytes = 48 * 1024;  // in one command
 constexpr std::size_t kBytesBesideAKey = 20;
 constexpr std::size_t kValuesPerScan = 4096;
 
@@ -42,7 +42,7 @@ void ValueDeadlines::scanMore(const ClusterState& state) {
 
 ExpireValues ValueDeadlines::takeDue(const ClusterState& state, MonotonicTime now) {
   ExpireValues due;
-  for (std::size_t bytes = 0; due.values.size() < kMostValues && bytes < kMostBytes;) {
+  for (std::size_t bytes = 0; due.values.size() < kMaxValues && bytes < kMaxBytes;) {
     std::optional<std::string> key = deadlines_.takeDue(now);
     if (!key) break;
     bytes += key->size() + kBytesBesideAKey;

@@ -9,7 +9,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr int kLongestNoteMs = 1000;
+constexpr int kMaxNoteMs = 1000;
 
 // Not by getpid(): the daemon's own one does not notice vfork().
 const long firstProcess = ::syscall(SYS_getpid);
@@ -26,7 +26,7 @@ bool isForkedChild() { return ::syscall(SYS_getpid) != firstProcess; }
 bool noteSuddenEnd(const CurrentPlugin& at, const char* how) {
   if (isForkedChild()) return false;
   if (endBegun.exchange(true)) {
-    for (int waited = 0; waited < kLongestNoteMs && !endNoted; ++waited) ::poll(nullptr, 0, 1);
+    for (int waited = 0; waited < kMaxNoteMs && !endNoted; ++waited) ::poll(nullptr, 0, 1);
     return false;
   }
   if (const SuddenEndListener listener = endListener) listener(at, how);

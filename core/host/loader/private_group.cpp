@@ -9,12 +9,12 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kLongestEntry = 64 * 1024;
+constexpr std::size_t kMaxEntry = 64 * 1024;
 
 }  // namespace
 
 bool isPrivateGroup(gid_t group, uid_t user) {
-  std::string buffer(kLongestEntry, '\0');
+  std::string buffer(kMaxEntry, '\0');
   struct group entry {};
   struct group* found = nullptr;
   if (::getgrgid_r(group, &entry, buffer.data(), buffer.size(), &found) != 0 || found == nullptr)

@@ -8,7 +8,7 @@ namespace clusterkit {
 namespace {
 
 constexpr Duration kEngineStatusLives = std::chrono::milliseconds(50);
-constexpr std::size_t kMostHolders = 4096;
+constexpr std::size_t kMaxHolders = 4096;
 constexpr std::size_t kUsualHolders = 128;
 
 }  // namespace
@@ -45,9 +45,9 @@ SharedEngineStatus EnginePort::ask() {
     }
     raw.holders_out = holders.data();  // the plugin may have overwritten the whole struct
     raw.holders_capacity = holders.size();
-    if (raw.holders_count <= holders.size() || holders.size() == kMostHolders)
+    if (raw.holders_count <= holders.size() || holders.size() == kMaxHolders)
       return std::make_shared<const EngineStatus>(engineStatusOf(raw, instance_.name().id));
-    holders.resize(kMostHolders);
+    holders.resize(kMaxHolders);
   }
 }
 

@@ -19,7 +19,7 @@ static_assert(kProblemWords.size() == CK_PROBLEM_DUPLICATE + 1 &&
               static_cast<std::uint32_t>(EngineProblem::Duplicate) == CK_PROBLEM_DUPLICATE);
 
 // Deadlines are computed from it.
-constexpr Duration kLongestFailover = std::chrono::hours(1);
+constexpr Duration kMaxFailover = std::chrono::hours(1);
 
 std::string lineIn(const char* field, std::size_t capacity) {
   return oneLine(std::string_view(field, ::strnlen(field, capacity)));
@@ -36,7 +36,7 @@ EngineStatus engineStatusOf(const ck_engine_status& raw, std::string_view fallba
   status.quorumOutside = (raw.flags & CK_ENGINE_QUORUM_OUTSIDE) != 0;
   status.copies = raw.copies;
   status.maxCommand = raw.max_command;
-  status.failover = Duration(std::min(raw.failover, static_cast<std::uint64_t>(kLongestFailover.count())));
+  status.failover = Duration(std::min(raw.failover, static_cast<std::uint64_t>(kMaxFailover.count())));
   status.usedBytes = raw.used_bytes;
   status.quotaBytes = raw.quota_bytes;
   if ((raw.flags & CK_ENGINE_HOLDERS_KNOWN) != 0 && raw.holders_count <= raw.holders_capacity) {

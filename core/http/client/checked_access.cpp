@@ -15,7 +15,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLongestToken = 4096, kLongestTokenFile = 8192;
+constexpr std::size_t kMaxToken = 4096, kMaxTokenFile = 8192;
 
 void checkReadable(const std::string& file) {
   if (::access(file.c_str(), R_OK) != 0)
@@ -29,22 +29,22 @@ bool isFile(const std::string& path) {
 
 }  // namespace
 
-std::optional<std::string> tokenIn(std::string_view text) {
+std::optional<std::string> parseToken(std::string_view text) {
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF", kWhiteSpace = " \t\r\n\v\f";
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   text.remove_prefix(std::min(text.find_first_not_of(kWhiteSpace), text.size()));
   text = text.substr(0, text.find_last_not_of(kWhiteSpace) + 1);
-  if (text.empty() || text.size() > kLongestToken || !isVisibleAscii(text)) return std::nullopt;
+  if (text.empty() || text.size() > kMaxToken || !isVisibleAscii(text)) return std::nullopt;
   return std::string(text);
 }
 
 std::string readToken(const std::string& file) {
   checkReadable(file);
   std::ifstream in(file, std::ios::binary);
-  std::string text(kLongestTokenFile + 1, '\0');
+  std::string text(kMaxTokenFile + 1, '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(in.gcount()));
-  if (auto token = tokenIn(text); token && text.size() <= kLongestTokenFile) return *std::move(token);
+  if (auto token = parseToken(text); token && text.size() <= kMaxTokenFile) return *std::move(token);
   throw std::runtime_error(file + " holds no token: expected one word, as issued by the node");
 }
 
@@ -53,7 +53,7 @@ std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
   if (!given.token.empty() && !given.tokenFile.empty())
     throw std::runtime_error("a token and a file with a token: give one of them");
   if (!given.token.empty()) {
-    const auto token = tokenIn(given.token);
+    const auto token = parseToken(given.token);
     if (!token) throw std::runtime_error("the token is malformed: expected one word, as issued by the node");
     given.token = *token;
   }

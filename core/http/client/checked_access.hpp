@@ -12,7 +12,7 @@
 namespace clusterkit::http {
 
 // The token in a text, without a UTF-8 byte order mark and white space around it. Nothing: it is none.
-std::optional<std::string> tokenIn(std::string_view text);
+std::optional<std::string> parseToken(std::string_view text);
 // The same of a file. Throws std::runtime_error with the file's name, never with what is in it.
 std::string readToken(const std::string& file);
 

@@ -13,7 +13,7 @@ namespace {
                               "; it should look like 127.0.0.1:8080 or https://host/path");
 }
 
-std::optional<Scheme> schemeIn(const UrlParts& url) {
+std::optional<Scheme> parseScheme(const UrlParts& url) {
   if (equalsIgnoreCase(url.scheme, "https")) return Scheme::Tls;
   if (equalsIgnoreCase(url.scheme, "http")) return Scheme::Plain;
   return std::nullopt;
@@ -25,7 +25,7 @@ NodeUrl parseNodeUrl(std::string_view text) {
   const UrlParts url(text);
   // A password may have any character, and a query may have a token. Neither is shown.
   const std::size_t at = text.rfind('@');
-  const auto scheme = schemeIn(url);
+  const auto scheme = parseScheme(url);
   auto server = url.server(!scheme ? 0 : *scheme == Scheme::Tls ? 443 : 80);
   if (url.authority.find('@') != std::string_view::npos || (at != std::string_view::npos && !server))
     refuseUrl("..." + std::string(text.substr(at, text.find_first_of("?#", at) - at)), ": it has a user");
@@ -43,7 +43,7 @@ NodeUrl parseNodeUrl(std::string_view text) {
   return {scheme, *std::move(server), std::string(path)};
 }
 
-bool namesTls(std::string_view text) { return schemeIn(UrlParts(text)) == Scheme::Tls; }
+bool namesTls(std::string_view text) { return parseScheme(UrlParts(text)) == Scheme::Tls; }
 
 bool isPeerAddress(std::string_view text) {
   try {

@@ -18,7 +18,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLongestFieldName = 256;
+constexpr std::size_t kMaxFieldName = 256;
 constexpr std::size_t kBeastWindow = 32 * 1024;  // a chunk's line and the trailer must fit into it
 
 // The end of a head, with what `headers` say about the body and the connection.
@@ -172,7 +172,7 @@ void ResponseParser::takeStatusLine(std::string_view line) {
 void ResponseParser::takeField(std::string_view line) {
   const std::size_t colon = line.find(':');
   if (colon == std::string_view::npos) return;  // small servers write such lines, and other clients take them
-  if (colon > kLongestFieldName) return fail("responded with malformed headers");
+  if (colon > kMaxFieldName) return fail("responded with malformed headers");
   head_.headers.add(line.substr(0, colon), unfolded(line.substr(colon + 1)));
 }
 

@@ -14,8 +14,8 @@ namespace clusterkit::http {
 
 class SharedPages {
  public:
-  static constexpr std::size_t kLeastBytes = 128 * 1024, kMostBytes = 16 * 1024 * 1024;
-  static bool suits(std::size_t bytes) { return bytes >= kLeastBytes && bytes <= kMostBytes; }
+  static constexpr std::size_t kMinBytes = 128 * 1024, kMaxBytes = 16 * 1024 * 1024;
+  static bool suits(std::size_t bytes) { return bytes >= kMinBytes && bytes <= kMaxBytes; }
 
   // A response with this body has begun. The second one makes the file, if the system allows that.
   void note(const Bytes& body);

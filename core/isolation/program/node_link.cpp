@@ -14,9 +14,9 @@ namespace clusterkit::isolation {
 namespace {
 
 constexpr std::size_t kLargestOrder = std::size_t{1} << 30;
-constexpr std::size_t kLongestText = 32 * 1024;  // so that a line of the log fits into a frame
+constexpr std::size_t kMaxText = 32 * 1024;  // so that a line of the log fits into a frame
 
-std::string cut(std::string_view text) { return std::string(text.substr(0, kLongestText)); }
+std::string cut(std::string_view text) { return std::string(text.substr(0, kMaxText)); }
 
 // The node cannot see that the plugin has closed the channel while a read of this process still waits on it.
 [[noreturn]] void endWithoutChannel() {

@@ -34,7 +34,7 @@ OperatorToken writeOperatorToken(const std::filesystem::path& folder, const Node
     orThrow(written == static_cast<ssize_t>(line.size()));
   }
   orThrow(::rename(unfinished.c_str(), file.c_str()) == 0);
-  return {name, secretHash(tokenIn(text)->secret)};
+  return {name, secretHash(parseToken(text)->secret)};
 }
 
 }  // namespace clusterkit

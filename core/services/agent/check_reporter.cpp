@@ -16,7 +16,7 @@ constexpr Duration kRetry = 500ms;
 constexpr Duration kChangeLimit = 10s;  // of a change of the cluster
 constexpr Duration kSaveReports = 1s;
 constexpr std::size_t kLoggedOutput = 200;
-constexpr std::size_t kMostAtOnce = 200;  // with 4 KiB each
+constexpr std::size_t kMaxAtOnce = 200;  // with 4 KiB each
 
 std::string problemIn(const facade::Answer<Outcome>& answer) {
   if (const auto* failure = std::get_if<facade::Failure>(&answer)) return failure->message;
@@ -153,7 +153,7 @@ void CheckReporter::act() {
 
 void CheckReporter::tell(MonotonicTime deadline) {
   if (!telling_.empty()) return;
-  for (CheckSchedule::Change& change : runner_.schedule().changes(kMostAtOnce))
+  for (CheckSchedule::Change& change : runner_.schedule().changes(kMaxAtOnce))
     telling_.push_back({change.check, change.result.status, std::move(change.result.output)});
   if (telling_.empty()) return;
   propose(SetCheckStatuses{self_.node, telling_}, deadline, [this](const auto& answer) { told(answer); });

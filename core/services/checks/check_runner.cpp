@@ -11,7 +11,7 @@ namespace {
 constexpr Duration kPrecision =
     std::chrono::milliseconds(5);           // checks that are due together are started together
 constexpr std::size_t kStartsInATurn = 16;  // then the responses to other checks are read
-constexpr std::size_t kMostLookups = 1024;  // each has a thread
+constexpr std::size_t kMaxLookups = 1024;   // each has a thread
 constexpr std::chrono::minutes kWarnAgain(1);
 
 }  // namespace
@@ -29,7 +29,7 @@ void CheckRunner::limit(const CheckRules& rules, std::uint64_t otherFiles) {
   const std::uint64_t files = allowOpenFiles(0);
   descriptors_ = files - std::min(otherFiles, files / 2);
   schedule_.limitDescriptors(descriptors_);
-  names_.limit(std::min(kMostLookups, descriptors_ / 2));  // a lookup keeps its socket when its run has ended
+  names_.limit(std::min(kMaxLookups, descriptors_ / 2));  // a lookup keeps its socket when its run has ended
   look();
 }
 

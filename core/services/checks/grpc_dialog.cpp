@@ -13,7 +13,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kLongestHealthResponse = 16 * 1024;
+constexpr std::size_t kMaxHealthResponse = 16 * 1024;
 
 std::string_view viewOfOctets(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
@@ -66,7 +66,7 @@ class GrpcDialog final : public CheckDialog {
     if (closedWith_ && !response_.status.empty()) return judgeHealth(response_);
     if (closedWith_ && *closedWith_ != NGHTTP2_NO_ERROR && response_.httpStatus.empty())
       return failedRun(std::string("HTTP/2: ") + library_.nghttp2_http2_strerror(*closedWith_));
-    if (closedWith_ || response_.body.size() > kLongestHealthResponse) return judgeHealth(response_);
+    if (closedWith_ || response_.body.size() > kMaxHealthResponse) return judgeHealth(response_);
     if (used < 0 || !gatherFrames() || library_.nghttp2_session_want_read(session_.get()) == 0)
       return failedRun("the service responded with something that is not HTTP/2");
     if (!last) return GoOn{};

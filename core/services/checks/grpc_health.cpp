@@ -38,7 +38,7 @@ std::optional<std::uint64_t> takeVarint(std::string_view& bytes) {
 }
 
 // Field 1 of the one message in the body. Other fields are skipped, as Protocol Buffers want it.
-std::optional<std::uint64_t> servingStatusIn(std::string_view body) {
+std::optional<std::uint64_t> parseServingStatus(std::string_view body) {
   enum : std::uint64_t { kVarint = 0, kFixed64 = 1, kBytes = 2, kFixed32 = 5, kStatusTag = 1 << 3 | kVarint };
   if (body.size() < kGrpcPrefixBytes || !body.starts_with(grpcPrefixFor(body.size() - kGrpcPrefixBytes)))
     return std::nullopt;
@@ -86,7 +86,7 @@ std::string healthRequest(std::string_view service) {
 CheckResult judgeHealth(const GrpcResponse& response) {
   if (response.status.empty()) return failedRun("no gRPC response, but HTTP " + response.httpStatus);
   if (response.status != "0") return failedRun(grpcErrorIn(response));
-  const auto status = servingStatusIn(response.body);
+  const auto status = parseServingStatus(response.body);
   if (!status) return failedRun("gRPC: the response is not a HealthCheckResponse");
   const std::string name = *status < std::size(kServingStatuses) ? std::string(kServingStatuses[*status])
                                                                  : std::to_string(*status);

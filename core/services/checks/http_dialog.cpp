@@ -10,8 +10,8 @@ namespace clusterkit {
 namespace {
 
 constexpr int kSeeOther = 303, kTooManyRequests = 429;
-constexpr int kMostRedirects = 10;
-constexpr std::size_t kLongestHead = 256 * 1024;
+constexpr int kMaxRedirects = 10;
+constexpr std::size_t kMaxHead = 256 * 1024;
 
 bool isFraming(std::string_view header) {
   return equalsIgnoreCase(header, "Connection") || equalsIgnoreCase(header, "Content-Length") ||
@@ -64,7 +64,7 @@ HttpDialog::HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToSe
 void HttpDialog::ask() {
   request_ = requestOf(check_, url_);
   response_ = std::make_unique<http::ResponseParser>(
-      http::ResponseParser::Options{.longestHead = kLongestHead, .hasBody = check_.method != "HEAD"});
+      http::ResponseParser::Options{.longestHead = kMaxHead, .hasBody = check_.method != "HEAD"});
 }
 
 CheckDialog::Step HttpDialog::take(std::string_view bytes, bool last) {
@@ -97,7 +97,7 @@ CheckDialog::Step HttpDialog::follow(const std::string& location) {
   };
   const auto to = redirected(url_, location);
   if (!to) return refuse("expected an http or https URL without a user");
-  if (++redirects_ > kMostRedirects) return failedRun("more than 10 redirects");
+  if (++redirects_ > kMaxRedirects) return failedRun("more than 10 redirects");
   if (turnsIntoGet(status, check_.method)) {
     check_.method = "GET";
     check_.body.clear();

@@ -12,12 +12,12 @@ using namespace std::chrono_literals;
 constexpr std::size_t kMaxCheckIdBytes = 256;  // room for the id of its service, and a prefix
 constexpr std::size_t kMaxParts = 64;          // arguments, headers
 constexpr std::size_t kMaxBodyBytes = 16 * 1024;
-constexpr std::uint32_t kMostInARow = 1'000'000;
-constexpr Duration kShortest = 10ms, kLongest = 24h * 365;
+constexpr std::uint32_t kMaxInARow = 1'000'000;
+constexpr Duration kMinCheckDuration = 10ms, kMaxCheckDuration = 24h * 365;
 constexpr const char* kNodeMaintenance = "_node_maintenance";
 constexpr const char* kServiceMaintenance = "_service_maintenance:";
 
-bool isDuration(Duration duration) { return duration >= kShortest && duration <= kLongest; }
+bool isDuration(Duration duration) { return duration >= kMinCheckDuration && duration <= kMaxCheckDuration; }
 
 bool isWord(std::string_view text) {
   const auto allowed = [](char c) {
@@ -46,7 +46,7 @@ std::string faultOfOptions(const CheckSpec& spec) {
   const std::uint32_t most =
       std::max({spec.successesBeforePassing, spec.failuresBeforeWarning, spec.failuresBeforeCritical});
   if (most > 0 && spec.kind == CheckKind::Ttl) return "a check with a time to live counts no results";
-  if (most > kMostInARow) return "a count of successes or failures is 1000000 at most";
+  if (most > kMaxInARow) return "a count of successes or failures is 1000000 at most";
   if (spec.failuresBeforeWarning > std::max(spec.failuresBeforeCritical, 1u))
     return "failures_before_warning is above failures_before_critical";
   if (spec.outputBytes > kMaxCheckOutput) return "output_bytes is 4096 at most";

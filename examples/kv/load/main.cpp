@@ -22,8 +22,8 @@ using namespace std::chrono_literals;
 using Clock = Judge::Clock;
 
 constexpr std::size_t kWriters = 4, kReaders = 8;
-constexpr auto kPause = 40ms;     // of each thread between two requests: 100 writes and 200 reads a second
-constexpr auto kLongest = 30min;  // for the load, whatever the input does
+constexpr auto kPause = 40ms;        // of each thread between two requests: 100 writes and 200 reads a second
+constexpr auto kMaxRunTime = 30min;  // for the load, whatever the input does
 constexpr auto kLastReads = 60s;
 
 struct Arguments {
@@ -136,7 +136,7 @@ class Load {
 
   const Arguments arguments_;
   const std::size_t keys_;
-  const Clock::time_point limit_ = Clock::now() + kLongest;
+  const Clock::time_point limit_ = Clock::now() + kMaxRunTime;
   Judge judge_;
   std::atomic<bool> ends_{false};
   std::atomic<std::size_t> filled_{0};  // writers that have written each of their keys once

@@ -120,7 +120,7 @@ void Client::logIn() {
 
 void Client::loginEnded(Result result) {
   if (result.fault == Fault::None) {
-    token_ = tokenIn(result.bytes).value_or("");
+    token_ = parseToken(result.bytes).value_or("");
     if (token_.empty()) result = failure(Fault::Garbled, result.endpoint);
   }
   // As etcd's own clients do, so that nodes can get their password before authentication is enabled.

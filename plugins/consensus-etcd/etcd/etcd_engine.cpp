@@ -54,7 +54,7 @@ class EtcdEngine final : public Engine {
     client_.send({kTxn, readRequest(ranges)},
                  [this, count = ranges.size(), done = std::move(done)](const Result& result) {
                    if (result.fault != Fault::None) return done(responseOf(result));
-                   std::optional<TxnResponse> txn = txnResponseIn(result.bytes);
+                   std::optional<TxnResponse> txn = parseTxnResponse(result.bytes);
                    if (!txn || txn->records.size() != count) return done(garbled(result));
                    Response response;
                    response.records = std::move(txn->records);
@@ -67,7 +67,7 @@ class EtcdEngine final : public Engine {
                  [this, puts = !transaction.puts.empty(), done = std::move(done)](const Result& result) {
                    if (puts) noteSpace(result);
                    if (result.fault != Fault::None) return done(responseOf(result));
-                   const std::optional<TxnResponse> txn = txnResponseIn(result.bytes);
+                   const std::optional<TxnResponse> txn = parseTxnResponse(result.bytes);
                    if (!txn) return done(garbled(result));
                    Response response;
                    response.outcome = txn->succeeded ? Outcome::Done : Outcome::ConditionFailed;
@@ -124,7 +124,7 @@ class EtcdEngine final : public Engine {
 
   Response leaseOf(const Result& result) const {
     if (result.fault != Fault::None) return responseOf(result);
-    const std::optional<LeaseResponse> lease = leaseResponseIn(result.bytes);
+    const std::optional<LeaseResponse> lease = parseLeaseResponse(result.bytes);
     if (!lease) return garbled(result);
     if (lease->ttl <= 0) return responseOf(client_.failure(Fault::LeaseGone, result.endpoint));
     Response response;

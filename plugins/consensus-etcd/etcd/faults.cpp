@@ -39,12 +39,12 @@ bool wasNotSent(const RpcReply& reply) {
 
 // The end of gRPC's text has the cause: "failed to connect to all addresses; last error: …: Connection refused".
 std::string causeIn(std::string_view detail) {
-  constexpr std::size_t kLongest = 100;
+  constexpr std::size_t kMaxLength = 100;
   if (detail.starts_with("DNS resolution failed")) return "the name is not found";
   if (mentions(detail, "handshaker shutdown")) return "no connection in time";
   if (detail.starts_with("failed to connect") && mentions(detail, ": "))
     detail.remove_prefix(detail.rfind(": ") + 2);
-  std::string cause(detail.substr(0, kLongest));
+  std::string cause(detail.substr(0, kMaxLength));
   std::ranges::replace_if(
       cause, [](char c) { return c < ' ' || c > '~'; }, '?');
   return cause;

@@ -133,7 +133,7 @@ std::optional<Header> headerIn(std::string_view response) {
   return any->value.back();
 }
 
-std::optional<TxnResponse> txnResponseIn(std::string_view bytes) {
+std::optional<TxnResponse> parseTxnResponse(std::string_view bytes) {
   struct Raw {
     bool succeeded = false;
     std::vector<OperationResponse> responses;
@@ -148,11 +148,11 @@ std::optional<TxnResponse> txnResponseIn(std::string_view bytes) {
   return response;
 }
 
-std::optional<LeaseResponse> leaseResponseIn(std::string_view bytes) {
+std::optional<LeaseResponse> parseLeaseResponse(std::string_view bytes) {
   return decoded<Table<Varint<2, &LeaseResponse::id>, Varint<3, &LeaseResponse::ttl>>, LeaseResponse>(bytes);
 }
 
-std::optional<WatchResponse> watchResponseIn(std::string_view bytes) {
+std::optional<WatchResponse> parseWatchResponse(std::string_view bytes) {
   struct Raw {
     bool created = false, canceled = false;
     std::string reason;
@@ -172,12 +172,12 @@ std::optional<WatchResponse> watchResponseIn(std::string_view bytes) {
   return response;
 }
 
-std::optional<StatusResponse> statusResponseIn(std::string_view bytes) {
+std::optional<StatusResponse> parseStatusResponse(std::string_view bytes) {
   return decoded<Table<Varint<3, &StatusResponse::size>, NoSpaceAlarm, Varint<12, &StatusResponse::quota>>,
                  StatusResponse>(bytes);
 }
 
-std::optional<std::string> tokenIn(std::string_view bytes) {
+std::optional<std::string> parseToken(std::string_view bytes) {
   using Raw = Only<std::string>;
   const auto raw = decoded<Table<Data<2, &Raw::value>>, Raw>(bytes);
   // gRPC aborts the process for metadata that is not printable.

@@ -39,28 +39,28 @@ struct TxnResponse {
   bool succeeded = false;
   std::vector<std::vector<Record>> records;  // for each operation
 };
-std::optional<TxnResponse> txnResponseIn(std::string_view bytes);
+std::optional<TxnResponse> parseTxnResponse(std::string_view bytes);
 
 struct LeaseResponse {
   LeaseId id = 0;
   std::int64_t ttl = 0;
 };
-std::optional<LeaseResponse> leaseResponseIn(std::string_view bytes);
+std::optional<LeaseResponse> parseLeaseResponse(std::string_view bytes);
 
 struct WatchResponse {
   bool created = false, canceled = false;
   std::string reason;
   std::vector<Change> changes;
 };
-std::optional<WatchResponse> watchResponseIn(std::string_view bytes);
+std::optional<WatchResponse> parseWatchResponse(std::string_view bytes);
 
 struct StatusResponse {
   std::int64_t size = 0, quota = 0;
   bool full = false;  // the alarm NOSPACE is raised
 };
-std::optional<StatusResponse> statusResponseIn(std::string_view bytes);
+std::optional<StatusResponse> parseStatusResponse(std::string_view bytes);
 
-std::optional<std::string> tokenIn(std::string_view bytes);
+std::optional<std::string> parseToken(std::string_view bytes);
 std::optional<std::uint32_t> votersIn(std::string_view memberList);
 
 }  // namespace clusterkit::etcd::v3

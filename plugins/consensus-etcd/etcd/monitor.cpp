@@ -50,7 +50,7 @@ void Monitor::tookStatus(const Result& result) {
     statusDeniedTo_ = host_.now() + kDeniedPause;
     state_.usedBytes = state_.quotaBytes = 0;
   }
-  const auto status = result.fault == Fault::None ? statusResponseIn(result.bytes) : std::nullopt;
+  const auto status = result.fault == Fault::None ? parseStatusResponse(result.bytes) : std::nullopt;
   if (!status) return;
   statusDeniedTo_ = 0;
   state_.full = status->full;

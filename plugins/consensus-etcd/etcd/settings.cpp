@@ -10,7 +10,7 @@ namespace clusterkit::etcd::v3 {
 namespace {
 
 constexpr std::uint16_t kClientPort = 2379;
-constexpr std::size_t kMostEndpoints = 16;
+constexpr std::size_t kMaxEndpoints = 16;
 
 [[noreturn]] void refuseOption(const std::string& text) { throw Error(CK_INVALID, text); }
 
@@ -39,9 +39,9 @@ void requireBoth(const char* first, bool hasFirst, const char* second, bool hasS
 Settings withEndpoints(Settings settings, const std::vector<std::string>& items) {
   requireBoth("user", !settings.user.empty(), "password", !settings.password.empty());
   requireBoth("tls_certificate", !settings.files.certificate.empty(), "tls_key", !settings.files.key.empty());
-  if (items.size() > kMostEndpoints)
+  if (items.size() > kMaxEndpoints)
     refuseOption("endpoints: " + std::to_string(items.size()) + " of them; allowed: at most " +
-                 std::to_string(kMostEndpoints));
+                 std::to_string(kMaxEndpoints));
   settings.secure = settings.files != tls::Files{} || std::ranges::any_of(items, [](const std::string& item) {
                       return UrlParts(item).scheme == "https";
                     });

@@ -9,7 +9,7 @@ namespace clusterkit::etcd::v3 {
 namespace {
 
 constexpr std::uint64_t kFirstPause = 30'000'000;
-constexpr unsigned kMostDoublings = 5;  // about 1 s
+constexpr unsigned kMaxDoublings = 5;  // about 1 s
 
 }  // namespace
 
@@ -54,7 +54,7 @@ void Watch::open(std::size_t endpoint) {
 }
 
 void Watch::received(std::size_t endpoint, const std::string& bytes) {
-  std::optional<WatchResponse> response = watchResponseIn(bytes);
+  std::optional<WatchResponse> response = parseWatchResponse(bytes);
   if (!response) return lost(Fault::Garbled, endpoint, {});
   if (response->canceled)
     return lost(faultOf({RpcCode::Unavailable, response->reason, {}}), endpoint, response->reason);
@@ -74,6 +74,6 @@ void Watch::lost(Fault fault, std::size_t endpoint, std::string_view detail) {
   retry();
 }
 
-void Watch::retry() { timer_.startAt(host_.now() + (kFirstPause << std::min(failures_++, kMostDoublings))); }
+void Watch::retry() { timer_.startAt(host_.now() + (kFirstPause << std::min(failures_++, kMaxDoublings))); }
 
 }  // namespace clusterkit::etcd::v3

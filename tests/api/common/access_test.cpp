@@ -30,7 +30,7 @@ class AccessApi : public ApiTest {
 TEST_F(AccessApi, TellsTheSecretOfATokenOnce) {
   const std::string token = newToken("deploy.1", R"("nodes=read","values:app/=write")");
   EXPECT_THAT(token, testing::MatchesRegex(R"(ck\.deploy\.1\.[A-Za-z0-9_-]+)"));
-  const std::string secret(tokenIn(token)->secret);
+  const std::string secret(parseToken(token)->secret);
   EXPECT_EQ(secret.size(), 43U) << "32 bytes";
   EXPECT_EQ(
       get("/v1/tokens/deploy.1").body,
@@ -216,7 +216,7 @@ TEST_F(AccessGateStory, TheOperatorOfTheNodeMayDoEverything) {
   const std::string text = tokenText("operator~node-1", std::string(kSecretBytes, 'r'));
   EXPECT_THAT(answer(Method::del, "", text), HasSubstr("belongs to another node or an earlier run"));
   control_->operatorName = "operator~node-1";
-  control_->operatorHash = secretHash(tokenIn(text)->secret);
+  control_->operatorHash = secretHash(parseToken(text)->secret);
   EXPECT_EQ(answer(Method::del, "", text), "let in");
   EXPECT_THAT(answer(Method::del, "", "ck.operator~node-1.x"), HasSubstr("read operator.token again"));
 }

@@ -45,7 +45,7 @@ class Watches : public ValuesFixture {
   // One request. Returns the words of its items.
   std::string poll(Node& node, std::size_t bytes = 1 << 20) {
     ValueWatch watch(node.history, node.items, keys_,
-                     cursor_.empty() ? WatchCursor() : watchCursorIn(cursor_, keys_));
+                     cursor_.empty() ? WatchCursor() : parseWatchCursor(cursor_, keys_));
     std::string words;
     watch.advance(log_[node.applied - 1].state, bytes, [&](std::string_view word, const Body& json) {
       words.append(words.empty() ? "" : " ").append(word);
@@ -68,7 +68,7 @@ class Watches : public ValuesFixture {
 
   // The watcher has its keys as they were at its cursor; once it is synced, it was told each change since `from`.
   void expectInStep(const WatchCursor& from, bool wasReset) {
-    const WatchCursor at = watchCursorIn(cursor_, keys_);
+    const WatchCursor at = parseWatchCursor(cursor_, keys_);
     EXPECT_GE(at.last, from.last);
     std::vector<std::pair<std::uint64_t, std::string>> changes;
     Known expected;
@@ -115,7 +115,7 @@ TEST_F(Watches, StayInStepWithRandomWritesAtRandomNodes) {
     Node& node = nodes[random() % nodes.size()];
     if (random() % 2 == 0) catchUp(node, log_.size(), random() % 20 == 0);
     if (random() % 100 < (turn / 40 % 2 == 0 ? 0 : 85)) continue;
-    const WatchCursor from = cursor_.empty() ? WatchCursor() : watchCursorIn(cursor_, keys_);
+    const WatchCursor from = cursor_.empty() ? WatchCursor() : parseWatchCursor(cursor_, keys_);
     const std::string words = poll(node, 1 + random() % 400);
     const bool wasReset = words.find("reset") != std::string::npos;
     expectInStep(from, wasReset);

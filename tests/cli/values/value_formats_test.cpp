@@ -18,7 +18,7 @@ std::string requestOf(const std::string& text) try {
 }
 
 std::string problemOfExport(const std::string& text) try {
-  exportIn(text, "file", "");
+  parseExport(text, "file", "");
   return "accepted";
 } catch (const UsageError& error) {
   return error.what();
@@ -45,9 +45,9 @@ TEST(TxnText, RefusesWhatWouldMeanSomethingElseThanInEtcd) {
 }
 
 TEST(ExportFormat, ReadsWhatItWritesAndWhatConsulWrites) {
-  const Export all = exportIn("[" + exportedJson({"a", std::string("\0\xff", 2), "1h"}) +
-                                  ",\n\t{\"key\": \"dir/\", \"flags\": 42, \"value\": \"\"}]",
-                              "file", "p/");
+  const Export all = parseExport("[" + exportedJson({"a", std::string("\0\xff", 2), "1h"}) +
+                                     ",\n\t{\"key\": \"dir/\", \"flags\": 42, \"value\": \"\"}]",
+                                 "file", "p/");
   ASSERT_EQ(all.values.size(), 2U);
   EXPECT_EQ(all.values[0].bytes, std::string("\0\xff", 2));
   EXPECT_EQ(all.values[0].ttl, "1h");

@@ -23,7 +23,7 @@ class Access : public testing::Test {
                     {{"CK", cliPath()}, {"CLUSTERKIT_ADDRESS", node_.address()}});
   }
   // Of a file with a token; without its line break.
-  static std::string tokenIn(const fs::path& file) {
+  static std::string parseToken(const fs::path& file) {
     const std::string text = readFile(file);
     return text.substr(0, text.find('\n'));
   }
@@ -43,7 +43,7 @@ TEST_F(Access, IsClosedWithATokenWhoseSecretStandsNowhereElse) {
       shell("$CK token new root admin=write values=read events=read snapshots=read --expires 90d >token");
   EXPECT_THAT(made.output,
               HasSubstr("root may admin=write values=read events=read snapshots=read, until 20"));
-  const std::string root = tokenIn(cluster_.folder() / "token");
+  const std::string root = parseToken(cluster_.folder() / "token");
   const std::string secret = root.substr(root.rfind('.') + 1);
   ASSERT_EQ(secret.size(), 43U) << root;
 
@@ -69,7 +69,7 @@ TEST_F(Access, IsClosedWithATokenWhoseSecretStandsNowhereElse) {
 TEST_F(Access, IsRegainedOnTheMachineOfANode) {
   ASSERT_EQ(shell("$CK token new root admin=write >token && $CK access close").exitCode, 0);
   const fs::path file = node_.dataDir() / "operator.token";
-  const std::string first = tokenIn(file);
+  const std::string first = parseToken(file);
   struct stat facts {};
   ASSERT_EQ(::stat(file.c_str(), &facts), 0);
   EXPECT_EQ(facts.st_mode & 0777, 0600U);
@@ -80,10 +80,10 @@ TEST_F(Access, IsRegainedOnTheMachineOfANode) {
   EXPECT_EQ(ask("GET", "/nodes", "").status, 401) << "still closed";
   EXPECT_THAT(ask("GET", "/nodes", first).body, HasSubstr("read operator.token again"));
   const HttpAnswer made =
-      ask("PUT", "/v1/tokens/root?replace=true", tokenIn(file), R"({"rules":["admin=write"]})");
+      ask("PUT", "/v1/tokens/root?replace=true", parseToken(file), R"({"rules":["admin=write"]})");
   EXPECT_EQ(made.status, 200) << made.body;
   EXPECT_THAT(made.body, HasSubstr(R"("created_by":"operator of node-1")"));
-  EXPECT_EQ(ask("GET", "/v1/access", tokenIn(cluster_.folder() / "token")).status, 401) << "replaced";
+  EXPECT_EQ(ask("GET", "/v1/access", parseToken(cluster_.folder() / "token")).status, 401) << "replaced";
 }
 
 }  // namespace

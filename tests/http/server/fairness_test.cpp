@@ -96,7 +96,7 @@ Bytes countingBody(std::size_t from) {
 
 TEST(SharedPages, ABodyHasAFileFromItsSecondResponseUntilItIsGone) {
   SharedPages pages;
-  Bytes body = std::make_shared<const std::string>(SharedPages::kLeastBytes, 'x');
+  Bytes body = std::make_shared<const std::string>(SharedPages::kMinBytes, 'x');
   pages.note(body);
   EXPECT_LT(pages.fileOf(body), 0);
   pages.note(body);

@@ -117,7 +117,7 @@ TEST_F(EtcdLog, ARemovedMemberLearnsOfItAndGivesUpItsLease) {
   found(2);
   node(1).consensus().changeMembers({ChangeKind::Remove, {MemberId(2), "", ""}}, [](const CallOutcome&) {});
   EXPECT_TRUE(
-      eventually([&] { return node(2).toldRole == Role::Removed && countIn(keys().holders()) == 1; }, 1s));
+      eventually([&] { return node(2).toldRole == Role::Removed && parseCount(keys().holders()) == 1; }, 1s));
 }
 
 }  // namespace

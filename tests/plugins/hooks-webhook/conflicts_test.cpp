@@ -37,7 +37,7 @@ TEST(WebhookConflicts, ANewEventThatIsRefusedIsRefused) {
 
 TEST(WebhookConflicts, NobodyWorksOnOneRequestForEver) {
   const Answer conflict{409, ""}, busy{503, ""};
-  const auto limit = static_cast<std::uint64_t>(Conflicts::kLongest.count());
+  const auto limit = static_cast<std::uint64_t>(Conflicts::kMaxRetryTime.count());
   Conflicts conflicts;
   EXPECT_EQ(conflicts.meaningOf(conflict, 7, true, 1000), Conflict::StillWorks);
   EXPECT_EQ(conflicts.meaningOf(conflict, 7, true, 999 + limit), Conflict::StillWorks);

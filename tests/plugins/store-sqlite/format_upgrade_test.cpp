@@ -49,7 +49,7 @@ class FormatUpgrade : public testing::TestWithParam<Rise> {
   }
   static bool hasSalts(const fs::path& where) {
     return std::ranges::any_of(segmentsIn(where / "store"), [](const std::string& bytes) {
-      const auto header = frameIn(bytes, 0);
+      const auto header = parseFrame(bytes, 0);
       return header && useOf(*header).salt != 0;
     });
   }

@@ -216,7 +216,7 @@ TEST_F(SmallJournal, DrawsASaltForEachUseOfAFile) {
     compact();
     expectWholeIn(data);
     for (const std::string& bytes : segmentsIn(store))
-      if (const auto header = frameIn(bytes, 0)) {
+      if (const auto header = parseFrame(bytes, 0)) {
         numbers.insert(useOf(*header).number);
         salts.insert(useOf(*header).salt);
       }

@@ -23,7 +23,7 @@ Place nextPlaceIn(const std::filesystem::path& store, std::size_t body) {
   Place place;
   std::uint64_t newest = 0;
   for (const std::string& bytes : segmentsIn(store)) {
-    const auto header = frameIn(bytes, 0);
+    const auto header = parseFrame(bytes, 0);
     if (!header || useOf(*header).number < newest) continue;
     newest = useOf(*header).number;
     const std::uint64_t end = endOf(framesOf(bytes).back());
@@ -78,7 +78,7 @@ std::string lookAlikesFor(const std::filesystem::path& store, std::size_t size, 
 std::vector<Frame> searchedIn(std::string_view segment) {
   std::vector<Frame> frames;
   for (std::uint64_t at = 0; at < segment.size();) {
-    const auto frame = frameIn(segment.substr(at), at);
+    const auto frame = parseFrame(segment.substr(at), at);
     at += spaceOf(frame ? frame->size : 0);
     if (frame) frames.push_back(*frame);
   }

@@ -49,10 +49,10 @@ TEST(TlsFrames, AGreetingMayGrowButNeedsASenderAndALane) {
     return frameOf(FrameKind::Hello, greeting).substr(kFrameHead);
   };
   const Greeting greeting{~std::uint64_t{0}, 2, 3, CK_LANE_BULK};
-  EXPECT_EQ(greetingIn(payloadOf(greeting) + "a later field"), greeting);
-  EXPECT_FALSE(greetingIn(payloadOf(greeting).substr(1)));
-  EXPECT_FALSE(greetingIn(payloadOf({0, 2, 3, CK_LANE_LOG})));
-  EXPECT_FALSE(greetingIn(payloadOf({1, 2, 3, CK_LANE_COUNT})));
+  EXPECT_EQ(parseGreeting(payloadOf(greeting) + "a later field"), greeting);
+  EXPECT_FALSE(parseGreeting(payloadOf(greeting).substr(1)));
+  EXPECT_FALSE(parseGreeting(payloadOf({0, 2, 3, CK_LANE_LOG})));
+  EXPECT_FALSE(parseGreeting(payloadOf({1, 2, 3, CK_LANE_COUNT})));
 }
 
 }  // namespace

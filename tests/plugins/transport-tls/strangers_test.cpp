@@ -122,10 +122,11 @@ TEST_F(TlsStrangers, ManyFromOneAddressEvictOnlyEachOther) {
   Caller elsewhere(node, 3);
   const auto before = openDescriptors();
   std::list<Caller> many;
-  for (std::size_t i = 0; i < Callers::kMostStrangers + 50; ++i) many.emplace_back(node, 2);
+  for (std::size_t i = 0; i < Callers::kMaxUnauthenticated + 50; ++i) many.emplace_back(node, 2);
   Caller& lastEvicted = *std::next(many.begin(), 50);
   ASSERT_TRUE(until([&] { return lastEvicted.isCutOff(); }));
-  EXPECT_LE(openDescriptors() - before, static_cast<std::ptrdiff_t>(many.size() + Callers::kMostStrangers));
+  EXPECT_LE(openDescriptors() - before,
+            static_cast<std::ptrdiff_t>(many.size() + Callers::kMaxUnauthenticated));
   const bool timedOut = std::next(many.begin(), 51)->isCutOff();  // on a machine that stood still
   EXPECT_TRUE(timedOut || !elsewhere.isCutOff());
   Node& late = net.start(3);

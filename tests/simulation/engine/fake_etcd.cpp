@@ -9,7 +9,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kEngineTick = 50ms, kWatchBreakMax = 500ms;
-constexpr std::size_t kMostOperations = 16;
+constexpr std::size_t kMaxTxnOperations = 16;
 
 bool covers(const etcd::KeyRange& range, const std::string& key) {
   return range.end.empty() ? key == range.key : key >= range.key && key < range.end;
@@ -89,9 +89,9 @@ void FakeEtcd::check(const etcd::Transaction& transaction) {
     require(range.end.empty() || range.key < range.end, "a range ends before it begins");
   }
   require(bytes <= limits.transactionBytes, "a transaction is too large");
-  require(
-      transaction.conditions.size() + transaction.puts.size() + transaction.deletes.size() <= kMostOperations,
-      "a transaction has too many operations");
+  require(transaction.conditions.size() + transaction.puts.size() + transaction.deletes.size() <=
+              kMaxTxnOperations,
+          "a transaction has too many operations");
 }
 
 etcd::Response FakeEtcd::write(const etcd::Transaction& transaction) {

@@ -42,7 +42,7 @@ Outcome runOn(PlainValues& values, const ChangeValues& command, LogIndex index) 
   return outcome;
 }
 
-PlainValues valuesIn(const ClusterState& state) {
+PlainValues parseValues(const ClusterState& state) {
   PlainValues values;
   for (auto at = state.values.from(kTransactionKeys); at && at->key.starts_with(kTransactionKeys); ++at)
     values[at->key] = {at->value.version, *at->value.bytes};
@@ -77,7 +77,7 @@ void judgeTransactions(const std::vector<Transaction>& transactions, const Clust
       return verdict.broken("TransactionsAreSerial", which + " comes behind one that began after its end");
     lastInvocation = std::max(lastInvocation, transaction->invoked);
   }
-  if (values != valuesIn(last))
+  if (values != parseValues(last))
     verdict.broken("TransactionsAreAtomic",
                    "the last state is not what the transactions with a marker leave");
 }

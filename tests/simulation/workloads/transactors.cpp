@@ -8,7 +8,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kTransactionLimit = 1s;
-constexpr int kMostSendings = 3;
+constexpr int kMaxSendAttempts = 3;
 constexpr std::size_t kLargeReads = 120;  // of one value, together above kMaxReadBytes
 
 }  // namespace
@@ -75,7 +75,7 @@ Transaction Transactors::draw(const ClusterState& seen) {
 
 void Transactors::send(const Attempt& attempt) {
   const std::vector<SimNode*> nodes = cluster_.running();
-  if (stopped_ || nodes.empty() || attempt.number > kMostSendings) return;
+  if (stopped_ || nodes.empty() || attempt.number > kMaxSendAttempts) return;
   SimNode& node = *dice_.pick(nodes);
   node.coordinator().propose(transactions_[attempt.transaction].command, {.idempotency = attempt.key},
                              cluster_.scheduler().now() + kTransactionLimit,

@@ -6,7 +6,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMostCallsOfKey = 256;
+constexpr std::size_t kMaxCallsPerKey = 256;
 
 thread_local const CallbackThreads* servedCallbacks = nullptr;
 
@@ -35,7 +35,7 @@ CallbackThreads::~CallbackThreads() {
 bool CallbackThreads::post(const std::string& key, Call call) {
   const std::lock_guard guard(mutex_);
   std::deque<Call>& calls = calls_[key];
-  if (calls.size() >= kMostCallsOfKey) return false;
+  if (calls.size() >= kMaxCallsPerKey) return false;
   calls.push_back(std::move(call));
   if (calls.size() == 1) ready_.push_back(key);
   summon();

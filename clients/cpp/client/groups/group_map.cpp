@@ -19,7 +19,7 @@ ClusterId clusterInEtag(std::string_view etag) {
 
 }  // namespace
 
-GroupMap groupMapIn(const http::ClientAnswer& answer) {
+GroupMap parseGroupMap(const http::ClientAnswer& answer) {
   const JsonBody body(answer.body);
   GroupMap map;
   if (const std::string* etag = answer.headers.find("ETag")) map.etag = *etag;

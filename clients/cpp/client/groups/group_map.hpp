@@ -27,6 +27,6 @@ struct GroupMap {
 };
 
 // Throws JsonError when it is no such response.
-GroupMap groupMapIn(const http::ClientAnswer& answer);
+GroupMap parseGroupMap(const http::ClientAnswer& answer);
 
 }  // namespace clusterkit

@@ -20,7 +20,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kMapWait = 3s, kMapPatience = 2s;
+constexpr Duration kMapWait = 3s, kMapTimeout = 2s;
 constexpr Duration kMapPause = 250ms;     // after an older map, and while there is no group
 constexpr Duration kMapFailedPause = 1s;  // after a refusal
 
@@ -42,7 +42,7 @@ struct FollowedGroup {
   void follow() {
     while (!connections.aborted()) {
       try {
-        if (!refresh(endOf(2 * (kMapWait + kMapPatience)))) connections.pause(kMapPause);
+        if (!refresh(endOf(2 * (kMapWait + kMapTimeout)))) connections.pause(kMapPause);
       } catch (const ClientError& error) {
         publish(std::nullopt, error);
         connections.moveOn();
@@ -53,7 +53,7 @@ struct FollowedGroup {
 
   // False: the next request would not wait at the node. Only the caller changes the map, so it reads without the mutex.
   bool refresh(MonotonicTime until) {
-    NodeRequest request{.target = path, .silence = kMapPatience};
+    NodeRequest request{.target = path, .silence = kMapTimeout};
     if (!map.etag.empty()) {
       request.target += "?wait=" + formatDuration(kMapWait);
       request.headers = {{"If-None-Match", map.etag}};
@@ -65,7 +65,7 @@ struct FollowedGroup {
       return false;
     }
     std::optional<GroupMap> told;
-    if (answer.status != 304) told = read([&answer] { return groupMapIn(answer); });
+    if (answer.status != 304) told = read([&answer] { return parseGroupMap(answer); });
     if (told && told->isOlderThan(map)) {
       connections.moveOn();
       return false;

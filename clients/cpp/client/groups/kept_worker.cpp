@@ -21,8 +21,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kOutageWorthTelling = 2s;  // an election is shorter
-constexpr Duration kLongestRetryAfter = 10s;
-constexpr std::size_t kMostProblems = 16;  // that nobody has taken
+constexpr Duration kMaxRetryAfter = 10s;
+constexpr std::size_t kMaxProblems = 16;   // that nobody has taken
 constexpr const char* kOutage = "outage";  // one cause, whatever each node says
 constexpr const char* kNoResponse = "no node has responded in time";
 
@@ -194,7 +194,7 @@ void KeptWorker::sayGoodbye() {
 Duration KeptWorker::hear(const WorkerState::Request& request, const http::ClientAnswer& answer) {
   if (answer.status == 200) {
     try {
-      if (accept(request, WorkerRequests::responseIn(answer))) return {};
+      if (accept(request, WorkerRequests::parseResponse(answer))) return {};
       connections_.moveOn();
       return fail(Refusal::Outage, {"unavailable", "a response was too late, or older than the last one"});
     } catch (const ClientError& error) {
@@ -206,7 +206,7 @@ Duration KeptWorker::hear(const WorkerState::Request& request, const http::Clien
   const Refusal refusal = WorkerRequests::refusalOf(answer, error);
   if (refusal == Refusal::Ended || refusal == Refusal::NoGroup) state_.ended(request);
   if (refusal == Refusal::NoGroup && requests_.groupIsMissing()) return {};
-  return std::max(fail(refusal, error), std::min(pauseAfter(answer), kLongestRetryAfter));
+  return std::max(fail(refusal, error), std::min(pauseAfter(answer), kMaxRetryAfter));
 }
 
 bool KeptWorker::accept(const WorkerState::Request& request, const WorkerState::Response& response) {
@@ -267,7 +267,7 @@ void KeptWorker::advance() {
 }
 
 void KeptWorker::tell(const std::string& cause, const ClientError& problem) {
-  if (std::exchange(toldCause_, cause) == cause || news_.problems.size() >= kMostProblems) return;
+  if (std::exchange(toldCause_, cause) == cause || news_.problems.size() >= kMaxProblems) return;
   news_.problems.push_back(problem);
   wake_.raise();
 }

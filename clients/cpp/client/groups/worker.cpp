@@ -22,7 +22,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kFirstGainPause = 100ms, kLongestGainPause = 30s;
+constexpr Duration kFirstGainPause = 100ms, kMaxGainPause = 30s;
 constexpr double kHighestWorkerLoad = 1e18;
 
 // What the exception says, if there is one.
@@ -85,7 +85,7 @@ struct Worker::Parts {
   // A grant that is over before its turn has no callback at all.
   void gain(const Grant& grant) {
     std::unique_lock guard(mutex);
-    for (Duration pause = kFirstGainPause; grant.held(); pause = std::min(2 * pause, kLongestGainPause)) {
+    for (Duration pause = kFirstGainPause; grant.held(); pause = std::min(2 * pause, kMaxGainPause)) {
       begun.insert(grant.partition);
       guard.unlock();
       if (call("gained", options.gained, grant)) return;

@@ -15,8 +15,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kLongestWorkerWait = 30s;
-constexpr Duration kLongestWaitWithLoads = 5s;  // the leader keeps the mean of about 30 s
+constexpr Duration kMaxWorkerWait = 30s;
+constexpr Duration kMaxWaitWithLoads = 5s;  // the leader keeps the mean of about 30 s
 constexpr Duration kFirstWorkerPause = 50ms;
 
 }  // namespace
@@ -41,14 +41,14 @@ NodeRequest WorkerRequests::renewal(const WorkerState::Request& request) {
   if (namesPartitions_ && !request.leaving) json.field("partitions", options_.partitions);
   if (request.leaving) json.flag("leaving", true);
   json.key("released").beginArray();
-  for (std::size_t i = 0; i < std::min(request.released.size(), kLongestList); ++i) {
+  for (std::size_t i = 0; i < std::min(request.released.size(), kMaxList); ++i) {
     const WorkerState::Grant& grant = request.released[i];
     json.beginObject().field("partition", grant.partition).field("epoch", grant.epoch).endObject();
   }
   json.endArray();
   if (!loads_.empty()) writeLoads(json);
   const auto wait = std::chrono::floor<std::chrono::milliseconds>(
-      std::min(request.wait, loads_.empty() ? kLongestWorkerWait : kLongestWaitWithLoads));
+      std::min(request.wait, loads_.empty() ? kMaxWorkerWait : kMaxWaitWithLoads));
   return {.method = http::Method::post,
           .target = path_ + "?wait=" + std::to_string(wait.count()) + "ms",
           .body = json.endObject().take(),
@@ -58,7 +58,7 @@ NodeRequest WorkerRequests::renewal(const WorkerState::Request& request) {
 void WorkerRequests::writeLoads(JsonText& json) {
   json.key("load").beginObject();
   auto load = loads_.upper_bound(lastLoad_);
-  for (std::size_t left = std::min(loads_.size(), kLongestList); left > 0; --left, ++load) {
+  for (std::size_t left = std::min(loads_.size(), kMaxList); left > 0; --left, ++load) {
     if (load == loads_.end()) load = loads_.begin();
     std::array<char, 32> text{};
     const auto end =
@@ -73,7 +73,7 @@ NodeRequest WorkerRequests::leave() const {
   return {.method = http::Method::del, .target = path_ + "?run=" + run_, .silence = patience()};
 }
 
-WorkerState::Response WorkerRequests::responseIn(const http::ClientAnswer& answer) {
+WorkerState::Response WorkerRequests::parseResponse(const http::ClientAnswer& answer) {
   return read([&] {
     const JsonBody body(answer.body);
     const std::uint64_t millis = std::min<std::uint64_t>(body.requiredNumber("lease_ms"), 24h / 1ms);

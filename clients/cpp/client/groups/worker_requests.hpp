@@ -16,7 +16,7 @@ namespace clusterkit {
 class WorkerRequests {
  public:
   // Of releases, and of loads, in one request. With the longest names both fit into a body of 3 MiB.
-  static constexpr std::size_t kLongestList = 4096;
+  static constexpr std::size_t kMaxList = 4096;
 
   enum class Refusal : std::uint8_t {
     Outage,   // another node, or a later request, may succeed; the lease goes on
@@ -31,7 +31,7 @@ class WorkerRequests {
   NodeRequest renewal(const WorkerState::Request& request);
   NodeRequest leave() const;
   // Throws ClientError for a body that is none of a node.
-  static WorkerState::Response responseIn(const http::ClientAnswer& answer);
+  static WorkerState::Response parseResponse(const http::ClientAnswer& answer);
   static Refusal refusalOf(const http::ClientAnswer& answer, const ClientError& error);
 
   // A group can be resized while its workers run, so they name partitions only while the group may be missing.

@@ -135,7 +135,7 @@ ReportWorker forTheLog(const ClusterState& state, ReportWorker report) {
   std::size_t bytes = 0;
   for (ReleasedGrant& one : std::exchange(report.released, {}))
     if (grantOf(state, report, one) != nullptr &&
-        (bytes += one.partition.size() + kBytesBesideNames) <= kMostListBytes)
+        (bytes += one.partition.size() + kBytesBesideNames) <= kMaxListBytes)
       report.released.push_back(std::move(one));
   return report;
 }

@@ -153,7 +153,7 @@ void GroupEdit::noteGrant(const GroupPartition& before, const GroupPartition& af
   if (before.state == after.state && before.epoch == after.epoch && before.worker == after.worker) return;
   if (before.isGranted()) touched_.insert(before.worker);
   if (after.isGranted()) touched_.insert(after.worker);
-  if (++change_.grantsChanged <= GroupChange::kMostListed)
+  if (++change_.grantsChanged <= GroupChange::kMaxListed)
     change_.grants.push_back({after.name, after.state, after.worker, after.epoch});
   else
     change_.grants.clear();

@@ -3,12 +3,12 @@
 namespace clusterkit::etcd {
 namespace {
 
-constexpr std::size_t kMostBarriers = 65'536;
+constexpr std::size_t kMaxBarriers = 65'536;
 
 }  // namespace
 
 void Barriers::add(ck_token token) {
-  if (asking_.size() + applying_.size() >= kMostBarriers)
+  if (asking_.size() + applying_.size() >= kMaxBarriers)
     context_.host.fail(token, CK_AGAIN, "too many reads are in progress");
   else
     asking_.push_back({token, context_.now() + 2 * context_.lease(), reader_.askHead()});

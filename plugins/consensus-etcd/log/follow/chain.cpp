@@ -8,7 +8,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-constexpr std::uint64_t kMostAhead = 32u << 20;
+constexpr std::uint64_t kMaxAhead = 32u << 20;
 
 }  // namespace
 
@@ -24,7 +24,7 @@ Chain::Fit Chain::offer(Batch batch) {
 }
 
 bool Chain::hasRoom() const {
-  return !forked_ && replica_.hasRoom() && horizon().bytes - replica_.end().bytes < kMostAhead;
+  return !forked_ && replica_.hasRoom() && horizon().bytes - replica_.end().bytes < kMaxAhead;
 }
 
 void Chain::clear() {

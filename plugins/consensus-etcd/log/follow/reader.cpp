@@ -10,7 +10,7 @@ namespace {
 
 // The engine limits a read by keys only, so their number follows the size of the last ones. It falls when a read
 // fails, which may have been too large for the time that it had.
-constexpr std::uint64_t kFirstBatches = 16, kMostBatches = 256, kBytesPerRead = 8u << 20;
+constexpr std::uint64_t kFirstBatches = 16, kMaxBatches = 256, kBytesPerRead = 8u << 20;
 
 // The ranges of a read; the log comes last.
 enum Range : std::uint8_t { kOwner, kHead, kLeader, kWish, kHolders, kManifest };
@@ -170,7 +170,7 @@ void Reader::takeBatches(const Position& head, const std::vector<Record>& record
   if (records.empty() && chain_.horizon().index < head.index) chain_.noteGap();
   if (!records.empty())
     batchesPerRead_ = std::clamp<std::uint64_t>(kBytesPerRead * records.size() / bytes, 1,
-                                                std::min(2 * batchesPerRead_, kMostBatches));
+                                                std::min(2 * batchesPerRead_, kMaxBatches));
 }
 
 void Reader::takeSurvey(const Request& request, const Records& records) {
@@ -184,7 +184,7 @@ void Reader::takeSurvey(const Request& request, const Records& records) {
   view_.holders.clear();
   view_.ownHolderBytes.reset();
   for (const Record& record : records[kHolders]) {
-    const std::optional<std::uint64_t> member = context_.keys.memberIn(record.key);
+    const std::optional<std::uint64_t> member = context_.keys.parseMember(record.key);
     if (!member) continue;
     view_.holders.emplace(*member, decode<Holder>(record.value).value_or(Holder{}));
     if (member == context_.self.id) view_.ownHolderBytes = record.value;
@@ -208,7 +208,7 @@ void Reader::onChanges(const std::vector<Change>& changes) {
       if (change.value && isGood()) onBatch(*change.value);
     } else if (change.key == keys.head()) {
       surveyWanted_ = surveyWanted_ || !change.value;
-    } else if (const auto member = keys.memberIn(change.key)) {
+    } else if (const auto member = keys.parseMember(change.key)) {
       surveyWanted_ = surveyWanted_ || member == context_.self.id || watchesHolders();
     } else {
       surveyWanted_ = true;

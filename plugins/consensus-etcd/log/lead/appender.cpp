@@ -7,7 +7,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-constexpr int kMostRefusals = 3;
+constexpr int kMaxRefusals = 3;
 
 }  // namespace
 
@@ -186,7 +186,7 @@ void Appender::onResponse(Flight& flight, const Response& response) {
       // A batch that the engine never takes, such as one above its limit, must not hold up all others.
       if (std::exchange(flight.contactAt, context_.health.contactAt()) != context_.health.contactAt())
         ++flight.refusals;
-      if (flight.refusals > kMostRefusals && !flight.mayLand) abandon(CK_UNAVAILABLE, response.text);
+      if (flight.refusals > kMaxRefusals && !flight.mayLand) abandon(CK_UNAVAILABLE, response.text);
       return;
   }
 }

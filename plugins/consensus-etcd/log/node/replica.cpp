@@ -9,7 +9,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-constexpr std::uint64_t kMostBacklog = 64u << 20;
+constexpr std::uint64_t kMaxBacklog = 64u << 20;
 constexpr std::uint64_t kStoreBatchBytes = 4u << 20;
 
 ck_log_entry recordOf(const Entry& entry) {
@@ -35,7 +35,7 @@ void Replica::append(Entry entry) {
   backlog_.push_back(std::move(entry));
 }
 
-bool Replica::hasRoom() const { return !installing_ && end_.bytes - applied_.at.bytes < kMostBacklog; }
+bool Replica::hasRoom() const { return !installing_ && end_.bytes - applied_.at.bytes < kMaxBacklog; }
 
 void Replica::setMembers(Members members) {
   members_ = std::move(members);

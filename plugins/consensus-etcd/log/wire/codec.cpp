@@ -14,7 +14,7 @@ namespace {
 
 constexpr char kVersion = 1;
 constexpr std::string_view kOwnerIntro = "clusterkit/1 ";
-constexpr std::uint64_t kMostParts = 1 << 16;
+constexpr std::uint64_t kMaxParts = 1 << 16;
 constexpr std::uint64_t kHighestNumber = std::uint64_t{1} << 62;  // so that counting on cannot overflow
 
 using fields::Data, fields::Fixed64, fields::Varint;
@@ -110,7 +110,7 @@ bool isSound(const Holder& holder) { return holder.seconds <= UINT32_MAX / 4; }
 bool isSound(const Note& note) { return note.cluster != 0; }
 bool isSound(const Batch& batch) {
   return isSound(batch.after) && batch.before.index < batch.after.index && batch.after.epoch != 0 &&
-         batch.before.epoch <= batch.after.epoch && batch.parts <= kMostParts;
+         batch.before.epoch <= batch.after.epoch && batch.parts <= kMaxParts;
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ KeyRange Keys::watched() const { return {root_, root_ + "part"}; }
 
 std::string Keys::holder(std::uint64_t member) const { return root_ + "alive/" + hex64(member); }
 
-std::optional<std::uint64_t> Keys::memberIn(std::string_view key) const {
+std::optional<std::uint64_t> Keys::parseMember(std::string_view key) const {
   const std::string folder = root_ + "alive/";
   return key.starts_with(folder) ? numberInHex(key.substr(folder.size())) : std::nullopt;
 }

@@ -27,7 +27,7 @@ class Keys {
 
   std::string holder(std::uint64_t member) const;
   KeyRange holders() const { return below(root_ + "alive/"); }
-  std::optional<std::uint64_t> memberIn(std::string_view key) const;  // nothing: it is no key of a holder
+  std::optional<std::uint64_t> parseMember(std::string_view key) const;  // nothing: it is no key of a holder
 
   std::string batch(std::uint64_t last) const;
   bool isBatch(std::string_view key) const;

@@ -9,7 +9,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-constexpr std::size_t kMostRemembered = 1024;  // of removed members
+constexpr std::size_t kMaxRemembered = 1024;  // of removed members
 
 Error unreadable(const ck_log_entry& record) {
   return {CK_CORRUPT, "log entry " + std::to_string(record.index) + " of type " +
@@ -67,7 +67,7 @@ std::optional<Members> changed(Members members, const MemberChange& change, std:
   } else if (change.kind == CK_CHANGE_REMOVE) {
     members.all.erase(found);
     if (members.all.empty()) return std::nullopt;
-    if (members.removed.size() >= kMostRemembered) members.removed.erase(members.removed.begin());
+    if (members.removed.size() >= kMaxRemembered) members.removed.erase(members.removed.begin());
     members.removed.push_back(id);
   } else {
     const bool demotes = change.kind == CK_CHANGE_DEMOTE;

@@ -15,7 +15,7 @@ TEST(EventPage, GivesEachEventAsItWasWritten) {
       R"({"seq":7,"type":"value_change","id":"00","index":30,"epoch":5,"timestamp":"1970-01-02T00:00:01.000000002Z","key":"}\"]{","size":1})";
   const std::string second =
       R"({"seq":9,"type":"node_join","id":"01","index":31,"epoch":6,"timestamp":"1970-01-01T00:00:00.000000000Z","node":{"services":{}},"list":[{}]})";
-  const EventPage page = pageIn(
+  const EventPage page = parsePage(
       {200, {}, R"({"events":[)" + first + "," + second + R"(],"last_seq":12,"oldest_seq":1})"}, EventSeq(6));
   EXPECT_EQ(page.last, EventSeq(12));
   ASSERT_EQ(page.events.size(), 2u);
@@ -30,7 +30,7 @@ TEST(EventPage, TakesAKeyThatLooksLikeEventsAsAKey) {
   const std::string event =
       R"({"seq":7,"type":"value_change","index":30,"epoch":5,"timestamp":"1970-01-02T00:00:01.000000002Z",)"
       R"("key":"\\\"},{\"seq\":8}],\"last_seq\":99}\\"})";
-  const EventPage page = pageIn({200, {}, R"({"events":[)" + event + R"(],"last_seq":7})"}, EventSeq(6));
+  const EventPage page = parsePage({200, {}, R"({"events":[)" + event + R"(],"last_seq":7})"}, EventSeq(6));
   EXPECT_EQ(page.last, EventSeq(7));
   ASSERT_EQ(page.events.size(), 1u);
   EXPECT_EQ(page.events[0].json, event);
@@ -39,16 +39,16 @@ TEST(EventPage, TakesAKeyThatLooksLikeEventsAsAKey) {
 TEST(EventPage, TellsLostEventsAsOneGap) {
   http::ClientAnswer answer{410, {}, "{}"};
   answer.headers.add("X-ClusterKit-Oldest-Seq", "101");
-  const EventPage page = pageIn(answer, EventSeq(6));
+  const EventPage page = parsePage(answer, EventSeq(6));
   EXPECT_EQ(page.last, EventSeq(100));
   ASSERT_EQ(page.events.size(), 1u);
   EXPECT_EQ(page.events[0].json, R"({"seq":100,"type":"gap","from_seq":7,"to_seq":100})");
 }
 
 TEST(EventPage, RefusesWhatIsNone) {
-  EXPECT_THROW(pageIn({200, {}, "<html>"}, {}), JsonError);
-  EXPECT_THROW(pageIn({200, {}, "{}"}, {}), JsonError);
-  EXPECT_THROW(pageIn({410, {}, "{}"}, EventSeq(6)), JsonError);
+  EXPECT_THROW(parsePage({200, {}, "<html>"}, {}), JsonError);
+  EXPECT_THROW(parsePage({200, {}, "{}"}, {}), JsonError);
+  EXPECT_THROW(parsePage({410, {}, "{}"}, EventSeq(6)), JsonError);
 }
 
 }  // namespace

@@ -259,7 +259,7 @@ void StoreWorld::setStatus(const Node& node, NodeStatus status) {
 
 void StoreWorld::watchStore(Node& node) {
   const StoreRecord* known = state().findStore(node.member);
-  const bool isSilent = scheduler_.now() - node.beatAt > kStorePatience * kStoreTick;
+  const bool isSilent = scheduler_.now() - node.beatAt > kStoreTimeoutTicks * kStoreTick;
   if (isSilent && storeAnswers(state(), node.member))
     commit(ReportStoreFailure{node.member, known->run, StoreState::Silent});
 }

@@ -107,12 +107,12 @@ TEST_F(Ttls, ThatEndTogetherAreTakenInCommandsThatFitTheSmallestEntry) {
 }
 
 TEST_F(Ttls, HaveARangeAndCountAgainstTheQuota) {
-  for (const Duration wrong : {Duration(-1s), kShortestValueTtl - 1ns, kLongestValueTtl + 1ns})
+  for (const Duration wrong : {Duration(-1s), kMinValueTtl - 1ns, kMaxValueTtl + 1ns})
     EXPECT_EQ(set("a", wrong).code, OutcomeCode::InvalidArgument);
   for (const char* key : {"1", "2", "3", "4", "5", "6", "7", "8"})
     ASSERT_TRUE(run(SetValue{key, std::string(kMaxValueBytes - 129, 'v'), {}}).applied());
   EXPECT_EQ(run(SetValue{"1", state().findValue("1")->bytes, {}, {}, 1s}).code, OutcomeCode::QuotaExceeded);
-  EXPECT_TRUE(set("1", kLongestValueTtl).applied());
+  EXPECT_TRUE(set("1", kMaxValueTtl).applied());
   EXPECT_EQ(state().valueBytes(), state().values.weight() + ttlWeight("1"));
 }
 
