@@ -3,6 +3,8 @@
 #pragma once
 
 #include <memory>
+#include <type_traits>
+#include <utility>
 
 namespace clusterkit {
 
@@ -11,7 +13,26 @@ class Lifetime {
   using Watch = std::weak_ptr<const char>;
   Watch watch() const { return alive_; }
 
+  // Returns a callback that passes its arguments to `callback` while this Lifetime exists, and does nothing
+  // afterwards. Call it on the thread that destroys the owner: it does not keep the owner alive.
+  template <class Callback>
+  auto guard(Callback callback) const {
+    return Guarded<Callback>{alive_, std::move(callback)};
+  }
+
  private:
+  template <class Callback>
+  struct Guarded {
+    Watch alive;
+    Callback callback;
+
+    template <class... Arguments>
+    requires std::is_invocable_v<Callback&, Arguments...>
+    void operator()(Arguments&&... arguments) {
+      if (!alive.expired()) callback(std::forward<Arguments>(arguments)...);
+    }
+  };
+
   std::shared_ptr<const char> alive_ = std::make_shared<const char>('\0');
 };
 
