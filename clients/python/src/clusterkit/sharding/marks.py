@@ -1,6 +1,7 @@
 """The marks of a store: one deleted key in each partition, written by the application's own `keep`.
 
-So they are on the disk that has the data, and are wiped with it. The format: clients/cpp/sharding/protocol.md.
+So they are on the disk that has the data, and are wiped with it. The format is in
+clients/cpp/sharding/protocol.md.
 """
 
 from __future__ import annotations
