@@ -79,21 +79,23 @@ struct Failure {
   std::string text;
 };
 
-// A value or the reason why there is none.
-template <class T>
+// Result holds either a value or the reason why there is none. value() and failure() throw
+// std::bad_variant_access if it holds the other.
+template <class T, class Error = Failure>
 class Result {
  public:
   Result(T value) : content_(std::in_place_index<0>, std::move(value)) {}
-  Result(Failure failure) : content_(std::in_place_index<1>, std::move(failure)) {}
+  Result(Error failure) : content_(std::in_place_index<1>, std::move(failure)) {}
 
   bool ok() const { return content_.index() == 0; }
   explicit operator bool() const { return ok(); }
   T& value() { return std::get<0>(content_); }
   const T& value() const { return std::get<0>(content_); }
-  const Failure& failure() const { return std::get<1>(content_); }
+  Error& failure() { return std::get<1>(content_); }
+  const Error& failure() const { return std::get<1>(content_); }
 
  private:
-  std::variant<T, Failure> content_;
+  std::variant<T, Error> content_;
 };
 
 // A call without a value.

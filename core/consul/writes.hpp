@@ -5,7 +5,6 @@
 #include <functional>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "api/common/api_answers.hpp"
 
@@ -28,8 +27,7 @@ void proposeLocks(const facade::Cluster& api, http::Call& call, CommandBody comm
 template <class T>
 facade::Callback<T> whenNotFound(facade::Callback<T> done, std::function<std::string()> words) {
   return [done = std::move(done), words = std::move(words)](facade::Answer<T> answer) {
-    auto* failure = std::get_if<facade::Failure>(&answer);
-    if (failure != nullptr && failure->kind == facade::FailureKind::NotFound) failure->message = words();
+    if (!answer && answer.failure().kind == facade::FailureKind::NotFound) answer.failure().message = words();
     done(std::move(answer));
   };
 }

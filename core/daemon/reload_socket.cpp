@@ -50,11 +50,11 @@ bool isLeftOver(const std::string& path) {
 }
 
 std::string responseTo(const facade::Answer<facade::ReloadView>& answer) {
-  if (const auto* failure = std::get_if<facade::Failure>(&answer)) {
-    const bool wrong = failure->kind == facade::FailureKind::Invalid;
-    return std::to_string(wrong ? kExitConfiguration : kExitNotReloaded) + failure->message;
+  if (!answer) {
+    const bool wrong = answer.failure().kind == facade::FailureKind::Invalid;
+    return std::to_string(wrong ? kExitConfiguration : kExitNotReloaded) + answer.failure().message;
   }
-  const std::vector<std::string>& problems = std::get<facade::ReloadView>(answer).problems;
+  const std::vector<std::string>& problems = answer.value().problems;
   return problems.empty() ? "0" : std::to_string(kExitPlugin) + joined(problems);
 }
 

@@ -6,8 +6,8 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <variant>
 
+#include "base/call_outcome.hpp"
 #include "cluster/model/command.hpp"
 
 namespace clusterkit::facade {
@@ -36,7 +36,7 @@ struct Failure {
 };
 
 template <class T>
-using Answer = std::variant<T, Failure>;
+using Answer = Result<T, Failure>;
 template <class T>
 using Callback = std::function<void(Answer<T>)>;
 

@@ -13,8 +13,8 @@ namespace {
 template <class T, class Convert>
 Callback<DutyResult> converted(Callback<T> done, Convert convert) {
   return [done = std::move(done), convert = std::move(convert)](Answer<DutyResult> answer) {
-    if (auto* failure = std::get_if<Failure>(&answer)) return done(std::move(*failure));
-    done(convert(std::get<DutyResult>(std::move(answer))));
+    if (!answer) return done(std::move(answer.failure()));
+    done(convert(std::move(answer.value())));
   };
 }
 
@@ -40,11 +40,11 @@ void askForOutcome(const Cluster& cluster, AnyDuty duty, WriteOptions options, C
 
 }  // namespace
 
-void acquireLocks(const Cluster& cluster, CommandBody wish, WriteOptions options, Callback<Outcome> done) {
+void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options, Callback<Outcome> done) {
   Command command;
   command.idempotency = std::move(options.idempotency);
   command.by = std::move(options.by);
-  command.body = std::move(wish);
+  command.body = std::move(body);
   cluster.leader.ask(AcquireLockDuty{encodeCommand(command)}, options.deadline,
                      converted(std::move(done), outcomeOf));
 }
@@ -62,7 +62,7 @@ void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime dea
     return cluster.leader.ask(std::move(duty), deadline, converted(std::move(done), outcomeOf));
   cluster.proposer.readBarrier(deadline, [&cluster, duty = std::move(duty), deadline,
                                           done = std::move(done)](Answer<LogIndex> barrier) {
-    if (auto* failure = std::get_if<Failure>(&barrier)) return done(std::move(*failure));
+    if (!barrier) return done(std::move(barrier.failure()));
     if (auto refusal = notYet(*cluster.reader.state(), ReportWorker())) return done(*std::move(refusal));
     renewWorker(cluster, duty, deadline, done);
   });
@@ -97,8 +97,8 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
   const MonotonicTime deadline = options.deadline;
   auto record = [&cluster, options = std::move(options),
                  done = std::move(done)](const Answer<DutyResult>& answer) {
-    if (const auto* failure = std::get_if<Failure>(&answer)) return done(*failure);
-    const MemberId leader = std::get<DutyResult>(answer).leader;
+    if (!answer) return done(answer.failure());
+    const MemberId leader = answer.value().leader;
     if (cluster.reader.state()->level < TransferLeadership::since) return done(leader);
     // Leadership was handed over, whether the events tell of it or not.
     cluster.proposer.propose(TransferLeadership{leader}, options,
@@ -109,8 +109,7 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
 
 void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done) {
   Callback<Outcome> explain = [done = std::move(done)](Answer<Outcome> answer) {
-    const auto* failure = std::get_if<Failure>(&answer);
-    if (failure != nullptr && failure->kind == FailureKind::Unsupported)
+    if (!answer && answer.failure().kind == FailureKind::Unsupported)
       answer = Failure{FailureKind::Refused, "the leader runs an older version: upgrade it first"};
     done(std::move(answer));
   };

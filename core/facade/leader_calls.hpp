@@ -25,7 +25,7 @@ struct JoinAccepted {
 };
 
 // As Proposer::propose(), for a command that takes locks. While nobody gets one of them yet, the outcome is LockDelayed.
-void acquireLocks(const Cluster& cluster, CommandBody wish, WriteOptions options, Callback<Outcome> done);
+void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options, Callback<Outcome> done);
 // It has its whole time again. NotFound: it has ended. The callback comes when this node knows the session.
 void renewSession(const Cluster& cluster, std::string session, MonotonicTime deadline,
                   Callback<LogIndex> done);

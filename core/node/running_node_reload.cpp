@@ -62,18 +62,15 @@ void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade
     return done(
         facade::Failure{facade::FailureKind::NotReady,
                         "[node] and [service]: the cluster has yet to learn that this node runs; try again"});
-  cluster().proposer.propose(UpdateNode{self}, {base_.loop.now() + kRecordLimit, std::nullopt, prepared.by},
-                             [this, alive = lifetime_.watch(), &prepared, self,
-                              done = std::move(done)](const facade::Answer<Outcome>& answer) {
-                               if (alive.expired()) return;
-                               if (const auto* failure = std::get_if<facade::Failure>(&answer))
-                                 return done(*failure);
-                               const Outcome& outcome = std::get<Outcome>(answer);
-                               if (!outcome.applied())
-                                 return done(facade::Failure{facade::FailureKind::Refused, outcome.message});
-                               member_->described(self);
-                               takeSettings(prepared, done);
-                             });
+  cluster().proposer.propose(
+      UpdateNode{self}, {base_.loop.now() + kRecordLimit, std::nullopt, prepared.by},
+      lifetime_.guard([this, &prepared, self, done = std::move(done)](const facade::Answer<Outcome>& answer) {
+        if (!answer) return done(answer.failure());
+        const Outcome& outcome = answer.value();
+        if (!outcome.applied()) return done(facade::Failure{facade::FailureKind::Refused, outcome.message});
+        member_->described(self);
+        takeSettings(prepared, done);
+      }));
 }
 
 // Once the sinks are exchanged, nothing can fail. Of a transport that is to encrypt from now on, the restart takes care.

@@ -5,7 +5,6 @@
 #include <future>
 #include <memory>
 #include <utility>
-#include <variant>
 
 #include "facade/cluster.hpp"
 
@@ -31,11 +30,11 @@ class Answered {
     } catch (const std::future_error&) {
       // dropped: what was asked may have been done
     }
-    if (const auto* failure = std::get_if<facade::Failure>(&answer)) {
-      const bool unknown = failure->kind == facade::FailureKind::Unknown;
-      throw NodeError(failure->message, 0, unknown ? Applied::Unknown : Applied::No);
+    if (!answer) {
+      const bool unknown = answer.failure().kind == facade::FailureKind::Unknown;
+      throw NodeError(answer.failure().message, 0, unknown ? Applied::Unknown : Applied::No);
     }
-    return std::get<T>(std::move(answer));
+    return std::move(answer.value());
   }
 
  private:

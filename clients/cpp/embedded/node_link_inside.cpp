@@ -74,10 +74,9 @@ class LinkInside final : public NodeLink {
         std::visit([](auto& command) { return CommandBody(std::move(command)); }, report),
         {node_.loop().now() + kProposalLimit, std::move(idempotency)},
         [relay = relay_, &node = node_, told = std::move(told), key](const facade::Answer<Outcome>& answer) {
-          const auto* outcome = std::get_if<Outcome>(&answer);
-          if (outcome != nullptr && key) key->decided();
-          relay->answer(told, node, outcome != nullptr && outcome->applied(),
-                        outcome != nullptr ? outcome->message : std::get<facade::Failure>(answer).message);
+          if (answer && key) key->decided();
+          relay->answer(told, node, answer && answer.value().applied(),
+                        answer ? answer.value().message : answer.failure().message);
         });
   }
   void refresh(Told told) override {
@@ -88,8 +87,7 @@ class LinkInside final : public NodeLink {
     node_.cluster().proposer.readBarrier(
         node_.loop().now() + limit,
         [relay = relay_, &node = node_, told = std::move(told)](const facade::Answer<LogIndex>& answer) {
-          const auto* failure = std::get_if<facade::Failure>(&answer);
-          relay->answer(told, node, failure == nullptr, failure != nullptr ? failure->message : "");
+          relay->answer(told, node, answer.ok(), answer ? "" : answer.failure().message);
         });
   }
   void heartbeat(std::uint64_t run) override { node_.cluster().local.storeHeartbeat(run); }

@@ -39,8 +39,8 @@ Callback<T> withAnswer(Responder& responder, Use use) {
   auto kept = std::make_shared<Responder>(std::move(responder));
   return [kept, use = std::move(use)](Answer<T> answer) {
     try {
-      if (const auto* failure = std::get_if<Failure>(&answer)) throw RequestError(errorOf(*failure));
-      use(*kept, std::get<T>(std::move(answer)));
+      if (!answer) throw RequestError(errorOf(answer.failure()));
+      use(*kept, std::move(answer.value()));
     } catch (const RequestError& refused) {
       kept->fail(refused.error());
     } catch (const std::exception& broken) {

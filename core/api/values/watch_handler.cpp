@@ -136,10 +136,9 @@ void WatchHandler::watch(Call& call) {
   // It begins with `reset`, and this node may be behind, or left over from before a restore.
   auto responder = std::make_shared<Responder>(std::move(call.responder));
   api_.proposer.readBarrier(clusterDeadline(), [this, responder, request](Answer<LogIndex> point) {
-    const auto* failure = std::get_if<Failure>(&point);
-    if (failure == nullptr) return responder->resume([this, request](Responder& to) { begin(to, request); });
+    if (point) return responder->resume([this, request](Responder& to) { begin(to, request); });
     if (request.streams) return responder->respond(endedStream("no_leader"));
-    responder->fail(errorOf(*failure));
+    responder->fail(errorOf(point.failure()));
   });
 }
 

@@ -10,22 +10,21 @@ Reload::Reload(EventLoop& loop, Workers& workers, Log& log, ReloadTurns& turns, 
     : loop_(loop), workers_(workers), log_(log), turns_(turns), steps_(std::move(steps)) {}
 
 void Reload::reload(std::string by, facade::Callback<facade::ReloadView> done) {
-  loop_.post([this, alive = lifetime_.watch(), by = std::move(by), done = std::move(done)] {
-    if (alive.expired()) return;
+  loop_.post(lifetime_.guard([this, by = std::move(by), done = std::move(done)] {
     if (!steps_.prepare)
       return done(
           facade::Failure{facade::FailureKind::Unsupported, "the configuration of this node is in no file"});
     waiting_.push_back(done);
     if (!by.empty()) waitingBy_.push_back(by);
     if (waiting_.size() == 1) turns_.take([this] { begin(); });
-  });
+  }));
 }
 
 void Reload::begin() {
   asked_ = std::exchange(waiting_, {});
   askedBy_ = std::exchange(waitingBy_, {});
   const bool reading = workers_.tryRun([this, alive = lifetime_.watch(), &loop = loop_, &steps = steps_] {
-    Fresh fresh;
+    Fresh fresh = std::shared_ptr<Prepared>();
     try {
       fresh = std::make_shared<Prepared>(steps.prepare());
     } catch (const std::exception& error) {
@@ -39,15 +38,15 @@ void Reload::begin() {
 }
 
 void Reload::take(Fresh fresh) {
-  if (const auto* failure = std::get_if<facade::Failure>(&fresh)) return end(*failure);
-  const auto prepared = std::get<std::shared_ptr<Prepared>>(std::move(fresh));
+  if (!fresh) return end(fresh.failure());
+  const auto prepared = std::move(fresh.value());
   prepared->by = askedBy();
-  steps_.take(*prepared, [this, alive = lifetime_.watch(),
-                          rest = prepared](const facade::Answer<facade::ReloadView>& answer) mutable {
-    if (alive.expired()) return;
-    dispose(std::move(rest));
-    end(answer);
-  });
+  steps_.take(
+      *prepared,
+      lifetime_.guard([this, rest = prepared](const facade::Answer<facade::ReloadView>& answer) mutable {
+        dispose(std::move(rest));
+        end(answer);
+      }));
 }
 
 std::string Reload::askedBy() const { return askedBy_.empty() ? std::string() : joined(askedBy_); }
@@ -60,13 +59,13 @@ void Reload::dispose(std::shared_ptr<Prepared> rest) {
 }
 
 void Reload::end(const facade::Answer<facade::ReloadView>& answer) {
-  if (const auto* failure = std::get_if<facade::Failure>(&answer))
-    log_.error("reload_refused", {{"reason", failure->message},
-                                  {"effect", failure->kind == facade::FailureKind::Unknown
+  if (!answer)
+    log_.error("reload_refused", {{"reason", answer.failure().message},
+                                  {"effect", answer.failure().kind == facade::FailureKind::Unknown
                                                  ? "the cluster may have the node's new record; reload again"
                                                  : "nothing was changed"}});
   else
-    report(std::get<facade::ReloadView>(answer));
+    report(answer.value());
   for (const auto& done : std::exchange(asked_, {})) done(answer);
   turns_.end();
 }

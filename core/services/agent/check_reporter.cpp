@@ -18,9 +18,8 @@ constexpr Duration kSaveReports = 1s;
 constexpr std::size_t kLoggedOutput = 200;
 constexpr std::size_t kMaxAtOnce = 200;  // with 4 KiB each
 
-std::string problemIn(const facade::Answer<Outcome>& answer) {
-  if (const auto* failure = std::get_if<facade::Failure>(&answer)) return failure->message;
-  return std::get<Outcome>(answer).message;
+std::string problemOf(const facade::Answer<Outcome>& answer) {
+  return answer ? answer.value().message : answer.failure().message;
 }
 
 bool hasTimeToLive(const ServiceCheck& check) {
@@ -45,6 +44,11 @@ CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, co
       configured_(std::move(configured)),
       runner_(loop, log, [this] { act(); }),
       reports_(loop, log, runner_.schedule(), self_.reportsFile),
+      retry_(loop,
+             [this] {
+               follow();
+               tell(loop_.now() + kChangeLimit);
+             }),
       mailbox_(loop) {
   runner_.limit(configured_.rules, configured_.otherFiles);
 }
@@ -58,9 +62,9 @@ void CheckReporter::configure(ConfiguredServices configured) {
 
 void CheckReporter::changed() {
   if (std::exchange(behind_, true)) return;
-  loop_.timerAfter(kGather, [this, alive = lifetime_.watch()] {
-    if (!alive.expired() && behind_) follow();
-  });
+  loop_.timerAfter(kGather, lifetime_.guard([this] {
+    if (behind_) follow();
+  }));
 }
 
 void CheckReporter::follow() {
@@ -75,7 +79,7 @@ void CheckReporter::follow() {
   // switch redirects off there.
   const bool resumes = begins && state->level >= 2;
   runner_.keepToServers(state->level < 2);
-  bool livesChanged = false;
+  bool ttlsChanged = false;
   std::vector<ChangedService> changes = serviceChanges(services_, state->services, self_.node);
   // A check may have moved to another service: first those that are gone.
   for (const auto& [before, after] : changes) {
@@ -90,13 +94,13 @@ void CheckReporter::follow() {
       CheckSchedule::Known known = knownOf(*state, *service, check);
       if (resumes && hasTimeToLive(check) && check.changedAt <= beganAt)
         known.resumed = reports_.resume(check);
-      livesChanged = livesChanged || hasTimeToLive(check);
+      ttlsChanged = ttlsChanged || hasTimeToLive(check);
       runner_.put(known);
     }
   }
   services_ = state->services;
   if (!present) return;
-  if (livesChanged) reports_.saveWithin(Duration{});
+  if (ttlsChanged) reports_.saveWithin(Duration{});
   registerConfigured(*state);
 }
 
@@ -125,10 +129,9 @@ void CheckReporter::registerOne(ServiceRecord service) {
     check.status = runner_.schedule().statusOf(check.spec.id).value_or(CheckStatus::Critical);
   const std::string id = service.spec.id;
   propose(RegisterService{std::move(service)}, loop_.now() + kChangeLimit, [this, id](const auto& answer) {
-    const auto* outcome = std::get_if<Outcome>(&answer);
-    if (outcome != nullptr && outcome->applied()) return;
-    log_.warn("service_not_registered", {{"service", id}, {"reason", problemIn(answer)}});
-    if (outcome != nullptr) return;  // it would be refused again
+    if (answer && answer.value().applied()) return;
+    log_.warn("service_not_registered", {{"service", id}, {"reason", problemOf(answer)}});
+    if (answer) return;  // it would be refused again
     registeredAt_.reset();
     tryAgain();
   });
@@ -148,7 +151,7 @@ void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime
 
 void CheckReporter::act() {
   removeExpired();
-  if (!retry_) tell(loop_.now() + kChangeLimit);
+  if (!retry_.pending()) tell(loop_.now() + kChangeLimit);
 }
 
 void CheckReporter::tell(MonotonicTime deadline) {
@@ -161,20 +164,19 @@ void CheckReporter::tell(MonotonicTime deadline) {
 
 void CheckReporter::told(const facade::Answer<Outcome>& answer) {
   const auto changes = std::exchange(telling_, {});
-  const auto* outcome = std::get_if<Outcome>(&answer);
-  const bool known = outcome != nullptr && outcome->applied();
+  const bool known = answer && answer.value().applied();
   if (known) follow();
   for (Waiting& one : std::exchange(waiting_, {})) {
     if (!known)
-      one.done(outcome != nullptr ? facade::Failure{facade::FailureKind::Refused, outcome->message}
-                                  : std::get<facade::Failure>(answer));
+      one.done(answer ? facade::Failure{facade::FailureKind::Refused, answer.value().message}
+                      : answer.failure());
     else if (runner_.schedule().isChanged(one.check))
       waiting_.push_back(std::move(one));
     else
       one.done(one.status);
   }
   if (!known) {
-    log_.debug("checks_not_told", {{"reason", problemIn(answer)}});
+    log_.debug("checks_not_told", {{"reason", problemOf(answer)}});
     return tryAgain();
   }
   for (const SetCheckStatuses::Change& change : changes)
@@ -189,12 +191,11 @@ void CheckReporter::removeExpired() {
     if (service.empty()) continue;  // a check of the node itself, which stays
     propose(DeregisterService{self_.node, service}, loop_.now() + kChangeLimit,
             [this, service](const auto& answer) {
-              const auto* outcome = std::get_if<Outcome>(&answer);
-              if (outcome != nullptr && outcome->applied())
+              if (answer && answer.value().applied())
                 log_.warn("service_removed",
                           {{"service", service}, {"reason", "critical for longer than deregister_after"}});
               else  // the schedule names the service again
-                log_.debug("checks_not_told", {{"reason", problemIn(answer)}});
+                log_.debug("checks_not_told", {{"reason", problemOf(answer)}});
             });
   }
 }
@@ -208,13 +209,7 @@ void CheckReporter::propose(CommandBody command, MonotonicTime deadline, facade:
 }
 
 void CheckReporter::tryAgain() {
-  if (retry_) return;
-  retry_ = loop_.timerAfter(kRetry, [this, alive = lifetime_.watch()] {
-    if (alive.expired()) return;
-    retry_ = {};
-    follow();
-    tell(loop_.now() + kChangeLimit);
-  });
+  if (!retry_.pending()) retry_.startAfter(kRetry);
 }
 
 }  // namespace clusterkit

@@ -51,23 +51,21 @@ void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime de
                                facade::Callback<CheckStatus> done) {
   done = [this, last = SetCheckStatuses::Change{report.check, report.status, checkOutput(report.output)},
           done = std::move(done)](facade::Answer<CheckStatus> answer) {
-    if (std::holds_alternative<CheckStatus>(answer)) {
+    if (answer) {
       const std::lock_guard guard(reportsMutex_);
       // follow() would not see the removal of the check again.
       if (findCheck(*coordinator_.state(), self_.node, last.check)) reports_[last.check] = last;
     }
     done(std::move(answer));
   };
-  loop_.post([this, alive = lifetime_.watch(), report = std::move(report), deadline,
-              done = std::move(done)]() mutable {
-    if (alive.expired()) return;
+  loop_.post(lifetime_.guard([this, report = std::move(report), deadline, done = std::move(done)]() mutable {
     if (!thread_)
       return done(facade::Failure{facade::FailureKind::NotFound,
                                   "node " + self_.node + " has no check " + report.check});
     thread_->loop().post([this, report = std::move(report), deadline, done = std::move(done)] {
       if (checks_) checks_->report(report, deadline, done);
     });
-  });
+  }));
 }
 
 std::optional<SetCheckStatuses::Change> ServiceAgent::lastReport(const std::string& check) const {
