@@ -24,7 +24,7 @@ NodeMeta parseNodeMeta(const Parameters& parameters) {
   return meta;
 }
 
-std::string nearIn(const Parameters& parameters, const facade::Cluster& api) {
+std::string parseNear(const Parameters& parameters, const facade::Cluster& api) {
   const std::string node = parameters.text("near");
   return node == "_agent" ? api.local.node().id : node;
 }
@@ -147,12 +147,12 @@ void CatalogHandler::read(http::Call& call, const List& list) {
       return {key, list.changedAt(state, wanted), coding};
     }
   };
-  const auto asked = std::make_shared<const Asked>(
-      Asked{list,
-            {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters), nearIn(parameters, api_),
-             parameters.all("tag"), parameters.flag("passing"), parseFilter(parameters)},
-            answerKeyOf(call.request),
-            http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
+  const auto asked = std::make_shared<const Asked>(Asked{
+      list,
+      {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters), parseNear(parameters, api_),
+       parameters.all("tag"), parameters.flag("passing"), parseFilter(parameters)},
+      answerKeyOf(call.request),
+      http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
   const Selection refusedBeforeTheWait(asked->wanted.filter, list.fields);
   Subject subject;
   subject.index = [asked](const ClusterState& state) { return asked->list.index(state, asked->wanted); };

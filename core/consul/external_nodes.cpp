@@ -37,8 +37,8 @@ void requireOwnUuid(const ClusterState& state, const ServiceRecord& node) {
 }
 
 // None: it is a member of the cluster, which describes itself.
-std::optional<ServiceRecord> externalNodeIn(const RequestFields& fields, const ClusterState& state,
-                                            const std::string& name, IgnoredFields& ignored) {
+std::optional<ServiceRecord> parseExternalNode(const RequestFields& fields, const ClusterState& state,
+                                               const std::string& name, IgnoredFields& ignored) {
   if (state.findNode(name) != nullptr) return std::nullopt;
   const ServiceRecord* present = findService(state, name, "");
   if (present != nullptr && fields.flag("SkipNodeUpdate")) {
@@ -74,9 +74,9 @@ ServiceRecord presentService(const ClusterState& state, const std::string& node,
   return service;
 }
 
-ServiceRecord catalogServiceIn(const RequestFields& fields, const ClusterState& state,
-                               const std::string& node, IgnoredFields& ignored) {
-  ServiceRecord service = serviceIn(fields, node, ignored);
+ServiceRecord parseCatalogService(const RequestFields& fields, const ClusterState& state,
+                                  const std::string& node, IgnoredFields& ignored) {
+  ServiceRecord service = parseAgentService(fields, node, ignored);
   if (!service.checks.empty())
     http::refuseRequest(
         "Service has checks; allowed are Check and Checks beside it, or /v1/agent/service/register");
@@ -89,18 +89,18 @@ ServiceRecord catalogServiceIn(const RequestFields& fields, const ClusterState& 
 }
 
 // Below feature level 2 older nodes take the name as it is, and a write must not depend on the node that is asked.
-std::string nodeNamedIn(const RequestFields& fields, const ClusterState& state) {
+std::string parseNodeName(const RequestFields& fields, const ClusterState& state) {
   return state.level >= 2 ? spellingOfNode(state, fields.text("Node")) : fields.text("Node");
 }
 
 RegisterService parseCommand(const RequestFields& fields, const ClusterState& state, IgnoredFields& ignored) {
   ignored.refuseOthers(fields, std::string(kCatalogFields) +
                                    "ID TaggedAddresses NodeMeta SkipNodeUpdate Service Check Checks");
-  const std::string name = nodeNamedIn(fields, state);
+  const std::string name = parseNodeName(fields, state);
   if (name.empty()) http::refuseRequest("Must provide node");
-  std::optional<ServiceRecord> node = externalNodeIn(fields, state, name, ignored), service;
+  std::optional<ServiceRecord> node = parseExternalNode(fields, state, name, ignored), service;
   if (const auto described = fields.object("Service"))
-    service = catalogServiceIn(*described, state, name, ignored);
+    service = parseCatalogService(*described, state, name, ignored);
   std::vector<RequestFields> checks = fields.objects("Checks");
   if (auto one = fields.object("Check")) checks.push_back(*std::move(one));
   for (const RequestFields& check : checks) {
@@ -156,7 +156,7 @@ void ExternalNodes::remove(http::Call& call) const {
   fields.allowOnly(std::string(kCatalogFields) + "ServiceID CheckID");
   requireDatacenter(fields.text("Datacenter"), datacenter_);
   const auto state = api_.reader.state();
-  const std::string node = nodeNamedIn(fields, *state);
+  const std::string node = parseNodeName(fields, *state);
   const std::string service = fields.text("ServiceID"), check = fields.text("CheckID");
   if (node.empty()) http::refuseRequest("Must provide node");
   const auto answer = [](const Outcome& outcome) {

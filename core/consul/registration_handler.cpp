@@ -90,7 +90,8 @@ void RegistrationHandler::requireRunnable(const ServiceRecord& service) const {
 
 void RegistrationHandler::registerService(http::Call& call) const {
   IgnoredFields ignored(api_.reader.state()->level);
-  const ServiceRecord service = serviceIn(RequestFields(call.request.body), api_.local.node().id, ignored);
+  const ServiceRecord service =
+      parseAgentService(RequestFields(call.request.body), api_.local.node().id, ignored);
   requireRunnable(service);
   log_.tell("service " + inQuotes(service.spec.id), ignored);
   if (Parameters(call.request.query).flag("replace-existing-checks") &&
@@ -117,7 +118,7 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
   const std::string name = fields.text("Name");
   if (name.empty()) http::refuseRequest("Missing check name");
   IgnoredFields ignored(api_.reader.state()->level);
-  const ServiceCheck check = checkIn(fields, name, ignored);
+  const ServiceCheck check = parseAgentCheck(fields, name, ignored);
   const std::string service = fields.text("ServiceID");
   if (!service.empty() && findService(*api_.reader.state(), api_.local.node().id, service) == nullptr)
     fail("ServiceID \"" + service + "\" does not exist");

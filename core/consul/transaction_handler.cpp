@@ -19,13 +19,13 @@ void answerRolledBack(http::Responder& responder, const RolledBack& failure) {
 }
 
 void answerResults(const facade::Cluster& api, http::Responder& responder,
-                   const std::shared_ptr<const TransactionPlan>& rehearsal, LogIndex appliedAt) {
-  http::Continuation write = [&api, rehearsal, appliedAt](http::Responder& resumed) {
-    resumed.respond(http::jsonResponse(resultsJson(*rehearsal, appliedAt, *api.reader.state())));
+                   const std::shared_ptr<const TransactionPlan>& plan, LogIndex appliedAt) {
+  http::Continuation write = [&api, plan, appliedAt](http::Responder& resumed) {
+    resumed.respond(http::jsonResponse(resultsJson(*plan, appliedAt, *api.reader.state())));
   };
   std::size_t bytes = 0;
-  for (const TransactionPlan::Result& result : rehearsal->results) bytes += result.value.bytes.size();
-  if (rehearsal->results.size() > http::kMaxInlineEntries || bytes > http::kMaxInlineBytes)
+  for (const TransactionPlan::Result& result : plan->results) bytes += result.value.bytes.size();
+  if (plan->results.size() > http::kMaxInlineEntries || bytes > http::kMaxInlineBytes)
     return responder.offload(std::move(write));
   responder.resume(std::move(write));
 }
@@ -64,26 +64,25 @@ void TransactionHandler::begin(http::Responder& responder,
 
 void TransactionHandler::attempt(http::Responder& responder,
                                  const std::shared_ptr<const Transaction>& transaction) const {
-  auto tried = rehearse(transaction->operations, *api_.reader.state());
+  auto tried = planTransaction(transaction->operations, *api_.reader.state());
   if (const auto* failure = std::get_if<RolledBack>(&tried)) return answerRolledBack(responder, *failure);
-  const auto rehearsal = std::make_shared<const TransactionPlan>(std::get<TransactionPlan>(std::move(tried)));
-  if (!rehearsal->writes) return answerResults(api_, responder, rehearsal, {});
+  const auto plan = std::make_shared<const TransactionPlan>(std::get<TransactionPlan>(std::move(tried)));
+  if (!plan->writes) return answerResults(api_, responder, plan, {});
 
-  const auto finish = [this, transaction, rehearsal](http::Responder& kept, const Outcome& outcome) {
-    if (outcome.applied()) return answerResults(api_, kept, rehearsal, outcome.index);
+  const auto finish = [this, transaction, plan](http::Responder& kept, const Outcome& outcome) {
+    if (outcome.applied()) return answerResults(api_, kept, plan, outcome.index);
     // The next rehearsal shows whether a condition of the client has failed, or one that guards a read.
     if (outcome.code == OutcomeCode::VersionConflict) return begin(kept, transaction);
     if (outcome.code == OutcomeCode::UpgradeNeeded) fail(outcome.message);
-    const ConsulChange& refused = rehearsal->command.changes.at(outcome.version);
+    const ConsulChange& refused = plan->command.changes.at(outcome.version);
     answerRolledBack(
-        kept, {rehearsal->operationOf.at(outcome.version), reasonOf(refused, outcome, *api_.reader.state())});
+        kept, {plan->operationOf.at(outcome.version), reasonOf(refused, outcome, *api_.reader.state())});
   };
-  if (rehearsal->locks)
-    facade::acquireLocks(api_, rehearsal->command, transaction->options,
+  if (plan->locks)
+    facade::acquireLocks(api_, plan->command, transaction->options,
                          http::withAnswer<Outcome>(responder, finish));
   else
-    api_.proposer.propose(rehearsal->command, transaction->options,
-                          http::withAnswer<Outcome>(responder, finish));
+    api_.proposer.propose(plan->command, transaction->options, http::withAnswer<Outcome>(responder, finish));
 }
 
 }  // namespace clusterkit::consul

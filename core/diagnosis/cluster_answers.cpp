@@ -85,7 +85,7 @@ void askNode(NodeAnswer& node, const Connect& connect) {
     const WallTime before = std::chrono::system_clock::now();
     const http::ClientAnswer answer = client->get("/v1/status");
     const WallTime after = std::chrono::system_clock::now();
-    readStatus(answerIn(checked(answer)), before, after, node);
+    readStatus(parseResponse(checked(answer)), before, after, node);
     const JsonBody sinks = askIfThere(*client, "/v1/sinks");
     node.sinksKnown = sinks.has("sinks");
     for (const JsonBody& sink : sinks.objects("sinks"))
@@ -180,7 +180,7 @@ void readVersions(Source& client, ClusterAnswer& cluster) {
 
 // What all nodes agree on, from one of them.
 void readCluster(Source& client, ClusterAnswer& cluster) {
-  readConsensus(answerIn(checked(client.get("/v1/status"))), cluster);
+  readConsensus(parseResponse(checked(client.get("/v1/status"))), cluster);
   readPartitions(client, cluster);
   readFollowedService(client, cluster);
   readVersions(client, cluster);
@@ -211,7 +211,7 @@ bool tryCluster(const NodeAnswer& node, const Connect& connect, ClusterAnswer& c
 }  // namespace
 
 ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topology) {
-  const JsonBody status = answerIn(checked(client.get("/v1/status")));
+  const JsonBody status = parseResponse(checked(client.get("/v1/status")));
   ClusterAnswer cluster;
   for (const JsonBody& node : askIfThere(client, "/nodes?limit=1000").objects("nodes")) {
     NodeAnswer& listed = cluster.nodes.emplace_back();

@@ -17,7 +17,7 @@ JsonBody optionalAnswer(Source& client, const std::string& target) {
   return client.parse(answer.status == 200 ? answer.body : "{}");
 }
 
-std::vector<std::string> ownersIn(const JsonBody& partition) {
+std::vector<std::string> parseOwners(const JsonBody& partition) {
   std::vector<std::string> owners = partition.texts("replica_nodes");
   if (const std::string primary = partition.text("primary_node").value_or(""); !primary.empty())
     owners.insert(owners.begin(), primary);
@@ -70,7 +70,7 @@ EvennessAnswer askEvenness(Source& client) {
   EvennessAnswer map;
   for (const JsonBody& partition : optionalAnswer(client, "/partitions").objects("partitions")) {
     const std::string id = partition.requiredText("id");
-    const std::vector<std::string> owners = ownersIn(partition);
+    const std::vector<std::string> owners = parseOwners(partition);
     const auto move = moves.find(id);
     if (move != moves.end() && move->second.texts("from") != owners) return {};
     countOwners(map, owners, &EvennessAnswer::Share::has);

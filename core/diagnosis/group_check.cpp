@@ -67,7 +67,7 @@ void explain(const JsonBody& map, IdleGroup& idle) {
     idle.reason = "it has workers, but the leader grants nothing; see the lines above, and the leader's log";
 }
 
-IdleGroup idleIn(const JsonBody& map) {
+IdleGroup parseIdleGroup(const JsonBody& map) {
   IdleGroup idle;
   for (const JsonBody& one : map.objects("partitions"))
     if (one.text("state") == "free")
@@ -81,7 +81,8 @@ IdleGroup idleIn(const JsonBody& map) {
 std::vector<JsonBody> allGroups(Source& client) {
   std::vector<JsonBody> all;
   for (std::string after;;) {
-    const JsonBody page = answerIn(checked(client.get("/v1/groups?limit=1000&consistency=local" + after)));
+    const JsonBody page =
+        parseResponse(checked(client.get("/v1/groups?limit=1000&consistency=local" + after)));
     for (JsonBody& group : page.objects("groups")) all.push_back(std::move(group));
     if (page.flag("has_more") != true) return all;
     after = "&after=" + http::percentEncode(page.requiredText("next_after"));
@@ -100,7 +101,7 @@ GroupsLook lookAtMaps(Source& client) {
     const http::ClientAnswer map =
         client.get("/v1/groups/" + http::percentEncode(name) + "?consistency=local");
     if (map.status == 404) continue;  // deleted meanwhile
-    if (IdleGroup idle = idleIn(answerIn(checked(map))); idle.count > 0)
+    if (IdleGroup idle = parseIdleGroup(parseResponse(checked(map))); idle.count > 0)
       look.idle.emplace(name, std::move(idle));
   }
   return look;

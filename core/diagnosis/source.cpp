@@ -13,13 +13,13 @@ std::string checked(const http::ClientAnswer& answer) {
   throw std::runtime_error(refusal->message + " (" + refusal->code + ", " + refusal->outcome + ")");
 }
 
-JsonBody answerIn(const std::string& body) {
+JsonBody parseResponse(const std::string& body) {
   constexpr std::size_t kDeepest = 1000;  // only protects the stack
   if (body.empty()) throw JsonError("the body is empty");
   return JsonBody(body, JsonBody::Names::Exact, kDeepest);
 }
 
-JsonBody Source::parse(const std::string& body) { return answerIn(body); }
+JsonBody Source::parse(const std::string& body) { return parseResponse(body); }
 
 std::string textIn(const JsonBody& object, const char* name) { return object.text(name).value_or(""); }
 

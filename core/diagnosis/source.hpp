@@ -20,7 +20,7 @@ class Source {
 
 // The body of a 2xx response. Anything else is thrown as std::runtime_error, with the API's own message.
 std::string checked(const http::ClientAnswer& answer);
-JsonBody answerIn(const std::string& body);                    // throws JsonError
+JsonBody parseResponse(const std::string& body);               // throws JsonError
 std::string textIn(const JsonBody& object, const char* name);  // empty when it is absent
 
 }  // namespace clusterkit::diagnosis

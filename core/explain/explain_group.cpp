@@ -1,6 +1,6 @@
 #include "base/units.hpp"
 #include "explain/explanation.hpp"
-#include "explain/outlook.hpp"
+#include "explain/forecast.hpp"
 #include "explain/past.hpp"
 #include "explain/sentences.hpp"
 

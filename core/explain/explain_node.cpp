@@ -2,7 +2,7 @@
 
 #include "cluster/model/command.hpp"
 #include "explain/explanation.hpp"
-#include "explain/outlook.hpp"
+#include "explain/forecast.hpp"
 #include "explain/past.hpp"
 #include "explain/sentences.hpp"
 
@@ -38,7 +38,7 @@ class NodeExplainer {
   NodeExplainer(const Situation& situation, const NodeRecord& node)
       : situation_(situation),
         state_(situation.state),
-        outlook_(situation),
+        forecast_(situation),
         node_(node),
         id_(node.spec.id),
         member_(node.spec.member),
@@ -49,7 +49,7 @@ class NodeExplainer {
     addRole();
     addShare();
     if (auto leader = waitForLeader(situation_)) out_.waiting.push_back(*std::move(leader));
-    if (auto trouble = outlook_.troubleOf(node_)) out_.waiting.push_back(*std::move(trouble));
+    if (auto trouble = forecast_.troubleOf(node_)) out_.waiting.push_back(*std::move(trouble));
     if (std::ranges::count(situation_.news.fullDisks, member_) > 0)
       out_.waiting.push_back({"The disk of " + id_ + " is full, and it accepts no new log entries.",
                               std::nullopt, "Free up space on the file system of node.data_dir."});
@@ -121,10 +121,10 @@ class NodeExplainer {
                                            : "An operator has drained " + id_ + "; clusterkit undrain " +
                                                  id_ + " cancels the drain.");
     else if (isLive(node_.status))
-      out_.reasons.push_back(outlook_.shareOf(node_));
+      out_.reasons.push_back(forecast_.shareOf(node_));
     if (!node_.spec.zone.empty())
       out_.reasons.push_back(id_ + " is in the zone " + node_.spec.zone + "; " +
-                             countOf(outlook_.zonesThatMayOwn(), "zone") + " can take copies.");
+                             countOf(forecast_.zonesThatMayOwn(), "zone") + " can take copies.");
     std::vector<PartitionId> pinned;
     for (const auto& entry : state_.pins)
       if (entry.value.node == id_) pinned.push_back(entry.value.partition);
@@ -176,18 +176,18 @@ class NodeExplainer {
           nextPending == nullptr)
         nextPending = &entry.value;
     if (nextPending != nullptr)
-      out_.waiting.push_back(outlook_.waitForTurn(
+      out_.waiting.push_back(forecast_.waitForTurn(
           *nextPending, "In the rest of " +
                             rebalanceInWords(state_.rebalance->trigger, state_.rebalance->triggerNode) +
                             ", " + id_ + " " + pending.inWords() + "."));
     const Move* nextPlanned = nullptr;
-    for (const Move& move : outlook_.plan().moves)
+    for (const Move& move : forecast_.plan().moves)
       if (planned.count(member_, move.from, move.to) &&
           (nextPlanned == nullptr || move.to.front() == member_))
         nextPlanned = &move;
     if (nextPlanned != nullptr)
-      out_.waiting.push_back(
-          outlook_.waitForPlan(*nextPlanned, "In the next rebalance " + id_ + " " + planned.inWords() + "."));
+      out_.waiting.push_back(forecast_.waitForPlan(
+          *nextPlanned, "In the next rebalance " + id_ + " " + planned.inWords() + "."));
     moves_ = runs || nextPending != nullptr || nextPlanned != nullptr;
   }
 
@@ -217,7 +217,7 @@ class NodeExplainer {
 
   const Situation& situation_;
   const ClusterState& state_;
-  const Forecast outlook_;
+  const Forecast forecast_;
   const NodeRecord& node_;
   const NodeId& id_;
   const MemberId member_;

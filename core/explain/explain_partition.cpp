@@ -2,7 +2,7 @@
 #include <set>
 
 #include "explain/explanation.hpp"
-#include "explain/outlook.hpp"
+#include "explain/forecast.hpp"
 #include "explain/past.hpp"
 #include "explain/sentences.hpp"
 
@@ -27,7 +27,7 @@ class PartitionExplainer {
   PartitionExplainer(const Situation& situation, PartitionId partition)
       : situation_(situation),
         state_(situation.state),
-        outlook_(situation),
+        forecast_(situation),
         partition_(partition),
         owners_(state_.partitions->ownersOf(partition)),
         name_(toString(partition)),
@@ -52,7 +52,7 @@ class PartitionExplainer {
   bool isPlanned() const {
     return state_.findHandoff(partition_) != nullptr ||
            state_.pendingMoves.find(BigEndianKey(partition_)) != nullptr ||
-           std::ranges::count(outlook_.plan().moves, partition_, &Move::partition) > 0;
+           std::ranges::count(forecast_.plan().moves, partition_, &Move::partition) > 0;
   }
 
   std::string summary() const {
@@ -105,8 +105,8 @@ class PartitionExplainer {
       out_.reasons.push_back("An operator has pinned its primary to " + pin->node + "; clusterkit unpin " +
                              name_ + " removes the pin.");
     else if (isPlaceable(primary.status))
-      out_.reasons.push_back(outlook_.shareOf(primary));
-    const std::size_t zones = outlook_.zonesThatMayOwn();
+      out_.reasons.push_back(forecast_.shareOf(primary));
+    const std::size_t zones = forecast_.zonesThatMayOwn();
     if (zones < 2 || owners_.size() < 2) return;
     std::set<std::string> own;
     for (const MemberId owner : owners_) {
@@ -129,11 +129,11 @@ class PartitionExplainer {
   void addOwners() {
     for (const MemberId owner : owners_) {
       const NodeRecord& node = *state_.findNode(owner);
-      if (auto trouble = outlook_.troubleOf(node)) out_.waiting.push_back(*std::move(trouble));
+      if (auto trouble = forecast_.troubleOf(node)) out_.waiting.push_back(*std::move(trouble));
       if (node.drainRequested)
         out_.reasons.push_back(node.spec.id + " is being drained, and gives its copy away.");
     }
-    const std::size_t wanted = state_.facts->replicationFactor, nodes = outlook_.nodesThatMayOwn();
+    const std::size_t wanted = state_.facts->replicationFactor, nodes = forecast_.nodesThatMayOwn();
     if (owners_.size() >= wanted || nodes >= wanted) return;
     out_.waiting.push_back({"The cluster needs " + copiesInWords(wanted) + ", and has " +
                                 countOf(nodes, "node") + " that may own partitions.",
@@ -197,7 +197,7 @@ class PartitionExplainer {
           {move + ". That waits for a complete copy on " + waiting + ".", handoff->startedAt});
       return;
     }
-    const Duration timeout = outlook_.policy().handoffTimeout;
+    const Duration timeout = forecast_.policy().handoffTimeout;
     const std::string limit =
         state_.rebalancePolicy
             ? " " + whenFrom(situation_.now, countedFrom(state_, handoff->startedAt) + timeout)
@@ -213,12 +213,12 @@ class PartitionExplainer {
 
   void addMove() {
     if (const OwnerChange* pending = state_.pendingMoves.find(BigEndianKey(partition_)))
-      out_.waiting.push_back(outlook_.waitForTurn(
+      out_.waiting.push_back(forecast_.waitForTurn(
           *pending, "In " + runningRebalance() + ", " + moveInWords(pending->owners) + "."));
-    for (const Move& move : outlook_.plan().moves)
+    for (const Move& move : forecast_.plan().moves)
       if (move.partition == partition_)
         out_.waiting.push_back(
-            outlook_.waitForPlan(move, "In the next rebalance " + moveInWords(move.to) + "."));
+            forecast_.waitForPlan(move, "In the next rebalance " + moveInWords(move.to) + "."));
   }
 
   void addPin() {
@@ -227,7 +227,7 @@ class PartitionExplainer {
         pin->node == state_.nodeIdOf(state_.partitions->primaryOf(partition_)))
       return;
     const NodeRecord& node = *state_.findNode(pin->node);
-    const auto trouble = outlook_.troubleOf(node);
+    const auto trouble = forecast_.troubleOf(node);
     const std::string what = "The primary goes to " + pin->node + " for its pin ";
     if (trouble || node.drainRequested || node.spec.weight == 0 || !state_.rebalance)
       out_.waiting.push_back({what + "when that node may own partitions again.",
@@ -241,7 +241,7 @@ class PartitionExplainer {
 
   const Situation& situation_;
   const ClusterState& state_;
-  const Forecast outlook_;
+  const Forecast forecast_;
   const PartitionId partition_;
   const std::span<const MemberId> owners_;
   const std::string name_;

@@ -6,7 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "explain/rehearsal.hpp"
+#include "explain/dry_run.hpp"
 #include "explain/sentences.hpp"
 
 namespace clusterkit::explain {
@@ -59,21 +59,21 @@ class Simulator {
         live_(situation.state),
         changes_(changes),
         failing_(failingMembers(live_, changes)),
-        rehearsal_(situation, failing_, goesOn) {}
+        dryRun_(situation, failing_, goesOn) {}
 
   Simulation run() {
     listNodes();
     notePresent();
-    if (rehearsal_.hasLeader()) {
-      if (!failing_.empty()) rehearsal_.noticeDeaths();
+    if (dryRun_.hasLeader()) {
+      if (!failing_.empty()) dryRun_.noticeDeaths();
       for (const WhatIf::NewNode& node : changes_.add) add(node);
       for (const NodeId& id : changes_.remove) remove(*live_.findNode(id));
     }
     noteRisk();
-    if (rehearsal_.hasLeader() && !rehearsal_.runToRest())
+    if (dryRun_.hasLeader() && !dryRun_.runToRest())
       say("The simulation was cut short: more moves would follow.");
     compare();
-    if (rehearsal_.hasLeader())
+    if (dryRun_.hasLeader())
       noteEnd();
     else
       noteLostMajority();
@@ -103,7 +103,7 @@ class Simulator {
   }
 
   void add(const WhatIf::NewNode& node) {
-    const ClusterState& state = rehearsal_.state();
+    const ClusterState& state = dryRun_.state();
     NodeSpec spec;
     spec.id = node.id;
     spec.zone = node.zone;
@@ -112,15 +112,15 @@ class Simulator {
     do spec.member = MemberId(++lastMember_);
     while (state.findNode(spec.member) != nullptr ||
            state.tombstones.find(BigEndianKey(spec.member)) != nullptr);
-    if (const Outcome outcome = rehearsal_.apply(AddNode{spec}); !outcome.applied())
+    if (const Outcome outcome = dryRun_.apply(AddNode{spec}); !outcome.applied())
       throw std::invalid_argument(outcome.message);
     nodes_[node.id] = {node.id, node.zone, node.weight, "added"};
   }
 
   // Empty, or why it is refused.
   std::string tryToRemove(MemberId member, RemoveNode::Consent consent) {
-    if (std::string why = rehearsal_.whyNotRemove(member, consent); !why.empty()) return why;
-    const Outcome outcome = rehearsal_.apply(RemoveNode{member, LeaveReason::RemovedByAdmin, consent});
+    if (std::string why = dryRun_.whyNotRemove(member, consent); !why.empty()) return why;
+    const Outcome outcome = dryRun_.apply(RemoveNode{member, LeaveReason::RemovedByAdmin, consent});
     return outcome.applied() ? "" : outcome.message;
   }
 
@@ -131,11 +131,10 @@ class Simulator {
     const NodeId& id = node.spec.id;
     if (const std::string why = tryToRemove(member, Consent::KeepLastCopies); !why.empty()) {
       const std::string refused = "clusterkit remove " + id + " would be refused: " + why + ".";
-      const bool forCopies = rehearsal_.whyNotRemove(member, Consent::LoseLastCopies).empty();
-      if (forCopies && rehearsal_.isAlive(member) && rehearsal_.apply(DrainNode{member}).applied())
+      const bool forCopies = dryRun_.whyNotRemove(member, Consent::LoseLastCopies).empty();
+      if (forCopies && dryRun_.isAlive(member) && dryRun_.apply(DrainNode{member}).applied())
         say(refused + " The moves are those of clusterkit drain " + id + ".");
-      else if (forCopies && !rehearsal_.isAlive(member) &&
-               tryToRemove(member, Consent::LoseLastCopies).empty())
+      else if (forCopies && !dryRun_.isAlive(member) && tryToRemove(member, Consent::LoseLastCopies).empty())
         say(refused + " The moves are those with that consent.");
       else
         return say(refused);
@@ -144,12 +143,12 @@ class Simulator {
   }
 
   void noteRisk() {
-    const ClusterState& state = rehearsal_.state();
+    const ClusterState& state = dryRun_.state();
     std::vector<PartitionId> waiting;
     for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
       const PartitionId partition(p);
       const auto live = std::ranges::count_if(state.partitions->ownersOf(partition), [&](MemberId owner) {
-        return rehearsal_.isAlive(owner) && state.holdsLiveCopy(owner, partition);
+        return dryRun_.isAlive(owner) && state.holdsLiveCopy(owner, partition);
       });
       if (live == 0) {
         out_.offline.push_back(partition);
@@ -169,7 +168,7 @@ class Simulator {
   }
 
   std::string fateOfOffline() const {
-    if (!rehearsal_.hasLeader()) return "They are offline until an owner is back.";
+    if (!dryRun_.hasLeader()) return "They are offline until an owner is back.";
     if (isSafe(live_) && live_.rebalancePolicy->noWholeOwner == NoWholeOwner::Wait)
       return "They wait for an owner that has all writes, or for clusterkit promote.";
     const std::string grace =
@@ -179,7 +178,7 @@ class Simulator {
   }
 
   void compare() {
-    const ClusterState& end = rehearsal_.state();
+    const ClusterState& end = dryRun_.state();
     const auto count = [this](const std::vector<NodeId>& owners, Simulation::Share Simulation::Node::*when) {
       if (!owners.empty()) ++(nodes_[owners.front()].*when).primaries;
       for (const NodeId& id : owners) ++(nodes_[id].*when).copies;
@@ -198,7 +197,7 @@ class Simulator {
   void noteLostMajority() {
     std::size_t headless = 0;
     for (std::uint32_t p = 0; p < live_.partitions->partitionCount(); ++p)
-      headless += rehearsal_.isAlive(live_.partitions->primaryOf(PartitionId(p))) ? 0 : 1;
+      headless += dryRun_.isAlive(live_.partitions->primaryOf(PartitionId(p))) ? 0 : 1;
     out_.summary =
         situation_.membership.quorumOutside
             ? "No node would be left."
@@ -234,7 +233,7 @@ class Simulator {
   }
 
   void noteCopies() {
-    const ClusterState& end = rehearsal_.state();
+    const ClusterState& end = dryRun_.state();
     const auto zoneOf = [&end](MemberId member) { return end.findNode(member)->spec.zone; };
     std::set<std::string> zones;
     for (const auto& entry : end.nodes)
@@ -254,9 +253,9 @@ class Simulator {
 
   void noteVoters() {
     std::size_t voters = 0, live = 0;
-    for (const ConsensusMember& member : rehearsal_.consensus().members) {
+    for (const ConsensusMember& member : dryRun_.consensus().members) {
       voters += member.vote == Vote::Voter ? 1 : 0;
-      live += member.vote == Vote::Voter && rehearsal_.isAlive(member.member) ? 1 : 0;
+      live += member.vote == Vote::Voter && dryRun_.isAlive(member.member) ? 1 : 0;
     }
     if (voters == 0 || (live == voters && voters == situation_.membership.all(MemberKind::Voter).size()))
       return;
@@ -269,7 +268,7 @@ class Simulator {
   const ClusterState& live_;
   const WhatIf& changes_;
   const std::set<MemberId> failing_;
-  DryRun rehearsal_;
+  DryRun dryRun_;
   std::map<NodeId, Simulation::Node> nodes_;
   std::vector<PartitionId> ownerless_;  // among the offline ones
   std::uint64_t lastMember_ = 0;

@@ -41,11 +41,11 @@ TEST_F(ConsulSameValue, GetsANewIndexWithAnotherHolder) {
 TEST_F(ConsulSameValue, ATransactionGivesTheTrueIndexAlthoughAnotherWriteCameBetween) {
   for (const auto& [before, between] : {std::pair("1", "2"), std::pair("2", "1")}) {
     put("kv/a", before);
-    const TransactionPlan rehearsal =
-        std::get<TransactionPlan>(rehearse(parseOperations(kWriteOne), *cluster_.state()));
+    const TransactionPlan plan =
+        std::get<TransactionPlan>(planTransaction(parseOperations(kWriteOne), *cluster_.state()));
     put("kv/a", between);
-    const LogIndex applied = cluster_.apply(rehearsal.command).index;
-    EXPECT_THAT(resultsJson(rehearsal, applied, *cluster_.state()), HasSubstr(indexOfKey())) << before;
+    const LogIndex applied = cluster_.apply(plan.command).index;
+    EXPECT_THAT(resultsJson(plan, applied, *cluster_.state()), HasSubstr(indexOfKey())) << before;
   }
 }
 

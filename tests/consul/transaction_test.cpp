@@ -125,9 +125,9 @@ TEST_F(ConsulTransactions, OneThatWalksTooManyKeysIsRefused) {
 TEST_F(ConsulTransactions, ItsCommandFailsWhenWhatItHasReadHasChanged) {
   for (const std::string read : {R"("Verb":"get-or-empty","Key":"t/a")", R"("Verb":"get-tree","Key":"t/")"}) {
     const auto operations = parseOperations("[" + op(R"("Verb":"set","Key":"t/b")") + "," + op(read) + "]");
-    const TransactionPlan rehearsal = std::get<TransactionPlan>(rehearse(operations, *cluster_.state()));
+    const TransactionPlan plan = std::get<TransactionPlan>(planTransaction(operations, *cluster_.state()));
     put("kv/t/a", "before " + read);
-    EXPECT_EQ(cluster_.apply(rehearsal.command).code, OutcomeCode::VersionConflict) << read;
+    EXPECT_EQ(cluster_.apply(plan.command).code, OutcomeCode::VersionConflict) << read;
   }
 }
 

@@ -16,7 +16,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLargestToken = 128 * 1024;
+constexpr std::size_t kMaxTokenBody = 128 * 1024;
 
 WallTime wallNow() { return std::chrono::system_clock::now(); }
 
@@ -121,7 +121,7 @@ void AccessHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/tokens", reads, 0, [this](Call& call) { listTokens(call); }});
   router.add({Method::get, "/v1/tokens/{name}", reads, 0, [this](Call& call) { showToken(call); }});
   router.add(
-      {Method::put, "/v1/tokens/{name}", writes, kLargestToken, [this](Call& call) { createToken(call); }});
+      {Method::put, "/v1/tokens/{name}", writes, kMaxTokenBody, [this](Call& call) { createToken(call); }});
   router.add({Method::del, "/v1/tokens/{name}", writes, 0, [this](Call& call) { revokeToken(call); }});
 }
 

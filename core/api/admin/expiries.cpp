@@ -52,14 +52,14 @@ std::vector<MetricFamily> expiryMetrics(const std::vector<facade::CertificateEnd
       "Time until this node's certificate, or its first CA certificate, expires; negative afterwards.",
       kGauge,
       {}};
-  MetricFamily life{
+  MetricFamily lifetime{
       "clusterkit_certificate_lifetime_seconds", "Total validity period of the certificate.", kGauge, {}};
   for (const facade::CertificateEnd& one : certificates) {
     left.samples.push_back(sample({{"port", one.port}, {"kind", one.kind}}, timeLeft(one, now)));
-    life.samples.push_back(sample({{"port", one.port}, {"kind", one.kind}}, one.ends - one.begins));
+    lifetime.samples.push_back(sample({{"port", one.port}, {"kind", one.kind}}, one.ends - one.begins));
   }
   std::vector<MetricFamily> all;
-  if (!certificates.empty()) all = {std::move(left), std::move(life)};
+  if (!certificates.empty()) all = {std::move(left), std::move(lifetime)};
   if (const auto token = administrationLeft(state, now))
     all.push_back({"clusterkit_admin_token_seconds_left",
                    "Time until the last token with the permission admin=write expires, while authentication "

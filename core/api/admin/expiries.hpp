@@ -13,7 +13,7 @@ namespace clusterkit::http {
 
 // packaging/monitoring/alerts.yml has these times, too.
 inline constexpr std::chrono::days kTokenWarning{14};
-inline constexpr std::chrono::days kCertificateWarning{30};  // at most the last fifth of its life
+inline constexpr std::chrono::days kCertificateWarning{30};  // at most the last fifth of its lifetime
 
 // The field "expiries", if there are any.
 void writeExpiries(JsonText& json, const std::vector<facade::CertificateEnd>& certificates,

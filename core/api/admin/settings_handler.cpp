@@ -13,7 +13,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLargestChange = 4096;
+constexpr std::size_t kMaxSettingsBody = 4096;
 
 bool hasEffect(std::string_view name, const Membership& membership) {
   return !membership.quorumOutside || name != "max_voters";
@@ -78,7 +78,7 @@ class SettingsHandler {
 void SettingsHandler::addTo(Router& router) {
   router.add({Method::get, group_.target, RequiredAccess::read(AccessArea::Admin), 0,
               [this](Call& call) { show(call); }});
-  router.add({Method::patch, group_.target, RequiredAccess::write(AccessArea::Admin), kLargestChange,
+  router.add({Method::patch, group_.target, RequiredAccess::write(AccessArea::Admin), kMaxSettingsBody,
               [this](Call& call) { change(call); }});
 }
 

@@ -13,8 +13,8 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLargestStoreStart = std::size_t{1} << 20;  // a mark for each partition
-constexpr std::size_t kLargestStoreReport = 4096;
+constexpr std::size_t kMaxStoreStartBody = std::size_t{1} << 20;  // a mark for each partition
+constexpr std::size_t kMaxStoreReportBody = 4096;
 
 std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
   const std::string text = body.requiredText(name);
@@ -32,7 +32,7 @@ std::uint32_t parsePartitions(const JsonBody& body, std::string_view name) {
   return static_cast<std::uint32_t>(*number);
 }
 
-MarkList::Entry markIn(const JsonBody& body) {
+MarkList::Entry parseMark(const JsonBody& body) {
   body.allowOnly({"partition", "cluster", "epoch", "holding", "whole", "filling"});
   MarkList::Entry mark{PartitionId(parsePartitions(body, "partition")),
                        ClusterId(parseHex(body, "cluster")),
@@ -56,7 +56,7 @@ void readStart(const JsonBody& body, StartStore& start) {
   start.after = body.number("after");
   MarkList& marks = start.marks.emplace();
   marks.nodes = body.texts("nodes");
-  for (const JsonBody& mark : body.objects("marks")) marks.entries.push_back(markIn(mark));
+  for (const JsonBody& mark : body.objects("marks")) marks.entries.push_back(parseMark(mark));
   if (!marks.entries.empty()) marks.partitionCount = parsePartitions(body, "partition_count");
   std::ranges::sort(marks.entries, {}, &MarkList::Entry::partition);
 }
@@ -117,13 +117,13 @@ void StoresHandler::addTo(Router& router) {
   router.add({Method::post, "/v1/stores/adopt", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { adopt(call); }});
   router.add({Method::get, "/v1/nodes/{id}/partitions", reads, 0, [this](Call& call) { partitions(call); }});
-  router.add({Method::post, "/v1/nodes/{id}/store", ofStore, kLargestStoreStart,
+  router.add({Method::post, "/v1/nodes/{id}/store", ofStore, kMaxStoreStartBody,
               [this](Call& call) { start(call); }});
-  router.add({Method::post, "/v1/nodes/{id}/store/heartbeat", ofStore.withoutRateLimit(), kLargestStoreReport,
+  router.add({Method::post, "/v1/nodes/{id}/store/heartbeat", ofStore.withoutRateLimit(), kMaxStoreReportBody,
               [this](Call& call) { heartbeat(call); }});
-  router.add({Method::post, "/v1/nodes/{id}/store/failure", ofStore, kLargestStoreReport,
+  router.add({Method::post, "/v1/nodes/{id}/store/failure", ofStore, kMaxStoreReportBody,
               [this](Call& call) { failure(call); }});
-  router.add({Method::post, "/v1/nodes/{id}/store/sync", ofStore, kLargestStoreReport,
+  router.add({Method::post, "/v1/nodes/{id}/store/sync", ofStore, kMaxStoreReportBody,
               [this](Call& call) { sync(call); }});
 }
 

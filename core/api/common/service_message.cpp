@@ -18,7 +18,7 @@ std::uint32_t small(const JsonBody& body, std::string_view name, std::uint32_t f
       std::min<std::uint64_t>(number, std::numeric_limits<std::uint32_t>::max()));
 }
 
-Duration durationIn(const JsonBody& body, std::string_view name, Duration fallback) {
+Duration parseDurationField(const JsonBody& body, std::string_view name, Duration fallback) {
   const auto text = body.text(name);
   if (!text) return fallback;
   const auto duration = parseDuration(*text);
@@ -107,9 +107,10 @@ ServiceCheck parseCheck(const JsonBody& body, const std::string& fallbackId) {
   takeTarget(spec, body);
   takeOptions(spec, body);
   const bool reports = spec.kind == CheckKind::Ttl;
-  spec.interval = reports ? durationIn(body, "ttl", {}) : durationIn(body, "interval", kCheckInterval);
-  if (!reports) spec.timeout = durationIn(body, "timeout", kCheckTimeout);
-  spec.deregisterAfter = durationIn(body, "deregister_after", {});
+  spec.interval =
+      reports ? parseDurationField(body, "ttl", {}) : parseDurationField(body, "interval", kCheckInterval);
+  if (!reports) spec.timeout = parseDurationField(body, "timeout", kCheckTimeout);
+  spec.deregisterAfter = parseDurationField(body, "deregister_after", {});
   check.status = parseStatus(body);
   return check;
 }

@@ -9,7 +9,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLargestWhatIf = 64 * 1024;
+constexpr std::size_t kMaxWhatIfBody = 64 * 1024;
 
 explain::WhatIf parseWhatIf(const JsonBody& body) {
   body.allowOnly({"remove", "add", "fail", "fail_zones"});
@@ -85,7 +85,7 @@ void addSimulateRoutes(Router& router, const Backends& backends,
       return simulationResponse(cluster, changes, abort);
     });
   };
-  router.add({Method::post, "/v1/simulate", RequiredAccess::read(AccessArea::Nodes), kLargestWhatIf, whatIf});
+  router.add({Method::post, "/v1/simulate", RequiredAccess::read(AccessArea::Nodes), kMaxWhatIfBody, whatIf});
 }
 
 }  // namespace clusterkit::http

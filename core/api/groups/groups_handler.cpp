@@ -16,11 +16,11 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLargestGroup =
+constexpr std::size_t kMaxGroupBody =
     3 * 1024 * 1024;  // all tasks that a group may have, with their longest names
-constexpr std::size_t kLargestPin = 4096;
+constexpr std::size_t kMaxPinBody = 4096;
 
-SetGroup settingsIn(const JsonBody& body, const std::string& group) {
+SetGroup parseGroupSettings(const JsonBody& body, const std::string& group) {
   body.allowOnly({"partitions", "tasks", "add_tasks", "remove_tasks", "grace", "delay", "max_ttl",
                   "release_timeout", "tolerance"});
   SetGroup command{group, parseCount(body, "partitions")};
@@ -174,12 +174,12 @@ void GroupsHandler::addTo(Router& router) {
   router.add(
       {Method::get, "/v1/groups", RequiredAccess::readGroups(), 0, [this](Call& call) { list(call); }});
   router.add({Method::get, group, reads, 0, [this](Call& call) { show(call); }});
-  router.add({Method::put, group, writes, kLargestGroup, [this](Call& call) { set(call); }});
+  router.add({Method::put, group, writes, kMaxGroupBody, [this](Call& call) { set(call); }});
   router.add({Method::del, group, writes, 0, [this](Call& call) { remove(call); }});
   router.add({Method::get, group + "/load", reads, 0, [this](Call& call) { showLoads(call); }});
   router.add({Method::post, group + "/resume", writes, 0,
               [this](Call& call) { change(call, ResumeGrants{call.path[0]}); }});
-  router.add({Method::put, pinned, writes, kLargestPin, [this](Call& call) { pin(call); }});
+  router.add({Method::put, pinned, writes, kMaxPinBody, [this](Call& call) { pin(call); }});
   router.add({Method::del, pinned, writes, 0, [this](Call& call) {
                 change(call, PinPartition{call.path[0], call.path[1]});
               }});
@@ -227,7 +227,8 @@ void GroupsHandler::set(Call& call) const {
   const Query query(call.request.query, {});
   const std::string& name = call.path[0];
   proposeFor(
-      api_, call, settingsIn(JsonBody(jsonIn(call.request)), name), [this, name](const Outcome& outcome) {
+      api_, call, parseGroupSettings(JsonBody(jsonIn(call.request)), name),
+      [this, name](const Outcome& outcome) {
         const auto state = api_.reader.state();
         JsonText json;
         beginGroup(json, requireGroup(*state, name));

@@ -13,7 +13,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kLargestReport = 3 * 1024 * 1024;  // a load for every partition that a group may have
+constexpr std::size_t kMaxReportBody = 3 * 1024 * 1024;  // a load for every partition that a group may have
 constexpr double kHighestLoad = 1e18;
 
 void limitEntries(std::string_view field, std::size_t entries) {
@@ -120,7 +120,7 @@ void WorkersHandler::addTo(Router& router) {
   const RequiredAccess writes = RequiredAccess::writeGroup();
   const std::string worker = "/v1/groups/{group}/workers/{worker}";
   router.addUrgent(
-      {Method::post, worker, writes.withoutRateLimit(), kLargestReport, [this](Call& call) { renew(call); }});
+      {Method::post, worker, writes.withoutRateLimit(), kMaxReportBody, [this](Call& call) { renew(call); }});
   router.add({Method::del, worker, writes, 0, [this](Call& call) { leave(call); }});
   using Action = ControlWorker::Action;
   for (const Action action : {Action::Drain, Action::Undrain, Action::Evict})

@@ -150,7 +150,8 @@ std::optional<CheckStatus> parseStatus(const RequestFields& fields) {
   return std::nullopt;
 }
 
-ServiceCheck checkIn(const RequestFields& fields, const std::string& defaultId, IgnoredFields& ignored) {
+ServiceCheck parseAgentCheck(const RequestFields& fields, const std::string& defaultId,
+                             IgnoredFields& ignored) {
   ServiceCheck check = parseNamedCheck(fields, defaultId);
   readProbe(fields, check.spec, ignored);
   ignored.refuseOthers(fields, std::string(kProbeFields) + " CheckID ID Name Notes Status ServiceID Token");

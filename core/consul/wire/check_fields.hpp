@@ -11,7 +11,8 @@
 namespace clusterkit::consul {
 
 // A check that a member runs; `defaultId` when it has none. ServiceID is for the caller to read.
-ServiceCheck checkIn(const RequestFields& fields, const std::string& defaultId, IgnoredFields& ignored);
+ServiceCheck parseAgentCheck(const RequestFields& fields, const std::string& defaultId,
+                             IgnoredFields& ignored);
 // A check that somebody else runs, with its status and its Definition. Node and ServiceID are for the caller to read.
 ServiceCheck parseReportedCheck(const RequestFields& fields, IgnoredFields& ignored);
 std::optional<CheckStatus> parseStatus(const RequestFields& fields);

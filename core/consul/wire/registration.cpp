@@ -17,7 +17,7 @@ constexpr const char* kServiceFields =
     "Proxy "
     "Connect Token Datacenter ContentHash CreateIndex ModifyIndex";
 
-std::uint32_t portIn(const RequestFields& fields) {
+std::uint32_t parsePort(const RequestFields& fields) {
   const std::uint64_t port = fields.number("Port").value_or(0);
   if (port > 65'535) http::refuseRequest("Port " + std::to_string(port) + " is above 65535");
   return static_cast<std::uint32_t>(port);
@@ -41,7 +41,7 @@ std::vector<TaggedAddress> parseTaggedAddresses(const JsonBody& byTag) {
   for (const std::string& tag : byTag.names()) {  // ascending
     const RequestFields one(byTag.requiredObject(tag));
     one.refuseMeaningful("Address Port");
-    addresses.push_back({tag, one.text("Address"), portIn(one)});
+    addresses.push_back({tag, one.text("Address"), parsePort(one)});
   }
   return addresses;
 }
@@ -68,7 +68,7 @@ void readChecks(const RequestFields& fields, ServiceRecord& service, IgnoredFiel
     if (const std::string of = checks[i].text("ServiceID"); !of.empty() && of != id)
       ignored.refuse("ServiceID",
                      "Invalid check: it is inside service " + inQuotes(id) + ", and names " + inQuotes(of));
-    service.checks.push_back(checkIn(checks[i], defaultCheckId(id, i, checks.size()), ignored));
+    service.checks.push_back(parseAgentCheck(checks[i], defaultCheckId(id, i, checks.size()), ignored));
   }
 }
 
@@ -80,7 +80,7 @@ void requireChangeable(const ServiceRecord& service, std::string_view check) {
       fail("check " + one.spec.id + " is in the configuration of node " + service.node + ": change it there");
 }
 
-ServiceRecord serviceIn(const RequestFields& fields, const NodeId& node, IgnoredFields& ignored) {
+ServiceRecord parseAgentService(const RequestFields& fields, const NodeId& node, IgnoredFields& ignored) {
   ignored.refuseOthers(fields, kServiceFields);
   refuseMesh(fields, ignored);
   ServiceRecord service;
@@ -93,7 +93,7 @@ ServiceRecord serviceIn(const RequestFields& fields, const NodeId& node, Ignored
   spec.id = fields.text("ID");
   if (spec.id.empty()) spec.id = spec.service;
   spec.address = fields.text("Address");
-  spec.port = portIn(fields);
+  spec.port = parsePort(fields);
   spec.tags = fields.texts("Tags");
   if (hasWideTags(spec))
     ignored.requireUpgrade("a service with more than 64 tags, or a tag above 1024 bytes,");

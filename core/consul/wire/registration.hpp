@@ -11,7 +11,7 @@
 namespace clusterkit::consul {
 
 // With the checks that are inside it.
-ServiceRecord serviceIn(const RequestFields& fields, const NodeId& node, IgnoredFields& ignored);
+ServiceRecord parseAgentService(const RequestFields& fields, const NodeId& node, IgnoredFields& ignored);
 // Throws when the check stands in the configuration of its node.
 void requireChangeable(const ServiceRecord& service, std::string_view check);
 

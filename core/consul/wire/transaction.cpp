@@ -102,13 +102,12 @@ void requireSmallTrees(const std::vector<Operation>& operations, const ClusterSt
 }
 
 // Each read becomes a condition: what it reads is still as in `state`.
-void addCommand(TransactionPlan& rehearsal, std::span<const Operation> operations,
-                const ClusterState& state) {
-  std::vector<ConsulChange>& changes = rehearsal.command.changes;
+void addCommand(TransactionPlan& plan, std::span<const Operation> operations, const ClusterState& state) {
+  std::vector<ConsulChange>& changes = plan.command.changes;
   for (std::size_t i = 0; i < operations.size(); ++i) {
     ConsulChange change = operations[i].change;
-    rehearsal.writes |= isWrite(change);
-    rehearsal.locks |= change.kind == Kind::Lock;
+    plan.writes |= isWrite(change);
+    plan.locks |= change.kind == Kind::Lock;
     std::ptrdiff_t place = std::ssize(changes);
     if (change.kind == Kind::CheckTree) {
       const TreeStamp stamp = treeStamp(state, change.key);
@@ -120,7 +119,7 @@ void addCommand(TransactionPlan& rehearsal, std::span<const Operation> operation
       change.expected = value != nullptr ? value->changedAt.value : 0;
     }
     changes.insert(changes.begin() + place, std::move(change));
-    rehearsal.operationOf.insert(rehearsal.operationOf.begin() + place, i);
+    plan.operationOf.insert(plan.operationOf.begin() + place, i);
   }
 }
 
@@ -208,33 +207,33 @@ std::string reasonOf(const ConsulChange& change, const Outcome& refusal, const C
   return (change.kind == Kind::Set ? "failed to set" : "failed to delete") + key + "index is stale";
 }
 
-std::variant<TransactionPlan, RolledBack> rehearse(const std::vector<Operation>& operations,
-                                                   const ClusterState& state) {
+std::variant<TransactionPlan, RolledBack> planTransaction(const std::vector<Operation>& operations,
+                                                          const ClusterState& state) {
   requireSmallTrees(operations, state);
   ClusterState copy = state;
   Results results;
   for (std::size_t i = 0; i < operations.size(); ++i) {
     const ConsulChange& change = operations[i].change;
     if (change.kind != Kind::CheckTree)
-      if (const Outcome outcome = clusterkit::rehearse(copy, kOwnIndex, change); !outcome.applied())
+      if (const Outcome outcome = applyToCopy(copy, kOwnIndex, change); !outcome.applied())
         return RolledBack{i, reasonOf(change, outcome, copy)};
     if (!results.addOf(operations[i], copy)) return RolledBack{i, "key \"" + change.key + "\" doesn't exist"};
   }
-  TransactionPlan rehearsal;
-  rehearsal.results = results.take();
-  for (TransactionPlan::Result& result : rehearsal.results) {
+  TransactionPlan plan;
+  plan.results = results.take();
+  for (TransactionPlan::Result& result : plan.results) {
     const ConsulValue* left = copy.consulValues.find(result.key);
     result.asWritten =
         left != nullptr && left->changedAt == result.value.changedAt && isWrittenBy(operations, result.key);
   }
-  addCommand(rehearsal, operations, state);
-  return rehearsal;
+  addCommand(plan, operations, state);
+  return plan;
 }
 
-std::string resultsJson(const TransactionPlan& rehearsal, LogIndex appliedAt, const ClusterState& state) {
+std::string resultsJson(const TransactionPlan& plan, LogIndex appliedAt, const ClusterState& state) {
   JsonText json;
   json.beginObject().key("Results").beginArray();
-  for (const TransactionPlan::Result& result : rehearsal.results) {
+  for (const TransactionPlan::Result& result : plan.results) {
     ConsulValue value = result.value;
     if (value.createdAt == kOwnIndex) value.createdAt = appliedAt;
     if (value.changedAt == kOwnIndex) value.changedAt = appliedAt;

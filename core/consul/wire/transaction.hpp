@@ -39,11 +39,11 @@ struct RolledBack {
   std::string reason;
 };
 // Throws RequestError when trees or results are too large.
-std::variant<TransactionPlan, RolledBack> rehearse(const std::vector<Operation>& operations,
-                                                   const ClusterState& state);
+std::variant<TransactionPlan, RolledBack> planTransaction(const std::vector<Operation>& operations,
+                                                          const ClusterState& state);
 
 // `appliedAt`: the index of the command. `state`: from then or later.
-std::string resultsJson(const TransactionPlan& rehearsal, LogIndex appliedAt, const ClusterState& state);
+std::string resultsJson(const TransactionPlan& plan, LogIndex appliedAt, const ClusterState& state);
 // In Consul's words, why apply has refused a change; `state` is what the change has found.
 std::string reasonOf(const ConsulChange& change, const Outcome& refusal, const ClusterState& state);
 std::string errorsJson(const RolledBack& failure);

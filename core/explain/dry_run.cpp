@@ -1,4 +1,4 @@
-#include "explain/rehearsal.hpp"
+#include "explain/dry_run.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -8,7 +8,7 @@
 #include "cluster/apply/apply.hpp"
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_moves.hpp"
-#include "explain/outlook.hpp"
+#include "explain/forecast.hpp"
 
 namespace clusterkit::explain {
 namespace {

@@ -1,4 +1,4 @@
-#include "explain/outlook.hpp"
+#include "explain/forecast.hpp"
 
 #include <algorithm>
 #include <set>
