@@ -12,7 +12,7 @@ namespace clusterkit::cli {
 
 std::string checked(const http::ClientAnswer& answer) {
   if (answer.status / 100 == 2) return answer.body;
-  const auto refusal = http::refusalIn(answer);
+  const auto refusal = http::parseErrorResponse(answer);
   if (!refusal) throw RequestRefused("status " + std::to_string(answer.status) + ": " + answer.body);
   const char* hint = answer.status == 401 ? "; pass a token with --token-file, or run clusterkit login" : "";
   const char* outcome = refusal->outcome == "unknown" ? ", outcome unknown" : "";

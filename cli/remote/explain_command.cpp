@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t kMovesShown = 10;
 
 std::string explainedBody(const http::ClientAnswer& response, const char* feature) {
-  const auto refusal = response.status == 404 ? http::refusalIn(response) : std::nullopt;
+  const auto refusal = response.status == 404 ? http::parseErrorResponse(response) : std::nullopt;
   return refusal && refusal->message.starts_with("there is no such path") ? checked(response, feature)
                                                                           : checked(response);
 }
@@ -35,7 +35,7 @@ http::ClientAnswer askWhy(http::HttpClient& client, const std::string& subject) 
     return client.get(asPartition + percentEncode(subject.substr(slash + 1)) +
                       "&group=" + percentEncode(subject.substr(0, slash)));
   if (http::parseDecimal(subject)) return client.get(asPartition + subject);
-  const auto refusal = http::refusalIn(node);
+  const auto refusal = http::parseErrorResponse(node);
   if (node.status == 404 && refusal && refusal->message.starts_with("there is no node"))
     throw RequestRefused(refusal->message + " (" + refusal->code +
                          "); for a key, run clusterkit lookup KEY; for a group, clusterkit group show GROUP");

@@ -59,7 +59,7 @@ void printCostOfDrain(const Session& session, const std::string& body) {
 void awaitDrain(const Session& session, const Arguments& arguments, const http::ClientAnswer& begun,
                 Duration longest) {
   const std::string& id = arguments.word(0);
-  const auto refusal = http::refusalIn(begun);
+  const auto refusal = http::parseErrorResponse(begun);
   const bool mayHaveLeft = refusal && refusal->code == "illegal_transition";  // by an earlier drain
   std::uint64_t most = mayHaveLeft ? 0 : copiesOf(answerIn(checked(begun)));
   const auto judge = [&](const http::ClientAnswer& response) -> std::optional<Standing> {

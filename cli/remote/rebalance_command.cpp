@@ -91,7 +91,7 @@ void startRebalance(const Session& session, const Arguments& arguments) {
                      didYouMean(what, {"start", "plan", "show", "pause", "resume", "cancel", "settings"}));
   const auto longest = waitIn(arguments);
   const http::ClientAnswer answer = session.client.post(kRebalance, "");
-  const auto refusal = http::refusalIn(answer);
+  const auto refusal = http::parseErrorResponse(answer);
   // Nothing to move, or one is under way: the user wants the map to be even, whoever has started that.
   if (longest && refusal && refusal->code == "conflict")
     return awaitRebalance(session, answer, *longest, false);

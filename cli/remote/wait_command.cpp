@@ -23,7 +23,7 @@ Readiness ask(Reader& reader) {
   try {
     const http::ClientAnswer answer = reader.get("/ready");
     // Such a 503 has the body of a 200. One with an error comes from a node that has too many clients.
-    if (const auto refusal = http::refusalIn(answer); answer.status == 503 && refusal)
+    if (const auto refusal = http::parseErrorResponse(answer); answer.status == 503 && refusal)
       return {false, refusal->message};
     if (answer.status != 503) return {true, checked(answer)};
     return {false, answerIn(answer.body).text("message").value_or(answer.body)};

@@ -56,7 +56,7 @@ void deletePrefix(const Session& session, const Arguments& arguments) {
     throw UsageError("the prefix is empty, so all keys would be deleted; if you mean that, add --force");
   const std::string target = "/v1/kv?prefix=" + http::percentEncode(prefix);
   http::ClientAnswer response = session.client.del(target);
-  const auto refusal = http::refusalIn(response);
+  const auto refusal = http::parseErrorResponse(response);
   const bool inSteps = refusal && refusal->code == "too_large";
   std::uint64_t deleted = 0, index = 0;
   Progress progress;
@@ -102,7 +102,7 @@ Table tableOfKeys(const Session& session, const std::vector<JsonBody>& entries, 
 void kvGet(const Session& session, const Arguments& arguments) {
   const std::string& key = arguments.word(0);
   const http::ClientAnswer response = session.client.get(valueTarget(arguments));
-  const auto refusal = response.status == 404 ? http::refusalIn(response) : std::nullopt;
+  const auto refusal = response.status == 404 ? http::parseErrorResponse(response) : std::nullopt;
   if (refusal && refusal->message != "there is no such path") {
     const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');
     const char* hint =

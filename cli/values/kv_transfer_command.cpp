@@ -41,7 +41,7 @@ bool putTogether(http::HttpClient& client, Values batch) {
     json.endObject();
   }
   const http::ClientAnswer response = client.post("/v1/kv", json.endArray().endObject().text());
-  const auto refusal = http::refusalIn(response);
+  const auto refusal = http::parseErrorResponse(response);
   if (lacksRoute(response) || (refusal && refusal->code == "upgrade_needed")) return false;
   checked(response);
   return true;

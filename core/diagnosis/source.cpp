@@ -8,7 +8,7 @@ namespace clusterkit::diagnosis {
 
 std::string checked(const http::ClientAnswer& answer) {
   if (answer.status / 100 == 2) return answer.body;
-  const auto refusal = http::refusalIn(answer);
+  const auto refusal = http::parseErrorResponse(answer);
   if (!refusal) throw std::runtime_error("status " + std::to_string(answer.status) + ": " + answer.body);
   throw std::runtime_error(refusal->message + " (" + refusal->code + ", " + refusal->outcome + ")");
 }

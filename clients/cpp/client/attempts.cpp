@@ -8,7 +8,7 @@ namespace clusterkit {
 namespace {
 
 http::ErrorResponse told(const http::ClientAnswer& answer) {
-  if (auto refusal = http::refusalIn(answer)) return *std::move(refusal);
+  if (auto refusal = http::parseErrorResponse(answer)) return *std::move(refusal);
   return {.code = "bad_answer",
           .message = "no response from a node: status " + std::to_string(answer.status) + ": " +
                      answer.body.substr(0, 200),
@@ -18,7 +18,7 @@ http::ErrorResponse told(const http::ClientAnswer& answer) {
 
 // Every node knows the same tokens. One that has not joined yet has no index either.
 bool isAccessRefused(const http::ClientAnswer& answer) {
-  return (answer.status == 401 || answer.status == 403) && http::refusalIn(answer);
+  return (answer.status == 401 || answer.status == 403) && http::parseErrorResponse(answer);
 }
 
 }  // namespace

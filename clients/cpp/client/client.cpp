@@ -79,7 +79,7 @@ struct Client::Parts {
     const http::ClientAnswer answer = change(std::move(request), {404, 409});
     if (answer.status == 404) return {false, 0};
     if (answer.status != 409) return {true, versionOf(answer)};
-    const auto refusal = http::refusalIn(answer);
+    const auto refusal = http::parseErrorResponse(answer);
     if (refusal && refusal->code == "version_conflict") return {false, refusal->version.value_or(0)};
     throw Attempts(true).refused(answer);
   }
@@ -195,7 +195,7 @@ TransactionResult Client::transact(const Transaction& transaction) {
       parts_->change({.method = http::Method::post, .target = "/v1/kv", .body = transaction.json()}, {409});
   if (answer.status != 409)
     return read([&answer] { return parseResult(JsonBody(answer.body)); }, Applied::Unknown);
-  const auto refusal = http::refusalIn(answer);
+  const auto refusal = http::parseErrorResponse(answer);
   if (!refusal || refusal->code != "version_conflict") throw Attempts(true).refused(answer);
   return {.applied = false, .failedCondition = refusal->condition.value_or(0), .index = {}, .results = {}};
 }

@@ -77,7 +77,7 @@ struct Lock::Parts {
       index = LogIndex(answer.number(http::kLockIndexHeader).value_or(0));
       return own->session->hold(index) ? Attempt::Acquired : Attempt::SessionEnded;
     }
-    const auto refusal = http::refusalIn(answer);
+    const auto refusal = http::parseErrorResponse(answer);
     const std::string code = refusal ? refusal->code : "";
     if (code == "no_session") return Attempt::SessionEnded;
     if (code != "locked" && code != "lock_delayed") throw Attempts(true).refused(answer);

@@ -24,7 +24,7 @@ MemberId ClusterMapReader::memberOf(const std::string& nodeId) {
 }
 
 ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpClient& client) {
-  if (const auto refusal = http::refusalIn(answer)) throw std::runtime_error(refusal->message);
+  if (const auto refusal = http::parseErrorResponse(answer)) throw std::runtime_error(refusal->message);
   if (answer.status != 200) throw std::runtime_error("the node is not part of a cluster yet");
   ClusterMap map;
   try {

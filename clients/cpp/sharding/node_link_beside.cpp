@@ -38,7 +38,7 @@ const std::string& checkedAddress(const std::string& address) {
 std::string nodeIdAt(const std::string& address, const Access& access) {
   try {
     const http::ClientAnswer answer = http::HttpClient(address, kRequest, nullptr, access).get("/v1/status");
-    if (const auto refusal = http::refusalIn(answer)) throw std::runtime_error(refusal->message);
+    if (const auto refusal = http::parseErrorResponse(answer)) throw std::runtime_error(refusal->message);
     return JsonBody(answer.body).object("node").value().requiredText("id");
   } catch (const std::exception& error) {
     throw StoreError("no node responds at " + address + ": " + error.what(), 0);

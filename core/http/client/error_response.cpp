@@ -4,7 +4,7 @@
 
 namespace clusterkit::http {
 
-std::optional<ErrorResponse> refusalIn(const ClientAnswer& answer) {
+std::optional<ErrorResponse> parseErrorResponse(const ClientAnswer& answer) {
   try {
     if (const auto error = JsonBody(answer.body).object("error"))
       return ErrorResponse{error->requiredText("code"), error->requiredText("message"),

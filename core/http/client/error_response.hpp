@@ -16,6 +16,6 @@ struct ErrorResponse {
 };
 
 // Nothing: it is none of a node, but of a proxy or another program.
-std::optional<ErrorResponse> refusalIn(const ClientAnswer& answer);
+std::optional<ErrorResponse> parseErrorResponse(const ClientAnswer& answer);
 
 }  // namespace clusterkit::http
