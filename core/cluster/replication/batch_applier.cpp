@@ -69,13 +69,11 @@ void BatchApplier::continueInBackground(const ClusterState& base, AppliedBatch b
     job_->entries.push_back({entry.index, entry.term, job_->commands.emplace_back(entry.command)});
     if ((bytes += entry.command.size()) >= kMaxJobBytes) break;
   }
-  background_.run([job = job_] { job->run(); },
-                  [this, alive = lifetime_.watch(), watched = std::weak_ptr(job_)] {
-                    if (alive.expired()) return;
-                    if (const auto job = watched.lock()) job->finished = true;
-                    // Also after an abandoned job: a consensus that was refused waits for this call.
-                    offerAgain_();
-                  });
+  background_.run([job = job_] { job->run(); }, lifetime_.guard([this, watched = std::weak_ptr(job_)] {
+    if (const auto job = watched.lock()) job->finished = true;
+    // Also after an abandoned job: a consensus that was refused waits for this call.
+    offerAgain_();
+  }));
 }
 
 void BatchApplier::abandon() {

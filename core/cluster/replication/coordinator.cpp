@@ -117,13 +117,12 @@ void Coordinator::stopAt(const AppliedBatch::NotUnderstood& entry) {
 // The last holder of a state frees what the next state does not share, which can be every record. An extra reference
 // that outlasts the readers makes the background thread that last holder.
 void Coordinator::retireCurrentState() {
-  loop_.timerAfter(kReaderGrace, [this, alive = lifetime_.watch(),
-                                  old = std::make_unique<ClusterState>(current_)]() mutable {
-    if (alive.expired()) return;
-    // A version that had a reader when it was replaced is released only by another publication.
-    published_.publish(std::make_unique<const ClusterState>(current_));
-    background_.destroy(std::move(old));
-  });
+  loop_.timerAfter(kReaderGrace,
+                   lifetime_.guard([this, old = std::make_unique<ClusterState>(current_)]() mutable {
+                     // A version that had a reader when it was replaced is released only by another publication.
+                     published_.publish(std::make_unique<const ClusterState>(current_));
+                     background_.destroy(std::move(old));
+                   }));
 }
 
 void Coordinator::publish(std::span<const std::shared_ptr<const ClusterEvent>> events) {

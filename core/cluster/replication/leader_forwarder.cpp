@@ -41,13 +41,10 @@ LeaderForwarder::LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& 
                   if (ticket != tickets_.end()) resolve(ticket, std::move(outcome));
                 }),
       waitingWrites_(
-          stack.parts().metrics.gauge("clusterkit_writes_waiting", "Pending writes on this node.", {})) {
+          stack.parts().metrics.gauge("clusterkit_writes_waiting", "Pending writes on this node.", {})),
+      sweepTimer_(loop, [this] { sweep(); }) {
   peers_.on<CommandRefused>([this](MemberId, const CommandRefused& m) { onRefused(m); });
   peers_.on<LeaderAnswer>([this](MemberId from, const LeaderAnswer& m) { onAnswer(from, m); });
-}
-
-LeaderForwarder::~LeaderForwarder() {
-  if (sweeping_) loop_.cancel(sweeping_);
 }
 
 void LeaderForwarder::propose(CommandBody body, CommandRequest request, MonotonicTime deadline,
@@ -129,13 +126,11 @@ void LeaderForwarder::carryOutHere(std::uint64_t id, Ticket& ticket) {
     });
   // The ticket may end before this returns.
   const std::string request = std::get<Request>(ticket.what).bytes;
-  requestServer_.carryOut(request, ticket.deadline,
-                          [this, alive = lifetime_.watch(), id](Result<std::string> result) {
-                            if (alive.expired()) return;
-                            if (!result) return refused(id, result.failure().status, result.failure().text);
-                            const auto found = tickets_.find(id);
-                            if (found != tickets_.end()) answer(found, std::move(result.value()));
-                          });
+  requestServer_.carryOut(request, ticket.deadline, lifetime_.guard([this, id](Result<std::string> result) {
+    if (!result) return refused(id, result.failure().status, result.failure().text);
+    const auto found = tickets_.find(id);
+    if (found != tickets_.end()) answer(found, std::move(result.value()));
+  }));
 }
 
 void LeaderForwarder::send(std::uint64_t id, Ticket& ticket) {
@@ -274,12 +269,10 @@ void LeaderForwarder::stop() {
 }
 
 void LeaderForwarder::scheduleSweep() {
-  if (sweeping_ || tickets_.empty()) return;
-  sweeping_ = loop_.timerAfter(kSweep, [this] { sweep(); });
+  if (!sweepTimer_.pending() && !tickets_.empty()) sweepTimer_.startAfter(kSweep);
 }
 
 void LeaderForwarder::sweep() {
-  sweeping_ = {};
   const MonotonicTime now = loop_.now();
   for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
     const auto present = ticket++;

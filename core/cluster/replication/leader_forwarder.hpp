@@ -21,6 +21,7 @@
 #include "cluster/model/outcome.hpp"
 #include "cluster/replication/leader_request_server.hpp"
 #include "cluster/replication/outcome_exchange.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -53,7 +54,6 @@ class LeaderForwarder {
   using SettledBy = UniqueFunction<std::optional<std::string>(Role role, MemberId leader)>;
 
   LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& peers, ClusterClock& clock, Self self);
-  ~LeaderForwarder();
   LeaderForwarder(const LeaderForwarder&) = delete;
   LeaderForwarder& operator=(const LeaderForwarder&) = delete;
 
@@ -160,7 +160,7 @@ class LeaderForwarder {
   std::size_t writes_ = 0;                           // of the tickets
   std::map<std::uint64_t, std::uint64_t> requests_;  // those that were sent: attempt -> ticket
   std::uint64_t completedWrites_ = 0, failedWrites_ = 0;
-  TimerId sweeping_;
+  LoopTimer sweepTimer_;
   MonotonicTime nextQuestion_{};
   Lifetime lifetime_;
 };

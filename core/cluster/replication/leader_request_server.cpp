@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 constexpr Duration kRemoteLimit = 10s;  // how long the leader works on a request of another node
 // When an answer is lost, the asker's deadline says "unknown", which is true from where it stands.
-constexpr Duration kAnswerLives = 5s;
+constexpr Duration kAnswerSendTimeout = 5s;
 
 }  // namespace
 
@@ -64,7 +64,7 @@ void LeaderRequestServer::refuse(MemberId to, CommandRefused refusal, const Call
   refusal.status = static_cast<std::uint32_t>(toAbi(outcome.status));
   refusal.leader = outcome.leader();
   refusal.text = outcome.text;
-  (void)peers_.send(to, Lane::Log, std::move(refusal), loop_.now() + kAnswerLives);
+  (void)peers_.send(to, Lane::Log, std::move(refusal), loop_.now() + kAnswerSendTimeout);
 }
 
 void LeaderRequestServer::carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer answer) {
@@ -83,9 +83,9 @@ void LeaderRequestServer::onRequest(MemberId from, const LeaderRequest& request)
       return reply(from, attempt, Failure{Status::NotLeader, "this node is not the leader"});
   }
   carryOut(request.request, loop_.now() + kRemoteLimit,
-           [this, alive = lifetime_.watch(), from, attempt = attempt](const Result<std::string>& result) {
-             if (!alive.expired()) reply(from, attempt, result);
-           });
+           lifetime_.guard([this, from, attempt = attempt](const Result<std::string>& result) {
+             reply(from, attempt, result);
+           }));
 }
 
 void LeaderRequestServer::reply(MemberId to, const Attempt& attempt, const Result<std::string>& result) {
@@ -99,7 +99,7 @@ void LeaderRequestServer::reply(MemberId to, const Attempt& attempt, const Resul
     answer.text = result.failure().text;
   }
   const Lane lane = laneOfLeaderRequest(answer.answer.size() + answer.text.size());
-  (void)peers_.send(to, lane, std::move(answer), loop_.now() + kAnswerLives);
+  (void)peers_.send(to, lane, std::move(answer), loop_.now() + kAnswerSendTimeout);
 }
 
 }  // namespace clusterkit

@@ -41,12 +41,12 @@ class LeaderRequestServer {
   template <class Refused>
   void propose(Command& command, Refused refused) {
     command.stamp = clock_.tell({loop_.now(), loop_.wall()});
-    consensus_.propose(encodeCommand(command), [this, alive = lifetime_.watch(), since = loop_.now(),
-                                                refused = std::move(refused)](CallOutcome outcome) mutable {
-      if (alive.expired()) return;
-      if (!outcome.ok()) return refused(std::move(outcome));
-      commitSeconds_.observe(std::chrono::duration<double>(loop_.now() - since).count());
-    });
+    consensus_.propose(encodeCommand(command),
+                       lifetime_.guard([this, since = loop_.now(),
+                                        refused = std::move(refused)](CallOutcome outcome) mutable {
+                         if (!outcome.ok()) return refused(std::move(outcome));
+                         commitSeconds_.observe(std::chrono::duration<double>(loop_.now() - since).count());
+                       }));
   }
   void carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer answer);
 

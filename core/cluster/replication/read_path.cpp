@@ -26,9 +26,7 @@ Result<LogIndex> resultOf(const CallOutcome& outcome, const SharedEngineStatus& 
 void ReadPath::barrier(MonotonicTime deadline, ReadHandler handler) {
   if (!gathering_) {
     gathering_ = std::make_shared<Group>();
-    loop_.atTurnEnd([this, alive = lifetime_.watch()] {
-      if (!alive.expired()) ask();
-    });
+    loop_.atTurnEnd(lifetime_.guard([this] { ask(); }));
   }
   gathering_->readers.push_back({deadline, std::move(handler)});
 }
@@ -48,9 +46,7 @@ void ReadPath::ask() {
 void ReadPath::watch(const SharedGroup& group) {
   const auto sooner = [](const Reader& a, const Reader& b) { return a.deadline < b.deadline; };
   const auto first = std::min_element(group->readers.begin(), group->readers.end(), sooner);
-  group->timer = loop_.timerAt(first->deadline, [this, alive = lifetime_.watch(), group] {
-    if (!alive.expired()) expire(group);
-  });
+  group->timer = loop_.timerAt(first->deadline, lifetime_.guard([this, group] { expire(group); }));
 }
 
 void ReadPath::expire(const SharedGroup& group) {

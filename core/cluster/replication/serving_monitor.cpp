@@ -38,11 +38,11 @@ ServingMonitor::ServingMonitor(EventLoop& loop, Log& log, Coordinator& coordinat
       coordinator_(coordinator),
       store_(store),
       reads_(reads),
-      published_(std::make_unique<const ServingStatus>()) {}
-
-ServingMonitor::~ServingMonitor() {
-  if (timer_) loop_.cancel(timer_);
-}
+      published_(std::make_unique<const ServingStatus>()),
+      timer_(loop, [this] {
+        assessLater();
+        assess();
+      }) {}
 
 void ServingMonitor::start() {
   if (detector_) return;
@@ -52,7 +52,7 @@ void ServingMonitor::start() {
 }
 
 void ServingMonitor::stop() {
-  if (timer_) loop_.cancel(std::exchange(timer_, {}));
+  timer_.cancel();
   detector_.reset();
   validUntil_ = MonotonicTime::max();
 }
@@ -74,12 +74,7 @@ bool ServingMonitor::isStalled() const { return stalled_ || loopIsOverdue(); }
 
 bool ServingMonitor::isServing() const { return published_.read()->caughtUp && !isStalled(); }
 
-void ServingMonitor::assessLater() {
-  timer_ = loop_.patientTimerAt(loop_.now() + kSampleInterval, kSampleSlack, [this] {
-    assessLater();
-    assess();
-  });
-}
+void ServingMonitor::assessLater() { timer_.startAfter(kSampleInterval, kSampleSlack); }
 
 void ServingMonitor::assess() {
   if (!detector_) return;
@@ -159,21 +154,19 @@ std::optional<Stall> ServingMonitor::stallOf(const StallVerdict& verdict, const 
 void ServingMonitor::sendReadProbe() {
   ++readProbes_;
   coordinator_.readBarrier(loop_.now() + StallDetector::kStallAfter,
-                           [this, alive = lifetime_.watch()](const Result<LogIndex>& result) {
-                             if (alive.expired()) return;
+                           lifetime_.guard([this](const Result<LogIndex>& result) {
                              --readProbes_;
                              if (result.ok()) assess();
-                           });
+                           }));
 }
 
 void ServingMonitor::sendWriteProbe() {
   ++writeProbes_;
   coordinator_.propose(writeProbe(), {}, loop_.now() + StallDetector::kStallAfter,
-                       [this, alive = lifetime_.watch()](const WriteResult& result) {
-                         if (alive.expired()) return;
+                       lifetime_.guard([this](const WriteResult& result) {
                          --writeProbes_;
                          if (result.fate == WriteResult::Fate::Applied) assess();
-                       });
+                       }));
 }
 
 void ServingMonitor::publish(const ServingStatus& next) {

@@ -13,6 +13,7 @@
 #include "cluster/serving/disk_watch.hpp"
 #include "cluster/serving/serving_status.hpp"
 #include "cluster/serving/stall_detector.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -24,7 +25,6 @@ class ServingMonitor {
   // All arguments outlive this object.
   ServingMonitor(EventLoop& loop, Log& log, Coordinator& coordinator, StorePort& store,
                  const ReadPath& reads);
-  ~ServingMonitor();
   ServingMonitor(const ServingMonitor&) = delete;
   ServingMonitor& operator=(const ServingMonitor&) = delete;
 
@@ -74,7 +74,7 @@ class ServingMonitor {
   // After this time the published status is out of date, which means that the loop has stopped running.
   std::atomic<MonotonicTime> validUntil_{MonotonicTime::max()};
   std::function<void()> listener_;
-  TimerId timer_;
+  LoopTimer timer_;
   Lifetime lifetime_;
 };
 

@@ -43,9 +43,8 @@ void Snapshotter::tryWrite(SnapshotMeta meta, ClusterState state) {
   };
   store_.createSnapshot(
       meta, std::move(source),
-      [this, alive = lifetime_.watch(), meta, begun, size,
-       kept = std::make_unique<ClusterState>(std::move(state))](CallOutcome outcome) mutable {
-        if (alive.expired()) return;
+      lifetime_.guard([this, meta, begun, size,
+                       kept = std::make_unique<ClusterState>(std::move(state))](CallOutcome outcome) mutable {
         if (outcome.ok()) {
           log_.info("snapshot_written", {{"index", meta.index}, {"took_ms", Duration(loop_.now() - begun)}});
           SnapshotMeta written = meta;
@@ -61,7 +60,7 @@ void Snapshotter::tryWrite(SnapshotMeta meta, ClusterState state) {
             tryWrite(meta, std::move(state));
           });
         }
-      });
+      }));
 }
 
 // Decoded as it is read: a large state keeps nobody waiting, and its bytes never exist as a whole.
@@ -69,24 +68,22 @@ void Snapshotter::read(Restored done) {
   auto reader = std::make_shared<SnapshotReader>();
   store_.readSnapshot(
       [reader](std::string_view piece) { reader->feed(piece); },
-      [this, reader, alive = lifetime_.watch(), done = std::move(done)](Result<SnapshotMeta> meta) mutable {
-        if (alive.expired()) return;
+      lifetime_.guard([this, reader, done = std::move(done)](Result<SnapshotMeta> meta) mutable {
         if (!meta) return done(meta.failure());
         verify(std::move(reader), std::move(done));
-      });
+      }));
 }
 
 // The final checks look at every lock and every service.
 void Snapshotter::verify(std::shared_ptr<SnapshotReader> reader, Restored done) {
   const auto result = std::make_shared<std::variant<ClusterState, SnapshotError>>();
   background_.run([reader = std::move(reader), result] { *result = reader->finish(); },
-                  [this, alive = lifetime_.watch(), result, done = std::move(done)]() mutable {
-                    if (alive.expired()) return;
+                  lifetime_.guard([this, result, done = std::move(done)]() mutable {
                     if (stopped_) return done(Failure{Status::Cancelled, "the node is stopping"});
                     if (const auto* error = std::get_if<SnapshotError>(result.get()))
                       return done(Failure{Status::Corrupt, error->message});
                     done(std::get<ClusterState>(std::move(*result)));
-                  });
+                  }));
 }
 
 }  // namespace clusterkit
