@@ -56,7 +56,7 @@ struct ChangeConsulValues {
 };
 Outcome applyBody(ApplyStep& step, const ChangeConsulValues& command);
 // Makes one change in a private copy of the state, as apply would at `index`.
-Outcome rehearse(ClusterState& copy, LogIndex index, const ConsulChange& change);
+Outcome applyToCopy(ClusterState& copy, LogIndex index, const ConsulChange& change);
 
 // When values have changed, deletions included. It follows from the changes, and is known since this node's last snapshot:
 // what was before counts as changed there.

@@ -18,7 +18,7 @@ std::vector<std::string> allWords() {
 }
 
 template <class Word>
-Word wordIn(std::string_view rule, std::string_view text, std::string_view what) {
+Word parseRuleWord(std::string_view rule, std::string_view text, std::string_view what) {
   const std::vector<std::string> words = allWords<Word>();
   const auto found = std::find(words.begin(), words.end(), text);
   if (found != words.end()) return static_cast<Word>(found - words.begin() + 1);
@@ -37,8 +37,8 @@ AccessRule parseRule(std::string_view text) {
                                 " must be AREA=read or AREA=write, such as nodes=read or values:app/=write");
   const std::string_view subject = text.substr(0, equals);
   const std::size_t colon = std::min(subject.find(':'), subject.size());
-  AccessRule rule{wordIn<AccessArea>(text, subject.substr(0, colon), "area"),
-                  wordIn<AccessRight>(text, text.substr(equals + 1), "right"),
+  AccessRule rule{parseRuleWord<AccessArea>(text, subject.substr(0, colon), "area"),
+                  parseRuleWord<AccessRight>(text, text.substr(equals + 1), "right"),
                   std::string(subject.substr(std::min(colon + 1, subject.size())))};
   if (colon == subject.size()) return rule;
   if (!hasPrefixes(rule.area))

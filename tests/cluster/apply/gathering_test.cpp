@@ -175,10 +175,10 @@ TEST_F(GatheringStory, StoresThatRanBeforeTheUpgradeCountAsWritten) {
 using FailedStore = GatheringStory;
 
 TEST_F(FailedStore, IsNoOwnerUntilItStartsAgain) {
-  const std::uint64_t life = state().findStore(member(1))->run;
-  EXPECT_EQ(run(ReportStoreFailure{member(1), life + 1}).code, OutcomeCode::StaleNode)
+  const std::uint64_t storeRun = state().findStore(member(1))->run;
+  EXPECT_EQ(run(ReportStoreFailure{member(1), storeRun + 1}).code, OutcomeCode::StaleNode)
       << "of an earlier process";
-  must(ReportStoreFailure{member(1), life, StoreState::Failing, "the disk is full"});
+  must(ReportStoreFailure{member(1), storeRun, StoreState::Failing, "the disk is full"});
   EXPECT_THAT(whole(), ElementsAre("node-2"));
   EXPECT_EQ(state().partitions->primaryOf(kPartition), member(2));
   EXPECT_EQ(state().health.status, HealthStatus::Degraded);

@@ -133,7 +133,7 @@ void touchConsulValue(ApplyStep& step, const std::string& key) {
   noteChange(step.state.consulIndex, key, step.index, Touch::Changed);
 }
 
-Outcome rehearse(ClusterState& copy, LogIndex index, const ConsulChange& change) {
+Outcome applyToCopy(ClusterState& copy, LogIndex index, const ConsulChange& change) {
   std::vector<EventBody> untold;
   ApplyStep step{copy, index, copy.appliedTerm, copy.lastStamp, untold};
   return makeChange(step, change).value_or(Outcome{});
