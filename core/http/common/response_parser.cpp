@@ -3,7 +3,7 @@
 // name, or both a length and chunks.
 #include "http/common/response_parser.hpp"
 
-#define BOOST_DISABLE_ASSERTS  // see http/server/request_parser.cpp
+#define BOOST_DISABLE_ASSERTS  // see http/parser/request_parser.cpp
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>

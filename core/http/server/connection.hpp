@@ -12,13 +12,13 @@
 #include <optional>
 #include <string>
 
+#include "http/parser/request_parser.hpp"
 #include "http/server/connection_socket.hpp"
 #include "http/server/deadlines.hpp"
 #include "http/server/http_date.hpp"
 #include "http/server/http_stats.hpp"
 #include "http/server/pending.hpp"
 #include "http/server/request_handler.hpp"
-#include "http/server/request_parser.hpp"
 #include "http/server/response_memory.hpp"
 #include "http/server/server_load.hpp"
 #include "http/server/server_options.hpp"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "http/admission/write_window.hpp"
-#include "http/server/request_parser.hpp"
+#include "http/parser/request_parser.hpp"
 #include "tls/server_context.hpp"
 
 namespace clusterkit::http {

@@ -1,4 +1,4 @@
-#include "http/server/request_parser.hpp"
+#include "http/parser/request_parser.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "http/server/request_parser.hpp"
+#include "http/parser/request_parser.hpp"
 
 // Beast asserts that a call brings at least five bytes of a closing chunk, which a slow sender does not do;
 // without the assertion its code handles the short input rightly.
@@ -11,7 +11,7 @@
 #include <limits>
 
 #include "base/text.hpp"
-#include "http/server/head_checks.hpp"
+#include "http/parser/head_checks.hpp"
 
 namespace clusterkit::http {
 namespace {

@@ -1,4 +1,4 @@
-#include "http/server/head_checks.hpp"
+#include "http/parser/head_checks.hpp"
 
 #include <algorithm>
 #include <charconv>
