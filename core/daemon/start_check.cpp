@@ -142,7 +142,7 @@ class TrialStart {
     for (std::size_t i = 0; i < settings.sinks.size(); ++i)
       copy.redirect(settings.sinks[i].section, chosen_.sinks[i].options, DataCopy::Paths::Inputs);
     NoLog log;
-    ChosenPlugins plugins = choosePlugins(settings, catalog_, libraries_, folder, {.rehearsal = true});
+    ChosenPlugins plugins = choosePlugins(settings, catalog_, libraries_, folder, {.trialStart = true});
     RunningNode node(settings, std::move(plugins), log, [](int, const std::string&) {});
     use(node);
   } catch (const ConfigError& error) {
@@ -195,7 +195,7 @@ std::string noteOfLostStore(const Settings& settings) {
 std::vector<std::string> checkStart(Settings settings, const PluginCatalog& catalog,
                                     PluginLibraries& libraries) {
   const ChosenPlugins chosen = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
-  TrialStart rehearsal(settings, chosen, catalog, libraries);
+  TrialStart trial(settings, chosen, catalog, libraries);
   std::vector<std::string> notes;
   const auto attempt = [&](const char* what, const auto& step) {
     try {
@@ -205,7 +205,7 @@ std::vector<std::string> checkStart(Settings settings, const PluginCatalog& cata
                       " not checked, because no copy can be made: " + error.code().message());
     }
   };
-  attempt("the plugins' options together were", [&] { rehearsal.create(); });
+  attempt("the plugins' options together were", [&] { trial.create(); });
   checkDataFolder(settings.node.dataDir);
   if (settings.log.file) checkWritable("[log] file", *settings.log.file);
   NoLog log;
@@ -227,7 +227,7 @@ std::vector<std::string> checkStart(Settings settings, const PluginCatalog& cata
   checkNewKey(settings, chosen.transport.options);
   if (outside.empty())
     attempt("what it holds was", [&] {
-      if (rehearsal.start(known)) notes.push_back(noteOfLostStore(settings));
+      if (trial.start(known)) notes.push_back(noteOfLostStore(settings));
     });
   else
     notes.push_back("what the store holds was not checked, because its option " + outside +

@@ -26,7 +26,7 @@ std::string takeVariable(const char* name) {
 }
 
 // 0: none, or no number.
-std::int64_t numberIn(const std::string& text) {
+std::int64_t parseNumberOrZero(const std::string& text) {
   std::int64_t number = 0;
   const char* end = text.data() + text.size();
   const auto [rest, error] = std::from_chars(text.data(), end, number);
@@ -57,7 +57,7 @@ int connectTo(const std::string& name) {
 
 SystemdNotifier::SystemdNotifier(Log& log) : log_(log) {
   const std::string name = takeVariable("NOTIFY_SOCKET");
-  const std::int64_t limit = numberIn(takeVariable("WATCHDOG_USEC"));
+  const std::int64_t limit = parseNumberOrZero(takeVariable("WATCHDOG_USEC"));
   const std::string process = takeVariable("WATCHDOG_PID");
   if (name.empty()) return;
   socket_ = connectTo(name);
@@ -65,7 +65,7 @@ SystemdNotifier::SystemdNotifier(Log& log) : log_(log) {
     log_.warn("service_manager_unreachable", {{"notify_socket", name}, {"reason", std::strerror(errno)}});
   // Set for another process, it was only inherited. Process 1 may be ck-init, which the daemon has left behind.
   else if (limit > 0 &&
-           (process.empty() || numberIn(process) == getpid() || (process == "1" && getppid() == 1)))
+           (process.empty() || parseNumberOrZero(process) == getpid() || (process == "1" && getppid() == 1)))
     watchdog_ = microseconds(limit);
 }
 

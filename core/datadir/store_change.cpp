@@ -79,7 +79,7 @@ void Changer::change() {
   copy(old);
   if (cancelled_ && cancelled_()) throw StoreFailure(to_, Status::Cancelled, "it was told to stop");
   commit();
-  if (!change_.rehearsal) retire(old);
+  if (!change_.trialStart) retire(old);
 }
 
 void Changer::checkNewPlace() {

@@ -28,7 +28,7 @@ struct StoreChange {
   RecordedOptions toRecord;
   // The names of the values that the node may have put into a store that cannot list them.
   std::function<std::vector<std::string>(BlockingStore&)> knownNames;
-  bool rehearsal = false;  // on a copy of the folder: the old store, wherever it lies, stays as it is
+  bool trialStart = false;  // on a copy of the folder: the old store, wherever it lies, stays as it is
 };
 
 // The old store is still in use, and the copy is gone.

@@ -20,10 +20,9 @@ void AccessMemory::onState(const ClusterState& state, Events) {
   if (!state.exists() || state.accessClosed == closed_) return;
   closed_ = state.accessClosed;
   store_.putMeta(kAccessName, std::string(closed_ ? kAccessClosed : kAccessOpen),
-                 [this, alive = lifetime_.watch()](const CallOutcome& outcome) {
-                   if (!outcome.ok() && !alive.expired())
-                     log_.warn("access_not_remembered", {{"reason", outcome.text}});
-                 });
+                 lifetime_.guard([this](const CallOutcome& outcome) {
+                   if (!outcome.ok()) log_.warn("access_not_remembered", {{"reason", outcome.text}});
+                 }));
 }
 
 }  // namespace clusterkit

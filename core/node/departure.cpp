@@ -24,14 +24,13 @@ void Departure::leave(MonotonicTime deadline, Task done) {
   log_.info("leaving", {{"effect", votes ? "its partitions and its vote go to others first"
                                          : "its partitions go to others first"}});
   coordinator_.propose(DrainNode{coordinator_.self(), true}, {}, deadline,
-                       [this, alive = lifetime_.watch()](WriteResult result) {
-                         if (alive.expired()) return;
+                       lifetime_.guard([this](WriteResult result) {
                          if (result.fate == WriteResult::Fate::NotDone) return end(result.text);
                          if (result.fate == WriteResult::Fate::Unknown) return stay();
                          if (result.fate == WriteResult::Fate::Applied && !result.outcome.applied())
                            return end(result.outcome.message);
                          await();
-                       });
+                       }));
 }
 
 bool Departure::hasLeft() const {
@@ -51,9 +50,7 @@ void Departure::await() {
   if (coordinator_.membership()->leader) ledAt_ = loop_.now();
   const Duration leaderless = kLeaderless + coordinator_.consensus().failover();
   if (loop_.now() >= std::min(deadline_, ledAt_ + leaderless) || !anybodyStays()) return stay();
-  loop_.timerAfter(kPoll, [this, alive = lifetime_.watch()] {
-    if (!alive.expired()) await();
-  });
+  loop_.timerAfter(kPoll, lifetime_.guard([this] { await(); }));
 }
 
 // The node stops like any other now, and the others need not take over what it has. A drain that an operator asked
@@ -63,9 +60,9 @@ void Departure::stay() {
   if (self != nullptr && self->drainRequested && !self->leaving)
     return end("it took too long; it is drained on when it comes back");
   coordinator_.propose(UndrainNode{coordinator_.self()}, {}, loop_.now() + kUndrainLimit,
-                       [this, alive = lifetime_.watch()](WriteResult) {
-                         if (!alive.expired()) end("it took too long; the others will see the node as down");
-                       });
+                       lifetime_.guard([this](WriteResult) {
+                         end("it took too long; the others will see the node as down");
+                       }));
 }
 
 void Departure::end(std::string_view why) {

@@ -68,23 +68,20 @@ NodeApi::NodeApi(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, Me
       self_(std::move(self)) {
   coordinator_.addObserver(*this);
   // Watches and streams look again, find the node stalled, and end.
-  coordinator_.serving().onStall([this, alive = lifetime_.watch()] {
-    if (alive.expired()) return;
+  coordinator_.serving().onStall(lifetime_.guard([this] {
     if (eventNotice_) eventNotice_();
     if (changeNotice_) changeNotice_();
-  });
+  }));
 }
 
 void NodeApi::onEvents(std::function<void()> notice) {
-  loop_.post([this, alive = lifetime_.watch(), notice = std::move(notice)]() mutable {
-    if (!alive.expired()) eventNotice_ = std::move(notice);
-  });
+  loop_.post(
+      lifetime_.guard([this, notice = std::move(notice)]() mutable { eventNotice_ = std::move(notice); }));
 }
 
 void NodeApi::onChanges(std::function<void()> notice) {
-  loop_.post([this, alive = lifetime_.watch(), notice = std::move(notice)]() mutable {
-    if (!alive.expired()) changeNotice_ = std::move(notice);
-  });
+  loop_.post(
+      lifetime_.guard([this, notice = std::move(notice)]() mutable { changeNotice_ = std::move(notice); }));
 }
 
 void NodeApi::observe(Timing& timing, MonotonicTime since) {
@@ -92,24 +89,22 @@ void NodeApi::observe(Timing& timing, MonotonicTime since) {
 }
 
 void NodeApi::propose(CommandBody body, facade::WriteOptions options, facade::Callback<Outcome> done) {
-  loop_.post([this, alive = lifetime_.watch(), body = std::make_unique<CommandBody>(std::move(body)),
-              options = std::move(options), done = std::move(done), asked = loop_.now()]() mutable {
-    if (alive.expired()) return;
-    coordinator_.propose(std::move(*body), {std::move(options.idempotency), std::move(options.by)},
-                         options.deadline, [this, alive, done = std::move(done), asked](WriteResult result) {
-                           if (alive.expired()) return;
-                           observe(writeSeconds_, asked);
-                           done(answerOf(std::move(result), coordinator_.current()));
-                         });
-  });
+  loop_.post(
+      lifetime_.guard([this, body = std::make_unique<CommandBody>(std::move(body)),
+                       options = std::move(options), done = std::move(done), asked = loop_.now()]() mutable {
+        coordinator_.propose(std::move(*body), {std::move(options.idempotency), std::move(options.by)},
+                             options.deadline,
+                             lifetime_.guard([this, done = std::move(done), asked](WriteResult result) {
+                               observe(writeSeconds_, asked);
+                               done(answerOf(std::move(result), coordinator_.current()));
+                             }));
+      }));
 }
 
 void NodeApi::readBarrier(MonotonicTime deadline, facade::Callback<LogIndex> done) {
-  loop_.post([this, alive = lifetime_.watch(), deadline, done = std::move(done),
-              asked = loop_.now()]() mutable {
-    if (alive.expired()) return;
-    coordinator_.readBarrier(deadline, [this, alive, done = std::move(done), asked](Result<LogIndex> result) {
-      if (alive.expired()) return;
+  loop_.post(lifetime_.guard([this, deadline, done = std::move(done), asked = loop_.now()]() mutable {
+    coordinator_.readBarrier(deadline, lifetime_.guard([this, done = std::move(done),
+                                                        asked](Result<LogIndex> result) {
       observe(readSeconds_, asked);
       if (result)
         done(result.value());
@@ -118,41 +113,38 @@ void NodeApi::readBarrier(MonotonicTime deadline, facade::Callback<LogIndex> don
                              result.failure().text + "; the disk of this node is full, so try another node"});
       else
         done(readFailureOf(result.failure(), coordinator_.current()));
-    });
-  });
+    }));
+  }));
 }
 
 void NodeApi::ask(Duty duty, MonotonicTime deadline, facade::Callback<DutyResult> done) {
   // A node that is removed sees no more of the log.
   const auto* removal = std::get_if<RemoveDuty>(&duty);
   const bool waits = removal == nullptr || removal->node != self_;
-  auto answer = [this, alive = lifetime_.watch(), deadline, waits, renews = isRenewal(duty),
-                 done = std::move(done)](Result<DutyResult> result) mutable {
-    if (alive.expired()) return;
+  auto answer = lifetime_.guard([this, deadline, waits, renews = isRenewal(duty),
+                                 done = std::move(done)](Result<DutyResult> result) mutable {
     if (!result) return done(failureOf(result.failure(), coordinator_.current()));
     const LogIndex index = waits ? result.value().index : LogIndex();
     const MonotonicTime until = renews ? std::min(deadline, loop_.now() + kRenewalApplyTimeout) : deadline;
     whenApplied(index, until, [done = std::move(done), result = std::move(result)]() mutable {
       done(std::move(result.value()));
     });
-  };
-  loop_.post([this, alive = lifetime_.watch(), duty = std::make_unique<Duty>(std::move(duty)), deadline,
-              answer = std::move(answer)]() mutable {
-    if (!alive.expired()) gate_.ask(std::move(*duty), deadline, std::move(answer));
   });
+  loop_.post(lifetime_.guard(
+      [this, duty = std::make_unique<Duty>(std::move(duty)), deadline, answer = std::move(answer)]() mutable {
+        gate_.ask(std::move(*duty), deadline, std::move(answer));
+      }));
 }
 
 void NodeApi::whenApplied(LogIndex index, MonotonicTime deadline, Task ready) {
   // The log does not get to a full disk.
   if (coordinator_.current().appliedIndex >= index || coordinator_.storeIsFull()) return ready();
-  const auto waiting = waiting_.emplace(index, Waiting{{}, std::move(ready)});
-  waiting->second.deadline = loop_.timerAt(deadline, [this, alive = lifetime_.watch(), waiting] {
-    if (!alive.expired()) release(waiting);
-  });
+  const auto waiting = waiting_.emplace(index, std::move(ready));
+  waiting->second.deadline.emplace(loop_, [this, waiting] { release(waiting); }).startAt(deadline);
 }
 
 void NodeApi::release(WaitList::iterator waiting) {
-  loop_.cancel(waiting->second.deadline);
+  waiting->second.deadline.reset();
   waiting_.extract(waiting).mapped().ready();
 }
 

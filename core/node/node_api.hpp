@@ -3,12 +3,14 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "cluster/codec/event_lines.hpp"
 #include "cluster/replication/value_history.hpp"
 #include "controller/leader_gate.hpp"
 #include "facade/cluster.hpp"
 #include "runtime/metrics.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -46,8 +48,9 @@ class NodeApi final : public facade::StateReader,
 
  private:
   struct Waiting {
-    TimerId deadline;
+    explicit Waiting(Task then) : ready(std::move(then)) {}
     Task ready;
+    std::optional<LoopTimer> deadline;
   };
   using WaitList = std::multimap<LogIndex, Waiting>;
 

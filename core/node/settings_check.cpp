@@ -24,12 +24,10 @@ void SettingsCheck::onState(const ClusterState& state, Events) {
       (state.exists() && !factsCompared_) || (state.rebalancePolicy.has_value() && !policyCompared_);
   if (asking_ || !news) return;
   asking_ = true;
-  coordinator_.readBarrier(loop_.now() + kLimit,
-                           [this, alive = lifetime_.watch()](const Result<LogIndex>& result) {
-                             if (alive.expired()) return;
-                             asking_ = false;  // without an answer, the next state asks again
-                             if (result.ok()) compare(coordinator_.current());
-                           });
+  coordinator_.readBarrier(loop_.now() + kLimit, lifetime_.guard([this](const Result<LogIndex>& result) {
+    asking_ = false;  // without an answer, the next state asks again
+    if (result.ok()) compare(coordinator_.current());
+  }));
 }
 
 void SettingsCheck::compare(const ClusterState& state) {

@@ -208,7 +208,7 @@ bool Startup::refusesToFound() {
 }
 
 bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
-  stack_.startConsensus({kind, cluster, self(), identity_.boot, previousBoot_, restored_, rehearses_});
+  stack_.startConsensus({kind, cluster, self(), identity_.boot, previousBoot_, restored_, trialStart_});
   return true;
 } catch (const PluginError& error) {
   base_.fail(kExitPlugin, error.what());
@@ -217,7 +217,7 @@ bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
 
 // Within one turn of the loop: the consensus gets no time to vote or to send.
 void Startup::rehearse() {
-  rehearses_ = true;
+  trialStart_ = true;
   base_.coordinator.attach(stack_, identity_.member, identity_.boot);
   const ClusterId cluster = identity_.cluster ? identity_.cluster : foundingId(base_.loop.random64());
   if (startConsensus(restarted_ ? BootKind::Restart : BootKind::New, cluster))

@@ -58,7 +58,7 @@ class Startup {
   Identity identity_;
   TransportAddress transport_;
   std::uint64_t previousBoot_ = 0;
-  bool restarted_ = false, lostItsLog_ = false, restored_ = false, rehearses_ = false;
+  bool restarted_ = false, lostItsLog_ = false, restored_ = false, trialStart_ = false;
 };
 
 // An instance reads its options while it is created, not later. What it says of them is about the configuration: then this

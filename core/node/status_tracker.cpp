@@ -43,10 +43,6 @@ StatusTracker::StatusTracker(EventLoop& loop, Coordinator& coordinator, const Me
   coordinator_.addObserver(*this);
 }
 
-StatusTracker::~StatusTracker() {
-  if (refreshing_) loop_.cancel(refreshing_);
-}
-
 void StatusTracker::watchConsensus() {
   consensusRuns_ = true;
   refresh();
@@ -67,9 +63,9 @@ void StatusTracker::notice(const std::function<void(Notices&)>& change) {
 }
 
 void StatusTracker::seenBy(const std::string& asker) {
-  loop_.post([this, alive = lifetime_.watch(), asker] {
-    if (!alive.expired() && seen_) seen_(asker);
-  });
+  loop_.post(lifetime_.guard([this, asker] {
+    if (seen_) seen_(asker);
+  }));
 }
 
 void StatusTracker::refresh() {
@@ -83,13 +79,12 @@ void StatusTracker::refresh() {
   status_.publish(std::make_unique<const ConsensusStatus>(std::move(status.value())));
 }
 
-void StatusTracker::refreshLater() {
-  refreshing_ = loop_.patientTimerAt(loop_.now() + kRefresh, kRefreshSlack, [this] {
-    refreshing_ = {};
-    if (!consensusRuns_) return;
-    refresh();
-    refreshLater();
-  });
+void StatusTracker::refreshLater() { refreshTimer_.startAfter(kRefresh, kRefreshSlack); }
+
+void StatusTracker::onRefreshTimer() {
+  if (!consensusRuns_) return;
+  refresh();
+  refreshLater();
 }
 
 facade::NodeView StatusTracker::node() const {

@@ -12,6 +12,7 @@
 #include "facade/local_node.hpp"
 #include "node/exposure.hpp"
 #include "runtime/metrics_registry.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -29,7 +30,6 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
 
   // Registers itself with the coordinator; everything given outlives this object.
   StatusTracker(EventLoop& loop, Coordinator& coordinator, const MetricsRegistry& metrics, Self self);
-  ~StatusTracker() override;
   StatusTracker(const StatusTracker&) = delete;
   StatusTracker& operator=(const StatusTracker&) = delete;
 
@@ -79,6 +79,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
  private:
   void refresh();
   void refreshLater();
+  void onRefreshTimer();
 
   EventLoop& loop_;
   Coordinator& coordinator_;
@@ -97,7 +98,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   bool ended_ = false;  // what it says as its problem stays
   std::function<void(const std::string&)> seen_;
   Sources sources_;
-  TimerId refreshing_;
+  LoopTimer refreshTimer_{loop_, [this] { onRefreshTimer(); }};
   Lifetime lifetime_;
 };
 

@@ -45,7 +45,7 @@ FolderRecord changeTo(const ChosenPlugin& store, const ck_component& former, con
       storeOptionsIn(dataDir / ownFolderOf(store.component.id), settings, store.component),
       recordOptions(settings.store, store.options, settings.folders.base),
       [&](BlockingStore& old) { return namesOfTheCore(old, settings); },
-      watch.rehearsal};
+      watch.trialStart};
   NoLog nobody;
   return changeStore(change, record, watch.log != nullptr ? *watch.log : nobody, watch.cancelled);
 } catch (const PluginError& error) {

@@ -15,7 +15,7 @@ namespace clusterkit {
 struct ChangeWatch {
   Log* log = nullptr;
   std::function<bool()> cancelled = {};  // true: the node is to stop
-  bool rehearsal = false;
+  bool trialStart = false;
 };
 
 // Changes nothing. Throws NodeFailure when no start can use this folder with the plugins of these settings.

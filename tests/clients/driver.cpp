@@ -41,7 +41,7 @@ std::vector<Object::Ptr> objects(const Object& request, const std::string& name)
   return all;
 }
 
-std::optional<clusterkit::Duration> ttlIn(const Object& request) {
+std::optional<clusterkit::Duration> parseTtl(const Object& request) {
   if (!request.has("ttl_ms")) return std::nullopt;
   return std::chrono::milliseconds(request.getValue<std::int64_t>("ttl_ms"));
 }
@@ -58,7 +58,7 @@ void addCondition(clusterkit::Transaction& transaction, const Object& one) {
 
 void addOperation(clusterkit::Transaction& transaction, const Object& one) {
   const auto text = [&](const char* name) { return one.getValue<std::string>(name); };
-  if (one.has("put")) transaction.put(text("put"), text("value"), ttlIn(one));
+  if (one.has("put")) transaction.put(text("put"), text("value"), parseTtl(one));
   if (one.has("delete")) transaction.remove(text("delete"));
   if (one.has("delete_prefix")) transaction.removePrefix(text("delete_prefix"));
   if (one.has("get")) transaction.get(text("get"));
@@ -150,7 +150,7 @@ class Driver {
   }
   Object set(const Object& request) {
     const auto key = request.getValue<std::string>("key"), value = request.getValue<std::string>("value");
-    if (const auto ttl = ttlIn(request)) return with("version", client_->setDataFor(key, value, *ttl));
+    if (const auto ttl = parseTtl(request)) return with("version", client_->setDataFor(key, value, *ttl));
     if (!request.has("cas")) return with("version", client_->setData(key, value));
     const auto change = client_->setDataIf(key, value, request.getValue<std::uint64_t>("cas"));
     return change.applied ? with("version", change.version) : conflict(change);

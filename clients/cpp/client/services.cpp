@@ -72,7 +72,7 @@ const char* wordFor(ServiceStatus status) {
   return "/fail";
 }
 
-Service serviceIn(const JsonBody& body) {
+Service parseServiceInstance(const JsonBody& body) {
   Service service;
   service.name = body.requiredText("service");
   service.id = body.requiredText("id");
@@ -135,7 +135,8 @@ std::vector<Service> Services::find(const std::string& name, const std::vector<s
       ask(parts_->all, {.target = target}, std::chrono::steady_clock::now() + parts_->options.timeout);
   return read([&answer] {
     std::vector<Service> found;
-    for (const JsonBody& one : JsonBody(answer.body).objects("instances")) found.push_back(serviceIn(one));
+    for (const JsonBody& one : JsonBody(answer.body).objects("instances"))
+      found.push_back(parseServiceInstance(one));
     return found;
   });
 }

@@ -27,8 +27,7 @@ void InSyncWatch::tick(const Ticks& waits) {
 
 void InSyncWatch::report(MemberId owner, bool inSync) {
   owners_[owner].busy = true;
-  ports_.report(ReportOwnerSync{self_, owner, inSync}, [=, this, alive = lifetime_.watch()](bool accepted) {
-    if (alive.expired()) return;
+  ports_.report(ReportOwnerSync{self_, owner, inSync}, lifetime_.guard([=, this](bool accepted) {
     Owner& known = owners_[owner];
     known.busy = false;
     if (!accepted) return;
@@ -37,7 +36,7 @@ void InSyncWatch::report(MemberId owner, bool inSync) {
     known.backoff.failed(loop_.now());
     ports_.log().warn("store_out_of_sync",
                       {{"node", map_.idOf(owner)}, {"effect", "writes continue without it"}});
-  });
+  }));
 }
 
 void InSyncWatch::probe(MemberId owner, PartitionId partition) {
@@ -47,12 +46,10 @@ void InSyncWatch::probe(MemberId owner, PartitionId partition) {
                              .epoch = map_.partitions[partition.value].epoch,
                              .key = markKey(partition),
                              .cluster = map_.cluster};
-  ports_.send(owner, request,
-              [this, alive = lifetime_.watch(), owner](const std::optional<StoreReply>& reply) {
-                if (alive.expired()) return;
-                owners_[owner].busy = false;
-                if (reply && reply->code == StoreReply::Code::Done) report(owner, true);
-              });
+  ports_.send(owner, request, lifetime_.guard([this, owner](const std::optional<StoreReply>& reply) {
+    owners_[owner].busy = false;
+    if (reply && reply->code == StoreReply::Code::Done) report(owner, true);
+  }));
 }
 
 }  // namespace clusterkit

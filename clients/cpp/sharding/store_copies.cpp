@@ -31,9 +31,9 @@ void StoreRules::beginCopy(Copy copy) {
 
 void StoreRules::copyAgain(Copy copy) {
   ++copy.attempt;
-  loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch(), copy = std::move(copy)] {
-    if (!alive.expired() && copies(copy)) queueCopy(copy);
-  });
+  loop_.timerAfter(kStoreRetry, lifetime_.guard([this, copy = std::move(copy)] {
+    if (copies(copy)) queueCopy(copy);
+  }));
 }
 
 // `then` gets the source's `run`. In a merge nobody is whole.
@@ -53,13 +53,12 @@ void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind,
 void StoreRules::copyFromNext(Copy copy) {
   if (copy.sources.empty()) return reportCopy(copy);
   askSource(copy, StoreRequest::Kind::BeginCopy, [this, copy](std::uint64_t run) {
-    ports_.copy(copy.partition, copy.sources.back(),
-                [this, alive = lifetime_.watch(), copy, run](bool copied) {
-                  if (alive.expired() || !started_ || copy.cluster != map_.cluster) return;
-                  marks_.doubt(copy.partition);
-                  addChore(copy.partition);
-                  if (copies(copy)) copied ? endCopy(copy, run) : copyAgain(copy);
-                });
+    ports_.copy(copy.partition, copy.sources.back(), lifetime_.guard([this, copy, run](bool copied) {
+      if (!started_ || copy.cluster != map_.cluster) return;
+      marks_.doubt(copy.partition);
+      addChore(copy.partition);
+      if (copies(copy)) copied ? endCopy(copy, run) : copyAgain(copy);
+    }));
   });
 }
 
@@ -75,9 +74,9 @@ void StoreRules::endCopy(const Copy& copy, std::uint64_t run) {
 void StoreRules::reportCopy(const Copy& copy) {
   if (!tryToMark(copy.partition)) return copyAgain(copy);
   ports_.report(ReportPartitionReady{copy.partition, self_, copy.order},
-                [this, alive = lifetime_.watch(), copy](bool accepted) {
-                  if (!alive.expired() && copies(copy) && !accepted) copyAgain(copy);
-                });
+                lifetime_.guard([this, copy](bool accepted) {
+                  if (copies(copy) && !accepted) copyAgain(copy);
+                }));
 }
 
 // --- Marks and drops ---
@@ -96,8 +95,7 @@ void StoreRules::addChore(PartitionId partition) {
 }
 
 void StoreRules::doNextChore() {
-  loop_.post([this, alive = lifetime_.watch()] {
-    if (alive.expired()) return;
+  loop_.post(lifetime_.guard([this] {
     doesChores_ = !chores_.empty();
     if (!doesChores_) return;
     const PartitionId partition = chores_.extract(chores_.begin()).value();
@@ -109,7 +107,7 @@ void StoreRules::doNextChore() {
     else if (now.isWhole(self_) && !marks_.isCurrent(partition))
       tryToMark(partition);
     doNextChore();
-  });
+  }));
 }
 
 void StoreRules::dropIfOthersHaveIt(PartitionId partition) {
@@ -118,7 +116,7 @@ void StoreRules::dropIfOthersHaveIt(PartitionId partition) {
   const bool isForgotten = !map_.tracksStores && mark != nullptr && mark->cluster != map_.cluster;
   if (!shard.mayHaveData || !at(partition).primary || isForgotten) return;  // rule DropOnlyWhenOthersServe
   shard.mayHaveData = false;
-  shard.life = ++lastLife_;
+  shard.generation = ++lastGeneration_;
   try {
     data_.drop(partition);
     if (mark != nullptr) marks_.mark(partition, Holding::Dropped);

@@ -91,9 +91,7 @@ bool StoreRegistration::canWrite() try {
 void StoreRegistration::reportFailure(const std::string& problem) {
   if (!map_.tracksStores || std::exchange(reporting_, true)) return;
   ports_.report(ReportStoreFailure{self_, run_, StoreState::Failing, asProblem(problem)},
-                [this, alive = lifetime_.watch()](bool) {
-                  if (!alive.expired()) reporting_ = false;
-                });
+                lifetime_.guard([this](bool) { reporting_ = false; }));
 }
 
 // --- Reporting a start ---
@@ -101,18 +99,17 @@ void StoreRegistration::reportFailure(const std::string& problem) {
 void StoreRegistration::attempt() {
   wanted_ = true;
   if (std::exchange(busy_, true)) return;
-  ports_.refresh([this, alive = lifetime_.watch()](bool known) {
+  ports_.refresh(lifetime_.guard([this](bool known) {
     // A node that joins has the state before it is in it, and marks are known by the node's id.
-    if (!alive.expired()) known && !map_.idOf(self_).empty() ? announce() : attemptLater();
-  });
+    known && !map_.idOf(self_).empty() ? announce() : attemptLater();
+  }));
 }
 
 void StoreRegistration::attemptLater() {
-  loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch()] {
-    if (alive.expired()) return;
+  loop_.timerAfter(kStoreRetry, lifetime_.guard([this] {
     busy_ = false;
     attempt();
-  });
+  }));
 }
 
 void StoreRegistration::announce() {
@@ -125,9 +122,9 @@ void StoreRegistration::announce() {
   sentAfter_ = own() != nullptr ? own()->start : LogIndex();
   sentIn_ = map_.cluster;
   if (map_.tracksStores) start = {self_, start->data, run_, map_.cluster, sentAfter_->value, marks_.list()};
-  ports_.report(*std::move(start), [this, alive = lifetime_.watch()](bool accepted) {
-    if (!alive.expired()) accepted&& sentAfter_ ? answered() : attemptLater();
-  });
+  ports_.report(*std::move(start), lifetime_.guard([this](bool accepted) {
+    (accepted && sentAfter_) ? answered() : attemptLater();
+  }));
 }
 
 // Nothing: the application throws, which is logged.

@@ -32,9 +32,7 @@ void StoreRules::start(StoreClaim claim, StoreRegistration::Started started) {
 }
 
 void StoreRules::tick() {
-  loop_.timerAfter(kStoreTick, [this, alive = lifetime_.watch()] {
-    if (!alive.expired()) tick();
-  });
+  loop_.timerAfter(kStoreTick, lifetime_.guard([this] { tick(); }));
   registration_.tick();
   if (!started_) return;
   inSync_.tick(countWaits());
@@ -48,7 +46,7 @@ void StoreRules::beginToServe() {
   for (std::uint32_t p = 0; p < shards_.size(); ++p) {
     const PartitionMark* mark = marks_.find(PartitionId(p));
     shards_[p].mayHaveData = mark != nullptr ? mark->hasData() : !marks_.isBlind();  // to drop
-    shards_[p].life = ++lastLife_;
+    shards_[p].generation = ++lastGeneration_;
     followOne(PartitionId(p));
   }
   answerWaiting();
@@ -79,7 +77,7 @@ void StoreRules::followOne(PartitionId partition) {
   shard.epoch = at(partition).epoch;
   shard.mayHaveData = shard.mayHaveData || at(partition).isOwner(self_);
   if (std::exchange(shard.whole, at(partition).isWhole(self_)) && !shard.whole)
-    shard.life = ++lastLife_;  // rule SourceWholeThroughoutCopy
+    shard.generation = ++lastGeneration_;  // rule SourceWholeThroughoutCopy
   if (shard.mayHaveData) addChore(partition);
   const PartitionMark* mark = marks_.find(partition);
   if (at(partition).whole.empty() && !at(partition).isOwner(self_) && mark != nullptr && mark->hasData())
@@ -108,11 +106,10 @@ void StoreRules::followOne(PartitionId partition) {
 
 void StoreRules::send(MemberId to, StoreRequest request, StorePorts::Replied replied) {
   request.cluster = map_.cluster;
-  ports_.send(
-      to, request,
-      [alive = lifetime_.watch(), replied = std::move(replied)](std::optional<StoreReply> reply) mutable {
-        if (!alive.expired()) replied(std::move(reply));
-      });
+  ports_.send(to, request,
+              lifetime_.guard([replied = std::move(replied)](std::optional<StoreReply> reply) mutable {
+                replied(std::move(reply));
+              }));
 }
 
 MemberId StoreRules::primaryOf(const std::string& key) const {
@@ -135,11 +132,10 @@ std::optional<StoreResult> StoreRules::whyNotPrimary(PartitionId partition) cons
 
 void StoreRules::read(std::string key, MonotonicTime deadline, Done done) {
   // rule ConfirmPrimaryBeforeRead
-  ports_.catchUp([this, alive = lifetime_.watch(), key = std::move(key), deadline,
-                  done = std::move(done)](bool caughtUp) mutable {
-    if (alive.expired()) return;
-    caughtUp ? answerRead(key, deadline, std::move(done)) : done({StoreResult::Code::NotPrimary});
-  });
+  ports_.catchUp(
+      lifetime_.guard([this, key = std::move(key), deadline, done = std::move(done)](bool caughtUp) mutable {
+        caughtUp ? answerRead(key, deadline, std::move(done)) : done({StoreResult::Code::NotPrimary});
+      }));
 }
 
 // What is older than this primary's time in office may not have reached every owner.
@@ -168,9 +164,7 @@ void StoreRules::receive(StoreRequest request, Reply reply) {
     return respond(std::move(request), std::move(answer), std::move(reply));
   const MonotonicTime until = loop_.now() + kCatchUpLimit;
   waiting_.push_back({std::move(request), std::move(reply), until});
-  loop_.timerAt(until, [this, alive = lifetime_.watch()] {
-    if (!alive.expired()) answerWaiting();
-  });
+  loop_.timerAt(until, lifetime_.guard([this] { answerWaiting(); }));
 }
 
 void StoreRules::answerWaiting() {
@@ -240,7 +234,7 @@ StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) 
     case StoreRequest::Kind::EndCopy:
       if (shard.whole || !at(partition).mergeFrom.empty())
         tryToMark(partition);  // a full disk must not keep the last copy from getting away
-      return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.life};
+      return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.generation};
     case StoreRequest::Kind::Finish: break;  // above
   }
   return {Code::NotReady, epoch};

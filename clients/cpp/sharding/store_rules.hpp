@@ -81,10 +81,10 @@ class StoreRules {
   struct Shard {
     Epoch epoch;  // known last; 0: none yet
     bool whole = false, mayHaveData = true;
-    std::uint64_t life = 0;   // another one when it ceases to be whole, and at a drop
-    Epoch office;             // since which this store is primary without a break; 0: it is not
-    LogIndex order;           // to copy; 0: none
-    std::optional<Copy> due;  // begins with the partition's next chore
+    std::uint64_t generation = 0;  // another one when it ceases to be whole, and at a drop
+    Epoch office;                  // since which this store is primary without a break; 0: it is not
+    LogIndex order;                // to copy; 0: none
+    std::optional<Copy> due;       // begins with the partition's next chore
     std::uint64_t lastNumber = 0;
     std::map<std::string, std::deque<WriteId>> lines;  // by key; the first of each is under way
   };
@@ -147,7 +147,7 @@ class StoreRules {
   InSyncWatch inSync_;
   bool ticks_ = false, started_ = false, doesChores_ = false;
   std::optional<int> behindFor_;  // ticks since another store has shown a newer epoch than the node's
-  std::uint64_t lastLife_ = 0;
+  std::uint64_t lastGeneration_ = 0;
   std::set<PartitionId> chores_;  // to copy, to mark or to drop
   std::vector<Shard> shards_;
   std::map<WriteId, Write> writes_;

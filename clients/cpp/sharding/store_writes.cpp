@@ -59,9 +59,7 @@ void StoreRules::enqueue(Write write) {
   auto& line = shards_[write.partition.value].lines[write.key];
   line.push_back(id);
   const bool first = line.size() == 1;
-  loop_.timerAt(write.deadline, [this, alive = lifetime_.watch(), id] {
-    if (!alive.expired()) expire(id);
-  });
+  loop_.timerAt(write.deadline, lifetime_.guard([this, id] { expire(id); }));
   writes_.emplace(id, std::move(write));
   if (first) begin(id);
 }
@@ -120,16 +118,16 @@ void StoreRules::handOver(WriteId id) {
   if (!now.primary) return;  // there will be one in another epoch
   send(now.primary,
        {StoreRequest::Kind::Finish, write.partition, write.epoch, write.key, {*write.earlier, write.bytes}},
-       [this, alive = lifetime_.watch(), id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
+       [this, id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
          if (!isAt(id, epoch)) return;
          // Not the version of a later attempt, which the new primary may never have seen.
          const VersionedValue value{*writes_.at(id).earlier, writes_.at(id).bytes};
          if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
          if (reply && reply->code == StoreReply::Code::Replaced)
            return finish(id, {StoreResult::Code::Unknown, {}, value});
-         loop_.timerAfter(kStoreRetry, [this, alive, id, epoch] {
-           if (!alive.expired() && isAt(id, epoch)) handOver(id);
-         });
+         loop_.timerAfter(kStoreRetry, lifetime_.guard([this, id, epoch] {
+           if (isAt(id, epoch)) handOver(id);
+         }));
        });
 }
 
@@ -149,9 +147,9 @@ void StoreRules::onReply(WriteId id, Epoch epoch, MemberId owner, const std::opt
   if (answers) writes_.at(id).waited.erase(owner);
   if (reply && reply->code == StoreReply::Code::OldEpoch && !behindFor_) behindFor_ = 0;
   if (!reply || reply->code != StoreReply::Code::Done) {
-    loop_.timerAfter(kStoreRetry, [this, alive = lifetime_.watch(), id, epoch, owner] {
-      if (!alive.expired() && isAt(id, epoch)) sendTo(id, owner);
-    });
+    loop_.timerAfter(kStoreRetry, lifetime_.guard([this, id, epoch, owner] {
+      if (isAt(id, epoch)) sendTo(id, owner);
+    }));
     return;
   }
   Write& write = writes_.at(id);

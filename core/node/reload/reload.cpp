@@ -23,16 +23,15 @@ void Reload::reload(std::string by, facade::Callback<facade::ReloadView> done) {
 void Reload::begin() {
   asked_ = std::exchange(waiting_, {});
   askedBy_ = std::exchange(waitingBy_, {});
-  const bool reading = workers_.tryRun([this, alive = lifetime_.watch(), &loop = loop_, &steps = steps_] {
+  auto onLoop = lifetime_.guard([this](Fresh fresh) { take(std::move(fresh)); });
+  const bool reading = workers_.tryRun([onLoop, &loop = loop_, &steps = steps_] {
     Fresh fresh = std::shared_ptr<Prepared>();
     try {
       fresh = std::make_shared<Prepared>(steps.prepare());
     } catch (const std::exception& error) {
       fresh = facade::Failure{facade::FailureKind::Invalid, error.what()};
     }
-    loop.post([this, alive, fresh = std::move(fresh)]() mutable {
-      if (!alive.expired()) take(std::move(fresh));
-    });
+    loop.post([next = onLoop, fresh = std::move(fresh)]() mutable { next(std::move(fresh)); });
   });
   if (!reading) end(facade::Failure{facade::FailureKind::Unavailable, "too much work is waiting; try again"});
 }

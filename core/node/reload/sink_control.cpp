@@ -49,59 +49,53 @@ Failure noSuchSink(const std::string& name) {
 }  // namespace
 
 void JournalControl::listSinks(facade::Callback<std::vector<facade::SinkView>> done) {
-  loop_.post([this, alive = lifetime_.watch(), done = std::move(done)] {
-    if (alive.expired()) return;
+  loop_.post(lifetime_.guard([this, done = std::move(done)] {
     std::vector<facade::SinkView> views;
     for (const SinkStatus& status : journal_.statuses()) views.push_back(viewOf(status));
     done(std::move(views));
-  });
+  }));
 }
 
 void JournalControl::controlSink(std::string name, facade::SinkControl control, std::string by,
                                  facade::Callback<facade::SinkView> done) {
-  loop_.post([this, alive = lifetime_.watch(), name = std::move(name), control, by = std::move(by),
-              done = std::move(done)] {
-    if (alive.expired()) return;
-    auto answered = [done](Result<SinkStatus> result) {
-      if (result)
-        done(viewOf(result.value()));
-      else
-        done(failureOf(result.failure()));
-    };
-    if (std::holds_alternative<facade::PauseSink>(control))
-      return journal_.pause(name, std::move(answered), by);
-    if (std::holds_alternative<facade::ResumeSink>(control))
-      return journal_.resume(name, std::move(answered), by);
-    if (std::holds_alternative<facade::SkipEvent>(control))
-      return journal_.skip(name, std::move(answered), by);
-    if (std::holds_alternative<facade::ReloadSink>(control))
-      return reload_.reload(name, by, std::move(answered));
-    if (const auto* letter = std::get_if<facade::SendLetter>(&control))
-      return sendLetter(name, letter->seq, by, answered);
-    journal_.replay(name, std::get<facade::ReplaySink>(control).after, std::move(answered), by);
-  });
+  loop_.post(
+      lifetime_.guard([this, name = std::move(name), control, by = std::move(by), done = std::move(done)] {
+        auto answered = [done](Result<SinkStatus> result) {
+          if (result)
+            done(viewOf(result.value()));
+          else
+            done(failureOf(result.failure()));
+        };
+        if (std::holds_alternative<facade::PauseSink>(control))
+          return journal_.pause(name, std::move(answered), by);
+        if (std::holds_alternative<facade::ResumeSink>(control))
+          return journal_.resume(name, std::move(answered), by);
+        if (std::holds_alternative<facade::SkipEvent>(control))
+          return journal_.skip(name, std::move(answered), by);
+        if (std::holds_alternative<facade::ReloadSink>(control))
+          return reload_.reload(name, by, std::move(answered));
+        if (const auto* letter = std::get_if<facade::SendLetter>(&control))
+          return sendLetter(name, letter->seq, by, answered);
+        journal_.replay(name, std::get<facade::ReplaySink>(control).after, std::move(answered), by);
+      }));
 }
 
 void JournalControl::listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
                                      facade::Callback<facade::DeadLetterPage> done) {
-  loop_.post(
-      [this, alive = lifetime_.watch(), name = std::move(name), offset, limit, done = std::move(done)] {
-        if (alive.expired()) return;
-        if (!journal_.has(name)) return done(failureOf(noSuchSink(name)));
-        letters_.list(name, offset, limit, [done](Result<LetterFiles::Page> page) {
-          if (!page) return done(failureOf(page.failure()));
-          done(facade::DeadLetterPage{page.value().total, std::move(page.value().letters)});
-        });
-      });
+  loop_.post(lifetime_.guard([this, name = std::move(name), offset, limit, done = std::move(done)] {
+    if (!journal_.has(name)) return done(failureOf(noSuchSink(name)));
+    letters_.list(name, offset, limit, [done](Result<LetterFiles::Page> page) {
+      if (!page) return done(failureOf(page.failure()));
+      done(facade::DeadLetterPage{page.value().total, std::move(page.value().letters)});
+    });
+  }));
 }
 
 void JournalControl::sendLetter(const std::string& name, EventSeq seq, const std::string& by,
                                 const Answered& answered) {
   if (!journal_.has(name)) return answered(noSuchSink(name));
   letters_.find(
-      name, seq,
-      [this, alive = lifetime_.watch(), name, seq, by, answered](Result<LetterFiles::Stored> found) {
-        if (alive.expired()) return;
+      name, seq, lifetime_.guard([this, name, seq, by, answered](Result<LetterFiles::Stored> found) {
         if (!found) return answered(found.failure());
         LetterFiles::Stored& letter = found.value();
         if (const auto kept = letter.event ? nullptr : findEvent(coordinator_.current(), seq))
@@ -116,12 +110,12 @@ void JournalControl::sendLetter(const std::string& name, EventSeq seq, const std
              std::make_shared<const std::string>(std::move(letter.json)),
              letter.attempts + 1,
              {}},
-            [this, alive, seq, answered](Result<SinkStatus> sent) {
+            [this, alive = lifetime_.watch(), seq, answered](Result<SinkStatus> sent) {
               if (alive.expired() || !sent) return answered(std::move(sent));
               eraseLetter(sent.value(), seq, answered);
             },
             by);
-      });
+      }));
 }
 
 void JournalControl::eraseLetter(const SinkStatus& sink, EventSeq seq, const Answered& answered) {

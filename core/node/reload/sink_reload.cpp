@@ -38,11 +38,10 @@ void SinkReload::reload(std::string name, std::string by, HookSink::Answered ans
 void SinkReload::begin(std::string name, std::string by, HookSink::Answered answered) {
   // Shared, because a worker that refuses the task keeps it.
   auto answer = std::make_shared<HookSink::Answered>(std::move(answered));
-  const bool reading = workers_.tryRun([this, alive = lifetime_.watch(), &loop = loop_, recipe = recipe_,
-                                        name = std::move(name), by = std::move(by), answer] {
-    loop.post([this, alive, answer, by, fresh = recipe->follow(name)] {
-      if (!alive.expired()) install(fresh, by, std::move(*answer));
-    });
+  auto onLoop = lifetime_.guard(
+      [this, answer, by = std::move(by)](const Fresh& fresh) { install(fresh, by, std::move(*answer)); });
+  const bool reading = workers_.tryRun([onLoop, &loop = loop_, recipe = recipe_, name = std::move(name)] {
+    loop.post([next = onLoop, fresh = recipe->follow(name)]() mutable { next(fresh); });
   });
   if (!reading) (*answer)(Failure{Status::Unavailable, "too much work is waiting; try again"});
 }

@@ -41,7 +41,7 @@ WorkerOptions withId(WorkerOptions options, const std::string& id) {
   return options;
 }
 
-ClientError errorIn(const http::ClientAnswer& answer) { return Attempts(false).refused(answer); }
+ClientError parseClientError(const http::ClientAnswer& answer) { return Attempts(false).refused(answer); }
 
 }  // namespace
 
@@ -202,7 +202,7 @@ Duration KeptWorker::hear(const WorkerState::Request& request, const http::Clien
       return fail(Refusal::Outage, error);
     }
   }
-  const ClientError error = errorIn(answer);
+  const ClientError error = parseClientError(answer);
   const Refusal refusal = WorkerRequests::refusalOf(answer, error);
   if (refusal == Refusal::Ended || refusal == Refusal::NoGroup) state_.ended(request);
   if (refusal == Refusal::NoGroup && requests_.groupIsMissing()) return {};

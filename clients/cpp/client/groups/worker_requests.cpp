@@ -28,7 +28,7 @@ WorkerRequests::WorkerRequests(const std::string& group, const WorkerOptions& op
       namesPartitions_(options.partitions != 0) {}
 
 // How long a node may take beside the wait. A leader whose log takes nothing responds to a release after 500 ms.
-Duration WorkerRequests::patience() const {
+Duration WorkerRequests::responseTimeout() const {
   return std::clamp<Duration>(options_.ttl / 10, std::clamp<Duration>(options_.ttl / 4, 250ms, 750ms), 10s);
 }
 
@@ -52,7 +52,7 @@ NodeRequest WorkerRequests::renewal(const WorkerState::Request& request) {
   return {.method = http::Method::post,
           .target = path_ + "?wait=" + std::to_string(wait.count()) + "ms",
           .body = json.endObject().take(),
-          .silence = wait + patience()};
+          .silence = wait + responseTimeout()};
 }
 
 void WorkerRequests::writeLoads(JsonText& json) {
@@ -70,7 +70,7 @@ void WorkerRequests::writeLoads(JsonText& json) {
 }
 
 NodeRequest WorkerRequests::leave() const {
-  return {.method = http::Method::del, .target = path_ + "?run=" + run_, .silence = patience()};
+  return {.method = http::Method::del, .target = path_ + "?run=" + run_, .silence = responseTimeout()};
 }
 
 WorkerState::Response WorkerRequests::parseResponse(const http::ClientAnswer& answer) {

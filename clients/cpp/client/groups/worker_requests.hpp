@@ -45,7 +45,7 @@ class WorkerRequests {
   Duration pauseAfter(Refusal refusal, std::size_t failures, std::size_t nodes) const;
 
  private:
-  Duration patience() const;
+  Duration responseTimeout() const;
   void writeLoads(JsonText& json);
 
   const std::string path_, run_;

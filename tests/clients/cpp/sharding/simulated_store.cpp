@@ -19,7 +19,7 @@ void SimulatedStore::start() {
 }
 
 void SimulatedStore::die() {
-  life_ = std::make_shared<char>();
+  running_ = std::make_shared<char>();
   rules_.reset();
   loop_.reset();
   map_ = {};
@@ -42,9 +42,9 @@ void SimulatedStore::hear(OwnershipMap map) {
   if (rules_) rules_->follow(map_);
 }
 
-StorePorts::Told SimulatedStore::ofThisLife(Told told) {
-  return [life = std::weak_ptr(life_), told = std::move(told)](bool done) mutable {
-    if (!life.expired()) told(done);
+StorePorts::Told SimulatedStore::untilRestart(Told told) {
+  return [running = std::weak_ptr(running_), told = std::move(told)](bool done) mutable {
+    if (!running.expired()) told(done);
   };
 }
 
@@ -68,13 +68,13 @@ void SimulatedStore::send(MemberId to, const StoreRequest& request, Replied repl
   };
   loop_->timerAfter(500ms, [answer] { answer(std::nullopt); });
   if (!around_.arrives(member_, to)) return;
-  around_.scheduler().after(around_.delay(), [this, life = std::weak_ptr(life_), to, request, answer] {
+  around_.scheduler().after(around_.delay(), [this, running = std::weak_ptr(running_), to, request, answer] {
     SimulatedStore* other = around_.storeOf(to);
     if (other == nullptr) return;
-    other->rules().receive(request, [this, life, to, answer](const StoreReply& reply) {
+    other->rules().receive(request, [this, running, to, answer](const StoreReply& reply) {
       if (!around_.arrives(to, member_)) return;
-      around_.scheduler().after(around_.delay(), [this, life, answer, reply] {
-        if (!life.expired()) loop_->post([answer, reply] { answer(reply); });
+      around_.scheduler().after(around_.delay(), [this, running, answer, reply] {
+        if (!running.expired()) loop_->post([answer, reply] { answer(reply); });
       });
     });
   });

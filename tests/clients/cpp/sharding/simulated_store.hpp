@@ -62,17 +62,17 @@ class SimulatedStore final : public StoreData, public StorePorts {
   void send(MemberId to, const StoreRequest& request, Replied replied) override;
   void copy(PartitionId partition, MemberId from, Told told) override;
   void report(StoreReport report, Told told) override {
-    around_.propose(member_, std::move(report), ofThisLife(std::move(told)));
+    around_.propose(member_, std::move(report), untilRestart(std::move(told)));
   }
   void refresh(Told told) override;
   void heartbeat(std::uint64_t run) override { around_.heartbeat(member_, run); }
   Log& log() override { return log_; }
-  void catchUp(Told told) override { around_.catchUp(member_, ofThisLife(std::move(told))); }
+  void catchUp(Told told) override { around_.catchUp(member_, untilRestart(std::move(told))); }
 
  private:
   void copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys, Told told);
   // Says nothing once the store has died.
-  Told ofThisLife(Told told);
+  Told untilRestart(Told told);
 
   StoreSurroundings& around_;
   const MemberId member_;
@@ -81,7 +81,7 @@ class SimulatedStore final : public StoreData, public StorePorts {
   std::string refusal_;
   std::unique_ptr<SimulatedLoop> loop_;
   std::unique_ptr<StoreRules> rules_;  // null: it is dead
-  std::shared_ptr<char> life_ = std::make_shared<char>();
+  std::shared_ptr<char> running_ = std::make_shared<char>();
   OwnershipMap map_;
   std::uint64_t run_ = 0;
   bool lost_ = false, broken_ = false;

@@ -29,8 +29,8 @@ class StoreFailureStory : public ::testing::Test {
     }
     return time;
   }
-  void write(SimulatedStore& store, Duration patience) {
-    store.rules().write("key", "value", world_.now() + patience, [this](const StoreResult& result) {
+  void write(SimulatedStore& store, Duration timeout) {
+    store.rules().write("key", "value", world_.now() + timeout, [this](const StoreResult& result) {
       done_ = done_ || result.code == StoreResult::Code::Done;
       reason_ = result.reason;
     });

@@ -46,9 +46,9 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
   void breakData(MemberId member, bool broken = true) { at(member).breakData(broken); }
   void pass(Duration time = 50ms) { scheduler_.runFor(time); }
 
-  Answered write(MemberId member, const std::string& value, Duration patience = 10s) {
+  Answered write(MemberId member, const std::string& value, Duration timeout = 10s) {
     return ask([&](auto done) {
-      at(member).rules().write("key", value, scheduler_.now() + patience, std::move(done));
+      at(member).rules().write("key", value, scheduler_.now() + timeout, std::move(done));
     });
   }
   Answered read(MemberId member) {

@@ -10,13 +10,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-std::uint64_t numberIn(const char* variable, std::uint64_t otherwise) {
+std::uint64_t numberFromEnvironment(const char* variable, std::uint64_t otherwise) {
   const char* text = std::getenv(variable);
   return text != nullptr ? std::stoull(text) : otherwise;
 }
 
-const std::uint64_t kSeeds = numberIn("CLUSTERKIT_STORE_SEEDS", 100);  // of each kind
-const std::uint64_t kFirstSeed = numberIn("CLUSTERKIT_STORE_SEED", 1);
+const std::uint64_t kSeeds = numberFromEnvironment("CLUSTERKIT_STORE_SEEDS", 100);  // of each kind
+const std::uint64_t kFirstSeed = numberFromEnvironment("CLUSTERKIT_STORE_SEED", 1);
 
 struct Trouble {
   const char* name;
