@@ -59,8 +59,8 @@ bool Recursors::lookUp(std::vector<std::string> hosts, Task done) {
   beginQueued();
   if (waiters_.size() >= kMaxWaiters) return false;
   const std::uint64_t waiter = ++lastWaiter_;
-  const TimerId timeout = after(3 * timeout_, [this, waiter] { wake(waiter); });
-  waiters_.emplace(waiter, Waiter{std::move(hosts), std::move(done), timeout});
+  auto timeout = after(3 * timeout_, [this, waiter] { wake(waiter); });
+  waiters_.emplace(waiter, Waiter{std::move(hosts), std::move(done), std::move(timeout)});
   return true;
 }
 
@@ -79,9 +79,9 @@ void Recursors::begin(const std::string& host, std::size_t server, std::size_t n
     sent = sent && ::send(descriptor, question.data(), question.size(), MSG_NOSIGNAL) >= 0;
   sent = sent && loop_.descriptors()->watch(descriptor, [this, host] { read(host); });
   const std::string fault = sent ? "" : lastSystemError();
-  const TimerId timeout = after(sent ? timeout_ : Duration(), [this, host, fault] { end(host, fault); });
-  attempts_.emplace(host,
-                    Attempt{std::move(lookup), net::Socket::owning(descriptor), server, number, timeout});
+  auto timeout = after(sent ? timeout_ : Duration(), [this, host, fault] { end(host, fault); });
+  attempts_.emplace(
+      host, Attempt{std::move(lookup), net::Socket::owning(descriptor), server, number, std::move(timeout)});
 }
 
 void Recursors::read(const std::string& host) {
@@ -96,7 +96,6 @@ void Recursors::read(const std::string& host) {
 // `host` is a copy: it may belong to the task that this call removes.
 void Recursors::end(std::string host, const std::string& fault) {
   const Attempt attempt = std::move(attempts_.extract(host).mapped());
-  loop_.cancel(attempt.timeout);
   loop_.descriptors()->unwatch(attempt.socket.descriptor());
   const HostAddresses& found = attempt.lookup.found();
   const std::string problem = fault.empty() ? attempt.lookup.problem() : fault;
@@ -135,14 +134,13 @@ void Recursors::wakeWaiters() {
 
 void Recursors::wake(std::uint64_t number) {
   Waiter waiter = std::move(waiters_.extract(number).mapped());
-  loop_.cancel(waiter.timeout);
   waiter.done();
 }
 
-TimerId Recursors::after(Duration delay, Task task) {
-  return loop_.timerAfter(delay, [alive = lifetime_.watch(), due = std::move(task)]() mutable {
-    if (!alive.expired()) due();
-  });
+std::unique_ptr<LoopTimer> Recursors::after(Duration delay, Task task) {
+  auto timer = std::make_unique<LoopTimer>(loop_, std::move(task));
+  timer->startAfter(delay);
+  return timer;
 }
 
 }  // namespace clusterkit::dns

@@ -5,15 +5,16 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "base/lifetime.hpp"
 #include "dns/host_lookup.hpp"
 #include "net/address.hpp"
 #include "net/socket.hpp"
 #include "runtime/event_loop.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit::dns {
 
@@ -44,12 +45,12 @@ class Recursors {
     HostLookup lookup;
     net::Socket socket;  // of its own, so that a forger has to guess the port, too
     std::size_t server = 0, number = 0;
-    TimerId timeout = {};
+    std::unique_ptr<LoopTimer> timeout;
   };
   struct Waiter {
     std::vector<std::string> hosts;
     Task done;
-    TimerId timeout;
+    std::unique_ptr<LoopTimer> timeout;
   };
 
   void beginQueued();
@@ -59,7 +60,7 @@ class Recursors {
   void keep(const std::string& host, const HostAddresses& found, const std::string& problem);
   void wakeWaiters();
   void wake(std::uint64_t waiter);
-  TimerId after(Duration delay, Task task);
+  std::unique_ptr<LoopTimer> after(Duration delay, Task task);
 
   EventLoop& loop_;
   const Duration timeout_;  // of one attempt
@@ -72,7 +73,6 @@ class Recursors {
   std::map<std::string, Attempt> attempts_;
   std::map<std::uint64_t, Waiter> waiters_;
   std::uint64_t lastWaiter_ = 0;
-  Lifetime lifetime_;
 };
 
 }  // namespace clusterkit::dns

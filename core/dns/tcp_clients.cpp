@@ -20,7 +20,8 @@ constexpr int kSendBuffer = 256 * 1024;  // an answer fits into it as a whole
 
 }  // namespace
 
-TcpClients::TcpClients(EventLoop& loop, Answer answer) : loop_(loop), answer_(std::move(answer)) {
+TcpClients::TcpClients(EventLoop& loop, Answer answer)
+    : loop_(loop), answer_(std::move(answer)), idleTimer_(loop, [this] { closeIdle(); }) {
   closeIdle();
 }
 
@@ -92,9 +93,7 @@ void TcpClients::closeIdle() {
   for (const auto& [descriptor, client] : clients_)
     if (loop_.now() - client.lastAnswer > kIdle) idle.push_back(descriptor);
   for (const int descriptor : idle) close(descriptor);
-  loop_.timerAfter(kLook, [this, alive = lifetime_.watch()] {
-    if (!alive.expired()) closeIdle();
-  });
+  idleTimer_.startAfter(kLook);
 }
 
 }  // namespace clusterkit::dns

@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/lifetime.hpp"
 #include "dns/reply.hpp"
 #include "net/listening.hpp"
 #include "runtime/event_loop.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit::dns {
 
@@ -43,7 +43,7 @@ class TcpClients {
   const Answer answer_;
   std::map<int, Client> clients_;
   std::uint64_t accepted_ = 0;
-  Lifetime lifetime_;
+  LoopTimer idleTimer_;
 };
 
 }  // namespace clusterkit::dns

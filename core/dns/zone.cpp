@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t kMaxText = 255;
 
-std::optional<std::uint32_t> numberIn(std::string_view text, int base) {
+std::optional<std::uint32_t> parseUnsigned(std::string_view text, int base) {
   std::uint32_t number = 0;
   const auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), number, base);
   return fault == std::errc() && end == text.data() + text.size() && !text.empty() ? std::optional(number)
@@ -30,7 +30,7 @@ std::string reversedAddress(const Name& name) {
   std::string digits, bytes;
   if (name.size() == kIpv4Bytes + 2 && endsWith(name, {"in-addr", "arpa"})) {
     for (std::size_t i = kIpv4Bytes; i-- > 0;) {
-      const auto byte = numberIn(name[i], 10);
+      const auto byte = parseUnsigned(name[i], 10);
       if (!byte || *byte > 255) return {};
       bytes += static_cast<char>(*byte);
     }
@@ -163,12 +163,12 @@ Endpoints Zone::resolve(const ClusterState& state, const Name& path, Type type) 
   if (equalsIgnoreCase(kind, "group")) return endpointsOfWorkers(state, {path.begin(), path.end() - 1});
   const std::string last = lowered(path[rest - 1]);
   if (equalsIgnoreCase(kind, "partition") && last.starts_with('p')) {
-    const auto number = numberIn(std::string_view(last).substr(1), 10);
+    const auto number = parseUnsigned(std::string_view(last).substr(1), 10);
     if (!number || *number >= state.partitions->partitionCount()) return {};
     return endpointsOfOwners(state, {path.begin(), path.end() - 2}, PartitionId(*number));
   }
   if (equalsIgnoreCase(kind, "key") && last.size() == 8) {
-    const auto hash = numberIn(last, 16);
+    const auto hash = parseUnsigned(last, 16);
     if (!hash) return {};
     return endpointsOfOwners(state, {path.begin(), path.end() - 2},
                              PartitionId(*hash % state.partitions->partitionCount()));

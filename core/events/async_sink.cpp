@@ -16,10 +16,8 @@ struct SinkUpcalls {
     const UpcallGuard guard(cx);
     auto* sink = guard.port<AsyncSink>();
     if (sink == nullptr) return;
-    sink->parts_.loop.post(
-        [sink, alive = sink->lifetime_.watch(), call, answer = std::move(answer)]() mutable {
-          if (!alive.expired()) sink->settle(call, std::move(answer));
-        });
+    sink->parts_.loop.post(sink->lifetime_.guard(
+        [sink, call, answer = std::move(answer)]() mutable { sink->settle(call, std::move(answer)); }));
   }
   static void ack(void* cx, std::uint64_t batch, std::uint64_t upTo) noexcept {
     post(cx, {"ack", batch, upTo}, {});

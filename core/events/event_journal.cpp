@@ -134,13 +134,12 @@ void EventJournal::remove(std::string_view sink, MonotonicTime deadline, Task do
 void EventJournal::end(std::string_view name, MonotonicTime deadline, UniqueFunction<void(Entry&)> ended) {
   Entry& entry = known(name);
   entry.beingReplaced = true;
-  entry.sink->stop(
-      deadline, [this, alive = lifetime_.watch(), n = std::string(name), then = std::move(ended)]() mutable {
-        if (alive.expired()) return;
-        Entry& over = known(n);  // it may have another place: others were removed meanwhile
-        over.beingReplaced = false;
-        then(over);
-      });
+  entry.sink->stop(deadline,
+                   lifetime_.guard([this, n = std::string(name), then = std::move(ended)]() mutable {
+                     Entry& over = known(n);  // it may have another place: others were removed meanwhile
+                     over.beingReplaced = false;
+                     then(over);
+                   }));
 }
 
 void EventJournal::putInPlace(Entry& entry, NewSink sink, HookSink::Answered answered) {

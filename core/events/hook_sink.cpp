@@ -28,17 +28,15 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
       cursors_(std::move(cursors)),
       self_(self),
       meters_(parts_.metrics, rules_.name),
-      schedule_(rules_.delivery) {
+      schedule_(rules_.delivery),
+      waking_(parts_.loop, [this] { wake(); }),
+      stuckTimer_(parts_.loop, [this] {
+        reportStuck();
+        watchDeadlines();
+      }) {
   watchCrashes();
-  port_->onChange([this, alive = lifetime_.watch()] {
-    if (!alive.expired()) pump();
-  });
+  port_->onChange(lifetime_.guard([this] { pump(); }));
   port_->start();
-}
-
-HookSink::~HookSink() {
-  if (waking_) parts_.loop.cancel(waking_);
-  if (stuckTimer_) parts_.loop.cancel(stuckTimer_);
 }
 
 void HookSink::onState(const ClusterState& state) {
@@ -60,11 +58,10 @@ void HookSink::setActive(bool active) {
 
 void HookSink::load() {
   phase_ = Phase::Loading;
-  cursors_->load([this, alive = lifetime_.watch()](Result<std::optional<SinkCursor>> cursor) {
-    if (alive.expired()) return;
+  cursors_->load(lifetime_.guard([this](Result<std::optional<SinkCursor>> cursor) {
     if (phase_ == Phase::Loading) loaded(std::move(cursor));
     tellLoaded();
-  });
+  }));
 }
 
 void HookSink::whenLoaded(Answered answered) {
@@ -168,7 +165,8 @@ void HookSink::deliverDue() {
   const std::size_t room = limit - std::min(limit, unsaved_ + schedule_.running());
   for (Delivery& delivery : schedule_.next(*state_, parts_.loop.now(), room)) deliver(std::move(delivery));
   // What is due already waits for an answer or a cursor, not for a time.
-  if (const MonotonicTime wake = schedule_.nextWake(); wake > parts_.loop.now()) wakeAt(wake);
+  if (const MonotonicTime next = schedule_.nextWake(); next > parts_.loop.now())
+    waking_.startNoLaterThan(next);
   if (schedule_.delivered().value >= savedUpTo_.value + kSkippedPerSave) save();
 }
 
@@ -177,18 +175,17 @@ void HookSink::deliver(Delivery delivery) {
   const MonotonicTime deadline = now + rules_.timeout;
   underWay_.emplace(delivery.id, UnderWay{delivery.event, delivery.attempt, deadline});
   if (skipped_ && skipped_->seq == delivery.event->seq)
-    return parts_.loop.post([this, alive = lifetime_.watch(), id = delivery.id, why = skipped_->reason] {
-      if (!alive.expired()) answered(id, {Status::Invalid, "skipped by an operator: " + why, {}});
-    });
+    return parts_.loop.post(lifetime_.guard([this, id = delivery.id, why = skipped_->reason] {
+      answered(id, {Status::Invalid, "skipped by an operator: " + why, {}});
+    }));
   watchDeadlines();
   if (parts_.crashes) parts_.crashes->begun(delivery.event->seq);
   auto line = parts_.line(*delivery.event);
   port_->deliver({delivery.event, std::move(line), delivery.attempt, deadline},
-                 [this, alive = lifetime_.watch(), id = delivery.id, now](SinkAnswer answer) {
-                   if (alive.expired()) return;
+                 lifetime_.guard([this, id = delivery.id, now](SinkAnswer answer) {
                    meters_.seconds.observe(std::chrono::duration<double>(parts_.loop.now() - now).count());
                    answered(id, std::move(answer));
-                 });
+                 }));
 }
 
 void HookSink::answered(DeliveryId id, SinkAnswer answer) {
@@ -242,13 +239,12 @@ void HookSink::giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answ
   if (!rules_.deadLetter) return done(id, Ending::GivenUp);
   parts_.deadLetters.keep(
       {rules_.name, was.event, parts_.line(*was.event), was.attempt, answer.text, parts_.loop.wall()},
-      [this, alive = lifetime_.watch(), id](SinkAnswer kept) {
-        if (alive.expired()) return;
+      lifetime_.guard([this, id](SinkAnswer kept) {
         if (kept.status == Status::Ok) return done(id, Ending::GivenUp);
         parts_.log.error("dead_letter_not_kept", {{"sink", rules_.name}, {"reason", kept.text}});
         schedule_.retry(id, parts_.loop.now(), kSaveRetry);
         pump();
-      });
+      }));
 }
 
 void HookSink::done(DeliveryId id, Ending ending) {
@@ -271,16 +267,11 @@ bool HookSink::isStuck(const UnderWay& delivery) const {
 }
 
 void HookSink::watchDeadlines() {
-  if (stuckTimer_) return;
+  if (stuckTimer_.pending()) return;
   auto first = MonotonicTime::max();
   for (const auto& [id, delivery] : underWay_)
     if (!delivery.reported) first = std::min(first, delivery.deadline);
-  if (first == MonotonicTime::max()) return;
-  stuckTimer_ = parts_.loop.timerAt(first + kStuckAfter, [this] {
-    stuckTimer_ = {};
-    reportStuck();
-    watchDeadlines();
-  });
+  if (first != MonotonicTime::max()) stuckTimer_.startAt(first + kStuckAfter);
 }
 
 void HookSink::reportStuck() {
@@ -310,11 +301,11 @@ void HookSink::save() {
   Save save{cursor(), control ? CursorChange::Control : CursorChange::Progress, unsaved_, course_};
   if (control) controlling_ = ++save.cursor.generation;
   savedUpTo_ = save.cursor.delivered;
-  cursors_->save(save.cursor, save.change, std::exchange(controlledBy_, {}),
-                 [this, alive = lifetime_.watch(), save,
-                  waiting = std::exchange(waiting_, {})](CallOutcome outcome) mutable {
-                   if (!alive.expired()) saved(save, outcome, std::move(waiting));
-                 });
+  cursors_->save(
+      save.cursor, save.change, std::exchange(controlledBy_, {}),
+      lifetime_.guard([this, save, waiting = std::exchange(waiting_, {})](CallOutcome outcome) mutable {
+        saved(save, outcome, std::move(waiting));
+      }));
 }
 
 void HookSink::saved(const Save& save, const CallOutcome& outcome, std::vector<Answered> answered) {
@@ -337,7 +328,7 @@ void HookSink::saved(const Save& save, const CallOutcome& outcome, std::vector<A
     // What an operator was refused must not be in force, and what others have set must be.
     if (save.change == CursorChange::Control || outcome.status == Status::Conflict) return reload();
     dirty_ = true;
-    wakeAt(parts_.loop.now() + kSaveRetry);
+    waking_.startNoLaterThan(parts_.loop.now() + kSaveRetry);
   } else if (dirty_) {
     this->save();
   }
@@ -346,26 +337,19 @@ void HookSink::saved(const Save& save, const CallOutcome& outcome, std::vector<A
 }
 
 void HookSink::reload() {
-  cursors_->load(
-      [this, alive = lifetime_.watch(), course = course_](Result<std::optional<SinkCursor>> cursor) {
-        if (alive.expired() || phase_ != Phase::Running || course != course_) return;
-        if (!cursor) return fail(cursor.failure().text);
-        adopt(cursor.value().value_or(SinkCursor{}));
-        if (cursor.value()) return pump();
-        phase_ = Phase::WaitingForStart;  // it has never had one: it begins as it did
-        awaitStart();
-      });
+  cursors_->load(lifetime_.guard([this, course = course_](Result<std::optional<SinkCursor>> cursor) {
+    if (phase_ != Phase::Running || course != course_) return;
+    if (!cursor) return fail(cursor.failure().text);
+    adopt(cursor.value().value_or(SinkCursor{}));
+    if (cursor.value()) return pump();
+    phase_ = Phase::WaitingForStart;  // it has never had one: it begins as it did
+    awaitStart();
+  }));
 }
 
-void HookSink::wakeAt(MonotonicTime when) {
-  if (when == MonotonicTime::max() || (waking_ && wakingAt_ <= when)) return;
-  if (waking_) parts_.loop.cancel(waking_);
-  wakingAt_ = when;
-  waking_ = parts_.loop.timerAt(when, [this] {
-    waking_ = {};
-    if (dirty_) save();
-    pump();
-  });
+void HookSink::wake() {
+  if (dirty_) save();
+  pump();
 }
 
 void HookSink::fail(const std::string& reason) {
@@ -388,9 +372,7 @@ void HookSink::stop(MonotonicTime deadline, Task done) {
   port_->stop(deadline, [this, alive = lifetime_.watch(), deadline, d = std::move(done)]() mutable {
     if (alive.expired() || !saving_) return d();
     stopped_ = std::move(d);
-    parts_.loop.timerAt(deadline, [this, alive] {
-      if (!alive.expired()) endStop();
-    });
+    parts_.loop.timerAt(deadline, lifetime_.guard([this] { endStop(); }));
   });
 }
 

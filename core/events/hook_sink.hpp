@@ -23,6 +23,7 @@
 #include "events/suspects.hpp"
 #include "runtime/event_loop.hpp"
 #include "runtime/log.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -42,7 +43,6 @@ class HookSink {
   // Throws PluginError when the port does not start.
   HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port, std::unique_ptr<CursorStore> cursors,
            NodeRun self);
-  ~HookSink();
   HookSink(const HookSink&) = delete;
   HookSink& operator=(const HookSink&) = delete;
 
@@ -112,7 +112,7 @@ class HookSink {
   void saved(const Save& save, const CallOutcome& outcome, std::vector<Answered> answered);
   void reload();
   void endStop();
-  void wakeAt(MonotonicTime when);
+  void wake();
   using Edit = std::function<void(SinkCursor&)>;
   void change(const Edit& edit, const std::string& by, Answered answered);
   void changeElsewhere(const Edit& edit, const std::string& by, Answered answered);
@@ -161,9 +161,8 @@ class HookSink {
   Task stopped_;
   bool stopping_ = false;
 
-  TimerId waking_;
-  MonotonicTime wakingAt_{};
-  TimerId stuckTimer_;
+  LoopTimer waking_;
+  LoopTimer stuckTimer_;
   std::uint64_t delivered_ = 0, retries_ = 0, given_ = 0;
   std::string lastError_;
   Lifetime lifetime_;

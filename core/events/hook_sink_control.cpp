@@ -53,8 +53,8 @@ void HookSink::deliverLetter() {
   underWay_.emplace(DeliveryId(), UnderWay{event.event, event.attempt, event.deadline});
   watchDeadlines();
   if (parts_.crashes) parts_.crashes->begun(seq);
-  port_->deliver(std::move(event), [this, alive = lifetime_.watch(), seq](const SinkAnswer& answer) {
-    if (alive.expired() || !letter_) return;
+  port_->deliver(std::move(event), lifetime_.guard([this, seq](const SinkAnswer& answer) {
+    if (!letter_) return;
     if (parts_.crashes) parts_.crashes->ended(seq);
     underWay_.erase(DeliveryId());
     Answered answered = std::move(letter_->answered);
@@ -69,7 +69,7 @@ void HookSink::deliverLetter() {
       answered(Failure{Status::Conflict, "the sink has not taken the event: " + why});
     }
     pump();
-  });
+  }));
 }
 
 void HookSink::change(const Edit& edit, const std::string& by, Answered answered) {

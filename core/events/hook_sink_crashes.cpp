@@ -76,13 +76,12 @@ void HookSink::forgetOldCrashes(const SinkCursor& durable) {
 // Deliveries wait until the file is removed. Otherwise the record of a new crash could be removed with it.
 void HookSink::eraseCrashes() {
   guilt_.reset();
-  const bool removing = parts_.crashes->erase([this, alive = lifetime_.watch()](std::error_code error) {
-    if (alive.expired()) return;
+  const bool removing = parts_.crashes->erase(lifetime_.guard([this](std::error_code error) {
     if (error)
       parts_.log.warn("sink_crashes_not_erased", {{"sink", rules_.name}, {"reason", error.message()}});
     removingCrashes_ = false;
     if (!stopping_) pump();
-  });
+  }));
   if (removing) removingCrashes_ = true;
 }
 

@@ -35,20 +35,20 @@ MembershipCheck::MembershipCheck(EventLoop& loop, Workers& workers, Coordinator&
       log_(log),
       question_(std::move(question)),
       seeds_(std::move(seeds)),
-      removed_(std::move(removed)) {
+      removed_(std::move(removed)),
+      asking_(loop, [this] {
+        if (!reachesLeader()) ask();
+      }) {
   coordinator_.addObserver(*this);
   askLater();
 }
 
-MembershipCheck::~MembershipCheck() {
-  abort_->abort();
-  if (asking_) loop_.cancel(asking_);
-}
+MembershipCheck::~MembershipCheck() { abort_->abort(); }
 
 void MembershipCheck::stop() {
   stopped_ = true;
   abort_->abort();
-  if (asking_) loop_.cancel(std::exchange(asking_, {}));
+  asking_.cancel();
 }
 
 void MembershipCheck::configure(std::string question, std::vector<std::string> seeds) {
@@ -73,11 +73,7 @@ bool MembershipCheck::reachesLeader() const {
 }
 
 void MembershipCheck::askLater() {
-  if (asking_ || stopped_) return;
-  asking_ = loop_.timerAfter(kSilence, [this] {
-    asking_ = {};
-    if (!reachesLeader()) ask();
-  });
+  if (!asking_.pending() && !stopped_) asking_.startAfter(kSilence);
 }
 
 void MembershipCheck::ask() {
@@ -91,26 +87,26 @@ void MembershipCheck::ask() {
       addresses.push_back(address);
     }
   }
-  const bool taken = !addresses.empty() &&
-                     workers_.tryRun([this, alive = lifetime_.watch(), &loop = loop_, &questions = questions_,
-                                      abort = abort_, addresses, question = question_] {
-                       std::string reason;
-                       std::vector<Peer> members;
-                       for (const std::string& address : addresses) {
-                         if (abort->aborted()) return;
-                         auto answer = questions.askToJoin(address, question, abort);
-                         const auto* refusal = std::get_if<JoinRefusal>(&answer);
-                         if (refusal != nullptr && refusal->kind == JoinRefusal::Kind::Removed)
-                           reason = refusal->reason;
-                         if (auto* accepted = std::get_if<JoinAcceptance>(&answer))
-                           members = std::move(accepted->members);
-                         if (refusal == nullptr || !reason.empty())
-                           break;  // one that leads, or reaches the leader, has answered
-                       }
-                       loop.post([this, alive, reason, members = std::move(members)]() mutable {
-                         if (!alive.expired() && !stopped_) answered(reason, std::move(members));
-                       });
-                     });
+  auto report = lifetime_.guard([this](const std::string& reason, std::vector<Peer> members) {
+    if (!stopped_) answered(reason, std::move(members));
+  });
+  const bool taken = !addresses.empty() && workers_.tryRun([report, &loop = loop_, &questions = questions_,
+                                                            abort = abort_, addresses, question = question_] {
+    std::string reason;
+    std::vector<Peer> members;
+    for (const std::string& address : addresses) {
+      if (abort->aborted()) return;
+      auto answer = questions.askToJoin(address, question, abort);
+      const auto* refusal = std::get_if<JoinRefusal>(&answer);
+      if (refusal != nullptr && refusal->kind == JoinRefusal::Kind::Removed) reason = refusal->reason;
+      if (auto* accepted = std::get_if<JoinAcceptance>(&answer)) members = std::move(accepted->members);
+      if (refusal == nullptr || !reason.empty())
+        break;  // one that leads, or reaches the leader, has answered
+    }
+    loop.post([done = report, reason, members = std::move(members)]() mutable {
+      done(reason, std::move(members));
+    });
+  });
   if (!taken) askLater();
 }
 

@@ -17,6 +17,7 @@
 #include "host/ports/transport_port.hpp"
 #include "join/peer_client.hpp"
 #include "runtime/event_loop.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -56,7 +57,7 @@ class MembershipCheck final : public ClusterObserver {
   std::vector<std::string> seeds_;
   std::function<void()> removed_;
   std::vector<MemberId> told_;  // whom it listens to because others named them
-  TimerId asking_;
+  LoopTimer asking_;
   bool stopped_ = false;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   Lifetime lifetime_;

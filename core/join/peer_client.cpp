@@ -23,8 +23,8 @@ constexpr const char* kUnnamed = "unnamed";  // an asker that the other node doe
 constexpr std::size_t kNonceBytes = 16;
 
 // The message of the API's error shape, or the body as it is.
-std::string reasonIn(const http::ClientAnswer& answer) {
-  if (const auto refusal = http::refusalIn(answer)) return refusal->message;
+std::string parseRefusalReason(const http::ClientAnswer& answer) {
+  if (const auto refusal = http::parseErrorResponse(answer)) return refusal->message;
   return "status " + std::to_string(answer.status) + ": " + answer.body.substr(0, 200);
 }
 
@@ -45,9 +45,9 @@ std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
   const http::ClientAnswer answer =
       send(client, {.target = kStatus, .asker = kUnnamed}, {{http::kNonceHeader, nonce}});
   if (const std::string* challenge = answer.headers.find(http::kChallengeHeader)) return *challenge;
-  if (answer.status == 200 && sightingIn(client.address(), answer.body))
+  if (answer.status == 200 && parsePeerStatus(client.address(), answer.body))
     throw Stranger("it does not know the secret of this node: set cluster.secret_file there");
-  throw Stranger(answer.status == 200 ? "another program responds there" : reasonIn(answer));
+  throw Stranger(answer.status == 200 ? "another program responds there" : parseRefusalReason(answer));
 }
 
 // Throws Stranger for an answer that is not proved. `challenge`: of an earlier request; an empty one is fetched.
@@ -114,8 +114,8 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
     http::HttpClient client(address, kJoinTimeouts, std::move(abort), means.access);
     const http::ClientAnswer answer =
         ask(client, means.secrets, {.method = http::Method::post, .target = "/join", .body = body});
-    if (answer.status == 410) return JoinRefusal{Kind::Removed, reasonIn(answer)};
-    if (answer.status != 200) return JoinRefusal{Kind::Refused, reasonIn(answer)};
+    if (answer.status == 410) return JoinRefusal{Kind::Removed, parseRefusalReason(answer)};
+    if (answer.status != 200) return JoinRefusal{Kind::Refused, parseRefusalReason(answer)};
     const http::JoinReply reply = http::parseJoinReply(answer.body);
     JoinAcceptance accepted{reply.accepted.cluster, reply.accepted.nodeCount, {}};
     for (const http::JoinMember& member : reply.members)
@@ -140,8 +140,8 @@ std::variant<ScannedPeer, NobodyThere> PeerClient::lookAt(
     const Means means = this->means();
     http::HttpClient client(address, kLookTimeouts, std::move(abort), means.access);
     const http::ClientAnswer answer = ask(client, means.secrets, {.target = kStatus, .asker = toText(asker)});
-    if (answer.status != 200) return NobodyThere{reasonIn(answer), answer.status == 401};
-    if (auto seen = sightingIn(address, answer.body)) return *std::move(seen);
+    if (answer.status != 200) return NobodyThere{parseRefusalReason(answer), answer.status == 401};
+    if (auto seen = parsePeerStatus(address, answer.body)) return *std::move(seen);
     return NobodyThere{"another program responds there"};
   } catch (const http::ClientError& error) {
     return NobodyThere{error.what()};

@@ -36,6 +36,7 @@ PeerScanner::PeerScanner(EventLoop& loop, Workers& workers, Coordinator& coordin
       self_(std::move(self)),
       round_(self_.member, self_.address, std::move(seeds)),
       findings_(std::move(findings)),
+      later_(loop, [this] { runRound(); }),
       pause_(kFirstScanPause) {
   coordinator_.addObserver(*this);
   lookLater();
@@ -46,7 +47,7 @@ PeerScanner::~PeerScanner() { stop(); }
 void PeerScanner::stop() {
   stopped_ = true;
   abort_->abort();
-  if (later_) loop_.cancel(std::exchange(later_, {}));
+  later_.cancel();
 }
 
 // What was met at a seed that is none any more is nobody's concern; the rest is met again.
@@ -66,19 +67,18 @@ bool PeerScanner::reachesLeader() const {
   return leader && (leader == self_.member || transport_.isUp(leader));
 }
 
-void PeerScanner::lookLater() {
-  later_ = loop_.patientTimerAt(loop_.now() + pause_, std::min(pause_, kPauseSlack), [this] {
-    later_ = {};
-    const bool everybody = !reachesLeader() || ++rounds_ % kRoundsBetweenSeeds == 0;
-    std::vector<Target> targets =
-        round_.next(coordinator_.current(), everybody ? Whom::Everybody : Whom::TheSilent);
-    addCallers(targets);
-    addMisfits(targets);
-    look(std::move(targets));
-    tellMet();
-    pause_ = reachesLeader() ? kPause : std::min(pause_ * 3 / 2, kPause);
-    lookLater();
-  });
+void PeerScanner::lookLater() { later_.startAfter(pause_, std::min(pause_, kPauseSlack)); }
+
+void PeerScanner::runRound() {
+  const bool everybody = !reachesLeader() || ++rounds_ % kRoundsBetweenSeeds == 0;
+  std::vector<Target> targets =
+      round_.next(coordinator_.current(), everybody ? Whom::Everybody : Whom::TheSilent);
+  addCallers(targets);
+  addMisfits(targets);
+  look(std::move(targets));
+  tellMet();
+  pause_ = reachesLeader() ? kPause : std::min(pause_ * 3 / 2, kPause);
+  lookLater();
 }
 
 void PeerScanner::addCallers(std::vector<Target>& targets) {
@@ -111,15 +111,18 @@ void PeerScanner::seenBy(const Asker& asker) {
   callers_[asker.address] = {asker.expected, loop_.now() + kRemembered};
   if (pause_ == kFirstScanPause) return;
   pause_ = kFirstScanPause;
-  loop_.cancel(later_);
   lookLater();
 }
 
 // False when nobody is asked: there is nobody, or no worker is free.
 bool PeerScanner::look(std::vector<Target> targets) {
   if (looking_ || stopped_ || targets.empty()) return false;
-  looking_ = workers_.tryRun([this, alive = lifetime_.watch(), &loop = loop_, &questions = questions_,
-                              abort = abort_, targets = std::move(targets), self = self_]() mutable {
+  auto report = lifetime_.guard([this](const std::vector<Target>& asked, const Seen& seen) {
+    looking_ = false;
+    if (!stopped_) judge(asked, seen);
+  });
+  looking_ = workers_.tryRun([report, &loop = loop_, &questions = questions_, abort = abort_,
+                              targets = std::move(targets), self = self_]() mutable {
     Seen seen;
     for (const Target& target : targets) {
       if (abort->aborted()) return;
@@ -129,11 +132,8 @@ bool PeerScanner::look(std::vector<Target> targets) {
       const auto* nobody = std::get_if<NobodyThere>(&answer);
       if (nobody != nullptr && nobody->isStranger) seen.unproved[target.address] = nobody->reason;
     }
-    loop.post([this, alive, targets = std::move(targets), seen = std::move(seen)] {
-      if (alive.expired()) return;
-      looking_ = false;
-      if (!stopped_) judge(targets, seen);
-    });
+    loop.post(
+        [report, targets = std::move(targets), seen = std::move(seen)]() mutable { report(targets, seen); });
   });
   return looking_;
 }

@@ -24,6 +24,7 @@
 #include "join/peer_scan_round.hpp"
 #include "join/peer_status.hpp"
 #include "runtime/event_loop.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -73,6 +74,7 @@ class PeerScanner final : public ClusterObserver {
 
   bool reachesLeader() const;
   void lookLater();
+  void runRound();
   void addCallers(std::vector<PeerScanRound::Target>& targets);
   void addMisfits(std::vector<PeerScanRound::Target>& targets) const;
   bool look(std::vector<PeerScanRound::Target> targets);
@@ -102,7 +104,7 @@ class PeerScanner final : public ClusterObserver {
   std::map<MemberId, Peer> followed_;          // as logged
   std::string toldProblem_;
   std::vector<std::string> toldWarnings_;
-  TimerId later_;
+  LoopTimer later_;
   Duration pause_;
   unsigned rounds_ = 0;
   bool looking_ = false, lookedAround_ = false, stopped_ = false;

@@ -17,7 +17,7 @@ std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
 
 }  // namespace
 
-std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_view status) {
+std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::string_view status) {
   try {
     const JsonBody body(status);
     const auto node = body.object("node");

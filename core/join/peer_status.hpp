@@ -27,7 +27,7 @@ struct ScannedPeer {
 };
 
 // Nothing when another program answered.
-std::optional<ScannedPeer> sightingIn(const std::string& address, std::string_view status);
+std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::string_view status);
 
 // Told along with the question, in the header http::kAskerHeader.
 struct Asker {

@@ -37,9 +37,9 @@ Connecting::Connecting(const std::vector<SocketAddress>& addresses, std::chrono:
   for (const SocketAddress& address : byTurns(addresses)) left_.push_back(address);
 }
 
-Socket Connecting::next(const Cancellation& patience) {
+Socket Connecting::next(const Cancellation& cancellation) {
   for (;;) {
-    patience();
+    cancellation();
     const Clock::time_point now = Clock::now();
     while (!left_.empty() && (attempts_.empty() || now >= beginAt_)) begin(now);
     if (attempts_.empty()) throw ConnectError(error_, problem_);
@@ -84,7 +84,7 @@ void Connecting::failed(const SocketAddress& to, int error) {
   beginAt_ = {};
 }
 
-// Until an attempt is decided, another one should begin, or patience wants to be asked.
+// Until an attempt is decided, another one should begin, or cancellation wants to be asked.
 void Connecting::await(Clock::time_point now) {
   std::vector<pollfd> writable;
   for (const Attempt& attempt : attempts_) writable.push_back({attempt.socket.descriptor(), POLLOUT, 0});

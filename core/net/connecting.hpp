@@ -32,8 +32,8 @@ class Connecting {
   Connecting(const std::vector<SocketAddress>& addresses, std::chrono::milliseconds timeout);
 
   // The first connection that comes about, as a blocking socket; called again, the next one: for those who
-  // find that the first is of no use. Throws ConnectError when no address is left, or what `patience` throws.
-  Socket next(const Cancellation& patience);
+  // find that the first is of no use. Throws ConnectError when no address is left, or what `cancellation` throws.
+  Socket next(const Cancellation& cancellation);
 
  private:
   using Clock = std::chrono::steady_clock;

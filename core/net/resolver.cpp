@@ -38,11 +38,11 @@ Resolver& Resolver::system() {
   return one.get();
 }
 
-std::vector<SocketAddress> Resolver::resolve(const Address& address, const Cancellation& patience) {
+std::vector<SocketAddress> Resolver::resolve(const Address& address, const Cancellation& cancellation) {
   if (isIpAddress(address.host)) return lookUp(address);
   const std::shared_ptr<Question> question = ask(address);
   std::unique_lock lock(question->mutex);
-  while (!question->changed.wait_for(lock, kGlance, [&] { return question->answered; })) patience();
+  while (!question->changed.wait_for(lock, kGlance, [&] { return question->answered; })) cancellation();
   if (question->addresses.empty()) throw LookupError(question->problem);
   std::vector<SocketAddress> found;
   for (const SocketAddress& one : question->addresses) found.push_back(one.withPort(address.port));

@@ -23,9 +23,9 @@ class Resolver {
   // The one of this process.
   static Resolver& system();
 
-  // At least one, looked up anew. An IP address is its own answer. Throws LookupError, or what `patience`
+  // At least one, looked up anew. An IP address is its own answer. Throws LookupError, or what `cancellation`
   // throws. [any]
-  std::vector<SocketAddress> resolve(const Address& address, const Cancellation& patience);
+  std::vector<SocketAddress> resolve(const Address& address, const Cancellation& cancellation);
 
  private:
   struct Question;

@@ -45,12 +45,12 @@ TEST(DnsPacket, WhatDoesNotFitIsCutAfterWholeRecords) {
   const std::string cut = packetFor(asked, addresses(30));
   EXPECT_TRUE(isCut(cut));
   EXPECT_LE(cut.size(), 512U);
-  EXPECT_EQ(recordsIn(cut).size(), 29U);
+  EXPECT_EQ(parseRecords(cut).size(), 29U);
   const std::string large =
       packetFor(header(1, 1, 1) + question("web.service.consul") + edns(1232), addresses(30));
   for (const std::string& whole : {packetFor(asked, addresses(30), false), large}) {
     EXPECT_FALSE(isCut(whole));
-    EXPECT_EQ(recordsIn(whole).size(), 30U);
+    EXPECT_EQ(parseRecords(whole).size(), 30U);
   }
   EXPECT_TRUE(large.ends_with(edns(4096)));
 }
@@ -59,7 +59,7 @@ TEST(DnsPacket, ACutAnswerHasTheSameServersInAnotherOrderEachTime) {
   std::set<std::vector<ReadRecord>> orders;
   std::set<std::set<ReadRecord>> sets;
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    const auto records = recordsIn(
+    const auto records = parseRecords(
         packetFor(header(1, 1) + question("web.service.consul", Type::Srv), servers(50), true, seed));
     orders.insert(records);
     sets.emplace(records.begin(), records.end());
@@ -71,8 +71,8 @@ TEST(DnsPacket, ACutAnswerHasTheSameServersInAnotherOrderEachTime) {
 TEST(DnsPacket, GlueThatDoesNotFitIsLeftOutWithoutCuttingTheAnswer) {
   const std::string packet = packetFor(header(1, 1) + question("web.service.consul", Type::Srv), servers(10));
   EXPECT_FALSE(isCut(packet));
-  EXPECT_EQ(recordsIn(packet).size(), 10U);
-  EXPECT_EQ(recordsIn(packet, &ldns_pkt::_additional).size(), 3U);
+  EXPECT_EQ(parseRecords(packet).size(), 10U);
+  EXPECT_EQ(parseRecords(packet, &ldns_pkt::_additional).size(), 3U);
 }
 
 // The largest sizes lie beyond the 16 KiB that a pointer reaches.
@@ -80,8 +80,8 @@ TEST(DnsPacket, GlueKeepsItsNameWhenTheServersChangePlaces) {
   for (const int count : {2, 50, 370, 380, 900}) {
     const std::string packet =
         packetFor(header(1, 1) + question("web.service.consul", Type::Srv), servers(count), false);
-    EXPECT_EQ(recordsIn(packet).size(), static_cast<std::size_t>(count));
-    const auto glue = recordsIn(packet, &ldns_pkt::_additional);
+    EXPECT_EQ(parseRecords(packet).size(), static_cast<std::size_t>(count));
+    const auto glue = parseRecords(packet, &ldns_pkt::_additional);
     EXPECT_EQ(glue.size(), static_cast<std::size_t>(2 * count / 3));
     for (const ReadRecord& one : glue)
       EXPECT_EQ(one.owner,
@@ -99,13 +99,13 @@ TEST(DnsPacket, AnAliasStaysBeforeItsAddressesAndAlternativesComeOneAtATime) {
     choice.answers.push_back({alias, Type::Cname, {}, {std::to_string(i), "example"}});
   std::set<ReadRecord> chosen;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {
-    const auto records = recordsIn(packetFor(asked, chain, true, seed));
+    const auto records = parseRecords(packetFor(asked, chain, true, seed));
     EXPECT_EQ(records.at(0), (ReadRecord{alias, wireName(kWeb)}));
     EXPECT_EQ(records.at(5).owner, kWeb);
     const std::string one = packetFor(asked, choice, true, seed);
-    ASSERT_EQ(recordsIn(one).size(), 1U);
+    ASSERT_EQ(parseRecords(one).size(), 1U);
     EXPECT_FALSE(isCut(one));
-    chosen.insert(recordsIn(one)[0]);
+    chosen.insert(parseRecords(one)[0]);
   }
   EXPECT_GT(chosen.size(), 50U);
 }
@@ -113,26 +113,26 @@ TEST(DnsPacket, AnAliasStaysBeforeItsAddressesAndAlternativesComeOneAtATime) {
 TEST(DnsPacket, WhatIsNoQuestionGetsAnErrorOrNothing) {
   EXPECT_EQ(packetFor("short", {}), "");
   EXPECT_EQ(packetFor(header(0x80, 1) + question("a.consul"), {}), "") << "an answer";
-  EXPECT_EQ(codeIn(packetFor(header(1, 1) + "\x3fgarbage", {})), 1);
-  EXPECT_EQ(codeIn(packetFor(header(1, 0), {})), 1);
+  EXPECT_EQ(parseResponseCode(packetFor(header(1, 1) + "\x3fgarbage", {})), 1);
+  EXPECT_EQ(parseResponseCode(packetFor(header(1, 0), {})), 1);
 }
 
 TEST(DnsPacket, ARefusalRepeatsOpcodeAndClassSoThatTheClientTakesIt) {
   const std::string update = packetFor(header(5 << 3, 1) + question("a.consul"), {});
-  EXPECT_EQ(codeIn(update), 4);
+  EXPECT_EQ(parseResponseCode(update), 4);
   EXPECT_EQ(update[2] >> 3 & 15, 5);
   const std::string chaos = question("version.bind", Type::Txt, 3),
                     refusal = packetFor(header(1, 1) + chaos, {});
-  EXPECT_EQ(codeIn(refusal), 5);
+  EXPECT_EQ(parseResponseCode(refusal), 5);
   EXPECT_EQ(refusal.substr(12), chaos);
 }
 
 TEST(DnsPacket, ALaterVersionOfEdnsGetsBadvers) {
   const std::string packet = packetFor(header(1, 1, 1) + question("a.consul") + edns(512, 1), addresses(1));
-  EXPECT_EQ(codeIn(packet), 0);
+  EXPECT_EQ(parseResponseCode(packet), 0);
   EXPECT_EQ(packet.substr(packet.size() - 6, 2), (std::string{1, 0}))
       << "the upper bits of 16, and version 0";
-  EXPECT_TRUE(recordsIn(packet).empty());
+  EXPECT_TRUE(parseRecords(packet).empty());
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ inline std::string edns(std::uint16_t bytes, char version = 0) {
                      0, 0, 0};
 }
 
-inline int codeIn(const std::string& packet) { return packet.at(3) & 15; }
+inline int parseResponseCode(const std::string& packet) { return packet.at(3) & 15; }
 inline bool isCut(const std::string& packet) { return (packet.at(2) & 2) != 0; }
 
 // With pointers followed.
@@ -32,8 +32,8 @@ struct ReadRecord {
   std::string data;  // the last field: an address or a name
   friend auto operator<=>(const ReadRecord&, const ReadRecord&) = default;
 };
-inline std::vector<ReadRecord> recordsIn(const std::string& bytes,
-                                         ldns_rr_list* ldns_pkt::*section = &ldns_pkt::_answer) {
+inline std::vector<ReadRecord> parseRecords(const std::string& bytes,
+                                            ldns_rr_list* ldns_pkt::*section = &ldns_pkt::_answer) {
   std::vector<ReadRecord> records;
   const Owned<ldns_pkt> packet = parsePacket(bytes);
   EXPECT_NE(packet, nullptr);

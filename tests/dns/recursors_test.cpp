@@ -26,8 +26,8 @@ class TestSocket {
     EXPECT_EQ(::bind(socket_.descriptor(), peer(), size), 0);
     ::getsockname(socket_.descriptor(), peer(), &size);
     address = {"127.0.0.1", ntohs(peer_.sin_port)};
-    const timeval patience{30, 0};
-    ::setsockopt(socket_.descriptor(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+    const timeval timeout{30, 0};
+    ::setsockopt(socket_.descriptor(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
   }
   void connect(std::uint16_t port) {
     peer_.sin_port = htons(port);
@@ -97,7 +97,7 @@ class DnsRecursors : public testing::Test {
       return !answer.empty();
     }));
     if (&client != &client_) answer.erase(0, 2);
-    const auto records = recordsIn(answer);
+    const auto records = parseRecords(answer);
     return records.empty() ? 0 : records[0].data.at(3);
   }
   int lookUp(const std::string& name, Code first, Code second, char host, std::uint32_t ttl = 300) {
@@ -126,7 +126,7 @@ TEST_F(DnsRecursors, HoldUpNoOtherQuestionAndKeptAnswersChangeTheirOrder) {
   std::set<int> firsts;
   for (int i = 0; i < 64 && firsts.size() < 2; ++i) {
     client_.send(header(1, 1) + question("web"));
-    firsts.insert(recordsIn(client_.receive()).at(0).data.at(3));
+    firsts.insert(parseRecords(client_.receive()).at(0).data.at(3));
   }
   EXPECT_THAT(firsts, testing::ElementsAre(1, 2));
   EXPECT_EQ(serve(waiting, Code::Fine, Code::Fine, 7), 7);
@@ -159,7 +159,7 @@ class SilentRecursors : public DnsRecursors {
 
 TEST_F(SilentRecursors, DelayAnAnswerButNotTheEndOfTheServer) {
   client_.send(header(1, 1) + question("db"));
-  EXPECT_TRUE(recordsIn(client_.receive()).empty());
+  EXPECT_TRUE(parseRecords(client_.receive()).empty());
   EXPECT_TRUE(test::eventually([&] { return failures_ == 1; }));
   client_.send(header(1, 1) + question("other"));
   EXPECT_TRUE(test::eventually([&] { return first_.receive().find("other") != std::string::npos; }));

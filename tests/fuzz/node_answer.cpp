@@ -33,6 +33,6 @@ void readJoinReply(std::string_view text) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace clusterkit;
   readJoinReply(fuzz::textOf(data, size));
-  (void)sightingIn("127.0.0.1:1", fuzz::textOf(data, size));
+  (void)parsePeerStatus("127.0.0.1:1", fuzz::textOf(data, size));
   return 0;
 }

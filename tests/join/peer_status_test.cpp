@@ -7,7 +7,7 @@ namespace clusterkit {
 namespace {
 
 TEST(ScannedPeer, AStatusSaysWhoIsThereAndHowToReachIt) {
-  const auto seen = sightingIn("10.0.0.2:1", R"({"node":{"id":"n2","member":"0b"},
+  const auto seen = parsePeerStatus("10.0.0.2:1", R"({"node":{"id":"n2","member":"0b"},
     "peer":{"transport_address":"10.0.0.2:2","transport_key":"6162","boot":"07","previous_boot":"05"},
     "role":"follower","leader":{"id":"n1"},"cluster":{"id":"112233440002abcd","name":"prod"}})");
   ASSERT_TRUE(seen);
@@ -21,7 +21,7 @@ TEST(ScannedPeer, AStatusSaysWhoIsThereAndHowToReachIt) {
 }
 
 TEST(ScannedPeer, ANodeWithoutAClusterNamesWhoIsToFoundIt) {
-  const auto seen = sightingIn("a:1", R"({"node":{"id":"n2","member":"0b"},"forming":{"founder":"b:1"},
+  const auto seen = parsePeerStatus("a:1", R"({"node":{"id":"n2","member":"0b"},"forming":{"founder":"b:1"},
     "role":"not_started","leader":null,"cluster":{"id":"0000000000000000","name":""}})");
   ASSERT_TRUE(seen);
   EXPECT_EQ(seen->founder, "b:1");
@@ -29,7 +29,7 @@ TEST(ScannedPeer, ANodeWithoutAClusterNamesWhoIsToFoundIt) {
 }
 
 TEST(ScannedPeer, AnOlderVersionTellsLess) {
-  const auto seen = sightingIn(
+  const auto seen = parsePeerStatus(
       "a:1", R"({"node":{"id":"n2","member":"0b"},"role":"leader","cluster":{"id":"112233440002abcd"}})");
   ASSERT_TRUE(seen);
   EXPECT_TRUE(seen->peer.endpoint.empty());
@@ -38,7 +38,7 @@ TEST(ScannedPeer, AnOlderVersionTellsLess) {
 
 TEST(ScannedPeer, AnotherProgramIsNoNode) {
   for (const char* other : {"", "<html>", "[]", "{}", R"({"cluster":null})", R"({"node":{},"cluster":"a"})"})
-    EXPECT_FALSE(sightingIn("a:1", other)) << other;
+    EXPECT_FALSE(parsePeerStatus("a:1", other)) << other;
 }
 
 TEST(Asker, IsTheSameOnTheOtherSide) {

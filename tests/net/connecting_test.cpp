@@ -72,7 +72,7 @@ TEST(Connecting, SaysWhyNoAddressTookAConnection) {
   }
 }
 
-TEST(Connecting, EndsWhenPatienceDoes) {
+TEST(Connecting, EndsWhenCancelled) {
   const FullListener silent;
   int asked = 0;
   const Cancellation short_ = [&asked] {

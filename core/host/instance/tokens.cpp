@@ -160,9 +160,7 @@ void TokenTable::finish(Slot& slot, CallOutcome outcome) {
 // One hand-over to the loop for everything that ends before the loop gets to it.
 void TokenTable::scheduleRun() {
   if (std::exchange(runScheduled_, true)) return;
-  loop_.post([this, alive = lifetime_.watch()] {
-    if (!alive.expired()) runFinished();
-  });
+  loop_.post(lifetime_.guard([this] { runFinished(); }));
 }
 
 void TokenTable::runFinished() {

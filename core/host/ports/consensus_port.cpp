@@ -123,10 +123,7 @@ bool ConsensusPort::refusesAsTooLarge(const std::string& command, CallHandler& d
 
 void ConsensusPort::propose(std::string command, CallHandler done) {
   if (engine_ && refusesAsTooLarge(command, done)) return;
-  if (gathered_.commands.empty())
-    parts_.loop.atTurnEnd([this, alive = lifetime_.watch()] {
-      if (!alive.expired()) flushProposals();
-    });
+  if (gathered_.commands.empty()) parts_.loop.atTurnEnd(lifetime_.guard([this] { flushProposals(); }));
   gathered_.commands.push_back(std::move(command));
   gathered_.handlers.push_back(std::move(done));
 }

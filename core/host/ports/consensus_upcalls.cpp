@@ -102,9 +102,8 @@ void ConsensusPort::restore(const ck_snap_meta* meta, ck_token token) {
   if (!require(parts_.tokens.bind(token, {&core(), Status::Cancelled}), "restore",
                "token was not made by expect, or is in use"))
     return;
-  const auto answer = [&tokens = parts_.tokens, watch = lifetime_.watch(), token](CallOutcome outcome) {
-    if (!watch.expired()) tokens.answer(token, std::move(outcome));
-  };
+  auto answer = lifetime_.guard(
+      [this, token](CallOutcome outcome) { parts_.tokens.answer(token, std::move(outcome)); });
   if (!require(isWhole(meta), "restore", "meta is null or too short"))
     return answer(clusterkit::failed(Status::Invalid, "meta is null or too short"));
   if (meta->index < lastCommitted_.value) {
@@ -118,8 +117,8 @@ void ConsensusPort::restore(const ck_snap_meta* meta, ck_token token) {
 
 ck_token ConsensusPort::expect(void (*done)(void* arg, const ck_result* result) noexcept, void* arg) {
   if (!require(done != nullptr, "expect", "done is null")) return 0;
-  return parts_.tokens.issue({}, [this, watch = lifetime_.watch(), done, arg](CallOutcome outcome) {
-    if (watch.expired() || !alive()) return;  // the payload is dropped with the outcome
+  return parts_.tokens.issue({}, lifetime_.guard([this, done, arg](CallOutcome outcome) {
+    if (!alive()) return;  // the payload is dropped with the outcome
     ck_result result{};
     result.size = sizeof result;
     result.status = toAbi(outcome.status);
@@ -130,7 +129,7 @@ ck_token ConsensusPort::expect(void (*done)(void* arg, const ck_result* result) 
     result.error.retry_after_ms = outcome.retryAfterMs;
     const OnPluginStack onStack(host_->label(), "a completion");
     done(arg, &result);
-  });
+  }));
 }
 
 // The instance lives, the thread is right, nothing is thrown across.

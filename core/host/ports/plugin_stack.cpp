@@ -10,7 +10,6 @@ namespace clusterkit {
 struct PluginStack::Stopping {
   MonotonicTime deadline;
   std::vector<Part> left;  // the last one is next
-  TimerId timer;
   bool over = false;
   StopReport report;
   std::vector<UniqueFunction<void(StopReport)>> waiting;
@@ -21,7 +20,8 @@ PluginStack::PluginStack(const StackChoices& choices, const StackServices& servi
     : services_(services),
       faults_(services.log, services.metrics),
       tokens_(services.loop, faults_),
-      onFatal_(std::move(onFatal)) {
+      onFatal_(std::move(onFatal)),
+      stopTimer_(services.loop, [this] { stopTimedOut(); }) {
   const HostParts parts = this->parts();
   const auto& [store, transport, consensus] = choices;
   store_ = std::make_unique<StorePort>(
@@ -37,7 +37,6 @@ PluginStack::PluginStack(const StackChoices& choices, const StackServices& servi
 
 // The ports go in reverse order, each leaves behind what it cannot destroy safely.
 PluginStack::~PluginStack() {
-  if (stopping_ && stopping_->timer) services_.loop.cancel(stopping_->timer);
   consensus_.reset();
   transport_.reset();
   store_.reset();
@@ -81,9 +80,9 @@ void PluginStack::failed(Part part, const Failure& why, PluginExit exit) {
   poison(part);
   if (std::exchange(dead_, true)) return;
   // Not here: a plugin may be on the stack, and who hears of this will want to stop and destroy it.
-  services_.loop.post([this, alive = lifetime_.watch(), reason, exit] {
-    if (!alive.expired() && onFatal_) onFatal_(reason, exit);
-  });
+  services_.loop.post(lifetime_.guard([this, reason, exit] {
+    if (onFatal_) onFatal_(reason, exit);
+  }));
 }
 
 void PluginStack::require(Step step, const char* what) const {
@@ -149,13 +148,8 @@ void PluginStack::stopNext() {
   // What a fast one leaves of its share goes to the others; the store is last and most in need of time.
   const Duration share =
       (stopping_->deadline - services_.loop.now()) / static_cast<int>(stopping_->left.size());
-  stopping_->timer =
-      services_.loop.timerAfter(std::max(share, Duration(0)), [this, alive = lifetime_.watch(), part] {
-        if (!alive.expired()) stopped(part, clusterkit::failed(Status::Timeout, "it did not stop in time"));
-      });
-  CallHandler answer = [this, alive = lifetime_.watch(), part](CallOutcome outcome) {
-    if (!alive.expired()) stopped(part, outcome);
-  };
+  stopTimer_.startAfter(std::max(share, Duration(0)));
+  CallHandler answer = lifetime_.guard([this, part](CallOutcome outcome) { stopped(part, outcome); });
   switch (part) {
     case Part::Store: return store_->stop(std::move(answer));
     case Part::Transport: return transport_->stop(std::move(answer));
@@ -165,10 +159,14 @@ void PluginStack::stopNext() {
   }
 }
 
+void PluginStack::stopTimedOut() {
+  stopped(stopping_->left.back(), clusterkit::failed(Status::Timeout, "it did not stop in time"));
+}
+
 // By the plugin's answer or by the timer, whichever is first.
 void PluginStack::stopped(Part part, const CallOutcome& outcome) {
   if (stopping_->left.empty() || stopping_->left.back() != part) return;
-  services_.loop.cancel(std::exchange(stopping_->timer, TimerId()));
+  stopTimer_.cancel();
   stopping_->left.pop_back();
   if (!outcome.ok()) {
     const PluginName& who = instance(part).name();

@@ -13,6 +13,7 @@
 #include "host/ports/consensus_port.hpp"
 #include "host/ports/store_port.hpp"
 #include "host/ports/transport_port.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -103,6 +104,7 @@ class PluginStack {
   void poison(Part part);
   void failed(Part part, const Failure& why, PluginExit exit);
   void stopNext();
+  void stopTimedOut();
   void stopped(Part part, const CallOutcome& outcome);
   void tellStopped();
 
@@ -117,6 +119,7 @@ class PluginStack {
   std::unique_ptr<TransportPort> transport_;
   std::unique_ptr<ConsensusPort> consensus_;
   std::unique_ptr<Stopping> stopping_;
+  LoopTimer stopTimer_;  // It limits the wait for the plugin that is being stopped.
   Lifetime lifetime_;
 };
 

@@ -60,9 +60,7 @@ void StoreUpcalls::add(void* cx, F&& change) {
   const UpcallGuard guard(cx);
   auto* const port = guard.port<StorePort>();
   if (port == nullptr || !port->upcalls_->add(change)) return;
-  port->parts_.loop.post([port, alive = port->lifetime_.watch()] {
-    if (!alive.expired()) port->takeUpcalls();
-  });
+  port->parts_.loop.post(port->lifetime_.guard([port] { port->takeUpcalls(); }));
 }
 
 void StoreUpcalls::durable(void* cx, std::uint64_t upto, const ck_error* error) noexcept {

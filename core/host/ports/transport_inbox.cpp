@@ -29,9 +29,7 @@ const ck_transport_host_1 TransportUpcalls::table{sizeof(ck_transport_host_1), 0
 
 void TransportUpcalls::add(TransportPort& port, TransportPort::Inbox::Item&& item) {
   if (!port.inbox_->add(std::move(item))) return;
-  port.parts_.loop.post([&port, alive = port.lifetime_.watch()] {
-    if (!alive.expired()) port.takeInbox();
-  });
+  port.parts_.loop.post(port.lifetime_.guard([&port] { port.takeInbox(); }));
 }
 
 void TransportUpcalls::recv(void* cx, std::uint64_t from, std::uint32_t lane, ck_buf* message) noexcept {

@@ -20,7 +20,8 @@ TransportPort::TransportPort(const ck_component& component, const ck_config& con
                              HostServices::FatalHandler onFatal)
     : parts_(parts),
       host_(std::make_unique<HostServices>(nameOf(component, config), parts, std::move(onFatal))),
-      inbox_(std::make_unique<Inbox>(parts_.metrics)) {
+      inbox_(std::make_unique<Inbox>(parts_.metrics)),
+      farewell_(parts_.loop, [this] { dropLeavers(); }) {
   host_->offer(CK_TRANSPORT_HOST, &TransportUpcalls::table, this);
   instance_ = std::make_unique<PluginInstance>(component, config, *host_, parts_.log);
   table_ = static_cast<const ck_transport_1*>(instance_->table(CK_TRANSPORT_KIND, sizeof(ck_transport_1)));
@@ -30,7 +31,6 @@ TransportPort::TransportPort(const ck_component& component, const ck_config& con
 }
 
 TransportPort::~TransportPort() {
-  if (farewell_) parts_.loop.cancel(farewell_);
   const bool idle = phase_ == Phase::Created || phase_ == Phase::StartFailed || phase_ == Phase::Stopped;
   if (!idle) instance_->abandon();
 }
@@ -143,11 +143,10 @@ void TransportPort::setMembers(std::span<const Member> members) {
     leavers_.erase(member.peer.member);
   }
   declarePeers();
-  if (!leavers_.empty() && !farewell_) farewell_ = parts_.loop.timerAt(until, [this] { dropLeavers(); });
+  if (!leavers_.empty() && !farewell_.pending()) farewell_.startAt(until);
 }
 
 void TransportPort::dropLeavers() {
-  farewell_ = {};
   const MonotonicTime now = parts_.loop.now();
   std::erase_if(leavers_, [&](const auto& entry) { return now >= entry.second.until; });
   declarePeers();
@@ -155,7 +154,7 @@ void TransportPort::dropLeavers() {
   const auto next = std::min_element(leavers_.begin(), leavers_.end(), [](const auto& a, const auto& b) {
     return a.second.until < b.second.until;
   });
-  farewell_ = parts_.loop.timerAt(next->second.until, [this] { dropLeavers(); });
+  farewell_.startAt(next->second.until);
 }
 
 // A changed endpoint, key or set is told to the plugin as a whole; an unchanged one is not told at all.

@@ -16,6 +16,7 @@
 #include "base/cluster_types.hpp"
 #include "base/lifetime.hpp"
 #include "host/instance/plugin_instance.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -138,7 +139,7 @@ class TransportPort {
   std::set<MemberId> learners_;  // of the members
   std::map<MemberId, DeclaredPeer> candidates_;
   std::map<MemberId, Leaver> leavers_;
-  TimerId farewell_;
+  LoopTimer farewell_;
   std::map<MemberId, DeclaredPeer> declared_;
   std::set<MemberId> up_;
   std::map<MemberId, std::string> whyDown_;

@@ -12,6 +12,7 @@
 #include "facade/cluster.hpp"
 #include "facade/service_api.hpp"
 #include "runtime/loop_mailbox.hpp"
+#include "runtime/timer.hpp"
 #include "services/agent/configured_services.hpp"
 #include "services/agent/saved_reports.hpp"
 #include "services/checks/check_runner.hpp"
@@ -67,7 +68,7 @@ class CheckReporter {
   std::optional<FeatureLevel> registeredAt_;
   std::vector<SetCheckStatuses::Change> telling_;  // on their way to the cluster
   std::vector<Waiting> waiting_;
-  TimerId retry_;
+  LoopTimer retry_;
   LoopMailbox mailbox_;
   Lifetime lifetime_;
 };

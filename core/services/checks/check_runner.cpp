@@ -17,11 +17,9 @@ constexpr std::chrono::minutes kWarnAgain(1);
 }  // namespace
 
 CheckRunner::CheckRunner(EventLoop& loop, Log& log, std::function<void()> news)
-    : loop_(loop), log_(log), news_(std::move(news)), names_(loop), scripts_(loop) {}
-
-CheckRunner::~CheckRunner() {
-  if (timer_) loop_.cancel(timer_);
-}
+    : loop_(loop), log_(log), news_(std::move(news)), names_(loop), scripts_(loop), timer_(loop, [this] {
+        look();
+      }) {}
 
 void CheckRunner::limit(const CheckRules& rules, std::uint64_t otherFiles) {
   rules_ = rules;
@@ -53,13 +51,12 @@ bool CheckRunner::report(const std::string& check, CheckResult result) {
 // Once at the end of a turn, whatever has happened in it.
 void CheckRunner::look() {
   if (std::exchange(looking_, true)) return;
-  loop_.atTurnEnd([this, alive = lifetime_.watch()] {
-    if (alive.expired()) return;
+  loop_.atTurnEnd(lifetime_.guard([this] {
     looking_ = false;
     ended_.clear();
     startWhatIsDue();
     news_();
-  });
+  }));
 }
 
 void CheckRunner::startWhatIsDue() {
@@ -68,13 +65,9 @@ void CheckRunner::startWhatIsDue() {
   if (schedule_.lacksRoom(now))
     warnOfDelay("the limit of open files leaves " + std::to_string(descriptors_) +
                 " descriptors to checks, and checks that wait for a response have most of them");
-  if (timer_) loop_.cancel(std::exchange(timer_, {}));
-  const auto next = schedule_.nextWake();
-  if (!next) return;
-  timer_ = loop_.timerAt(*next <= now ? now : std::max(*next, now + kPrecision), [this] {
-    timer_ = {};
-    look();
-  });
+  timer_.cancel();
+  if (const auto next = schedule_.nextWake())
+    timer_.startAt(*next <= now ? now : std::max(*next, now + kPrecision));
 }
 
 void CheckRunner::start(const CheckSchedule::Run& run) {

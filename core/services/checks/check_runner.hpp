@@ -11,6 +11,7 @@
 
 #include "base/lifetime.hpp"
 #include "runtime/log.hpp"
+#include "runtime/timer.hpp"
 #include "services/checks/check_schedule.hpp"
 #include "services/checks/probe.hpp"
 #include "services/spec/check_rules.hpp"
@@ -21,8 +22,6 @@ class CheckRunner {
  public:
   // `news`: schedule() has changes or expired services. Loop and log outlive it, and the loop waits for descriptors.
   CheckRunner(EventLoop& loop, Log& log, std::function<void()> news);
-
-  ~CheckRunner();
   CheckRunner(const CheckRunner&) = delete;
   CheckRunner& operator=(const CheckRunner&) = delete;
 
@@ -52,7 +51,7 @@ class CheckRunner {
   CheckSchedule schedule_;
   std::map<std::string, std::unique_ptr<CheckProbe>> probes_;  // by check
   std::vector<std::unique_ptr<CheckProbe>> ended_;             // until the end of the turn
-  TimerId timer_;
+  LoopTimer timer_;
   std::optional<MonotonicTime> warnedAt_;
   bool looking_ = false, keepsToServers_ = false;
   Lifetime lifetime_;

@@ -10,6 +10,7 @@
 
 #include "base/lifetime.hpp"
 #include "net/connecting.hpp"
+#include "runtime/timer.hpp"
 #include "services/checks/grpc_dialog.hpp"
 #include "services/checks/http_dialog.hpp"
 #include "services/checks/probe.hpp"
@@ -39,17 +40,20 @@ std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check, bool keepsToServer
 class SocketProbe final : public CheckProbe {
  public:
   SocketProbe(const ProbeTools& tools, const CheckSpec& check, Done done)
-      : tools_(tools), check_(check), done_(std::move(done)), deadline_(tools.loop.now() + check.timeout) {
-    timer_ = tools_.loop.timerAt(deadline_, [this] { atDeadline(); });
+      : tools_(tools),
+        check_(check),
+        done_(std::move(done)),
+        deadline_(tools.loop.now() + check.timeout),
+        timer_(tools.loop, [this] { atDeadline(); }),
+        addressTimer_(tools.loop, [this] { connectNext(where_ + "no response"); }),
+        outputTimer_(tools.loop, [this] { fail("the output has no end"); }) {
+    timer_.startAt(deadline_);
     // Whoever starts a probe has to know it before it ends.
-    tools_.loop.post([this, alive = lifetime_.watch()] {
-      if (!alive.expired() && done_) begin();
-    });
+    tools_.loop.post(lifetime_.guard([this] {
+      if (done_) begin();
+    }));
   }
-  ~SocketProbe() override {
-    close();
-    tools_.loop.cancel(timer_);
-  }
+  ~SocketProbe() override { close(); }
 
  private:
   using For = DescriptorWatch::For;
@@ -57,13 +61,11 @@ class SocketProbe final : public CheckProbe {
 
   // If the node itself has stood still, the service gets some of that time back, once.
   void atDeadline() {
-    const auto giveUp = [this] {
-      fail((looksUp_ ? "no address for " + peer_.server.host : "no response") + " within " +
-           timeoutText(check_));
-    };
     const Duration late = tools_.loop.now() - deadline_;
-    if (late < kStoodStill) return giveUp();
-    timer_ = tools_.loop.timerAfter(std::min(check_.timeout, kWaitForOutput), giveUp);
+    if (late >= kStoodStill && !std::exchange(extended_, true))
+      return timer_.startAfter(std::min(check_.timeout, kWaitForOutput));
+    fail((looksUp_ ? "no address for " + peer_.server.host : "no response") + " within " +
+         timeoutText(check_));
   }
 
   void begin() {
@@ -111,7 +113,7 @@ class SocketProbe final : public CheckProbe {
       return notConnected(errno);
     if (!await(For::Writing, [this] { connected(); }) || addresses_.empty()) return;
     const Duration share = (deadline_ - tools_.loop.now()) / static_cast<int>(addresses_.size() + 1);
-    step_ = tools_.loop.timerAfter(share, [this] { connectNext(where_ + "no response"); });
+    addressTimer_.startAfter(share);
   }
 
   void notConnected(int error) {
@@ -119,7 +121,7 @@ class SocketProbe final : public CheckProbe {
   }
 
   void connected() {
-    tools_.loop.cancel(std::exchange(step_, {}));
+    addressTimer_.cancel();
     int refusal = 0;
     socklen_t size = sizeof refusal;
     if (::getsockopt(socket_->descriptor(), SOL_SOCKET, SO_ERROR, &refusal, &size) != 0) refusal = errno;
@@ -202,13 +204,13 @@ class SocketProbe final : public CheckProbe {
   bool follow(CheckDialog::Step step) {
     if (auto* result = std::get_if<CheckResult>(&step)) return end(std::move(*result)), false;
     if (std::holds_alternative<CheckDialog::Reconnect>(step)) return lookUp(dialog_->peer()), false;
-    if (!step_ && dialog_->resultSoFar())
-      step_ = tools_.loop.timerAfter(kWaitForOutput, [this] { fail("the output has no end"); });
+    if (!outputTimer_.pending() && dialog_->resultSoFar()) outputTimer_.startAfter(kWaitForOutput);
     return true;
   }
 
   void close() {
-    tools_.loop.cancel(std::exchange(step_, {}));
+    addressTimer_.cancel();
+    outputTimer_.cancel();
     tls_.reset();
     if (socket_) tools_.descriptors.unwatch(socket_->descriptor());
     socket_.reset();
@@ -226,7 +228,7 @@ class SocketProbe final : public CheckProbe {
 
   void end(CheckResult result) {
     close();
-    tools_.loop.cancel(timer_);
+    timer_.cancel();
     std::exchange(done_, nullptr)(std::move(result));
   }
 
@@ -234,8 +236,10 @@ class SocketProbe final : public CheckProbe {
   const CheckSpec check_;
   Done done_;  // empty: the probe has ended
   const MonotonicTime deadline_;
-  TimerId timer_;  // for the whole probe
-  TimerId step_;   // for an address while there is another one; for the rest of the output
+  LoopTimer timer_;         // It limits the whole probe.
+  LoopTimer addressTimer_;  // It limits the connect to one address, if another address is left.
+  LoopTimer outputTimer_;   // It limits the wait for the rest of the output, once the status is known.
+  bool extended_ = false;   // The deadline has been extended.
   std::unique_ptr<CheckDialog> dialog_;
   CheckPeer peer_;
   bool looksUp_ = false;
