@@ -1,12 +1,7 @@
 #include "cli/common/whole_file.hpp"
 
-#include <fcntl.h>
-#include <stdlib.h>
-
 #include <cerrno>
 #include <system_error>
-
-#include "os/durable_files.hpp"
 
 namespace fs = std::filesystem;
 
@@ -18,27 +13,24 @@ int orThrow(int descriptor, const fs::path& path) {
   return descriptor;
 }
 
+// The error names the file that the user asked for, and not the draft.
+FileReplacement beginReplacement(const fs::path& path) try {
+  return FileReplacement(path, {.uniqueDraft = true});
+} catch (const ReplaceError& error) {
+  throw StreamError(error.code(), path);
+}
+
 }  // namespace
 
 OpenFile::OpenFile(int descriptor, const fs::path& path)
     : descriptor_(orThrow(descriptor, path)), stream_(descriptor, path) {}
 
-WholeFile::WholeFile(fs::path path)
-    : path_(std::move(path)),
-      partial_(path_.string() + ".partial-XXXXXX"),
-      file_(::mkostemp(partial_.data(), O_CLOEXEC), path_) {}
-
-WholeFile::~WholeFile() {
-  std::error_code ignored;
-  if (!partial_.empty()) fs::remove(partial_, ignored);
-}
+WholeFile::WholeFile(const fs::path& path)
+    : replacement_(beginReplacement(path)), stream_(replacement_.descriptor(), path) {}
 
 void WholeFile::finish() {
-  stream().flush();
-  sync(partial_);
-  fs::rename(partial_, path_);
-  partial_.clear();
-  sync(path_.parent_path());
+  stream_.flush();
+  replacement_.commit();
 }
 
 }  // namespace clusterkit::cli

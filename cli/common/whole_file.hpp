@@ -3,10 +3,10 @@
 
 #include <filesystem>
 #include <ostream>
-#include <string>
 
 #include "cli/output/descriptor_stream.hpp"
 #include "os/owned_descriptor.hpp"
+#include "os/replace_file.hpp"
 
 namespace clusterkit::cli {
 
@@ -26,18 +26,14 @@ class OpenFile {
 // Written beside `path`, under a name that nobody else writes to, and then put in its place. Only the owner may read it.
 class WholeFile {
  public:
-  explicit WholeFile(std::filesystem::path path);
-  ~WholeFile();
-  WholeFile(const WholeFile&) = delete;
-  WholeFile& operator=(const WholeFile&) = delete;
+  explicit WholeFile(const std::filesystem::path& path);
 
-  std::ostream& stream() { return file_.stream(); }
+  std::ostream& stream() { return stream_; }
   void finish();  // it is on disk, in its place
 
  private:
-  const std::filesystem::path path_;
-  std::string partial_;  // empty once it has taken its place
-  OpenFile file_;
+  FileReplacement replacement_;
+  DescriptorStream stream_;
 };
 
 }  // namespace clusterkit::cli

@@ -21,6 +21,7 @@
 #include "base/units.hpp"
 #include "os/exit_status.hpp"
 #include "os/spawn.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit::kit {
 namespace {
@@ -93,9 +94,7 @@ Ending awaitChild(pid_t child, int signals, Clock::time_point deadline) {
   };
   while (ending.interrupt == 0 && !hasEnded() && !(ending.late = Clock::now() >= deadline)) {
     pollfd wait{signals, POLLIN, 0};
-    ::poll(&wait, 1,
-           static_cast<int>(std::max<std::int64_t>(
-               1, std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count())));
+    ::poll(&wait, 1, std::max(1, pollTimeout(deadline - Clock::now())));
     signalfd_siginfo came{};
     if (::read(signals, &came, sizeof came) > 0 && came.ssi_signo != SIGCHLD)
       ending.interrupt = static_cast<int>(came.ssi_signo);

@@ -16,6 +16,7 @@
 #include "os/durable_files.hpp"
 #include "os/owned_descriptor.hpp"
 #include "os/random.hpp"
+#include "os/replace_file.hpp"
 
 namespace fs = std::filesystem;
 
@@ -42,6 +43,20 @@ void writeNew(const fs::path& file, const std::string& text) {
   sync(file);
 }
 
+// The file keeps its owner and its mode.
+void rewriteSecrets(const fs::path& file, const std::string& text) {
+  struct stat before {};
+  orThrow(::stat(file.c_str(), &before), file);
+  try {
+    replaceFile(file, text,
+                {.exactMode = before.st_mode & 0777, .owner = FileOwner{before.st_uid, before.st_gid}});
+  } catch (const ReplaceError& error) {
+    if (error.isSync()) throw;
+    if (error.step() == ReplaceError::Step::Write) throw StreamError(error.code(), error.path());
+    throw fs::filesystem_error("new secret", error.path(), error.code());
+  }
+}
+
 }  // namespace
 
 void writeSecret(const fs::path& file) {
@@ -61,15 +76,7 @@ void addSecret(const fs::path& file) {
   } catch (const std::invalid_argument& error) {
     throw refusal(file, error.what());
   }
-  const fs::path whole = fs::canonical(file), next = whole.string() + ".new";
-  fs::remove(next);  // of an attempt that was killed
-  writeNew(next, randomSecret() + text + "\n");
-  struct stat before {};
-  orThrow(::stat(whole.c_str(), &before), whole);
-  orThrow(::chown(next.c_str(), before.st_uid, before.st_gid), next);
-  orThrow(::chmod(next.c_str(), before.st_mode & 0777), next);
-  fs::rename(next, whole);
-  sync(whole.parent_path());
+  rewriteSecrets(fs::canonical(file), randomSecret() + text + "\n");
 }
 
 void newSecret(const Session& session, const Arguments& arguments) {

@@ -135,9 +135,7 @@ void storeDump(const Session& session, const Arguments& arguments) {
             .field("index", entry.index.value)
             .field("term", entry.term)
             .field("type", entry.type);
-        line.field("flags", entry.flags)
-            .field("command", command)
-            .field("data", consul::toBase64(entry.bytes));
+        line.field("flags", entry.flags).field("command", command).field("data", toBase64(entry.bytes));
         session.out.json(line.endObject().text());
       } else {
         table.add({std::to_string(entry.index.value), std::to_string(entry.term), std::to_string(entry.type),

@@ -9,16 +9,12 @@
 #include <algorithm>
 #include <chrono>
 
+#include "os/waits.hpp"
+
 namespace clusterkit::cli {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-
-// For poll(), at most an hour.
-int millisUntil(MonotonicTime until) {
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
-  return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, 3'600'000));
-}
 
 }  // namespace
 
@@ -41,7 +37,7 @@ std::optional<int> ChildProcess::wait(MonotonicTime until, int stop) {
     }
     if (Clock::now() >= until) return std::nullopt;
     pollfd ready[] = {{parent_.signals(), POLLIN, 0}, {stop, POLLIN, 0}};
-    ::poll(ready, std::size(ready), millisUntil(until));
+    ::poll(ready, std::size(ready), pollTimeout(until - Clock::now(), std::chrono::hours(1)));
     if (ready[1].revents != 0) return std::nullopt;
   }
 }

@@ -11,6 +11,7 @@
 #include "clients/cpp/client/groups/grant_lease.hpp"
 #include "os/alarm.hpp"
 #include "os/open_files.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -113,7 +114,7 @@ void PartitionCommands::ended(Partition& partition, int waitStatus) {
   if (!partition.waitsForStart()) return;
   const MonotonicTime now = bootNow();
   if (now >= partition.startsAt + kSoundRun) partition.pause = {};
-  partition.pause = std::clamp(2 * partition.pause, kFirstRestartPause, kMaxRestartPause);
+  partition.pause = doubledPause(partition.pause, kFirstRestartPause, kMaxRestartPause);
   partition.startsAt = now + partition.pause;
   const std::string how = WIFSIGNALED(waitStatus)
                               ? "was killed with its process ck-supervisor"

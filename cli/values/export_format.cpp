@@ -18,7 +18,7 @@ ExportedValue parseExportedValue(const JsonBody& entry, const std::string& prefi
   entry.allowOnly({"key", "flags", "value", "ttl"});
   if (!entry.has("value")) throw JsonError("field value is missing");
   const std::string key = prefix + entry.requiredText("key"), ttl = entry.text("ttl").value_or("");
-  auto bytes = consul::fromBase64(entry.text("value").value_or(""));
+  auto bytes = fromBase64(entry.text("value").value_or(""));
   if (!bytes) throw JsonError("the value of " + inQuotes(key) + " is not valid Base64");
   if (key.size() > kMaxKeyBytes)
     throw JsonError("the key " + inQuotes(key) + " has more than " + std::to_string(kMaxKeyBytes) + " bytes");
@@ -42,11 +42,7 @@ std::vector<JsonBody> parseEntries(std::string_view text, const std::string& nam
 
 std::string exportedJson(const ExportedValue& value) {
   JsonText json;
-  json.beginObject()
-      .field("key", value.key)
-      .key("flags")
-      .number(0)
-      .field("value", consul::toBase64(value.bytes));
+  json.beginObject().field("key", value.key).key("flags").number(0).field("value", toBase64(value.bytes));
   if (!value.ttl.empty()) json.field("ttl", value.ttl);
   return json.endObject().take();
 }

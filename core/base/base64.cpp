@@ -7,7 +7,7 @@
 #include <iterator>
 #include <sstream>
 
-namespace clusterkit::consul {
+namespace clusterkit {
 
 std::string toBase64(std::string_view bytes) {
   std::ostringstream out;
@@ -28,4 +28,4 @@ std::optional<std::string> fromBase64(std::string_view text) {
   }
 }
 
-}  // namespace clusterkit::consul
+}  // namespace clusterkit

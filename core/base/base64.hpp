@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-namespace clusterkit::consul {
+namespace clusterkit {
 
 std::string toBase64(std::string_view bytes);
 std::optional<std::string> fromBase64(std::string_view text);  // nothing for what is none
 
-}  // namespace clusterkit::consul
+}  // namespace clusterkit

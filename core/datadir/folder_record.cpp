@@ -1,6 +1,5 @@
 #include "datadir/folder_record.hpp"
 
-#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -13,8 +12,7 @@
 #include "base/json_body.hpp"
 #include "base/node_failure.hpp"
 #include "base/text.hpp"
-#include "os/durable_files.hpp"
-#include "os/owned_descriptor.hpp"
+#include "os/replace_file.hpp"
 
 namespace fs = std::filesystem;
 
@@ -67,23 +65,11 @@ FolderRecord decodeRecord(const JsonBody& json) {
   return record;
 }
 
-void writeNewFile(const fs::path& file, std::string_view text) {
-  const auto check = [&](bool done) {
-    if (!done) throw std::system_error(errno, std::generic_category(), file.string() + " cannot be written");
-  };
-  check(::unlink(file.c_str()) == 0 || errno == ENOENT);
-  const OwnedDescriptor out(::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  check(out.open());
-  // The node's user must be able to read what root writes in its folder.
-  if (struct stat folder{};
-      ::geteuid() == 0 && ::stat(file.parent_path().c_str(), &folder) == 0 && folder.st_uid != 0)
-    check(::fchown(out.get(), folder.st_uid, folder.st_gid) == 0);
-  while (!text.empty()) {
-    const ssize_t written = ::write(out.get(), text.data(), text.size());
-    check(written >= 0 || errno == EINTR);
-    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  check(::fsync(out.get()) == 0);
+// The node's user must be able to read what root writes in its directory.
+std::optional<FileOwner> recordOwner(const fs::path& dataDir) {
+  struct stat folder {};
+  if (::geteuid() != 0 || ::stat(dataDir.c_str(), &folder) != 0 || folder.st_uid == 0) return std::nullopt;
+  return FileOwner{folder.st_uid, folder.st_gid};
 }
 
 }  // namespace
@@ -108,16 +94,12 @@ std::optional<FolderRecord> readRecord(const fs::path& dataDir) {
 }
 
 void writeRecord(const fs::path& dataDir, const FolderRecord& record) {
-  const fs::path file = dataDir / kRecordFile, unfinished = file.string() + ".new";
   try {
-    writeNewFile(unfinished, encodeRecord(record));
-    fs::rename(unfinished, file);
-  } catch (...) {
-    std::error_code ignored;  // the next write removes it
-    fs::remove(unfinished, ignored);
-    throw;
+    replaceFile(dataDir / kRecordFile, encodeRecord(record), {.owner = recordOwner(dataDir)});
+  } catch (const ReplaceError& error) {
+    if (error.step() != ReplaceError::Step::Sync) throw;
+    throw ReplaceError(ReplaceError::Step::Write, error.path(), error.code().value());
   }
-  sync(dataDir);
 }
 
 }  // namespace clusterkit

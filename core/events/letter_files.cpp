@@ -29,8 +29,7 @@ std::string lineOf(const DeadLetters::Letter& letter) {
   // The cluster may have forgotten the event by the time somebody sends it again.
   if (const ClusterEvent* event = letter.event.get();
       event != nullptr && !std::holds_alternative<Gap>(event->body))
-    json.field("record",
-               consul::toBase64(std::string(event->id.begin(), event->id.end()) + encodeEvent(*event)));
+    json.field("record", toBase64(std::string(event->id.begin(), event->id.end()) + encodeEvent(*event)));
   json.field("attempts", letter.attempts).field("reason", letter.reason);
   std::string line = json.take();
   line += ",\"event\":" + *letter.json + "}\n";

@@ -9,7 +9,7 @@
 #include "base/json_body.hpp"
 #include "cluster/codec/event_codec.hpp"
 #include "events/letter_files.hpp"
-#include "os/durable_files.hpp"
+#include "os/replace_file.hpp"
 
 namespace clusterkit {
 namespace {
@@ -65,7 +65,7 @@ LetterFiles::Stored storedLetter(const std::string& line) {
   LetterFiles::Stored stored{nullptr, parseEvent(line),
                              static_cast<std::uint32_t>(letter.requiredNumber("attempts"))};
   auto event = std::make_shared<ClusterEvent>();
-  const auto record = consul::fromBase64(letter.text("record").value_or(""));
+  const auto record = fromBase64(letter.text("record").value_or(""));
   if (!record || record->size() <= event->id.size()) return stored;
   std::copy_n(record->begin(), event->id.size(), event->id.begin());
   if (readEvent(std::string_view(*record).substr(event->id.size()), *event)) stored.event = std::move(event);
@@ -76,20 +76,17 @@ void eraseLetters(const LetterPath& file, EventSeq seq) {
   bool found = false;
   forEachLetter(file, [&](const std::string& line) { found = found || isLetterOf(line, seq); });
   if (!found) return;
-  const LetterPath next = file.string() + ".new";
-  std::ofstream out(next, std::ios::trunc);
-  std::filesystem::permissions(next, std::filesystem::status(file).permissions());
-  forEachLetter(file, [&](const std::string& line) {
-    if (!isLetterOf(line, seq)) out << line << '\n';
-  });
-  out.close();
-  if (!out) {
-    std::filesystem::remove(next);
-    throw std::system_error(EIO, std::generic_category(), next.string());
+  try {
+    FileReplacement next(file,
+                         {.exactMode = static_cast<mode_t>(std::filesystem::status(file).permissions())});
+    forEachLetter(file, [&](const std::string& line) {
+      if (!isLetterOf(line, seq)) next.write(line + '\n');
+    });
+    next.commit();
+  } catch (const ReplaceError& error) {
+    if (error.step() != ReplaceError::Step::Write) throw;
+    throw std::system_error(EIO, std::generic_category(), error.path().string());
   }
-  sync(next);
-  std::filesystem::rename(next, file);
-  sync(file.parent_path());
 }
 
 }  // namespace

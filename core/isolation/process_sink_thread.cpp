@@ -10,6 +10,7 @@
 #include "base/units.hpp"
 #include "events/plugin_sink.hpp"
 #include "isolation/process_sink.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -24,8 +25,8 @@ constexpr Duration kLastLook = std::chrono::milliseconds(100);
 // For each step of a start: the sink's timeout, within these bounds.
 constexpr Duration kMinStep = std::chrono::seconds(10), kMaxStep = std::chrono::seconds(60);
 constexpr Duration kTimeToDestroy = std::chrono::seconds(1);
-// After so long a life, the next pause is the shortest again.
-constexpr Duration kSoundLife = std::chrono::minutes(1);
+// After a process has run this long, the next pause is the shortest again.
+constexpr Duration kStableUptime = std::chrono::minutes(1);
 constexpr Duration kMaxRetryAfter = std::chrono::milliseconds(UINT32_MAX);
 
 MonotonicTime steadyNow() { return std::chrono::steady_clock::now(); }
@@ -46,8 +47,8 @@ void ProcessSink::run() {
     const std::optional<End> end = live();
     reports_.processEnded();
     if (!end || stopTime()) break;
-    if (hasDelivered_ || steadyNow() - born >= kSoundLife) pause = {};
-    pause = std::min(std::max(2 * pause, rules_.delivery.backoff), rules_.delivery.maxBackoff);
+    if (hasDelivered_ || steadyNow() - born >= kStableUptime) pause = {};
+    pause = doubledPause(pause, rules_.delivery.backoff, rules_.delivery.maxBackoff);
     bury(*end, pause);
     std::unique_lock lock(mutex_);
     if (news_.wait_for(lock, pause, [this] { return stopAt_.has_value(); })) break;

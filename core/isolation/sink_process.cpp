@@ -7,7 +7,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -17,6 +16,7 @@
 #include "base/text.hpp"
 #include "os/pipe.hpp"
 #include "os/spawn.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit::isolation {
 namespace {
@@ -29,10 +29,7 @@ using Chunk = std::array<char, 16 * 1024>;
 
 MonotonicTime present() { return std::chrono::steady_clock::now(); }
 
-int millisecondsUntil(MonotonicTime until) {
-  const Duration left = std::clamp<Duration>(until - present(), Duration(0), std::chrono::hours(1));
-  return static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(left).count());
-}
+int millisecondsUntil(MonotonicTime until) { return pollTimeout(until - present(), std::chrono::hours(1)); }
 
 bool mustWait() { return errno == EAGAIN || errno == EINTR; }
 

@@ -11,6 +11,8 @@
 #include <system_error>
 #include <utility>
 
+#include "os/waits.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -23,11 +25,8 @@ bool add(int poll, int fd, std::uint32_t events) {
   return ::epoll_ctl(poll, EPOLL_CTL_ADD, fd, &event) == 0;
 }
 
-// Rounded up: who waits for a moment is not to look for it too early, again and again.
 int toMilliseconds(Duration limit) {
-  if (limit == Duration::max()) return -1;
-  const auto rounded = std::chrono::ceil<std::chrono::milliseconds>(limit);
-  return static_cast<int>(std::min(rounded, std::chrono::milliseconds(60'000)).count());
+  return limit == Duration::max() ? -1 : pollTimeout(limit, std::chrono::minutes(1));
 }
 
 }  // namespace

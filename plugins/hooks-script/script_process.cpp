@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "leftovers.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -67,7 +68,8 @@ int ScriptProcess::timeoutUntil(std::uint64_t until) const {
   if (next == kNever) return -1;
   const std::uint64_t now = host_.now();
   if (next <= now) return 0;
-  return static_cast<int>(std::min<std::uint64_t>((next - now + 999'999) / 1'000'000, 60'000));
+  return pollTimeout(std::chrono::nanoseconds(static_cast<std::int64_t>(next - now)),
+                     std::chrono::minutes(1));
 }
 
 void ScriptProcess::step(std::uint64_t until, int wake) {

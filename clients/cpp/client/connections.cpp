@@ -7,6 +7,7 @@
 #include "clients/cpp/client/attempts.hpp"
 #include "clients/cpp/client/option_access.hpp"
 #include "http/client/node_url.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -120,7 +121,7 @@ void Connections::resume() {
 
 void Connections::pause(Duration time) const {
   pollfd aborted{pool_->abort->descriptor(), POLLIN, 0};
-  ::poll(&aborted, 1, static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(time).count()));
+  ::poll(&aborted, 1, pollTimeout(time));
 }
 
 }  // namespace clusterkit

@@ -13,14 +13,14 @@
 namespace clusterkit {
 
 inline JsonText& writeValueBytes(JsonText& json, std::string_view bytes) {
-  return isUtf8(bytes) ? json.field("value", bytes) : json.field("value_base64", consul::toBase64(bytes));
+  return isUtf8(bytes) ? json.field("value", bytes) : json.field("value_base64", toBase64(bytes));
 }
 
 // Nothing: the object has no value. Throws JsonError.
 inline std::optional<std::string> parseValueBytes(const JsonBody& json) {
   const auto encoded = json.text("value_base64");
   if (!encoded) return json.text("value");
-  if (auto bytes = consul::fromBase64(*encoded)) return bytes;
+  if (auto bytes = fromBase64(*encoded)) return bytes;
   throw JsonError("value_base64 is no Base64");
 }
 

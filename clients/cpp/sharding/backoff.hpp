@@ -1,17 +1,18 @@
 // How long a store that has failed stays out. Each return costs a copy, and each further failure holds writes up.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 
 #include "clusterkit/types.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit {
 
 class Backoff {
  public:
   void failed(MonotonicTime now) {
-    pause_ = pause_ == Duration{} || now - until_ > kCalm ? kFirst : std::min(2 * pause_, kMaxPause);
+    if (now - until_ > kCalm) pause_ = {};
+    pause_ = doubledPause(pause_, kFirst, kMaxPause);
     until_ = now + pause_;
   }
   bool isOver(MonotonicTime now) const { return now >= until_; }

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "os/durable_files.hpp"
+#include "os/replace_file.hpp"
 
 namespace clusterkit {
 namespace {
@@ -39,11 +40,13 @@ bool HistoryFile::exists() const {
 
 void HistoryFile::create() const {
   if (exists()) return;
-  const std::filesystem::path draft = path_.string() + ".new";
-  if (std::ofstream file(draft); !(file << kHistoryText).flush()) refuse("cannot be written: " + lastError());
-  sync(draft);
-  if (::rename(draft.c_str(), path_.c_str()) != 0) refuse("cannot be written: " + lastError());
-  sync(path_.parent_path());
+  try {
+    replaceFile(path_, kHistoryText, {.mode = 0666});
+  } catch (const ReplaceError& error) {
+    refuse((error.isSync() ? "cannot be synced: " : "cannot be written: ") + error.code().message());
+  } catch (const std::filesystem::filesystem_error& error) {
+    refuse("cannot be written: " + error.code().message());
+  }
 }
 
 void HistoryFile::remove() const {

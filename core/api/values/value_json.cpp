@@ -15,7 +15,7 @@ void writeValueBytes(JsonText& json, std::string_view bytes) {
   if (isUtf8(bytes))
     json.field("value", bytes);
   else
-    json.field("value_base64", consul::toBase64(bytes));
+    json.field("value_base64", toBase64(bytes));
 }
 
 std::string parseValueBytes(const JsonBody& body) {
@@ -24,7 +24,7 @@ std::string parseValueBytes(const JsonBody& body) {
   if (text.has_value() == encoded.has_value()) refuseRequest("a put has either value or value_base64");
   if (text) return *std::move(text);
   // The decoder passes over white space, and over a last group that is cut short.
-  std::optional<std::string> bytes = consul::fromBase64(*encoded);
+  std::optional<std::string> bytes = fromBase64(*encoded);
   if (!bytes || (bytes->size() + 2) / 3 * 4 != encoded->size())
     refuseRequest("value_base64 must be base64 with padding and without white space, it is " +
                   inQuotes(*encoded));

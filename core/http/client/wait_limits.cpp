@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "os/waits.hpp"
+
 namespace clusterkit::http {
 
 WaitLimits WaitLimits::within(Clock::duration time, const char* stepTooLate) const {
@@ -17,14 +19,12 @@ void WaitLimits::check() const {
 }
 
 void WaitLimits::await(int descriptor, short events) const {
-  using std::chrono::milliseconds;
   const WaitLimits wait = silence ? within(*silence, "timed out") : *this;
   pollfd awaited[] = {{descriptor, events, 0}, {abort != nullptr ? abort->descriptor() : -1, POLLIN, 0}};
   while (awaited[0].revents == 0) {
     check();
     wait.check();
-    const milliseconds left = std::chrono::ceil<milliseconds>(wait.deadline - Clock::now());
-    ::poll(awaited, 2, static_cast<int>(std::clamp(left, milliseconds(0), milliseconds(60'000)).count()));
+    ::poll(awaited, 2, pollTimeout(wait.deadline - Clock::now(), std::chrono::minutes(1)));
   }
 }
 

@@ -1,7 +1,6 @@
 #include "services/agent/saved_reports.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <fstream>
@@ -10,6 +9,7 @@
 #include <utility>
 
 #include "cluster/model/services.hpp"
+#include "os/replace_file.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit {
@@ -29,8 +29,8 @@ SavedReports::SavedReports(EventLoop& loop, Log& log, const CheckSchedule& sched
 }
 
 SavedReports::~SavedReports() {
-  const bool changed = timer_ || writer_;
-  loop_.cancel(timer_);
+  const bool changed = timer_.pending() || writer_;
+  timer_.cancel();
   writer_.reset();
   if (changed) write(text());
 }
@@ -61,15 +61,10 @@ CheckSchedule::Life SavedReports::resume(const ServiceCheck& check) const {
 }
 
 void SavedReports::saveWithin(Duration delay) {
-  const MonotonicTime latest = std::max(loop_.now() + delay, notBefore_);
-  if (timer_ && saveAt_ <= latest) return;
-  loop_.cancel(timer_);
-  saveAt_ = latest;
-  timer_ = loop_.timerAt(latest, [this] { save(); });
+  timer_.startNoLaterThan(std::max(loop_.now() + delay, notBefore_));
 }
 
 void SavedReports::save() {
-  timer_ = {};
   try {
     if (!writer_) writer_ = std::make_unique<ThreadWorkers>(ThreadWorkers::Limits{.threads = 1, .queued = 1});
   } catch (const std::system_error&) {  // the system has no thread left
@@ -93,13 +88,13 @@ std::string SavedReports::text() const {
 }
 
 void SavedReports::write(const std::string& text) {
-  const std::filesystem::path fresh = file_.string() + ".new";
-  std::ofstream file(fresh, std::ios::trunc);
-  file << text;
-  file.close();
-  std::error_code error(file ? 0 : errno, std::generic_category());
-  if (file) std::filesystem::rename(fresh, file_, error);
-  const bool failed = !file || error;
+  std::error_code error;
+  try {
+    replaceFile(file_, text, {.mode = 0666, .sync = false});
+  } catch (const std::system_error& failure) {
+    error = failure.code();
+  }
+  const bool failed = static_cast<bool>(error);
   // An old report must not outlive a worse one. Emptying the file needs no room on the disk.
   if (std::error_code absent; failed) std::filesystem::resize_file(file_, 0, absent);
   if (failing_.exchange(failed) || !failed) return;

@@ -11,6 +11,7 @@
 
 #include "cluster/model/service_registry.hpp"
 #include "runtime/log.hpp"
+#include "runtime/timer.hpp"
 #include "runtime/workers.hpp"
 #include "services/checks/check_schedule.hpp"
 
@@ -39,8 +40,7 @@ class SavedReports {
   const CheckSchedule& schedule_;
   const std::filesystem::path file_;
   std::map<std::string, CheckSchedule::Life> earlier_;  // by check
-  TimerId timer_;
-  MonotonicTime saveAt_{};
+  LoopTimer timer_{loop_, [this] { save(); }};
   MonotonicTime notBefore_{};  // the earliest time of the next save
   std::atomic<bool> failing_{false};
   std::unique_ptr<ThreadWorkers> writer_;  // from the first change on: a slow disk must delay no check

@@ -55,7 +55,7 @@ HttpDialog::HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToSe
     : check_(std::move(check)), url_(target.url), keepsToServer_(keepsToServer) {
   if (check_.method.empty()) check_.method = "GET";
   if (target.login) {
-    secrets_ = {consul::toBase64(target.login->user + ":" + target.login->password), target.login->password};
+    secrets_ = {toBase64(target.login->user + ":" + target.login->password), target.login->password};
     check_.headers["Authorization"] = "Basic " + secrets_.front();
   }
   ask();

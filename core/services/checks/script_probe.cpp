@@ -1,9 +1,10 @@
 // Checks that run a program. The loop only keeps the time: the result comes at the timeout, whatever the program does.
-#include <algorithm>
 #include <system_error>
 #include <utility>
 
 #include "base/lifetime.hpp"
+#include "os/waits.hpp"
+#include "runtime/timer.hpp"
 #include "services/checks/probe.hpp"
 
 namespace clusterkit {
@@ -13,28 +14,27 @@ class ScriptProbe final : public CheckProbe {
  public:
   ScriptProbe(const ProbeTools& tools, const CheckSpec& check, Done done)
       : tools_(tools), check_(check), done_(std::move(done)) {
-    beginAfter(Duration{});
-    timer_ = tools_.loop.timerAfter(check_.timeout, [this] { end(resultAtTimeout()); });
+    waiting_.startAfter(pause_);
+    timeout_.startAfter(check_.timeout);
   }
   ~ScriptProbe() override { letGo(); }
 
  private:
-  void beginAfter(Duration pause) {
-    waiting_ = tools_.loop.timerAfter(pause, [this, pause] {
-      using namespace std::chrono_literals;
-      const auto earlier = tools_.scripts.unfinished(check_);
-      if (!earlier) return begin();
-      inTheWay_ = earlier->process();
-      beginAfter(std::min<Duration>(2 * pause + 1ms, 1s));
-    });
+  void beginUnlessBlocked() {
+    using namespace std::chrono_literals;
+    const auto earlier = tools_.scripts.unfinished(check_);
+    if (!earlier) return begin();
+    inTheWay_ = earlier->process();
+    pause_ = doubledPause(pause_, 0ms, 999ms) + 1ms;  // 1 ms, 3 ms, 7 ms, and so on up to 1 s
+    waiting_.startAfter(pause_);
   }
 
   void begin() {
     try {
-      run_ = tools_.scripts.start(check_, [this, alive = lifetime_.watch()] {
-        if (alive.expired() || !done_) return;
+      run_ = tools_.scripts.start(check_, lifetime_.guard([this] {
+        if (!done_) return;
         if (const auto result = run_->result()) end(*result);
-      });
+      }));
     } catch (const std::system_error& error) {
       end(missedRun(check_.target + ": " + error.what()));
     }
@@ -50,8 +50,8 @@ class ScriptProbe final : public CheckProbe {
   }
 
   void letGo() {
-    tools_.loop.cancel(waiting_);
-    tools_.loop.cancel(timer_);
+    waiting_.cancel();
+    timeout_.cancel();
     if (run_) run_->cancel();
   }
 
@@ -63,7 +63,9 @@ class ScriptProbe final : public CheckProbe {
   const ProbeTools tools_;
   const CheckSpec check_;
   Done done_;
-  TimerId waiting_, timer_;
+  Duration pause_{};
+  LoopTimer waiting_{tools_.loop, [this] { beginUnlessBlocked(); }};
+  LoopTimer timeout_{tools_.loop, [this] { end(resultAtTimeout()); }};
   pid_t inTheWay_ = 0;
   std::shared_ptr<ScriptRun> run_;
   Lifetime lifetime_;

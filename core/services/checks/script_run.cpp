@@ -17,12 +17,13 @@
 
 #include "os/exit_status.hpp"
 #include "os/spawn.hpp"
+#include "os/waits.hpp"
 #include "services/checks/shortage.hpp"
 
 namespace clusterkit {
 namespace {
 
-constexpr std::chrono::milliseconds kTimeToDie(1000);
+constexpr std::chrono::milliseconds kFirstKillPause(1), kTimeToDie(1000);
 
 void require(int error, const char* what) {
   if (error != 0) throw std::system_error(error, std::generic_category(), what);
@@ -105,9 +106,9 @@ void ScriptRun::killAll(bool outwait) {
   session_.killDeparted();
   bool left = session_.signal(SIGKILL);
   signal_.set_value();
-  for (std::chrono::milliseconds pause(1); left && (outwait || pause < kTimeToDie);) {
+  for (Duration pause = kFirstKillPause; left && (outwait || pause < kTimeToDie);) {
     std::this_thread::sleep_for(pause);
-    pause = std::min(2 * pause, kTimeToDie);
+    pause = doubledPause(pause, kFirstKillPause, kTimeToDie);
     left = session_.signal(SIGKILL);
   }
   while (process_ != 0 && ::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {

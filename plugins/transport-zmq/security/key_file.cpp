@@ -1,8 +1,6 @@
 #include "security/key_file.hpp"
 
-#include <fcntl.h>
 #include <sys/stat.h>
-#include <unistd.h>
 #include <zmq.h>
 
 #include <array>
@@ -11,7 +9,7 @@
 #include <filesystem>
 #include <system_error>
 
-#include "os/durable_files.hpp"
+#include "os/replace_file.hpp"
 
 namespace clusterkit::zmq {
 namespace {
@@ -27,24 +25,20 @@ std::string newSecretKey() {
   return {secretKey.data(), keyText};
 }
 
-void writeNew(const std::string& path, const std::string& line) {
-  const int fd =
-      ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, S_IRUSR | S_IWUSR);
-  if (fd < 0) fail(path, "made", errno);
-  const bool whole = ::write(fd, line.data(), line.size()) == static_cast<ssize_t>(line.size());
-  const int error = whole ? 0 : errno;
-  if (::close(fd) != 0 || !whole) fail(path, "written", error != 0 ? error : ENOSPC);
-}
-
 void make(const std::string& path) {
-  const std::string unfinished = path + ".new";
-  ::unlink(unfinished.c_str());  // a start that was cut off has left it
-  writeNew(unfinished, newSecretKey() + "\n");
-  if (const int error = trySync(unfinished); error != 0) fail(unfinished, "synced", error);
-  if (::rename(unfinished.c_str(), path.c_str()) != 0) fail(path, "made", errno);
-  const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
-  // Not every file system can sync the names in a folder; then there is nothing to gain.
-  if (const int error = trySync(folder); error != 0 && error != EINVAL) fail(folder, "synced", error);
+  using Step = ReplaceError::Step;
+  try {
+    replaceFile(path, newSecretKey() + "\n");
+  } catch (const ReplaceError& failed) {
+    const int error = failed.code().value();
+    if (failed.step() == Step::Create) fail(failed.path(), "made", error);
+    if (failed.step() == Step::Write) fail(failed.path(), "written", error);
+    if (failed.step() == Step::Sync) fail(failed.path(), "synced", error);
+    // Not every file system can sync the names in a directory; then there is nothing to gain.
+    if (error != EINVAL) fail(std::filesystem::absolute(path).parent_path(), "synced", error);
+  } catch (const std::filesystem::filesystem_error& failed) {
+    fail(path, "made", failed.code().value());
+  }
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 // The library's Worker: a run that is kept, and the callbacks that its steps call.
 #include <clusterkit/worker.hpp>
 
-#include <algorithm>
 #include <condition_variable>
 #include <iostream>
 #include <mutex>
@@ -16,6 +15,7 @@
 #include "clients/cpp/client/groups/grant_lease.hpp"
 #include "clients/cpp/client/groups/kept_worker.hpp"
 #include "os/fork.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -85,7 +85,8 @@ struct Worker::Parts {
   // A grant that is over before its turn has no callback at all.
   void gain(const Grant& grant) {
     std::unique_lock guard(mutex);
-    for (Duration pause = kFirstGainPause; grant.held(); pause = std::min(2 * pause, kMaxGainPause)) {
+    for (Duration pause = kFirstGainPause; grant.held();
+         pause = doubledPause(pause, kFirstGainPause, kMaxGainPause)) {
       begun.insert(grant.partition);
       guard.unlock();
       if (call("gained", options.gained, grant)) return;

@@ -1,0 +1,27 @@
+// Computes how long to wait. The functions read no clock, and any thread may call them.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+
+namespace clusterkit {
+
+// Returns the next pause of an exponential backoff: twice `pause`, but at least `min` and at most `max`.
+// A `pause` of 0 therefore starts the series at `min`. If `min` is above `max`, the result is `max`.
+constexpr std::chrono::nanoseconds doubledPause(std::chrono::nanoseconds pause, std::chrono::nanoseconds min,
+                                                std::chrono::nanoseconds max) {
+  return std::min(std::max(2 * pause, min), max);
+}
+
+inline constexpr std::chrono::milliseconds kMaxPollTimeout{std::numeric_limits<int>::max()};
+
+// Converts the time that is left to a timeout for poll() or epoll_wait(), from 0 to `max` milliseconds. It
+// rounds up, because a caller that wakes just before its deadline would spin until the deadline.
+constexpr int pollTimeout(std::chrono::nanoseconds left, std::chrono::milliseconds max = kMaxPollTimeout) {
+  using std::chrono::milliseconds;
+  const milliseconds rounded = std::chrono::ceil<milliseconds>(left);
+  return static_cast<int>(std::clamp(rounded, milliseconds(0), std::min(max, kMaxPollTimeout)).count());
+}
+
+}  // namespace clusterkit
