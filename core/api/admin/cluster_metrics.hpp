@@ -1,4 +1,4 @@
-// What the cluster is and how this node stands in it, as metrics.
+// The metrics of the cluster and of this node's role in it.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// Parts of responses that tell of the consensus.
+// Writes the parts of responses that describe the consensus.
 #pragma once
 
 #include <vector>
@@ -9,9 +9,9 @@
 
 namespace clusterkit::http {
 
-// An array of node ids. A member that the state does not know is written as its member id.
+// Writes an array of node ids. A member that the state does not know is written as its member id.
 void writeMembers(JsonText& json, const ClusterState& state, const std::vector<MemberId>& members);
-// The field "engine", if the consensus has one.
+// Writes the field "engine" if the consensus has an external engine.
 void writeEngine(JsonText& json, const ClusterState& state, const facade::NodeView& node);
 
 }  // namespace clusterkit::http

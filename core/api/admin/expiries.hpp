@@ -1,4 +1,5 @@
-// What ends by itself and then locks clients or nodes out: certificates, and the last administrator's token. Pure.
+// Reports credentials whose expiry locks out clients or nodes: certificates and the last administrator's
+// token. The functions are pure.
 #pragma once
 
 #include <chrono>
@@ -11,11 +12,11 @@
 
 namespace clusterkit::http {
 
-// packaging/monitoring/alerts.yml has these times, too.
+// How long before an expiry the warning begins. packaging/monitoring/alerts.yml has the same times.
 inline constexpr std::chrono::days kTokenWarning{14};
-inline constexpr std::chrono::days kCertificateWarning{30};  // at most the last fifth of its lifetime
+inline constexpr std::chrono::days kCertificateWarning{30};  // at most 20 % of its lifetime
 
-// The field "expiries", if there are any.
+// Writes the field "expiries" if anything expires.
 void writeExpiries(JsonText& json, const std::vector<facade::CertificateEnd>& certificates,
                    const ClusterState& state, WallTime now);
 std::vector<MetricFamily> expiryMetrics(const std::vector<facade::CertificateEnd>& certificates,

@@ -1,4 +1,5 @@
-// The routes for operators: a function for each *_handler.cpp. What is given outlives the router.
+// Adds the routes for operators, with one function for each *_handler.cpp. The arguments must outlive the
+// router.
 #pragma once
 
 #include "api/common/backends.hpp"
@@ -9,13 +10,14 @@
 
 namespace clusterkit::http {
 
-// So many copies may be under way at once for each thread of the server: each keeps the state of its moment in memory while writes go on.
+// The maximum number of concurrent snapshot downloads per HTTP thread. Each download keeps its state in
+// memory while writes continue.
 inline constexpr int kMostSnapshots = 2;
 
-// What /metrics shows of the server itself.
+// The sources of the HTTP server's own metrics.
 struct ServerMeters {
   const ClientLimits& limits;
-  const HttpStats* stats = nullptr;  // once there is a server
+  const HttpStats* stats = nullptr;  // null until there is a server
 };
 
 void addAccessRoutes(Router& router, const Backends& backends);

@@ -1,4 +1,4 @@
-// Who asks, and may they? Decided from the head of a request, before its body is read.
+// Authenticates and authorizes a request from its head, before the body is read.
 #pragma once
 
 #include <functional>
@@ -12,42 +12,48 @@
 
 namespace clusterkit::http {
 
-// The name in the token of a node's operator begins with this; no other token's does.
+// The prefix of the name in a node's operator token. No other token's name has it.
 inline constexpr std::string_view kOperatorToken = "operator~";
 
-// What Call::by begins with; the name follows.
+// The prefixes of Call::by. The name of the token, certificate or node follows.
 inline constexpr std::string_view kByToken = "token ", kByCertificate = "certificate ",
                                   kByOperator = "operator of ";
 
-// What the gates of all HTTP threads of a node have together. [any]
+// The settings and counters that the gates of all HTTP threads of a node share. The settings are fixed before
+// a server starts; `limits` is thread-safe.
 struct AccessControl {
   explicit AccessControl(ClientLimits::Notice limited = {}) : limits(std::move(limited)) {}
 
-  // Whether another node asks, of a request that nodes may send (RequiredAccess::letsNodesIn).
+  // Tells whether a request comes from another node. It is only called for routes that nodes may use
+  // (RequiredAccess::letsNodesIn).
   std::function<bool(const Request& head)> isNode = [](const Request& head) {
     return head.method == Method::post || head.headers.find(kAskerHeader) != nullptr;
   };
-  bool wasClosed = false;  // before this start; counts until the node has a state
-  // Who has this node's operator token may do everything here. Empty: there is none.
-  std::string operatorName = {};  // "operator~node-1"
-  std::string operatorHash = {};  // secretHash()
+  // Whether authentication was enabled before this start. It applies until the node has a state.
+  bool wasClosed = false;
+  // The name and hash of this node's operator token, which has all permissions on this node. Both are empty
+  // if there is no such token.
+  std::string operatorName = {};  // such as "operator~node-1"
+  std::string operatorHash = {};  // from secretHash()
   ClientLimits limits;
 };
 
-// Of one HTTP thread. [loop]
+// Checks the requests of one HTTP loop, on that loop. `cluster` must outlive the gate.
 class AccessGate {
  public:
   AccessGate(const StateReader& cluster, std::shared_ptr<AccessControl> control)
       : cluster_(cluster), control_(std::move(control)) {}
 
-  // Throws RequestError: 401, 403, or 429.
+  // Returns if the caller may use the route, and counts a write against the client's rate limit. Throws
+  // RequestError with 401, 403 or 429, or with 503 while the permissions are not loaded yet.
   void check(const Route& route, const Request& head) const;
-  // Another node asks: the cluster's secret decides, not a token (peer_auth_filter.hpp).
+  // Tells whether another node sent the request. The cluster's secret then authenticates it instead of a
+  // token (peer_auth_filter.hpp).
   bool isBetweenNodes(const Route& route, const Request& head) const {
     return route.need.letsNodesIn() && control_->isNode(head);
   }
 
-  // Call::by of a request that check() has let pass.
+  // Returns the value of Call::by for a request that has passed check().
   static std::string callerOf(const Route& route, const Request& request);
 
  private:

@@ -1,4 +1,4 @@
-// The names of facade/ are at home in the handlers.
+// Lets the handlers use the names of facade/ without qualification.
 #pragma once
 
 #include "facade/backends.hpp"
@@ -8,6 +8,6 @@
 namespace clusterkit::http {
 
 using namespace facade;
-using facade::Failure;  // not that of a plugin's call
+using facade::Failure;  // hides the Failure of a plugin's call
 
 }  // namespace clusterkit::http

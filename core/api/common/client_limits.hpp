@@ -1,4 +1,4 @@
-// How often a client may fail to log in, and how often it may write: counted by its address, over all HTTP threads. [any]
+// Limits failed logins and writes for each client address.
 #pragma once
 
 #include <atomic>
@@ -12,24 +12,26 @@
 
 namespace clusterkit::http {
 
+// All HTTP threads of a node share one object, which is thread-safe.
 class ClientLimits {
  public:
-  // The limit counts for this client from now on; told once a minute for each. `what`: "logins" or "writes".
+  // Reports that a client has reached a limit, at most once a minute for each client and limit. `what` is
+  // "logins" or "writes".
   using Notice = std::function<void(const std::string& client, std::string_view what)>;
   using Clock = std::function<MonotonicTime()>;
   explicit ClientLimits(Notice notice = {}, Clock now = std::chrono::steady_clock::now)
       : notice_(std::move(notice)), now_(std::move(now)) {}
 
-  static constexpr std::uint64_t kFailedLogins = 10;  // within a minute
+  static constexpr std::uint64_t kFailedLogins = 10;  // per minute
 
-  // `token`: the name of one that exists, or empty for all others. So whoever tries out tokens, or goes on with a revoked
-  // one, shuts nobody out who has another token and the same address.
-  // Throws RequestError 429 until the minute is over.
+  // Throws RequestError 429 if the client has failed too often with this token in the current minute. `token`
+  // is the name of an existing token, or empty for all unknown ones. So a client that guesses tokens, or
+  // keeps using a revoked one, does not lock out others at its address who have another token.
   void checkLogin(const std::string& client, std::string_view token);
   void loginFailed(const std::string& client, std::string_view token);
 
-  void setMaxWritesPerSecond(std::uint64_t most);  // 0: no limit
-  // Throws RequestError 429 until the second is over.
+  void setMaxWritesPerSecond(std::uint64_t most);  // 0 means no limit
+  // Counts a write. Throws RequestError 429 if the client has reached the limit in the current second.
   void countWrite(const std::string& client);
 
   std::uint64_t failedLogins() const { return failedLogins_.load(std::memory_order_relaxed); }
@@ -37,7 +39,7 @@ class ClientLimits {
   std::uint64_t refusedWrites() const { return refusedWrites_.load(std::memory_order_relaxed); }
 
  private:
-  // The lock is held; it is not while `notice_` is called.
+  // Releases `lock`, calls `notice_` if this refusal is news, and throws RequestError 429.
   void refuse(std::unique_lock<std::mutex> lock, const std::string& client, std::string_view what,
               MonotonicTime now, MonotonicTime until);
 

@@ -11,13 +11,14 @@
 
 namespace clusterkit::http {
 
-// Runs on the HTTP loop, as does the second call. That call follows when a write is refused with Applied::no and as
-// not found, as a conflict or, as Consul's API does for both, with 500. All other errors are thrown on. If the barrier
-// fails by `deadline`, that failure is the response. What `endpoint` refers to must live as long as the server.
+// Calls `endpoint` on the HTTP loop. It is called there a second time if it refuses a write with Applied::no
+// and with 404, 409 or 500; Consul's API uses 500 for the other two. All other errors propagate. If the
+// barrier fails by `deadline`, that failure is the response. What `endpoint` refers to must live as long as
+// the server.
 void callEndpoint(const Cluster& api, const Endpoint& endpoint, Call& call, MonotonicTime deadline);
 
-// For an endpoint that is about to draw any other conclusion from what its state lacks. In the first call it throws, and
-// so causes the second one, in which it returns.
+// Makes sure that this node's state is current before an endpoint draws any other conclusion from what the
+// state lacks. In the first call it throws, which causes the second call. In the second call it returns.
 void requireCurrentState(const Call& call);
 
 }  // namespace clusterkit::http

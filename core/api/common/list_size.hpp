@@ -36,9 +36,9 @@ bool isLargeMap(const PersistentMap<Value>& map) {
   return map.size() > kMaxInlineEntries || map.weight() > kMaxInlineBytes;
 }
 
-// For lists that look at all nodes or all services.
+// Judges a list that looks at all nodes or all services.
 bool isLargeCatalog(const ClusterState& state);
-// For the instances of one service, under any spelling of its name.
+// Judges the list of one service's instances, under any spelling of its name.
 bool isLargeService(const ClusterState& state, std::string_view name);
 
 }  // namespace clusterkit::http

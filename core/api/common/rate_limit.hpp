@@ -1,4 +1,4 @@
-// Counts what clients do in a time that begins with the first of it. Pure, one thread.
+// Counts each client's actions in a fixed time window, which starts with its first action.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,14 @@
 
 namespace clusterkit::http {
 
+// The time is passed in as an argument. The class is not thread-safe.
 class RateLimit {
  public:
-  // Of more clients than `mostClients` the ones that began first are forgotten.
+  // Allows `most` actions per `window`. Beyond `mostClients` clients, the oldest windows are forgotten.
   RateLimit(std::uint64_t most, Duration window, std::size_t mostClients = 10'000)
       : most_(most), window_(window), mostClients_(mostClients) {}
 
-  // Until when a client that has reached the limit must wait; nothing: it may go on.
+  // Returns the end of the client's window if it has reached the limit, and otherwise nothing.
   std::optional<MonotonicTime> fullUntil(const std::string& client, MonotonicTime now) const;
   void count(const std::string& client, MonotonicTime now);
 
@@ -35,7 +36,7 @@ class RateLimit {
   const Duration window_;
   const std::size_t mostClients_;
   std::unordered_map<std::string, Window> windows_;
-  std::deque<std::string> order_;  // as they began, and so as they end
+  std::deque<std::string> order_;  // the clients, ordered by the start and so by the end of their windows
 };
 
 }  // namespace clusterkit::http

@@ -1,4 +1,5 @@
-// Fields and parameters that several resources have. Each throws RequestError for what is not allowed.
+// Parses fields and parameters that several resources have. The functions return nothing for an absent field,
+// and throw RequestError or JsonError for an invalid value.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@ namespace clusterkit::http {
 
 std::optional<Duration> parseTime(const JsonBody& body, std::string_view name);
 std::optional<std::uint32_t> parseCount(const JsonBody& body, std::string_view name);
-// The parameter `wait` of a long poll.
+// Parses the parameter `wait` of a long poll, from 0s to 5m. Returns `otherwise` if it is absent.
 Duration waitIn(const Query& query, Duration otherwise);
 
 }  // namespace clusterkit::http

@@ -1,4 +1,4 @@
-// What a route asks of its callers. There is no default: a route that does not say it does not compile.
+// The permission that a route requires. There is no default, so a route without one does not compile.
 #pragma once
 
 #include <optional>
@@ -13,37 +13,42 @@ namespace clusterkit::http {
 class RequiredAccess {
  public:
   static RequiredAccess nothing() { return RequiredAccess(Kind::Nothing); }
-  static RequiredAccess token() { return RequiredAccess(Kind::Token); }  // any, while access is closed
+  // Requires any valid token if authentication is enabled.
+  static RequiredAccess token() { return RequiredAccess(Kind::Token); }
   static RequiredAccess read(AccessArea area) { return {Kind::Area, area, AccessRight::Read}; }
   static RequiredAccess write(AccessArea area) { return {Kind::Area, area, AccessRight::Write}; }
-  // Of the value whose key is the last part of the path.
+  // These require a permission for the key that is the last parameter of the path.
   static RequiredAccess readKey() { return {Kind::Key, AccessArea::Values, AccessRight::Read}; }
   static RequiredAccess writeKey() { return {Kind::Key, AccessArea::Values, AccessRight::Write}; }
-  // Of all values whose keys begin with the parameter `prefix`.
+  // These require a permission for all keys that begin with the query parameter `prefix`.
   static RequiredAccess readKeys() { return {Kind::Prefix, AccessArea::Values, AccessRight::Read}; }
   static RequiredAccess writeKeys() { return {Kind::Prefix, AccessArea::Values, AccessRight::Write}; }
-  // Of the value in the parameter `key`; without it, as readKeys().
+  // Requires read permission for the query parameter `key`. Without that parameter it acts as readKeys().
   static RequiredAccess watchKeys() { return {Kind::KeyOrPrefix, AccessArea::Values, AccessRight::Read}; }
-  // A token, and it counts as a write. The handler authorizes each part of the body.
+  // Requires a token, and counts as a write for the rate limit. The handler authorizes each part of the body.
   static RequiredAccess transaction() { return {Kind::Body, AccessArea::Values, AccessRight::Write}; }
-  // Of the group whose name is the first part of the path; of all groups whose names begin with `prefix`.
+  // The first two require a permission for the group that is the first parameter of the path. The third
+  // requires one for all groups whose names begin with the query parameter `prefix`.
   static RequiredAccess readGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Read}; }
   static RequiredAccess writeGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Write}; }
   static RequiredAccess readGroups() { return {Kind::Prefix, AccessArea::Groups, AccessRight::Read}; }
-  // Of the group in the parameter `group`; without it, of the nodes.
+  // Requires read permission for the group in the query parameter `group`, or without it for the nodes.
   static RequiredAccess readOwners() { return {Kind::Owners, AccessArea::Nodes, AccessRight::Read}; }
   static RequiredAccess anotherNode() { return RequiredAccess(Kind::Node); }
   RequiredAccess orAnotherNode() const;
-  RequiredAccess withoutRateLimit() const;  // it needs the right to write, and writes nothing
+  // Returns a copy that still requires write permission, but does not count against the write rate limit.
+  RequiredAccess withoutRateLimit() const;
 
   bool isNothing() const { return kind_ == Kind::Nothing; }
   bool isOnlyForNodes() const { return kind_ == Kind::Node; }
   bool letsNodesIn() const { return isOnlyForNodes() || nodes_; }
+  // Tells whether a request counts against the write rate limit.
   bool changes() const { return hasRule() && rule_.right == AccessRight::Write && limited_; }
-  // The rule that this request needs; none: no rule is needed, or none helps. `path`: the {…} parts of the pattern,
-  // decoded.
+  // Returns the permission that this request needs. Returns nothing if it needs none, if the handler checks
+  // the body, or if only nodes may send it. `path` holds the decoded {…} parts of the pattern.
   std::optional<AccessRule> ruleFor(const Request& head, const std::vector<std::string>& path) const;
-  std::string text() const;  // "nodes=read or another node", "values:{key}=write"; for tables
+  // Returns a description for tables, such as "nodes=read or another node" or "values:{key}=write".
+  std::string text() const;
 
  private:
   enum class Kind : std::uint8_t {

@@ -1,4 +1,4 @@
-// Services as JSON: what registers one, and what lookups answer.
+// The JSON of service registrations and lookups.
 #pragma once
 
 #include "base/json_body.hpp"
@@ -7,11 +7,11 @@
 
 namespace clusterkit::http {
 
-// A service called `name` that is to be registered on `node` as `id`. Throws RequestError.
+// Parses the registration of instance `id` of service `name` on `node`. Throws RequestError or JsonError.
 ServiceRecord parseService(const JsonBody& body, const NodeId& node, const std::string& name,
                            const std::string& id);
 
-// Of a service that somebody registers. Throws RequestError for the name of the cluster itself, and for what is no host.
+// Throws RequestError if the service has the reserved name "consul", or an address that is not a host.
 void checkRegistration(const ServiceSpec& service);
 
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance);

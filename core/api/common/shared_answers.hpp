@@ -1,5 +1,5 @@
-// Lists of services that many clients ask for after one change: each is written once, and all responses share its bytes.
-// An HTTP loop and its render thread share one object. No lock is held while a list is written.
+// A cache for lists of services, which many clients request after one change. Each list is written once, and
+// all responses share its bytes.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,8 @@
 
 namespace clusterkit::http {
 
+// An HTTP loop and its render thread share one object, which is thread-safe. No lock is held while a list is
+// written. Beyond the budget, the least recently used bodies are dropped.
 class SharedAnswers {
  public:
   static constexpr std::size_t kBudget = 32 * 1024 * 1024;
@@ -24,10 +26,11 @@ class SharedAnswers {
 
   enum class Coding : std::uint8_t { Plain, Gzip };
   struct Subject {
-    // All that the body depends on beside the state. It names no caller: the route checks the access before, and
-    // the body must be the same for all who have it.
+    // Identifies everything that the body depends on besides the state. It names no caller: the route checks
+    // access first, and the body must be the same for all who have access.
     std::string_view key;
-    LogIndex changedAt;  // the last change of a service that the body shows; nodes are looked after here
+    // The last change of a service that the body shows. The cache itself notices changes of nodes.
+    LogIndex changedAt;
     Coding accepted = Coding::Plain;
   };
 
@@ -35,11 +38,11 @@ class SharedAnswers {
   SharedAnswers(const SharedAnswers&) = delete;
   SharedAnswers& operator=(const SharedAnswers&) = delete;
 
-  // The JSON that `write` returns for `state`. It is called unless the body of an equal state is still here.
+  // Returns a response with the JSON of `state`. Calls `write` unless the body of an equal state is cached.
   Response respond(const ClusterState& state, const Subject& subject,
                    const std::function<std::string()>& write);
 
-  // Returns the response if the body of an equal state is still here.
+  // Returns the response if the body of an equal state is cached.
   std::optional<Response> find(const ClusterState& state, const Subject& subject);
 
   std::size_t keptBytes() const {
@@ -58,7 +61,8 @@ class SharedAnswers {
     Version version;
     Coding coding;
     std::weak_ptr<const std::string> body;
-    Bytes kept;  // null for a body of more than half the budget, which lives only while a response has it
+    // Null for a body of more than half the budget, which lives only as long as a response holds it.
+    Bytes kept;
 
     std::size_t weight() const;
   };
@@ -70,7 +74,7 @@ class SharedAnswers {
   const std::size_t budget_;
   mutable std::mutex mutex_;  // guards the rest
   std::size_t keptBytes_ = 0;
-  Entries entries_;  // the one that was used last comes first
+  Entries entries_;  // the most recently used first
   std::unordered_map<std::string_view, Entries::iterator> byKey_;
 };
 

@@ -1,5 +1,5 @@
-// Ends long polls at a node whose requests do not complete. Silence from such a node must not pass for "nothing has
-// changed", and the client has to try another node. [any]
+// Ends long polls at a node whose requests do not complete. Clients must not mistake the silence of such a
+// node for "nothing has changed", and have to try another node. Any thread may call this.
 #pragma once
 
 #include "api/common/backends.hpp"

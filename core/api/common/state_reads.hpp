@@ -10,16 +10,16 @@
 
 namespace clusterkit::http {
 
-// Entries in one answer.
+// The default and the maximum number of entries in one page of a list.
 inline constexpr std::uint64_t kDefaultEntries = 100, kMostEntries = 1000;
 
-// From a state that has every acknowledged write; with `consistency=local` at once from this node's own. `answer` runs
-// on any thread, and may outlive the call.
+// Responds with what `answer` makes of a state that has every acknowledged write. With `consistency=local` it
+// uses this node's state at once. `answer` may run on any thread, and may outlive the call.
 void answerFromState(const Cluster& api, Call& call, const Query& query,
                      std::function<Response(const ClusterState&)> answer);
 
-// Likewise for a list, which is never written on the node loop. `isLarge` runs on the HTTP loop. `answer` runs there,
-// too, or on the render thread if the list is large.
+// Acts as answerFromState() for a list, which is never written on the node loop. `isLarge` runs on the HTTP
+// loop. `answer` runs there, too, or on the render thread if the list is large.
 void listFromState(const Cluster& api, Call& call, const Query& query,
                    std::function<bool(const ClusterState&)> isLarge,
                    std::function<Response(const ClusterState&)> answer);

@@ -1,4 +1,5 @@
-// Whether somebody who was let in may go on: tokens end, and are revoked, while a stream goes on.
+// Checks that a caller is still authorized, because tokens expire or are revoked while a stream or a long
+// poll continues.
 #pragma once
 
 #include <chrono>
@@ -10,12 +11,14 @@
 
 namespace clusterkit::http {
 
-// Of Call::by. Null: who asks has the rules of everybody, or is the operator of the node.
+// Returns the token record for `by`, a value of Call::by. Returns null if there is none, as for an
+// unauthenticated client or the node's operator.
 const AccessToken* tokenOf(std::string_view by, const ClusterState& state);
 
+// A copyable value that remembers the caller and the permission of one request. Any thread may use it.
 class StreamAuthorization {
  public:
-  // `by`: as in Call, of a request that was let in because of this rule.
+  // `by` is Call::by of a request that was admitted because of `rule`.
   StreamAuthorization(std::string_view by, const ClusterState& state, AccessRule rule);
   StreamAuthorization(const Call& call, const ClusterState& state)
       : StreamAuthorization(call.by, state, call.rule.value_or(AccessRule())) {
@@ -23,7 +26,7 @@ class StreamAuthorization {
   }
 
   bool holds(const ClusterState& state) const;
-  void require(const ClusterState& state) const;  // throws RequestError 401 unless it holds
+  void require(const ClusterState& state) const;  // throws RequestError 401 unless holds()
 
  private:
   enum class Kind : std::uint8_t { Everybody, Token, Operator };
@@ -31,8 +34,9 @@ class StreamAuthorization {
   std::string by_;
   AccessRule rule_;
   Kind kind_;
-  std::string secretHash_;  // of a token: one that took its name is another one
-  std::chrono::sys_seconds ends_ = std::chrono::sys_seconds::max();  // of the client's certificate
+  std::string secretHash_;  // tells the token from a later one with the same name
+  // The expiry of the client's certificate; the maximum if there is none.
+  std::chrono::sys_seconds ends_ = std::chrono::sys_seconds::max();
 };
 
 }  // namespace clusterkit::http

@@ -1,4 +1,4 @@
-// An instance of a service as Prometheus' http_sd_configs reads it.
+// Writes a service instance in the format of Prometheus' http_sd_configs.
 #pragma once
 
 #include "base/json_text.hpp"

@@ -1,4 +1,5 @@
-// The routes for applications: a function for each *_handler.cpp. What is given outlives the router.
+// Adds the routes for applications, with one function for each *_handler.cpp. The arguments must outlive the
+// router.
 #pragma once
 
 #include "api/common/backends.hpp"

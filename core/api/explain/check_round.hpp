@@ -1,4 +1,4 @@
-// One round of GET /v1/check: what this node and all others tell. It blocks for about a second at most.
+// One round of GET /v1/check, which collects the status of this node and of all others.
 #pragma once
 
 #include <memory>
@@ -17,7 +17,8 @@ struct CheckRound {
   std::optional<diagnosis::GroupsReport> groups;
 };
 
-// `own`: the routes of the node `self`. `peers` null: the other nodes count as silent. Throws what `own` throws.
+// Queries all nodes, and blocks for about a second at most. `own` is the API of node `self`. If `peers` is
+// null, the other nodes are reported as not responding. Throws what `own` throws.
 CheckRound makeCheckRound(diagnosis::Source& own, const NodeId& self, const PeerClient* peers,
                           const std::shared_ptr<const AbortSwitch>& abort);
 

@@ -1,4 +1,4 @@
-// Requests that take too long for a loop. All HTTP threads of a node share one object. [any], and no call but stop() blocks.
+// Runs checks, explanations and simulations, which take too long for a loop, on threads of their own.
 #pragma once
 
 #include <functional>
@@ -14,26 +14,28 @@
 
 namespace clusterkit::http {
 
+// All HTTP threads of a node share one object. It is thread-safe, and only stop() blocks.
 class Inquiries {
  public:
   using MakeRoutes = std::function<std::unique_ptr<RequestHandler>()>;
-  // `abort` is thrown when the node stops. May throw RequestError.
+  // Computes a response, and may throw RequestError. `abort` is triggered when the node stops.
   using Work = std::function<Response(const AbortSwitch& abort)>;
   using Report = std::function<Response(const CheckRound&)>;
 
-  // `cluster` and `peers` outlive it. Threads and descriptors are made at the first request.
+  // `cluster` and `peers` must outlive this object. Threads and descriptors are created at the first request.
   Inquiries(const Cluster& cluster, const PeerClient* peers, MakeRoutes makeRoutes)
       : cluster_(cluster), peers_(peers), makeRoutes_(std::move(makeRoutes)) {}
   ~Inquiries() { stop(); }
   Inquiries(const Inquiries&) = delete;
   Inquiries& operator=(const Inquiries&) = delete;
 
-  // Both take the responder away, and answer 503 when too many wait.
+  // Moves from `responder`, and responds with the result of `work`, or with 503 if too many requests wait.
   void answer(Responder& responder, Work work);
-  // From a round that is young enough, the one under way, or a new one.
+  // Acts as answer(), with a report of a recent round, of the round in progress, or of a new one.
   void check(Responder& responder, Report report);
 
-  // Ends what is under way at once, and takes nothing any more. [ctl]
+  // Aborts the work in progress, waits for the threads, and refuses later requests. Call it on the control
+  // thread.
   void stop();
 
  private:
@@ -48,12 +50,12 @@ class Inquiries {
   const Cluster& cluster_;
   const PeerClient* const peers_;
   const MakeRoutes makeRoutes_;
-  std::unique_ptr<diagnosis::Source> own_;  // of the check's thread
+  std::unique_ptr<diagnosis::Source> own_;  // used only by the check's thread
 
   std::mutex mutex_;  // guards the rest
   bool stopped_ = false;
-  std::shared_ptr<AbortSwitch> abort_;  // made once, before the first thread
-  std::vector<Waiter> waiters_;         // not empty: a round is under way
+  std::shared_ptr<AbortSwitch> abort_;  // created once, before the first thread
+  std::vector<Waiter> waiters_;         // not empty exactly while a round is in progress
   std::shared_ptr<const CheckRound> last_;
   MonotonicTime lastIsGoodUntil_{};
   std::unique_ptr<ThreadWorkers> checker_, explainers_;

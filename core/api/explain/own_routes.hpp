@@ -1,5 +1,5 @@
-// This node's API as a source of the diagnosis: requests go to the handlers without a socket, and past the access gate.
-// One thread at a time.
+// This node's API as a source for the diagnosis. Requests go to the handlers without a socket, and are not
+// subject to the access gate. Only one thread at a time may use an object.
 #pragma once
 
 #include <map>
@@ -15,12 +15,13 @@ namespace clusterkit::http {
 
 class OwnRoutes final : public diagnosis::Source {
  public:
-  // `routes` belongs to no server. `cluster` outlives this object.
+  // `routes` must not be attached to a server. `cluster` must outlive this object.
   OwnRoutes(const Cluster& cluster, std::unique_ptr<RequestHandler> routes,
             std::shared_ptr<const AbortSwitch> abort)
       : cluster_(cluster), routes_(std::move(routes)), abort_(std::move(abort)) {}
 
-  // 504 when the node's loop or the leader takes too long. Throws ExchangeError once `abort` is thrown.
+  // Returns 504 if the node loop or the leader takes too long. Throws ExchangeError once `abort` is
+  // triggered.
   ClientAnswer get(const std::string& target) override;
   std::string address() const override { return cluster_.local.node().httpAddress; }
   JsonBody parse(const std::string& body) override;
@@ -38,7 +39,7 @@ class OwnRoutes final : public diagnosis::Source {
   const std::unique_ptr<RequestHandler> routes_;
   const std::shared_ptr<const AbortSwitch> abort_;
   Plan plan_;
-  std::map<std::string, JsonBody> parsed_;  // large bodies
+  std::map<std::string, JsonBody> parsed_;  // a cache for large bodies
 };
 
 }  // namespace clusterkit::http

@@ -1,4 +1,5 @@
-// A function for each *_handler.cpp. What is given by reference outlives the router.
+// Adds the routes for checks, explanations and simulations. Arguments that are passed by reference must
+// outlive the router, except for the shared pointers.
 #pragma once
 
 #include <memory>

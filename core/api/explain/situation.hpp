@@ -1,4 +1,4 @@
-// What the handlers give to the explanations.
+// Collects the input of explanations and simulations.
 #pragma once
 
 #include "api/common/api_answers.hpp"
@@ -6,7 +6,8 @@
 
 namespace clusterkit::http {
 
-// As this node knows it, also without a leader. Throws RequestError before the node is in a cluster. [any]
+// Returns the situation as this node knows it, even without a leader. Throws RequestError before the node is
+// in a cluster. Any thread may call it.
 inline explain::Situation situationOf(const Cluster& cluster) {
   const NodeView node = cluster.local.node();
   explain::Situation situation{*cluster.reader.state(), *cluster.reader.membership(), node.news,

@@ -1,4 +1,4 @@
-// Times in requests.
+// Parses timestamps in requests.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,8 @@
 
 namespace clusterkit::http {
 
-// "2026-01-31T12:03:00Z", also with a fraction or an offset, of the years 1970 to 2200. Nothing for anything else.
+// Parses a time such as "2026-01-31T12:03:00Z", optionally with a fraction or an offset, in the years 1970 to
+// 2200. Returns nothing for any other text.
 std::optional<WallTime> parseRfc3339(std::string_view text);
 
 }  // namespace clusterkit::http

@@ -1,4 +1,4 @@
-// Groups as JSON.
+// Writes groups as JSON. The functions are pure.
 #pragma once
 
 #include <string>
@@ -10,14 +10,15 @@
 
 namespace clusterkit::http {
 
-// Throws RequestError: 503 without a cluster, 404 without the group.
+// Returns the group. Throws RequestError with 503 if there is no cluster, and with 404 if there is no such
+// group.
 const Group& requireGroup(const ClusterState& state, const std::string& name);
 
-// Settings and counts. Leaves the object open.
+// Writes the group's settings and counts, and leaves the object open.
 void beginGroup(JsonText& json, const Group& group);
-// With all workers and partitions.
+// Returns the group with all its workers and partitions.
 std::string groupMapJson(const ClusterState& state, const Group& group);
-// What a worker is told.
+// Returns the response to a worker's renewal, with its grants.
 std::string grantsJson(const ClusterState& state, const WorkerRecord& worker);
 std::string groupLookupJson(const ClusterState& state, const Group& group,
                             const std::vector<std::string>& keys);

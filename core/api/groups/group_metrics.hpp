@@ -1,4 +1,4 @@
-// The gauges of groups, from the replicated state: every node has the same.
+// The gauges of groups. They come from the replicated state, so every node reports the same values.
 #pragma once
 
 #include <vector>

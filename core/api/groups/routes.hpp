@@ -1,4 +1,4 @@
-// The routes of groups. What is given outlives the router.
+// Adds the routes of groups and workers. The arguments must outlive the router.
 #pragma once
 
 #include "api/common/backends.hpp"

@@ -1,4 +1,4 @@
-// The files below /ui/, and the redirects that lead a browser there.
+// Serves the web UI's files below /ui/, and the redirects that lead a browser there.
 #pragma once
 
 #include "http/common/message.hpp"
@@ -6,6 +6,6 @@
 namespace clusterkit::http {
 
 bool asksForPage(const Request& head);
-Response pageResponseTo(const Request& request);  // one that asksForPage()
+Response pageResponseTo(const Request& request);  // requires asksForPage(request)
 
 }  // namespace clusterkit::http

@@ -1,4 +1,4 @@
-// The routes of values. What is given outlives the router.
+// Adds the routes of the key-value store. The arguments must outlive the router.
 #pragma once
 
 #include "api/common/backends.hpp"

@@ -11,11 +11,11 @@
 
 namespace clusterkit::http {
 
-// Throws RequestError or JsonError for a body that no state would take.
+// Parses a transaction. Throws RequestError or JsonError if it is invalid regardless of the state.
 ChangeValues transactionIn(const JsonBody& body);
-// One for each condition and operation.
+// Returns the required permission for each condition and operation.
 std::vector<AccessRule> rulesFor(const ChangeValues& transaction);
-// Precondition: the outcome has a result for each operation.
+// Returns the response body. `outcome` must have a result for each operation.
 std::string resultsJson(const std::vector<ValueOperation>& operations, const Outcome& outcome);
 
 }  // namespace clusterkit::http

@@ -1,4 +1,4 @@
-// Values in requests and responses. What reads throws RequestError for what is not allowed.
+// Keys and values in requests and responses. The functions that read throw RequestError for invalid input.
 #pragma once
 
 #include <optional>
@@ -11,12 +11,12 @@
 
 namespace clusterkit::http {
 
-// "value" if the bytes are UTF-8, otherwise "value_base64".
+// Writes the field "value" if the bytes are UTF-8, and otherwise "value_base64".
 void writeValueBytes(JsonText& json, std::string_view bytes);
-// From exactly one of these two fields.
+// Returns the bytes of "value" or "value_base64". The body must have exactly one of the two.
 std::string parseValueBytes(const JsonBody& body);
 
 const std::string& checkedKey(const std::string& key);
-Duration valueTtlIn(const std::optional<std::string>& text);  // 0: there is none
+Duration valueTtlIn(const std::optional<std::string>& text);  // returns 0 if `text` is absent
 
 }  // namespace clusterkit::http

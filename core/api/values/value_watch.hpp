@@ -1,4 +1,4 @@
-// What one watcher of values gets next: the present values, then each change. HTTP loop only.
+// Produces the items of one watch: first the present values, then each change.
 #pragma once
 
 #include <cstddef>
@@ -15,18 +15,20 @@
 
 namespace clusterkit::http {
 
-// The item of a watch for an event `value_change` that has its bytes.
+// Returns the watch item for a `value_change` event. The event must carry the value's bytes.
 std::string changeItem(const ClusterEvent& event);
 
+// One watcher's progress. Use it only on the HTTP loop.
 class ValueWatch {
  public:
-  // `items` writes changeItem() once for all watchers. It outlives this object, as `history` does.
+  // `items` caches changeItem() for all watchers. `items` and `history` must outlive this object.
   ValueWatch(ValueHistory& history, EventLines& items, WatchedKeys keys, WatchCursor cursor);
 
   enum class Stop : std::uint8_t { AtEnd, Midway };
-  // `change` is the item's word. During the call, cursor() is the place behind the item.
+  // Receives one item; `change` names its kind. During the call, cursor() is the position after the item.
   using Take = std::function<void(std::string_view change, Body json)>;
-  // Gives items in order: about `bytes` of them, but all changes of one command together.
+  // Passes about `bytes` of items to `take`, in order. The changes of one command are never split. Returns
+  // Midway if it stopped before it had reached `state`.
   Stop advance(const ClusterState& state, std::size_t bytes, const Take& take);
 
   std::string cursor() const { return textOf(cursor_, keys_); }

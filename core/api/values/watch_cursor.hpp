@@ -1,4 +1,4 @@
-// Where a watcher of values is. The client keeps it as a text, and any node can go on from it.
+// The position of a watch. The client keeps it as a string, and any node can resume from it.
 #pragma once
 
 #include <cstdint>
@@ -11,15 +11,15 @@
 namespace clusterkit::http {
 
 struct WatchCursor {
-  ClusterId cluster;    // with its generation; 0: the watcher has nothing yet
-  EventSeq last;        // what the watcher has is as it was after this event
-  bool synced = false;  // it has all present values
-  std::string given;    // before that, the last key that it has; empty: none
+  ClusterId cluster;    // includes the generation; 0 if the watcher has nothing yet
+  EventSeq last;        // the watcher's keys are as they were after this event
+  bool synced = false;  // the watcher has all present values
+  std::string given;    // until `synced`, the last key that was sent; empty if none was
 };
 
-// Letters, digits and dots. It fits only these keys.
+// Encodes the cursor with letters, digits and dots. The result is only valid for a watch of the same keys.
 std::string textOf(const WatchCursor& cursor, const WatchedKeys& keys);
-// Throws RequestError for any other text.
+// Decodes a result of textOf() for these keys. Throws RequestError for any other text.
 WatchCursor parseWatchCursor(std::string_view text, const WatchedKeys& keys);
 
 }  // namespace clusterkit::http
