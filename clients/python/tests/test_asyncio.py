@@ -90,6 +90,17 @@ class RequestsTest(AsyncStory):
         self.assertEqual(value.data, b"/a/v1/kv/k")
 
 
+class GroupTest(AsyncStory):
+    async def test_sends_each_setting_under_its_own_name_like_the_blocking_client(self) -> None:
+        node = self.node(lambda _: Reply({"created": True}))
+        plain = {"partitions": 1, "tolerance": 2, "tasks": ["a"], "add_tasks": ["b"], "remove_tasks": ["c"]}
+        times = {"grace": 3, "delay": 4, "max_ttl": 5, "release_timeout": 6}
+        self.assertTrue(await self.async_client(node.address).group("mail").set(**plain, **times))
+        self.assertTrue(self.client(node.address).group("mail").set(**plain, **times))
+        expected = plain | {name: f"{seconds}000ms" for name, seconds in times.items()}
+        self.assertEqual([json.loads(asked.body) for asked in node.asked], [expected, expected])
+
+
 class LoopsTest(Story):
     def test_may_follow_each_other_but_not_overlap(self) -> None:
         client = clusterkit.aio.Client(self.node(one_by_one(Reply(headers={"Connection": "close"}))).address)

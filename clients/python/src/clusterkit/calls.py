@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from clusterkit.access import Access
 from clusterkit.connections import Connections
-from clusterkit.errors import Closed, Forked, Outcome
+from clusterkit.errors import Closed
 from clusterkit.forks import PerProcess, Process
 from clusterkit.plans import Ask, Call, Followed, Pause, Plan, Sleep, Start, Step
 
@@ -36,8 +36,7 @@ class Calls:
             step = next(plan)
             while True:
                 try:
-                    if not process.is_current:  # a signal handler or a callback has forked
-                        raise Forked("a call that was under way", Outcome.UNKNOWN)
+                    process.require_for_step()  # a signal handler or a callback may have forked
                     result = self._take(step, woken)
                 except BaseException as error:
                     step = plan.throw(error)

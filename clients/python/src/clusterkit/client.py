@@ -9,34 +9,32 @@ from typing import Any
 
 from clusterkit.access import Access
 from clusterkit.calls import Calls
+from clusterkit.client_base import ClientBase
 from clusterkit.cluster_map import Node, Owners
 from clusterkit.errors import Closed
 from clusterkit.events import EventFeed, Events
-from clusterkit.followed_map import FollowedMap, nodes_of
+from clusterkit.followed_map import nodes_of
 from clusterkit.forks import PerProcess
 from clusterkit.groups.callbacks import Callback, ErrorCallback, UserFunctions
-from clusterkit.groups.followed_group import FollowedGroup
 from clusterkit.groups.group import Group
 from clusterkit.groups.requests import Run, new_id
 from clusterkit.groups.worker import RenewalThreads, Worker
 from clusterkit.lock import Lock
-from clusterkit.options import WithOptions
 from clusterkit.transaction import Committed, Fence, Transaction
-from clusterkit.values import Pages, Value, Values, item_in
+from clusterkit.values import Pages, Value, item_in
 from clusterkit.watch import Watch, WatchFeed
 
 
-class Client(WithOptions):
+class Client(ClientBase[Worker]):
     """Thread-safe. Every call raises ClusterKitError, after `timeout` seconds at the latest.
 
     In the child of a fork it goes on with connections and threads of its own.
     """
 
     def _prepare(self, access: Access) -> None:
-        self._calls, self._values, self._map = Calls(access), Values(self._nodes), FollowedMap(self._nodes)
-        self._groups: dict[str, FollowedGroup] = {}
-        self._mutex = PerProcess(threading.Lock)  # guards the next one
-        self._workers: PerProcess[list[Worker]] = PerProcess(list)  # that have joined
+        super()._prepare(access)
+        self._calls = Calls(access)
+        self._mutex = PerProcess(threading.Lock)  # guards _workers
 
     def get(self, key: str, *, local: bool = False) -> Value | None:
         """The newest value. With `local` what one node has, maybe an older one, also without a majority."""
@@ -131,7 +129,7 @@ class Client(WithOptions):
 
     def group(self, name: str) -> Group:
         """Costs no request. All objects of one name share their map."""
-        return Group(self._calls, self._groups.setdefault(name, FollowedGroup(self._nodes, name)))
+        return Group(self._calls, self._followed_group(name))
 
     def close(self) -> None:
         """Ends calls that are under way in other threads, too. Workers that have not left yet do so."""
@@ -152,8 +150,7 @@ class Client(WithOptions):
         with self._mutex.get():
             if self._calls.closed:
                 raise Closed()
-            workers = self._workers.get()
-            workers[:] = [one for one in workers if not one.has_left] + [worker]
+            super()._adopt(worker)
 
     def __enter__(self) -> Client:
         return self

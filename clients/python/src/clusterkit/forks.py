@@ -9,7 +9,7 @@ import weakref
 from collections.abc import Callable
 from typing import Generic, Protocol, TypeVar
 
-from clusterkit.errors import Forked
+from clusterkit.errors import Forked, Outcome
 
 T = TypeVar("T")
 
@@ -63,6 +63,11 @@ class Process:
     def require(self, what: str) -> None:
         if not self.is_current:
             raise Forked(what)
+
+    def require_for_step(self) -> None:
+        """Raises Forked in a child that continues a call of its parent, whose outcome it cannot know."""
+        if not self.is_current:
+            raise Forked("a call that was under way", Outcome.UNKNOWN)
 
 
 class PerProcess(Generic[T]):

@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 
 from clusterkit.access import Access
 from clusterkit.aio.connections import Connections
-from clusterkit.errors import Closed, Forked, Outcome
+from clusterkit.errors import Closed
 from clusterkit.forks import Process
 from clusterkit.plans import Ask, Call, Followed, Pause, Plan, Sleep, Start, Step
 
@@ -62,8 +62,7 @@ class Calls:
             step = next(plan)
             while True:
                 try:
-                    if not here.process.is_current:
-                        raise Forked("a call that was under way", Outcome.UNKNOWN)
+                    here.process.require_for_step()
                     result = await self._take(here, step, woken)
                 except BaseException as error:
                     if isinstance(error, GeneratorExit) or (isinstance(step, Call) and _ends_task(error)):

@@ -10,29 +10,26 @@ from clusterkit.aio.group import Group
 from clusterkit.aio.lock import Lock
 from clusterkit.aio.readers import Events, Watch
 from clusterkit.aio.worker import Grant, RenewalTasks, Worker
+from clusterkit.client_base import ClientBase
 from clusterkit.cluster_map import Node, Owners
 from clusterkit.events import EventFeed
-from clusterkit.followed_map import FollowedMap, nodes_of
-from clusterkit.forks import PerProcess
+from clusterkit.followed_map import nodes_of
 from clusterkit.groups.callbacks import ErrorCallback, UserFunctions
-from clusterkit.groups.followed_group import FollowedGroup
 from clusterkit.groups.requests import Run, new_id
-from clusterkit.options import WithOptions
 from clusterkit.transaction import Committed, Fence, Transaction
-from clusterkit.values import Pages, Value, Values, item_in
+from clusterkit.values import Pages, Value, item_in
 from clusterkit.watch import WatchFeed
 
 
-class Client(WithOptions):
+class Client(ClientBase[Worker]):
     """clusterkit.Client describes the calls. Any number of tasks of one event loop may use it.
 
     It can be made before the loop runs. A change that is cancelled may have been made, or may still be.
     """
 
     def _prepare(self, access: Access) -> None:
-        self._calls, self._values, self._map = Calls(access), Values(self._nodes), FollowedMap(self._nodes)
-        self._groups: dict[str, FollowedGroup] = {}
-        self._workers: PerProcess[list[Worker]] = PerProcess(list)  # that have joined
+        super()._prepare(access)
+        self._calls = Calls(access)
 
     async def get(self, key: str, *, local: bool = False) -> Value | None:
         return await self._calls.run(self._values.get(key, local))
@@ -113,7 +110,7 @@ class Client(WithOptions):
         return Worker(self._calls, renewals, self._adopt)
 
     def group(self, name: str) -> Group:
-        return Group(self._calls, self._groups.setdefault(name, FollowedGroup(self._nodes, name)))
+        return Group(self._calls, self._followed_group(name))
 
     async def close(self) -> None:
         """Ends calls that are under way in other tasks, too. Workers that have not left yet do so."""
@@ -124,10 +121,6 @@ class Client(WithOptions):
         await self._calls.close(self._nodes.timeout)
         for worker in workers:
             await worker.leave()
-
-    def _adopt(self, worker: Worker) -> None:
-        workers = self._workers.get()
-        workers[:] = [one for one in workers if not one.has_left] + [worker]
 
     async def __aenter__(self) -> Client:
         return self

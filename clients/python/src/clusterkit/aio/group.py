@@ -5,22 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from clusterkit.aio.calls import Calls
-from clusterkit.errors import Closed, ClusterKitError
+from clusterkit.errors import Closed
 from clusterkit.groups.followed_group import FollowedGroup
-from clusterkit.groups.group import delete_group, set_group
+from clusterkit.groups.group import GroupPlans, delete_group
 from clusterkit.groups.group_map import GroupMap, Owner
 
 
-class Group:
+class Group(GroupPlans):
     """clusterkit.Group describes the calls. After the first owner() or owners() a task follows the map."""
 
     def __init__(self, calls: Calls, followed: FollowedGroup) -> None:
-        self.name = followed.name
-        self._calls, self._followed = calls, followed
-
-    @property
-    def problem(self) -> ClusterKitError | None:
-        return self._followed.problem
+        super().__init__(followed)
+        self._calls = calls
 
     async def owner(self, key: str) -> Owner:
         return (await self._map()).owner(key)
@@ -41,10 +37,10 @@ class Group:
         release_timeout: float | None = None,
         tolerance: int | None = None,
     ) -> bool:
-        numbers = {"partitions": partitions, "tolerance": tolerance}
-        lists = {"tasks": tasks, "add_tasks": add_tasks, "remove_tasks": remove_tasks}
-        times = {"grace": grace, "delay": delay, "max_ttl": max_ttl, "release_timeout": release_timeout}
-        return await self._calls.run(set_group(self._followed, numbers, lists, times))
+        plan = self._set(
+            partitions, tasks, add_tasks, remove_tasks, grace, delay, max_ttl, release_timeout, tolerance
+        )
+        return await self._calls.run(plan)
 
     async def delete(self, *, force: bool = False) -> bool:
         return await self._calls.run(delete_group(self._followed, force))

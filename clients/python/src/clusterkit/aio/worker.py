@@ -26,6 +26,7 @@ class Grant(GrantWith[asyncio.Event]):
 
 class RenewalTasks(Renewals[Grant]):
     decided: asyncio.Event
+    left: asyncio.Event
 
     def __init__(
         self, access: Access, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[Grant]
@@ -37,17 +38,13 @@ class RenewalTasks(Renewals[Grant]):
         self._has_mail = asyncio.Event()
 
     def start(self) -> None:
-        self.calls.start(self._live(), "clusterkit-worker").add_done_callback(self._ended)
+        self.calls.start(self._live(), "clusterkit-worker").add_done_callback(lambda _: self._mark_left())
 
     async def _live(self) -> None:
         try:
             await self.calls.run(self.live())
         finally:
             await self.calls.close(self.run.patience)  # the last errors are told
-
-    def _ended(self, _: object) -> None:
-        self.decided.set()
-        self.left.set()
 
     def _post(self, job: Callable[[], None]) -> None:
         self._inbox.append(job)
@@ -74,11 +71,6 @@ class Worker(WorkerView[Grant]):
         super().__init__(renewals)
         self._calls, self._renewals, self._on_join = calls, renewals, on_join
 
-    @property
-    def has_left(self) -> bool:
-        self._process.require("this Worker")
-        return self._renewals.left.is_set()
-
     async def join(self) -> None:
         self._begin(self._calls.closed)
         self._on_join(self)
@@ -92,13 +84,10 @@ class Worker(WorkerView[Grant]):
 
     async def wait(self, timeout: float | None = None) -> bool:
         self._process.require("this Worker")
-        has_left = await wait_for(self._renewals.left, timeout)
-        if has_left and self._renewals.failure is not None:
-            raise self._renewals.failure
-        return has_left
+        return self._conclude_wait(await wait_for(self._renewals.left, timeout))
 
     async def leave(self, timeout: float | None = None) -> bool:
-        if not self._has_begun or not self._process.is_current or self.has_left:
+        if not self._has_begun_here or self.has_left:
             return True
         self._renewals.leave()
         return await wait_for(self._renewals.left, 0 if self._renewals.calls.is_in_task else timeout)

@@ -32,17 +32,42 @@ def delete_group(group: FollowedGroup, force: bool) -> Plan[bool]:
     return group.nodes.remove(group.path + ("?force=true" if force else ""))
 
 
-class Group:
-    """Thread-safe. The first owner() or owners() reads the map; from then on a thread follows it."""
+class GroupPlans:
+    """The part of a Group that does no I/O."""
 
-    def __init__(self, calls: Calls, followed: FollowedGroup) -> None:
+    def __init__(self, followed: FollowedGroup) -> None:
         self.name = followed.name
-        self._calls, self._followed = calls, followed
+        self._followed = followed
 
     @property
     def problem(self) -> ClusterKitError | None:
         """Why the map may be old."""
         return self._followed.problem
+
+    def _set(
+        self,
+        partitions: int | None,
+        tasks: Iterable[str] | None,
+        add_tasks: Iterable[str] | None,
+        remove_tasks: Iterable[str] | None,
+        grace: float | None,
+        delay: float | None,
+        max_ttl: float | None,
+        release_timeout: float | None,
+        tolerance: int | None,
+    ) -> Plan[bool]:
+        numbers = {"partitions": partitions, "tolerance": tolerance}
+        lists = {"tasks": tasks, "add_tasks": add_tasks, "remove_tasks": remove_tasks}
+        times = {"grace": grace, "delay": delay, "max_ttl": max_ttl, "release_timeout": release_timeout}
+        return set_group(self._followed, numbers, lists, times)
+
+
+class Group(GroupPlans):
+    """Thread-safe. The first owner() or owners() reads the map; from then on a thread follows it."""
+
+    def __init__(self, calls: Calls, followed: FollowedGroup) -> None:
+        super().__init__(followed)
+        self._calls = calls
 
     def owner(self, key: str) -> Owner:
         """In a group of tasks, the key is a task's name. Raises `not_found` without such a task or group."""
@@ -66,10 +91,10 @@ class Group:
         tolerance: int | None = None,
     ) -> bool:
         """Makes the group, or changes what is given. Times are seconds. True: the group is new."""
-        numbers = {"partitions": partitions, "tolerance": tolerance}
-        lists = {"tasks": tasks, "add_tasks": add_tasks, "remove_tasks": remove_tasks}
-        times = {"grace": grace, "delay": delay, "max_ttl": max_ttl, "release_timeout": release_timeout}
-        return self._calls.run(set_group(self._followed, numbers, lists, times))
+        plan = self._set(
+            partitions, tasks, add_tasks, remove_tasks, grace, delay, max_ttl, release_timeout, tolerance
+        )
+        return self._calls.run(plan)
 
     def delete(self, *, force: bool = False) -> bool:
         """False: there was no group. Raises `group_in_use` while it has workers; `force` evicts them."""

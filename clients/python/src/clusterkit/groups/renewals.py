@@ -43,6 +43,7 @@ class Renewals(ABC, Generic[G]):
     """
 
     decided: Flag  # it has joined, or has ended
+    left: Flag  # it has ended
 
     def __init__(
         self, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[G], grant: type[G]
@@ -110,6 +111,11 @@ class Renewals(ABC, Generic[G]):
         if not is_decided and (problem := self.problem) is not None:
             message = f"it has not joined yet, and keeps trying: {problem}"
             self.callbacks.report(ClusterKitError(problem.code, message))
+
+    def _mark_left(self) -> None:
+        """Wakes all who wait for the join or the leave. A subclass calls it last, after live() has ended."""
+        self.decided.set()
+        self.left.set()
 
     def _advance(self) -> bool:
         """False: it leaves, and all work has ended."""

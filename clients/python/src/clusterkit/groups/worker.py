@@ -25,6 +25,7 @@ class RenewalThreads(Renewals[Grant]):
     """A thread for the worker itself, one for each lane, and those of the callbacks."""
 
     decided: threading.Event
+    left: threading.Event
 
     def __init__(
         self, access: Access, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[Grant]
@@ -50,8 +51,7 @@ class RenewalThreads(Renewals[Grant]):
             for requests in self._requests.values():
                 requests.put(None)
             self.threads.close(self.run.patience)  # the last errors are told
-            self.decided.set()
-            self.left.set()
+            self._mark_left()
 
     def _serve(self, lane: Lane) -> None:
         while plan := self._requests[lane].get():
@@ -93,6 +93,11 @@ class WorkerView(Generic[G]):
         """Why the last request has failed. None after a success."""
         return self._known.problem if self._process.is_current else Forked("this Worker")
 
+    @property
+    def has_left(self) -> bool:
+        self._process.require("this Worker")
+        return self._known.left.is_set()
+
     def grants(self) -> dict[str, G]:
         """Those that are held now, by partition."""
         self._process.require("this Worker")
@@ -112,6 +117,17 @@ class WorkerView(Generic[G]):
             raise Closed()
         self._has_begun = True
 
+    def _conclude_wait(self, has_left: bool) -> bool:
+        """Returns `has_left`, or raises the failure that has ended the worker."""
+        if has_left and self._known.failure is not None:
+            raise self._known.failure
+        return has_left
+
+    @property
+    def _has_begun_here(self) -> bool:
+        """Whether this process has called join(). Otherwise there is nothing to leave."""
+        return self._has_begun and self._process.is_current
+
 
 class Worker(WorkerView[Grant]):
     """One run of a worker, from join() to leave(). Thread-safe. Client.worker() makes one."""
@@ -119,11 +135,6 @@ class Worker(WorkerView[Grant]):
     def __init__(self, calls: Calls, renewals: RenewalThreads, on_join: Callable[[Worker], None]) -> None:
         super().__init__(renewals)
         self._calls, self._renewals, self._on_join = calls, renewals, on_join
-
-    @property
-    def has_left(self) -> bool:
-        self._process.require("this Worker")
-        return self._renewals.left.is_set()
 
     def join(self) -> None:
         """Raises what waiting cannot mend, and Unreachable when no node answers within the client's timeout.
@@ -143,17 +154,14 @@ class Worker(WorkerView[Grant]):
     def wait(self, timeout: float | None = None) -> bool:
         """Until the worker has left. False: it still works after `timeout` seconds."""
         self._process.require("this Worker")
-        has_left = self._renewals.left.wait(timeout)
-        if has_left and self._renewals.failure is not None:
-            raise self._renewals.failure
-        return has_left
+        return self._conclude_wait(self._renewals.left.wait(timeout))
 
     def leave(self, timeout: float | None = None) -> bool:
         """Stops all work, hands each partition over when its `lost` has returned, and leaves the group.
 
         False: the leave goes on, because `timeout` seconds are over or because a callback is the caller.
         """
-        if not self._has_begun or not self._process.is_current:
+        if not self._has_begun_here:
             return True
         self._renewals.leave()
         return self._renewals.left.wait(0 if self._renewals.threads.is_current else timeout)
