@@ -1,6 +1,7 @@
 # The directories of the CLI, from the bottom up (cmake/Folders.cmake).
+clusterkit_folder(cli/arguments USES base)
 clusterkit_folder(cli/output IN cli_parts USES base)
-clusterkit_folder(cli/common IN cli_parts USES os http/client cli/output)
+clusterkit_folder(cli/common IN cli_parts USES os http/client cli/arguments cli/output)
 clusterkit_folder(cli/table IN cli_parts USES cli/common)
 clusterkit_folder(cli/values IN cli_parts USES clients/cpp/client cluster/model cli/common)
 clusterkit_folder(cli/groups IN cli_parts USES cluster/groups cli/common)
@@ -16,7 +17,7 @@ clusterkit_folder(cli/kit/transport IN kit_parts USES cli/kit/harness)
 clusterkit_folder(cli/kit/sink IN kit_parts USES net cli/kit/harness)
 clusterkit_folder(cli/kit/consensus IN kit_parts USES cli/kit/store)
 clusterkit_folder(cli/kit/common IN kit_parts USES cli/kit/transport cli/kit/sink cli/kit/consensus)
-clusterkit_folder(cli/kit IN kit_parts USES cli/kit/common EXCEPT main.cpp)
+clusterkit_folder(cli/kit IN kit_parts USES cli/arguments cli/kit/common EXCEPT main.cpp)
 
 # plugin_template.cpp: the examples as text.
 set(templates "")

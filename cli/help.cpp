@@ -9,7 +9,7 @@
 #include "base/version.hpp"
 #include "cli/common/command_line.hpp"
 #include "cli/invocation.hpp"
-#include "cli/table/habits.hpp"
+#include "cli/table/aliases.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -150,8 +150,8 @@ void printCommand(Printer& out, const Command& command) {
   out.line("Example:");
   out.line("  " + std::string(trimmed(std::string("clusterkit ") + command.name + " " + command.example)));
   std::vector<std::string> others;
-  for (const Alias& habit : otherNames())
-    if (habit.ours == command.name) others.emplace_back(habit.typed);
+  for (const Alias& alias : otherNames())
+    if (alias.ours == command.name) others.emplace_back(alias.typed);
   if (others.empty()) return;
   out.line();
   printParagraph(out, "Other names: " + joined(others));

@@ -4,9 +4,9 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "cli/arguments/foreign_flags.hpp"
 #include "cli/common/command_line.hpp"
-#include "cli/common/foreign_flags.hpp"
-#include "cli/table/habits.hpp"
+#include "cli/table/aliases.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -61,8 +61,8 @@ std::string nearestCommand(const std::vector<std::string>& words) {
   if (!owners.empty())
     return (owners.size() > 1 ? "one of " : "") + joined(owners);  // "export" is "kv export"
   firsts.insert(firsts.end(), {"help", "version"});
-  for (const Alias& habit : otherNames())
-    if (habit.typed.find(' ') == std::string_view::npos) firsts.emplace_back(habit.typed);
+  for (const Alias& alias : otherNames())
+    if (alias.typed.find(' ') == std::string_view::npos) firsts.emplace_back(alias.typed);
   const std::string first = nearestName(lowered(words[0]), firsts);
   if (!first.empty()) return nearestBelow(first, words);
   for (const std::string& one : firsts)

@@ -9,7 +9,7 @@
 #include <thread>
 #include <utility>
 
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "cli/output/printable.hpp"
 #include "cli/output/words.hpp"
 

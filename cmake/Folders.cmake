@@ -2,7 +2,7 @@
 #
 # The sources of a folder as the static library clusterkit_FOLDER (slashes become underscores), or as a part of the library
 # clusterkit_NAME. A folder is named as includes name it: from core if it lies there ("cluster/model/state.hpp"), and otherwise
-# from the root of the repository ("cli/common/arguments.hpp").
+# from the root of the repository ("cli/arguments/arguments.hpp").
 #
 #   USES     the folders that it may include, and with them all that these may include; each was declared before
 #   PURE     it uses no clock, thread, file, socket or random source
@@ -52,7 +52,7 @@ function(clusterkit_library name)
   target_link_libraries(${name} PUBLIC ClusterKit::headers PRIVATE $<BUILD_INTERFACE:clusterkit_warnings>)
   # Plugins link some of them, and two generations of one plugin must not share statics.
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)
-  if(NOT name MATCHES "^clusterkit_(daemon|cli_parts|kit_parts)$")  # only our own programs link these
+  if(NOT name MATCHES "^clusterkit_(daemon|cli_arguments|cli_parts|kit_parts)$")  # only our own programs link these
     install(TARGETS ${name} EXPORT ClusterKitTargets ARCHIVE DESTINATION lib/clusterkit COMPONENT development)
   endif()
 endfunction()

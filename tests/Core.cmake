@@ -57,7 +57,7 @@ clusterkit_test(node_test LABEL unit FOLDERS join node node/frontends clients/cp
   LINK clusterkit_daemon clusterkit_http_test_support clusterkit_test_support scripted_cluster)
 target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
 add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
-clusterkit_test(cli_test LABEL unit FOLDERS diagnosis cli/output cli/common cli/groups cli/remote cli/values cli/local
+clusterkit_test(cli_test LABEL unit FOLDERS diagnosis cli/arguments cli/output cli/common cli/groups cli/remote cli/values cli/local
   SOURCES cli/usage_test.cpp cli/help_test.cpp
   LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support)
 target_include_directories(cli_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})

@@ -6,7 +6,7 @@
 
 #include "base/command_variables.hpp"
 #include "base/text.hpp"
-#include "cli/common/foreign_flags.hpp"
+#include "cli/arguments/foreign_flags.hpp"
 
 namespace clusterkit::cli {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "cli/output/printer.hpp"
 #include "http/client/http_client.hpp"
 

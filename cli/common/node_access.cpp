@@ -14,26 +14,26 @@ namespace {
 constexpr std::string_view kTls = "https://";
 
 // Nothing for what is no address: the client says why when it is made.
-std::optional<http::NodeUrl> urlIn(const std::string& address) {
+std::optional<http::NodeUrl> tryParseUrl(const std::string& address) {
   return http::isAddress(address) ? std::optional(http::parseNodeUrl(address)) : std::nullopt;
 }
 
 bool isOverTls(const std::string& address, const http::ClientAccess* access) {
-  const auto url = urlIn(address);
+  const auto url = tryParseUrl(address);
   const http::Scheme usual = access != nullptr ? access->scheme : http::Scheme::Plain;
   return url && url->scheme.value_or(usual) == http::Scheme::Tls;
 }
 
 // As it was written, because logins are kept under it; but with the port that a scheme stands for.
 std::string withoutScheme(const std::string& address) {
-  const auto url = urlIn(address);
+  const auto url = tryParseUrl(address);
   if (!url) return address;
   const UrlParts written(address);
   return written.server(0) ? std::string(written.authority) + url->path : url->withoutScheme();
 }
 
 bool isOnThisMachine(const std::string& address) {
-  const auto url = urlIn(address);
+  const auto url = tryParseUrl(address);
   return url && url->server.isLoopback();
 }
 

@@ -16,7 +16,7 @@ constexpr std::chrono::seconds kOutagePause{1};
 constexpr const char* kAppliedIndex = "X-ClusterKit-Index";
 
 // Empty for a response that is the node's last word. 502 and 504 come from a proxy.
-std::string outageIn(const http::ClientAnswer& answer) {
+std::string describeOutage(const http::ClientAnswer& answer) {
   if (answer.status == 429) return "the node limits the requests of this machine";
   return answer.status >= 502 && answer.status <= 504 ? "the node is not ready" : "";
 }
@@ -27,7 +27,7 @@ http::ClientAnswer Reader::get(const std::string& target) {
   if (std::exchange(failed_, true) && !session_.nodes.empty())
     other_ = clientForAnyOf(session_.nodes, session_.client.access());
   http::ClientAnswer answer = client().get(target);
-  failed_ = !outageIn(answer).empty();
+  failed_ = !describeOutage(answer).empty();
   return answer;
 }
 
@@ -35,7 +35,7 @@ std::optional<http::ClientAnswer> Reader::follow(const std::string& target) {
   std::string outage;
   try {
     http::ClientAnswer answer = get(target);
-    outage = outageIn(answer);
+    outage = describeOutage(answer);
     told_ = told_ && !outage.empty();
     if (outage.empty()) return answer;
   } catch (const http::ClientError& error) {
@@ -46,7 +46,7 @@ std::optional<http::ClientAnswer> Reader::follow(const std::string& target) {
   return std::nullopt;
 }
 
-std::optional<Duration> waitIn(const Arguments& arguments) {
+std::optional<Duration> parseWait(const Arguments& arguments) {
   const auto text = arguments.value("--wait");
   if (!text) return std::nullopt;
   if (text->empty()) return kUsualWait;
@@ -76,7 +76,7 @@ http::ClientAnswer awaitChange(
     } catch (const http::ClientError& error) {
       return Standing{error.what()};
     }
-    if (const std::string outage = outageIn(answer); !outage.empty()) return Standing{outage};
+    if (const std::string outage = describeOutage(answer); !outage.empty()) return Standing{outage};
     if (answer.number(kAppliedIndex) < change.number(kAppliedIndex))
       return Standing{reader.client().address() + " is behind"};
     return judge(answer);

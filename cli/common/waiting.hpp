@@ -32,7 +32,7 @@ class Reader {
 
 inline constexpr std::chrono::hours kUsualWait{1};
 // Of `--wait [TIME]`; nothing without the flag.
-std::optional<Duration> waitIn(const Arguments& arguments);
+std::optional<Duration> parseWait(const Arguments& arguments);
 
 struct Standing {
   std::string text;  // what is missing

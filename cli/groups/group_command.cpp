@@ -62,7 +62,7 @@ void writeSettings(JsonText& json, const Arguments& arguments) {
 }
 
 // Of `add` and `remove`.
-TaskNames tasksIn(const Session& session, const Arguments& arguments) {
+TaskNames parseTasks(const Session& session, const Arguments& arguments) {
   TaskNames tasks = tasksOfWords({arguments.words().begin() + 1, arguments.words().end()});
   const auto file = arguments.value("--file");
   if (file || tasks.empty()) tasks.merge(tasksOfFile(file.value_or("-"), session.in));
@@ -162,13 +162,13 @@ void setGroup(const Session& session, const Arguments& arguments) {
 }
 
 void addTasks(const Session& session, const Arguments& arguments) {
-  changeTasks(session, withNames(arguments).word(0), "add_tasks", tasksIn(session, arguments));
+  changeTasks(session, withNames(arguments).word(0), "add_tasks", parseTasks(session, arguments));
 }
 
 // As rm(1) does, it removes what is there, and fails for the rest.
 void removeTasks(const Session& session, const Arguments& arguments) {
   const std::string& group = withNames(arguments).word(0);
-  const TaskNames tasks = tasksIn(session, arguments);
+  const TaskNames tasks = parseTasks(session, arguments);
   TaskNames unknown = tasks;
   for (const JsonBody& task : listIn(mapOf(session, group), "partitions"))
     unknown.erase(cell(task, "partition"));

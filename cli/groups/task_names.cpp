@@ -8,7 +8,7 @@
 
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "cli/output/descriptor_stream.hpp"
 #include "cluster/groups/group.hpp"
 #include "os/owned_descriptor.hpp"

@@ -1,15 +1,19 @@
 #include "cli/kit/request.hpp"
 
 #include <chrono>
-#include <map>
 #include <stdexcept>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "cli/kit/common/common_rules.hpp"
 
 namespace clusterkit::kit {
 namespace {
+
+constexpr std::string_view kRequestSyntax =
+    "[FILE]... [--set KEY=VALUE]... [--wrong-key KEY=VALUE]... [--rule RULE]... [--skip RULE]... [--seed N] "
+    "[--component ID] [--timeout TIME] [--junit FILE] [--lenient] [--list] [--json]";
 
 [[noreturn]] void refuseValue(const std::string& flag, const std::string& value, const std::string& allowed) {
   throw std::invalid_argument(flag + " " + inQuotes(value) + "; allowed: " + allowed);
@@ -43,6 +47,7 @@ Setting settingOf(const std::string& flag, const std::string& text) {
 }
 
 void take(Request& request, const std::string& flag, const std::string& value) {
+  if (value.empty()) throw std::invalid_argument(flag + " has no value");
   Conditions& conditions = request.conditions;
   if (flag == "--set") conditions.settings.push_back(settingOf(flag, value));
   if (flag == "--wrong-key") conditions.wrongKey.push_back(settingOf(flag, value));
@@ -63,37 +68,33 @@ void take(Request& request, const std::string& flag, const std::string& value) {
   }
 }
 
+void takeFile(Request& request, const std::string& word) {
+  if (word.starts_with("--"))
+    throw std::invalid_argument(inQuotes(word) + " is not an option of check-plugin");
+  if (!request.file.empty()) throw std::invalid_argument(inQuotes(word) + " is one file too many");
+  request.file = word;
+}
+
 }  // namespace
 
-Request parseRequest(const std::vector<std::string>& words) {
-  static const std::set<std::string> repeated{"--set", "--wrong-key", "--rule", "--skip"};
-  static const std::set<std::string> single{"--component", "--junit", "--seed", "--timeout"};
+Request parseRequest(const std::vector<std::string>& words) try {
+  const cli::Arguments arguments("", kRequestSyntax, cli::Words::Literal, words);
   Request request;
-  const std::map<std::string, bool*> switches{
-      {"--json", &request.json}, {"--list", &request.list}, {"--lenient", &request.conditions.lenient}};
-  std::set<std::string> seen;
-  for (auto word = words.begin(); word != words.end(); ++word) {
-    const std::string& flag = *word;
-    if (switches.contains(flag)) {
-      *switches.at(flag) = true;
-    } else if (repeated.contains(flag) || single.contains(flag)) {
-      if (++word == words.end() || word->empty()) throw std::invalid_argument(flag + " has no value");
-      if (single.contains(flag) && !seen.insert(flag).second)
-        throw std::invalid_argument(flag + " is given twice");
-      take(request, flag, *word);
-    } else if (flag.starts_with("--")) {
-      throw std::invalid_argument(inQuotes(flag) + " is not an option of check-plugin");
-    } else if (request.file.empty()) {
-      request.file = flag;
-    } else {
-      throw std::invalid_argument(inQuotes(flag) + " is one file too many");
-    }
-  }
+  request.json = arguments.has("--json");
+  request.list = arguments.has("--list");
+  request.conditions.lenient = arguments.has("--lenient");
+  for (const std::string& word : arguments.words()) takeFile(request, word);
+  for (const char* flag : {"--set", "--wrong-key", "--rule", "--skip"})
+    for (const std::string& value : arguments.values(flag)) take(request, flag, value);
+  for (const char* flag : {"--component", "--junit", "--seed", "--timeout"})
+    if (const auto value = arguments.value(flag)) take(request, flag, *value);
   if (request.list && words.size() > (request.json ? 2u : 1u))
     throw std::invalid_argument("--list takes no file, and no option but --json");
   if (!request.list && request.file.empty())
     throw std::invalid_argument("FILE is missing: the plugin to check");
   return request;
+} catch (const cli::UsageError& error) {
+  throw std::invalid_argument(error.what());
 }
 
 }  // namespace clusterkit::kit

@@ -94,7 +94,7 @@ std::string contentOf(const fs::path& path) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-CertifiedKey authorityIn(const fs::path& folder) {
+CertifiedKey readAuthority(const fs::path& folder) {
   const Files files(folder, kAuthority);
   if (fs::exists(files.certificate) || fs::exists(files.key))
     return {contentOf(files.certificate), contentOf(files.key)};
@@ -131,7 +131,7 @@ void newCertificates(const Session& session, const Arguments& arguments) {
     for (const fs::path& file : {Files(folder, holder.name).certificate, Files(folder, holder.name).key})
       if (fs::exists(fs::symlink_status(file)))
         throw UsageError("new certificates: " + file.string() + " exists already");
-  const CertifiedKey authority = authorityIn(folder);
+  const CertifiedKey authority = readAuthority(folder);
   for (const Holder& holder : holders) {
     const Files files(folder, holder.name);
     write(files, newCertificate(authority, holder));

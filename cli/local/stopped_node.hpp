@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "config/settings.hpp"
 #include "datadir/folder_lock.hpp"
 #include "datadir/folder_record.hpp"

@@ -76,7 +76,7 @@ std::optional<Standing> standingOfNode(http::HttpClient& client, const std::stri
 
 void storeWait(const Session& session, const Arguments& arguments) {
   const std::string& wanted = arguments.word(0);
-  const Duration longest = waitIn(arguments).value_or(kUsualWait);
+  const Duration longest = parseWait(arguments).value_or(kUsualWait);
   std::optional<ChangeInFolder> folder;
   if (arguments.words().size() > 1) folder.emplace(arguments.word(1), wanted);
   const Waited waited = waitUntil(longest, [&] {

@@ -102,7 +102,7 @@ void nodes(const Session& session, const Arguments&) {
 }
 
 void drain(const Session& session, const Arguments& arguments) {
-  const auto longest = waitIn(arguments);
+  const auto longest = parseWait(arguments);
   if (arguments.value("--dry-run")) {
     if (longest) arguments.refuse("only one of --dry-run and --wait is possible");
     return printCostOfDrain(session,

@@ -89,7 +89,7 @@ void startRebalance(const Session& session, const Arguments& arguments) {
   if (const std::string what = arguments.word(0, "start"); what != "start")
     throw UsageError("rebalance '" + what + "': expected start, plan, show, pause, resume, cancel, settings" +
                      didYouMean(what, {"start", "plan", "show", "pause", "resume", "cancel", "settings"}));
-  const auto longest = waitIn(arguments);
+  const auto longest = parseWait(arguments);
   const http::ClientAnswer answer = session.client.post(kRebalance, "");
   const auto refusal = http::parseErrorResponse(answer);
   // Nothing to move, or one is under way: the user wants the map to be even, whoever has started that.
@@ -118,7 +118,7 @@ void planRebalance(const Session& session, const Arguments&) {
 }
 
 void showRebalance(const Session& session, const Arguments& arguments) {
-  const auto longest = waitIn(arguments);
+  const auto longest = parseWait(arguments);
   if (longest && arguments.has("--watch")) arguments.refuse("only one of --wait and --watch is possible");
   const http::ClientAnswer answer = session.client.get(kRebalance);
   const std::string body = checked(answer);

@@ -23,12 +23,12 @@ struct LockRequest {
   Duration ttl, wait;
 };
 
-LockRequest lockWishOf(const Arguments& arguments) {
-  LockRequest wish{arguments.word(0), parseTime(arguments, "--ttl", std::chrono::seconds(15)),
-                   parseTime(arguments, "--wait", Duration::max())};
-  if (wish.ttl < std::chrono::seconds(1) || wish.ttl > std::chrono::hours(48))
-    throw UsageError("--ttl '" + formatDuration(wish.ttl) + "': expected 1s to 48h");
-  return wish;
+LockRequest parseLockRequest(const Arguments& arguments) {
+  LockRequest request{arguments.word(0), parseTime(arguments, "--ttl", std::chrono::seconds(15)),
+                      parseTime(arguments, "--wait", Duration::max())};
+  if (request.ttl < std::chrono::seconds(1) || request.ttl > std::chrono::hours(48))
+    throw UsageError("--ttl '" + formatDuration(request.ttl) + "': expected 1s to 48h");
+  return request;
 }
 
 ClientOptions optionsOf(const http::ClientAccess* access) {
@@ -47,35 +47,37 @@ std::string holderName() {
 }
 
 // The command has the time until another program may have the lock, but for a little.
-MonotonicTime lastMoment(const Lock& held, const LockRequest& wish) {
+MonotonicTime lastMoment(const Lock& held, const LockRequest& request) {
   // From the steady clock to CLOCK_BOOTTIME. In this order, a suspend between two of these lines makes the moment earlier.
   const MonotonicTime boot = bootNow();
   const MonotonicTime steady = std::chrono::steady_clock::now();
-  return boot + (held.heldUntil() - steady) - wish.ttl / 15;
+  return boot + (held.heldUntil() - steady) - request.ttl / 15;
 }
 
 // The exit code of the command. Nothing: the lock is lost, which `lost` tells at once.
-std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockRequest& wish, int lost) {
+std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockRequest& request,
+                                 int lost) {
   do {
-    if (const auto code = command.wait(std::chrono::steady_clock::now() + wish.ttl / 10, lost)) return code;
-    command.killAt(lastMoment(held, wish));
+    if (const auto code = command.wait(std::chrono::steady_clock::now() + request.ttl / 10, lost))
+      return code;
+    command.killAt(lastMoment(held, request));
   } while (held.held());
   return std::nullopt;
 }
 
 // The signal comes before the words: their reader may stand still.
-int endWithoutLock(ChildProcess& command, const LockRequest& wish) {
+int endWithoutLock(ChildProcess& command, const LockRequest& request) {
   command.signal(SIGTERM);
-  say("the lock '" + wish.key + "' is lost; the command has to end");
+  say("the lock '" + request.key + "' is lost; the command has to end");
   return *command.wait(MonotonicTime::max());
 }
 
 // False: the lock was lost before.
-bool releaseAfterCommand(Lock& held, const LockRequest& wish) {
+bool releaseAfterCommand(Lock& held, const LockRequest& request) {
   try {
     return held.release();
   } catch (const ClientError& error) {
-    say("others can have the lock '" + wish.key + "' in " + formatDuration(2 * wish.ttl) + ": " +
+    say("others can have the lock '" + request.key + "' in " + formatDuration(2 * request.ttl) + ": " +
         error.what());
     return true;
   }
@@ -84,26 +86,26 @@ bool releaseAfterCommand(Lock& held, const LockRequest& wish) {
 }  // namespace
 
 void lock(const Session& session, const Arguments& arguments) {
-  const LockRequest wish = lockWishOf(arguments);
+  const LockRequest request = parseLockRequest(arguments);
   const OwnedDescriptor lost(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  LockOptions options{.ttl = wish.ttl, .name = holderName()};
+  LockOptions options{.ttl = request.ttl, .name = holderName()};
   options.onLost = [&lost] { ::eventfd_write(lost.get(), 1); };
-  options.onOutage = [&wish](const ClientError& error) {
-    say("still waiting for the lock '" + wish.key + "': " + error.what());
+  options.onOutage = [&request](const ClientError& error) {
+    say("still waiting for the lock '" + request.key + "': " + error.what());
   };
-  Lock held(nodesOf(session).addresses, wish.key, std::move(options),
+  Lock held(nodesOf(session).addresses, request.key, std::move(options),
             optionsOf(session.client.access().get()));
-  if (!held.acquire(wish.wait))
+  if (!held.acquire(request.wait))
     throw CommandFailed(kNotAcquired,
-                        "the lock '" + wish.key + "' is held by somebody else, or was until a moment ago");
+                        "the lock '" + request.key + "' is held by somebody else, or was until a moment ago");
   ChildProcess command(arguments.values("--"), "CLUSTERKIT_LOCK_INDEX=" + std::to_string(held.index().value),
-                       lastMoment(held, wish));
-  const auto code = waitWhileHeld(command, held, wish, lost.get());
-  if (!code) throw CommandFailed(std::max(1, endWithoutLock(command, wish)), "");
-  const bool kept = releaseAfterCommand(held, wish);
+                       lastMoment(held, request));
+  const auto code = waitWhileHeld(command, held, request, lost.get());
+  if (!code) throw CommandFailed(std::max(1, endWithoutLock(command, request)), "");
+  const bool kept = releaseAfterCommand(held, request);
   command.shareInterrupt(*code);
   if (kept) throw CommandFailed(*code, "");
-  throw CommandFailed(std::max(1, *code), "the lock '" + wish.key + "' was lost while the command ran");
+  throw CommandFailed(std::max(1, *code), "the lock '" + request.key + "' was lost while the command ran");
 }
 
 }  // namespace clusterkit::cli

@@ -7,7 +7,7 @@
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
 #include "base/units.hpp"
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "cluster/model/state.hpp"
 
 namespace clusterkit::cli {

@@ -24,7 +24,7 @@ Spans rowOfResult(const JsonBody& result, const Terminal& terminal) {
 
 void transact(const Session& session, const Arguments& arguments) {
   const std::string file = arguments.word(0, "-");
-  const std::string request = transactionIn(readInput(session, file), nameOfInput(file));
+  const std::string request = parseTransaction(readInput(session, file), nameOfInput(file));
   const auto anew = clientAfterInput(session);
   const auto done =
       shown(session, valuesResponse((anew ? *anew : session.client).post("/v1/kv", request), "transactions"));

@@ -7,7 +7,7 @@
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
 #include "base/units.hpp"
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "clients/cpp/client/value_json.hpp"
 #include "http/common/query.hpp"
 
@@ -89,7 +89,7 @@ void addOperation(JsonText& json, std::string_view line) {
 
 }  // namespace
 
-std::string transactionIn(std::string_view text, const std::string& name) {
+std::string parseTransaction(std::string_view text, const std::string& name) {
   const std::string whole = withoutUtf8Mark(std::string(text));
   if (trimmed(whole).starts_with('{')) return whole;
   if (trimmed(whole).empty()) throw UsageError(name + " has no transaction; see clusterkit help txn");

@@ -13,6 +13,6 @@
 namespace clusterkit::cli {
 
 // The body of POST /v1/kv. Text that begins with '{' is that already. Throws UsageError with `name` and the line.
-std::string transactionIn(std::string_view text, const std::string& name);
+std::string parseTransaction(std::string_view text, const std::string& name);
 
 }  // namespace clusterkit::cli

@@ -25,7 +25,7 @@ namespace {
 
 // Reading /proc takes longer than a short script does. Its processes have the numbers that were given out since its start,
 // unless the numbers have come round, and that takes longer than this.
-constexpr std::chrono::seconds kShortLife(1);
+constexpr std::chrono::seconds kShortRun(1);
 constexpr pid_t kFewNumbers = 1000;
 
 pid_t newestProcess() {
@@ -97,7 +97,7 @@ bool stillRuns(pid_t process) {
 
 std::vector<pid_t> ProcessSession::members() const {
   const pid_t since = newestProcess() - leader_;
-  const bool few = since < kFewNumbers && std::chrono::steady_clock::now() < startedAt_ + kShortLife;
+  const bool few = since < kFewNumbers && std::chrono::steady_clock::now() < startedAt_ + kShortRun;
   if (since < 0 || (!few && procIsOurs())) return membersInProc(leader_);
   std::vector<pid_t> found(static_cast<std::size_t>(since) + 1);
   std::iota(found.begin(), found.end(), leader_);

@@ -16,7 +16,7 @@ constexpr std::string_view prefix = "segment-";
 constexpr std::uint64_t mostSkipped = std::uint64_t{1} << 32;
 
 // The number in "segment-7"; 0 for other names.
-std::uint64_t numberIn(const std::string& name) {
+std::uint64_t parseSegmentNumber(const std::string& name) {
   std::uint64_t number = 0;
   if (!name.starts_with(prefix)) return 0;
   const char* const end = name.data() + name.size();
@@ -76,7 +76,7 @@ class LogFiles::Replay {
 
 void LogFiles::Replay::look() {
   for (const auto& entry : std::filesystem::directory_iterator(log_.folder_)) {
-    const std::uint64_t number = numberIn(entry.path().filename().string());
+    const std::uint64_t number = parseSegmentNumber(entry.path().filename().string());
     if (number == 0) continue;
     log_.lastPath_ = std::max(log_.lastPath_, number);
     lookAt(entry.path());

@@ -12,7 +12,7 @@ void appendNumber(std::string& out, std::uint64_t number, std::size_t bytes) {
   for (std::size_t i = 0; i < bytes; ++i) out += static_cast<char>(number >> (8 * i));
 }
 
-std::uint64_t numberIn(std::string_view bytes) {
+std::uint64_t parseLittleEndian(std::string_view bytes) {
   std::uint64_t number = 0;
   for (std::size_t i = 0; i < bytes.size(); ++i)
     number |= std::uint64_t{static_cast<unsigned char>(bytes[i])} << (8 * i);
@@ -53,9 +53,9 @@ std::string frameOf(const ck_message& message, std::size_t bytes) {
 
 std::optional<Greeting> parseGreeting(std::string_view payload) {
   if (payload.size() < kGreetingBytes) return std::nullopt;
-  const Greeting greeting{numberIn(payload.substr(0, 8)), numberIn(payload.substr(8, 8)),
-                          numberIn(payload.substr(16, 8)),
-                          static_cast<std::uint32_t>(numberIn(payload.substr(24, 1)))};
+  const Greeting greeting{parseLittleEndian(payload.substr(0, 8)), parseLittleEndian(payload.substr(8, 8)),
+                          parseLittleEndian(payload.substr(16, 8)),
+                          static_cast<std::uint32_t>(parseLittleEndian(payload.substr(24, 1)))};
   if (greeting.from == 0 || greeting.lane >= CK_LANE_COUNT) return std::nullopt;
   return greeting;
 }
@@ -65,7 +65,7 @@ void FrameReader::feed(std::string_view bytes, Handler& handler) {
     if (head_.size() < kFrameHead) {
       head_ += takeFront(bytes, kFrameHead - head_.size());
       if (head_.size() < kFrameHead) return;
-      missing_ = numberIn(std::string_view(head_).substr(1));
+      missing_ = parseLittleEndian(std::string_view(head_).substr(1));
       wanted_ = handler.wants(static_cast<FrameKind>(head_.front()), missing_);
       if (wanted_) payload_.reserve(missing_);
     }

@@ -3,7 +3,7 @@
 
 #include "base/text.hpp"
 #include "cli/invocation.hpp"
-#include "cli/table/habits.hpp"
+#include "cli/table/aliases.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -36,7 +36,7 @@ TEST(Commands, NameTheNearestWordForAWrongOne) {
   EXPECT_THAT(outcomeOfLine("nodes -format=json"), testing::HasSubstr("did you mean --json?"));
 }
 
-TEST(Commands, TakeTheHabitsOfConsulAndEtcdctlOrNameOurs) {
+TEST(Commands, TakeTheAliasesOfConsulAndEtcdctlOrNameOurs) {
   for (const Alias& habit : otherNames()) {
     const Command* command = commandNamedBy(splitTrimmed(habit.typed, ' ')).command;
     ASSERT_NE(command, nullptr) << habit.typed;

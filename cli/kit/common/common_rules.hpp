@@ -19,7 +19,7 @@ using Body = void(Trial& trial);
 Body entry, oneSymbol, noUniqueSymbols, deterministicImports;
 // In instance_rules.cpp: instances that are created and never started.
 Body tables, createCalls, createAndDestroy, options;
-// In life_rules.cpp: instances in use.
+// In session_rules.cpp: instances in use.
 Body threads, tokens, quietEnd, leaks, twoInstances, twoCopies;
 
 }  // namespace common_rules

@@ -24,9 +24,9 @@ Cluster::Cluster(Trial& trial, int voters, const ck_component* component, int fi
     : trial_(trial),
       loop_(trial.loop()),
       component_(component),
-      id_(trial.dice().next() | 1),
+      id_(trial.random().next() | 1),
       name_(unusedClusterName()),
-      network_(loop_, trial.dice().next(),
+      network_(loop_, trial.random().next(),
                [this](std::uint64_t from, std::uint64_t to, std::uint32_t lane, std::string bytes) {
                  for (const auto& [number, one] : nodes_)
                    if (one->identity().member == to) return one->receive(from, lane, std::move(bytes));
@@ -47,7 +47,7 @@ void Cluster::awaitEngine(ConsensusNode& founder) {
     const std::uint32_t problem = engine ? engine->told.problem : CK_PROBLEM_NONE;
     return founder.role() == CK_ROLE_LEADER || problem == CK_PROBLEM_DENIED || problem == CK_PROBLEM_FOREIGN;
   };
-  loop_.runUntil(settled, loop_.patience() / 3);
+  loop_.runUntil(settled, loop_.timeout() / 3);
   if (founder.role() == CK_ROLE_LEADER || !engine || !engine->stopsWrites()) return;
   const bool shared = !trial_.mentions("cluster");
   conclude(Outcome::Unusable,
@@ -64,7 +64,7 @@ Identity& Cluster::identity(int number) {
   Identity& known = identities_[number];
   if (known.node == 0)
     known = {.node = number,
-             .member = trial_.dice().next() | 1,
+             .member = trial_.random().next() | 1,
              .cluster = id_,
              .endpoint = "127.0.0.1:" + std::to_string(number),
              .folder = trial_.newFolder()};
@@ -77,7 +77,7 @@ std::vector<ConsensusNode*> Cluster::running() const {
   return all;
 }
 
-ConsensusNode& Cluster::any() { return *running().at(trial_.dice().below(nodes_.size())); }
+ConsensusNode& Cluster::any() { return *running().at(trial_.random().below(nodes_.size())); }
 
 ConsensusNode& Cluster::follower() {
   const ConsensusNode* leading = &awaitLeader();
@@ -133,7 +133,7 @@ ConsensusNode& Cluster::awaitLeader() {
 void Cluster::change(std::uint32_t kind, int number) {
   static constexpr const char* names[] = {"ADD_LEARNER", "PROMOTE", "DEMOTE", "REMOVE", "UPDATE_PEER"};
   Answer answer;
-  for (const std::uint64_t end = loop_.in(loop_.patience()); loop_.now() < end;
+  for (const std::uint64_t end = loop_.in(loop_.timeout()); loop_.now() < end;
        loop_.runFor(std::chrono::milliseconds(20))) {
     answer = awaitLeader().change(kind, identity(number));
     if (answer.status == CK_OK) return;
@@ -160,15 +160,15 @@ void Cluster::write() {
 }
 
 void Cluster::load(Duration time) {
-  Random& dice = trial_.dice();
+  Random& random = trial_.random();
   for (const std::uint64_t end = loop_.in(time); loop_.now() < end;) {
     ConsensusNode* leading = leader();
-    ConsensusNode& chosen = leading != nullptr && dice.percent(40) ? *leading : any();
-    if (dice.percent(70))
-      chosen.propose(dice.between(1, 3));
+    ConsensusNode& chosen = leading != nullptr && random.percent(40) ? *leading : any();
+    if (random.percent(70))
+      chosen.propose(random.between(1, 3));
     else
       chosen.barrier();
-    loop_.runFor(std::chrono::microseconds(dice.between(500, 30'000)));
+    loop_.runFor(std::chrono::microseconds(random.between(500, 30'000)));
   }
 }
 
@@ -179,7 +179,7 @@ void Cluster::converge() {
   for (ConsensusNode* one : running()) {
     loop_.await([&] { return one->position() == oracle_.chosen().size(); },
                 one->name() + " to commit all commands");
-    if (!loop_.runUntil([&] { return one->instance().openCall() == nullptr; }, loop_.patience()))
+    if (!loop_.runUntil([&] { return one->instance().openCall() == nullptr; }, loop_.timeout()))
       fail(one->name() + " has never completed a token of " + one->instance().openCall());
   }
 }

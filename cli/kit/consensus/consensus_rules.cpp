@@ -50,9 +50,9 @@ constexpr Rule kConsensusRules[] = {
      consensus_rules::oneSurvivor},
 };
 
-class ConsensusLife final : public PluginSession {
+class ConsensusSession final : public PluginSession {
  public:
-  ConsensusLife(Trial& trial, const ck_component& component, int number)
+  ConsensusSession(Trial& trial, const ck_component& component, int number)
       : number_(number), cluster_(trial, 1, &component, number) {}
 
   void work() override {
@@ -78,7 +78,7 @@ void checkConsensusTables(const Instance& instance) {
 }
 
 std::unique_ptr<PluginSession> beginConsensus(Trial& trial, const ck_component& component, int number) {
-  return std::make_unique<ConsensusLife>(trial, component, number);
+  return std::make_unique<ConsensusSession>(trial, component, number);
 }
 
 }  // namespace

@@ -23,16 +23,16 @@ int cutOffLeader(Cluster& cluster) {
 }
 
 void partitions(Trial& trial, Cluster& cluster, int rounds) {
-  Random& dice = trial.dice();
+  Random& random = trial.random();
   for (int round = 0; round < rounds; ++round) {
-    cluster.network().lose(dice.below(20));
-    const int alone = dice.percent(60) ? cutOffLeader(cluster) : cluster.any().identity().node;
+    cluster.network().lose(random.below(20));
+    const int alone = random.percent(60) ? cutOffLeader(cluster) : cluster.any().identity().node;
     cluster.isolate({alone});
-    if (dice.percent(40)) cluster.node(alone).propose(100);  // a long log of an old epoch
-    cluster.load(milliseconds(dice.between(50, 900)));
-    if (dice.percent(50)) continue;
+    if (random.percent(40)) cluster.node(alone).propose(100);  // a long log of an old epoch
+    cluster.load(milliseconds(random.between(50, 900)));
+    if (random.percent(50)) continue;
     cluster.isolate({});
-    cluster.load(milliseconds(dice.between(10, 300)));
+    cluster.load(milliseconds(random.between(10, 300)));
   }
   cluster.converge();
 }
@@ -87,7 +87,7 @@ void refusals(Trial& trial) {
     cluster.follower().propose(3);
     ConsensusNode& old = cluster.awaitLeader();
     old.propose(3);
-    trial.loop().runFor(std::chrono::microseconds(trial.dice().below(1500)));
+    trial.loop().runFor(std::chrono::microseconds(trial.random().below(1500)));
     cluster.isolate({old.identity().node});
     old.propose(3);
     cluster.write();
@@ -121,7 +121,7 @@ void barriers(Trial& trial) {
 void powerLoss(Trial& trial) {
   Cluster cluster(trial, 3);
   for (int round = 0; round < roundsOf(trial, 60); ++round) {
-    cluster.load(milliseconds(trial.dice().between(10, 150)));
+    cluster.load(milliseconds(trial.random().between(10, 150)));
     cluster.write();  // the power goes at the moment of an acknowledgement
     std::vector<int> victims{1, 2, 3};
     if (round % 3 == 1) victims = {cluster.awaitLeader().identity().node};
@@ -147,7 +147,7 @@ void backPressure(Trial& trial) {
         " on " + node.name());
     node.setBusy(refusal == CK_OK);
     node.store().refuse(refusal);
-    cluster.load(milliseconds(trial.dice().between(50, 400)));
+    cluster.load(milliseconds(trial.random().between(50, 400)));
     node.setBusy(false);
     node.store().refuse(CK_OK);
     cluster.converge();

@@ -9,7 +9,7 @@
 namespace clusterkit::kit {
 
 Network::Network(Loop& loop, std::uint64_t seed, Arrival arrival)
-    : loop_(loop), dice_(seed), arrival_(std::move(arrival)) {}
+    : loop_(loop), random_(seed), arrival_(std::move(arrival)) {}
 
 Network::~Network() {
   for (const auto& [flight, timer] : flights_) loop_.cancel(timer);
@@ -17,12 +17,13 @@ Network::~Network() {
 
 void Network::carry(std::uint64_t from, const ck_message& message) {
   const bool expired = message.expires_at != 0 && message.expires_at <= loop_.now();
-  if (expired || island_.contains(from) != island_.contains(message.to) || dice_.percent(loss_)) return;
+  if (expired || island_.contains(from) != island_.contains(message.to) || random_.percent(loss_)) return;
   std::string bytes;
   for (std::uint64_t i = 0; i < message.part_count; ++i) bytes += view(message.parts_in[i]);
   std::uint64_t& last = lastArrival_[{from, message.to, message.lane}];
   last = std::max(
-      last, loop_.in(std::chrono::microseconds(dice_.between(100, dice_.percent(loss_) ? 60'000 : 2000))));
+      last,
+      loop_.in(std::chrono::microseconds(random_.between(100, random_.percent(loss_) ? 60'000 : 2000))));
   const std::uint64_t flight = ++lastFlight_;
   flights_[flight] = loop_.at(
       last, [this, flight, from, to = message.to, lane = message.lane, bytes = std::move(bytes)]() mutable {

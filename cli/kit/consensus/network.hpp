@@ -12,8 +12,8 @@
 #include <tuple>
 #include <utility>
 
-#include "cli/kit/harness/dice.hpp"
 #include "cli/kit/harness/loop.hpp"
+#include "cli/kit/harness/random.hpp"
 
 namespace clusterkit::kit {
 
@@ -42,7 +42,7 @@ class Network {
   void carry(std::uint64_t from, const ck_message& message);
 
   Loop& loop_;
-  Random dice_;
+  Random random_;
   const Arrival arrival_;
   std::set<std::uint64_t> island_;
   std::uint64_t loss_ = 0, lastFlight_ = 0;

@@ -124,7 +124,7 @@ ConsensusNode::ConsensusNode(Trial& trial, const ck_component* component, Identi
                         .moreUpcalls = &Upcalls::engineTable,
                         .owner = this}),
       table_(instance_.table<ck_consensus_1>(CK_CONSENSUS_KIND)),
-      store_(instance_, identity.disk, trial.dice().next(), storeListener()) {
+      store_(instance_, identity.disk, trial.random().next(), storeListener()) {
   start();
 }
 

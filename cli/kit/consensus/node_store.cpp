@@ -26,7 +26,11 @@ Answer bytesAnswer(std::string bytes) {
 }  // namespace
 
 NodeStore::NodeStore(Instance& user, Contents contents, std::uint64_t seed, Listener listener)
-    : user_(user), dice_(seed), listener_(std::move(listener)), live_(std::move(contents)), durable_(live_) {
+    : user_(user),
+      random_(seed),
+      listener_(std::move(listener)),
+      live_(std::move(contents)),
+      durable_(live_) {
   shape_.install({live_.snapshot.index, live_.snapshot.term}, LogShape::LogAfterSnapshot::dropped);
   for (const Entry& entry : live_.entries) shape_.append(entry.index, entry.term);
 }
@@ -45,7 +49,7 @@ ck_store_image NodeStore::image() const {
 
 Contents NodeStore::afterPowerCut() {
   Contents left = durable_;
-  const std::size_t lucky = dice_.percent(70) ? 0 : dice_.below(unsynced_.size() + 1);
+  const std::size_t lucky = random_.percent(70) ? 0 : random_.below(unsynced_.size() + 1);
   for (std::size_t i = 0; i < lucky; ++i) left.apply(unsynced_[i]);
   return left;
 }
@@ -73,14 +77,14 @@ void NodeStore::flush(std::size_t batches) {
 
 void NodeStore::sync() {
   syncing_ = true;
-  const auto takes = std::chrono::microseconds(dice_.between(200, dice_.percent(10) ? 40'000 : 4000));
-  user_.after(takes, [this, alive = lifetime_.watch(), upto = seq_] {
-    if (alive.expired() || stalled_) return;
+  const auto takes = std::chrono::microseconds(random_.between(200, random_.percent(10) ? 40'000 : 4000));
+  user_.after(takes, lifetime_.guard([this, upto = seq_] {
+    if (stalled_) return;
     flush(unsynced_.size() - std::min<std::size_t>(unsynced_.size(), seq_ - upto));
     syncing_ = false;
     if (seq_ != upto) sync();
     listener_.durable(upto);
-  });
+  }));
 }
 
 void NodeStore::resume() {

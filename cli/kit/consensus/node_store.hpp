@@ -50,7 +50,7 @@ class NodeStore {
   void flush(std::size_t batches);
 
   Instance& user_;
-  Random dice_;
+  Random random_;
   const Listener listener_;
   Contents live_, durable_;
   LogShape shape_;

@@ -53,7 +53,7 @@ void HostServices::random(void* cx, void* out, std::uint64_t bytes) noexcept {
   Instance* instance = Instance::enter(cx, "random", Thread::Any);
   if (instance == nullptr || bytes == 0) return;
   const std::lock_guard lock(instance->mutex_);
-  std::memcpy(out, instance->dice_.bytes(bytes).data(), bytes);
+  std::memcpy(out, instance->random_.bytes(bytes).data(), bytes);
 }
 
 std::uint64_t HostServices::timerAt(void* cx, std::uint64_t when, ck_fn fn, void* arg) noexcept {

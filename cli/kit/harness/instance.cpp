@@ -16,7 +16,7 @@ int living = 0;
 }  // namespace
 
 Instance::Instance(Trial& trial, Plan plan)
-    : trial_(trial), loop_(trial.loop()), plan_(std::move(plan)), dice_(trial.dice().next()) {
+    : trial_(trial), loop_(trial.loop()), plan_(std::move(plan)), random_(trial.random().next()) {
   // Not on the heap, where they would look like a leak of the plugin.
   static std::array<Seat, 8192> seats;
   static std::size_t taken = 0;

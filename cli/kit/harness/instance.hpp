@@ -147,7 +147,7 @@ class Instance {
   std::vector<std::uint64_t> overdue_;
 
   mutable std::mutex mutex_;  // for the rest
-  Random dice_;
+  Random random_;
   ck_token lastToken_ = 0;
   std::map<ck_token, Pending> pending_;
 };

@@ -22,8 +22,8 @@ MonotonicTime timeOf(std::uint64_t ns) {
 
 }  // namespace
 
-Loop::Loop(Time time, Duration patience)
-    : time_(time), patience_(simulated() ? kSimulatedTimeout : patience), simulatedNow_(kSimulatedStart) {}
+Loop::Loop(Time time, Duration timeout)
+    : time_(time), timeout_(simulated() ? kSimulatedTimeout : timeout), simulatedNow_(kSimulatedStart) {}
 
 Loop::~Loop() {
   if (workers_) workers_->finish();
@@ -88,16 +88,16 @@ void Loop::runFor(Duration time) {
 }
 
 void Loop::giveUp(const std::string& what) const {
-  fail("waited " + formatDuration(patience_) + (simulated() ? " of simulated time" : "") + " for " + what);
+  fail("waited " + formatDuration(timeout_) + (simulated() ? " of simulated time" : "") + " for " + what);
 }
 
 void Loop::await(const Condition& done, const std::string& what) {
-  if (!runUntil(done, patience_)) giveUp(what);
+  if (!runUntil(done, timeout_)) giveUp(what);
 }
 
 void Loop::retry(const std::function<void()>& attempt, Duration pause, const Condition& done,
                  const std::string& what) {
-  for (const std::uint64_t end = in(patience_); now() < end;) {
+  for (const std::uint64_t end = in(timeout_); now() < end;) {
     attempt();
     if (runUntil(done, pause)) return;
   }

@@ -23,11 +23,11 @@ class Loop {
   enum class Time : std::uint8_t { Real, Simulated };
 
   // `patience` is the longest wait in real time.
-  Loop(Time time, Duration patience);
+  Loop(Time time, Duration timeout);
   ~Loop();
 
   bool simulated() const { return time_ == Time::Simulated; }
-  Duration patience() const { return patience_; }
+  Duration timeout() const { return timeout_; }
   bool onLoop() const { return std::this_thread::get_id() == thread_; }  // [any]
   std::uint64_t now() const;                                             // [any] ns
   std::uint64_t in(Duration delay) const { return now() + static_cast<std::uint64_t>(delay.count()); }
@@ -51,7 +51,7 @@ class Loop {
   [[noreturn]] void giveUp(const std::string& what) const;
 
   const Time time_;
-  const Duration patience_;
+  const Duration timeout_;
   const std::thread::id thread_ = std::this_thread::get_id();
   std::uint64_t simulatedNow_;
   TimerQueue timers_;

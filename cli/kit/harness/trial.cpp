@@ -31,7 +31,7 @@ Trial::Trial(const Subject& subject, const Conditions& conditions, fs::path fold
     : subject_(subject),
       conditions_(conditions),
       folder_(std::move(folder)),
-      dice_(Random(conditions.seed).next() + static_cast<std::uint64_t>(rule)) {}
+      random_(Random(conditions.seed).next() + static_cast<std::uint64_t>(rule)) {}
 
 // Not by PluginLibraries: who may write to an author's build folder says nothing about the plugin.
 const ck_component& Trial::load(const PluginFile& file) const {

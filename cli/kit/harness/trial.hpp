@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/kit/harness/dice.hpp"
 #include "cli/kit/harness/loop.hpp"
+#include "cli/kit/harness/random.hpp"
 #include "host/loader/plugin_catalog.hpp"
 #include "options/options.hpp"
 
@@ -48,7 +48,7 @@ class Trial {
   const Subject& subject() const { return subject_; }
   const Conditions& conditions() const { return conditions_; }
   bool has(std::uint32_t componentFlag) const { return (subject_.note.flags & componentFlag) != 0; }
-  Random& dice() { return dice_; }
+  Random& random() { return random_; }
 
   // These two begin at their first use, so a rule may fork before it.
   const ck_component& component();
@@ -72,7 +72,7 @@ class Trial {
   const Subject& subject_;
   const Conditions& conditions_;
   const std::filesystem::path folder_;
-  Random dice_;
+  Random random_;
   const ck_component* component_ = nullptr;
   std::unique_ptr<Loop> loop_;
   std::map<std::string, std::string> placeholders_;

@@ -80,7 +80,7 @@ void SinkClient::probe() {
 }
 
 TestEvent::Plan SinkClient::nextEvent() {
-  return {.seq = ++lastSeq_, .deadline = instance_.loop().in(instance_.loop().patience() / 2)};
+  return {.seq = ++lastSeq_, .deadline = instance_.loop().in(instance_.loop().timeout() / 2)};
 }
 
 // The receiver is asked here, before the sink's thread can go on.
@@ -129,7 +129,7 @@ const Delivery& SinkClient::await(const Delivery& delivery) {
 
 const Delivery& SinkClient::deliver(TestEvent::Plan plan) {
   for (;; ++plan.attempt) {
-    plan.deadline = instance_.loop().in(instance_.loop().patience() / 2);
+    plan.deadline = instance_.loop().in(instance_.loop().timeout() / 2);
     const Delivery& delivery = await(begin(plan));
     if (delivery.reply != Reply::Again || !receiver_.used() || plan.attempt >= kMaxAttempts) return delivery;
     instance_.loop().runFor(std::chrono::milliseconds(50) * (1 << plan.attempt));

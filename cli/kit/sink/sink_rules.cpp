@@ -155,9 +155,9 @@ constexpr Rule kSinkRules[] = {
     {407, "sink-concurrent", "A CONCURRENT sink delivers four events at once.", concurrent},
 };
 
-class SinkLife final : public PluginSession {
+class SinkSession final : public PluginSession {
  public:
-  SinkLife(Trial& trial, const ck_component& component, int number) : sink_(trial, &component, number) {}
+  SinkSession(Trial& trial, const ck_component& component, int number) : sink_(trial, &component, number) {}
 
   void work() override {
     for (int i = 0; i < 2; ++i) sink_.deliver(sink_.nextEvent());
@@ -170,7 +170,7 @@ class SinkLife final : public PluginSession {
 };
 
 std::unique_ptr<PluginSession> beginSink(Trial& trial, const ck_component& component, int number) {
-  return std::make_unique<SinkLife>(trial, component, number);
+  return std::make_unique<SinkSession>(trial, component, number);
 }
 
 std::shared_ptr<void> receiverFor(Trial& trial) { return std::make_shared<Receiver>(trial); }

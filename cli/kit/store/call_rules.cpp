@@ -18,7 +18,7 @@ class FilledStore : public StoreClient {
   FilledStore(Trial& trial, std::uint64_t last) : StoreClient(trial) {
     open();
     if (last != 0)
-      store({.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(trial.dice(), 1, last, 1, 100)});
+      store({.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(trial.random(), 1, last, 1, 100)});
   }
 
   // Reads must see it before it is durable, and afterwards.
@@ -101,27 +101,27 @@ void entries(Trial& trial) {
     fail("in a new store " + wrong);
   if ((store.image().flags & CK_STORE_REPAIRING) != 0) fail("a new store says CK_STORE_REPAIRING");
   store.expectModel();
-  Random& dice = trial.dice();
+  Random& random = trial.random();
   store.check("the first entries",
-              Batch{.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(dice, 1, 10, 2, 100)});
+              Batch{.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(random, 1, 10, 2, 100)});
   store.expectRead(3, 6, 10'000, 3);
   store.expectRead(8, 99, 10'000, 3);
   store.expectRead(1, 11, 350, 3);
   store.expectRead(5, 11, 1, 1);
   store.expectRead(5, 11, 0, 1);
-  store.check("an entry without bytes", Batch{.entries = entriesOf(dice, 11, 11, 5, 0)});
-  store.check("an entry of 4 MiB", Batch{.entries = entriesOf(dice, 12, 12, 6, 4 << 20)});
+  store.check("an entry without bytes", Batch{.entries = entriesOf(random, 11, 11, 5, 0)});
+  store.check("an entry of 4 MiB", Batch{.entries = entriesOf(random, 12, 12, 6, 4 << 20)});
 }
 
 void truncation(Trial& trial) {
   FilledStore store(trial, 10);
-  Random& dice = trial.dice();
+  Random& random = trial.random();
   store.check("a truncation from 8", Batch{.truncateFrom = 8});
   store.check("a truncation from 5 with new entries",
-              Batch{.truncateFrom = 5, .entries = entriesOf(dice, 5, 6, 2)});
+              Batch{.truncateFrom = 5, .entries = entriesOf(random, 5, 6, 2)});
   store.check("a truncation after the end", Batch{.truncateFrom = 7});
   store.check("a truncation from 1", Batch{.truncateFrom = 1});
-  store.check("a truncation from 1, and new entries", Batch{.entries = entriesOf(dice, 1, 3, 4)});
+  store.check("a truncation from 1, and new entries", Batch{.entries = entriesOf(random, 1, 3, 4)});
 }
 
 void values(Trial& trial) {
@@ -131,7 +131,7 @@ void values(Trial& trial) {
   store.check("values were deleted",
               Batch{.values = {{"color", std::nullopt}, {"never there", std::nullopt}}});
   store.check("the longest value was set",
-              Batch{.values = {{std::string(255, 'n'), trial.dice().bytes(64 << 10)}}});
+              Batch{.values = {{std::string(255, 'n'), trial.random().bytes(64 << 10)}}});
 }
 
 void names(Trial& trial) {
@@ -147,11 +147,11 @@ void names(Trial& trial) {
 void snapshots(Trial& trial) {
   FilledStore store(trial, 20);
   store.check("a snapshot without bytes", Snapshot{2, 1});
-  const Snapshot kept{5, 1, "voters", trial.dice().bytes(300'000)};
+  const Snapshot kept{5, 1, "voters", trial.random().bytes(300'000)};
   store.check("a snapshot", kept);
   const Answer opened = store.openSnapshot();
   for (std::uint64_t index = 6; index <= 9; ++index)
-    store.check("newer snapshots", Snapshot{index, 1, "c", trial.dice().bytes(100)});
+    store.check("newer snapshots", Snapshot{index, 1, "c", trial.random().bytes(100)});
   const Answer part = store.readSnapshot(opened.value0, 0, 1000);
   expectStatus(part.status, CK_OK, "snap_read of an open snapshot, after newer ones,");
   if (part.payload.bytes().empty() || !kept.data.starts_with(part.payload.bytes()))
@@ -165,29 +165,29 @@ void snapshots(Trial& trial) {
 
 void compaction(Trial& trial) {
   FilledStore store(trial, 10);
-  Random& dice = trial.dice();
+  Random& random = trial.random();
   store.check("a snapshot at 5", Snapshot{5, 1, "c", "five"});
   store.expectRefused("a compaction above the snapshot", {.compactTo = 6});
   store.check("a compaction to 3", Batch{.compactTo = 3});
   store.check("a batch with all its parts",
-              Batch{ck_hard_state{9, 1, 5}, 9, entriesOf(dice, 9, 12, 2), 5, {{"name", "value"}}, true});
+              Batch{ck_hard_state{9, 1, 5}, 9, entriesOf(random, 9, 12, 2), 5, {{"name", "value"}}, true});
   store.check("a snapshot at the last entry", Snapshot{12, 2, "c", "twelve"});
   store.check("a compaction of the whole log", Batch{.compactTo = 12});
-  store.check("entries after the snapshot", Batch{.entries = entriesOf(dice, 13, 20, 2)});
+  store.check("entries after the snapshot", Batch{.entries = entriesOf(random, 13, 20, 2)});
   store.check("a snapshot with another term than its entry", Snapshot{15, 3, "c", "fifteen"});
-  store.check("entries after that snapshot", Batch{.entries = entriesOf(dice, 16, 17, 3)});
+  store.check("entries after that snapshot", Batch{.entries = entriesOf(random, 16, 17, 3)});
   store.check("a snapshot after the end of the log", Snapshot{500, 7, "c", "far"});
-  store.check("entries after that snapshot", Batch{.entries = entriesOf(dice, 501, 502, 7)});
+  store.check("entries after that snapshot", Batch{.entries = entriesOf(random, 501, 502, 7)});
 }
 
 void queue(Trial& trial) {
   FilledStore store(trial, 0);
   for (std::uint64_t index = 1; index <= 1000; ++index)
-    store.take({.entries = entriesOf(trial.dice(), index, index, 1), .sync = index % 4 == 0});
+    store.take({.entries = entriesOf(trial.random(), index, index, 1), .sync = index % 4 == 0});
   store.awaitDurable();
   store.expectModel();
   // More than the queue of a store usually takes, while the loop stands still.
-  Batch large{.entries = entriesOf(trial.dice(), 1, 1, 1, 1 << 20)};
+  Batch large{.entries = entriesOf(trial.random(), 1, 1, 1, 1 << 20)};
   for (int i = 0; i < 40; ++i) {
     large.entries[0].index = store.model().next();
     store.take(large);
@@ -196,7 +196,7 @@ void queue(Trial& trial) {
 }
 
 void model(Trial& trial) {
-  const Script script(trial.dice(), 150);
+  const Script script(trial.random(), 150);
   StoreClient store(trial);
   store.open(StoreClient::Form::Newest);
   for (std::size_t done = 0; done < script.steps.size(); ++done) {
@@ -207,7 +207,7 @@ void model(Trial& trial) {
 }
 
 void refusals(Trial& trial) {
-  Random& dice = trial.dice();
+  Random& random = trial.random();
   {
     StoreClient unopened(trial);
     expectClosedRefuses(unopened, "before open");
@@ -218,8 +218,8 @@ void refusals(Trial& trial) {
   for (const std::uint64_t seq : {store.submitted(), store.submitted() + 2})
     expectStatus(store.submit({}, seq), CK_INVALID, "submit with a seq that does not rise by one");
   store.expectRefused("entries after a gap",
-                      {.entries = entriesOf(dice, 12, 12, 1), .values = {{"name", "value"}}});
-  store.expectRefused("an entry that is there already", {.entries = entriesOf(dice, 10, 10, 1)});
+                      {.entries = entriesOf(random, 12, 12, 1), .values = {{"name", "value"}}});
+  store.expectRefused("an entry that is there already", {.entries = entriesOf(random, 10, 10, 1)});
   store.expectRefused("entries with a gap between them", {.entries = {{11, 1}, {13, 1}}});
   store.expectRefused("a truncation that reaches the snapshot", {.truncateFrom = 5});
   store.expectRefused("a value without a name", {.values = {{"", "value"}}});
@@ -230,7 +230,8 @@ void refusals(Trial& trial) {
   expectStatus(store.read(7, 7, 100, none).status, CK_INVALID, "read of an empty range");
   expectStatus(store.read(0, 7, 100, none).status, CK_INVALID, "read from index 0");
   expectHandlesRefused(store);
-  store.check("refused calls", Batch{.entries = entriesOf(dice, 11, 11, 1), .values = {{"other", "value"}}});
+  store.check("refused calls",
+              Batch{.entries = entriesOf(random, 11, 11, 1), .values = {{"other", "value"}}});
   expectStatus(store.value("name").status, CK_NOT_FOUND, "meta_get of a value of a refused batch");
   store.stop();
   expectClosedRefuses(store, "after stop");
@@ -238,7 +239,7 @@ void refusals(Trial& trial) {
 
 void checksums(Trial& trial) {
   FilledStore store(trial, 10);
-  const Snapshot snapshot{5, 1, "c", trial.dice().bytes(20'000)};
+  const Snapshot snapshot{5, 1, "c", trial.random().bytes(20'000)};
   const auto announced = [&](std::uint64_t size, std::uint64_t checksum) {
     ck_snap_meta meta = snapshot.abi();
     meta.total_size = size;

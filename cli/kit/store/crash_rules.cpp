@@ -68,7 +68,7 @@ void expectPrefix(Trial& trial, const fs::path& folder, const Script& script, st
                    steps + static_cast<std::ptrdiff_t>(begun) + 1, fits))
     fail(difference(found, script.after[promised]));
   store.model() = found;
-  store.store({.entries = entriesOf(trial.dice(), found.next(), found.next(), found.hard.term)});
+  store.store({.entries = entriesOf(trial.random(), found.next(), found.next(), found.hard.term)});
   store.expectModel();
 }
 
@@ -134,7 +134,7 @@ std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form) {
 }  // namespace
 
 void reopening(Trial& trial) {
-  const Script script(trial.dice(), 48);
+  const Script script(trial.random(), 48);
   const fs::path folder = trial.newFolder();
   for (std::size_t done = 0;;) {
     StoreClient store(trial, folder);
@@ -154,7 +154,7 @@ void reopening(Trial& trial) {
 // All children come first: a library may keep threads that a later fork would lose.
 void kills(Trial& trial) {
   constexpr std::size_t count = 12;
-  const Script script(trial.dice(), kCrashSteps);
+  const Script script(trial.random(), kCrashSteps);
   void* shared =
       ::mmap(nullptr, count * sizeof(Progress), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) conclude(Outcome::Unusable, "the kit has no memory");
@@ -164,7 +164,7 @@ void kills(Trial& trial) {
     victims.push_back({folders / std::to_string(i), new (static_cast<Progress*>(shared) + i) Progress});
     fs::create_directory(victims.back().folder);
     const bool atPromise = i % 2 == 0;
-    const std::uint64_t when = trial.dice().between(1, atPromise ? 15 : 80);
+    const std::uint64_t when = trial.random().between(1, atPromise ? 15 : 80);
     const pid_t child = ::fork();
     if (child == 0)
       runAndDie(trial, victims.back(), script, i % 4 < 2 ? Form::Oldest : Form::Newest, atPromise, when);
@@ -181,13 +181,13 @@ void kills(Trial& trial) {
 void powerLoss(Trial& trial) {
   constexpr std::size_t tried = 16;
   for (const Form form : {Form::Oldest, Form::Newest}) {
-    const Script script(trial.dice(), kCrashSteps);
+    const Script script(trial.random(), kCrashSteps);
     const std::vector<Cut> cuts = cutsOf(trial, script, form);
     // Of the cuts after one promise, the first is the hardest. The others meet a step in its middle.
     for (std::size_t i = 0; i < cuts.size(); ++i) {
       const Cut& cut = cuts[i];
       const bool isPromise = cut.promised != (i == 0 ? 0 : cuts[i - 1].promised);
-      if (!isPromise && trial.dice().below(cuts.size()) >= tried) continue;
+      if (!isPromise && trial.random().below(cuts.size()) >= tried) continue;
       const fs::path folder = trial.newFolder();
       cut.image.writeTo(folder);
       const Circumstance after(crashText("a power cut", cut.promised, cut.begun) + " and " +

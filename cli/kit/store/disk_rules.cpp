@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 
 Batch nextEntry(Trial& trial, StoreClient& store, std::size_t bytes) {
   const std::uint64_t index = store.model().next();
-  return {.hard = ck_hard_state{1, 0, 0}, .entries = entriesOf(trial.dice(), index, index, 1, bytes)};
+  return {.hard = ck_hard_state{1, 0, 0}, .entries = entriesOf(trial.random(), index, index, 1, bytes)};
 }
 
 void openAndWrite(Trial& trial, StoreClient& store, StoreClient::Form form) {
@@ -96,14 +96,14 @@ bool flipBit(const fs::path& folder, const std::string& bytes, std::size_t at) {
 }
 
 Contents writeMarked(Trial& trial, const fs::path& folder, std::uint64_t seed, StoreClient::Form form) {
-  Random dice(seed);
+  Random random(seed);
   StoreClient store(trial, folder);
   store.open(form);
-  store.store({.hard = ck_hard_state{3, dice.next(), 2}, .values = {{"name", dice.bytes(40)}}});
+  store.store({.hard = ck_hard_state{3, random.next(), 2}, .values = {{"name", random.bytes(40)}}});
   for (std::uint64_t index = 1; index <= 6; ++index)
-    store.store({.entries = entriesOf(dice, index, index, 3)});
-  store.snapshot({2, 3, "config", dice.bytes(40)});
-  store.store({.entries = entriesOf(dice, 7, 7, 3)});
+    store.store({.entries = entriesOf(random, index, index, 3)});
+  store.snapshot({2, 3, "config", random.bytes(40)});
+  store.store({.entries = entriesOf(random, 7, 7, 3)});
   store.stop();
   skipIfItKeepsNothing(trial, folder);
   return store.model();
@@ -186,9 +186,9 @@ void damage(Trial& trial) {
   for (const auto form : {StoreClient::Form::Oldest, StoreClient::Form::Newest})
     for (std::size_t mark = 0; mark < 4; ++mark) {
       const fs::path folder = trial.newFolder();
-      const Contents written = writeMarked(trial, folder, trial.dice().next(), form);
+      const Contents written = writeMarked(trial, folder, trial.random().next(), form);
       const auto [what, bytes] = marksOf(written).at(mark);
-      if (!flipBit(folder, bytes, trial.dice().below(bytes.size()))) continue;
+      if (!flipBit(folder, bytes, trial.random().below(bytes.size()))) continue;
       ++flipped;
       const Circumstance after(std::string("after a bit of ") + what + " was flipped in the store's files");
       expectDamageTold(trial, folder, written);

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/kit/harness/dice.hpp"
+#include "cli/kit/harness/random.hpp"
 #include "cli/kit/store/model.hpp"
 
 namespace clusterkit::kit {
@@ -22,7 +22,7 @@ struct Step {
 
 struct Script {
   // The first 12 steps have every kind of step.
-  Script(Random& dice, std::size_t length);
+  Script(Random& random, std::size_t length);
 
   std::vector<Step> steps;
   std::vector<Contents> after;  // after[n]: when n steps are done
@@ -30,7 +30,7 @@ struct Script {
 };
 
 // Entries with random bytes, type and flags.
-std::vector<Entry> entriesOf(Random& dice, std::uint64_t first, std::uint64_t last, std::uint64_t term,
+std::vector<Entry> entriesOf(Random& random, std::uint64_t first, std::uint64_t last, std::uint64_t term,
                              std::size_t bytes = 40);
 
 }  // namespace clusterkit::kit

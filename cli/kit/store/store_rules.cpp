@@ -51,18 +51,18 @@ constexpr Rule kStoreRules[] = {
      store_rules::damage, Stated::Later},
 };
 
-class StoreLife final : public PluginSession {
+class StoreSession final : public PluginSession {
  public:
-  StoreLife(Trial& trial, const ck_component& component, int number)
-      : dice_(trial.dice().next()), store_(trial, {}, &component, number) {
+  StoreSession(Trial& trial, const ck_component& component, int number)
+      : random_(trial.random().next()), store_(trial, {}, &component, number) {
     store_.open();
   }
 
   void work() override {
     append();
     const std::uint64_t last = store_.model().last();
-    store_.snapshot({last, 1, "config", dice_.bytes(1000)});
-    store_.store({.compactTo = last - 1, .values = {{"name", dice_.bytes(10)}}});
+    store_.snapshot({last, 1, "config", random_.bytes(1000)});
+    store_.store({.compactTo = last - 1, .values = {{"name", random_.bytes(10)}}});
     store_.expectModel();
   }
 
@@ -73,7 +73,7 @@ class StoreLife final : public PluginSession {
     Instance& instance = store_.instance();
     const Snapshot snapshot{last, 1, "config"};
     const std::uint64_t handle = store_.createSnapshot(snapshot.abi());
-    ck_buf chunk = instance.lend(dice_.bytes(1000));
+    ck_buf chunk = instance.lend(random_.bytes(1000));
     table.snap_write(store_.self(), handle, 0, &chunk, instance.issue("snap_write", {}));
     table.read(store_.self(), last, last + 1, 1000, instance.issue("read", {}));
     table.meta_get(store_.self(), "name", instance.issue("meta_get", {}));
@@ -86,10 +86,10 @@ class StoreLife final : public PluginSession {
  private:
   void append() {
     const std::uint64_t next = store_.model().next();
-    store_.take({.hard = ck_hard_state{1, 7, 0}, .entries = entriesOf(dice_, next, next + 2, 1)});
+    store_.take({.hard = ck_hard_state{1, 7, 0}, .entries = entriesOf(random_, next, next + 2, 1)});
   }
 
-  Random dice_;
+  Random random_;
   StoreClient store_;
 };
 
@@ -100,7 +100,7 @@ void checkStoreTables(const Instance& instance) {
 }
 
 std::unique_ptr<PluginSession> beginStore(Trial& trial, const ck_component& component, int number) {
-  return std::make_unique<StoreLife>(trial, component, number);
+  return std::make_unique<StoreSession>(trial, component, number);
 }
 
 }  // namespace

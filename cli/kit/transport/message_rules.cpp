@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/kit/transport/station.hpp"
+#include "cli/kit/transport/transport_node.hpp"
 #include "cli/kit/transport/transport_rules.hpp"
 
 namespace clusterkit::kit::transport_rules {
@@ -13,9 +13,9 @@ namespace {
 
 constexpr std::uint64_t kLargestTried = 256 << 20;
 
-std::uint64_t maxMessageOf(TransportNode& station) {
+std::uint64_t maxMessageOf(TransportNode& node) {
   const InCall call("max_message");
-  const std::uint64_t most = station.table().max_message(station.instance().self());
+  const std::uint64_t most = node.table().max_message(node.instance().self());
   if (most < 1024) fail("max_message returned " + std::to_string(most) + " bytes");
   return most;
 }
@@ -39,12 +39,11 @@ void expectOrder(const Pair& pair, const TransportNode& receiver) {
   }
 }
 
-ck_peer_stats statsOf(TransportNode& station, const TransportNode& peer) {
+ck_peer_stats statsOf(TransportNode& node, const TransportNode& peer) {
   ck_peer_stats counted{};
   counted.size = sizeof counted;
   const InCall call("stats");
-  expectStatus(station.table().stats(station.instance().self(), peer.member(), &counted), CK_OK,
-               "stats of a peer");
+  expectStatus(node.table().stats(node.instance().self(), peer.member(), &counted), CK_OK, "stats of a peer");
   return counted;
 }
 
@@ -55,20 +54,20 @@ void messages(Trial& trial) {
   const std::uint64_t most = maxMessageOf(pair.a);
   std::uint32_t lane = 0;
   for (const std::uint64_t size : {0u, 1u, 29u, 4096u, 8193u, 65'536u, 300'000u, 5u}) {
-    const std::string bytes = trial.dice().bytes(std::min(size, most));
+    const std::string bytes = trial.random().bytes(std::min(size, most));
     pair.a.deliver(pair.b, lane, {bytes});
     lane = (lane + 1) % CK_LANE_COUNT;
     pair.b.deliver(pair.a, lane, {bytes});
   }
-  const std::string body = trial.dice().bytes(1000);
+  const std::string body = trial.random().bytes(1000);
   pair.a.deliver(pair.b, CK_LANE_BULK, {"head", body, "", "tail"});
 }
 
 void order(Trial& trial) {
   Pair pair(trial);
   for (int i = 0; i < 1500; ++i) {
-    const auto lane = static_cast<std::uint32_t>(trial.dice().below(CK_LANE_COUNT));
-    const std::string bytes = std::to_string(i) + " " + trial.dice().bytes(trial.dice().below(1000));
+    const auto lane = static_cast<std::uint32_t>(trial.random().below(CK_LANE_COUNT));
+    const std::string bytes = std::to_string(i) + " " + trial.random().bytes(trial.random().below(1000));
     pair.a.send(pair.b.member(), lane, {bytes});
     if (i % 3 == 0) pair.b.send(pair.a.member(), lane, {bytes});
     if (i % 100 == 0) trial.loop().runFor(std::chrono::milliseconds(1));
@@ -84,7 +83,7 @@ void largest(Trial& trial) {
   Pair pair(trial);
   const std::uint64_t most = maxMessageOf(pair.a);
   if (most > kLargestTried) skip("max_message is above the 256MiB that the kit sends");
-  const std::string block = trial.dice().bytes((1 << 20) + 1);
+  const std::string block = trial.random().bytes((1 << 20) + 1);
   pair.a.deliver(pair.b, CK_LANE_BULK, partsOf(block, most));
 }
 
@@ -107,7 +106,8 @@ void refusals(Trial& trial) {
 void backPressure(Trial& trial) {
   Pair pair(trial);
   const std::uint64_t to = pair.b.member();
-  const std::string block = trial.dice().bytes(std::min<std::uint64_t>(maxMessageOf(pair.a) - 20, 512 << 10));
+  const std::string block =
+      trial.random().bytes(std::min<std::uint64_t>(maxMessageOf(pair.a) - 20, 512 << 10));
   ck_status status = CK_OK;
   std::uint64_t sent = 0;
   const int before = pair.a.writables(to, CK_LANE_BULK);

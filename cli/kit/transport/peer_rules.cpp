@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "cli/kit/transport/station.hpp"
+#include "cli/kit/transport/transport_node.hpp"
 #include "cli/kit/transport/transport_rules.hpp"
 
 namespace clusterkit::kit::transport_rules {

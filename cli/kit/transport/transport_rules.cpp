@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "cli/kit/transport/station.hpp"
+#include "cli/kit/transport/transport_node.hpp"
 
 namespace clusterkit::kit {
 namespace {
@@ -37,9 +37,9 @@ constexpr Rule kTransportRules[] = {
      transport_rules::wrongKey},
 };
 
-class TransportLife final : public PluginSession {
+class TransportSession final : public PluginSession {
  public:
-  TransportLife(Trial& trial, const ck_component& component, int number)
+  TransportSession(Trial& trial, const ck_component& component, int number)
       : pair_(trial, &component, 2 * number - 1) {}
 
   void work() override {
@@ -68,7 +68,7 @@ class TransportLife final : public PluginSession {
 void checkTransportTables(const Instance& instance) { instance.table<ck_transport_1>(CK_TRANSPORT_KIND); }
 
 std::unique_ptr<PluginSession> beginTransport(Trial& trial, const ck_component& component, int number) {
-  return std::make_unique<TransportLife>(trial, component, number);
+  return std::make_unique<TransportSession>(trial, component, number);
 }
 
 }  // namespace

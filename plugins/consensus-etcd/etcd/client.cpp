@@ -68,7 +68,7 @@ void Client::attempt(const Shared& call) {
 void Client::replied(const Shared& call, RpcReply reply) {
   const std::size_t endpoint = call->endpoint;
   Fault fault = faultOf(reply);
-  const std::optional<Header> header = fault == Fault::None ? headerIn(reply.bytes) : std::nullopt;
+  const std::optional<Header> header = fault == Fault::None ? parseHeader(reply.bytes) : std::nullopt;
   if (fault == Fault::None && !header) fault = Fault::Garbled;
   // When no endpoint knows better, the second round believes this one: etcd was put back from a backup.
   const bool mayDoubt =

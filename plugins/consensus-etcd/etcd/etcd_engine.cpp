@@ -100,7 +100,7 @@ class EtcdEngine final : public Engine {
   void reclaim() override {
     if (!settings_.compact || std::exchange(compacting_, true)) return;
     client_.send({kTxn, readRequest({})}, [this](const Result& now) {
-      const std::int64_t revision = headerIn(now.bytes).value_or(Header{}).revision;
+      const std::int64_t revision = parseHeader(now.bytes).value_or(Header{}).revision;
       if (now.fault != Fault::None) return compacted(now, revision);
       client_.send({kCompact, numberRequest(revision)},
                    [this, revision](const Result& result) { compacted(result, revision); });

@@ -38,7 +38,7 @@ bool wasNotSent(const RpcReply& reply) {
 }
 
 // The end of gRPC's text has the cause: "failed to connect to all addresses; last error: …: Connection refused".
-std::string causeIn(std::string_view detail) {
+std::string parseCause(std::string_view detail) {
   constexpr std::size_t kMaxLength = 100;
   if (detail.starts_with("DNS resolution failed")) return "the name is not found";
   if (mentions(detail, "handshaker shutdown")) return "no connection in time";
@@ -156,7 +156,7 @@ Outcome outcomeOf(Fault fault) {
 
 std::string lineOf(Fault fault, const Settings& settings, std::size_t endpoint, std::string_view detail) {
   return "etcd at " + toString(settings.endpoints[endpoint]) + " " +
-         (isOfEndpoint(fault) ? troubleOfEndpoint(fault, settings, causeIn(detail))
+         (isOfEndpoint(fault) ? troubleOfEndpoint(fault, settings, parseCause(detail))
                               : refusalOfRequest(fault, settings));
 }
 

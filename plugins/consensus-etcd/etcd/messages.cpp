@@ -126,7 +126,7 @@ std::string numberRequest(std::int64_t number) {
   return encoded<Table<Varint<1, &Raw::value>>>(Raw{number});
 }
 
-std::optional<Header> headerIn(std::string_view response) {
+std::optional<Header> parseHeader(std::string_view response) {
   using Any = Only<std::vector<Header>>;
   const auto any = decoded<Table<Records<1, &Any::value, HeaderTable>>, Any>(response);
   if (!any || any->value.empty()) return std::nullopt;
@@ -186,7 +186,7 @@ std::optional<std::string> parseToken(std::string_view bytes) {
   return raw->value;
 }
 
-std::optional<std::uint32_t> votersIn(std::string_view memberList) {
+std::optional<std::uint32_t> parseVoterCount(std::string_view memberList) {
   using Learner = Only<bool>;
   using Raw = Only<std::vector<Learner>>;
   const auto raw =

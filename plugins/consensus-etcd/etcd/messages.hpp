@@ -33,7 +33,7 @@ struct Header {
   std::uint64_t cluster = 0, term = 0;
   std::int64_t revision = 0;
 };
-std::optional<Header> headerIn(std::string_view response);
+std::optional<Header> parseHeader(std::string_view response);
 
 struct TxnResponse {
   bool succeeded = false;
@@ -61,6 +61,6 @@ struct StatusResponse {
 std::optional<StatusResponse> parseStatusResponse(std::string_view bytes);
 
 std::optional<std::string> parseToken(std::string_view bytes);
-std::optional<std::uint32_t> votersIn(std::string_view memberList);
+std::optional<std::uint32_t> parseVoterCount(std::string_view memberList);
 
 }  // namespace clusterkit::etcd::v3

@@ -38,7 +38,7 @@ void Monitor::beginRound() {
 }
 
 void Monitor::tookMembers(const Result& result) {
-  const std::uint32_t voters = result.fault == Fault::None ? votersIn(result.bytes).value_or(0) : 0;
+  const std::uint32_t voters = result.fault == Fault::None ? parseVoterCount(result.bytes).value_or(0) : 0;
   if (voters > 0) state_.copies = voters / 2 + 1;
 }
 

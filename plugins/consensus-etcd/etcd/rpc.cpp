@@ -57,7 +57,7 @@ class LibraryUse {
 };
 
 grpc::ChannelArguments channelArguments(std::chrono::nanoseconds timeout) {
-  const int patience = 3 * static_cast<int>(timeout / std::chrono::milliseconds(1));
+  const int limitMillis = 3 * static_cast<int>(timeout / std::chrono::milliseconds(1));
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);  // http_proxy and its like are meant for other traffic
   arguments.SetInt(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1);
@@ -66,11 +66,12 @@ grpc::ChannelArguments channelArguments(std::chrono::nanoseconds timeout) {
   arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 100);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 500);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, patience);  // in spite of its name: the time to connect
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS,
+                   limitMillis);  // in spite of its name: the time to connect
   arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 1000);
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS,
                    10'000);  // etcd hangs up on pings that are less than 5 s apart
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, patience);  // also TCP_USER_TIMEOUT
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, limitMillis);  // also TCP_USER_TIMEOUT
   arguments.SetMaxReceiveMessageSize(-1);
   arguments.SetUserAgentPrefix("clusterkit");
   return arguments;

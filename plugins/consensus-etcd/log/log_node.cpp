@@ -64,10 +64,10 @@ void LogNode::step() {
   peers.advance({office.term() ? 0 : told.leader, told.epoch, office.canvasses(), download.needs()});
 }
 
-std::optional<Problem> LogNode::whyNoReads(MonotonicTime now, Duration patience) const {
+std::optional<Problem> LogNode::whyNoReads(MonotonicTime now, Duration timeout) const {
   if (replica.isRemoved()) return Problem{CK_PROBLEM_NONE, "this node was removed from the cluster"};
   if (auto why = founding.isUnderWay() ? founding.problem() : reader.problem()) return why;
-  return context.health.whyAway(now, patience);
+  return context.health.whyAway(now, timeout);
 }
 
 std::optional<Problem> LogNode::problem(MonotonicTime now) const {

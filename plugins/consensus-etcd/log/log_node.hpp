@@ -41,7 +41,7 @@ class LogNode {
 
  private:
   void step();
-  std::optional<Problem> whyNoReads(MonotonicTime now, Duration patience) const;
+  std::optional<Problem> whyNoReads(MonotonicTime now, Duration timeout) const;
   std::optional<Problem> problem(MonotonicTime now) const;
 };
 

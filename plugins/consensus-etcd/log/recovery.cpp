@@ -15,7 +15,7 @@ std::uint64_t memberCount(const ck_store_image& image, const ck_log_entry* log, 
   std::uint64_t count = checkpointOf(image.snapshot).members.all.size();
   for (const ck_log_entry* entry = log; entry != log + length; ++entry)
     if (entry->index > image.snapshot.index && typeOf(*entry) == EntryType::Members)
-      count = membersIn(*entry).all.size();
+      count = parseMembers(*entry).all.size();
   return count;
 }
 

@@ -1,7 +1,7 @@
 // The input of `txn` and of `kv import`.
 #include <gmock/gmock.h>
 
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 #include "cli/values/export_format.hpp"
 #include "cli/values/txn_text.hpp"
 
@@ -12,7 +12,7 @@ using testing::HasSubstr;
 using testing::StartsWith;
 
 std::string requestOf(const std::string& text) try {
-  return transactionIn(text, "input");
+  return parseTransaction(text, "input");
 } catch (const UsageError& error) {
   return error.what();
 }

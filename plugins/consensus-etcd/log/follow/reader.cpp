@@ -13,14 +13,14 @@ namespace {
 constexpr std::uint64_t kFirstBatches = 16, kMaxBatches = 256, kBytesPerRead = 8u << 20;
 
 // The ranges of a read; the log comes last.
-enum Range : std::uint8_t { kOwner, kHead, kLeader, kWish, kHolders, kManifest };
+enum Range : std::uint8_t { kOwner, kHead, kLeader, kSuccessor, kHolders, kManifest };
 
 std::optional<std::string> valueIn(const std::vector<Record>& records) {
   return records.empty() ? std::nullopt : std::optional(records.front().value);
 }
 
 template <class Value>
-std::optional<Value> decodeIn(const std::vector<Record>& records) {
+std::optional<Value> decodeFirst(const std::vector<Record>& records) {
   return records.empty() ? std::nullopt : decode<Value>(records.front().value);
 }
 
@@ -82,7 +82,7 @@ void Reader::read() {
                         context_.now()};
   std::vector<KeyRange> ranges{{keys.owner(), {}}, {keys.head(), {}}, {keys.leader(), {}}};
   if (request.isSurvey) {
-    ranges.insert(ranges.end(), {{keys.wish(), {}}, keys.holders(), {keys.manifest(), {}}});
+    ranges.insert(ranges.end(), {{keys.successor(), {}}, keys.holders(), {keys.manifest(), {}}});
     surveyedAt_ = context_.now();
   }
   if (request.withLog)
@@ -115,8 +115,8 @@ void Reader::take(const Request& request, const Response& response) {
   if (owner_ && decodeOwner(*owner_) != context_.cluster) return fail(Standing::Taken);
   if (!owner_ || records[kHead].empty()) return fail(Standing::Vacant);
   if (standing_ == Standing::Rewound) return;
-  const auto head = decodeIn<Position>(records[kHead]);
-  const auto leader = decodeIn<Leader>(records[kLeader]);
+  const auto head = decodeFirst<Position>(records[kHead]);
+  const auto leader = decodeFirst<Leader>(records[kLeader]);
   if (!head || (!records[kLeader].empty() && (!leader || leader->epoch != head->epoch))) {
     detail_ = head ? context_.keys.leader() : context_.keys.head();
     return fail(Standing::Unreadable);
@@ -177,9 +177,9 @@ void Reader::takeSurvey(const Request& request, const Records& records) {
   view_.survey = request.number;
   view_.surveyedAt = request.sentAt;
   view_.isWhole = true;
-  view_.wish = decodeIn<Wish>(records[kWish]);
+  view_.successor = decodeFirst<Successor>(records[kSuccessor]);
   view_.manifestBytes = valueIn(records[kManifest]);
-  view_.manifest = decodeIn<Manifest>(records[kManifest]);
+  view_.manifest = decodeFirst<Manifest>(records[kManifest]);
   if (view_.manifest && view_.manifest->checkpoint.at.index > view_.head.index) view_.manifest.reset();
   view_.holders.clear();
   view_.ownHolderBytes.reset();

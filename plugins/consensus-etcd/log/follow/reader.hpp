@@ -34,7 +34,7 @@ struct View {
   std::uint64_t survey = 0;
   MonotonicTime surveyedAt;
   bool isWhole = false;  // the leader and the epoch have not changed since
-  std::optional<Wish> wish;
+  std::optional<Successor> successor;
   std::map<std::uint64_t, Holder> holders;  // by member; zeros for a value that cannot be read
   std::optional<std::string> ownHolderBytes, manifestBytes;
   std::optional<Manifest> manifest;

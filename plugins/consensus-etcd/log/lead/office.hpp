@@ -62,7 +62,7 @@ class Office {
   void claim(const Leader& own);
   void release(const Leader& own);
   bool hearsHalf() const;
-  Duration patience() const;
+  Duration campaignDelay() const;
   void campaign();
   void awaitSurvey(const Response& response);
 

@@ -22,7 +22,8 @@ void Office::seek() {
   const Position& end = replica_.end();
   const bool isFit = presence_.holds() && replica_.isQuiet() && !replica_.storeIsFull() &&
                      (replica_.isAnchored() || replica_.durable() >= end.index);
-  if (isFit && end == view.head && context_.due(std::max(*vacantSince_ + patience(), retryAt_))) campaign();
+  if (isFit && end == view.head && context_.due(std::max(*vacantSince_ + campaignDelay(), retryAt_)))
+    campaign();
 }
 
 void Office::claim(const Leader& own) {
@@ -45,7 +46,7 @@ void Office::release(const Leader& own) {
   Transaction transaction = context_.fenced(own);
   transaction.deletes.push_back({context_.keys.leader(), {}});
   if (const std::uint64_t heir = std::exchange(heir_, 0); heir != 0)
-    transaction.puts.push_back({context_.keys.wish(), encode(Wish{heir, own.epoch})});
+    transaction.puts.push_back({context_.keys.successor(), encode(Successor{heir, own.epoch})});
   writing_ = true;
   context_.write(std::move(transaction), [this](const Response& response) { awaitSurvey(response); });
 }
@@ -62,14 +63,14 @@ bool Office::hearsHalf() const {
 
 // The wished successor goes first, then the holders one after the other: a hundred campaigns at once would cost the
 // engine a hundred writes.
-Duration Office::patience() const {
+Duration Office::campaignDelay() const {
   const View& view = reader_.view();
-  const bool isWished =
-      view.wish && view.wish->epoch == view.head.epoch && view.holders.contains(view.wish->member);
-  if (isWished && view.wish->member == context_.self.id) return {};
+  const bool hasSuccessor = view.successor && view.successor->epoch == view.head.epoch &&
+                            view.holders.contains(view.successor->member);
+  if (hasSuccessor && view.successor->member == context_.self.id) return {};
   const auto rank = std::distance(view.holders.begin(), view.holders.find(context_.self.id));
   const Duration step = std::min<Duration>(context_.shortPause() / 2, std::chrono::milliseconds(25));
-  return (isWished ? context_.longPause() : Duration()) + std::min<std::ptrdiff_t>(rank, 8) * step;
+  return (hasSuccessor ? context_.longPause() : Duration()) + std::min<std::ptrdiff_t>(rank, 8) * step;
 }
 
 void Office::campaign() {
@@ -86,7 +87,7 @@ void Office::campaign() {
   transaction.puts = {{keys.leader(), own, presence_.lease()},
                       {keys.batch(after.index), encodeBatch(batch)},
                       {keys.head(), encode(after)}};
-  transaction.deletes.push_back({keys.wish(), {}});
+  transaction.deletes.push_back({keys.successor(), {}});
   writing_ = true;
   context_.write(std::move(transaction), [this](const Response& response) {
     if (response.outcome == Outcome::Full) context_.engine.reclaim();

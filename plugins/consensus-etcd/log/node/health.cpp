@@ -22,9 +22,9 @@ void Health::note(Call call, const Response& response, MonotonicTime now) {
     full_ = {};
 }
 
-std::optional<Problem> Health::whyAway(MonotonicTime now, Duration patience) const {
+std::optional<Problem> Health::whyAway(MonotonicTime now, Duration timeout) const {
   const Refusal& denied = denied_[static_cast<std::size_t>(Call::Read)];
-  if (failingSince_ && (!contactAt_ || now - *failingSince_ >= patience)) return failure_;
+  if (failingSince_ && (!contactAt_ || now - *failingSince_ >= timeout)) return failure_;
   if (now < denied.until) return Problem{CK_PROBLEM_DENIED, denied.text};
   return std::nullopt;
 }

@@ -29,7 +29,7 @@ class Health {
   std::optional<MonotonicTime> contactAt() const { return contactAt_; }
   bool isFailing() const { return failingSince_.has_value(); }  // the last call had no answer
   // Why reads cannot succeed. An outage counts once it has lasted `patience`, or when there never was contact.
-  std::optional<Problem> whyAway(MonotonicTime now, Duration patience) const;
+  std::optional<Problem> whyAway(MonotonicTime now, Duration timeout) const;
   std::optional<Problem> whyDenied(MonotonicTime now) const;
   std::optional<Problem> whyFull(MonotonicTime now) const;
 

@@ -30,7 +30,7 @@ void Replica::advance() {
 }
 
 void Replica::append(Entry entry) {
-  if (entry.type == EntryType::Members) setMembers(membersIn(recordOf(entry)));
+  if (entry.type == EntryType::Members) setMembers(parseMembers(recordOf(entry)));
   end_ = entry.at;
   backlog_.push_back(std::move(entry));
 }
@@ -124,7 +124,7 @@ void Replica::apply() {
   hostBusy_ = false;
   for (std::uint64_t i = 0; i < count; ++i, backlog_.pop_front()) {
     const Entry& entry = backlog_.front();
-    if (entry.type == EntryType::Members) applied_.members = membersIn(recordOf(entry));
+    if (entry.type == EntryType::Members) applied_.members = parseMembers(recordOf(entry));
     applied_.at = entry.at;
   }
   context_.again();

@@ -62,7 +62,7 @@ template <>
 struct Layout<Leader> : Table<Fixed64<1, &Leader::member>, Varint<2, &Leader::epoch>,
                               Fixed64<3, &Leader::run>, Fixed64<4, &Leader::lease>> {};
 template <>
-struct Layout<Wish> : Table<Fixed64<1, &Wish::member>, Varint<2, &Wish::epoch>> {};
+struct Layout<Successor> : Table<Fixed64<1, &Successor::member>, Varint<2, &Successor::epoch>> {};
 template <>
 struct Layout<Holder> : Table<Varint<1, &Holder::boot>, Fixed64<2, &Holder::run>, Fixed64<3, &Holder::lease>,
                               Varint<4, &Holder::seconds>, Varint<5, &Holder::misses>> {};
@@ -105,7 +105,7 @@ bool isSound(const Checkpoint& checkpoint) {
 }
 bool isSound(const Manifest& manifest) { return isSound(manifest.checkpoint); }
 bool isSound(const Leader& leader) { return leader.member != 0 && leader.epoch != 0; }
-bool isSound(const Wish& wish) { return wish.member != 0; }
+bool isSound(const Successor& successor) { return successor.member != 0; }
 bool isSound(const Holder& holder) { return holder.seconds <= UINT32_MAX / 4; }
 bool isSound(const Note& note) { return note.cluster != 0; }
 bool isSound(const Batch& batch) {
@@ -145,7 +145,7 @@ CK_ETCD_CODEC(Members);
 CK_ETCD_CODEC(Checkpoint);
 CK_ETCD_CODEC(Manifest);
 CK_ETCD_CODEC(Leader);
-CK_ETCD_CODEC(Wish);
+CK_ETCD_CODEC(Successor);
 CK_ETCD_CODEC(Holder);
 CK_ETCD_CODEC(Note);
 #undef CK_ETCD_CODEC

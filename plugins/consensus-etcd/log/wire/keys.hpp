@@ -18,7 +18,7 @@ class Keys {
   const std::string& owner() const { return owner_; }
   std::string head() const { return root_ + "head"; }
   std::string leader() const { return root_ + "leader"; }
-  std::string wish() const { return root_ + "next"; }
+  std::string successor() const { return root_ + "next"; }
   std::string manifest() const { return root_ + "snapshot"; }
   std::string probe() const { return root_ + "probe"; }
 

@@ -73,7 +73,7 @@ struct Leader {
 };
 
 // The successor that the leader of `epoch` wants.
-struct Wish {
+struct Successor {
   std::uint64_t member = 0, epoch = 0;
 };
 

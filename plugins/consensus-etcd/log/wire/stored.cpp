@@ -25,7 +25,7 @@ EntryType typeOf(const ck_log_entry& record) {
   return type;
 }
 
-Members membersIn(const ck_log_entry& record) {
+Members parseMembers(const ck_log_entry& record) {
   std::optional<Members> members = decode<Members>(view(record.data));
   if (!members) throw unreadable(record);
   return *std::move(members);

@@ -13,7 +13,7 @@ namespace clusterkit::etcd {
 
 // These three throw Error(CK_CORRUPT) for what no version of this plugin writes.
 EntryType typeOf(const ck_log_entry& record);
-Members membersIn(const ck_log_entry& record);      // of the type Members
+Members parseMembers(const ck_log_entry& record);   // of the type Members
 Checkpoint checkpointOf(const ck_snap_meta& meta);  // empty for index 0
 
 // `config` is the encoded checkpoint, and must outlive the result.

@@ -1,4 +1,4 @@
-#include "cli/kit/transport/station.hpp"
+#include "cli/kit/transport/transport_node.hpp"
 
 #include <array>
 #include <chrono>
@@ -140,23 +140,22 @@ void TransportNode::arrive(const Parcel& parcel) {
 
 void TransportNode::recvUpcall(void* cx, std::uint64_t from, std::uint32_t lane, ck_buf* message) noexcept {
   const Buffer taken = Buffer::take(message);
-  if (auto* station = Instance::ownerOf<TransportNode>(cx, "recv", Thread::Any))
-    station->instance_.post([station, parcel = Parcel::of(from, station->member_, lane, taken.bytes())] {
-      station->arrive(parcel);
-    });
+  if (auto* node = Instance::ownerOf<TransportNode>(cx, "recv", Thread::Any))
+    node->instance_.post(
+        [node, parcel = Parcel::of(from, node->member_, lane, taken.bytes())] { node->arrive(parcel); });
 }
 
 void TransportNode::peerUpcall(void* cx, std::uint64_t member, std::int32_t up, const ck_error*) noexcept {
-  if (auto* station = Instance::ownerOf<TransportNode>(cx, "peer", Thread::Any))
-    station->instance_.post([station, member, up] {
-      if (up == 0 && station->seesUp(member)) station->ledger_.reconnects = true;
-      station->up_[member] = up != 0;
+  if (auto* node = Instance::ownerOf<TransportNode>(cx, "peer", Thread::Any))
+    node->instance_.post([node, member, up] {
+      if (up == 0 && node->seesUp(member)) node->ledger_.reconnects = true;
+      node->up_[member] = up != 0;
     });
 }
 
 void TransportNode::writableUpcall(void* cx, std::uint64_t member, std::uint32_t lane) noexcept {
-  if (auto* station = Instance::ownerOf<TransportNode>(cx, "writable", Thread::Any))
-    station->instance_.post([station, member, lane] { ++station->writables_[{member, lane}]; });
+  if (auto* node = Instance::ownerOf<TransportNode>(cx, "writable", Thread::Any))
+    node->instance_.post([node, member, lane] { ++node->writables_[{member, lane}]; });
 }
 
 Pair::Pair(Trial& trial, const ck_component* component, int firstNode, std::uint32_t flags)

@@ -1,5 +1,5 @@
 // One parser reads the words and flags of every command.
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 
 #include <gmock/gmock.h>
 
@@ -41,6 +41,16 @@ TEST(Arguments, TakeFlagsFromAnywhereAmongTheWords) {
   EXPECT_THAT(given.values("--tag"), ElementsAre("--dry-run", ""));
   EXPECT_EQ(given.value("--ttl"), "1s");
   EXPECT_FALSE(given.has("--dry-run"));
+}
+
+TEST(Arguments, GuessNothingWhenTheyAreLiteral) {
+  const Typed words{"--tll", "--ttl=1s", "-ttl", "--", "--help"};
+  EXPECT_EQ((Row{"[WORD]... [--ttl TIME]", Words::Literal}.read(words).words()), words);
+}
+
+TEST(Arguments, LeaveOutTheUsageLineWithoutAName) {
+  EXPECT_THAT([] { return Arguments("", "[--id ID]", Words::Literal, {"--id"}); },
+              testing::ThrowsMessage<UsageError>(testing::StrEq("--id has no value")));
 }
 
 TEST(Arguments, SayWhatIsWrongWithAFlag) {

@@ -1,4 +1,4 @@
-#include "cli/table/habits.hpp"
+#include "cli/table/aliases.hpp"
 
 #include <algorithm>
 #include <initializer_list>
@@ -88,9 +88,9 @@ constexpr Alias kWithoutCommand[] = {
     {"ui", "every node serves the web UI at /ui/; clusterkit status prints the URL"}};
 
 // The first that fits, so longer names stand before shorter ones.
-const Alias* habitOf(std::span<const Alias> habits, const std::vector<std::string>& words) {
-  for (const Alias& habit : habits)
-    if (wordsNaming(habit.typed, words) > 0) return &habit;
+const Alias* findAlias(std::span<const Alias> aliases, const std::vector<std::string>& words) {
+  for (const Alias& alias : aliases)
+    if (wordsNaming(alias.typed, words) > 0) return &alias;
   return nullptr;
 }
 
@@ -133,9 +133,9 @@ std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& w
 }
 
 std::vector<std::string> inOurWords(std::vector<std::string> words) {
-  if (const Alias* habit = habitOf(kOtherNames, words)) {
-    std::vector<std::string> ours = splitTrimmed(habit->ours, ' ');
-    ours.insert(ours.end(), words.begin() + static_cast<std::ptrdiff_t>(wordsNaming(habit->typed, words)),
+  if (const Alias* alias = findAlias(kOtherNames, words)) {
+    std::vector<std::string> ours = splitTrimmed(alias->ours, ' ');
+    ours.insert(ours.end(), words.begin() + static_cast<std::ptrdiff_t>(wordsNaming(alias->typed, words)),
                 words.end());
     words = std::move(ours);
   }
@@ -144,9 +144,9 @@ std::vector<std::string> inOurWords(std::vector<std::string> words) {
 }
 
 std::string adviceFor(const std::vector<std::string>& words) {
-  if (const Alias* habit = habitOf(kWithoutCommand, words)) return std::string(habit->ours);
-  const Alias* habit = habitOf(kRelatedNames, words);
-  return habit != nullptr ? std::string("see clusterkit help ").append(habit->ours) : "";
+  if (const Alias* alias = findAlias(kWithoutCommand, words)) return std::string(alias->ours);
+  const Alias* alias = findAlias(kRelatedNames, words);
+  return alias != nullptr ? std::string("see clusterkit help ").append(alias->ours) : "";
 }
 
 }  // namespace clusterkit::cli

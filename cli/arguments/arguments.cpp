@@ -1,11 +1,11 @@
-#include "cli/common/arguments.hpp"
+#include "cli/arguments/arguments.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <map>
 
 #include "base/text.hpp"
-#include "cli/common/foreign_flags.hpp"
+#include "cli/arguments/foreign_flags.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -82,15 +82,16 @@ bool Arguments::wantHelp(std::string_view syntax, const std::vector<std::string>
 
 Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
                      const std::vector<std::string>& typed) {
-  usage_ = "usage: clusterkit " + std::string(name) + (syntax.empty() ? "" : " ") + withoutBraces(syntax);
+  if (!name.empty())
+    usage_ = "usage: clusterkit " + std::string(name) + (syntax.empty() ? "" : " ") + withoutBraces(syntax);
   const Declared declared(syntax);
   auto end = std::ranges::find(typed, "--");
   // In "KEY [VALUE] [--cas VERSION]" also "--" is a key or a value. Only the key --help cannot do without its guard.
   const std::size_t ofCondition = typed.size() >= 3 && typed[typed.size() - 2] == "--cas" ? 2 : 0;
   const bool isAllData = kind == Words::Keys && typed.size() - ofCondition <= declared.words.size() &&
                          typed != std::vector<std::string>{"--", "--help"};
-  const bool guardsFlag =
-      !isAllData && typed.end() - end >= 2 && (end[1].starts_with("--") || isHelp(end[1]));
+  const bool guardsFlag = kind != Words::Literal && !isAllData && typed.end() - end >= 2 &&
+                          (end[1].starts_with("--") || isHelp(end[1]));
   if (declared.rest.empty()) end = typed.end();
   if (!declared.rest.empty() && typed.end() - end < 2) refuse("'" + declared.rest + "' is missing");
   const std::vector<std::string> own(typed.begin(), end);
@@ -117,7 +118,7 @@ bool Arguments::readLiterally(const Declared& declared, Words kind, const std::v
     const bool mayBeFlag = !isWord && word.starts_with("--");
     if (mayBeFlag && declared.flags.contains(word))
       at += takeFlag(declared, word, typed, at + 1);
-    else if (mayBeFlag &&
+    else if (mayBeFlag && kind != Words::Literal &&
              (kind == Words::NoFlags || kind == Words::Names || !declared.misspelling(word).empty()))
       return false;
     else
@@ -180,6 +181,7 @@ std::vector<std::string> Arguments::values(std::string_view flag) const {
 }
 
 void Arguments::refuse(const std::string& problem) const {
+  if (usage_.empty()) throw UsageError(problem);
   throw UsageError(problem + (problem.empty() ? "" : problem.ends_with('?') ? " " : "; ") + usage_);
 }
 

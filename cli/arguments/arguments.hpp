@@ -25,6 +25,7 @@ enum class Words : std::uint8_t {
   OneKey,   // as Any, but an argument that stands alone is always a word
   NoFlags,  // as Any, but no word begins with "--"
   Names,  // as NoFlags; empty words before the first name are skipped, and errors say what is missing or too much
+  Literal,  // A declared flag applies anywhere, and all else is a word. The line is never read freely.
 };
 
 // A syntax is what follows a command's name, such as "KEY [VALUE] [--cas VERSION]"; README.md has its rules.
@@ -37,7 +38,7 @@ class Arguments {
     std::string flag, value;  // a word has no flag
   };
 
-  // Throws UsageError, as refuse() does.
+  // Throws UsageError, as refuse() does. With an empty `name`, errors have no usage line.
   Arguments(std::string_view name, std::string_view syntax, Words kind,
             const std::vector<std::string>& typed);
 

@@ -1,4 +1,4 @@
-#include "cli/common/foreign_flags.hpp"
+#include "cli/arguments/foreign_flags.hpp"
 
 #include <algorithm>
 #include <utility>

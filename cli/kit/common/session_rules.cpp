@@ -10,15 +10,15 @@ namespace {
 
 constexpr Duration kLinger = std::chrono::milliseconds(100);
 
-std::unique_ptr<PluginSession> lifeOf(Trial& trial, const ck_component& component, int number = 1) {
+std::unique_ptr<PluginSession> sessionOf(Trial& trial, const ck_component& component, int number = 1) {
   return kindOf(trial.subject().note).begin(trial, component, number);
 }
 
 void workSideBySide(Trial& trial, const ck_component& other) {
-  auto first = lifeOf(trial, trial.component());
+  auto first = sessionOf(trial, trial.component());
   first->work();
   const Circumstance beside("with a second instance");
-  const auto second = lifeOf(trial, other, 2);
+  const auto second = sessionOf(trial, other, 2);
   for (int round = 0; round < 2; ++round) {
     second->work();
     first->work();
@@ -30,34 +30,34 @@ void workSideBySide(Trial& trial, const ck_component& other) {
 }  // namespace
 
 void threads(Trial& trial) {
-  const auto life = lifeOf(trial, trial.component());
-  for (int round = 0; round < 5; ++round) life->work();
+  const auto session = sessionOf(trial, trial.component());
+  for (int round = 0; round < 5; ++round) session->work();
   trial.loop().runFor(kLinger);
 }
 
 void tokens(Trial& trial) {
   for (int round = 0; round < 3; ++round) {
-    const auto life = lifeOf(trial, trial.component());
-    if (round > 0) life->work();
-    life->beginWork();
-    if (round > 1) trial.loop().runFor(std::chrono::microseconds(trial.dice().below(2000)));
-    life->stop();
+    const auto session = sessionOf(trial, trial.component());
+    if (round > 0) session->work();
+    session->beginWork();
+    if (round > 1) trial.loop().runFor(std::chrono::microseconds(trial.random().below(2000)));
+    session->stop();
   }
 }
 
 void quietEnd(Trial& trial) {
-  auto life = lifeOf(trial, trial.component());
-  life->work();
-  life->beginWork();
-  life->stop();
+  auto session = sessionOf(trial, trial.component());
+  session->work();
+  session->beginWork();
+  session->stop();
   trial.loop().runFor(kLinger);
-  life.reset();
+  session.reset();
   trial.loop().runFor(kLinger);
 }
 
 void leaks(Trial& trial) {
   expectNoLeak(trial, 15, 256 << 10, "start, work and stop",
-               [&] { lifeOf(trial, trial.component())->work(); });
+               [&] { sessionOf(trial, trial.component())->work(); });
 }
 
 void twoInstances(Trial& trial) { workSideBySide(trial, trial.component()); }
