@@ -1,9 +1,10 @@
 #include "controller/controller.hpp"
 
 #include <algorithm>
+#include <utility>
 
-#include "cluster/model/services.hpp"
 #include "controller/first_policy.hpp"
+#include "controller/topology.hpp"
 
 namespace clusterkit {
 
@@ -32,46 +33,6 @@ std::vector<MemberId> leaseHoldersIn(const ConsensusView& consensus, const Clust
     holders.push_back(!probed && m.contact == Contact::Heard ? consensus.leader : m.member);
   }
   return holders;
-}
-
-// The service whose health counts for ownership; empty: none does.
-std::string followed(const ClusterState& state) {
-  return state.rebalancePolicy ? state.rebalancePolicy->follow : std::string();
-}
-
-// All that the controller decides by. It keeps no more of a state until the next change, so that values and
-// events that are long gone are not kept alive.
-ClusterState topologyOf(const ClusterState& state) {
-  ClusterState out;
-  out.facts = state.facts;
-  out.level = state.level;
-  out.partitions = state.partitions;
-  out.nodes = state.nodes;
-  out.nodesByMember = state.nodesByMember;
-  out.departed = state.departed;
-  out.pendingMoves = state.pendingMoves;
-  out.handoffs = state.handoffs;
-  out.unproven = state.unproven;
-  out.pins = state.pins;
-  out.copies = state.copies;
-  out.stores = state.stores;
-  out.rebalance = state.rebalance;
-  out.lastRebalance = state.lastRebalance;
-  out.rebalancePolicy = state.rebalancePolicy;
-  if (followed(state).empty()) return out;
-  out.services = state.services;
-  out.serviceIndex = state.serviceIndex;
-  return out;
-}
-
-bool sameTopology(const ClusterState& a, const ClusterState& b) {
-  return a.facts == b.facts && a.level == b.level && a.partitions == b.partitions &&
-         a.nodes.hash() == b.nodes.hash() && a.pendingMoves.hash() == b.pendingMoves.hash() &&
-         a.handoffs.hash() == b.handoffs.hash() && a.copies.hash() == b.copies.hash() &&
-         a.stores.hash() == b.stores.hash() && a.unproven.hash() == b.unproven.hash() &&
-         a.pins.hash() == b.pins.hash() && a.rebalance == b.rebalance && a.lastRebalance == b.lastRebalance &&
-         a.rebalancePolicy == b.rebalancePolicy &&
-         (followed(a).empty() || changedAt(a, followed(a)) == changedAt(b, followed(b)));
 }
 
 }  // namespace
@@ -255,167 +216,11 @@ Actions Controller::onTick(Now now) {
   return actions;
 }
 
-// A copy that nobody else takes over is taken from a live node when another holder has answered since the plan was
-// made. One that had just died would have the only one, and nobody would know for a second or two.
-std::optional<CommandBody> Controller::nextOfRebalance(Now now) {
-  // The verdict is half a second away. It should find the loop free of plans, and the log free of moves.
-  if (detector_.awaitsVerdict()) return rebalancer_.nextUrgent(state_, damping_, now.steady);
-  auto command = rebalancer_.next(state_, damping_, now.steady);
-  auto* begin = command ? std::get_if<BeginMoves>(&*command) : nullptr;
-  if (begin == nullptr || healthChecks_ == HealthChecks::Disabled) return command;
-  if (begin->plan != plan_) {
-    plan_ = begin->plan;
-    planSeenAt_ = now.steady;
-  }
-  std::erase_if(begin->partitions, [this](PartitionId p) { return restsWithTheSilent(p); });
-  if (begin->partitions.empty()) return std::nullopt;  // the next answer to a probe asks again
-  return command;
-}
-
-bool Controller::restsWithTheSilent(PartitionId partition) const {
-  const OwnerChange* move = state_.pendingMoves.find(BigEndianKey(partition));
-  if (move == nullptr) return false;
-  const Owners& target = move->owners;
-  const auto present = state_.partitions->ownersOf(partition);
-  const auto holds = [&](MemberId member) {
-    return std::find(present.begin(), present.end(), member) != present.end();
-  };
-  if (!std::all_of(target.begin(), target.end(), holds)) return false;  // a new owner copies it
-  const bool given = std::any_of(present.begin(), present.end(), [&](MemberId member) {
-    return state_.isLiveMember(member) && std::find(target.begin(), target.end(), member) == target.end();
-  });
-  const auto answers = [&](MemberId member) {
-    const auto seen = detector_.lastSeen(member);
-    return member == self_.member || (seen && *seen >= planSeenAt_);
-  };
-  return given && std::none_of(target.begin(), target.end(), answers);
-}
-
 void Controller::propose(Lane& lane, CommandBody body, Actions& actions) {
   lastProposal_ = ProposalId(lastProposal_.value + 1);
   lane.busy = true;
   lane.id = lastProposal_;
   actions.proposals.push_back({lane.id, std::move(body)});
-}
-
-// Partitions without a primary wait for these commands, so they wait for no other one. Below feature level 2 each is
-// guarded by the map's epoch, and they go one at a time.
-void Controller::declareDowns(Now now, Actions& actions) {
-  const auto isDead = [this](const NodeRecord* node) {
-    return node != nullptr && isLive(node->status) && seen(*node) == Verdict::Down &&
-           !(node->status == NodeStatus::Draining && hasLeft(*node));
-  };
-  std::erase_if(downLanes_,
-                [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
-  const bool onAnyMap = state_.level >= 2;
-  const auto isBusy = [](const auto& item) { return item.second.busy; };
-  std::optional<SetNodeStatus> planned;  // has the promotions for all dead nodes
-  for (const auto& entry : state_.nodes) {
-    const NodeRecord& node = *entry.value;
-    if (!isDead(&node)) continue;
-    const MemberId member = node.spec.member;
-    Lane& lane = downLanes_[member];
-    if (!lane.ready(now.steady) || (!onAnyMap && std::ranges::any_of(downLanes_, isBusy))) continue;
-    if (!planned) planned = declareDown(node, now);
-    SetNodeStatus down{member,
-                       node.incarnation,
-                       NodeStatus::Down,
-                       lastSeenAt(member, now),
-                       planned->promotions,
-                       planned->mapEpoch,
-                       onAnyMap};
-    const auto isOfAnother = [&](const OwnerChange& change) {
-      return state_.partitions->primaryOf(change.partition) != member;
-    };
-    if (onAnyMap) std::erase_if(down.promotions, isOfAnother);
-    // Reports of hand-overs would refuse it again. Without promotions it has no guard; the rebalancer makes up for them.
-    const bool wasRefused = lane.notBefore != MonotonicTime();
-    if (!onAnyMap && wasRefused && state_.rebalance) down.promotions.clear();
-    propose(lane, std::move(down), actions);
-  }
-}
-
-bool Controller::awaitsDown() const { return !downLanes_.empty(); }
-
-std::optional<CommandBody> Controller::nextStatusChange(Now now) const {
-  for (const auto& entry : state_.nodes) {
-    if (downLanes_.contains(entry.value->spec.member)) continue;
-    if (auto change = statusChangeFor(*entry.value, now)) return change;
-  }
-  return std::nullopt;
-}
-
-std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, Now now) const {
-  const auto become = [&](NodeStatus status) {
-    const MemberId member = node.spec.member;
-    return SetNodeStatus{member, node.incarnation, status, lastSeenAt(member, now), {}, Epoch()};
-  };
-  const Verdict verdict = seen(node);
-  if (node.heldBack && isLive(node.status) && verdict == Verdict::Alive &&
-      !damping_.holds(node.spec.member, now.steady))
-    return ReadmitNode{node.spec.member, node.incarnation};
-  switch (node.status) {
-    case NodeStatus::Joining:
-      if (verdict == Verdict::Alive && mayBecomeActive(node)) return become(NodeStatus::Active);
-      return std::nullopt;
-    case NodeStatus::Draining:
-      if (hasLeft(node)) return become(NodeStatus::Left);
-      [[fallthrough]];
-    case NodeStatus::Active:
-      if (verdict == Verdict::Suspect) return become(NodeStatus::Suspect);
-      return std::nullopt;
-    case NodeStatus::Suspect:
-      if (verdict == Verdict::Alive) return become(NodeStatus::Active);
-      return std::nullopt;
-    case NodeStatus::Down:
-      // It was cut off and not restarted: nobody but the leader knows that it is back, and it may lead itself
-      // by now. A new run tells of itself.
-      if (verdict == Verdict::Alive && isSameRun(node))
-        return RejoinNode{node.spec, node.lastSeenAt, holdsBackReturn(node.spec.member, now)};
-      return std::nullopt;
-    case NodeStatus::Left: return std::nullopt;
-  }
-  return std::nullopt;
-}
-
-SetNodeStatus Controller::declareDown(const NodeRecord& node, Now now) const {
-  const std::vector<MemberId> failing = nodesFailing(state_, followed(state_));
-  std::vector<PlacementNode> nodes;
-  for (const auto& entry : state_.nodes) {
-    const NodeRecord& other = *entry.value;
-    const bool lives = isLive(other.status) && other.spec.member != node.spec.member &&
-                       seen(other) != Verdict::Down && other.status != NodeStatus::Joining &&
-                       std::find(failing.begin(), failing.end(), other.spec.member) == failing.end();
-    const bool leaves = other.drainRequested || other.status == NodeStatus::Draining;
-    const NodeStanding standing = !lives   ? NodeStanding::Absent
-                                  : leaves ? NodeStanding::Leaving
-                                           : NodeStanding::Available;
-    nodes.push_back({other.spec.member, other.spec.id, other.spec.zone, other.spec.weight, standing});
-  }
-  const RebalancePlan plan = promoteReplicas(*state_.partitions, nodes, heirOf(state_));
-  const MemberId member = node.spec.member;
-  return {member,           node.incarnation, NodeStatus::Down, lastSeenAt(member, now), plan.ownerChanges(),
-          state_.mapEpoch()};
-}
-
-// The log of a learner has to be nearly complete before its node takes partitions over.
-bool Controller::mayBecomeActive(const NodeRecord& node) const {
-  const ConsensusMember* member = consensus_.find(node.spec.member);
-  return node.spec.member == self_.member || (member && member->catchUp == CatchUp::CaughtUp);
-}
-
-// It owns nothing any more and no quorum needs it.
-bool Controller::hasLeft(const NodeRecord& node) const {
-  const MemberId id = node.spec.member;
-  const ConsensusMember* member = consensus_.find(id);
-  if (id == self_.member || (member && member->vote == Vote::Voter)) return false;
-  return !state_.partitions->ownsAny(id);
-}
-
-bool Controller::isSameRun(const NodeRecord& node) const {
-  if (node.spec.member == self_.member) return self_.of(node.spec);
-  const auto run = runs_.find(node.spec.member);
-  return run != runs_.end() && run->second.boot == node.spec.boot;
 }
 
 // A run that answers probes and is not the one that the state knows has not told its version yet.
@@ -429,28 +234,6 @@ bool Controller::versionsAreSettled() const {
   return true;
 }
 
-Verdict Controller::seen(const NodeRecord& node) const {
-  if (node.spec.member == self_.member) return Verdict::Alive;
-  // Without health checks nobody is ever suspected, and whoever announces itself is believed.
-  if (healthChecks_ == HealthChecks::Disabled) {
-    return node.status == NodeStatus::Down ? Verdict::Unknown : Verdict::Alive;
-  }
-  return detector_.verdictOf(node.spec.member);
-}
-
-// Of the run that the state knows: a new one answers probes before it is announced, and says nothing about
-// how long the node was away.
-WallTime Controller::lastSignOfLife(MemberId node, Now now) const {
-  const auto run = runs_.find(node);
-  if (run == runs_.end() || !run->second.seen) return seenEarlier(node, now);
-  return now.wall - (now.steady - *run->second.seen);
-}
-
-WallTime Controller::lastSeenAt(MemberId member, Now now) const {
-  const auto seen = detector_.lastSeen(member);
-  return seen ? now.wall - (now.steady - *seen) : seenEarlier(member, now);
-}
-
 bool Controller::holdsBackReturn(MemberId node, Now now) const {
   return state_.level >= ReadmitNode::since &&
          damping_.wouldHold(node, state_.isLiveMember(node), now.steady);
@@ -462,14 +245,6 @@ std::vector<HeldNode> Controller::heldNodes(Now now) const {
     if (state_.isLiveMember(member))
       nodes.push_back({member, std::chrono::round<std::chrono::seconds>(now.wall + (until - now.steady))});
   return nodes;
-}
-
-// The leader before had all of them in sight, itself too.
-WallTime Controller::seenEarlier(MemberId member, Now now) const {
-  const NodeRecord* node = state_.findNode(member);
-  const auto then = liveThen_.find(member);
-  if (!heardAt_ || node == nullptr || then == liveThen_.end() || then->second != node->incarnation) return {};
-  return now.wall - (now.steady - *heardAt_);
 }
 
 }  // namespace clusterkit

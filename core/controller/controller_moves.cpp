@@ -1,0 +1,44 @@
+// The controller chooses the next command of a rebalance.
+#include "controller/controller.hpp"
+
+#include <algorithm>
+
+namespace clusterkit {
+
+// A copy that nobody else takes over is taken from a live node when another holder has answered since the plan was
+// made. One that had just died would have the only one, and nobody would know for a second or two.
+std::optional<CommandBody> Controller::nextOfRebalance(Now now) {
+  // The verdict is half a second away. It should find the loop free of plans, and the log free of moves.
+  if (detector_.awaitsVerdict()) return rebalancer_.nextUrgent(state_, damping_, now.steady);
+  auto command = rebalancer_.next(state_, damping_, now.steady);
+  auto* begin = command ? std::get_if<BeginMoves>(&*command) : nullptr;
+  if (begin == nullptr || healthChecks_ == HealthChecks::Disabled) return command;
+  if (begin->plan != plan_) {
+    plan_ = begin->plan;
+    planSeenAt_ = now.steady;
+  }
+  std::erase_if(begin->partitions, [this](PartitionId p) { return restsWithTheSilent(p); });
+  if (begin->partitions.empty()) return std::nullopt;  // the next answer to a probe asks again
+  return command;
+}
+
+bool Controller::restsWithTheSilent(PartitionId partition) const {
+  const OwnerChange* move = state_.pendingMoves.find(BigEndianKey(partition));
+  if (move == nullptr) return false;
+  const Owners& target = move->owners;
+  const auto present = state_.partitions->ownersOf(partition);
+  const auto holds = [&](MemberId member) {
+    return std::find(present.begin(), present.end(), member) != present.end();
+  };
+  if (!std::all_of(target.begin(), target.end(), holds)) return false;  // a new owner copies it
+  const bool given = std::any_of(present.begin(), present.end(), [&](MemberId member) {
+    return state_.isLiveMember(member) && std::find(target.begin(), target.end(), member) == target.end();
+  });
+  const auto answers = [&](MemberId member) {
+    const auto seen = detector_.lastSeen(member);
+    return member == self_.member || (seen && *seen >= planSeenAt_);
+  };
+  return given && std::none_of(target.begin(), target.end(), answers);
+}
+
+}  // namespace clusterkit

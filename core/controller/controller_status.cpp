@@ -1,0 +1,162 @@
+// The controller decides the status of each node, and tells when a node was last seen.
+#include "controller/controller.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/model/services.hpp"
+#include "controller/topology.hpp"
+
+namespace clusterkit {
+
+// Partitions without a primary wait for these commands, so they wait for no other one. Below feature level 2 each is
+// guarded by the map's epoch, and they go one at a time.
+void Controller::declareDowns(Now now, Actions& actions) {
+  const auto isDead = [this](const NodeRecord* node) {
+    return node != nullptr && isLive(node->status) && seen(*node) == Verdict::Down &&
+           !(node->status == NodeStatus::Draining && hasLeft(*node));
+  };
+  std::erase_if(downLanes_,
+                [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
+  const bool onAnyMap = state_.level >= 2;
+  const auto isBusy = [](const auto& item) { return item.second.busy; };
+  std::optional<SetNodeStatus> planned;  // has the promotions for all dead nodes
+  for (const auto& entry : state_.nodes) {
+    const NodeRecord& node = *entry.value;
+    if (!isDead(&node)) continue;
+    const MemberId member = node.spec.member;
+    Lane& lane = downLanes_[member];
+    if (!lane.ready(now.steady) || (!onAnyMap && std::ranges::any_of(downLanes_, isBusy))) continue;
+    if (!planned) planned = declareDown(node, now);
+    SetNodeStatus down{member,
+                       node.incarnation,
+                       NodeStatus::Down,
+                       lastSeenAt(member, now),
+                       planned->promotions,
+                       planned->mapEpoch,
+                       onAnyMap};
+    const auto isOfAnother = [&](const OwnerChange& change) {
+      return state_.partitions->primaryOf(change.partition) != member;
+    };
+    if (onAnyMap) std::erase_if(down.promotions, isOfAnother);
+    // Reports of hand-overs would refuse it again. Without promotions it has no guard; the rebalancer makes up for them.
+    const bool wasRefused = lane.notBefore != MonotonicTime();
+    if (!onAnyMap && wasRefused && state_.rebalance) down.promotions.clear();
+    propose(lane, std::move(down), actions);
+  }
+}
+
+bool Controller::awaitsDown() const { return !downLanes_.empty(); }
+
+std::optional<CommandBody> Controller::nextStatusChange(Now now) const {
+  for (const auto& entry : state_.nodes) {
+    if (downLanes_.contains(entry.value->spec.member)) continue;
+    if (auto change = statusChangeFor(*entry.value, now)) return change;
+  }
+  return std::nullopt;
+}
+
+std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, Now now) const {
+  const auto become = [&](NodeStatus status) {
+    const MemberId member = node.spec.member;
+    return SetNodeStatus{member, node.incarnation, status, lastSeenAt(member, now), {}, Epoch()};
+  };
+  const Verdict verdict = seen(node);
+  if (node.heldBack && isLive(node.status) && verdict == Verdict::Alive &&
+      !damping_.holds(node.spec.member, now.steady))
+    return ReadmitNode{node.spec.member, node.incarnation};
+  switch (node.status) {
+    case NodeStatus::Joining:
+      if (verdict == Verdict::Alive && mayBecomeActive(node)) return become(NodeStatus::Active);
+      return std::nullopt;
+    case NodeStatus::Draining:
+      if (hasLeft(node)) return become(NodeStatus::Left);
+      [[fallthrough]];
+    case NodeStatus::Active:
+      if (verdict == Verdict::Suspect) return become(NodeStatus::Suspect);
+      return std::nullopt;
+    case NodeStatus::Suspect:
+      if (verdict == Verdict::Alive) return become(NodeStatus::Active);
+      return std::nullopt;
+    case NodeStatus::Down:
+      // It was cut off and not restarted: nobody but the leader knows that it is back, and it may lead itself
+      // by now. A new run tells of itself.
+      if (verdict == Verdict::Alive && isSameRun(node))
+        return RejoinNode{node.spec, node.lastSeenAt, holdsBackReturn(node.spec.member, now)};
+      return std::nullopt;
+    case NodeStatus::Left: return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+SetNodeStatus Controller::declareDown(const NodeRecord& node, Now now) const {
+  const std::vector<MemberId> failing = nodesFailing(state_, followed(state_));
+  std::vector<PlacementNode> nodes;
+  for (const auto& entry : state_.nodes) {
+    const NodeRecord& other = *entry.value;
+    const bool lives = isLive(other.status) && other.spec.member != node.spec.member &&
+                       seen(other) != Verdict::Down && other.status != NodeStatus::Joining &&
+                       std::find(failing.begin(), failing.end(), other.spec.member) == failing.end();
+    const bool leaves = other.drainRequested || other.status == NodeStatus::Draining;
+    const NodeStanding standing = !lives   ? NodeStanding::Absent
+                                  : leaves ? NodeStanding::Leaving
+                                           : NodeStanding::Available;
+    nodes.push_back({other.spec.member, other.spec.id, other.spec.zone, other.spec.weight, standing});
+  }
+  const RebalancePlan plan = promoteReplicas(*state_.partitions, nodes, heirOf(state_));
+  const MemberId member = node.spec.member;
+  return {member,           node.incarnation, NodeStatus::Down, lastSeenAt(member, now), plan.ownerChanges(),
+          state_.mapEpoch()};
+}
+
+// The log of a learner has to be nearly complete before its node takes partitions over.
+bool Controller::mayBecomeActive(const NodeRecord& node) const {
+  const ConsensusMember* member = consensus_.find(node.spec.member);
+  return node.spec.member == self_.member || (member && member->catchUp == CatchUp::CaughtUp);
+}
+
+// It owns nothing any more and no quorum needs it.
+bool Controller::hasLeft(const NodeRecord& node) const {
+  const MemberId id = node.spec.member;
+  const ConsensusMember* member = consensus_.find(id);
+  if (id == self_.member || (member && member->vote == Vote::Voter)) return false;
+  return !state_.partitions->ownsAny(id);
+}
+
+bool Controller::isSameRun(const NodeRecord& node) const {
+  if (node.spec.member == self_.member) return self_.of(node.spec);
+  const auto run = runs_.find(node.spec.member);
+  return run != runs_.end() && run->second.boot == node.spec.boot;
+}
+
+Verdict Controller::seen(const NodeRecord& node) const {
+  if (node.spec.member == self_.member) return Verdict::Alive;
+  // Without health checks nobody is ever suspected, and whoever announces itself is believed.
+  if (healthChecks_ == HealthChecks::Disabled) {
+    return node.status == NodeStatus::Down ? Verdict::Unknown : Verdict::Alive;
+  }
+  return detector_.verdictOf(node.spec.member);
+}
+
+// Of the run that the state knows: a new one answers probes before it is announced, and says nothing about
+// how long the node was away.
+WallTime Controller::lastSignOfLife(MemberId node, Now now) const {
+  const auto run = runs_.find(node);
+  if (run == runs_.end() || !run->second.seen) return seenEarlier(node, now);
+  return now.wall - (now.steady - *run->second.seen);
+}
+
+WallTime Controller::lastSeenAt(MemberId member, Now now) const {
+  const auto seen = detector_.lastSeen(member);
+  return seen ? now.wall - (now.steady - *seen) : seenEarlier(member, now);
+}
+
+// The leader before had all of them in sight, itself too.
+WallTime Controller::seenEarlier(MemberId member, Now now) const {
+  const NodeRecord* node = state_.findNode(member);
+  const auto then = liveThen_.find(member);
+  if (!heardAt_ || node == nullptr || then == liveThen_.end() || then->second != node->incarnation) return {};
+  return now.wall - (now.steady - *heardAt_);
+}
+
+}  // namespace clusterkit
