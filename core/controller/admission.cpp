@@ -153,9 +153,8 @@ void Admission::awaitReachable(std::shared_ptr<Candidate> candidate) {
   const NodeSpec& node = candidate->command.node;
   if (transport_.isUp(node.member)) return reached(std::move(candidate));
   if (loop_.now() < candidate->reachableBy) {
-    loop_.timerAfter(kReachPoll, [this, alive = lifetime_.watch(), candidate]() mutable {
-      if (!alive.expired()) awaitReachable(std::move(candidate));
-    });
+    loop_.timerAfter(kReachPoll,
+                     lifetime_.guard([this, candidate]() mutable { awaitReachable(std::move(candidate)); }));
     return;
   }
   const std::string why = transport_.whyDown(node.member);

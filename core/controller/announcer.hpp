@@ -3,6 +3,7 @@
 #pragma once
 
 #include "controller/leader_gate.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -10,7 +11,6 @@ class Announcer final : public ClusterObserver {
  public:
   // Registers itself with the coordinator; all outlive it.
   Announcer(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, Log& log, NodeSpec self);
-  ~Announcer() override;
   Announcer(const Announcer&) = delete;
   Announcer& operator=(const Announcer&) = delete;
 
@@ -31,7 +31,7 @@ class Announcer final : public ClusterObserver {
   NodeSpec self_;
   bool asking_ = false;
   bool taken_ = false;  // an announcement of this run, at some time
-  TimerId retry_;
+  LoopTimer retry_;
   Lifetime lifetime_;
 };
 

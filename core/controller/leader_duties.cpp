@@ -59,8 +59,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
             lookAtConsensus();
             return controller_.whyNotTransfer(to);
           }),
-      sessions_(parts.loop, parts.log, parts.coordinator),
-      expiry_(parts.loop, parts.coordinator),
+      valueExpiry_(parts.loop, parts.coordinator),
       news_(parts.loop, parts.coordinator, [this] { return controller_.heldNodes(now()); }),
       probes_(parts.loop, parts.coordinator.peers(), news_, probeTimeout_,
               [this](MemberId node, const ProbeAnswer& answer) {
@@ -68,7 +67,8 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
                 if (!controller_.leads()) return;
                 controller_.onProbeAnswered(node, answer.sequence, answer.boot, now());
                 wake();
-              }) {
+              }),
+      nextTick_(parts.loop, [this] { tick(); }) {
   parts_.coordinator.addObserver(*this);
   parts_.coordinator.peers().on<IndirectAnswer>([this](MemberId from, const IndirectAnswer& answer) {
     if (!controller_.leads()) return;
@@ -77,10 +77,6 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
                                  now());
     wake();
   });
-}
-
-LeaderDuties::~LeaderDuties() {
-  if (waking_) parts_.loop.cancel(waking_);
 }
 
 void LeaderDuties::configure(const ControllerOptions& options) {
@@ -99,9 +95,9 @@ void LeaderDuties::onRole(Role role, Term term, MemberId) {
   if (term_) leaveOffice();
   term_ = term;
   if (term_)
-    parts_.loop.post([this, alive = lifetime_.watch(), term] {
-      if (!alive.expired() && term_ == term) takeOffice();
-    });
+    parts_.loop.post(lifetime_.guard([this, term] {
+      if (term_ == term) takeOffice();
+    }));
 }
 
 void LeaderDuties::takeOffice() {
@@ -128,65 +124,57 @@ void LeaderDuties::found() {
   CreateCluster creation{founding_.facts, founding_.self, levelOf(founding_.self.version)};
   if (creation.level >= SetRebalancePolicy::since) creation.policy = controller_.ownPolicy();
   if (creation.policy && creation.level < 2) creation.policy->evenAfter = {};
-  parts_.coordinator.propose(
-      std::move(creation), {}, parts_.loop.now() + kProposalLimit,
-      [this, alive = lifetime_.watch(), term = term_](WriteResult result) {
-        if (alive.expired() || term_ != term) return;
-        if (parts_.coordinator.current().exists()) return announce();
-        parts_.log.warn("founding_failed", {{"reason", result.outcome.message + result.text}});
-        parts_.loop.timerAfter(kRetry, [this, alive, term] {
-          if (!alive.expired() && term_ == term) takeOffice();
-        });
-      },
-      Route::HereOnly);
+  auto done = [this, term = term_](const WriteResult& result) {
+    if (term_ != term) return;
+    if (parts_.coordinator.current().exists()) return announce();
+    parts_.log.warn("founding_failed", {{"reason", result.outcome.message + result.text}});
+    retryInThisTerm(&LeaderDuties::takeOffice);
+  };
+  parts_.coordinator.propose(std::move(creation), {}, parts_.loop.now() + kProposalLimit,
+                             lifetime_.guard(done), Route::HereOnly);
 }
 
 // Its commit shows that this node has applied everything of earlier terms: only now may it decide anything.
 void LeaderDuties::announce() {
-  parts_.coordinator.propose(
-      AnnounceLeader{parts_.coordinator.self()}, {}, parts_.loop.now() + kProposalLimit,
-      [this, alive = lifetime_.watch(), term = term_](WriteResult result) {
-        if (alive.expired() || term_ != term) return;
-        if (result.fate == WriteResult::Fate::Applied) return inOffice();
-        parts_.loop.timerAfter(kRetry, [this, alive, term] {
-          if (!alive.expired() && term_ == term) announce();
-        });
-      },
-      Route::HereOnly);
+  auto done = [this, term = term_](const WriteResult& result) {
+    if (term_ != term) return;
+    if (result.fate == WriteResult::Fate::Applied) return inOffice();
+    retryInThisTerm(&LeaderDuties::announce);
+  };
+  parts_.coordinator.propose(AnnounceLeader{parts_.coordinator.self()}, {},
+                             parts_.loop.now() + kProposalLimit, lifetime_.guard(done), Route::HereOnly);
+}
+
+void LeaderDuties::retryInThisTerm(void (LeaderDuties::*step)()) {
+  parts_.loop.timerAfter(kRetry, lifetime_.guard([this, term = term_, step] {
+    if (term_ == term) (this->*step)();
+  }));
 }
 
 void LeaderDuties::inOffice() {
   const Result<ConsensusStatus> status = parts_.consensus.status();
-  if (!status) {
-    parts_.loop.timerAfter(kRetry, [this, alive = lifetime_.watch(), term = term_] {
-      if (!alive.expired() && term_ == term) inOffice();
-    });
-    return;
-  }
+  if (!status) return retryInThisTerm(&LeaderDuties::inOffice);
   controller_.onBecomeLeader(parts_.coordinator.current(), consensusView(status.value()), heardAt_, now());
-  sessions_.takeOffice();
-  expiry_.takeOffice();
-  groups_ = std::make_unique<LeaderGroups>(parts_.loop, parts_.log, parts_.coordinator);
+  leases_.emplace(parts_.loop, parts_.log, parts_.coordinator, sessionKeeper_, valueExpiry_);
   wake();
 }
 
 void LeaderDuties::leaveOffice() {
   controller_.onStepDown();
   news_.leaveOffice();
-  sessions_.leaveOffice();
-  expiry_.leaveOffice();
-  groups_.reset();
+  leases_.reset();
   lastVoterReason_.clear();
   earlierCommit_ = sampledCommit_ = std::nullopt;
   nextSample_ = {};
-  if (waking_) parts_.loop.cancel(std::exchange(waking_, {}));
+  nextTick_.cancel();
   endManual(Failure{Status::Unknown, "leadership changed"});
 }
 
 void LeaderDuties::onState(const ClusterState& state, Events events) {
-  sessions_.onState(state, events);
-  expiry_.onState(state, events);
-  if (groups_) groups_->onState(state, events);
+  sessionKeeper_.onState(state, events, parts_.loop.now());
+  if (leases_) leases_->sessions.onKeeperChanged();
+  valueExpiry_.onState(state, events);
+  if (leases_) leases_->groups.onState(state, events);
   if (controller_.onState(state, now())) wake();
 }
 
@@ -246,17 +234,7 @@ bool LeaderDuties::someoneCatchesUp(const ConsensusView& view) const {
   return false;
 }
 
-void LeaderDuties::wake() { wakeAt(parts_.loop.now()); }
-
-void LeaderDuties::wakeAt(MonotonicTime when, Duration slack) {
-  if (waking_ && wakesBy_ <= when + slack) return;
-  if (waking_) parts_.loop.cancel(waking_);
-  wakesBy_ = when + slack;
-  waking_ = parts_.loop.patientTimerAt(when, slack, [this] {
-    waking_ = {};
-    tick();
-  });
-}
+void LeaderDuties::wake() { nextTick_.startNoLaterThan(parts_.loop.now()); }
 
 void LeaderDuties::tick() {
   if (!controller_.leads()) return;
@@ -271,7 +249,10 @@ void LeaderDuties::tick() {
   carryOut(controller_.onTick(now()));
   if (!controller_.leads()) return;
   const MonotonicTime present = parts_.loop.now();
-  someoneCatchesUp(*view) ? wakeAt(present + kCatchUpPoll) : wakeAt(present + kProgressPoll, kProgressSlack);
+  if (someoneCatchesUp(*view))
+    nextTick_.startNoLaterThan(present + kCatchUpPoll);
+  else
+    nextTick_.startNoLaterThan(present + kProgressPoll, kProgressSlack);
 }
 
 void LeaderDuties::carryOut(Actions actions) {
@@ -284,7 +265,7 @@ void LeaderDuties::carryOut(Actions actions) {
   for (Proposal& proposal : actions.proposals) propose(std::move(proposal));
   logVoterReason(actions.voterChange && *actions.voterChange);
   if (actions.nextWake != MonotonicTime::max())
-    wakeAt(std::max(actions.nextWake, parts_.loop.now() + betweenTicks_));
+    nextTick_.startNoLaterThan(std::max(actions.nextWake, parts_.loop.now() + betweenTicks_));
   if (actions.voterChange && *actions.voterChange) change(*actions.voterChange);
 }
 
@@ -324,11 +305,10 @@ void LeaderDuties::logLink(const LinkChange& link) {
 
 void LeaderDuties::propose(Proposal proposal) {
   if (std::holds_alternative<RaiseLevel>(proposal.body) && admission_.isTakingIn()) {
-    parts_.loop.post([this, alive = lifetime_.watch(), id = proposal.id] {
-      if (alive.expired()) return;
+    parts_.loop.post(lifetime_.guard([this, id = proposal.id] {
       controller_.onProposalDone(id, ProposalResult::Refused, now());
       wake();
-    });
+    }));
     return;
   }
   const bool byHand = std::holds_alternative<StartRebalance>(proposal.body) &&
@@ -343,19 +323,18 @@ void LeaderDuties::propose(Proposal proposal) {
                     {{"from", rfc3339Seconds(step->from)}, {"to", rfc3339Seconds(step->to)}});
   const std::string command(commandName(proposal.body));
   parts_.log.debug("duty", {{"command", command}});
-  parts_.coordinator.propose(
-      std::move(proposal.body), std::move(request), parts_.loop.now() + kProposalLimit,
-      [this, alive = lifetime_.watch(), id = proposal.id, term = term_, byHand, command](WriteResult result) {
-        if (alive.expired() || term_ != term) return;
-        if (result.fate == WriteResult::Fate::Applied && !result.outcome.applied())
-          parts_.log.info("duty_refused", {{"reason", result.outcome.message}});
-        else if (result.fate == WriteResult::Fate::NotDone && result.reason == Status::Invalid)
-          parts_.log.error("duty_refused", {{"command", command}, {"reason", result.text}});
-        if (byHand) endManual(dutyResultOf(result, parts_.coordinator.current().facts->id));
-        controller_.onProposalDone(id, resultOf(result), now());
-        wake();
-      },
-      Route::HereOnly);
+  auto done = [this, id = proposal.id, term = term_, byHand, command](const WriteResult& result) {
+    if (term_ != term) return;
+    if (result.fate == WriteResult::Fate::Applied && !result.outcome.applied())
+      parts_.log.info("duty_refused", {{"reason", result.outcome.message}});
+    else if (result.fate == WriteResult::Fate::NotDone && result.reason == Status::Invalid)
+      parts_.log.error("duty_refused", {{"command", command}, {"reason", result.text}});
+    if (byHand) endManual(dutyResultOf(result, parts_.coordinator.current().facts->id));
+    controller_.onProposalDone(id, resultOf(result), now());
+    wake();
+  };
+  parts_.coordinator.propose(std::move(proposal.body), std::move(request), parts_.loop.now() + kProposalLimit,
+                             lifetime_.guard(std::move(done)), Route::HereOnly);
 }
 
 }  // namespace clusterkit

@@ -9,12 +9,11 @@
 #include "cluster/replication/coordinator.hpp"
 #include "controller/admission.hpp"
 #include "controller/controller.hpp"
-#include "controller/expiry/leader_expiry.hpp"
 #include "controller/leader_gate.hpp"
-#include "controller/leader_groups.hpp"
-#include "controller/leader_sessions.hpp"
 #include "controller/planning/background_planner.hpp"
 #include "controller/probe_responder.hpp"
+#include "controller/term_leases.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -35,7 +34,6 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   };
 
   LeaderDuties(Parts parts, const ControllerOptions& options, Founding founding);
-  ~LeaderDuties() override;
   LeaderDuties(const LeaderDuties&) = delete;
   LeaderDuties& operator=(const LeaderDuties&) = delete;
 
@@ -70,9 +68,9 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void announce();
   void inOffice();
   void leaveOffice();
+  void retryInThisTerm(void (LeaderDuties::*step)());
 
   void wake();
-  void wakeAt(MonotonicTime when, Duration slack = {});
   void tick();
   void carryOut(Actions actions);
   void sendProbe(const SendProbe& probe);
@@ -102,17 +100,16 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   BackgroundPlanner planner_;
   Controller controller_;
   Admission admission_;
-  LeaderSessions sessions_;
-  LeaderExpiry expiry_;
-  std::unique_ptr<LeaderGroups> groups_;  // in office
+  SessionKeeper sessionKeeper_;
+  ValueExpiry valueExpiry_;
+  std::optional<TermLeases> leases_;  // in office
   ProbePayload news_;
   ProbeResponder probes_;
   Term term_;                             // in which this node leads; 0: it does not
   std::optional<MonotonicTime> heardAt_;  // when it last heard a leader before that
   std::vector<Member> members_;
   std::optional<ManualRebalance> manual_;
-  TimerId waking_;
-  MonotonicTime wakesBy_{};
+  LoopTimer nextTick_;
   std::string lastVoterReason_;
   std::optional<LogIndex> earlierCommit_, sampledCommit_;  // at least kMoment ago, and since
   MonotonicTime nextSample_{};

@@ -34,8 +34,8 @@ void LeaderDuties::change(const VoterChange& change) {
     parts_.log.info("voter_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
   else
     parts_.log.info("member_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
-  const auto done = [this, alive = lifetime_.watch(), term = term_, votes](CallOutcome outcome) {
-    if (alive.expired() || term_ != term) return;
+  auto done = lifetime_.guard([this, term = term_, votes](const CallOutcome& outcome) {
+    if (term_ != term) return;
     if (!outcome.ok() && !votes)
       parts_.log.info("member_change_refused",
                       {{"status", name(outcome.status)}, {"reason", whyNoVoterChange(outcome)}});
@@ -44,15 +44,15 @@ void LeaderDuties::change(const VoterChange& change) {
                       {{"status", name(outcome.status)}, {"reason", whyNoVoterChange(outcome)}});
     controller_.onVoterChangeDone(resultOf(outcome), now());
     wake();
-  };
+  });
   MemberChange out{ChangeKind::AddLearner, {change.member, {}, {}}};
   switch (change.kind) {
     case VoterChange::Kind::None: return;
     case VoterChange::Kind::TransferLeadership: return parts_.consensus.stepDown(change.member, done);
     case VoterChange::Kind::AddLearner:
       if (auto why = admission_.whyNoNewMember())
-        return parts_.loop.post([done, why = *std::move(why)] {
-          done({Status::Unavailable, 0, 0, {}, why});
+        return parts_.loop.post([done, why = *std::move(why)]() mutable {
+          done(CallOutcome{Status::Unavailable, 0, 0, {}, why});
         });
       if (const NodeRecord* node = state.findNode(change.member))
         out.peer = {change.member, node->spec.transportAddress, node->spec.transportKey};

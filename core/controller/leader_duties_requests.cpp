@@ -41,11 +41,11 @@ void LeaderDuties::dispatchAfterBarrier(Duty duty, MonotonicTime deadline, DutyA
 
 LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, DutyAnswer& answer) {
   if (const auto* renewal = std::get_if<RenewSessionDuty>(&duty))
-    return sessions_.renew(*renewal, deadline, answer);
+    return leases_->sessions.renew(*renewal, deadline, answer);
   if (const auto* lock = std::get_if<AcquireLockDuty>(&duty))
-    return sessions_.acquire(*lock, deadline, answer);
+    return leases_->sessions.acquire(*lock, deadline, answer);
   if (const auto* worker = std::get_if<RenewWorkerDuty>(&duty))
-    return groups_->renew(*worker, deadline, answer);
+    return leases_->groups.renew(*worker, deadline, answer);
   if (const auto* join = std::get_if<JoinDuty>(&duty))
     admission_.join(*join, deadline, std::move(answer));
   else if (const auto* announcement = std::get_if<AnnounceDuty>(&duty))
@@ -59,7 +59,7 @@ LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, Du
   else if (const auto* finish = std::get_if<FinishUpgradeDuty>(&duty))
     admission_.finishUpgrade(*finish, deadline, std::move(answer));
   else if (const auto* loads = std::get_if<GroupLoadsDuty>(&duty))
-    groups_->tellLoads(*loads, std::move(answer));
+    leases_->groups.tellLoads(*loads, std::move(answer));
   else
     preview(std::move(answer));
   return std::nullopt;

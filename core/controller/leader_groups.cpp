@@ -12,8 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kGroupCommandLimit = 10s;
-constexpr Duration kEndWorkerAgain = 200ms;
 constexpr Duration kMinReportTime = 500ms;
 constexpr std::size_t kMaxWorkersEnding = 256;  // at once; many expire together when their machine does
 
@@ -34,15 +32,12 @@ LeaderGroups::LeaderGroups(EventLoop& loop, Log& log, Coordinator& coordinator)
       log_(log),
       coordinator_(coordinator),
       leases_(coordinator.current(), loop.now()),
-      planner_(coordinator.current(), loop.now()) {
+      planner_(coordinator.current(), loop.now()),
+      proposer_(loop, coordinator, *this, kMaxWorkersEnding) {
   for (const auto& group : coordinator_.current().groups)
     if (group.value.waits)
       log_.warn("grants_wait", {{"group", group.key}, {"for_ms", group.value.settings.maxTtl}});
-  wake();
-}
-
-LeaderGroups::~LeaderGroups() {
-  if (waking_) loop_.cancel(waking_);
+  proposer_.schedule();
 }
 
 void LeaderGroups::onState(const ClusterState& state, ClusterObserver::Events events) {
@@ -51,7 +46,7 @@ void LeaderGroups::onState(const ClusterState& state, ClusterObserver::Events ev
     if (change == nullptr) continue;
     leases_.onChange(state, *change, loop_.now());
     planner_.onChange(state, *change, loop_.now());
-    wake();
+    proposer_.schedule();
   }
 }
 
@@ -62,7 +57,7 @@ LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime dead
   if (const WorkerRecord* worker = findRun(state, duty.report)) {
     for (const PartitionLoad& one : duty.loads)
       planner_.onLoad(state, *worker, one.partition, one.load(), loop_.now());
-    wake();
+    proposer_.schedule();
   } else if (leases_.hasJustLeft(duty.report, loop_.now())) {
     return resultWith(runIsOver(duty.report, "has left with this run: join with another one"));
   }
@@ -137,58 +132,37 @@ void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
   loop_.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
 }
 
-void LeaderGroups::wake() {
-  const MonotonicTime expiry = ending_ < kMaxWorkersEnding ? leases_.nextExpiry() : MonotonicTime::max();
-  const MonotonicTime next = std::min(expiry, planner_.nextWake());
-  if (next == MonotonicTime::max() || (waking_ && wakesAt_ <= next)) return;
-  if (waking_) loop_.cancel(waking_);
-  wakesAt_ = next;
-  waking_ = loop_.timerAt(next, [this] {
-    waking_ = {};
-    tick();
-  });
-}
-
 // One group at a time: the loop has other work between two plans.
-void LeaderGroups::tick() {
+void LeaderGroups::proposeDue(std::size_t maxEnds) {
   const ClusterState& state = coordinator_.current();
-  for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), kMaxWorkersEnding - ending_)) end(one);
+  for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), maxEnds)) end(one);
   if (auto decision = planner_.decide(state, loop_.now())) propose(*std::move(decision));
-  wake();
 }
 
 void LeaderGroups::end(const EndWorker& command) {
-  ++ending_;
-  coordinator_.propose(
-      command, {}, loop_.now() + kGroupCommandLimit,
-      [this, alive = lifetime_.watch(), command](const WriteResult& result) {
-        if (alive.expired()) return;
-        --ending_;
-        if (result.fate != WriteResult::Fate::Applied)
-          leases_.stillThere(command, loop_.now() + kEndWorkerAgain);
-        else if (result.outcome.applied())
-          log_.info("worker_expired", {{"group", command.group}, {"worker", command.worker}});
-        wake();
-      },
-      Route::HereOnly);
+  auto done = [this, command](const WriteResult& result, std::optional<MonotonicTime> retryAt) {
+    if (retryAt)
+      leases_.stillThere(command, *retryAt);
+    else if (result.outcome.applied())
+      log_.info("worker_expired", {{"group", command.group}, {"worker", command.worker}});
+  };
+  proposer_.proposeEnd(command, lifetime_.guard(std::move(done)));
 }
 
+// The planner chooses the time of its next attempt itself.
 void LeaderGroups::propose(GroupPlanner::Decision decision) {
   CommandBody command = decision.command;
-  coordinator_.propose(
-      std::move(command), {}, loop_.now() + kGroupCommandLimit,
-      [this, alive = lifetime_.watch(), decision = std::move(decision)](const WriteResult& result) {
-        if (alive.expired()) return;
-        const bool applied = result.fate == WriteResult::Fate::Applied && result.outcome.applied();
-        if (applied)
-          tell(decision);
-        else if (const std::string reason = result.text + result.outcome.message;
-                 std::exchange(lastRefusal_, reason) != reason)
-          log_.info("duty_refused", {{"command", commandName(decision.command)}, {"reason", reason}});
-        planner_.done(decision.group, applied, loop_.now());
-        wake();
-      },
-      Route::HereOnly);
+  auto done = [this, decision = std::move(decision)](const WriteResult& result,
+                                                     std::optional<MonotonicTime>) {
+    const bool applied = result.fate == WriteResult::Fate::Applied && result.outcome.applied();
+    if (applied)
+      tell(decision);
+    else if (const std::string reason = result.text + result.outcome.message;
+             std::exchange(lastRefusal_, reason) != reason)
+      log_.info("duty_refused", {{"command", commandName(decision.command)}, {"reason", reason}});
+    planner_.done(decision.group, applied, loop_.now());
+  };
+  proposer_.proposeOther(std::move(command), lifetime_.guard(std::move(done)));
 }
 
 void LeaderGroups::tell(const GroupPlanner::Decision& decision) {

@@ -4,15 +4,15 @@
 
 #include "cluster/replication/coordinator.hpp"
 #include "controller/leader_gate.hpp"
+#include "controller/leases/expiry_proposer.hpp"
 #include "groups/group_planner.hpp"
 #include "groups/worker_leases.hpp"
 
 namespace clusterkit {
 
-class LeaderGroups {
+class LeaderGroups final : private ExpirySource {
  public:
   LeaderGroups(EventLoop& loop, Log& log, Coordinator& coordinator);
-  ~LeaderGroups();
   LeaderGroups(const LeaderGroups&) = delete;
   LeaderGroups& operator=(const LeaderGroups&) = delete;
 
@@ -24,8 +24,9 @@ class LeaderGroups {
   void report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);
   void confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer);
   Result<DutyResult> resultOfRenewal(const ReportWorker& run, bool renewed) const;
-  void wake();
-  void tick();
+  MonotonicTime nextExpiry() const override { return leases_.nextExpiry(); }
+  MonotonicTime nextOtherWork() const override { return planner_.nextWake(); }
+  void proposeDue(std::size_t maxEnds) override;
   void end(const EndWorker& command);
   void propose(GroupPlanner::Decision decision);
   void tell(const GroupPlanner::Decision& decision);
@@ -35,10 +36,8 @@ class LeaderGroups {
   Coordinator& coordinator_;
   WorkerLeases leases_;
   GroupPlanner planner_;
-  std::size_t ending_ = 0;   // ends under way
   std::string lastRefusal_;  // logged once, although the planner tries again and again
-  TimerId waking_;
-  MonotonicTime wakesAt_{};
+  ExpiryProposer proposer_;
   Lifetime lifetime_;
 };
 

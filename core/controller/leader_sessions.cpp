@@ -13,8 +13,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kEndLimit = 10s;
-constexpr Duration kEndRetry = 200ms;
 constexpr Duration kAskAgain = 5s;      // after a restore: an operator may end the wait early
 constexpr std::size_t kMaxEnding = 64;  // at once; many expire together when their programs do
 
@@ -35,16 +33,16 @@ std::vector<LockRequest> lockRequestsOf(const CommandBody& body) {
   if (const auto* one = std::get_if<AcquireLock>(&body)) return {{LockSpace::Values, one->key, one->session}};
   const auto* many = std::get_if<ChangeConsulValues>(&body);
   if (many == nullptr) return {};
-  std::vector<LockRequest> wishes;
+  std::vector<LockRequest> requests;
   for (std::size_t i = 0; i < many->changes.size(); ++i) {
     const ConsulChange& change = many->changes[i];
     if (change.kind != ConsulChange::Kind::Lock) continue;
     const bool freed =
         std::ranges::any_of(std::span(many->changes).first(i),
                             [&](const ConsulChange& earlier) { return frees(earlier, change.key); });
-    wishes.push_back({LockSpace::Consul, change.key, change.session, i, freed});
+    requests.push_back({LockSpace::Consul, change.key, change.session, i, freed});
   }
-  return wishes;
+  return requests;
 }
 
 Result<Command> parseLockCommand(const std::string& bytes) {
@@ -70,9 +68,9 @@ Outcome delayed(Duration left, const std::string& why, Duration pause) {
 
 // A session must be able to end at any time, so its delays are refused when it takes the locks.
 std::optional<Outcome> noRoomForDelay(const ClusterState& state, const SessionKeeper& keeper,
-                                      const LockRequest& wish, MonotonicTime now) {
-  const Session* session = state.sessions.find(wish.session);
-  const bool holdsIt = !wish.freedBefore && state.findLock(wish.space, wish.key) != nullptr;
+                                      const LockRequest& request, MonotonicTime now) {
+  const Session* session = state.sessions.find(request.session);
+  const bool holdsIt = !request.freedBefore && state.findLock(request.space, request.key) != nullptr;
   if (session == nullptr || holdsIt || keeper.hasRoomForDelay(session->spec.lockDelay, now))
     return std::nullopt;
   const char* kind = session->spec.lockDelay > kShortLockDelay ? "more than" : "up to";
@@ -85,78 +83,42 @@ std::optional<Outcome> noRoomForDelay(const ClusterState& state, const SessionKe
 
 }  // namespace
 
-LeaderSessions::LeaderSessions(EventLoop& loop, Log& log, Coordinator& coordinator)
-    : loop_(loop), log_(log), coordinator_(coordinator) {}
-
-LeaderSessions::~LeaderSessions() {
-  if (waking_) loop_.cancel(waking_);
-}
-
-void LeaderSessions::onState(const ClusterState& state, ClusterObserver::Events events) {
-  keeper_.onState(state, events, loop_.now());
-  wake();
-}
-
-void LeaderSessions::takeOffice() {
-  ++office_;
+LeaderSessions::LeaderSessions(EventLoop& loop, Log& log, Coordinator& coordinator, SessionKeeper& keeper)
+    : loop_(loop),
+      log_(log),
+      coordinator_(coordinator),
+      keeper_(keeper),
+      proposer_(loop, coordinator, *this, kMaxEnding) {
   keeper_.onBecomeLeader(coordinator_.current(), loop_.now());
   if (const Duration wait = keeper_.lockWait(loop_.now()); wait > Duration{})
     log_.warn("locks_wait", {{"for_ms", wait}, {"reason", "a holder from before the restore may still run"}});
-  wake();
+  proposer_.schedule();
 }
 
-void LeaderSessions::leaveOffice() {
-  if (office_ % 2 == 0) return;
-  ++office_;
-  ending_ = 0;
-  keeper_.onStepDown();
-  if (waking_) loop_.cancel(std::exchange(waking_, {}));
-}
-
-void LeaderSessions::wake() {
-  const MonotonicTime next = keeper_.nextExpiry();
-  if (next == MonotonicTime::max() || ending_ >= kMaxEnding || (waking_ && wakesAt_ <= next)) return;
-  if (waking_) loop_.cancel(waking_);
-  wakesAt_ = next;
-  waking_ = loop_.timerAt(next, [this] {
-    waking_ = {};
-    endExpired();
-  });
-}
-
-void LeaderSessions::endExpired() {
-  for (const std::string& id : keeper_.takeExpired(loop_.now(), kMaxEnding - ending_)) end(id);
+void LeaderSessions::proposeDue(std::size_t maxEnds) {
+  for (const std::string& id : keeper_.takeExpired(loop_.now(), maxEnds)) end(id);
   if (keeper_.takeResumption(loop_.now())) resumeLocks();
-  wake();
 }
 
 // So that no later leader waits again.
 void LeaderSessions::resumeLocks() {
-  coordinator_.propose(
-      ResumeLocks{}, {}, loop_.now() + kEndLimit,
-      [this, alive = lifetime_.watch(), office = office_](const WriteResult& result) {
-        if (alive.expired() || office != office_) return;
-        if (result.fate == WriteResult::Fate::Applied) return log_.info("locks_resumed");
-        keeper_.resumeAgain(loop_.now() + kEndRetry);
-        wake();
-      },
-      Route::HereOnly);
+  auto done = [this](const WriteResult&, std::optional<MonotonicTime> retryAt) {
+    if (retryAt)
+      keeper_.resumeAgain(*retryAt);
+    else
+      log_.info("locks_resumed");
+  };
+  proposer_.proposeOther(ResumeLocks{}, lifetime_.guard(done));
 }
 
 void LeaderSessions::end(const std::string& id) {
-  ++ending_;
-  coordinator_.propose(
-      EndSession{id, SessionEnd::Expired}, {}, loop_.now() + kEndLimit,
-      [this, alive = lifetime_.watch(), office = office_, id](const WriteResult& result) {
-        if (alive.expired() || office != office_) return;
-        --ending_;
-        if (result.fate == WriteResult::Fate::Applied)
-          log_.info("session_expired", {{"session", id}});
-        else
-          keeper_.stillThere(id, loop_.now() + kEndRetry);
-        wake();
-      },
-      Route::HereOnly);
+  auto done = [this, id](const WriteResult&, std::optional<MonotonicTime> retryAt) {
+    if (retryAt)
+      keeper_.stillThere(id, *retryAt);
+    else
+      log_.info("session_expired", {{"session", id}});
+  };
+  proposer_.proposeEnd(EndSession{id, SessionEnd::Expired}, lifetime_.guard(std::move(done)));
 }
 
 // The time counts from now, and a majority must say after now that this node still leads: a newer leader, if there is
@@ -167,11 +129,10 @@ LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime d
   if (!keeper_.renew(coordinator_.current(), duty.session, loop_.now()))
     return Failure{Status::Unavailable,
                    "session " + duty.session + " has expired, and its end is not committed yet"};
-  wake();
-  coordinator_.readBarrier(deadline, [this, alive = lifetime_.watch(), office = office_, id = duty.session,
+  proposer_.schedule();
+  coordinator_.readBarrier(deadline, [this, alive = lifetime_.watch(), id = duty.session,
                                       a = std::move(answer)](const Result<LogIndex>& confirmed) mutable {
-    if (alive.expired() || office != office_ || !confirmed)
-      return a(Failure{Status::NotLeader, "leadership was lost meanwhile"});
+    if (alive.expired() || !confirmed) return a(Failure{Status::NotLeader, "leadership was lost meanwhile"});
     if (coordinator_.current().sessions.find(id) == nullptr) return a(noSuchSession(id));
     DutyResult result;
     result.index = keeper_.changedAt(id);
@@ -184,18 +145,19 @@ LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime d
 // before it.
 std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const {
   const ClusterState& state = coordinator_.current();
-  for (const LockRequest& wish : lockRequestsOf(body)) {
-    auto refusal = wish.freedBefore ? std::nullopt : whyNotAcquire(state, wish.space, wish.key, wish.session);
-    const Duration delay = keeper_.delayOf(wish.space, wish.key, loop_.now());
+  for (const LockRequest& request : lockRequestsOf(body)) {
+    auto refusal = request.freedBefore ? std::nullopt
+                                       : whyNotAcquire(state, request.space, request.key, request.session);
+    const Duration delay = keeper_.delayOf(request.space, request.key, loop_.now());
     const Duration wait = keeper_.lockWait(loop_.now());
     if (!refusal && wait > delay)
       refusal = delayed(wait, "the cluster was restored, and a holder from before may still run", kAskAgain);
     if (!refusal && delay > Duration{})
       refusal = delayed(delay, "the session that held the lock has just ended", delay);
-    if (!refusal) refusal = noRoomForDelay(state, keeper_, wish, loop_.now());
+    if (!refusal) refusal = noRoomForDelay(state, keeper_, request, loop_.now());
     if (!refusal) continue;
     refusal->index = state.appliedIndex;
-    if (wish.place) refusal->version = *wish.place;
+    if (request.place) refusal->version = *request.place;
     return refusal;
   }
   return std::nullopt;

@@ -6,39 +6,34 @@
 
 #include "cluster/replication/coordinator.hpp"
 #include "controller/leader_gate.hpp"
-#include "controller/session_keeper.hpp"
+#include "controller/leases/expiry_proposer.hpp"
+#include "controller/leases/session_keeper.hpp"
 
 namespace clusterkit {
 
-class LeaderSessions {
+class LeaderSessions final : private ExpirySource {
  public:
-  LeaderSessions(EventLoop& loop, Log& log, Coordinator& coordinator);
-  ~LeaderSessions();
+  LeaderSessions(EventLoop& loop, Log& log, Coordinator& coordinator, SessionKeeper& keeper);
+  ~LeaderSessions() { keeper_.onStepDown(); }
+  LeaderSessions(const LeaderSessions&) = delete;
+  LeaderSessions& operator=(const LeaderSessions&) = delete;
 
-  void onState(const ClusterState& state, ClusterObserver::Events events);  // on every node
-  void takeOffice();  // everything of earlier terms is applied
-  void leaveOffice();
-
-  // While this node leads:
+  void onKeeperChanged() { proposer_.schedule(); }
   LocalRefusal renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
   LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
 
  private:
-  std::optional<Outcome> whyNotNow(const CommandBody& wish) const;
-  void wake();
-  void endExpired();
+  std::optional<Outcome> whyNotNow(const CommandBody& body) const;
+  MonotonicTime nextExpiry() const override { return keeper_.nextExpiry(); }
+  void proposeDue(std::size_t maxEnds) override;
   void end(const std::string& id);
   void resumeLocks();
 
   EventLoop& loop_;
   Log& log_;
   Coordinator& coordinator_;
-  SessionKeeper keeper_;
-  std::uint64_t office_ =
-      0;  // odd while this node leads; answers to what an earlier office has asked do not count
-  std::size_t ending_ = 0;  // ends under way, of this office
-  TimerId waking_;
-  MonotonicTime wakesAt_{};
+  SessionKeeper& keeper_;
+  ExpiryProposer proposer_;
   Lifetime lifetime_;
 };
 

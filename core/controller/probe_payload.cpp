@@ -17,11 +17,14 @@ constexpr Duration kRefresh = 500ms;
 }  // namespace
 
 ProbePayload::ProbePayload(EventLoop& loop, Coordinator& coordinator, HeldBack heldBack)
-    : loop_(loop), coordinator_(coordinator), heldBack_(std::move(heldBack)), lastQuestion_(kForTime) {}
-
-ProbePayload::~ProbePayload() {
-  if (waitEnds_) loop_.cancel(waitEnds_);
-}
+    : loop_(loop),
+      coordinator_(coordinator),
+      heldBack_(std::move(heldBack)),
+      lastQuestion_(kForTime),
+      waitEnds_(loop, [this] {
+        coordinator_.clock().trustOwn(now());
+        goOn();
+      }) {}
 
 void ProbePayload::setOthers(std::vector<MemberId> others) {
   others_ = std::move(others);
@@ -59,20 +62,16 @@ void ProbePayload::agreeOnTime(Task then) {
   for (const MemberId member : others_)
     (void)coordinator_.peers().send(member, Lane::Control, question(member, ++lastQuestion_),
                                     loop_.now() + kClockWait);
-  waitEnds_ = loop_.timerAfter(kClockWait, [this] {
-    waitEnds_ = {};
-    coordinator_.clock().trustOwn(now());
-    goOn();
-  });
+  waitEnds_.startAfter(kClockWait);
 }
 
 void ProbePayload::goOn() {
-  if (waitEnds_) loop_.cancel(std::exchange(waitEnds_, {}));
+  waitEnds_.cancel();
   std::exchange(waiting_, {})();
 }
 
 void ProbePayload::leaveOffice() {
-  if (waitEnds_) loop_.cancel(std::exchange(waitEnds_, {}));
+  waitEnds_.cancel();
   waiting_.reset();
   fullDisks_.clear();
   troubled_.clear();

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "cluster/replication/coordinator.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -17,7 +18,6 @@ class ProbePayload {
 
   // `heldBack` is asked while this node leads.
   ProbePayload(EventLoop& loop, Coordinator& coordinator, HeldBack heldBack);
-  ~ProbePayload();
   ProbePayload(const ProbePayload&) = delete;
   ProbePayload& operator=(const ProbePayload&) = delete;
 
@@ -63,7 +63,7 @@ class ProbePayload {
   MonotonicTime refreshedAt_{};
   std::uint64_t lastQuestion_;
   Task waiting_;  // for the time
-  TimerId waitEnds_;
+  LoopTimer waitEnds_;
 };
 
 }  // namespace clusterkit

@@ -23,10 +23,6 @@ ProbeResponder::ProbeResponder(EventLoop& loop, PeerLink& peers, ProbePayload& n
   peers_.on<ProbeAnswer>([this](MemberId from, const ProbeAnswer& answer) { onAnswer(from, answer); });
 }
 
-ProbeResponder::~ProbeResponder() {
-  for (const auto& [own, inquiry] : inquiries_) loop_.cancel(inquiry.expiry);
-}
-
 // A lost answer is a failed probe, which the detector allows for: the status of these sends needs no
 // attention.
 void ProbeResponder::answer(MemberId to, const Probe& probe) {
@@ -37,8 +33,8 @@ void ProbeResponder::answer(MemberId to, const Probe& probe) {
 void ProbeResponder::inquire(MemberId asker, const IndirectProbe& question) {
   if (inquiries_.size() >= kMaxInquiries) return;
   const std::uint64_t own = ++nextOwn_;
-  const TimerId expiry = loop_.timerAfter(timeout_, [this, own] { finish(own, false); });
-  inquiries_.emplace(own, Inquiry{asker, question.target, question.sequence, expiry});
+  const auto added = inquiries_.try_emplace(own, asker, question, loop_, [this, own] { finish(own, false); });
+  added.first->second.expiry.startAfter(timeout_);
   (void)peers_.send(question.target, Lane::Control, Probe{own, {}, {}}, loop_.now() + timeout_);
 }
 
@@ -46,16 +42,15 @@ void ProbeResponder::onAnswer(MemberId from, const ProbeAnswer& answer) {
   const std::uint64_t sequence = answer.sequence;
   if ((sequence & kForOthers) == 0) return answered_(from, answer);
   const auto inquiry = inquiries_.find(sequence);
-  if (inquiry != inquiries_.end() && inquiry->second.target == from) finish(sequence, true);
+  if (inquiry != inquiries_.end() && inquiry->second.question.target == from) finish(sequence, true);
 }
 
 void ProbeResponder::finish(std::uint64_t own, bool reachable) {
   const auto found = inquiries_.find(own);
-  const Inquiry inquiry = found->second;
+  const MemberId asker = found->second.asker;
+  const IndirectAnswer answer{found->second.question.sequence, found->second.question.target, reachable};
   inquiries_.erase(found);
-  if (reachable) loop_.cancel(inquiry.expiry);
-  const IndirectAnswer answer{inquiry.sequence, inquiry.target, reachable};
-  (void)peers_.send(inquiry.asker, Lane::Control, answer, loop_.now() + timeout_);
+  (void)peers_.send(asker, Lane::Control, answer, loop_.now() + timeout_);
 }
 
 }  // namespace clusterkit

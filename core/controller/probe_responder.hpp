@@ -5,7 +5,7 @@
 #include <map>
 
 #include "controller/probe_payload.hpp"
-#include "runtime/event_loop.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -16,7 +16,6 @@ class ProbeResponder {
   // `timeout`: how long a probe for somebody else is waited for. Answers to this node's own probes go to
   // `answered`.
   ProbeResponder(EventLoop& loop, PeerLink& peers, ProbePayload& news, Duration timeout, Answered answered);
-  ~ProbeResponder();
   ProbeResponder(const ProbeResponder&) = delete;
   ProbeResponder& operator=(const ProbeResponder&) = delete;
 
@@ -26,10 +25,12 @@ class ProbeResponder {
 
  private:
   struct Inquiry {
+    Inquiry(MemberId from, const IndirectProbe& asked, EventLoop& loop, Task onTimeout)
+        : asker(from), question(asked), expiry(loop, std::move(onTimeout)) {}
+
     MemberId asker;
-    MemberId target;
-    std::uint64_t sequence;  // the asker's
-    TimerId expiry;
+    IndirectProbe question;
+    LoopTimer expiry;
   };
 
   void answer(MemberId to, const Probe& probe);

@@ -28,9 +28,7 @@ void StoreWatch::look() {
     coordinator_.propose(ReportStoreFailure{coordinator_.self(), run_, StoreState::Silent}, {},
                          loop_.now() + 2 * kStoreTick, [](const WriteResult&) {});
   }
-  loop_.timerAfter(kStoreTick, [this, alive = lifetime_.watch()] {
-    if (!alive.expired()) look();
-  });
+  loop_.timerAfter(kStoreTick, lifetime_.guard([this] { look(); }));
 }
 
 }  // namespace clusterkit

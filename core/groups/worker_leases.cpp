@@ -15,7 +15,7 @@ WorkerLeases::WorkerLeases(const GroupState& state, MonotonicTime now) {
 
 void WorkerLeases::countFrom(const GroupState& state, const WorkerRecord& worker, MonotonicTime now) {
   const bool absent = worker.status == WorkerStatus::Absent;
-  ends_.set(keyOf(worker), now + (absent ? state.groups.find(worker.group)->settings.grace : worker.ttl));
+  leases_.set(keyOf(worker), now + (absent ? state.groups.find(worker.group)->settings.grace : worker.ttl));
 }
 
 // The state may be further on than the event.
@@ -25,18 +25,12 @@ void WorkerLeases::onChange(const GroupState& state, const GroupChange& change, 
   }
   if (change.reason == toString(WorkerEnd::Left)) left_.set(runKey(change), now + kLateRequests);
   const std::string key = workerKey(change.group, change.worker);
-  ending_.erase(key);
-  if (const WorkerRecord* worker = state.workers.find(key))
-    countFrom(state, *worker, now);
-  else
-    ends_.erase(key);
+  leases_.erase(key);
+  if (const WorkerRecord* worker = state.workers.find(key)) countFrom(state, *worker, now);
 }
 
 bool WorkerLeases::renew(const WorkerRecord& worker, MonotonicTime now) {
-  const std::string key = keyOf(worker);
-  if (ending_.contains(key)) return false;  // rule Ending
-  ends_.set(key, now + worker.ttl);
-  return true;
+  return leases_.renew(keyOf(worker), now + worker.ttl);  // rule Ending
 }
 
 bool WorkerLeases::hasJustLeft(const ReportWorker& report, MonotonicTime now) const {
@@ -47,20 +41,19 @@ std::vector<EndWorker> WorkerLeases::takeExpired(const GroupState& state, Monoto
                                                  std::size_t most) {
   std::vector<EndWorker> expired;
   while (expired.size() < most) {
-    const auto key = ends_.takeDue(now);
+    const auto key = leases_.takeExpired(now);
     if (!key) break;
-    const WorkerRecord* worker = state.workers.find(*key);
-    if (worker == nullptr) continue;
-    ending_.insert(*key);
-    expired.push_back({worker->group, worker->id, {}, worker->incarnation});
+    if (const WorkerRecord* worker = state.workers.find(*key))
+      expired.push_back({worker->group, worker->id, {}, worker->incarnation});
+    else
+      leases_.erase(*key);
   }
   return expired;
 }
 
 // Unless it was applied after all, and the id has a new lease.
 void WorkerLeases::stillThere(const EndWorker& end, MonotonicTime again) {
-  const std::string key = workerKey(end.group, end.worker);
-  if (ending_.contains(key)) ends_.set(key, again);
+  leases_.retryEnd(workerKey(end.group, end.worker), again);
 }
 
 }  // namespace clusterkit

@@ -2,11 +2,11 @@
 // A lease may last longer after a change of the leader, never shorter.
 #pragma once
 
-#include <set>
 #include <string>
 #include <vector>
 
 #include "base/deadlines.hpp"
+#include "base/lease_table.hpp"
 #include "cluster/groups/group_change.hpp"
 #include "cluster/groups/group_commands.hpp"
 #include "cluster/groups/group_state.hpp"
@@ -24,7 +24,7 @@ class WorkerLeases {
   // A request that a graceful leave has overtaken must not bring the run back.
   bool hasJustLeft(const ReportWorker& report, MonotonicTime now) const;
 
-  MonotonicTime nextExpiry() const { return ends_.next(); }
+  MonotonicTime nextExpiry() const { return leases_.nextExpiry(); }
   // The workers whose time is up, each once. From now on they are not renewed any more.
   std::vector<EndWorker> takeExpired(const GroupState& state, MonotonicTime now, std::size_t most);
   // The end was not committed, or nobody knows: it is to be proposed again.
@@ -33,9 +33,8 @@ class WorkerLeases {
  private:
   void countFrom(const GroupState& state, const WorkerRecord& worker, MonotonicTime now);
 
-  Deadlines ends_;                // by workerKey()
-  std::set<std::string> ending_;  // expired, and the end is not applied yet
-  Deadlines left_;                // by workerKey() and run
+  LeaseTable leases_;  // by workerKey()
+  Deadlines left_;     // by workerKey() and run
 };
 
 }  // namespace clusterkit

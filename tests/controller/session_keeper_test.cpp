@@ -1,5 +1,5 @@
 // How long sessions live and locks are kept back, by the clock of a node.
-#include "controller/session_keeper.hpp"
+#include "controller/leases/session_keeper.hpp"
 
 #include "cluster/apply/state_fixture.hpp"
 #include "cluster/apply/store_fixture.hpp"

@@ -1,6 +1,6 @@
 // Sessions: a program that renews its session lives. The locks that a session holds (lock.hpp) end with it.
 //
-// Renewals are not replicated: the leader counts the time (controller/session_keeper.hpp) and commits the end.
+// Renewals are not replicated: the leader counts the time (controller/leases) and commits the end.
 #pragma once
 
 #include <chrono>

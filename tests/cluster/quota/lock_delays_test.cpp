@@ -17,7 +17,7 @@ class ManyLockDelays : public testing::Test {
   void SetUp() override {
     cluster_.found();
     cluster_.finishUpgrade();
-    leader_.takeOffice();
+    leader_.emplace(node_.loop, node_.log, node_.coordinator, keeper_);
   }
   const ClusterState& state() const { return node_.coordinator.current(); }
   std::string session(Duration lockDelay) {
@@ -34,7 +34,7 @@ class ManyLockDelays : public testing::Test {
       change.lockDelay = time;
       events.push_back(std::make_shared<const ClusterEvent>(ClusterEvent{{}, {}, std::move(change)}));
     }
-    leader_.onState(state(), events);
+    keeper_.onState(state(), events, node_.loop.now());
   }
   OutcomeCode acquire(const std::string& key, const std::string& session) {
     Command command;
@@ -42,7 +42,7 @@ class ManyLockDelays : public testing::Test {
     std::optional<DutyResult> told;
     DutyAnswer answer = [&](Result<DutyResult> result) { told = result.value(); };
     if (const LocalRefusal refusal =
-            leader_.acquire({encodeCommand(command)}, node_.loop.now() + 10s, answer))
+            leader_->acquire({encodeCommand(command)}, node_.loop.now() + 10s, answer))
       told = refusal->value();
     EXPECT_TRUE(cluster_.runUntil([&] { return told.has_value(); }));
     return static_cast<OutcomeCode>(told.value_or(DutyResult()).outcomeCode);
@@ -50,7 +50,8 @@ class ManyLockDelays : public testing::Test {
 
   ScriptedCluster cluster_;
   ScriptedNode& node_ = cluster_.start(1);
-  LeaderSessions leader_{node_.loop, node_.log, node_.coordinator};
+  SessionKeeper keeper_;
+  std::optional<LeaderSessions> leader_;
 };
 
 TEST_F(ManyLockDelays, LongOnesRefuseFurtherLongOnesAndAllAreHonored) {

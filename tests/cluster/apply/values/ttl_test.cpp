@@ -5,7 +5,7 @@
 #include "cluster/apply/restored_state.hpp"
 #include "cluster/apply/values/values_fixture.hpp"
 #include "cluster/codec/command_codec.hpp"
-#include "controller/expiry/value_deadlines.hpp"
+#include "controller/leases/value_deadlines.hpp"
 
 namespace clusterkit {
 namespace {

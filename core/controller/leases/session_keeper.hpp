@@ -12,7 +12,6 @@
 #include <functional>
 #include <memory>
 #include <queue>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/deadlines.hpp"
+#include "base/lease_table.hpp"
 #include "cluster/model/state.hpp"
 
 namespace clusterkit {
@@ -48,8 +47,8 @@ class SessionKeeper {
   // Sessions whose time is up, each once. From now on they are not renewed any more.
   std::vector<std::string> takeExpired(MonotonicTime now, std::size_t most);
   // Its end was not committed, or nobody knows: it is to be proposed again.
-  void stillThere(const std::string& id, MonotonicTime again) { expiry_.set(id, again); }
-  MonotonicTime nextExpiry() const { return std::min(expiry_.next(), resumesAt_); }
+  void stillThere(const std::string& id, MonotonicTime again) { leases_.set(id, again); }
+  MonotonicTime nextExpiry() const { return std::min(leases_.nextExpiry(), resumesAt_); }
 
   // How long nobody gets any lock yet, after a restore; 0: that is over.
   Duration lockWait(MonotonicTime now) const { return std::max(Duration{}, waitsUntil_ - now); }
@@ -89,8 +88,7 @@ class SessionKeeper {
   void countFrom(const std::string& id, const Session& session, MonotonicTime now);
 
   bool leads_ = false;
-  Deadlines expiry_;                           // by session, on the leader
-  std::set<std::string, std::less<>> ending_;  // expired, and the end is not applied yet
+  LeaseTable leases_;  // by session, on the leader
   Delays shortDelays_, longDelays_;
   std::deque<PendingDelay> pending_;                     // oldest first
   std::unordered_map<std::string, LogIndex> changedAt_;  // by session, since the last snapshot was loaded

@@ -1,4 +1,4 @@
-#include "controller/expiry/value_deadlines.hpp"
+#include "controller/leases/value_deadlines.hpp"
 
 #include <utility>
 

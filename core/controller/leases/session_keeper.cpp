@@ -1,4 +1,4 @@
-#include "controller/session_keeper.hpp"
+#include "controller/leases/session_keeper.hpp"
 
 #include <algorithm>
 
@@ -47,10 +47,7 @@ void SessionKeeper::take(const ClusterState& state, const SessionChange& change,
     case SessionChange::Kind::Released:
       if (change.lockDelay > Duration{}) setDelay(change, now);
       return;
-    case SessionChange::Kind::Ended:
-      expiry_.erase(change.session);
-      ending_.erase(change.session);
-      return;
+    case SessionChange::Kind::Ended: return leases_.erase(change.session);
   }
 }
 
@@ -92,7 +89,7 @@ void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
 }
 
 void SessionKeeper::countFrom(const std::string& id, const Session& session, MonotonicTime now) {
-  if (session.spec.ttl > Duration{}) expiry_.set(id, now + session.spec.ttl);
+  if (session.spec.ttl > Duration{}) leases_.set(id, now + session.spec.ttl);
 }
 
 void SessionKeeper::onBecomeLeader(const ClusterState& state, MonotonicTime now) {
@@ -104,14 +101,13 @@ void SessionKeeper::onBecomeLeader(const ClusterState& state, MonotonicTime now)
 
 void SessionKeeper::onStepDown() {
   leads_ = false;
-  expiry_.clear();
-  ending_.clear();
+  leases_.clear();
   resumesAt_ = MonotonicTime::max();
 }
 
 bool SessionKeeper::renew(const ClusterState& state, const std::string& id, MonotonicTime now) {
   const Session* session = state.sessions.find(id);
-  if (session == nullptr || ending_.contains(id)) return false;
+  if (session == nullptr || leases_.isEnding(id)) return false;
   countFrom(id, *session, now);
   return true;
 }
@@ -124,9 +120,8 @@ LogIndex SessionKeeper::changedAt(const std::string& id) const {
 std::vector<std::string> SessionKeeper::takeExpired(MonotonicTime now, std::size_t most) {
   std::vector<std::string> expired;
   while (expired.size() < most) {
-    auto id = expiry_.takeDue(now);
+    auto id = leases_.takeExpired(now);
     if (!id) break;
-    ending_.insert(*id);
     expired.push_back(*std::move(id));
   }
   return expired;
