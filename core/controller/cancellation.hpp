@@ -1,16 +1,20 @@
-// Whether a cancelled rebalance stays cancelled, as far as the state tells. Pure.
+// Decides from the state alone whether a cancelled rebalance stays cancelled. These functions are pure.
 #pragma once
 
 #include "cluster/model/state.hpp"
 
 namespace clusterkit {
 
+// Returns the log index at which the newest existing pin was set, or 0 if there are no pins.
 LogIndex lastPinOf(const ClusterState& state);
 
-// For whoever was not there when a rebalance was cancelled: is there something to do that the operator
-// did not mean? Settings or pins have changed since it began. Or a node went away since, came and has
-// nothing yet, or is drained by another plan than that one: then the leader before may have given the plan up
-// itself.
+// Returns true if there is a reason to rebalance that the cancellation of `last` did not cover. A leader that
+// has not seen the cancellation itself asks this.
+//
+// One reason is that settings or pins have changed since `last` began. The others are a node that has gone
+// away since `last` finished, one that has arrived since and owns nothing, and one that is being drained
+// although `last` was not its drain. In those cases the previous leader, and not an operator, may have
+// cancelled the plan.
 bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last);
 
 }  // namespace clusterkit

@@ -5,8 +5,9 @@
 
 namespace clusterkit {
 
-// A copy that nobody else takes over is taken from a live node when another holder has answered since the plan was
-// made. One that had just died would have the only one, and nobody would know for a second or two.
+// A move that drops a live node's copy without creating another begins only when a remaining owner has
+// responded to a probe since the plan was made. Otherwise an owner that had just died could be left with the
+// only copy, and nobody would know for a second or two.
 std::optional<CommandBody> Controller::nextOfRebalance(Now now) {
   // The verdict is half a second away. It should find the loop free of plans, and the log free of moves.
   if (detector_.awaitsVerdict()) return rebalancer_.nextUrgent(state_, damping_, now.steady);

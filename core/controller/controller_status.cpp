@@ -9,8 +9,8 @@
 
 namespace clusterkit {
 
-// Partitions without a primary wait for these commands, so they wait for no other one. Below feature level 2 each is
-// guarded by the map's epoch, and they go one at a time.
+// Partitions without a primary wait for these commands, so the commands wait for no other one. Below feature
+// level 2 each is guarded by the map's epoch, and they go one at a time.
 void Controller::declareDowns(Now now, Actions& actions) {
   const auto isDead = [this](const NodeRecord* node) {
     return node != nullptr && isLive(node->status) && seen(*node) == Verdict::Down &&
@@ -39,7 +39,8 @@ void Controller::declareDowns(Now now, Actions& actions) {
       return state_.partitions->primaryOf(change.partition) != member;
     };
     if (onAnyMap) std::erase_if(down.promotions, isOfAnother);
-    // Reports of hand-overs would refuse it again. Without promotions it has no guard; the rebalancer makes up for them.
+    // Reports of handoffs would get the command refused again. Without promotions it has no guard, and the
+    // rebalancer makes up for them.
     const bool wasRefused = lane.notBefore != MonotonicTime();
     if (!onAnyMap && wasRefused && state_.rebalance) down.promotions.clear();
     propose(lane, std::move(down), actions);
@@ -138,8 +139,8 @@ Verdict Controller::seen(const NodeRecord& node) const {
   return detector_.verdictOf(node.spec.member);
 }
 
-// Of the run that the state knows: a new one answers probes before it is announced, and says nothing about
-// how long the node was away.
+// Only the run that the state knows is considered. A new run responds to probes before it is announced, which
+// says nothing about how long the node was away.
 WallTime Controller::lastSignOfLife(MemberId node, Now now) const {
   const auto run = runs_.find(node);
   if (run == runs_.end() || !run->second.seen) return seenEarlier(node, now);
@@ -151,7 +152,7 @@ WallTime Controller::lastSeenAt(MemberId member, Now now) const {
   return seen ? now.wall - (now.steady - *seen) : seenEarlier(member, now);
 }
 
-// The leader before had all of them in sight, itself too.
+// A node that was live under the previous leader counts as seen when this node last heard from that leader.
 WallTime Controller::seenEarlier(MemberId member, Now now) const {
   const NodeRecord* node = state_.findNode(member);
   const auto then = liveThen_.find(member);

@@ -8,10 +8,12 @@ bool lacksPolicy(const ClusterState& state) {
 
 std::optional<SetRebalancePolicy> firstPolicy(const ClusterState& state, const RebalancePolicy& own) {
   if (!lacksPolicy(state)) return std::nullopt;
-  // Begun below feature level 1, perhaps by another leader. The handoff mode cannot change under it.
+  // A running rebalance began below feature level 1, perhaps under another leader. The handoff mode must not
+  // change while it runs.
   if (state.rebalance && state.rebalance->handoff != own.handoff) return std::nullopt;
   SetRebalancePolicy first{own, {}, 0};
-  first.policy.evenAfter = {};  // the cluster is older than this setting: its operator has to agree
+  // The cluster is older than this setting, so its operator has to opt in.
+  first.policy.evenAfter = {};
   return first;
 }
 

@@ -1,4 +1,4 @@
-// The cluster's first settings of rebalancing are those of the leader's configuration file. Pure.
+// A cluster without rebalance settings adopts those of the leader's configuration. These functions are pure.
 #pragma once
 
 #include <optional>
@@ -8,10 +8,11 @@
 
 namespace clusterkit {
 
-// Whether the cluster may have a policy and has none yet.
+// Returns true if the cluster's feature level allows a rebalance policy, and the cluster has none yet.
 bool lacksPolicy(const ClusterState& state);
-// The command that is due; none: there is a policy, or older nodes would not understand it, or a rebalance has to end
-// first.
+// Returns the command that makes `own` the cluster's policy, with `evenAfter` turned off. Returns nothing if
+// the cluster has a policy, if older nodes would not understand the command, or if a running rebalance uses
+// another handoff mode.
 std::optional<SetRebalancePolicy> firstPolicy(const ClusterState& state, const RebalancePolicy& own);
 
 }  // namespace clusterkit

@@ -11,7 +11,7 @@ ProposalResult resultOf(const CallOutcome& outcome) {
   return outcome.possiblyDone() ? ProposalResult::Unknown : ProposalResult::Refused;
 }
 
-// A consensus may refuse with a status alone, and Raft does.
+// A consensus plugin may refuse with a status and no text, as Raft does.
 std::string whyNoVoterChange(const CallOutcome& outcome) {
   if (!outcome.text.empty()) return outcome.text;
   switch (outcome.status) {

@@ -1,4 +1,4 @@
-// What other nodes ask of the leader: who carries each request out, and rebalances by hand.
+// The leader dispatches leader requests, and carries out manual rebalances and their previews.
 #include "controller/leader_duties.hpp"
 
 #include <utility>
@@ -6,9 +6,11 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMaxWaiting = 64;  // for one rebalance by hand, or for a plan
+// At most this many requests wait for one manual rebalance, and as many for a plan.
+constexpr std::size_t kMaxWaiting = 64;
 
-// These rare requests are decided by the state also when they succeed, and no apply checks that decision again.
+// Returns true for the rare requests whose success also depends on the state, without apply checking that
+// decision again.
 bool needsCurrentState(const Duty& duty) {
   return !isRenewal(duty) && !std::holds_alternative<AcquireLockDuty>(duty) &&
          !std::holds_alternative<GroupLoadsDuty>(duty) && !std::holds_alternative<PreviewDuty>(duty);
@@ -27,8 +29,8 @@ void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer a
   dispatchAfterBarrier(duty, deadline, std::move(answer));
 }
 
-// This node may lack a write that another node has acknowledged, or may have been deposed. Behind the barrier it has every
-// write from before the request, so what it decides then is linearizable.
+// This node may lack a write that another node has acknowledged, or may have been deposed. After the barrier
+// it has applied every write from before the request, so what it decides then is linearizable.
 void LeaderDuties::dispatchAfterBarrier(Duty duty, MonotonicTime deadline, DutyAnswer answer) {
   parts_.coordinator.readBarrier(
       deadline, [this, alive = lifetime_.watch(), term = term_, duty = std::move(duty), deadline,

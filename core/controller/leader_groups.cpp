@@ -13,7 +13,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kMinReportTime = 500ms;
-constexpr std::size_t kMaxWorkersEnding = 256;  // at once; many expire together when their machine does
+// This limits the ends in flight. Many workers expire together when their machine fails.
+constexpr std::size_t kMaxWorkersEnding = 256;
 
 Failure deposed() { return {Status::NotLeader, "leadership was lost meanwhile"}; }
 
@@ -68,7 +69,8 @@ LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime dead
   return std::nullopt;
 }
 
-// A worker that has a lease keeps it although the log takes nothing, as on full disks. It repeats its report.
+// A worker that has a lease keeps it even if the log accepts no writes, for example on full disks. The worker
+// then repeats its report.
 void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
   const WorkerRecord* worker = findRun(coordinator_.current(), duty.report);
   const bool hasLease = worker != nullptr && leases_.renew(*worker, loop_.now());
@@ -91,8 +93,8 @@ void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, D
       Route::HereOnly);
 }
 
-// The lease counts from now, and a majority must say after now that this node still leads. A newer leader, if there is
-// one, then gives the worker its whole time later than now.
+// The lease counts from now, and a majority must confirm afterwards that this node still leads. So any newer
+// leader starts the worker's full TTL later than now.
 void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer) {
   const WorkerRecord* worker = findRun(coordinator_.current(), report);
   const bool renewed =
@@ -106,18 +108,21 @@ void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, D
   coordinator_.readBarrier(deadline, std::move(confirmed));  // rule Confirm
 }
 
-// Only behind the barrier has this node applied all that a follower may have told the worker.
+// Call this only after the read barrier. Before it, this node may not have applied everything that a follower
+// has already told the worker.
 Result<DutyResult> LeaderGroups::resultOfRenewal(const ReportWorker& run, bool renewed) const {
   const ClusterState& state = coordinator_.current();
   const WorkerRecord* worker = findRun(state, run);
   if (worker == nullptr)
     return resultWith(runIsOver(run, "has lost its lease: stop all work, and ask again"));
   if (worker->status == WorkerStatus::Evicted) return resultWith(evictedWorker(state, *worker));
-  // Until the end of the lease is committed, another leader could still keep it. The asking node retries.
+  // Until the end of the lease is committed, a new leader could still keep the lease. The requesting node
+  // retries.
   if (!renewed)
     return Failure{Status::Unavailable, "the lease of worker " + inQuotes(run.worker) +
                                             " has expired, and its end is not committed yet"};
-  // A node that has applied the last change of the worker's grants can respond, however far behind it is otherwise.
+  // A node can respond once it has applied the last change of this worker's grants, even if it lags
+  // otherwise.
   return resultWith({OutcomeCode::Applied, worker->version, 0, {}});
 }
 
@@ -132,7 +137,7 @@ void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
   loop_.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
 }
 
-// One group at a time: the loop has other work between two plans.
+// Each call plans at most one group, so that the loop can do other work between two plans.
 void LeaderGroups::proposeDue(std::size_t maxEnds) {
   const ClusterState& state = coordinator_.current();
   for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), maxEnds)) end(one);

@@ -1,5 +1,4 @@
-// The leader's part in groups: it renews leases, ends what has expired, and proposes what the planner decides.
-// It exists for one term in office, from when everything of earlier terms is applied. Everything [loop].
+// The leader's part in groups.
 #pragma once
 
 #include "cluster/replication/coordinator.hpp"
@@ -10,14 +9,27 @@
 
 namespace clusterkit {
 
+// LeaderGroups renews the leases of workers, ends those that have expired, and proposes what GroupPlanner
+// decides.
+//
+// It exists for one term, and must be created after all entries of earlier terms have been applied. It runs
+// on the node loop. All arguments of the constructor must outlive it.
 class LeaderGroups final : private ExpirySource {
  public:
   LeaderGroups(EventLoop& loop, Log& log, Coordinator& coordinator);
   LeaderGroups(const LeaderGroups&) = delete;
   LeaderGroups& operator=(const LeaderGroups&) = delete;
 
+  // Updates leases and plans. Call it after every applied batch of entries.
   void onState(const ClusterState& state, ClusterObserver::Events events);
+  // Commits the worker's report if it changes anything, and renews the lease. It responds through `answer`
+  // once a majority has confirmed this node's leadership. The response fails with NotLeader if that was not
+  // confirmed, and with Unavailable if the lease has expired but its end is not committed yet.
+  //
+  // Returns a refusal instead, and leaves `answer` alone, if the state rejects the report or the run has just
+  // left.
   LocalRefusal renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
+  // Responds in a later task with the known loads of the group's partitions. An unknown group has none.
   void tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer);
 
  private:
@@ -36,7 +48,9 @@ class LeaderGroups final : private ExpirySource {
   Coordinator& coordinator_;
   WorkerLeases leases_;
   GroupPlanner planner_;
-  std::string lastRefusal_;  // logged once, although the planner tries again and again
+  // This is why the planner's last command failed. The planner keeps retrying, so a repeated reason is not
+  // logged.
+  std::string lastRefusal_;
   ExpiryProposer proposer_;
   Lifetime lifetime_;
 };

@@ -1,5 +1,8 @@
-// What only the leader can do, asked for by another node: travels inside LeaderRequest and LeaderAnswer
-// (cluster/replication/peer_messages.hpp, proto/duty.proto).
+// Leader requests (`Duty`): operations that only the leader can perform. They travel inside LeaderRequest and
+// LeaderAnswer (cluster/replication/peer_messages.hpp), and proto/duty.proto has their schema.
+//
+// In all requests, `by` names who asked, as Command::by does. `idempotencyKey` and `knownIndex` are as in
+// Idempotency, and an empty key means that the request has none.
 #pragma once
 
 #include <bit>
@@ -12,75 +15,94 @@
 
 namespace clusterkit {
 
+// Adds a node to the cluster. `command` is an encoded Command whose body is AddNode.
 struct JoinDuty : JoinClaims {
-  std::string command;  // a Command whose body is AddNode
-  std::string by = {};  // see Command; also of the others
+  std::string command;
+  std::string by = {};
 };
-// A member that runs again, or has new addresses.
+// Reports that a member has restarted or has new addresses. `command` is an encoded Command whose body is
+// RejoinNode.
 struct AnnounceDuty {
-  std::string command;  // a Command whose body is RejoinNode
+  std::string command;
 };
+// Removes a node from the cluster permanently.
 struct RemoveDuty {
   NodeId node;
   RemoveNode::Consent consent = RemoveNode::Consent::KeepLastCopies;
-  std::string idempotencyKey;  // empty: none
+  std::string idempotencyKey;
   LogIndex knownIndex;
   std::string by = {};
 };
+// Transfers the leadership to `node`. If `node` is empty, the best candidate is chosen.
 struct TransferDuty {
-  NodeId node;  // empty: the best one
+  NodeId node;
 };
+// Starts a manual rebalance.
 struct RebalanceDuty {
   std::string idempotencyKey;
   LogIndex knownIndex;
   std::string by = {};
 };
+// Returns the moves that a rebalance would make, without starting it.
 struct PreviewDuty {};
+// Raises the feature level without waiting for `cluster.finish_upgrade_after`.
 struct FinishUpgradeDuty {
   std::string by = {};
 };
-// The leader counts the time of sessions, and knows which locks are delayed.
+// Renews a session. Only the leader counts the TTLs of sessions.
 struct RenewSessionDuty {
   std::string session;
 };
+// Acquires locks, unless the leader knows of a lock delay. `command` is an encoded Command that takes locks,
+// with its idempotency key if it has one.
 struct AcquireLockDuty {
-  std::string command;  // a Command that takes locks, with its idempotency
+  std::string command;
 };
+// The load of one partition of a group. `bits` holds the bit pattern of a double.
 struct PartitionLoad {
   std::string partition;
-  std::uint64_t bits = 0;  // of a double
+  std::uint64_t bits = 0;
 
   static PartitionLoad of(std::string partition, double load) {
     return {std::move(partition), std::bit_cast<std::uint64_t>(load)};
   }
   double load() const { return std::bit_cast<double>(bits); }
 };
-// The leader counts the leases of workers, and knows their loads.
+// Registers a worker or renews its lease, and reports its loads. Only the leader counts leases and keeps
+// loads.
 struct RenewWorkerDuty {
   ReportWorker report;
   std::vector<PartitionLoad> loads = {};
   std::string by = {};
 };
+// Returns the smoothed loads of a group's partitions.
 struct GroupLoadsDuty {
   std::string group;
 };
 
-// New kinds come at the end: an older leader answers that they are not supported.
+// Add new kinds at the end. An older leader responds that it does not support them.
 using Duty =
     std::variant<JoinDuty, AnnounceDuty, RemoveDuty, TransferDuty, RebalanceDuty, PreviewDuty,
                  FinishUpgradeDuty, RenewSessionDuty, AcquireLockDuty, RenewWorkerDuty, GroupLoadsDuty>;
 
-// Of a duty that the leader carried out; why it did not is in the LeaderAnswer around it.
+// The result of a request that the leader has carried out. If it has not, the enclosing LeaderAnswer has the
+// reason instead.
 struct DutyResult {
-  LogIndex index;     // after which the asker knows of the change
-  ClusterId cluster;  // join
-  MemberId leader;    // transfer: the new one
-  // Of the command that carried it out. The code as a number: it may be of a newer version.
+  // The requesting node sees the change once it has applied this index.
+  LogIndex index;
+  // A joining node learns the cluster's id from this field.
+  ClusterId cluster;
+  // After a transfer, this is the new leader.
+  MemberId leader;
+  // These three fields hold the Outcome of the request's command. The code is a plain number, because it may
+  // come from a newer version.
   std::uint32_t outcomeCode = 0;
   std::uint64_t outcomeVersion = 0;
   std::string outcomeMessage;
-  std::vector<Move> moves;           // preview
-  std::vector<PartitionLoad> loads;  // of a group
+  // Only a PreviewDuty returns moves.
+  std::vector<Move> moves;
+  // Only a GroupLoadsDuty returns loads.
+  std::vector<PartitionLoad> loads;
 };
 
 namespace fields {

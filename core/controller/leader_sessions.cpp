@@ -13,14 +13,18 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kAskAgain = 5s;      // after a restore: an operator may end the wait early
-constexpr std::size_t kMaxEnding = 64;  // at once; many expire together when their programs do
+// Clients retry this often during the wait after a restore, because an operator may end that wait early.
+constexpr Duration kAskAgain = 5s;
+// This limits the ends in flight. Many sessions expire together when their programs fail.
+constexpr std::size_t kMaxEnding = 64;
 
 struct LockRequest {
   LockSpace space;
   std::string_view key, session;
-  std::optional<std::size_t> place = {};  // in its transaction
-  bool freedBefore = false;               // by an earlier change of the transaction
+  // In a transaction, this is the position of the change.
+  std::optional<std::size_t> place = {};
+  // An earlier change of the same transaction frees the lock.
+  bool freedBefore = false;
 };
 
 bool frees(const ConsulChange& change, std::string_view key) {
@@ -55,7 +59,8 @@ Result<Command> parseLockCommand(const std::string& bytes) {
 
 Failure noSuchSession(const std::string& id) { return {Status::NotFound, "there is no session " + id}; }
 
-// Clients try again after `pause`.
+// Builds the refusal of a lock that stays unavailable for `left`. It tells the client to retry after `left`
+// or `pause`, whichever is shorter.
 Outcome delayed(Duration left, const std::string& why, Duration pause) {
   const auto millis = [](Duration time) {
     return std::chrono::ceil<std::chrono::milliseconds>(time).count();
@@ -66,7 +71,7 @@ Outcome delayed(Duration left, const std::string& why, Duration pause) {
           why + ": nobody gets the lock for another " + std::to_string(millis(left)) + " ms"};
 }
 
-// A session must be able to end at any time, so its delays are refused when it takes the locks.
+// A session must be able to end at any time, so the limit on lock delays is enforced when it acquires a lock.
 std::optional<Outcome> noRoomForDelay(const ClusterState& state, const SessionKeeper& keeper,
                                       const LockRequest& request, MonotonicTime now) {
   const Session* session = state.sessions.find(request.session);
@@ -100,7 +105,7 @@ void LeaderSessions::proposeDue(std::size_t maxEnds) {
   if (keeper_.takeResumption(loop_.now())) resumeLocks();
 }
 
-// So that no later leader waits again.
+// Records that the wait after a restore is over, so that no later leader waits again.
 void LeaderSessions::resumeLocks() {
   auto done = [this](const WriteResult&, std::optional<MonotonicTime> retryAt) {
     if (retryAt)
@@ -121,11 +126,11 @@ void LeaderSessions::end(const std::string& id) {
   proposer_.proposeEnd(EndSession{id, SessionEnd::Expired}, lifetime_.guard(std::move(done)));
 }
 
-// The time counts from now, and a majority must say after now that this node still leads: a newer leader, if there is
-// one, then gives the session its whole time later than now.
+// The TTL counts from now, and a majority must confirm afterwards that this node still leads. So any newer
+// leader starts the session's full TTL later than now.
 LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& answer) {
   if (coordinator_.current().sessions.find(duty.session) == nullptr) return noSuchSession(duty.session);
-  // Until its end is committed, another leader could still keep the session. The asking node retries.
+  // Until its end is committed, a new leader could still keep the session. The requesting node retries.
   if (!keeper_.renew(coordinator_.current(), duty.session, loop_.now()))
     return Failure{Status::Unavailable,
                    "session " + duty.session + " has expired, and its end is not committed yet"};
@@ -141,8 +146,8 @@ LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime d
   return std::nullopt;
 }
 
-// A lock that is held is refused here: a command would find it free, without its delay, when the holder's session ends
-// before it.
+// A held lock is refused here, and not left to apply. If the holder's session ended just before the command
+// was applied, the command would find the lock free and skip its lock delay.
 std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const {
   const ClusterState& state = coordinator_.current();
   for (const LockRequest& request : lockRequestsOf(body)) {
@@ -169,7 +174,7 @@ LocalRefusal LeaderSessions::acquire(const AcquireLockDuty& duty, MonotonicTime 
   if (!read) return read.failure();
   Command& command = read.value();
   const ClusterState& state = coordinator_.current();
-  // What became of a repeated request is in the state, whoever has the lock now.
+  // The state has the outcome of a repeated request, regardless of who holds the lock now.
   const bool repeated = command.idempotency && state.idempotency.find(command.idempotency->key) != nullptr;
   if (auto refusal = repeated ? std::nullopt : whyNotNow(command.body))
     return dutyResultOf({WriteResult::Fate::Applied, *std::move(refusal), Status::Ok, {}}, state.facts->id);

@@ -1,4 +1,4 @@
-// The leader's part in sessions and locks: it ends what has expired, renews, and gives locks out. Everything [loop].
+// The leader's part in sessions and locks.
 #pragma once
 
 #include <optional>
@@ -11,6 +11,11 @@
 
 namespace clusterkit {
 
+// LeaderSessions renews sessions, ends those that have expired, and grants locks.
+//
+// It exists for one term, and must be created after all entries of earlier terms have been applied. While it
+// exists, `keeper` counts the TTLs of sessions, starting with a full TTL for each. It runs on the node loop.
+// All arguments of the constructor must outlive it.
 class LeaderSessions final : private ExpirySource {
  public:
   LeaderSessions(EventLoop& loop, Log& log, Coordinator& coordinator, SessionKeeper& keeper);
@@ -18,8 +23,20 @@ class LeaderSessions final : private ExpirySource {
   LeaderSessions(const LeaderSessions&) = delete;
   LeaderSessions& operator=(const LeaderSessions&) = delete;
 
+  // Adjusts the timer. Call it after each SessionKeeper::onState().
   void onKeeperChanged() { proposer_.schedule(); }
+  // Restarts the session's TTL, and responds through `answer` once a majority has confirmed this node's
+  // leadership. The response fails with NotLeader if that was not confirmed, and with NotFound if the session
+  // has ended meanwhile.
+  //
+  // Returns a refusal instead, and leaves `answer` alone, if the session does not exist (NotFound) or has
+  // expired without its end being committed yet (Unavailable).
   LocalRefusal renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
+  // Proposes the request's command, and responds through `answer` with its outcome.
+  //
+  // Returns a refusal instead, and leaves `answer` alone, if the command is malformed (Invalid) or a lock
+  // cannot be granted now: the state forbids it, it is in a lock delay or in the wait after a restore, or too
+  // many lock delays are running.
   LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
 
  private:

@@ -1,5 +1,4 @@
-// When the leader raises the cluster's feature level: some time after the last node was upgraded, so that an
-// operator who sees trouble can still go back to the old version. Pure.
+// When the leader raises the cluster's feature level.
 #pragma once
 
 #include <optional>
@@ -9,23 +8,31 @@
 
 namespace clusterkit {
 
+// LevelRise waits for a configured time after the last node was upgraded, so that an operator who sees
+// trouble can still roll back to the old version. It is pure: the caller passes the time. It is not
+// thread-safe.
 class LevelRise {
  public:
   explicit LevelRise(Duration after) : after_(after) {}
   void configure(Duration after) { after_ = after; }
 
-  // A new leader counts from its own beginning: it may rise later for that, never sooner.
+  // Restarts the wait. A new leader calls this, so a change of leader can delay the rise but never hasten it.
   void reset() { since_.reset(); }
-  // The command that is due; none: nothing to raise, or not yet. `settled`: every member runs, with the version
-  // that the state has of it. One that does not may be on its way back to the old version.
+  // Returns the command that is due, or nothing if there is no level to raise or the wait is not over.
+  //
+  // `settled` means that every member is running the version that the state records for it. Otherwise a
+  // member may be rolling back, and the wait starts over.
   std::optional<RaiseLevel> next(const ClusterState& state, bool settled, MonotonicTime now);
-  // The end of time while there is nothing to wait for.
+  // Returns when the wait ends, or MonotonicTime::max() if no wait is running.
   MonotonicTime nextWake() const { return since_ ? *since_ + after_ : MonotonicTime::max(); }
 
  private:
   Duration after_;
-  FeatureLevel common_ = 0;             // of all members
-  std::optional<MonotonicTime> since_;  // this was above the cluster's, and all was settled
+  // This is the highest level that all members supported when the wait began.
+  FeatureLevel common_ = 0;
+  // The wait began at this time. It is set only while the members are settled and `common_` is above the
+  // cluster's level.
+  std::optional<MonotonicTime> since_;
 };
 
 }  // namespace clusterkit

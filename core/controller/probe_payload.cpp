@@ -10,7 +10,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Questions for the time alone have this bit, so that they never meet those of failure detection.
+// Probes that only ask for the time have this bit in their sequence number, so that they never collide with
+// those of the failure detector.
 constexpr std::uint64_t kForTime = std::uint64_t{1} << 62;
 constexpr Duration kRefresh = 500ms;
 

@@ -1,5 +1,4 @@
-// What probes carry besides the question who lives. The leader tells its time and what it knows of the nodes; an answer
-// has the node's clock, the state of its disk, and whether its requests complete. Everything [loop].
+// What probes and their responses carry besides liveness.
 #pragma once
 
 #include <functional>
@@ -11,34 +10,45 @@
 
 namespace clusterkit {
 
+// ProbePayload builds and reads the contents of probes. A probe carries the cluster's time and the leader's
+// view of the nodes (NodeConditions). A response carries the node's clock, the state of its disk, and whether
+// its requests complete.
+//
+// Every node has one. It runs on the node loop. The loop and the coordinator must outlive it.
 class ProbePayload {
  public:
   using Listener = std::function<void(const NodeConditions& news)>;
   using HeldBack = std::function<std::vector<HeldNode>()>;
 
-  // `heldBack` is asked while this node leads.
+  // `heldBack` returns the flapping nodes that get no new partitions. It is called only while this node
+  // leads.
   ProbePayload(EventLoop& loop, Coordinator& coordinator, HeldBack heldBack);
   ProbePayload(const ProbePayload&) = delete;
   ProbePayload& operator=(const ProbePayload&) = delete;
 
-  // Hears of every change, whoever leads.
+  // Sets the listener for changes of the node conditions. It is called on the leader and on followers.
   void onNews(Listener listener) { listener_ = std::move(listener); }
-  // The members without this node.
+  // Sets the members other than this node, and forgets what former members have reported.
   void setOthers(std::vector<MemberId> others);
 
-  // The leader's side.
+  // On the leader: builds a probe, and records when it was sent.
   Probe question(MemberId to, std::uint64_t sequence);
+  // On the leader: records a node's response to a probe.
   void answered(MemberId from, const ProbeAnswer& answer);
-  // `then` runs once this node knows the time: at once, or after the others have told theirs. Those that do not are
-  // waited for no longer than kClockWait.
+  // On the leader: calls `then` once this node knows the cluster's time, inside this call if it already does.
+  // Otherwise it probes the other members, and trusts its own clock if that has not settled the time after
+  // kClockWait.
   void agreeOnTime(Task then);
+  // Drops a pending agreeOnTime() without calling it, and forgets the reported disk and serving problems.
   void leaveOffice();
   bool hasFullDisk(MemberId member) const { return fullDisks_.contains(member); }
-  // Puts together what there is to tell, now and then; called often.
+  // On the leader: rebuilds the node conditions if they are at least 500 ms old. It is cheap to call often.
   void lookAround();
 
-  // Every node's side.
+  // On any node: builds this node's response to a probe.
   ProbeAnswer answerTo(const Probe& probe) const;
+  // On a follower: adopts the time and the node conditions of a probe. A probe without a time is ignored, and
+  // so is every probe while this node leads.
   void heard(const Probe& probe);
 
   Now now() const { return {loop_.now(), loop_.wall()}; }
@@ -57,12 +67,13 @@ class ProbePayload {
   Listener listener_;
   std::vector<MemberId> others_;
   std::set<MemberId> fullDisks_;
-  std::map<MemberId, ProbeAnswer>
-      troubled_;  // the last answers of nodes that are stalled or have a slow disk
+  // These are the last responses of the nodes that are stalled or have a slow disk.
+  std::map<MemberId, ProbeAnswer> troubled_;
   NodeConditions news_;
   MonotonicTime refreshedAt_{};
   std::uint64_t lastQuestion_;
-  Task waiting_;  // for the time
+  // This is the callback of agreeOnTime(), and is empty unless that is waiting.
+  Task waiting_;
   LoopTimer waitEnds_;
 };
 

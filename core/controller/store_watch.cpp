@@ -24,7 +24,8 @@ void StoreWatch::look() {
   looks_ = run_ != 0;
   if (!looks_) return;
   if (++missed_ > kStoreTimeoutTicks) {
-    missed_ = kStoreTimeoutTicks - 1;  // a report that comes to nothing is made again
+    // If the report has no effect, it is repeated two ticks later.
+    missed_ = kStoreTimeoutTicks - 1;
     coordinator_.propose(ReportStoreFailure{coordinator_.self(), run_, StoreState::Silent}, {},
                          loop_.now() + 2 * kStoreTick, [](const WriteResult&) {});
   }

@@ -1,4 +1,4 @@
-// Tells the cluster when the application's store beside this node sends no heartbeats any more. [loop]
+// Failure detection for the application store that runs beside this node.
 #pragma once
 
 #include <atomic>
@@ -7,12 +7,15 @@
 
 namespace clusterkit {
 
+// StoreWatch proposes ReportStoreFailure when the application store has sent no heartbeat for
+// kStoreTimeoutTicks ticks. It runs on the node loop, except for heartbeat().
 class StoreWatch final : public ClusterObserver {
  public:
-  // Registers itself; both outlive this object.
+  // Registers this object as an observer of the coordinator. Both arguments must outlive it.
   StoreWatch(EventLoop& loop, Coordinator& coordinator);
 
-  void heartbeat(std::uint64_t run);  // [any]
+  // Records a heartbeat, unless `run` is not the store run that is being watched. Any thread may call it.
+  void heartbeat(std::uint64_t run);
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
@@ -23,9 +26,12 @@ class StoreWatch final : public ClusterObserver {
 
   EventLoop& loop_;
   Coordinator& coordinator_;
-  std::atomic<std::uint64_t> run_{0};  // that is watched; 0: none
-  // Looks since the last heartbeat. Not a time: a node that stood still itself has yet to read the heartbeats.
+  // This is the store run that is being watched, or 0 if there is none.
+  std::atomic<std::uint64_t> run_{0};
+  // This counts the ticks since the last heartbeat. It is not a time, because a node that was paused itself
+  // has yet to read the heartbeats that arrived meanwhile.
   std::atomic<int> missed_{0};
+  // The timer for the next tick is pending.
   bool looks_ = false;
   Lifetime lifetime_;
 };

@@ -1,4 +1,4 @@
-// The leader makes true what an operator wants of a running cluster: more or fewer copies, more or fewer voters.
+// The leader applies an operator's changes to a running cluster: more or fewer copies, more or fewer voters.
 #include <gtest/gtest.h>
 
 #include "cluster_sim.hpp"
@@ -47,7 +47,8 @@ TEST_F(ChangedSettings, MoreCopiesAreMadeAndFewerAreDropped) {
   copies(1);
   sim_.run(seconds(5));
   EXPECT_EQ(allCopies(), 32U);
-  copies(7);  // than there are nodes: every one has every partition
+  // With more copies than nodes, every node has every partition.
+  copies(7);
   sim_.run(seconds(5));
   EXPECT_EQ(allCopies(), 160U);
 }

@@ -1,4 +1,4 @@
-// Primaries go back to nodes that have been up and whole for a while, and to the nodes that an operator has pinned.
+// Primaries return to nodes that have been up and in sync for a while, and move to pinned nodes.
 #include <gmock/gmock.h>
 
 #include "cluster_sim.hpp"
@@ -27,7 +27,7 @@ struct EvenSim : test::ClusterSim {
     restart(n);
     run(seconds(1));
   }
-  // As stores do that copy at once.
+  // Runs the cluster with application stores that report each copy at once.
   void runAndReport(Duration duration) {
     for (const Duration end = now + duration; now < end; run(milliseconds(100))) {
       const ClusterState seen = state();

@@ -1,4 +1,5 @@
-// The first leader's settings of rebalancing become the cluster's, and from then on only the cluster's count.
+// The cluster adopts the first leader's rebalance settings, and from then on only the cluster's settings
+// apply.
 #include "controller/first_policy.hpp"
 
 #include <gtest/gtest.h>
@@ -13,7 +14,8 @@ using std::chrono::minutes;
 using std::chrono::seconds;
 using test::ClusterSim;
 
-constexpr std::uint32_t kGrace = 2;  // field of the policy
+// This is the field number of `grace` in the policy.
+constexpr std::uint32_t kGrace = 2;
 
 TEST(FirstPolicy, AClusterWithoutOneGetsTheLeadersBeforeASecondNodeJoins) {
   ClusterSim sim({.rebalance = {.grace = seconds(3)}, .level = 1});

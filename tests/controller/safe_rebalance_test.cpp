@@ -1,4 +1,4 @@
-// With handoff = safe a rebalance ends when the new owners have reported their copies, however long that takes.
+// With handoff = safe, a rebalance finishes only when the new owners have reported their copies.
 #include "cluster_sim.hpp"
 
 namespace clusterkit {

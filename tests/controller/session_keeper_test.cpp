@@ -1,4 +1,4 @@
-// How long sessions live and locks are kept back, by the clock of a node.
+// How long sessions and lock delays last, by the clock of one node.
 #include "controller/leases/session_keeper.hpp"
 
 #include "cluster/apply/state_fixture.hpp"

@@ -7,7 +7,8 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kDelaysPerState = 4096;  // indexed, and dropped
+// One onState() indexes at most this many delays, and drops at most this many of each kind.
+constexpr std::size_t kDelaysPerState = 4096;
 
 }  // namespace
 
@@ -58,7 +59,7 @@ void SessionKeeper::Delays::dropExpired(MonotonicTime now) {
   }
 }
 
-// An acquisition has none.
+// An acquisition has a lock delay of 0, which removes an earlier delay.
 void SessionKeeper::setDelay(const SessionChange& change, MonotonicTime now) {
   pending_.push_back({sipHash(seed_, lockName(change.space, change.key)), now, change.lockDelay});
 }
@@ -75,7 +76,8 @@ void SessionKeeper::indexPendingDelays(MonotonicTime now) {
   }
 }
 
-// From a snapshot. What is over by the stamps of the leaders is over here.
+// Replays the session events of a snapshot. A delay that is over according to the leaders' timestamps is
+// skipped.
 void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
   changedAt_.clear();
   snapshotIndex_ = state.appliedIndex;
@@ -137,7 +139,7 @@ Duration SessionKeeper::delayOf(LockSpace space, std::string_view key, Monotonic
   return {};
 }
 
-// Delays that are over go with the next states.
+// A delay that is over counts as free space, because a later onState() drops it.
 bool SessionKeeper::hasRoomForDelay(Duration lockDelay, MonotonicTime now) const {
   const bool isLong = lockDelay > kShortLockDelay;
   const Delays& delays = isLong ? longDelays_ : shortDelays_;

@@ -1,8 +1,4 @@
-// The clock over sessions. On the leader: when each one ends unless it is renewed. On every node: which locks nobody
-// gets yet, because the session that held them has just ended; so a new leader knows it, too.
-//
-// Pure. Only the monotonic clock decides, and a session or a lock delay may last longer after a change of leader, never
-// shorter.
+// The TTLs of sessions, and the delays of locks.
 #pragma once
 
 #include <algorithm>
@@ -24,48 +20,59 @@
 
 namespace clusterkit {
 
-// So many lock delays may run before further locks are refused: of those up to kShortLockDelay, and of longer ones. The two
-// count apart, so that days of long ones keep no usual session from its locks.
+// Further locks are refused while this many lock delays are running. Delays up to kShortLockDelay and longer
+// ones are counted separately, so that delays of days cannot keep ordinary sessions from their locks.
 inline constexpr std::size_t kMaxLockDelays = 100'000;
 inline constexpr Duration kShortLockDelay = std::chrono::minutes(1);
 
+// On the leader, SessionKeeper knows when each session expires unless it is renewed. On every node, it knows
+// which locks are in a lock delay because their session has just ended, so a new leader knows the delays too.
+//
+// It is pure: the caller passes the monotonic time. After a change of leader, a session or a lock delay may
+// last longer, but never shorter. It is not thread-safe.
 class SessionKeeper {
  public:
   using Events = std::span<const std::shared_ptr<const ClusterEvent>>;
 
-  // After every applied batch, and after a snapshot, whose events are in the state.
+  // Updates sessions and lock delays. Call it after every applied batch of entries. After a snapshot, call it
+  // without events: it then reads them from `state`.
   void onState(const ClusterState& state, Events events, MonotonicTime now);
-  // Every session has its whole time again.
+  // Gives every session its full TTL, and starts the wait for locks if the cluster has been restored.
   void onBecomeLeader(const ClusterState& state, MonotonicTime now);
+  // Forgets the deadlines of sessions. Lock delays continue.
   void onStepDown();
 
-  // False: its end is under way, or there is no such session.
+  // Restarts a session's TTL. Returns false if there is no such session, or if takeExpired() has returned it.
   bool renew(const ClusterState& state, const std::string& id, MonotonicTime now);
-  // An index at or after the last change of this session or its locks. A node that has applied it can describe the
-  // session, however far behind it is otherwise.
+  // Returns an index at or after the last change of this session or its locks. A node that has applied this
+  // index can describe the session, even if it lags otherwise.
   LogIndex changedAt(const std::string& id) const;
-  // Sessions whose time is up, each once. From now on they are not renewed any more.
+  // Returns up to `most` expired sessions, each only once. They can no longer be renewed.
   std::vector<std::string> takeExpired(MonotonicTime now, std::size_t most);
-  // Its end was not committed, or nobody knows: it is to be proposed again.
+  // Makes takeExpired() return the session once more at `again`, because its end may not have been committed.
   void stillThere(const std::string& id, MonotonicTime again) { leases_.set(id, again); }
+  // Returns when takeExpired() or takeResumption() next has a result, or MonotonicTime::max() for never.
   MonotonicTime nextExpiry() const { return std::min(leases_.nextExpiry(), resumesAt_); }
 
-  // How long nobody gets any lock yet, after a restore; 0: that is over.
+  // Returns how much longer all locks stay unavailable after a restore, or 0 if they are available.
   Duration lockWait(MonotonicTime now) const { return std::max(Duration{}, waitsUntil_ - now); }
-  // That wait is over, and the cluster is to be told; true once.
+  // Returns true, once, when the wait after a restore is over. The caller then proposes ResumeLocks.
   bool takeResumption(MonotonicTime now);
+  // Makes takeResumption() return true once more at `at`, because ResumeLocks may not have been committed.
   void resumeAgain(MonotonicTime at) { resumesAt_ = at; }
 
-  // How long nobody gets this lock yet; 0: it may be had.
+  // Returns the remaining lock delay of a lock, or 0 if it has none.
   Duration delayOf(LockSpace space, std::string_view key, MonotonicTime now) const;
-  // Whether a session with this lock delay may take a further lock. Those that are held get their delays in any case.
+  // Returns true if a session with this lock delay may acquire another lock. Locks that are already held get
+  // their delays regardless of the limit.
   bool hasRoomForDelay(Duration lockDelay, MonotonicTime now) const;
 
  private:
-  // Locks by a keyed hash of their names: about 60 bytes each, however long the key is.
+  // Running lock delays. A lock is identified by a keyed hash of its name, so each takes about 60 bytes
+  // however long its key is.
   struct Delays {
     std::unordered_map<std::uint64_t, MonotonicTime> ends;
-    // An item is stale if `ends` has another time or none.
+    // An entry of `byEnd` is stale if `ends` has another time for its lock, or none.
     using End = std::pair<MonotonicTime, std::uint64_t>;
     std::priority_queue<End, std::vector<End>, std::greater<>> byEnd;
 
@@ -73,12 +80,14 @@ class SessionKeeper {
     void dropExpired(MonotonicTime now);
   };
 
-  // A change of a delay that is not in Delays yet. One command can release 100,000 locks, and indexing them all at once
-  // would hold up the node loop. So each state indexes a slice, and queries also look at the rest.
+  // A change of a lock delay that is not in Delays yet. One command can release 100,000 locks, and indexing
+  // them all at once would hold up the node loop. So each onState() indexes a slice, and queries also search
+  // the rest.
   struct PendingDelay {
     std::uint64_t lock;
     MonotonicTime start;
-    Duration length;  // 0: the lock has no delay any more
+    // A length of 0 removes the lock's delay.
+    Duration length;
   };
 
   void setDelay(const SessionChange& change, MonotonicTime now);
@@ -88,14 +97,21 @@ class SessionKeeper {
   void countFrom(const std::string& id, const Session& session, MonotonicTime now);
 
   bool leads_ = false;
-  LeaseTable leases_;  // by session, on the leader
+  // The table has the sessions with a TTL, by id. It is empty unless this node leads.
+  LeaseTable leases_;
   Delays shortDelays_, longDelays_;
-  std::deque<PendingDelay> pending_;                     // oldest first
-  std::unordered_map<std::string, LogIndex> changedAt_;  // by session, since the last snapshot was loaded
+  // The oldest change comes first.
+  std::deque<PendingDelay> pending_;
+  // This has the index of each session's last change since a snapshot was loaded. For other sessions,
+  // `snapshotIndex_` applies.
+  std::unordered_map<std::string, LogIndex> changedAt_;
   LogIndex snapshotIndex_;
   HashSeed seed_;
+  // This is the first event that onState() has not seen.
   EventSeq nextEvent_;
-  MonotonicTime waitsUntil_ = {}, resumesAt_ = MonotonicTime::max();  // on the leader
+  // On the leader of a restored cluster, no lock is granted before `waitsUntil_`, and ResumeLocks is due at
+  // `resumesAt_`.
+  MonotonicTime waitsUntil_ = {}, resumesAt_ = MonotonicTime::max();
 };
 
 }  // namespace clusterkit

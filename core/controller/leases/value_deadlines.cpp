@@ -5,7 +5,8 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kMaxValues = 1000, kMaxBytes = 48 * 1024;  // in one command
+// These are the limits of one ExpireValues command.
+constexpr std::size_t kMaxValues = 1000, kMaxBytes = 48 * 1024;
 constexpr std::size_t kBytesBesideAKey = 20;
 constexpr std::size_t kValuesPerScan = 4096;
 

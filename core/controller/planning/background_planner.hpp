@@ -1,6 +1,4 @@
-// Computes rebalance plans off the node loop, one at a time, and keeps the last plan while its input is unchanged.
-//
-// All functions are [loop]. Callbacks run on the loop, never inside a call, and not after this object is destroyed.
+// Computes rebalance plans off the node loop.
 #pragma once
 
 #include <memory>
@@ -13,6 +11,10 @@
 
 namespace clusterkit {
 
+// BackgroundPlanner computes one plan at a time, and keeps the last plan while its input is unchanged.
+//
+// Call it on the node loop. Callbacks run on the loop, never inside a call, and not after this object is
+// destroyed. The loop and the workers must outlive it.
 class BackgroundPlanner {
  public:
   using Planned = UniqueFunction<void(const RebalancePlan&)>;
@@ -26,7 +28,7 @@ class BackgroundPlanner {
   // Calls `planned` with the plan for this input or for a later one. It waits for at most two computations, however
   // fast the inputs change.
   void get(PlanInput input, Planned planned);
-  // The number of get() calls that wait for a computation.
+  // Returns the number of get() calls that wait for a computation.
   std::size_t waiting() const;
 
  private:
@@ -42,7 +44,8 @@ class BackgroundPlanner {
   BackgroundWork background_;
   LoopMailbox mailbox_;
   Task onPlan_;
-  std::optional<Request> running_, next_;  // `next_` has the newest input that was asked for
+  // `next_` is set only while `running_` is, and has the newest input that was asked for.
+  std::optional<Request> running_, next_;
   PlanInput cachedInput_;
   std::shared_ptr<const RebalancePlan> cachedPlan_;
 };

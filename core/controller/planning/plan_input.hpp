@@ -12,15 +12,18 @@
 namespace clusterkit {
 
 struct PlanInput {
-  std::shared_ptr<const PartitionMap> map;      // never null; compared by address
-  const PlacementStrategy* strategy = nullptr;  // null: this version does not know it, and the plan is empty
+  // The map is never null, and is compared by address.
+  std::shared_ptr<const PartitionMap> map;
+  // The strategy is null if this version does not know it. The plan is then empty.
+  const PlacementStrategy* strategy = nullptr;
   std::uint32_t replicationFactor = 0;
-  std::vector<PlacementNode> nodes, serving;  // as for planRebalance()
+  // These are the arguments of planRebalance() with the same names.
+  std::vector<PlacementNode> nodes, serving;
 
   friend bool operator==(const PlanInput&, const PlanInput&) = default;
 };
 
-// This takes seconds for a large cluster.
+// Computes the plan on the calling thread, which takes seconds for a large cluster.
 inline RebalancePlan computePlan(const PlanInput& input) {
   if (input.strategy == nullptr) return {};
   return planRebalance(*input.map, input.nodes, *input.strategy, input.replicationFactor, input.serving);

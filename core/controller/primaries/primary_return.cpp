@@ -13,7 +13,8 @@ const PrimaryPin* pinFulfilledBy(const ClusterState& state, const Move& move) {
   return fulfils ? pin : nullptr;
 }
 
-// With handoff = safe a move ends only when all owners are whole, and would hold later plans up until then.
+// With handoff = safe a move finishes only when all owners are in sync, and would block later plans until
+// then.
 bool hasTheData(const ClusterState& state, const Move& move) {
   const auto isWhole = [&](MemberId owner) { return state.holdsLiveCopy(owner, move.partition); };
   if (isSafe(state)) return std::ranges::all_of(move.to, isWhole);
@@ -22,7 +23,7 @@ bool hasTheData(const ClusterState& state, const Move& move) {
          std::ranges::count(unproven->owners, move.to.front()) == 0;
 }
 
-// The other owners keep their order: with handoff = immediate it says who has most of the data.
+// The other owners keep their order, because with handoff = immediate it tells who has most of the data.
 OwnerChange withNewPrimary(const Move& move) {
   Owners owners = move.from;
   const auto primary = std::ranges::find(owners, move.to.front());
@@ -52,7 +53,7 @@ void PrimaryReturn::want(RebalancePlan plan) {
   lookAt_ = wanted_.empty() ? MonotonicTime::max() : MonotonicTime::min();
 }
 
-// MonotonicTime::max(): not in this state.
+// Returns MonotonicTime::max() if the move cannot become due without a change of the state.
 MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) const {
   const NodeRecord* node = state.findNode(move.to.front());
   if (node == nullptr || !isPlaceable(node->status) || !hasTheData(state, move)) return MonotonicTime::max();

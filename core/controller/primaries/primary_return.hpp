@@ -1,4 +1,4 @@
-// When the moves that only change a primary are made: those to a pinned node, and those that even the map out. Pure.
+// When to make the moves that change only a partition's primary.
 #pragma once
 
 #include <optional>
@@ -12,25 +12,32 @@
 
 namespace clusterkit {
 
-// The move fulfils a pin that was never reached.
+// Returns true if the move makes a pinned node the primary for the first time since the pin was set.
 bool isForNewPin(const ClusterState& state, const Move& move);
 
+// PrimaryReturn holds back moves that copy no data: those to a pinned node, and those that even out the
+// primaries. A move is due once its new primary has been steady (see SteadyNodes) for `even_after`. A move
+// for a new pin does not wait for that. It is pure: the caller passes the time. It is not thread-safe.
 class PrimaryReturn {
  public:
-  // Every new state, with the nodes as placement sees them.
+  // Updates what is known about the nodes. Call it for every new state, with the nodes as placement sees
+  // them.
   void observe(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now);
-  // What placement wants for the present map and nodes. No move of it adds or removes a copy.
+  // Replaces the wanted moves by those of `plan` that change a primary. The plan must be for the current map
+  // and nodes, and must not add or remove any copy.
   void want(RebalancePlan plan);
-  // The wanted moves whose time has come. The others are forgotten: the next map gets a plan of its own.
+  // Returns a command with the wanted moves that are due, or nothing if none is. When it returns a command,
+  // it forgets the other moves too, because the resulting map gets a new plan.
   std::optional<StartRebalance> next(const ClusterState& state, MonotonicTime now);
-  // When next() may have more to say although nothing else happened.
+  // Returns when next() may have a command even if nothing else changes, or MonotonicTime::max() for never.
   MonotonicTime nextWake() const { return lookAt_; }
 
  private:
   MonotonicTime dueAt(const ClusterState& state, const Move& move) const;
 
   SteadyNodes steady_;
-  bool someoneMayReturn_ = false;  // a node is down within its grace time
+  // A node is down and within its grace time. Only moves to pinned nodes are made meanwhile.
+  bool someoneMayReturn_ = false;
   std::vector<Move> wanted_;
   MonotonicTime lookAt_ = MonotonicTime::max();
 };

@@ -7,7 +7,7 @@
 namespace clusterkit {
 namespace {
 
-// A partition without a whole owner says nothing about its owners: they have nobody to copy from.
+// A partition without any in-sync copy is not held against its owners, because they have nobody to copy from.
 std::set<MemberId> ownersThatLackData(const ClusterState& state) {
   std::set<MemberId> lacking;
   for (const auto& entry : state.copies) {
@@ -32,7 +32,8 @@ std::set<MemberId> newOwners(const PartitionMap& before, const PartitionMap& aft
 void SteadyNodes::observe(const ClusterState& state, std::span<const PlacementNode> nodes,
                           MonotonicTime now) {
   const std::set<MemberId> lacking = ownersThatLackData(state);
-  // With handoff = immediate nobody reports a copy, so each new one is given the whole time.
+  // With handoff = immediate nobody reports a finished copy, so a node that gets a new copy starts counting
+  // again.
   if (const auto before = std::exchange(map_, state.partitions);
       before && before != map_ && movesAtOnce(state))
     for (const MemberId copier : newOwners(*before, *map_)) spells_.erase(copier);

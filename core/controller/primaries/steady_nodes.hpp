@@ -1,5 +1,4 @@
-// Since when each node has been fit to be a primary without a break: active in one life, with nothing that fails, and with
-// all its copies whole. Pure; the leader's own memory, so a new leader counts anew.
+// How long each node has been fit to be a primary.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +13,14 @@
 
 namespace clusterkit {
 
+// A node is steady while it is active and available to placement, keeps its incarnation, and has all its
+// copies in sync. SteadyNodes tracks this in the leader's memory, so a new leader starts counting again. It
+// is pure: the caller passes the time. It is not thread-safe.
 class SteadyNodes {
  public:
-  // Every new state, with the nodes as placement sees them.
+  // Updates the steady nodes. Call it for every new state, with the nodes as placement sees them.
   void observe(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now);
-  // None: it is not fit now.
+  // Returns since when the node has been steady without interruption, or nothing if it is not steady now.
   std::optional<MonotonicTime> since(MemberId member) const;
 
  private:
@@ -27,7 +29,8 @@ class SteadyNodes {
     MonotonicTime since;
   };
   std::map<MemberId, Spell> spells_;
-  std::shared_ptr<const PartitionMap> map_;  // as last seen
+  // This is the map of the last observe(), and null before the first.
+  std::shared_ptr<const PartitionMap> map_;
 };
 
 }  // namespace clusterkit

@@ -1,5 +1,5 @@
-// A leader with a stale state refuses nothing that exists, and renewals survive a lagging node and a lost leader. These
-// are whole nodes on simulated time.
+// A leader with a stale state refuses nothing that exists, and renewals survive a lagging node and a lost
+// leader. These tests run complete nodes on simulated time.
 #include <gtest/gtest.h>
 
 #include <memory>

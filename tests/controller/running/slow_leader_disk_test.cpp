@@ -1,4 +1,4 @@
-// The leader's disk is slower than those of its followers. Whole nodes on simulated time.
+// The leader's disk is slower than those of its followers. Complete nodes run on simulated time.
 #include <gtest/gtest.h>
 
 #include <optional>
@@ -11,7 +11,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A worker whose lease has lapsed takes any version. A state from before an order to release would let it begin again.
+// A worker whose lease has lapsed accepts any version. A state from before an order to release would let it
+// resume the work.
 TEST(SlowLeaderDisk, RenewalNamesNoOlderStateThanAFollowerHasShown) {
   const Plan plan = withDuties(3);
   Cluster cluster(plan, Trace::Echo::Silent);

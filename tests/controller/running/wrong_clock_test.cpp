@@ -1,4 +1,4 @@
-// One clock is an hour wrong, in clusters of whole nodes on simulated time: no event is dated by it.
+// One node's clock is wrong by an hour, and no event is dated by it. Complete nodes run on simulated time.
 #include <gtest/gtest.h>
 
 #include "simulation/cluster.hpp"
@@ -27,7 +27,7 @@ class WrongClock : public testing::Test {
     EXPECT_TRUE(cluster_->runUntil([&] { return written; }, 11s));
     return leader.coordinator().current().lastStamp - rightTime();
   }
-  // By the node whose clock nobody touches.
+  // Returns the time of the node whose clock is never changed.
   WallTime rightTime() { return cluster_->node(right_)->loop().wall(); }
   MemberId anotherThan(MemberId one) const {
     for (const MemberId member : cluster_->members())
