@@ -185,11 +185,11 @@ class Waits(Story):
         node = self.add_node()
         self.assertIn(b"runs with the store sqlite", self.piped("store wait other --wait 0s").error)
         node.kill()
-        record = node.folder / "folder.json"
+        record = node.data / "folder.json"
         before = record.read_text()
         record.write_text(json.dumps({**json.loads(before), "leftovers": ["store-other.data"]}))
-        (node.folder / "store-other.data").mkdir()
-        (node.folder / "store-other.data" / "part").write_bytes(bytes(4096))
+        (node.data / "store-other.data").mkdir()
+        (node.data / "store-other.data" / "part").write_bytes(bytes(4096))
         self.begin("store wait other n1").until(r"\] has copied 4\.0 KiB of about ")
         waiting = self.begin("store wait sqlite n1")
         waiting.until("does not respond")

@@ -10,7 +10,6 @@ import pty
 import re
 import select
 import shlex
-import socket
 import struct
 import subprocess
 import sys
@@ -23,38 +22,17 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+import nodes  # noqa: E402
+from nodes import TIMEOUT, eventually, free_port  # noqa: E402, F401 (the tests import them from here)
+
 BIN = Path(sys.argv.pop(1)).resolve()
-PATIENCE = 60
 COLOR = re.compile(r"\x1b\[(?:0|1|2|31|32|33)m")
 Response = tuple[int, bytes]
-claims: list[socket.socket] = []
-
-
-def free_port() -> int:
-    """As freePort() of tests/support/process.cpp, whose claims it respects."""
-    for step in range(17000):
-        port = 15000 + (os.getpid() * 61 + len(claims) + step) % 17000
-        claim = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-        try:
-            claim.bind(f"\0clusterkit-test-port-{port}")
-            socket.create_server(("127.0.0.1", port)).close()
-        except OSError:
-            claim.close()
-            continue
-        claims.append(claim)
-        return port
-    raise RuntimeError("no free port found")
-
-
-def eventually(holds: Callable[[], Any]) -> None:
-    end = time.monotonic() + PATIENCE
-    while not holds():
-        assert time.monotonic() < end, "a condition has not come true"
-        time.sleep(0.02)
 
 
 def ask(address: str, method: str, target: str, body: Any = None) -> Response:
-    connection = http.client.HTTPConnection(address, timeout=PATIENCE)
+    connection = http.client.HTTPConnection(address, timeout=TIMEOUT)
     try:
         data = json.dumps(body).encode() if isinstance(body, dict) else body
         connection.request(method, target, data or b"", {"Content-Type": "application/json"})
@@ -96,12 +74,12 @@ class AtTerminal:
         return True
 
     def until(self, pattern: str) -> None:
-        end = time.monotonic() + PATIENCE
+        end = time.monotonic() + TIMEOUT
         while not re.search(pattern, COLOR.sub("", self.seen.decode(errors="replace"))):
             assert self._read(end), f"no {pattern} in {self.seen!r}"
 
     def finish(self) -> Result:
-        end = time.monotonic() + PATIENCE
+        end = time.monotonic() + TIMEOUT
         while self._read(end):
             pass
         return Result(self.process.wait(), self.seen)
@@ -134,22 +112,11 @@ class StandIn(http.server.ThreadingHTTPServer):
             super().handle_error(request, client_address)
 
 
-class Node:
+class Node(nodes.Node):
     def __init__(self, folder: Path, name: str, settings: dict[str, str]) -> None:
-        self.address = f"127.0.0.1:{free_port()}"
-        self.folder = folder / name
-        self.settings = {"node.id": name, "node.data_dir": str(self.folder), "http.listen": self.address,
-                         "transport.listen": f"127.0.0.1:{free_port()}", "cluster.partition_count": "8", **settings}
+        super().__init__(BIN / "clusterkitd", name, folder / name, {"cluster.partition_count": "8", **settings},
+                         env={"PATH": os.environ["PATH"]})
         self.start()
-
-    def start(self) -> None:
-        words = [word for key, value in self.settings.items() for word in ("--set", f"{key}={value}")]
-        with open(f"{self.folder}.log", "ab") as log:
-            self.process = subprocess.Popen([BIN / "clusterkitd", *words], stderr=log, env={"PATH": os.environ["PATH"]})
-
-    def kill(self) -> None:
-        self.process.kill()
-        self.process.wait()
 
     def json(self, target: str) -> Any:
         return json.loads(ask(self.address, "GET", target)[1])
@@ -169,7 +136,7 @@ class Story(unittest.TestCase):
         self.addCleanup(node.kill)
         self.nodes.append(node)
         self.variables.setdefault("CLUSTERKIT_ADDRESS", node.address)
-        self.done(f"--address {node.address} wait {PATIENCE}s")
+        self.done(f"--address {node.address} wait {TIMEOUT}s")
         return node
 
     def stand_in(self, respond: Callable[[str, str, bytes], Response | None]) -> str:
@@ -188,7 +155,7 @@ class Story(unittest.TestCase):
 
     def piped(self, line: str, typed: bytes = b"", **variables: str) -> Result:
         ran = subprocess.run([str(BIN / "clusterkit"), *shlex.split(line)], input=typed, capture_output=True,
-                             cwd=self.folder, env={**self.variables, **variables}, timeout=2 * PATIENCE)
+                             cwd=self.folder, env={**self.variables, **variables}, timeout=2 * TIMEOUT)
         return Result(ran.returncode, ran.stdout, ran.stderr)
 
     def done(self, line: str, typed: bytes = b"") -> str:

@@ -13,14 +13,17 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-import time
 import urllib.request
 from collections.abc import Callable, Iterator
 from typing import Any
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import nodes  # noqa: E402
+
 ETCD = str(pathlib.Path(__file__).resolve().parents[2] / "scripts" / "etcd")
-HOST = f"127.84.{os.getpid() >> 8 & 255}.{os.getpid() % 254 + 1}"  # so that parallel runs can use the same ports
-ETCD_CLIENT, ETCD_PEER = f"http://{HOST}:19879", f"http://{HOST}:19880"
+# An archive records its node's addresses, so they must be ones at which no other test listens later.
+HOST = f"127.84.{os.getpid() >> 8 & 255}.{os.getpid() % 254 + 1}"
+ETCD_CLIENT, ETCD_PEER = (f"http://{HOST}:{port}" for port in nodes.free_ports(2))
 ETCD_MEMBER = [f"--initial-advertise-peer-urls={ETCD_PEER}", f"--initial-cluster=default={ETCD_PEER}"]
 VARIANTS = {
     "sqlite": {"consensus.trailing_entries": "5"},
@@ -35,28 +38,22 @@ TARGETS = [
 SKIPPED = {"data/plugins", "data/operator.token"}  # every start writes them again
 
 
-def eventually(what: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 60
-    while True:
-        with contextlib.suppress(OSError):
-            if condition():
-                return
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within a minute: {what}")
-        time.sleep(0.02)
+def eventually(condition: Callable[[], object], what: str) -> None:
+    """A request that fails counts as a false result."""
+    nodes.eventually(condition, what=what, ignoring=OSError)
 
 
 @contextlib.contextmanager
-def running(command: list[str], log: pathlib.Path) -> Iterator[subprocess.Popen[bytes]]:
-    """The process is killed at the end. Its log is printed after a failure."""
-    with open(log, "ab") as output, subprocess.Popen(command, stdout=output, stderr=output) as process:
-        try:
-            yield process
-        except Exception:
-            print(log.read_text()[-4000:], file=sys.stderr)
-            raise
-        finally:
-            process.kill()
+def running(program: nodes.Program) -> Iterator[None]:
+    """The program is killed at the end. Its log is printed after a failure."""
+    program.start()
+    try:
+        yield
+    except Exception:
+        print(program.log.read_text()[-4000:], file=sys.stderr)
+        raise
+    finally:
+        program.kill()
 
 
 def etcdctl(*words: str) -> None:
@@ -74,35 +71,33 @@ def running_etcd(directory: pathlib.Path) -> Iterator[None]:
         etcdctl("snapshot", "restore", str(directory / "etcd.db"), *member)
     urls = [f"--listen-client-urls={ETCD_CLIENT}", f"--advertise-client-urls={ETCD_CLIENT}"]
     timeouts = ["--heartbeat-interval=20", "--election-timeout=200"]
-    with running([ETCD, "etcd", *member, *urls, f"--listen-peer-urls={ETCD_PEER}", *timeouts], directory / "etcd.log"):
-        eventually("etcd is healthy", lambda: urllib.request.urlopen(f"{ETCD_CLIENT}/health", timeout=5).read())
+    command = [ETCD, "etcd", *member, *urls, f"--listen-peer-urls={ETCD_PEER}", *timeouts]
+    with running(nodes.Program(directory / "etcd.log", command)):
+        eventually(lambda: urllib.request.urlopen(f"{ETCD_CLIENT}/health", timeout=5).read(), "etcd is healthy")
         yield
 
 
-class Node:
-    def __init__(self, build: str, variant: str, data: pathlib.Path, number: int = 1) -> None:
-        self.address, self.log = f"{HOST}:{19880 + number}", data.with_suffix(".log")
+class Node(nodes.Node):
+    """This is node-1, or node-2 if it has the address of a `seed` to join."""
+
+    def __init__(self, build: str, variant: str, data: pathlib.Path, seed: str = "") -> None:
         settings = {
-            "node.id": f"node-{number}",
-            "node.data_dir": str(data),
-            "http.listen": self.address,
-            "transport.listen": f"{HOST}:{19890 + number}",
             "cluster.partition_count": "8",
             "consensus.snapshot_entries": "50",
-            **({"cluster.seeds": f"{HOST}:19881"} if number > 1 else {}),
+            **({"cluster.seeds": seed} if seed else {}),
             **VARIANTS[variant],
         }
-        self.command = [f"{build}/bin/clusterkitd", *(w for k, v in settings.items() for w in ("--set", f"{k}={v}"))]
+        super().__init__(f"{build}/bin/clusterkitd", "node-2" if seed else "node-1", data, settings, HOST)
 
     @contextlib.contextmanager
     def started(self) -> Iterator[None]:
         """The node must stop cleanly at the end."""
-        with running(self.command, self.log) as process:
-            eventually("the node is ready", lambda: process.poll() is not None or self.request("GET", "/readyz"))
+        with running(self):
+            eventually(lambda: self.process.poll() is not None or self.request("GET", "/readyz"), "the node is ready")
             yield
-            process.terminate()
-            if process.wait(60) != 0:
-                raise AssertionError(f"the node exited with {process.returncode}")
+            self.process.terminate()
+            if self.process.wait(60) != 0:
+                raise AssertionError(f"the node exited with {self.process.returncode}")
 
     def request(self, method: str, target: str, body: Any = None) -> Any:
         """Sends `body` as JSON and parses the response as JSON. Raises OSError unless the request succeeds."""
@@ -120,7 +115,7 @@ def create_resources(node: Node, name: str) -> None:
     node.request("PUT", f"/v1/services/search/{name}", {"address": "192.0.2.1", "port": 7000, "tags": [name]})
     node.request("PUT", f"/v1/groups/{name}", {"tasks": ["acme", "globex"], "max_ttl": "10m"})
     report = {"run": "1", "address": "192.0.2.2:9000", "ttl": "10m"}
-    eventually("a grant", lambda: node.request("POST", f"/v1/groups/{name}/workers/pod-1", report)["grants"])
+    eventually(lambda: node.request("POST", f"/v1/groups/{name}/workers/pod-1", report)["grants"], "a grant")
 
 
 def write_archive(build: str, variant: str, directory: pathlib.Path, archive: pathlib.Path) -> None:
@@ -131,7 +126,7 @@ def write_archive(build: str, variant: str, directory: pathlib.Path, archive: pa
             create_resources(node, "early")
             for _ in range(150):  # enough for etcd's log to be trimmed
                 node.request("PUT", "/v1/kv/filler", "x" * 100)
-            eventually("a snapshot", lambda: node.request("GET", "/v1/status")["snapshot_index"] > 100)
+            eventually(lambda: node.request("GET", "/v1/status")["snapshot_index"] > 100, "a snapshot")
             create_resources(node, "late")
             responses = {target: node.request("GET", target) for target in TARGETS}
         if variant == "etcd":

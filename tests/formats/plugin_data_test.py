@@ -38,10 +38,10 @@ class ReleasedData(unittest.TestCase):
         with node.started():
             self.expect_responses(node, responses)
             # A new node gets the old snapshot and log: from the first node, or from the keys in etcd.
-            joiner = Node(BUILD, VARIANT, directory / "joiner", 2)
+            joiner = Node(BUILD, VARIANT, directory / "joiner", node.address)
             with joiner.started():
                 self.expect_responses(joiner, responses)
-                eventually("a write", lambda: joiner.request("PUT", "/v1/kv/upgraded", "yes"))
+                eventually(lambda: joiner.request("PUT", "/v1/kv/upgraded", "yes"), "a write")
             self.assertEqual(node.request("GET", "/v1/kv/upgraded"), "yes")
 
     def test_every_resource_survives_the_upgrade_and_reaches_a_new_node(self) -> None:

@@ -7,9 +7,10 @@ import sys
 import tempfile
 import unittest
 
-from client import ask, eventually
+from client import ask
 from containers import HERE, Containers
 from manifests import PodTemplate, compose_services
+from nodes import eventually
 
 IMAGE, FOLDER = sys.argv[1:]
 
@@ -28,7 +29,7 @@ class Image(unittest.TestCase):
 
     def eventually(self, what, condition):
         try:
-            return eventually(what, condition)
+            return eventually(condition, what=what)
         except AssertionError as error:
             self.fail(f"{error}\n{self.containers.logs()}")
 

@@ -2,10 +2,9 @@
 
 import http.client
 import json
-import time
 from urllib.parse import quote, urlencode
 
-PATIENCE = 60  # seconds, for anything that is waited for
+from nodes import TIMEOUT
 
 
 class Answer:
@@ -29,7 +28,7 @@ def ask(address, method, path, query=None, body=None, headers=None):
         body = json.dumps(body).encode()
         headers["Content-Type"] = "application/json"
     target = path + ("?" + urlencode(query, doseq=True) if query else "")
-    connection = http.client.HTTPConnection(address, timeout=PATIENCE)
+    connection = http.client.HTTPConnection(address, timeout=TIMEOUT)
     try:
         connection.request(method, target, body, headers)
         return Answer(connection.getresponse())
@@ -42,13 +41,3 @@ def filled(path, values):
     for name, value in values.items():
         path = path.replace("{" + name + "}", quote(str(value)))
     return path
-
-
-def eventually(what, condition):
-    """The first result of `condition` that is true."""
-    deadline = time.monotonic() + PATIENCE
-    while time.monotonic() < deadline:
-        if result := condition():
-            return result
-        time.sleep(0.01)
-    raise AssertionError(f"not within {PATIENCE} s: {what}")

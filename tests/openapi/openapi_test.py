@@ -7,8 +7,9 @@ import sys
 import unittest
 import uuid
 
-from client import ask, eventually, filled
+from client import ask, filled
 from description import NAME, Description
+from nodes import eventually
 
 API, *ADDRESSES = sys.argv[1:]
 DESCRIPTION = Description()
@@ -91,7 +92,7 @@ class RealNodes(unittest.TestCase):
             answer = ask(ADDRESSES[node], operation.method, target, **request)
             return answer if answer.status < 500 else None
 
-        answer = eventually(f"{name} is answered", answer_of_the_cluster)
+        answer = eventually(answer_of_the_cluster, what=f"{name} is answered")
         self.assertEqual(answer.status, status, f"{name}: {answer.text()}")
         expect_none(operation.faults_of(answer))
         self.asked.add(name)
@@ -188,7 +189,7 @@ class RealNodes(unittest.TestCase):
         self.ask("PUT " + group, body={"partitions": 2, "delay": "0s", "max_ttl": "1h", "release_timeout": "1h"})
         self.ask("GET /v1/lookup", query={"group": "mail", "key": "nobody holds it"})
         report = {"run": "1", "ttl": "1h", "address": "127.0.0.1:9000", "load": {"partition-0": 0.5}}
-        grant = eventually("a grant", lambda: self.ask("POST " + worker, body=report).json()["grants"])[0]
+        grant = eventually(lambda: self.ask("POST " + worker, body=report).json()["grants"], what="a grant")[0]
         self.ask("GET /v1/lookup", query={"group": "mail", "key": "user:123"})
         self.ask("PUT /v1/kv/{key}", body=b"hello", query=grant | {"group": "mail"})
         self.ask("PUT /v1/kv/{key}", 409, body=b"hello", query=grant | {"group": "mail", "epoch": 1})
@@ -196,7 +197,7 @@ class RealNodes(unittest.TestCase):
         self.ask("POST " + worker, 409, body={"run": "1", "partitions": 3})
         self.ask("POST " + worker, path=other, body=report)
         self.ask("PUT " + pin, body=other)
-        eventually("an order to release", lambda: "release" in self.ask("POST " + worker, body=report).text())
+        eventually(lambda: "release" in self.ask("POST " + worker, body=report).text(), what="an order to release")
         self.ask("GET " + group)
         self.ask("GET " + group, 304, headers={"If-None-Match": "*"})
         self.ask("DELETE " + pin)
@@ -222,7 +223,7 @@ class RealNodes(unittest.TestCase):
         def roles():
             return [node.get("role") for node in self.ask("GET /nodes").json()["nodes"]]
 
-        eventually("another node could lead", lambda: "voter" in roles())
+        eventually(lambda: "voter" in roles(), what="another node could lead")
         self.ask("POST /v1/consensus/transfer")
 
     def hand_partitions_over(self):

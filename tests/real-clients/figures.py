@@ -14,7 +14,7 @@ import sys
 import threading
 import time
 
-from nodes import Cluster, eventually
+from cluster import Cluster, eventually
 
 
 def processor_seconds(pid):

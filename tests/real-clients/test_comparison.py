@@ -9,9 +9,9 @@ import time
 import unittest
 
 import tools
+from cluster import Cluster
 from differences import OF_MANY_REQUESTS, OF_SINGLE_REQUESTS
 from exchanges import Server, requests_in
-from nodes import Cluster
 
 HERE = pathlib.Path(__file__).resolve().parent
 GROUPS = sorted((HERE / "requests").glob("*.txt"))

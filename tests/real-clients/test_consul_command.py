@@ -5,7 +5,7 @@ import pathlib
 import unittest
 
 import tools
-from nodes import Cluster, eventually
+from cluster import Cluster, eventually
 
 
 @tools.needs(tools.CONSUL)

@@ -5,7 +5,7 @@ import subprocess
 import sys
 import unittest
 
-from nodes import Cluster, eventually
+from cluster import Cluster, eventually
 
 OWN_NETWORK = "IN_OWN_NETWORK"
 DNSMASQ = ["/usr/sbin/dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts",

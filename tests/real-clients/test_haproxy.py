@@ -5,7 +5,7 @@ import subprocess
 import time
 import unittest
 
-from nodes import Cluster, eventually, free_ports
+from cluster import Cluster, eventually, free_ports
 
 CONFIG = """
 global

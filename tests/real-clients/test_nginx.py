@@ -2,7 +2,7 @@
 
 import unittest
 
-from nodes import Cluster, ask, eventually, free_ports
+from cluster import Cluster, ask, eventually, free_ports
 
 CONFIG = """
 pid {folder}/nginx.pid;

@@ -5,7 +5,7 @@ import os
 import unittest
 
 import tools
-from nodes import Cluster, eventually
+from cluster import Cluster, eventually
 
 CONFIG = """
 terraform {

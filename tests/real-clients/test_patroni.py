@@ -9,7 +9,7 @@ import time
 import unittest
 
 import psycopg2
-from nodes import Cluster, eventually, free_ports
+from cluster import Cluster, eventually, free_ports
 
 CONFIG = """
 scope: demo
@@ -115,7 +115,7 @@ class Patroni(unittest.TestCase):
         other = 3 - number
         with open(f"{self.cluster.folder}/pg{number}/data/postmaster.pid", encoding="utf-8") as file:
             postmaster = int(file.readline())
-        self.patroni[number].end(signal.SIGKILL)
+        self.patroni[number].kill()
         os.kill(postmaster, signal.SIGKILL)  # it has a session of its own
         eventually(lambda: self.primary() == other, 60, f"pg{other} takes over")
         self.query(other, f"INSERT INTO story VALUES ({other})")

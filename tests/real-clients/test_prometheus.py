@@ -4,7 +4,7 @@ does, and the Prometheus that PROMETHEUS_WITH_CONSUL names."""
 import os
 import unittest
 
-from nodes import Cluster, ask, eventually, free_ports
+from cluster import Cluster, ask, eventually, free_ports
 
 CONFIG = """
 global: {{scrape_interval: 1s, scrape_timeout: 1s}}

@@ -4,7 +4,7 @@ import subprocess
 import unittest
 
 import consul
-from nodes import Cluster, ask, eventually
+from cluster import Cluster, ask, eventually
 
 
 class ShortStory(unittest.TestCase):

@@ -6,7 +6,7 @@ import unittest
 import urllib.request
 
 import tools
-from nodes import Cluster, ask, eventually, free_ports
+from cluster import Cluster, ask, eventually, free_ports
 
 
 class Backend(http.server.BaseHTTPRequestHandler):

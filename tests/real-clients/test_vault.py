@@ -1,12 +1,11 @@
 """Two Vault servers keep their data in the cluster, elect one of them by its lock, and register themselves."""
 
 import json
-import signal
 import unittest
 import urllib.request
 
 import tools
-from nodes import Cluster, ask, eventually, free_ports
+from cluster import Cluster, ask, eventually, free_ports
 
 
 @tools.needs(tools.VAULT)
@@ -61,7 +60,7 @@ class Vault(unittest.TestCase):
         eventually(lambda: self.vault(1, "secret/mail", {"password": "two"}) or True, 90, "a write after the election")
         [active] = eventually(lambda: [one for one in self.ports if self.vault(one, "sys/leader")["is_self"]], 90)
         standby = 3 - active
-        self.servers[active].end(signal.SIGKILL)
+        self.servers[active].kill()
         # Its session lives for 20 s, and the lock delay is 15 s.
         eventually(lambda: self.active() == [self.ports[standby]], 120, "the standby has taken over")
         self.assertEqual(eventually(lambda: self.vault(standby, "secret/db"))["data"], {"password": "one"})

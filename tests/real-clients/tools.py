@@ -5,7 +5,7 @@ import os
 import subprocess
 import unittest
 
-from nodes import ask, eventually, free_ports
+from cluster import ask, eventually, free_ports
 
 CONSUL, VAULT, TOFU, TRAEFIK = (f"{name}_PROGRAM" for name in ("CONSUL", "VAULT", "TOFU", "TRAEFIK"))
 

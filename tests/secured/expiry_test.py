@@ -5,9 +5,9 @@ import pathlib
 import re
 
 from authority import DAY, Authority
-from client import eventually
 from description import Description
-from nodes import NodeTest
+from fixture import NodeTest
+from nodes import eventually
 
 ALERTS = pathlib.Path("packaging/monitoring/alerts.yml").read_text()
 
@@ -35,7 +35,7 @@ class Expiry(NodeTest):
             self.assertEqual(days[f'certificate_lifetime_seconds{{port="{port}",kind="certificate"}}'], 365)
             self.assertEqual(days[f'certificate_seconds_left{{port="{port}",kind="authority"}}'], 400)
         self.authority.issue("n1", ends=90 * DAY + 600)
-        eventually("the warning ends", lambda: self.expiry(node)["well"])
+        eventually(lambda: self.expiry(node)["well"], what="the warning ends")
         self.assertRegex(self.expiry(node)["summary"], "certificate of n1 expires in 90 days")
 
     def test_of_an_authority_is_told_unless_it_is_renewed_or_unused(self):
@@ -47,7 +47,7 @@ class Expiry(NodeTest):
         [finding] = self.expiry(node)["findings"]
         self.assertIn("the CA 'root' of the http port of n1 expires in 5 days", finding)
         bundle.write_text(bundle.read_text() + pathlib.Path(Authority(self.folder).file).read_text())
-        eventually("the warning ends", lambda: self.expiry(node)["well"])
+        eventually(lambda: self.expiry(node)["well"], what="the warning ends")
 
     def test_of_an_intermediate_authority_is_told(self):
         middle = Authority(self.folder, "middle", -400 * DAY, 3 * DAY + 600, parent=self.authority)

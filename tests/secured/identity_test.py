@@ -3,8 +3,8 @@
 import socket
 import ssl
 
-from client import PATIENCE, eventually
-from nodes import NodeTest, run
+from fixture import NodeTest, run
+from nodes import TIMEOUT, eventually
 
 AMBIGUOUS = ["/DC=example/CN=Users/CN=alice", "/CN=bob/CN=Users/DC=example", "/CN=Users+CN=carol"]
 
@@ -51,7 +51,7 @@ class Identity(NodeTest):
         node = self.start(**self.tls_settings(clients="required"))
 
         def connect(tls, path, session=None):
-            connection = tls.wrap_socket(socket.create_connection(("127.0.0.1", node.port), PATIENCE),
+            connection = tls.wrap_socket(socket.create_connection(("127.0.0.1", node.port), TIMEOUT),
                                          server_hostname="127.0.0.1", session=session)
             self.addCleanup(connection.close)
             connection.sendall(f"GET {path} HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r\n\r\n".encode())
@@ -82,7 +82,7 @@ class Identity(NodeTest):
         for _, _, resumed, response in held:
             self.assertTrue(resumed)
             self.assertIn(b"Connection: close", response)
-        eventually("the certificate has ended", lambda: is_refused(held[0][0], None))
+        eventually(lambda: is_refused(held[0][0], None), what="the certificate has ended")
         for tls, session, _, _ in held:
             self.assertTrue(is_refused(tls, session))
         node.ask("/v1/kv/too-late", self.tls(self.authority.issue("alice")), "PUT", b"1")

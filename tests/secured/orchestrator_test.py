@@ -7,9 +7,9 @@ import os
 import pathlib
 import re
 
-from client import eventually
+from fixture import NodeTest, run
 from manifests import PodTemplate, compose_services
-from nodes import NodeTest, run
+from nodes import eventually
 
 PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
 HEALTHCHECK = json.loads(re.search("^HEALTHCHECK.* CMD (.*)", pathlib.Path("Dockerfile").read_text(), re.MULTILINE)[1])
@@ -50,14 +50,17 @@ class Orchestrator(NodeTest):
         def primaries_of_the_last():
             return ask("/partitions/stats").json()["partitions_per_node"].get(pod.names()[-1], 0)
 
-        eventually("the last pod has its share", lambda: primaries_of_the_last() > 20)
-        eventually("handoff is safe", lambda: nodes[0].ask("/v1/rebalance/settings", self.tls(), "PATCH",
-                                                           '{"handoff":"safe"}', token).status == 200)
-        nodes.pop().end()
-        eventually("a partition is offline", lambda: "no live primary" in ask("/ready").text())
+        def sets_safe_handoff():
+            response = nodes[0].ask("/v1/rebalance/settings", self.tls(), "PATCH", '{"handoff":"safe"}', token)
+            return response.status == 200
+
+        eventually(lambda: primaries_of_the_last() > 20, what="the last pod has its share")
+        eventually(sets_safe_handoff, what="handoff is safe")
+        nodes.pop().kill()
+        eventually(lambda: "no live primary" in ask("/ready").text(), what="a partition is offline")
         for node in nodes:
             for kind in PROBES:
-                eventually(f"the {kind} passes", lambda: node.passes(pod.probe(kind)[1]))
+                eventually(lambda: node.passes(pod.probe(kind)[1]), what=f"the {kind} passes")
         self.assertEqual(ask("/ready").status, 503)
 
     def test_finds_the_nodes_of_compose_healthy_with_tls_and_closed_access(self):
@@ -74,10 +77,10 @@ class Orchestrator(NodeTest):
             subjects = nodes[0].ask("/v1/check", self.tls(), headers=token).json().get("subjects", [])
             return [one for one in subjects if one["subject"] == "expiry"]
 
-        self.assertTrue(eventually("the node tells what ends", expiry)[0]["well"])
+        self.assertTrue(eventually(expiry, what="the node tells what ends")[0]["well"])
         for node, service in zip(nodes, services.values()):
             check = service["healthcheck"]["test"][1:]
-            eventually("it is healthy", lambda: run(*check, environment=node.variables).returncode == 0)
+            eventually(lambda: run(*check, environment=node.variables).returncode == 0, what="it is healthy")
             self.expect_success(node, *HEALTHCHECK)
 
     def test_needs_no_certificate_where_all_other_clients_do(self):
@@ -90,13 +93,13 @@ class Orchestrator(NodeTest):
             connection.connect()
             connection.sock.sendall(b"GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET /nodes HTTP/1.1\r\nHost: a\r\n\r\n")
             self.assertEqual(b"".join(iter(lambda: connection.sock.recv(65536), b"")).count(b"HTTP/1.1 "), 1)
-        node.end()
+        node.kill()
         self.assertEqual(run(*HEALTHCHECK, environment=node.variables).returncode, 1)
 
     def test_finds_a_node_without_a_cluster_alive_and_not_ready(self):
         node = self.node(cluster_seeds=self.node(2).address)
         node.spawn()
-        eventually("it lives", lambda: node.passes("/livez"))
+        eventually(lambda: node.passes("/livez"), what="it lives")
         self.assertEqual(node.ask("/readyz").status, 503)
         self.assertEqual(run("entrypoint", "clusterkit-probe", "/readyz", environment=node.variables).returncode, 1)
         self.assertEqual(node.ask("/livez?silence=0s").status, 400)
@@ -114,11 +117,11 @@ class Orchestrator(NodeTest):
         ptrace(PTRACE_INTERRUPT)
         os.waitpid(loop, ANY_KIND_OF_CHILD)
         try:
-            eventually("it is dead", lambda: node.ask("/livez?silence=1s").status == 503)
+            eventually(lambda: node.ask("/livez?silence=1s").status == 503, what="it is dead")
             self.assertIn("the node loop has been", node.ask("/livez?silence=1s").json()["message"])
             self.assertTrue(node.passes("/livez?silence=1h"))
-            eventually("it is not ready", lambda: not node.passes("/readyz"))
+            eventually(lambda: not node.passes("/readyz"), what="it is not ready")
         finally:
             ptrace(PTRACE_DETACH)
-        eventually("it lives again", lambda: node.passes("/livez?silence=1s"))
+        eventually(lambda: node.passes("/livez?silence=1s"), what="it lives again")
         node.await_ready()

@@ -4,8 +4,8 @@ import pathlib
 import re
 import signal
 
-from client import eventually
-from nodes import NodeTest, run
+from fixture import NodeTest, run
+from nodes import eventually, free_port
 
 UNIT = dict(re.findall(r"^(\w+)=(.*)", pathlib.Path("packaging/debian/clusterkit.service").read_text(), re.MULTILINE))
 ROTATION = re.search(r"--signal=(\w+)", pathlib.Path("packaging/debian/logrotate").read_text())[1]
@@ -47,7 +47,7 @@ class Service(NodeTest):
         second.variables["CLUSTERKITD_RELOAD_SOCKET"] = node.variables["CLUSTERKITD_RELOAD_SOCKET"]
         self.assertIn("Address already in use", run("clusterkitd", environment=second.variables).stderr)
         self.assertEqual(run(*self.of_unit("ExecReload")).returncode, 0)
-        node.end()
+        node.kill()
         self.assertEqual(run(*self.of_unit("ExecReload")).returncode, 1)
         self.start_service(node)
         self.assertEqual(run(*self.of_unit("ExecReload")).returncode, 0)
@@ -60,14 +60,14 @@ class Service(NodeTest):
         self.configure("[node]\nzone = b\n")
         log.rename(self.folder / "node.log.1")
         node.process.send_signal(signal.Signals["SIG" + ROTATION])
-        eventually("there is a new file", log.exists)
+        eventually(log.exists, what="there is a new file")
         self.assertEqual(node.ask("/v1/node/reload", method="POST").status, 200)
         node.process.terminate()
         self.assertEqual(node.process.wait(), 0)
         self.assertEqual(log.read_text().count(" reloaded "), 1)
 
     def test_is_started_again_when_an_address_is_not_there_yet(self):
-        there = {"transport_listen": self.node(1001).address}
+        there = {"transport_listen": f"127.0.0.1:{free_port()}"}
         tls = self.tls_settings() | {"plugins_transport": "tls"}
         for key, more in (("http", there), ("consul", {}), ("dns", {}), ("transport", {}), ("transport", tls)):
             node = self.node(**more, **{f"{key}_listen": f"{NOT_HERE}:8000"})

@@ -3,7 +3,7 @@
 import json
 import pathlib
 
-from nodes import Node, NodeTest, run
+from fixture import Node, NodeTest, run
 
 EVIL, PROXY = "http://evil.example", "http://proxy.example"
 OWN_PAGE = {"X-ClusterKit-Same-Origin": "1"}

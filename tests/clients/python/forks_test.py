@@ -9,7 +9,6 @@ import subprocess
 import sys
 import textwrap
 import threading
-import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -17,13 +16,13 @@ from unittest import mock
 import clusterkit
 import clusterkit.aio
 from clusterkit.sharding import ShardedStore
+from nodes import TIMEOUT, eventually
 
 NODE, ACCESS = os.environ["NODE"], {"authorities": os.environ["AUTHORITIES"]}
-PATIENCE = 60  # seconds
 FORK = multiprocessing.get_context("fork")
 KEYS = [f"key-{number}" for number in range(8)]
 
-cluster = clusterkit.Client(NODE, PATIENCE, **ACCESS)
+cluster = clusterkit.Client(NODE, TIMEOUT, **ACCESS)
 
 
 def setUpModule():
@@ -50,17 +49,11 @@ class Story(unittest.TestCase):
         return child
 
     def await_child(self, child):
-        child.join(PATIENCE)
+        child.join(TIMEOUT)
         self.assertEqual(child.exitcode, 0)
 
     def in_child(self, work):
         self.await_child(self.start_child(work))
-
-    def eventually(self, is_so):
-        deadline = time.monotonic() + PATIENCE
-        while not is_so():
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.02)
 
     def assert_forked(self, *calls):
         for call in calls:
@@ -79,14 +72,14 @@ class MultiprocessingTest(Story):
             reading = threads.submit(keep_reading)
             try:
                 with FORK.Pool(3, maxtasksperchild=1) as pool:
-                    self.assertEqual(pool.map_async(read, KEYS * 10, 8).get(PATIENCE), KEYS * 10)
+                    self.assertEqual(pool.map_async(read, KEYS * 10, 8).get(TIMEOUT), KEYS * 10)
             finally:
                 has_ended.set()
         self.assertEqual((wrong, reading.result()), ([], None))
 
     def test_an_error_of_a_child_reaches_the_parent(self):
         with FORK.Pool(1) as pool, self.assertRaises(clusterkit.VersionConflict) as raised:
-            pool.apply_async(create, [KEYS[0]]).get(PATIENCE)
+            pool.apply_async(create, [KEYS[0]]).get(TIMEOUT)
         error = raised.exception
         self.assertEqual((error.code, error.version), ("version_conflict", cluster.get(KEYS[0]).version))
 
@@ -102,13 +95,13 @@ class MultiprocessingTest(Story):
             self.in_child(contend)
             self.assertTrue(lock.held)
             cluster.set("done", "y", fence=lock)
-            waiting = self.start_child(lambda: (self.assertTrue(lock.acquire(PATIENCE)), lock.release()))
+            waiting = self.start_child(lambda: (self.assertTrue(lock.acquire(TIMEOUT)), lock.release()))
         self.await_child(waiting)
 
     def test_the_worker_stays_with_the_parent_and_routers_follow_in_both(self):
         router, unjoined = cluster.group("mail"), cluster.worker("mail")
         with cluster.worker("mail", partitions=1, ttl=60) as worker:
-            self.eventually(lambda: worker.grants() and router.owner("k").worker)
+            eventually(lambda: worker.grants() and router.owner("k").worker)
             [grant] = worker.grants().values()
 
             def meddle():
@@ -117,11 +110,11 @@ class MultiprocessingTest(Story):
                 worker.__exit__(None, None, None)
                 self.assertEqual(router.owner("k").worker.id, worker.id)
                 router.set(partitions=2)
-                self.eventually(lambda: len(router.owners()) == 2)
+                eventually(lambda: len(router.owners()) == 2)
                 cluster.close()
 
             self.in_child(meddle)
-            self.eventually(lambda: len(worker.grants()) == len(router.owners()) == 2)
+            eventually(lambda: len(worker.grants()) == len(router.owners()) == 2)
 
     def test_readers_and_services_go_on_in_both(self):
         events, watch = cluster.events(types="value_change"), cluster.watch("news")
@@ -131,8 +124,8 @@ class MultiprocessingTest(Story):
         cluster.set("news", "x")
 
         def read_all():
-            self.assertEqual(events.next(PATIENCE).data["key"], "news")
-            self.assertEqual([watch.next(PATIENCE).kind for _ in range(3)], ["reset", "synced", "set"])
+            self.assertEqual(events.next(TIMEOUT).data["key"], "news")
+            self.assertEqual([watch.next(TIMEOUT).kind for _ in range(3)], ["reset", "synced", "set"])
             self.assertEqual((len(services.find("web")), cluster.owners("k").partition), (1, partition))
             services.close()
 
@@ -154,7 +147,7 @@ class MultiprocessingTest(Story):
 
 class AsyncioTest(Story, unittest.IsolatedAsyncioTestCase):
     async def test_the_child_goes_on_with_a_loop_of_its_own(self):
-        async with clusterkit.aio.Client(NODE, PATIENCE, **ACCESS) as client:
+        async with clusterkit.aio.Client(NODE, TIMEOUT, **ACCESS) as client:
             grants = asyncio.Queue()
             worker = client.worker("async", partitions=1, ttl=60, gained=grants.put)
             async with worker, client.lock("async", ttl=600) as lock:
@@ -171,7 +164,7 @@ class AsyncioTest(Story, unittest.IsolatedAsyncioTestCase):
                     self.assertEqual((await client.group("async").owner("k")).epoch, grant.epoch)
                     self.assertIsNotNone((await client.owners("k")).primary)
                     await client.set("async/k", b"\xff", fence=grant)
-                    self.assertEqual((await watch.next(PATIENCE)).data, b"\xff")
+                    self.assertEqual((await watch.next(TIMEOUT)).data, b"\xff")
                     await client.close()
 
                 child = self.start_child(lambda: asyncio.run(meddle()))
@@ -189,7 +182,7 @@ class ExitTest(Story):
         head = f"import asyncio, os, sys, clusterkit, clusterkit.aio\nNODE, ACCESS = {NODE!r}, {ACCESS!r}\n"
         quiet = "-Wignore:This process"  # Python 3.12 warns of each fork beside threads
         command = [sys.executable, quiet, "-c", head + textwrap.dedent(text)]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE)
+        done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT)
         self.assertEqual((done.returncode, done.stderr), (0, ""), done.stderr)
 
     def test_of_a_child_ends_nothing_of_the_parent(self):
@@ -232,7 +225,7 @@ class GunicornTest(Story):
         self.addCleanup(server.terminate)
 
         def fetch(key):
-            connection = http.client.HTTPConnection(*listener.getsockname(), timeout=PATIENCE)
+            connection = http.client.HTTPConnection(*listener.getsockname(), timeout=TIMEOUT)
             connection.request("GET", "/" + key)
             value, partition, process = connection.getresponse().read().decode().split()
             connection.close()

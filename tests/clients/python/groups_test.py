@@ -2,18 +2,17 @@
 
 import os
 import signal
-import time
 import unittest
 from collections import Counter
 from pathlib import Path
 
 import clusterkit
 from clusterkit.groups.grant import lease_clock
+from nodes import eventually
 
 FOLDER = Path(os.environ["FOLDER"])
 PIDS = {address: int(pid) for address, pid in (node.split("=") for node in os.environ["NODES"].split())}
 NODES = list(PIDS)
-PATIENCE = 60  # seconds
 
 
 def read(client, target):
@@ -42,10 +41,10 @@ class Story(unittest.TestCase):
         self.losses.append(self.holding.pop(grant.partition))
 
     def eventually(self, is_so):
-        deadline = time.monotonic() + PATIENCE
-        while not is_so():
-            self.assertLess(time.monotonic(), deadline, self.errors)
-            time.sleep(0.02)
+        try:
+            eventually(is_so)
+        except AssertionError as error:
+            self.fail(f"{error}; the workers' errors: {self.errors}")
 
     def await_shares(self, **shares):
         """The router and the workers agree."""

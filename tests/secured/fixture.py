@@ -1,5 +1,6 @@
-"""Nodes that end with their test."""
+"""Nodes that are configured by environment variables, as in a container, and are killed after their test."""
 
+import functools
 import http.client
 import os
 import pathlib
@@ -9,41 +10,41 @@ import tempfile
 import unittest
 
 from authority import Authority
-from client import PATIENCE, Answer, eventually
+from client import Answer
+from nodes import TIMEOUT, Program, eventually, free_port
 
-FIRST_PORT = int(os.environ["FIRST_PORT"])
-# Beside a test's own variables; sanitizers have some, too.
+# Programs inherit the environment, which has the sanitizers' options, but no setting of ClusterKit.
 ENVIRONMENT = {key: value for key, value in os.environ.items() if not key.startswith("CLUSTERKIT")}
 
 
 def run(*command, environment=None):
     return subprocess.run([str(word) for word in command], env=ENVIRONMENT | (environment or {}), text=True,
-                          capture_output=True, timeout=2 * PATIENCE)
+                          capture_output=True, timeout=2 * TIMEOUT)
 
 
-class Node:
+@functools.cache
+def port_of(number):
+    """Returns the node's HTTP port. Its transport listens at the default port, which is 1000 higher."""
+    return free_port(also_above=1000)
+
+
+class Node(Program):
     def __init__(self, folder, number):
-        self.port = FIRST_PORT + number
+        super().__init__(folder.with_suffix(f".{number}.log"), [])  # where run_secured looks after a failure
+        self.port = port_of(number)
         self.address = f"127.0.0.1:{self.port}"
         self.data = folder / f"data-{number}"
-        self.log = folder.with_suffix(f".{number}.log")  # where run_secured looks after a failure
         self.variables = {"CLUSTERKIT_NODE_ID": f"n{number}", "CLUSTERKIT_NODE_DATA_DIR": str(self.data),
                           "CLUSTERKIT_HTTP_LISTEN": self.address}
-        self.process = None
 
     def spawn(self, *command):
-        with open(self.log, "a", encoding="utf-8") as log:
-            self.process = subprocess.Popen(command or ["clusterkitd"], env=ENVIRONMENT | self.variables, stderr=log)
-
-    def end(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
+        self.command, self.options["env"] = command or ["clusterkitd"], ENVIRONMENT | self.variables
+        self.start()
 
     def connect(self, tls=None):
         if tls:
-            return http.client.HTTPSConnection(self.address, timeout=PATIENCE, context=tls)
-        return http.client.HTTPConnection(self.address, timeout=PATIENCE)
+            return http.client.HTTPSConnection(self.address, timeout=TIMEOUT, context=tls)
+        return http.client.HTTPConnection(self.address, timeout=TIMEOUT)
 
     def ask(self, path, tls=None, method="GET", body=None, headers=None):
         connection = self.connect(tls)
@@ -63,7 +64,7 @@ class Node:
             return False
 
     def await_ready(self):
-        eventually("the node is ready", lambda: self.passes("/readyz"))
+        eventually(lambda: self.passes("/readyz"), what="the node is ready")
 
 
 class NodeTest(unittest.TestCase):
@@ -75,7 +76,7 @@ class NodeTest(unittest.TestCase):
     def node(self, number=1, **settings):
         node = Node(self.folder, number)
         node.variables |= {f"CLUSTERKIT_{key.upper()}": str(value) for key, value in settings.items()}
-        self.addCleanup(node.end)
+        self.addCleanup(node.kill)
         return node
 
     def start(self, **settings):
