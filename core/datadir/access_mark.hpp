@@ -1,4 +1,5 @@
-// A named value in a node's store: whether access was closed when the node last knew it. Pure.
+// The name and the possible contents of a named value in a node's store. The value records whether the
+// cluster required authentication when the node last knew (see node/access_memory.hpp).
 #pragma once
 
 #include <string_view>

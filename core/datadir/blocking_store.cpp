@@ -23,7 +23,7 @@ void BlockingStore::tell(F change) {
   changed_.notify_all();
 }
 
-// The value that `call` gives to the handler that it gets on the loop.
+// Runs `call` on the loop with a completion handler, and waits for the value that the handler receives.
 template <class T, class Call>
 T BlockingStore::await(Wait wait, Call call) {
   const auto answer = std::make_shared<std::vector<T>>();
@@ -71,7 +71,7 @@ void BlockingStore::closeQuietly() noexcept {
   try {
     close();
   } catch (const std::exception&) {
-    // the port leaves behind what did not stop, and logs that
+    // The port abandons a plugin that did not stop, and logs that.
   }
   host_.end();
 }
@@ -87,14 +87,15 @@ void BlockingStore::noteFailure(const Failure& why) {
 }
 
 void BlockingStore::durable(std::uint64_t upto, const ck_error*) {
-  tell([&] { durable_ = upto; });  // the port tells of the error, too
+  tell([&] { durable_ = upto; });  // The port reports an error separately.
 }
 
 void BlockingStore::writable() {
   tell([&] { ++timesWritable_; });
 }
 
-// A store waits in silence for room for what it has taken. Only a further batch is told that the disk is full.
+// A store silently waits for disk space for a batch that it has accepted, and reports a full disk only for
+// the next batch. A wait for a write therefore submits empty batches.
 void BlockingStore::waitUntil(const std::function<bool()>& done, Wait wait) {
   const bool stopping = wait == Wait::Stopping;
   const std::chrono::seconds limit = stopping ? kStopTimeout : kCallTimeout;
@@ -190,14 +191,14 @@ SnapshotSource BlockingStore::snapshot() {
   };
 }
 
-// False: the store is busy.
+// Returns false if the store is busy.
 bool BlockingStore::submit(const ck_store_batch& batch) {
   ck_status status = CK_OK;
   host_.onLoop([&] { status = port_->proxyTable()->submit(port_->proxySelf(), &batch, submitted_ + 1); });
   if (status == CK_OK) ++submitted_;
   if (status == CK_OK || status == CK_AGAIN) return status == CK_OK;
   if (status == CK_NO_SPACE) refuse(Status::NoSpace, "the disk is full");
-  host_.onLoop([] {});  // the reason may be on its way
+  host_.onLoop([] {});  // A task with the reason may still be queued.
   const std::lock_guard lock(mutex_);
   if (failure_) refuse(failure_->status, failure_->text);
   refuse(toStatus(status), "it does not take a write (" + std::string(name(toStatus(status))) + ")");
@@ -218,7 +219,7 @@ void BlockingStore::write(ck_store_batch batch) {
 
 void BlockingStore::write(const SnapshotMeta& meta, SnapshotSource source) {
   ck_snap_meta abi = meta.abi();
-  abi.checksum = 0;  // each store has its own kind
+  abi.checksum = 0;  // Each store has its own kind of checksum.
   std::uint64_t handle = 0, offset = 0;
   ck_status status = CK_OK;
   host_.onLoop([&] { status = port_->proxyTable()->snap_create(port_->proxySelf(), &abi, &handle); });

@@ -1,4 +1,4 @@
-// A store plugin outside of a running node, with calls that wait for their answers. One thread at a time.
+// Blocking access to a store plugin while no node runs.
 #pragma once
 
 #include <clusterkit/store.h>
@@ -20,20 +20,26 @@
 
 namespace clusterkit {
 
-// The store refuses a call, has failed, or has not answered for ten minutes. The text is the plugin's, where it has one.
+// StoreFailure means that the store has refused a call, has failed, or has not responded for ten minutes. The
+// message is the plugin's own if it gave one.
 struct StoreFailure : std::runtime_error {
   StoreFailure(std::string id, Status why, const std::string& text)
       : std::runtime_error(text), store(std::move(id)), status(why) {}
+  // This is the id of the plugin.
   std::string store;
   Status status;
 };
 
-// All calls throw StoreFailure. A full disk is not waited for.
+// BlockingStore runs a store plugin on a loop of its own, and waits for the result of each call. Only one
+// thread at a time may use it. Every call to the store throws StoreFailure when it fails. A write to a full
+// disk fails instead of waiting for space.
 class BlockingStore final : private StoreClient {
  public:
-  using Cancelled = std::function<bool()>;  // true ends the present call with Status::Cancelled
+  // The function is polled during each wait. If it returns true, the call fails with Status::Cancelled.
+  using Cancelled = std::function<bool()>;
 
-  // Creates and opens it. `log` outlives it. Also throws PluginError.
+  // Creates the plugin instance and opens the store. Throws PluginError if the instance cannot be created,
+  // and StoreFailure if the store cannot be opened. `log` must outlive the object.
   BlockingStore(const ck_component& component, const CheckedOptions& options, Log& log,
                 Cancelled cancelled = {});
   ~BlockingStore() override;
@@ -41,23 +47,33 @@ class BlockingStore final : private StoreClient {
   BlockingStore& operator=(const BlockingStore&) = delete;
 
   const std::string& id() const { return id_; }
-  const StoreImage& image() const { return image_; }  // as it was opened
-  OfflineHost& host() { return host_; }               // for other plugins of the node
+  // Returns the store's contents as of opening. Later writes do not update the image.
+  const StoreImage& image() const { return image_; }
+  // Returns the host, on which the caller may run other plugins of the node.
+  OfflineHost& host() { return host_; }
 
+  // Reads the node's identity. Returns nothing if the store has none.
   std::optional<Identity> identity();
+  // Reads a named value. Returns nothing if it does not exist.
   std::optional<std::string> value(const std::string& name);
-  std::optional<std::vector<std::string>> names();  // of all values; nothing: the store cannot list them
-  // The next megabyte of the log, without a gap; empty behind its end.
+  // Lists the names of all named values. Returns nothing if the plugin cannot list them.
+  std::optional<std::vector<std::string>> names();
+  // Reads consecutive log entries that begin at `from`, up to about 1 MiB or 8192 entries. Returns an empty
+  // list beyond the last entry of image(). A gap fails with Status::Corrupt.
   std::vector<StoredEntry> entries(LogIndex from);
-  bool knowsTermsOf(const std::vector<StoredEntry>& entries);  // whether term_at agrees with them
-  // The bytes of the image's snapshot, to be called on this thread until its end.
+  // Returns true if the store's term_at() agrees with the term of each entry.
+  bool knowsTermsOf(const std::vector<StoredEntry>& entries);
+  // Opens the snapshot of image(). The caller must call the source on this thread until it returns nothing,
+  // which closes the snapshot.
   SnapshotSource snapshot();
 
-  // Durable when they return. `source` is called on this thread.
+  // Writes a batch, and returns when it is durable.
   void write(ck_store_batch batch);
+  // Writes a snapshot, and returns when it is durable. `source` is called on this thread.
   void write(const SnapshotMeta& meta, SnapshotSource source);
 
-  void close();  // the destructor closes it too, and does not tell how that went
+  // Stops the plugin, and waits up to 30 seconds for it. The destructor does the same, but ignores a failure.
+  void close();
 
  private:
   enum class Wait { Reading, Writing, Stopping };
@@ -81,9 +97,11 @@ class BlockingStore final : private StoreClient {
   const Cancelled cancelled_;
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::uint64_t durable_ = 0;  // guarded by mutex_, as the next two
+  // mutex_ guards this member and the next two.
+  std::uint64_t durable_ = 0;
   std::uint64_t timesWritable_ = 0;
   std::optional<Failure> failure_;
+  // This is the sequence number of the last batch that the store has accepted.
   std::uint64_t submitted_ = 0;
   bool closed_ = false;
   OfflineHost host_;

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 namespace clusterkit {
 namespace {
 
-constexpr std::string_view kPrefix = "check-";  // then the process that made it
+constexpr std::string_view kPrefix = "check-";  // The creator's process id follows.
 constexpr std::uintmax_t kSmallBytes = 16u << 20, kSmallFiles = 1000;
 
 bool isCopy(const fs::path& entry) { return entry.filename().string().starts_with(kPrefix); }
@@ -29,7 +29,7 @@ bool makerRuns(const fs::path& copy) {
   return maker <= 0 || ::kill(maker, 0) == 0 || errno != ESRCH;
 }
 
-// Of a check that was killed.
+// Removes the copies of processes that were killed.
 void removeAbandoned(const fs::path& dataDir) {
   for (const fs::directory_entry& entry : fs::directory_iterator(dataDir))
     if (isCopy(entry) && !makerRuns(entry)) fs::remove_all(entry);
@@ -44,7 +44,7 @@ bool may(int what, const fs::path& path) {
   return ::faccessat(AT_FDCWD, path.c_str(), what, AT_EACCESS) == 0;
 }
 
-// And readable.
+// Returns true if `path` is small and readable.
 bool isSmall(const fs::path& path) {
   if (!fs::is_directory(path)) return may(R_OK, path) && fs::file_size(path) <= kSmallBytes;
   std::uintmax_t bytes = 0, files = 0;
@@ -79,7 +79,7 @@ DataCopy::DataCopy(const fs::path& dataDir, const fs::path& place) : original_(d
 }
 
 DataCopy::~DataCopy() {
-  std::error_code ignored;  // a leftover copy harms nobody
+  std::error_code ignored;  // A leftover copy does no harm.
   fs::remove_all(root_, ignored);
 }
 
@@ -109,12 +109,12 @@ fs::path DataCopy::standInFor(const fs::path& path, Paths paths) {
   const bool there = fs::exists(path, unreachable);
   if (there && !fs::is_directory(path) && !fs::is_regular_file(path)) return path;
   if (there && paths == Paths::Inputs && fs::is_regular_file(path) && may(X_OK, path))
-    return path;  // a program
+    return path;  // It is a program.
   if (isWithin(path, original_)) {
     fs::path inside = folder_ / path.lexically_relative(original_.lexically_normal());
     if (fs::exists(inside) || (!there && (filled_ || !fs::exists(original_)))) return inside;
   }
-  // The stand-in lacks the same folders as the original, so that the plugin finds the same faults.
+  // The stand-in lacks the same directories as the original, so that the plugin runs into the same errors.
   fs::path above = path.parent_path();
   while (!fs::exists(above, unreachable) && above != above.parent_path()) above = above.parent_path();
   const bool writable = there ? may(W_OK, path) : fs::is_directory(above) && may(W_OK, above);

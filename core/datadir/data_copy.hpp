@@ -1,5 +1,4 @@
-// A private folder in which plugins can open a node's data without a trace in the original. [ctl]
-// All throw std::filesystem::filesystem_error.
+// A temporary copy of a data directory.
 #pragma once
 
 #include <cstdint>
@@ -13,28 +12,39 @@
 
 namespace clusterkit {
 
+// DataCopy is a private directory in which plugins can open a node's data without changing the original. Only
+// one thread at a time may use it. Its functions block, and throw std::filesystem::filesystem_error.
 class DataCopy {
  public:
-  // What the paths in a plugin's options lead to.
+  // Paths says what the path options of a plugin refer to.
   enum class Paths {
-    Data,    // a store's: copied whole
-    Inputs,  // copied when small; an empty file or folder stands in for a large one
+    // The paths hold a store's data, and are copied completely.
+    Data,
+    // The paths are copied if they are small. An empty file or directory stands in for a large one.
+    Inputs,
   };
+  // Returns true for the top-level entries of the data directory that are to be copied.
   using Filter = std::function<bool(const std::string& name)>;
 
-  // An empty folder in `place`, which may be the data folder.
+  // Creates an empty directory in `place`. If `place` is the data directory, copies that killed processes
+  // have left there are removed first.
   DataCopy(const std::filesystem::path& dataDir, const std::filesystem::path& place);
-  ~DataCopy();  // removes it
+  // Removes the copy.
+  ~DataCopy();
   DataCopy(const DataCopy&) = delete;
   DataCopy& operator=(const DataCopy&) = delete;
 
-  // Copies what plugins keep in the data folder. What a link leads to is copied too, or a write would follow the link.
+  // Copies the entries that plugins keep in the data directory; an empty filter accepts all of them. Symbolic
+  // links are replaced by copies of their targets, because a write would otherwise reach the original.
   void fill(const Filter& wanted = {});
-  // Makes each path in these options lead into the copy, unless nothing could be written there. `options` are of `section`.
+  // Rewrites the path options in `section` so that they point into the copy. Paths through which nothing
+  // could be written, special files, and programs among the inputs stay as they are. `options` must have been
+  // read from `section`.
   void redirect(ConfigSection& section, const CheckedOptions& options, Paths paths);
 
-  const std::filesystem::path& folder() const { return folder_; }  // in the place of the data folder
-  // What was said of the copy, as said of the original.
+  // Returns the directory that stands in for the data directory.
+  const std::filesystem::path& folder() const { return folder_; }
+  // Replaces the paths of the copy in a message with the original paths.
   std::string ofOriginal(std::string text) const;
 
  private:
@@ -43,7 +53,8 @@ class DataCopy {
 
   std::filesystem::path original_, root_, folder_;
   bool filled_ = false;
-  std::vector<std::pair<std::filesystem::path, std::filesystem::path>> standIns_;  // and their originals
+  // Each pair is a stand-in directory and its original.
+  std::vector<std::pair<std::filesystem::path, std::filesystem::path>> standIns_;
 };
 
 }  // namespace clusterkit

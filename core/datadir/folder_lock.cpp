@@ -13,7 +13,7 @@ namespace clusterkit {
 std::optional<FolderLock> FolderLock::take(const std::filesystem::path& path, Use use) {
   OwnedDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   const int kind = use == Use::Read ? LOCK_SH : LOCK_EX;
-  // Any other error: the file system has no such locks, and the store's own lock has to do.
+  // Any other error means that the file system has no such locks. Then the store's own lock must suffice.
   if (file.open() && ::flock(file.get(), kind | LOCK_NB) != 0 && errno == EWOULDBLOCK) return std::nullopt;
   return FolderLock(std::move(file));
 }

@@ -1,4 +1,4 @@
-// One node or one command at a time works on a data folder, whatever its store is. The lock is the system's (flock).
+// Keeps two processes from working on one data directory, whichever store it has.
 #pragma once
 
 #include <filesystem>
@@ -9,13 +9,16 @@
 
 namespace clusterkit {
 
+// FolderLock holds an advisory lock (flock) until it is destroyed.
 class FolderLock {
  public:
-  enum class Use { Read, Change };  // several may read
+  // Read takes a shared lock, and Change an exclusive one.
+  enum class Use { Read, Change };
 
-  // Held as long as the object lives. Nothing: somebody else holds it. What is not there is not locked.
+  // Takes the lock without waiting. Returns nothing if a conflicting lock is held. If `path` cannot be
+  // opened, or its file system has no such locks, it succeeds without locking anything.
   static std::optional<FolderLock> take(const std::filesystem::path& path, Use use);
-  // For a node's start. Throws NodeFailure.
+  // Takes the exclusive lock for a node's start. Throws NodeFailure if the directory is in use.
   static FolderLock ofNode(const std::filesystem::path& dataDir);
 
  private:
@@ -24,7 +27,7 @@ class FolderLock {
   OwnedDescriptor file_;
 };
 
-// The file that the default store locks. A node of a version without a record holds only this.
+// Returns the file that the default store locks. Versions that write no folder.json hold only this lock.
 std::filesystem::path storeLockOf(const std::filesystem::path& dataDir);
 
 }  // namespace clusterkit

@@ -1,5 +1,6 @@
-// What a data folder knows of itself: the plugins whose data it holds, and whether it has been a member. The record lies
-// beside the store, so it is still there when the store is gone. Blocking.
+// The record of a data directory, folder.json. It names the plugins whose data the directory holds, and says
+// whether the directory has been a member. It lies outside the store, so it survives the loss of the store.
+// The functions block.
 #pragma once
 
 #include <filesystem>
@@ -15,28 +16,35 @@ inline constexpr const char* kDefaultStore = "sqlite";
 inline constexpr const char* kMemoryStore = "memory";
 inline constexpr const char* kDefaultConsensus = "raft";
 
-// The section [store] as the store ran with it. A change of the store opens the old one with these.
+// RecordedOptions is the section [store] with which the store last ran. A change of the store opens the old
+// store with these options.
 struct RecordedOptions {
-  std::map<std::string, std::string> values;  // paths are absolute
-  std::vector<std::string> secrets;  // names of the secrets that were set; their values are never recorded
+  // Paths among the values are absolute.
+  std::map<std::string, std::string> values;
+  // These are the names of the secrets that were set. Their values are never recorded.
+  std::vector<std::string> secrets;
 
   friend bool operator==(const RecordedOptions&, const RecordedOptions&) = default;
 };
 
 struct FolderRecord {
-  std::string store, consensus;  // ids; empty: not known
-  bool member = false;           // the store has held the log of a cluster
-  bool ownFolder = false;        // see homeOf()
+  // These are plugin ids. An empty id means that the plugin is unknown.
+  std::string store, consensus;
+  // The store has held the log of a cluster at some time.
+  bool member = false;
+  // The store's data_dir is `store-<id>.data` instead of the data directory; see homeOf().
+  bool ownFolder = false;
   RecordedOptions options;
-  std::vector<std::string>
-      leftovers;  // names in the data folder that a change of the store has yet to remove
+  // These entries of the data directory are left from a change of the store, and still have to be removed.
+  std::vector<std::string> leftovers;
 
   friend bool operator==(const FolderRecord&, const FolderRecord&) = default;
 };
 
-// Nothing: the folder has none. Throws NodeFailure when it cannot be read.
+// Reads the record. Returns nothing if the directory has none. Throws NodeFailure if the file is unreadable,
+// damaged, or of an unknown format.
 std::optional<FolderRecord> readRecord(const std::filesystem::path& dataDir);
-// One atomic step, on disk when this returns. Throws std::system_error.
+// Replaces the record atomically, and returns when it is durable. Throws std::system_error.
 void writeRecord(const std::filesystem::path& dataDir, const FolderRecord& record);
 
 }  // namespace clusterkit

@@ -56,12 +56,13 @@ bool isOfDefaultStore(const fs::path& folder, bool wanted) {
          });
 }
 
-// The stores that may have data in the folder.
+// Returns the stores that may have data in the directory.
 Ids ownersOf(const fs::path& dataDir, const WantedPlugins& wanted, const Ids& loaded) {
   Ids owners, named(wanted.installedStores.begin(), wanted.installedStores.end());
   named.insert(wanted.store);
+  // A file in that place is a bar: the store was replaced.
   for (const std::string& id : loaded)
-    if (!fs::is_regular_file(dataDir / usualFolderOf(id))) owners.insert(id);  // a bar: it was replaced
+    if (!fs::is_regular_file(dataDir / usualFolderOf(id))) owners.insert(id);
   owners.erase(kDefaultStore);
   for (const std::string& id : named)
     if (fs::is_directory(dataDir / ownFolderOf(id)) ||
@@ -77,7 +78,8 @@ std::string likeliestOf(const Ids& ids, const std::string& wanted, const std::st
   return ids.empty() || ids.contains(usual) ? usual : *ids.begin();
 }
 
-// `inMemory`: the last store was that, so copies and token tell nothing.
+// `inMemory` means that the last run used the memory store. Then the plugin copies and the token prove
+// nothing.
 FolderRecord traced(const fs::path& dataDir, const WantedPlugins& wanted, bool inMemory) {
   FolderRecord record;
   if (!fs::is_directory(dataDir) || !holdsMoreThanTheHosts(dataDir)) return record;
@@ -90,7 +92,7 @@ FolderRecord traced(const fs::path& dataDir, const WantedPlugins& wanted, bool i
     record.store = likeliestOf(owners, wanted.store, kDefaultStore);
     record.consensus = likeliestOf(loaded.consensuses, wanted.consensus, kDefaultConsensus);
     record.ownFolder = !placeOf(dataDir, record) && fs::is_directory(dataDir / ownFolderOf(record.store));
-    // The default store says so itself when it is open.
+    // Whether the default store was a member's shows when it is opened.
     record.member = hasRun && record.store != kDefaultStore &&
                     (placeOf(dataDir, record) || !loaded.stores.contains(kMemoryStore));
     return record;

@@ -1,4 +1,5 @@
-// Whose data a folder holds: by its record, or else by the traces that versions without a record have left. Blocking.
+// Finds out which plugins' data a directory holds. Without a record, it infers that from the files that older
+// versions leave. The functions that take a directory may block.
 #pragma once
 
 #include <filesystem>
@@ -9,27 +10,31 @@
 
 namespace clusterkit {
 
-// Where the traces fit several plugins, the wanted ones win.
+// WantedPlugins names the configured plugins. They are preferred if the files fit several plugins.
 struct WantedPlugins {
   std::string store, consensus;
+  // The directories of these stores are looked for as well.
   std::vector<std::string> installedStores = {};
 };
 
 struct KnownFolder {
-  FolderRecord record;    // without a store: the folder holds no data that a plugin is known for
-  bool recorded = false;  // false: `record` is what the traces say
-  // They name another store, but the default one has data here. Only that other store's contents can tell.
+  // If record.store is empty, the directory holds no data of a known plugin.
+  FolderRecord record;
+  // This is false if `record` was inferred from the files.
+  bool recorded = false;
+  // The files point to another store, but the default store also has data here. Only the contents of the
+  // other store can show which one is current.
   bool inDoubt = false;
 };
 
-// Changes nothing. Throws NodeFailure for a damaged record, and for files of an unknown store where the wanted store
-// would take them for none.
+// Reads or infers the record, and changes nothing. Throws NodeFailure if the directory is unreadable or its
+// record damaged, or if it holds files of an unknown store that the wanted store would ignore.
 KnownFolder recognize(const std::filesystem::path& dataDir, const WantedPlugins& wanted);
 
-// Of a name in a data folder: the host keeps it there for itself, and no plugin reads it.
+// Returns true if the entry `name` of a data directory belongs to the host, and no plugin reads it.
 bool isOfTheHost(const std::string& name);
 
-// The line that refuses the folder to the consensus `wanted`.
+// Returns the error message for a directory that holds the log of a consensus other than `wanted`.
 std::string holdsAnotherConsensus(const std::filesystem::path& dataDir, const FolderRecord& record,
                                   const std::string& wanted);
 

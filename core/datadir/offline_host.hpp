@@ -1,5 +1,4 @@
-// The little of a host that a plugin needs to be used without a node: a loop of its own, and workers. Blocking; one
-// thread at a time.
+// A minimal host for plugins that run without a node.
 #pragma once
 
 #include <exception>
@@ -10,16 +9,20 @@
 
 namespace clusterkit {
 
+// OfflineHost gives plugins a running loop and workers, and discards their metrics. Only one thread at a time
+// may use it.
 class OfflineHost {
  public:
-  explicit OfflineHost(Log& log);  // it outlives the host
-  ~OfflineHost();                  // end()
+  // `log` must outlive the host.
+  explicit OfflineHost(Log& log);
+  // Calls end().
+  ~OfflineHost();
   OfflineHost(const OfflineHost&) = delete;
   OfflineHost& operator=(const OfflineHost&) = delete;
 
   HostParts parts();
 
-  // Runs the task on the loop and waits for it; what it throws is thrown here.
+  // Runs `task` on the loop and waits for it. An exception of the task is rethrown to the caller.
   template <class F>
   void onLoop(F task) {
     std::exception_ptr thrown;
@@ -32,7 +35,7 @@ class OfflineHost {
     });
     if (thrown) std::rethrow_exception(thrown);
   }
-  // No task runs any more. Before what the tasks use is destroyed.
+  // Stops the loop, after which no task runs. Call it before destroying anything that tasks use.
   void end() { loop_.stop(); }
 
  private:

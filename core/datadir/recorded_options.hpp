@@ -1,4 +1,4 @@
-// The options of a store, into the record of its folder and out of it. [ctl]
+// Converts a store's options to and from the record of its data directory.
 #pragma once
 
 #include <filesystem>
@@ -8,14 +8,17 @@
 
 namespace clusterkit {
 
-// `options` were read from `section`, whose relative paths begin at `base`.
+// Returns the options to record: those that `section` sets, and default paths. Secrets are recorded only by
+// name or file. `options` must have been read from `section`, whose relative paths begin at `base`.
 RecordedOptions recordOptions(const ConfigSection& section, const CheckedOptions& options,
                               const std::filesystem::path& base);
 
-// As a section [store] of this store. Throws ConfigError when the store needs a secret that is not recorded.
+// Returns the recorded options as a section [store]. Throws ConfigError if the store ran with a secret that
+// was given inline, because its value is not recorded.
 ConfigSection recordedSection(const std::filesystem::path& dataDir, const FolderRecord& record);
 
-// The options of a recorded section, for a store whose data_dir is `home`. Throws ConfigError.
+// Checks a recorded section for a store whose data_dir is `home`, and ignores unknown keys. Throws
+// ConfigError.
 CheckedOptions recordedOptions(const ConfigSection& section, const ck_component& store,
                                const std::filesystem::path& home);
 

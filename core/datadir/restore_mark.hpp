@@ -1,5 +1,5 @@
-// A named value that `snapshot restore` and `recover` leave in a store for a consensus with an engine: the index of the
-// snapshot that they wrote. See CK_RUN_RESTORED. Pure.
+// The restore mark is a named value that `snapshot restore` and `recover` leave in a store, for a consensus
+// with an outside engine. It holds the index of the snapshot that they wrote. See CK_RUN_RESTORED.
 #pragma once
 
 #include <string>
@@ -13,7 +13,8 @@ inline constexpr const char* kRestoreMarkName = "core.restored";
 
 inline std::string restoreMarkOf(LogIndex snapshot) { return std::to_string(snapshot.value); }
 
-// The mark stays in the store, and counts only until the log goes on.
+// Returns true if the store holds the restored snapshot and no later entry. The mark is never erased, so it
+// applies only until the log grows.
 inline bool isJustRestored(std::string_view mark, const StoreImage& image) {
   return image.snapshot.index && mark == restoreMarkOf(image.snapshot.index) &&
          image.last <= image.snapshot.index;

@@ -45,10 +45,10 @@ class Changer {
   const fs::path dataDir_;
   const std::string from_, to_;
   const fs::path draft_;
-  FolderRecord record_;  // as it is on disk
+  FolderRecord record_;  // This is the record as it is on disk.
   Log& log_;
   const BlockingStore::Cancelled& cancelled_;
-  bool begun_ = false;  // something was written
+  bool begun_ = false;  // Something was written that undo() must remove.
 };
 
 FolderRecord Changer::run() {
@@ -99,7 +99,7 @@ void Changer::checkOld(BlockingStore& old) {
   const std::optional<Identity> identity = old.identity();
   if (identity && identity->nodeId != change_.nodeId)
     throw NodeFailure(kExitConfiguration, belongsToAnother(dataDir_, *identity, change_.nodeId));
-  // Of another store than the default one, the options may be wrong.
+  // For a store other than the default one, a missing identity may mean that the options are wrong.
   if (!identity && (record_.member || from_ != kDefaultStore))
     refuse("store " + from_ +
            " is empty or gone; if its data is lost, empty the data directory and name other " +
@@ -151,12 +151,12 @@ void Changer::copy(BlockingStore& old) {
   reopened.close();
 }
 
-// From before the commit until it is tidied, older versions find neither store.
+// Older versions can open neither store from before the commit until tidy() has run.
 void Changer::commit() {
   FolderRecord next = record_;
   next.store = to_;
   next.options = change_.toRecord;
-  syncAll(draft_);  // also the names that the store has made
+  syncAll(draft_);  // This also syncs the directory entries that the store has created.
   if (from_ == kDefaultStore) bar(homeOf(dataDir_, record_) / "store");
   if (to_ == kDefaultStore) bar(draft_ / "store");
   next.ownFolder = !moveUp(draft_, to_);
@@ -168,7 +168,8 @@ void Changer::commit() {
   record_ = next;
 }
 
-// Files that the host does not know stay. With an identity that cannot be read, no version starts on them.
+// The host cannot remove files that it does not know. It overwrites the old store's identity with an
+// unreadable one, so that no version starts on them.
 void Changer::retire(BlockingStore& old) {
   if (!record_.leftovers.empty() && record_.leftovers.back() != ownFolderOf(to_)) return;
   const std::string name(kIdentityName), note = "this store was replaced by store " + to_;
@@ -188,7 +189,7 @@ void Changer::retire(BlockingStore& old) {
 
 void Changer::undo() {
   if (!begun_) return;
-  // The commit may have failed behind its rename. Then nobody knows which record a power loss would leave.
+  // The commit may have failed after its rename. Then it is unknown which record would survive a power loss.
   if (const auto found = readRecord(dataDir_); found && found->store == to_)
     throw NodeFailure(kExitStore, "the store was changed from " + from_ + " to " + to_ + ", but " +
                                       dataDir_.string() + " cannot be synced; check the disk, then start " +

@@ -24,7 +24,7 @@ void append(BlockingStore& to, const std::vector<StoredEntry>& entries) {
   to.write(batch);
 }
 
-// What differs between the images, or null.
+// Names what differs between the images, or returns null.
 const char* differenceOf(const StoreImage& copy, const StoreImage& original) {
   if (copy.term != original.term || copy.votedFor != original.votedFor || copy.commit != original.commit)
     return "term, vote or commit index";
@@ -48,7 +48,8 @@ void StoreCopy::writeTo(BlockingStore& to) {
   batch.hard = &hard;
   to.write(batch);
   written_.values = passValues(from_, &to);
-  // Entries that the snapshot contains can only come before it. Those that begin behind it can only follow it.
+  // A log that overlaps the snapshot must be written before it. A log that begins after the snapshot must be
+  // written after it.
   const bool logFirst = image.first <= image.snapshot.index;
   if (logFirst) written_.log = passLog(from_, &to);
   written_.snapshot = passSnapshot(from_, &to);

@@ -1,5 +1,4 @@
-// Copies all that one store holds into another one through the plugin interface, a megabyte at a time, and checks the copy.
-// Blocking; throws StoreFailure.
+// Copies the contents of one store into another.
 #pragma once
 
 #include <chrono>
@@ -11,16 +10,22 @@
 
 namespace clusterkit {
 
+// StoreCopy copies the hard state, the named values, the log and the snapshot through the plugin interface,
+// about 1 MiB at a time, and logs its progress. Its functions block, and throw StoreFailure. Only one thread
+// at a time may use it.
 class StoreCopy {
  public:
-  // `names`: of the values to take along. `from` and `log` outlive it.
+  // `names` lists the named values to copy. `from` and `log` must outlive the object.
   StoreCopy(BlockingStore& from, std::vector<std::string> names, Log& log);
 
-  void writeTo(BlockingStore& to);  // an empty store
-  void verify(BlockingStore& to);   // that store, opened anew
+  // Copies everything into `to`, which must be empty.
+  void writeTo(BlockingStore& to);
+  // Checks that `to` returns what writeTo() has written, and fails with Status::Corrupt otherwise. `to` must
+  // have been closed and opened again in between.
+  void verify(BlockingStore& to);
 
  private:
-  // Of the bytes that have passed.
+  // These checksums cover the bytes that were copied.
   struct Checksums {
     std::uint64_t values = 0, log = 0, snapshot = 0;
   };

@@ -1,4 +1,4 @@
-// What no store may give back. A consensus that meets it fails, and the fault is not its own.
+// Detects data that no correct store returns. A consensus fails on such data, but the fault is the store's.
 #pragma once
 
 #include <string>
@@ -7,10 +7,11 @@
 
 namespace clusterkit {
 
-// One line that says what the store has lost; empty when the image is sound. Pure.
+// Returns one line that says what the store has lost, or an empty string if the image is consistent.
 std::string faultOf(const StoreImage& image);
 
-// The same of the image and every entry of the log. `store` outlives the call. [loop]
+// Works like faultOf(), and also reads and checks every log entry. Call it on the loop. `done` may run inside
+// this call, and `store` must stay alive until `done` has run.
 void findFault(StorePort& store, const StoreImage& image, UniqueFunction<void(std::string)> done);
 
 }  // namespace clusterkit

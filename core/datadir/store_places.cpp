@@ -17,7 +17,7 @@ constexpr std::string_view kBarNote =
     "The node's store is not here: folder.json in the data folder names it.\n"
     "This keeps older versions of ClusterKit from starting without the node's data.\n";
 
-// The name is the bar. The note is for people, and a full disk may cut it short.
+// The entry's existence is the bar. The note is only for people, and a full disk may truncate it.
 void writeNote(const fs::path& file) { std::ofstream(file) << kBarNote; }
 
 bool isNote(const fs::path& file) {
@@ -26,7 +26,7 @@ bool isNote(const fs::path& file) {
   return in && kBarNote.starts_with(std::string(std::istreambuf_iterator<char>(in), {}));
 }
 
-// All but a bar and what the file system keeps there.
+// Lists all entries except a bar and lost+found.
 std::vector<fs::path> dataIn(const fs::path& folder) {
   std::vector<fs::path> found;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder)) {
@@ -36,13 +36,13 @@ std::vector<fs::path> dataIn(const fs::path& folder) {
   return found;
 }
 
-// Of a name in `store`, which may be a disk with other files.
+// `store` may be a volume with other files, so only the default store's own names are removed from it.
 bool isMadeByDefaultStore(const std::string& name) {
   return name == "log" || name == "snapshots" || name.starts_with("store.db") ||
          name.starts_with("high-water") || name.starts_with("damaged.db");
 }
 
-// A folder that is a mount point or a link stays, without its contents.
+// A directory that is a mount point or a link is emptied, but stays.
 void discard(const fs::path& place) {
   if (!fs::is_directory(place)) return;
   if (place.extension() == ".data") return (void)fs::remove_all(place);
@@ -118,7 +118,7 @@ void unbar(const fs::path& folder) {
 void tidy(const fs::path& dataDir, FolderRecord& record) {
   if (record.store == kDefaultStore) unbar(homeOf(dataDir, record) / "store");
   if (record.leftovers.empty()) return;
-  sync(dataDir);  // a power loss must not bring back a record that needs them
+  sync(dataDir);  // A power loss must not bring back a record that needs the leftovers.
   const std::string inUse = record.ownFolder ? ownFolderOf(record.store) : usualFolderOf(record.store);
   for (const std::string& name : record.leftovers)
     if (name != inUse) discard(dataDir / name);

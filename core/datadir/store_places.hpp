@@ -1,11 +1,12 @@
-// Where the files of a store lie in a data folder, and how they come and go. Blocking; all throw std::system_error.
+// Locates, moves and removes the files of a store in a data directory. The functions block, and throw
+// std::system_error.
 //
-// The host does not know which files a store owns. So a new store is written in an empty folder, `store-<id>.data`. If all
-// that it has made there is its usual folder, that folder moves up into the data folder. Otherwise the store stays, and
-// `store-<id>.data` is its data_dir for good.
+// The host does not know which files a store owns. A new store is therefore written into an empty directory,
+// `store-<id>.data`. If the store has created only its usual directory there, that directory moves up into
+// the data directory. Otherwise the store stays, and `store-<id>.data` is its data_dir permanently.
 //
-// Versions that do not read the record would open an empty or outdated store. A bar keeps them out: `store/lock` is a
-// folder, and a file stands in the place of a former `store-<id>`.
+// Versions that do not read the record would open an empty or outdated store. A "bar" makes their start fail:
+// `store/lock` is a directory instead of a file, and a file takes the place of a former `store-<id>`.
 #pragma once
 
 #include <filesystem>
@@ -16,27 +17,33 @@
 
 namespace clusterkit {
 
-std::string usualFolderOf(const std::string& store);  // "store" of sqlite, else "store-<id>"
-std::string ownFolderOf(const std::string& store);    // "store-<id>.data"
+// Returns "store" for sqlite, and "store-<id>" for any other plugin.
+std::string usualFolderOf(const std::string& store);
+// Returns "store-<id>.data".
+std::string ownFolderOf(const std::string& store);
 
-// What the recorded store gets as its data_dir.
+// Returns the data_dir of the recorded store.
 std::filesystem::path homeOf(const std::filesystem::path& dataDir, const FolderRecord& record);
-// The name in the data folder under which the recorded store lies. Nothing: it is gone, or has other names.
+// Returns the entry of the data directory that holds the recorded store. Returns nothing if the store is gone
+// or uses other names.
 std::optional<std::string> placeOf(const std::filesystem::path& dataDir, const FolderRecord& record);
 
-// Nothing is there, or only an empty folder or a bar.
+// Returns true if `place` does not exist, or is only an empty directory or a bar.
 bool isVacant(const std::filesystem::path& place);
-// The name of the one thing in this folder; nothing when there are more or none.
+// Returns the name of the directory's only entry, or nothing if it has none or several. A bar and lost+found
+// are not counted.
 std::optional<std::string> soleEntryOf(const std::filesystem::path& folder);
-// Moves the usual folder of a new store from `draft` up into the data folder. False: it has to stay in a folder of its own.
+// Moves the usual directory of a new store from `draft` up into the data directory. Returns false if the
+// store has to stay in `draft`: it has other files, or the target is occupied or a mount point.
 bool moveUp(const std::filesystem::path& draft, const std::string& store);
 
-// Of a folder `store`.
+// These set, remove and test the bar in a directory named `store`.
 void bar(const std::filesystem::path& folder);
 void unbar(const std::filesystem::path& folder);
 bool isBarred(const std::filesystem::path& folder);
 
-// Removes the record's leftovers from the folder, then from the record, and lifts a bar from the store in use.
+// Removes the record's leftovers from the directory and then from the record, in memory and on disk. It also
+// removes the bar from the store in use.
 void tidy(const std::filesystem::path& dataDir, FolderRecord& record);
 
 }  // namespace clusterkit

@@ -11,7 +11,8 @@ AccessMemory::AccessMemory(Coordinator& coordinator, StorePort& store, Log& log)
 void AccessMemory::load(UniqueFunction<void()> done) {
   store_.getMeta(kAccessName,
                  [this, done = std::move(done)](Result<std::optional<std::string>> value) mutable {
-                   closed_ = !value || value.value() == kAccessClosed;  // what cannot be read lets nobody in
+                   // A read error denies access.
+                   closed_ = !value || value.value() == kAccessClosed;
                    done();
                  });
 }

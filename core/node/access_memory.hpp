@@ -1,5 +1,4 @@
-// Whether access was closed when this node last knew it: kept beside the log, so that a node that starts again is not open
-// to everybody until it has read its state. Everything [loop].
+// Remembers across restarts whether the cluster requires authentication.
 #pragma once
 
 #include "cluster/replication/coordinator.hpp"
@@ -9,12 +8,16 @@
 
 namespace clusterkit {
 
+// AccessMemory keeps the last known access mode as a named value in the store. Without it, a node that
+// restarts would serve unauthenticated clients until it has read its state. Use it on the node loop.
 class AccessMemory final : public ClusterObserver {
  public:
-  // Outlive it.
+  // Registers the object as an observer of `coordinator`. All arguments must outlive it.
   AccessMemory(Coordinator& coordinator, StorePort& store, Log& log);
 
+  // Reads the stored mode, then calls `done`. A value that cannot be read is taken as "closed".
   void load(UniqueFunction<void()> done);
+  // Returns true if authentication was required when the node last knew. Call it after load() is done.
   bool wasClosed() const { return closed_; }
 
   void onState(const ClusterState& state, Events events) override;

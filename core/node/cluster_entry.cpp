@@ -61,8 +61,8 @@ void ClusterEntry::enter() {
   }
 }
 
-// Always under a new id: one that the folder has, without a log, may be that of a cluster which it was about
-// to join, and whoever founds is none of that.
+// The cluster always gets a new id. An id in a data directory without a log may belong to a cluster that the
+// node was about to join, and a bootstrapped cluster is a different one.
 void ClusterEntry::foundCluster() {
   identity_.cluster = foundingId(base_.loop.random64());
   announce_("new cluster");
@@ -100,14 +100,15 @@ void ClusterEntry::joinCluster() {
 void ClusterEntry::joined(ClusterId cluster, std::vector<Peer> members) {
   identity_.cluster = cluster;
   base_.coordinator.peers().setCluster(cluster);
-  // Until the log brings the configuration, these are whom this node listens to.
+  // The node accepts messages from these members until the log brings the configuration.
   std::erase_if(members, [this](const Peer& member) { return member.member == identity_.member; });
   startup_.stack().transport().listenTo(std::move(members));
   startup_.save([this] { startConsensus(BootKind::Join); });
 }
 
 void ClusterEntry::startConsensus(BootKind kind) {
-  if (base_.isEnding()) return;  // told to stop while the identity was being stored
+  // The node may have begun to stop while the identity was being stored.
+  if (base_.isEnding()) return;
   if (!startup_.startConsensus(kind, identity_.cluster)) return;
   status_.notice([](StatusTracker::Notices& notices) { notices = {}; });
   status_.watchConsensus();
@@ -145,7 +146,7 @@ void ClusterEntry::reconfigure() {
 
 std::unique_ptr<Joiner> ClusterEntry::stop() {
   if (joiner_) joiner_->giveUp();
-  // Else the workers would wait for whom these two are asking.
+  // Otherwise the workers would keep waiting for the nodes that these two are asking.
   if (membershipCheck_) membershipCheck_->stop();
   if (scanner_) scanner_->stop();
   return std::move(joiner_);
@@ -166,7 +167,7 @@ std::string ClusterEntry::joinQuestion() const {
   facade::JoinRequest question;
   question.node = member_.self();
   if (identity_.cluster) question.claims.cluster = identity_.cluster;
-  // What the configuration leaves open, the cluster has decided.
+  // The node claims only what its configuration sets. For the rest it accepts the cluster's values.
   const ClusterSettings& cluster = settings_.cluster;
   if (settings_.given.contains("cluster.name")) question.claims.clusterName = cluster.name;
   if (settings_.given.contains("cluster.partition_count"))
@@ -176,18 +177,20 @@ std::string ClusterEntry::joinQuestion() const {
   return http::joinRequestBody(question, pluginsOf(settings_));
 }
 
-// --- A node that was left behind by a recovery of its cluster, or whose data folder is a copy: it takes no part any more,
-// keeps what it knows readable, and says what is wrong until an operator has emptied its data folder.
+// --- Superseded nodes ---
+//
+// A node that a recovery has left behind, or whose data directory is a copy, no longer takes part. It still
+// serves reads of its last state, and reports the problem until an operator empties its data directory.
 
 void ClusterEntry::standAside(const std::string& original) {
   base_.log.error("copied_folder", {{"member", identity_.member}, {"runs_at", original}});
-  leaveBehind(identity_.cluster);  // it went on without this one, under the same id
+  leaveBehind(identity_.cluster);  // The cluster continues without this node, under the same id.
 }
 
 void ClusterEntry::leaveBehind(ClusterId by) {
   if (base_.isEnding()) return;
   identity_.supersededBy = by;
-  // Kept, so that it does not wake up as a voter when it finds nobody to ask.
+  // The mark is stored, so that the node does not restart as a voter when it can reach nobody to ask.
   saveIdentity(startup_.stack().store(), identity_, [this](const CallOutcome& outcome) {
     if (!outcome.ok()) base_.log.warn("superseded_not_stored", {{"reason", outcome.text}});
   });

@@ -1,5 +1,4 @@
-// How a node gets into its cluster: it founds one, joins, or goes on as the member that it was. Then it looks out for what no message
-// tells: that it was removed, or left behind. [loop]
+// Brings a node into its cluster, and notices when it no longer belongs there.
 #pragma once
 
 #include <memory>
@@ -13,15 +12,24 @@
 
 namespace clusterkit {
 
+// ClusterEntry bootstraps a cluster, joins one, or resumes the node's membership, and then starts the
+// consensus. Afterwards it asks other nodes for what consensus never reports: that this node was removed,
+// that a recovery has superseded its cluster, or that its data directory is a copy of a running node's. Use
+// it on the node loop.
 class ClusterEntry {
  public:
-  // All outlive it. `announce` gets the manner of the start, once it is known.
+  // All references must outlive the object. `announce` is called with the kind of start once it is known:
+  // "restart", "new cluster", "join" or "left behind". A joining node that turns out to bootstrap the cluster
+  // calls it a second time.
   ClusterEntry(NodeBase& base, Startup& startup, LocalMember& member, PeerClient& peers,
                const Settings& settings, std::function<void(const char* manner)> announce);
 
+  // Begins the entry, which continues in the background. Does nothing if the node has failed or is stopping.
   void enter();
-  void reconfigure();  // the settings have changed
-  // Ends all questions to other nodes. What it returns waits for a thread when it is destroyed: not on the loop.
+  // Applies the current settings, such as the seeds, after a reload.
+  void reconfigure();
+  // Cancels all requests to other nodes, and returns the joiner, or null. The joiner's destructor waits for a
+  // thread, so the caller must not destroy it on the loop.
   std::unique_ptr<Joiner> stop();
 
  private:
@@ -31,8 +39,10 @@ class ClusterEntry {
   void startConsensus(BootKind kind);
   void lookOut();
   void standAside(const std::string& original);
-  void leaveBehind(ClusterId by);  // found out while it runs
-  void standBehind();              // and from then on
+  // Records that cluster `by` has superseded this running node, and stops its consensus.
+  void leaveBehind(ClusterId by);
+  // Logs that the node is superseded, and reports that as its problem from now on.
+  void standBehind();
   std::string joinQuestion() const;
   std::vector<std::string> otherSeeds() const;
   Asker asker() const;

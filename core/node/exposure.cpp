@@ -5,7 +5,7 @@ namespace {
 
 std::string whoReaches(const Address& address) { return "whoever reaches " + toString(address) + " can "; }
 
-// `key`: that makes this port speak TLS.
+// `key` is the configuration key that enables TLS on this port.
 std::string adviceFor(const Exposure& node, const Address& port, bool tls, const std::string& key) {
   if (port.isLoopback() || (tls && node.closed)) return {};
   if (node.closed) return "the API at " + toString(port) + " sends tokens and values in clear: set " + key;

@@ -1,4 +1,4 @@
-// What strangers on the network could do with this node, and what an operator sets against it. Pure.
+// Tells an operator what unauthenticated clients on the network could do to a node, and how to prevent it.
 #pragma once
 
 #include <string>
@@ -7,16 +7,24 @@
 
 namespace clusterkit {
 
+// Exposure holds the security-relevant facts of a node. It is a plain value.
 struct Exposure {
-  Address api{"localhost"}, transport{"localhost"};  // where this node listens
-  Address consul{"localhost"};                       // likewise, for clients of Consul
-  bool tls = false;                                  // at the API
+  // These are the listen addresses of the API, the transport and Consul's API.
+  Address api{"localhost"}, transport{"localhost"};
+  Address consul{"localhost"};
+  // The API uses TLS.
+  bool tls = false;
+  // Consul's API uses TLS.
   bool consulTls = false;
-  bool closed = false;        // who asks the API without a token is refused
-  bool secret = false;        // the nodes have one
-  bool certificates = false;  // the transport takes only nodes with one
+  // The API rejects requests without a token.
+  bool closed = false;
+  // The nodes share a cluster secret.
+  bool secret = false;
+  // The transport accepts only nodes that present a certificate.
+  bool certificates = false;
 
-  // One line; empty: only this machine reaches the node, or nothing is left to set.
+  // Returns one line of advice. It is empty if only this machine can reach the node, or if nothing is left to
+  // configure.
   std::string advice() const;
 };
 

@@ -25,7 +25,7 @@ void FolderKeeper::take() {
     throw NodeFailure(kExitStore, "another process has just changed the data directory " + dataDir.string());
   removeLeftovers(dataDir, record_, log_);
   onDisk_ = readRecord(dataDir);
-  std::error_code error;  // the store tells why it cannot use the folder
+  std::error_code error;  // The store reports why it cannot use the directory.
   std::filesystem::create_directory(home, dataDir, error);
 }
 
@@ -48,7 +48,7 @@ void FolderKeeper::write() try {
   const std::filesystem::path& dataDir = settings_.node.dataDir;
   if (onDisk_ != record_) writeRecord(dataDir, record_);
   onDisk_ = record_;
-  // Older versions would found a cluster with the default store.
+  // Without the bar, older versions would bootstrap a new cluster with the default store.
   const std::optional<std::string> place = placeOf(dataDir, record_);
   if (place && *place != "store" && isVacant(dataDir / "store")) bar(dataDir / "store");
 } catch (const std::system_error& error) {

@@ -1,4 +1,4 @@
-// Holds the data folder for a running node, and keeps its record true. [loop], but for release().
+// Holds the data directory while a node runs.
 #pragma once
 
 #include <optional>
@@ -10,20 +10,28 @@
 
 namespace clusterkit {
 
+// FolderKeeper holds the lock of the data directory, and keeps its record (folder.json) up to date. Use it on
+// the node loop, except for release(). Its disk I/O blocks. A record that cannot be written is logged, and
+// the node continues.
 class FolderKeeper final : public ClusterObserver {
  public:
-  // All outlive it. It touches nothing yet.
+  // Does not touch the disk yet. All arguments must outlive the object.
   FolderKeeper(const Settings& settings, const ChosenPlugin& store, Log& log);
 
-  // Before the store is opened. Throws NodeFailure.
+  // Locks the directory (unless the store is in memory), reads its record and removes leftovers of a store
+  // change. Call it before the store is opened. Throws NodeFailure if the directory is in use, cannot be
+  // recognized, or was just changed by another process.
   void take();
   const FolderRecord& record() const { return record_; }
-  bool inDoubt() const { return inDoubt_; }  // as in KnownFolder
-  // The store is open and this node's: the record names the plugins of this start.
+  // See KnownFolder::inDoubt.
+  bool inDoubt() const { return inDoubt_; }
+  // Writes the plugins of this start into the record. Call it once the store is open and known to be this
+  // node's. `holdsLog` marks the directory as a member's.
   void confirm(bool holdsLog);
-  void release() { lock_.reset(); }  // after the loop has ended
+  // Releases the lock. Call it after the loop has ended.
+  void release() { lock_.reset(); }
 
-  // With its first state the folder has been a member, before any client is answered.
+  // Marks the directory as a member's at the first state, before any client gets a response.
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
   void onMembers(std::span<const Member>, LogIndex) override {}
@@ -38,6 +46,7 @@ class FolderKeeper final : public ClusterObserver {
   std::optional<FolderLock> lock_;
   FolderRecord record_;
   bool inDoubt_ = false;
+  // This is the record as it is on disk, or nothing if there is none.
   std::optional<FolderRecord> onDisk_;
 };
 

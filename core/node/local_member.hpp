@@ -1,4 +1,4 @@
-// Everything that speaks in the name of this node, once it knows who it is. [loop] unless tagged.
+// The parts of a node that need its identity.
 #pragma once
 
 #include "controller/announcer.hpp"
@@ -14,19 +14,30 @@
 
 namespace clusterkit {
 
+// LocalMember owns everything that acts as this member of the cluster: the leader's duties, the status, the
+// facade for the front ends, the announcer and the service agent. Use it on the node loop, except for
+// cluster().
 class LocalMember {
  public:
-  // `startup` is open, and the coordinator attached to its plugins. All outlive it.
+  // `startup` must be open, and the coordinator attached to its plugins. All arguments must outlive the
+  // object.
   LocalMember(NodeBase& base, Startup& startup, const Settings& settings, const ChosenPlugins& plugins);
 
   const NodeSpec& self() const { return self_; }
+  // Returns the record that this node would have in the cluster with `settings`.
   NodeSpec describe(const Settings& settings) const;
-  void described(const NodeSpec& self);  // the cluster has taken it
-  void reconfigure();                    // the settings have changed
+  // Adopts `self` as this node's record, after the cluster has committed it.
+  void described(const NodeSpec& self);
+  // Applies the current settings after a reload.
+  void reconfigure();
+  // Reports that the consensus has stopped for good because of `problem`, and completes the requests that
+  // wait for an entry to be applied.
   void endConsensus(const std::string& problem);
+  // Works like endConsensus() for a regular stop, and reports no problem.
   void stop();
 
-  const facade::Cluster& cluster() const { return cluster_; }  // [any]
+  // Returns the facade, which any thread may use.
+  const facade::Cluster& cluster() const { return cluster_; }
   LeaderDuties& duties() { return duties_; }
   StatusTracker& status() { return status_; }
   ServiceAgent& services() { return services_; }
@@ -41,7 +52,9 @@ class LocalMember {
   NodeSpec self_;
   LeaderDuties duties_;
   LeaderGate gate_;
-  StatusTracker status_;  // before api_: who is answered sees the status that goes with the answer
+  // status_ precedes api_, and so observes each state first. A client that gets a response therefore sees a
+  // status that is at least as new.
+  StatusTracker status_;
   NodeApi api_;
   const facade::Cluster cluster_{api_, api_, status_, api_};
   Announcer announcer_;

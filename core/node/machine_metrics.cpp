@@ -21,7 +21,7 @@ double residentBytes() {
   return static_cast<double>(resident) * static_cast<double>(::sysconf(_SC_PAGESIZE));
 }
 
-// The folder itself is open while it is read.
+// The count excludes the descriptor with which the directory itself is read.
 double openFiles() {
   std::error_code fault;
   const std::filesystem::directory_iterator all("/proc/self/fd", fault);
@@ -56,7 +56,7 @@ std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::sp
     add("clusterkit_disk_free_bytes", "Free space on the file system that holds the data directory.",
         Type::Gauge, static_cast<double>(disk->available));
   }
-  // Prometheus' own names, as every client library has them.
+  // These are the standard names of Prometheus' client libraries.
   add("process_cpu_seconds_total", "CPU time used by the process.", Type::Counter,
       static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
   add("process_resident_memory_bytes", "Memory of the process.", Type::Gauge, residentBytes());

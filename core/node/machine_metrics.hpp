@@ -1,5 +1,4 @@
-// What this process takes of its machine, and what the machine has left for it. Read when it is asked for: nothing here
-// waits for a disk.
+// Metrics about the process and its machine.
 #pragma once
 
 #include <filesystem>
@@ -10,6 +9,9 @@
 
 namespace clusterkit {
 
+// Returns the current version, clock, CPU time, memory and file descriptors, together with the given figures.
+// The disk metrics are left out if `disk` is empty. It may be called on any thread, and never waits for a
+// disk.
 std::vector<MetricFamily> machineMetrics(const std::optional<std::filesystem::space_info>& disk,
                                          std::uint64_t droppedLogLines);
 

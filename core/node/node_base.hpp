@@ -1,4 +1,4 @@
-// What all parts of a running node stand on: its loop, its workers, the replicated state, and the way to fail.
+// The foundation that all parts of a running node share.
 #pragma once
 
 #include <atomic>
@@ -15,20 +15,30 @@
 
 namespace clusterkit {
 
+// NodeBase owns the node loop, the worker threads, the metrics and the coordinator, and tracks whether the
+// node has started or failed. Call its functions on the node loop, except for awaitStart().
 class NodeBase {
  public:
-  // Something that the node cannot go on after; on the node loop, at most once, after the start.
+  // Reports that the node cannot continue. It is called on the node loop, at most once. A failure during the
+  // start is thrown by awaitStart() instead.
   using Ended = std::function<void(int exitCode, const std::string& reason)>;
 
-  NodeBase(Log& nodeLog, Ended ended);  // the log outlives it
+  // `nodeLog` must outlive the object.
+  NodeBase(Log& nodeLog, Ended ended);
 
-  // Blocks until started() or fail(). Throws NodeFailure. Once.
+  // Blocks until started() or fail() is called, and throws NodeFailure in the latter case. Call it once, and
+  // not on the loop.
   void awaitStart() { start_.get_future().get(); }
-  // [loop]
+  // Lets awaitStart() return.
   void started();
+  // Fails the start if it is still under way. Otherwise logs the failure and calls `Ended`. Only the first
+  // call of fail() or end() has an effect.
   void fail(int exitCode, const std::string& reason);
-  void end(const std::string& reason);  // without a fault
+  // Calls `Ended` with exit code 0, for an end that is no fault, such as a removal from the cluster.
+  void end(const std::string& reason);
+  // Returns true once the start has succeeded or failed.
   bool hasStarted() const { return startAnswered_; }
+  // Returns true after fail() or end().
   bool hasFailed() const { return failed_; }
   bool isEnding() const { return failed_ || stopping; }
 
@@ -36,14 +46,15 @@ class NodeBase {
   MetricsRegistry metrics;
   ThreadLoop loop;
   ThreadWorkers workers;
-  // Does the host's own I/O in the data directory. It is separate, so that a hanging disk cannot take the workers that
-  // resolve the names of peers.
+  // This worker does the host's own I/O in the data directory. It is separate, so that a hanging disk cannot
+  // block the workers that resolve the names of peers.
   ThreadWorkers diskWorker{{.threads = 1, .queued = 1024}};
   // These are separate so that neither blocking work nor a long plan delays applying the log.
   OnDemandWorker applier{"ck-apply"}, planner{"ck-plan"};
   Coordinator coordinator;
   EventLines eventLines;
-  std::atomic<bool> stopping{false};  // set by the stopping thread, read on the loop
+  // The thread that stops the node sets this flag, and the loop reads it.
+  std::atomic<bool> stopping{false};
 
  private:
   const Ended ended_;

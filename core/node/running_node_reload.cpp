@@ -1,4 +1,4 @@
-// What a running node does with a configuration that was read anew (reload/reload.hpp).
+// The steps by which a running node applies a reloaded configuration (see reload/reload.hpp).
 #include "node/running_node.hpp"
 
 #include <utility>
@@ -11,9 +11,10 @@ namespace clusterkit {
 namespace {
 
 using namespace std::chrono_literals;
-constexpr Duration kRecordLimit = 10s;  // for the cluster's record of this node
+// The cluster has this long to commit the node's new record.
+constexpr Duration kRecordLimit = 10s;
 
-// What the configuration says and the cluster has otherwise.
+// Lists the cluster-wide keys whose configured value differs from the cluster's, or has no effect.
 std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, const Coordinator& coordinator) {
   const ClusterState& state = coordinator.current();
   std::vector<facade::ReloadView::ClusterKey> out;
@@ -33,7 +34,7 @@ std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, cons
 
 }  // namespace
 
-// On a worker's thread. Nobody else changes the settings meanwhile: this one has the turn.
+// Runs on a worker thread. The settings cannot change meanwhile, because this reload holds the turn.
 Reload::Prepared RunningNode::prepareReload() {
   Configuration fresh = extras_.source.read();
   Reload::Prepared out;
@@ -47,7 +48,7 @@ Reload::Prepared RunningNode::prepareReload() {
   return out;
 }
 
-// The cluster's record of this node comes first: it is all that can be refused now.
+// The node's record in the cluster is updated first, because it is the only step that can still be refused.
 void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done) {
   if (base_.isEnding())
     return done(facade::Failure{facade::FailureKind::Unavailable, "the node is stopping"});
@@ -73,7 +74,8 @@ void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade
       }));
 }
 
-// Once the sinks are exchanged, nothing can fail. Of a transport that is to encrypt from now on, the restart takes care.
+// Nothing can fail once the sinks are exchanged. A transport that has to begin encrypting does so at the next
+// restart.
 void RunningNode::takeSettings(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done) {
   sinks_.exchange(prepared, [this, &prepared, done = std::move(done)](std::vector<std::string> problems) {
     settings_ = std::move(prepared.settings);

@@ -25,7 +25,7 @@ void SettingsCheck::onState(const ClusterState& state, Events) {
   if (asking_ || !news) return;
   asking_ = true;
   coordinator_.readBarrier(loop_.now() + kLimit, lifetime_.guard([this](const Result<LogIndex>& result) {
-    asking_ = false;  // without an answer, the next state asks again
+    asking_ = false;  // If the barrier has failed, the next state tries again.
     if (result.ok()) compare(coordinator_.current());
   }));
 }

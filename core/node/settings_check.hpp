@@ -1,5 +1,4 @@
-// Where a node's configuration differs from what the cluster has decided (fixed_facts.hpp), the node logs it once: whoever
-// changes such a key is told that it changes nothing. So it does when strangers can do harm. Everything [loop].
+// Warns about settings that have no effect or are unsafe.
 #pragma once
 
 #include <set>
@@ -12,20 +11,27 @@
 
 namespace clusterkit {
 
-// Whether a key of the configuration means anything with this node's consensus.
+// Returns false if the configuration key means nothing with this node's consensus. kWhyNoEffect is the reason
+// to show.
 bool hasEffect(std::string_view key, const Coordinator& coordinator);
 inline constexpr const char* kWhyNoEffect = "the consensus has its quorum outside of the nodes";
 
-// Logs when the node has come as far as the cluster is: what it reads of the past on the way there says nothing.
+// SettingsCheck logs once where the node's configuration differs from the cluster's settings
+// (fixed_facts.hpp), so that an operator who edits such a key learns that the edit changes nothing. It also
+// warns if unauthenticated clients can do harm, or if the value quota is too large for the engine.
+//
+// It compares only after a read barrier, because the states that a node passes while it catches up are
+// outdated. Use it on the node loop.
 class SettingsCheck final : public ClusterObserver {
  public:
   struct Configured {
     ClusterFacts facts;
-    std::set<std::string> given;  // keys that the configuration names; nobody is told of defaults
+    // These keys are set explicitly. A default that differs is not reported.
+    std::set<std::string> given;
     RebalanceSettings rebalance;
     Exposure exposure = {};
   };
-  // Registers itself with the coordinator; both outlive it.
+  // Registers the object as an observer of `coordinator`. All references must outlive it.
   SettingsCheck(EventLoop& loop, Coordinator& coordinator, Log& log, Configured configured);
 
   void onState(const ClusterState& state, Events events) override;

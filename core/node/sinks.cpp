@@ -11,7 +11,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr const char* kCallbacks = "(callbacks)";  // no section can have this name
+constexpr const char* kCallbacks = "(callbacks)";  // No section can have this name.
 
 bool touches(const facade::ReloadView& view, const std::string& section) {
   return std::any_of(view.taken.begin(), view.taken.end(),
@@ -29,7 +29,7 @@ bool sameValues(const ConfigSection& a, const ConfigSection& b) {
       [](const auto& x, const auto& y) { return x.first == y.first && x.second.text == y.second.text; });
 }
 
-// In the place of a plugin that is not created. Its sink has failed, and asks nothing of it.
+// Stands in for a plugin that is not created. Its sink is in the failed state, and delivers nothing.
 class AbsentSink final : public SinkPort {
  public:
   explicit AbsentSink(EventLoop& loop) : loop_(loop) {}
@@ -42,9 +42,9 @@ class AbsentSink final : public SinkPort {
   EventLoop& loop_;
 };
 
-// Waits for several sinks that end or begin side by side.
+// Waits for several sinks that stop or start concurrently.
 struct Exchange {
-  std::size_t open = 1;  // the one who begins them
+  std::size_t open = 1;  // The initial 1 is the caller's, which is still starting them.
   std::vector<std::string> problems;
   std::function<void(std::vector<std::string>)> done;
 
@@ -77,7 +77,7 @@ std::shared_ptr<CrashRecord> Sinks::crashRecordOf(const SinkSettings& sink,
       nameOf(plugin.component, plugin.options.config()).text(), plugin.sha256);
 }
 
-// True: even to create the plugin may crash the node again.
+// Returns true if even creating the plugin may crash the node again.
 bool Sinks::recallCrashes(const SinkSettings& sink, const ChosenPlugin& plugin) {
   const auto& record = crashes_[sink.rules.name] = crashRecordOf(sink, plugin);
   if (plugin.isolated) return false;
@@ -111,7 +111,7 @@ EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin
           std::move(crashes)};
 }
 
-// Made beside the node's loop, and it says that it would work.
+// Creates a sink off the node loop, and has it confirm that it would work.
 EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPlugin& plugin) {
   auto port = makeSink(sink, plugin, SinkUse::Check);
   port->probe();
@@ -144,7 +144,7 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
                  std::make_unique<ForgottenCursor>()});
 }
 
-// For `clusterkit recover`, which keeps their cursors.
+// Stores the names of the node's own sinks, so that `clusterkit recover` can keep their cursors.
 void Sinks::listLocalSinks() {
   std::string local;
   for (const SinkSettings& sink : settings_.sinks)
@@ -155,7 +155,8 @@ void Sinks::listLocalSinks() {
   });
 }
 
-// Beside changed keys: keys that cannot be compared, and a new file for a plugin that has crashed the node.
+// Finds the reasons for a new instance that the list of changed keys misses: changed options of a plugin
+// whose keys are unknown, and a new file for a plugin that has crashed the node.
 bool Sinks::needsNewInstance(const SinkSettings& sink, const ChosenPlugin& plugin) const {
   for (std::size_t i = 0; i < settings_.sinks.size(); ++i) {
     if (settings_.sinks[i].rules.name != sink.rules.name) continue;
@@ -206,7 +207,7 @@ void Sinks::exchange(Reload::Prepared& prepared, std::function<void(std::vector<
   exchange->end();
 }
 
-// A sink that was reloaded alone: the next reload finds nothing new in it.
+// Records a sink that was reloaded on its own, so that the next full reload finds no change in it.
 void Sinks::sinkTaken(ChosenSink sink) {
   const std::string& name = sink.settings.rules.name;
   std::vector<ChosenPlugin> plugins;

@@ -1,4 +1,4 @@
-// The hook sinks of a running node: those of the configuration, and the functions of an embedding program. [loop] unless tagged.
+// The hook sinks of a running node.
 #pragma once
 
 #include <map>
@@ -16,23 +16,31 @@
 
 namespace clusterkit {
 
+// Sinks owns the configured sinks, the callbacks of an embedding program, their event journal and their dead
+// letters. Use it on the node loop unless a function says otherwise.
 class Sinks {
  public:
-  // Creates the instances of the configuration. Throws ConfigError, PluginError. All outlive it; a sink that is reloaded alone is
-  // noted in `settings` and `plugins`. [ctl]
+  // Creates the configured sink instances, on the thread that creates the node. Throws ConfigError for
+  // invalid options, and PluginError for other failures. All references must outlive the object. When a
+  // single sink is reloaded, its entries in `settings` and `plugins` are updated.
   Sinks(NodeBase& base, PluginStack& stack, Settings& settings, std::vector<ChosenPlugin>& plugins,
         SinkUse use);
 
-  // Throws PluginError.
+  // Starts delivery to all sinks. Throws PluginError if a sink cannot start.
   void start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
              std::vector<DataHook> dataHooks);
-  facade::SinkApi& api() { return *control_; }  // after start() [any]
+  // Returns the API for sinks, which any thread may use. Call it after start().
+  facade::SinkApi& api() { return *control_; }
 
-  // Makes the sinks that a reload adds or changes. On a worker's thread, by whoever has the turn.
+  // Creates and probes the sinks that a reload adds or changes, and appends them to `prepared.sinks`. Call it
+  // on a worker thread while holding the reload turn. Throws ConfigError or PluginError.
   void prepare(Reload::Prepared& prepared, const std::vector<ChosenPlugin>& plugins);
-  // Puts them in place of the present ones. `done` gets a line for each that did not start.
+  // Removes, adds and replaces sinks as `prepared` says. `done` gets one message for each sink that failed to
+  // start.
   void exchange(Reload::Prepared& prepared, std::function<void(std::vector<std::string>)> done);
-  void reconfigure() { listLocalSinks(); }  // the settings have changed
+  // Applies the current settings after a reload.
+  void reconfigure() { listLocalSinks(); }
+  // Stops all sinks, waiting for them until `deadline` at most, and then calls `done`.
   void stop(MonotonicTime deadline, Task done);
 
  private:
@@ -49,11 +57,13 @@ class Sinks {
   NodeBase& base_;
   PluginStack& stack_;
   Settings& settings_;
-  std::vector<ChosenPlugin>& plugins_;  // one for each of settings_.sinks
+  // plugins_[i] is the plugin of settings_.sinks[i].
+  std::vector<ChosenPlugin>& plugins_;
   LetterFiles deadLetters_;
-  std::vector<std::unique_ptr<SinkPort>> ports_;  // until start()
-  std::map<std::string, std::shared_ptr<CrashRecord>>
-      crashes_;  // by sink, as the node has found them at its start
+  // The instances wait here until start() hands them to the journal.
+  std::vector<std::unique_ptr<SinkPort>> ports_;
+  // These are the crash records that the node found at its start, by sink name.
+  std::map<std::string, std::shared_ptr<CrashRecord>> crashes_;
   std::unique_ptr<EventJournal> journal_;
   std::unique_ptr<SinkReload> reload_;
   std::unique_ptr<JournalControl> control_;

@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::chrono::seconds kFaultSearchTimeout{10};
 
-// A transport calls an address invalid that this machine does not have. It may come, with a late network.
+// A transport reports an address that this machine does not have as invalid. The address may still appear, if
+// the network comes up late.
 bool lacksAddressOf(const ConfigSection& transport) {
   const auto listen = transport.values.find("listen");
   const auto address = listen != transport.values.end() ? parseAddress(listen->second.text) : std::nullopt;
@@ -31,14 +32,16 @@ bool lacksAddressOf(const ConfigSection& transport) {
   }
 }
 
-// Of a transport that does not start: what its configuration says, or who else is there.
+// Chooses the exit code for a transport that does not start: wrong configuration, address unavailable, or a
+// fault of the plugin.
 int exitCodeOf(Status status, const ConfigSection& transport) {
   if (status == Status::Conflict || (status == Status::Invalid && lacksAddressOf(transport)))
     return kExitAddressInUse;
   return status == Status::Invalid ? kExitConfiguration : kExitPlugin;
 }
 
-// Of a store at the start. What else may be wrong with it, it says itself with what to do.
+// Adds advice to a disk error of the store during the start. The store's other errors contain their own
+// advice.
 std::string withAdvice(Status status, const std::string& reason) {
   const bool disk = status == Status::Io || status == Status::NoSpace;
   return disk ? reason + "; check the disk, then restart the node" : reason;
@@ -48,7 +51,8 @@ std::string withAdvice(Status status, const std::string& reason) {
 
 void refuseOptions(const std::string& section, const std::string& origin, const PluginError& error) {
   if (error.status() != Status::Invalid) throw;
-  const std::string at = origin.empty() ? "" : origin + ": ";  // empty: set beside the file
+  // An empty origin means that the section was not set in the file.
+  const std::string at = origin.empty() ? "" : origin + ": ";
   throw ConfigError(at + "[" + section + "] " + error.what());
 }
 
@@ -89,7 +93,7 @@ void Startup::open(std::function<void()> then) {
   });
 }
 
-// A consensus that fails on what the store has given it is not to blame.
+// If the consensus fails at a restart, the store may have given it damaged data. Then the store is blamed.
 void Startup::pluginFailed(const std::string& reason, PluginExit exit) {
   const auto fail = [this, reason, exit] { base_.fail(static_cast<int>(exit), reason); };
   if (exit == PluginExit::StoreFailed || !restarted_ || base_.coordinator.current().exists()) return fail();
@@ -148,7 +152,7 @@ bool Startup::refusesStore(const std::optional<Identity>& found) {
     base_.fail(kExitConfiguration, belongsToAnother(settings_.node.dataDir, *found, settings_.node.id));
   else if (!image_.empty() && !record.consensus.empty() && record.consensus != consensus)
     base_.fail(kExitConfiguration, ofAnotherConsensus(settings_, record));
-  // Another consensus may use the hard state in another way. It is looked at when that consensus fails.
+  // Another consensus may use the hard state differently, so its image is checked only after it has failed.
   else if (const std::string fault = faultOf(image_); !fault.empty() && consensus == kDefaultConsensus)
     blameStore(fault);
   return base_.hasFailed();
@@ -157,8 +161,8 @@ bool Startup::refusesStore(const std::optional<Identity>& found) {
 void Startup::identityLoaded(std::optional<Identity> found) {
   if (refusesStore(found)) return;
   if (found) identity_ = *found;
-  // Without a log it knows no other member: it founds or joins once more, under the ids that it has. A kill
-  // between the identity and the first entry would leave it deaf otherwise.
+  // A node without a log knows no other member, so it bootstraps or joins again under the ids that it has.
+  // Otherwise a kill between storing the identity and the first entry would leave it isolated.
   restarted_ = identity_.cluster && (image_.last || image_.snapshot.index);
   lostItsLog_ = !restarted_ && (folder_.record().member || (identity_.cluster && image_.repairing()));
   if (refusesToFound()) return;
@@ -169,15 +173,15 @@ void Startup::identityLoaded(std::optional<Identity> found) {
   previousBoot_ = identity_.boot;
   while (!identity_.member) identity_.member = MemberId(base_.loop.random64());
   identity_.nodeId = settings_.node.id;
-  identity_.boot =
-      nextBoot(identity_.boot, base_.loop.wall());  // on disk before this run says anything under it
+  // The boot number is on disk before this run sends anything under it.
+  identity_.boot = nextBoot(identity_.boot, base_.loop.wall());
   save([this] { startTransport(); });
 }
 
 void Startup::save(std::function<void()> then) {
   saveIdentity(stack_.store(), identity_, [this, then = std::move(then)](CallOutcome outcome) {
     if (base_.stopping && base_.hasStarted())
-      return;  // the stack is being taken down: nothing may be started any more
+      return;  // The plugins are being stopped, so nothing may be started any more.
     if (outcome.ok())
       then();
     else
@@ -195,7 +199,7 @@ void Startup::startTransport() {
   opened_();
 }
 
-// A cluster of one whose log is gone would begin a new one with nothing in it.
+// Keeps a single node that has lost its log from silently bootstrapping a new, empty cluster.
 bool Startup::refusesToFound() {
   if (!lostItsLog_ || identity_.supersededBy || !settings_.cluster.seeds.empty()) return false;
   const std::string lost = image_.repairing() ? " has lost its whole log"
@@ -215,7 +219,7 @@ bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
   return false;
 }
 
-// Within one turn of the loop: the consensus gets no time to vote or to send.
+// Start and stop happen in one turn of the loop, so the consensus has no time to vote or to send.
 void Startup::rehearse() {
   trialStart_ = true;
   base_.coordinator.attach(stack_, identity_.member, identity_.boot);

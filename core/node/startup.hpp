@@ -1,4 +1,4 @@
-// The three plugins of a node, and who the node is: opens the store, reads the identity, starts the transport. [loop]
+// The first steps of a node's start.
 #pragma once
 
 #include <functional>
@@ -13,29 +13,39 @@
 
 namespace clusterkit {
 
+// Startup owns the store, transport and consensus plugins and the node's identity. It opens the store, loads
+// the identity and starts the transport. It reports failures through NodeBase::fail(). Use it on the node
+// loop.
 class Startup {
  public:
-  // Creates the plugin instances; nothing runs yet. Throws ConfigError for what they find wrong with their options, else
-  // PluginError. All outlive it. [ctl]
+  // Creates the plugin instances on the thread that creates the node, and starts nothing. Throws ConfigError
+  // if a plugin rejects its options, and PluginError for other failures. All arguments must outlive the
+  // object.
   Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& plugins);
 
-  // These call `then` unless the node has failed.
-  void open(std::function<void()> then);  // store, identity, transport
-  void save(std::function<void()> then);  // the identity
-  // After open(), instead of entering the cluster: starts the consensus for a moment that nobody else notices.
+  // Takes the data directory, opens the store, stores the identity with a new boot number, and starts the
+  // transport. Then calls `then`, unless the node has failed.
+  void open(std::function<void()> then);
+  // Stores identity(). Then calls `then`, unless that has failed or a started node is stopping.
+  void save(std::function<void()> then);
+  // Starts the consensus and stops it at once, without other nodes noticing, and completes the node's start.
+  // A trial start calls it after open(), instead of entering the cluster.
   void rehearse();
-  // False: the node has failed.
+  // Starts the consensus. Returns false, and fails the node, if the plugin refuses.
   bool startConsensus(BootKind kind, ClusterId cluster);
 
   FolderKeeper& folder() { return folder_; }
   PluginStack& stack() { return stack_; }
-  // After open():
+  // This and the following accessors are valid once open() has called `then`.
   Identity& identity() { return identity_; }
   const TransportAddress& transport() const { return transport_; }
   Peer self() const { return {identity_.member, transport_.endpoint, transport_.publicKey}; }
-  std::uint64_t previousBoot() const { return previousBoot_; }  // of the data folder
+  // Returns the boot number of the data directory's previous run, or 0 if there was none.
+  std::uint64_t previousBoot() const { return previousBoot_; }
+  // Returns true if the store holds a cluster's log or snapshot, so that the node resumes its membership.
   bool restarted() const { return restarted_; }
-  bool lostItsLog() const { return lostItsLog_; }  // and has been a member all the same
+  // Returns true if the data directory has been a member, but its store no longer holds a log.
+  bool lostItsLog() const { return lostItsLog_; }
 
  private:
   PluginStack makeStack(const ChosenPlugins& plugins);
@@ -61,8 +71,9 @@ class Startup {
   bool restarted_ = false, lostItsLog_ = false, restored_ = false, trialStart_ = false;
 };
 
-// An instance reads its options while it is created, not later. What it says of them is about the configuration: then this
-// throws ConfigError, else `error` again. Called while `error` is handled.
+// Turns an error from creating a plugin instance into ConfigError if its status is Invalid, and otherwise
+// rethrows it. An instance reads its options only while it is created, so Invalid means that the
+// configuration is wrong. Call it only inside the handler that has caught `error`.
 [[noreturn]] void refuseOptions(const std::string& section, const std::string& origin,
                                 const PluginError& error);
 

@@ -9,7 +9,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kRefresh = 200ms;
-constexpr Duration kRefreshSlack = 100ms;  // the heartbeats of consensus turn the loop more often than that
+// The heartbeats of the consensus wake the loop more often than this.
+constexpr Duration kRefreshSlack = 100ms;
 
 facade::ConsensusRole roleOf(Role role) {
   switch (role) {
@@ -73,7 +74,7 @@ void StatusTracker::refresh() {
   clockAhead_ = coordinator_.clock().ahead({loop_.now(), loop_.wall()});
   Result<ConsensusStatus> status = coordinator_.consensus().status();
   if (!status) return;
-  // Asked while a batch is handed over, the consensus has not heard yet that it is applied.
+  // While a batch is being handed over, the consensus does not know yet that the batch is applied.
   status.value().appliedIndex = std::max(status.value().appliedIndex, coordinator_.current().appliedIndex);
   load_.note({loop_.now(), loop_.wall(), status.value().lastIndex, status.value().appliedIndex});
   status_.publish(std::make_unique<const ConsensusStatus>(std::move(status.value())));
@@ -92,7 +93,8 @@ facade::NodeView StatusTracker::node() const {
   view.id = self_.id;
   const auto state = coordinator_.state();
   const NodeRecord* record = state->findNode(self_.member);
-  view.name = record != nullptr ? record->spec.name : self_.name;  // a reload may have changed it
+  // A reload may have changed the name.
+  view.name = record != nullptr ? record->spec.name : self_.name;
   view.member = self_.member;
   view.httpAddress = self_.httpAddress;
   view.uptime = std::chrono::duration_cast<std::chrono::milliseconds>(loop_.now() - startedAt_);
@@ -142,7 +144,7 @@ std::optional<facade::DiskRoom> StatusTracker::disk() const {
   return facade::DiskRoom{space->available, space->capacity};
 }
 
-// A transport with certificates tells their times by gauges.
+// A transport that uses certificates reports their validity through gauges.
 std::vector<facade::CertificateEnd> StatusTracker::certificates() const {
   std::vector<facade::CertificateEnd> all;
   if (sources_.httpCertificates) all = sources_.httpCertificates();

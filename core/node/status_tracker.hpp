@@ -1,4 +1,4 @@
-// What this node says of itself, kept current on the node loop so that any thread can read it.
+// The status of this node, for readers on any thread.
 #pragma once
 
 #include <atomic>
@@ -16,8 +16,11 @@
 
 namespace clusterkit {
 
+// StatusTracker collects the node's status on the node loop and publishes it. The functions of
+// facade::LocalNode and caughtUp() may be called on any thread. Call all others on the node loop.
 class StatusTracker final : public facade::LocalNode, public ClusterObserver {
  public:
+  // Self holds the facts that are known when the node starts.
   struct Self {
     NodeId id;
     std::string name;
@@ -28,18 +31,19 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
     std::vector<facade::PluginView> plugins;
   };
 
-  // Registers itself with the coordinator; everything given outlives this object.
+  // Registers the object as an observer of `coordinator`. All references must outlive it.
   StatusTracker(EventLoop& loop, Coordinator& coordinator, const MetricsRegistry& metrics, Self self);
   StatusTracker(const StatusTracker&) = delete;
   StatusTracker& operator=(const StatusTracker&) = delete;
 
-  // [loop] From now on consensus runs: its numbers are published, at once when they change with the state and
-  // soon after otherwise. Before and after, the role is NotStarted.
+  // Begins to publish the status of the consensus, which must be running. It is refreshed with each new state
+  // or role, and otherwise every 200 to 300 ms. Before this call and after stop(), the role is NotStarted.
   void watchConsensus();
-  void stop() { consensusRuns_ = false; }  // [loop]
-  // [loop] It runs no longer, for a reason that an operator has to see to.
+  void stop() { consensusRuns_ = false; }
+  // Works like stop(), and reports `problem`, which an operator has to fix. Later notices are ignored.
   void endConsensus(const std::string& problem);
-  // [loop] What /ready and the status say beside the state.
+  // Notices are what /ready and the status report in addition to the state. facade::NodeView describes the
+  // fields.
   struct Notices {
     std::string problem;
     std::vector<std::string> warnings;
@@ -47,17 +51,19 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
     std::string waitsFor;
     NodeConditions news;
   };
+  // Lets `change` edit the notices, and publishes the result.
   void notice(const std::function<void(Notices&)>& change);
-  // [loop] Whether access is closed, the state says.
+  // Publishes `exposure`. Its field `closed` is ignored, and taken from the replicated state.
   void expose(const Exposure& exposure) { exposure_.publish(std::make_unique<const Exposure>(exposure)); }
-  // [loop] `seen` hears of each node that asks for this one's status.
+  // Sets a callback that runs on the loop whenever another node asks for this node's status.
   void onSeen(std::function<void(const std::string& asker)> seen) { seen_ = std::move(seen); }
-  // [loop] Before the first request. All are called on any thread.
+  // Sources supply the parts of the status that others own. They are called on any thread, and may be empty.
   struct Sources {
     std::function<std::vector<facade::CertificateEnd>()> httpCertificates;
     std::function<facade::LoopPulse()> pulse;
     DiskSpaceReader diskSpace;
   };
+  // Sets the sources. Call it before the first request can arrive.
   void readFrom(Sources sources) { sources_ = std::move(sources); }
 
   facade::NodeView node() const override;
@@ -68,7 +74,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::vector<facade::CertificateEnd> certificates() const override;
   facade::LoopPulse pulse() const override { return sources_.pulse ? sources_.pulse() : facade::LoopPulse{}; }
   bool isStalled() const override { return coordinator_.serving().isStalled(); }
-  bool caughtUp() const { return coordinator_.serving().status().caughtUp; }  // see facade::NodeView
+  // See facade::NodeView::caughtUp.
+  bool caughtUp() const { return coordinator_.serving().status().caughtUp; }
   void seenBy(const std::string& asker) override;
   void storeHeartbeat(std::uint64_t run) override { storeWatch_.heartbeat(run); }
 
@@ -94,8 +101,10 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::atomic<Duration> clockAhead_{Duration()};
   Published<Exposure> exposure_;
   Published<Notices> notices_;
-  Notices present_;     // the loop's own copy of it
-  bool ended_ = false;  // what it says as its problem stays
+  // This is the loop's own copy of notices_.
+  Notices present_;
+  // Once this is set, the notices no longer change.
+  bool ended_ = false;
   std::function<void(const std::string&)> seen_;
   Sources sources_;
   LoopTimer refreshTimer_{loop_, [this] { onRefreshTimer(); }};

@@ -23,7 +23,7 @@ CheckedOptions storeOptionsIn(const std::filesystem::path& home, Settings settin
   return pluginOptions(settings, settings.store, store);
 }
 
-// Raft has no named values.
+// Lists the named values that the host may have stored. Raft stores none of its own.
 std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& settings) {
   std::set<std::string> names{std::string(kIdentityName), std::string(kLocalSinks), kAccessName,
                               kRestoreMarkName};
@@ -64,9 +64,10 @@ KnownFolder checkFolderPlugins(const Settings& settings, const PluginCatalog& ca
       recognize(settings.node.dataDir, {wanted.store, wanted.consensus, catalog.ids("store")});
   const FolderRecord& record = known.record;
   if (record.store.empty()) return known;
-  // A node that has not got into its cluster yet may correct its consensus; its start looks for a log.
+  // A node that has never been a member may still correct its consensus. Its start then checks that there is
+  // no log.
   if (record.consensus != wanted.consensus && (record.member || !known.recorded)) {
-    catalog.resolve("consensus", wanted.consensus);  // a typing error is told as one
+    catalog.resolve("consensus", wanted.consensus);  // A misspelled id is reported as such.
     throw NodeFailure(kExitConfiguration, ofAnotherConsensus(settings, record));
   }
   if (wanted.store == kMemoryStore)

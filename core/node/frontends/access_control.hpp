@@ -1,4 +1,4 @@
-// What a node's HTTP threads have together to decide who may do what. [ctl]
+// Creates the access control that all HTTP threads of a node share.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,9 @@
 
 namespace clusterkit {
 
-// `wasClosed`: see AccessMemory. `log` outlives it. Without room for the operator's token the node starts all the same, and has none.
+// Creates the access control, and writes a new operator token, which blocks. If the token cannot be written,
+// it logs a warning, and the node runs without one. `wasClosed` is AccessMemory::wasClosed(). `log` must
+// outlive the result.
 std::shared_ptr<http::AccessControl> makeAccessControl(const Settings& settings, bool wasClosed, Log& log);
 
 }  // namespace clusterkit

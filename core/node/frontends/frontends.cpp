@@ -46,7 +46,7 @@ void Frontends::start(const Parts& parts) {
   if (dns_) log_.info("dns_listening", {{"address", toString(*settings_.dns.listen)}});
   if (consul_) consul_->start();
   if (dns_) dns_->start();
-  server_->start();  // last: from now on a reload may change the settings
+  server_->start();  // This server starts last, because a request to it can reload the settings.
 }
 
 void Frontends::reconfigure(std::shared_ptr<tls::ServerContext> tls) {
@@ -92,7 +92,7 @@ http::ServerOptions Frontends::withWriteWindow(http::ServerOptions options) cons
 
 std::vector<std::string> Frontends::allowedHosts() const {
   std::vector<std::string> names = settings_.http.allowedHosts;
-  // Other nodes ask by the name that this one has told them.
+  // Other nodes use the host name that this node advertises.
   if (!names.empty()) names.push_back(settings_.http.advertise.value_or(settings_.http.listen).host);
   return names;
 }

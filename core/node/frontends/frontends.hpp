@@ -1,4 +1,4 @@
-// The ports of a node for its clients: the HTTP API, Consul's API, DNS. [ctl] unless tagged.
+// The ports on which a node serves its clients.
 #pragma once
 
 #include <deque>
@@ -16,6 +16,8 @@
 
 namespace clusterkit {
 
+// Frontends owns the servers of the HTTP API, Consul's API and DNS. Use it on the thread that starts or stops
+// the node, unless a function says otherwise.
 class Frontends {
  public:
   struct Parts {
@@ -24,20 +26,28 @@ class Frontends {
     MetricsSink& metrics;
     const http::PeerAuthFilter& peerAuth;
     const PeerClient& peers;
-    bool accessWasClosed = false;  // see AccessMemory
+    // See AccessMemory::wasClosed().
+    bool accessWasClosed = false;
   };
 
-  // Reads the certificates, and throws ConfigError. Both outlive it.
+  // Reads the TLS files, and throws ConfigError if they cannot be used. Both arguments must outlive the
+  // object.
   Frontends(const Settings& settings, Log& log);
 
-  // Returns when all ports answer. Throws NodeFailure. What `parts` refers to outlives this object.
+  // Opens all configured ports and starts their threads. Throws NodeFailure if a port cannot be opened.
+  // Everything that `parts` refers to must outlive this object.
   void start(const Parts& parts);
-  // The settings have changed. `tls`: made of them; null: without TLS. [loop]
+  // Applies the current settings after a reload. `tls` is the context made from them, or null without TLS.
+  // Call it on the node loop.
   void reconfigure(std::shared_ptr<tls::ServerContext> tls);
+  // Stops the servers. It may be called even if start() has failed or was never called.
   void stop();
 
+  // Returns the counters of the API's server. Call it after start().
   const http::HttpStats& httpStats() const { return server_->stats(); }
-  std::vector<facade::CertificateEnd> certificates() const;  // [any] those that new clients meet
+  // Returns the validity periods of the certificate that new clients get and of the next CA to expire. The
+  // list is empty without TLS. It may be called on any thread.
+  std::vector<facade::CertificateEnd> certificates() const;
 
  private:
   std::vector<std::string> allowedHosts() const;
@@ -46,14 +56,17 @@ class Frontends {
   const Settings& settings_;
   Log& log_;
   mutable std::mutex tlsMutex_;
-  std::shared_ptr<tls::ServerContext> tls_;  // guarded by tlsMutex_ after start()
-  const std::shared_ptr<http::WriteWindow> writes_ =
-      std::make_shared<http::WriteWindow>();  // of both HTTP ports
+  // After start(), tlsMutex_ guards this pointer.
+  std::shared_ptr<tls::ServerContext> tls_;
+  // Both HTTP ports share this window.
+  const std::shared_ptr<http::WriteWindow> writes_ = std::make_shared<http::WriteWindow>();
   std::shared_ptr<http::AccessControl> access_;
   std::shared_ptr<http::Inquiries> inquiries_;
-  std::deque<http::Api> apis_;  // one for each thread of the server
+  // Each thread of the server has its own Api.
+  std::deque<http::Api> apis_;
   std::unique_ptr<http::HttpServer> server_;
-  std::unique_ptr<consul::Api> consulApi_;  // these three are null when they are off
+  // The next three are null if their port is not configured.
+  std::unique_ptr<consul::Api> consulApi_;
   std::unique_ptr<http::HttpServer> consul_;
   std::unique_ptr<dns::Server> dns_;
 };

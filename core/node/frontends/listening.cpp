@@ -27,7 +27,8 @@ http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<
   out.listen = toString(settings.listen);
   out.tls = std::move(tls);
   out.alsoPlain = settings.alsoPlain;
-  out.plainPaths = {"/health", "/livez", "/readyz"};  // an orchestrator has no certificate to show
+  // The probes of an orchestrator have no client certificate.
+  out.plainPaths = {"/health", "/livez", "/readyz"};
   out.parser.targetBytes = settings.maxTargetSize;
   out.parser.headerBytes = settings.maxHeaderSize;
   out.parser.headerCount = settings.maxHeaders;

@@ -1,4 +1,4 @@
-// The ports of a node. [ctl]
+// Turns a node's settings into servers and their options.
 #pragma once
 
 #include <memory>
@@ -12,16 +12,20 @@
 
 namespace clusterkit {
 
-// `tls`: null without TLS.
+// Returns the options of the API's server. `tls` is null without TLS.
 http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<tls::ServerContext> tls);
-// Of the port for clients of Consul, which keep a connection for each service that they watch.
+// Returns the options of the server for Consul's API. One source may use all connections there, because
+// Consul's clients keep a connection for each service that they watch.
 http::ServerOptions consulServerOptions(const Settings& settings, std::shared_ptr<tls::ServerContext> tls);
 
-// Listens at once. Throws NodeFailure, whose text begins with `where`.
+// Creates a server that listens at once, but serves only after its start(). Throws NodeFailure, whose message
+// begins with `where`, if it cannot listen.
 std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
                                             const std::vector<http::RequestHandler*>& handlers,
                                             const std::string& where = {});
 
+// Creates the DNS server; `settings.dns.listen` must be set. Throws NodeFailure if that fails. `coordinator`
+// and `log` must outlive the server.
 std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator, Log& log);
 
 }  // namespace clusterkit

@@ -40,7 +40,7 @@ std::function<facade::LoopPulse()> watchPulseOf(EventLoop& loop) {
   return [&loop, last] {
     const Duration silence = std::max(Duration(), loop.now() - last->nextDue.load());
     if (silence == Duration()) return facade::LoopPulse{};
-    // A container with a limit on its processor time gets only a part of it.
+    // The threshold is only 10 %, because a container with a CPU limit gets just a part of the time.
     return facade::LoopPulse{silence, last->processorTimeNow() - last->processorTime.load() > silence / 10};
   };
 }

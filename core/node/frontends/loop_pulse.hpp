@@ -1,4 +1,4 @@
-// Whether a loop takes its turns, for other threads to see.
+// Lets other threads see whether a loop still runs its tasks.
 #pragma once
 
 #include <functional>
@@ -8,8 +8,9 @@
 
 namespace clusterkit {
 
-// Call it on the loop's thread. It sets a timer for as long as the loop runs. The result may be called on any thread
-// while the loop exists.
+// Starts a timer that repeats for as long as the loop runs, and returns a function that reports how overdue
+// the timer is. Call watchPulseOf() on the loop's thread. The result may be called on any thread while the
+// loop exists.
 std::function<facade::LoopPulse()> watchPulseOf(EventLoop& loop);
 
 }  // namespace clusterkit

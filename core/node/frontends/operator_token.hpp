@@ -1,5 +1,6 @@
-// The token of whoever may read this node's data folder. It is made at each start, may do everything at this node, and
-// ends with the run: so an operator replaces a lost administration token. [ctl]
+// The operator token authenticates anyone who can read the node's data directory. It is created at each
+// start, has all permissions on this node, and expires when the node stops. An operator uses it to replace a
+// lost administration token.
 #pragma once
 
 #include <filesystem>
@@ -9,14 +10,18 @@
 
 namespace clusterkit {
 
-inline constexpr const char* kOperatorTokenFile = "operator.token";  // in the data folder, mode 0600
+// This file lies in the data directory, with mode 0600.
+inline constexpr const char* kOperatorTokenFile = "operator.token";
 
 struct OperatorToken {
-  std::string name;        // "operator~node-1"
-  std::string secretHash;  // the secret itself is only in the file
+  // An example is "operator~node-1".
+  std::string name;
+  // The secret itself is only in the file.
+  std::string secretHash;
 };
 
-// Replaces the file of an earlier run. Throws std::system_error when it cannot be written.
+// Creates a token, and replaces the file of an earlier run. It blocks, and throws std::system_error if the
+// file cannot be written.
 OperatorToken writeOperatorToken(const std::filesystem::path& folder, const NodeId& node);
 
 }  // namespace clusterkit

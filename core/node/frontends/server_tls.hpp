@@ -1,4 +1,4 @@
-// The TLS of a node's HTTP server, from its configuration.
+// Creates the TLS context of a node's HTTP servers from its configuration.
 #pragma once
 
 #include <memory>
@@ -9,8 +9,8 @@
 
 namespace clusterkit {
 
-// Null when the configuration has no certificate. Throws ConfigError, which names the key, for files that cannot be
-// used. Files that change later are reported to `log`, which outlives the context.
+// Reads the TLS files. Returns null if no certificate is configured. Throws ConfigError, which names the key,
+// if a file cannot be used. Later changes of the files are reported to `log`, which must outlive the context.
 std::shared_ptr<tls::ServerContext> serverTls(const Settings& settings, Log& log);
 
 }  // namespace clusterkit

@@ -50,7 +50,8 @@ void Reload::take(Fresh fresh) {
 
 std::string Reload::askedBy() const { return askedBy_.empty() ? std::string() : joined(askedBy_); }
 
-// Instances that were made and not taken. They may wait for threads and children when they are destroyed.
+// Destroys unused sink instances on a worker, because their destructors may wait for threads and child
+// processes.
 void Reload::dispose(std::shared_ptr<Prepared> rest) {
   for (const EventJournal::NewSink& sink : rest->sinks)
     if (sink.port) sink.port->leaveLoop();

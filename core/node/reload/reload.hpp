@@ -1,5 +1,4 @@
-// The configuration of a running node, taken anew: everything is read, checked and made on a worker before anything is
-// touched, and what is found wrong changes nothing. The log tells what was taken. [loop] unless tagged.
+// Reloads the configuration of a running node.
 #pragma once
 
 #include <functional>
@@ -18,30 +17,44 @@
 
 namespace clusterkit {
 
+// Reload runs a reload in two steps. A worker thread first reads and checks the configuration, and creates
+// everything that it needs; an error there changes nothing. The node loop then applies the result, and logs
+// what has changed. Use the object on the node loop, except for reload().
 class Reload final : public facade::ReloadApi {
  public:
-  // Checked and made, and not in use yet.
+  // Prepared is a configuration that has been checked and instantiated, but is not in use yet.
   struct Prepared {
+    // The view lists the changed keys, and becomes the response.
     facade::ReloadView view;
-    Settings wanted;                           // all that the configuration says
-    Settings settings;                         // what the node has after it
-    std::vector<ChosenPlugin> plugins;         // of its sinks
-    std::vector<EventJournal::NewSink> sinks;  // those that are new or changed
-    std::string by;                            // who asked for it
-    std::shared_ptr<tls::ServerContext> tls;   // null: without TLS
-    Task process;                              // takes what the process around the node has of it
+    // These are the settings as the configuration has them.
+    Settings wanted;
+    // The node runs with these settings after the reload. Keys that need a restart keep their old values.
+    Settings settings;
+    // plugins[i] is the plugin of settings.sinks[i].
+    std::vector<ChosenPlugin> plugins;
+    // These are the instances for new and changed sinks.
+    std::vector<EventJournal::NewSink> sinks;
+    // This names the clients that requested the reload, and may be empty.
+    std::string by;
+    // The context is null without TLS.
+    std::shared_ptr<tls::ServerContext> tls;
+    // This task applies the settings of the surrounding process, such as its log.
+    Task process;
   };
   struct Steps {
-    std::function<Prepared()> prepare;  // on a worker's thread; throws what says why not
-    // Takes all of it or nothing, and answers on the loop. Prepared outlives the answer.
+    // Runs on a worker thread. Throws an exception whose message says why the configuration is refused.
+    std::function<Prepared()> prepare;
+    // Applies all of the Prepared or nothing, and calls the callback on the loop. The Prepared stays valid
+    // until then.
     std::function<void(Prepared&, facade::Callback<facade::ReloadView>)> take;
   };
 
-  // All outlive this object, and what `steps.prepare` uses outlives the workers' work. No steps: the configuration is in
-  // no file.
+  // All references must outlive this object, and what `steps.prepare` uses must outlive the workers' tasks.
+  // Empty steps mean that the configuration has no file; then every reload fails with Unsupported.
   Reload(EventLoop& loop, Workers& workers, Log& log, ReloadTurns& turns, Steps steps);
 
-  // [any] Requests that come while one waits for its turn are answered with it.
+  // Requests a reload for the client named `by`, and calls `done` on the loop. Requests that arrive while a
+  // reload waits for its turn share its result. It may be called on any thread.
   void reload(std::string by, facade::Callback<facade::ReloadView> done) override;
 
  private:
@@ -59,9 +72,12 @@ class Reload final : public facade::ReloadApi {
   Log& log_;
   ReloadTurns& turns_;
   const Steps steps_;
-  std::vector<facade::Callback<facade::ReloadView>> waiting_;  // for the next one
-  std::vector<facade::Callback<facade::ReloadView>> asked_;    // for the one under way
-  std::vector<std::string> waitingBy_, askedBy_;               // the names of those who have one
+  // These requests wait for the next reload.
+  std::vector<facade::Callback<facade::ReloadView>> waiting_;
+  // These requests wait for the reload in progress.
+  std::vector<facade::Callback<facade::ReloadView>> asked_;
+  // These are the client names of the two lists. Requests without a name have no entry.
+  std::vector<std::string> waitingBy_, askedBy_;
   Lifetime lifetime_;
 };
 

@@ -1,4 +1,4 @@
-// One at a time: whoever reads the configuration anew and makes plugins of it, in the order in which they came. [loop]
+// Serializes reloads.
 #pragma once
 
 #include <deque>
@@ -8,15 +8,19 @@
 
 namespace clusterkit {
 
+// ReloadTurns is an asynchronous first-in, first-out lock. Whoever reads the configuration again and creates
+// plugins from it must hold the turn. Use it on the node loop.
 class ReloadTurns {
  public:
-  // Runs `begin` when those before it have ended, perhaps at once. Whoever has the turn calls end().
+  // Runs `begin` once all earlier holders have called end(), and inside this call if the turn is free. The
+  // new holder must call end() exactly once.
   void take(Task begin) {
     if (std::exchange(taken_, true))
       waiting_.push_back(std::move(begin));
     else
       begin();
   }
+  // Gives up the turn, and runs the next waiting task inside this call.
   void end() {
     taken_ = !waiting_.empty();
     if (!taken_) return;

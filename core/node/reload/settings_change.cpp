@@ -16,7 +16,7 @@ const ConfigSection* sectionIn(const Settings& settings, const std::string& kind
   return nullptr;
 }
 
-// Of a section without a name: whether it is written down or not, it is there.
+// Returns the unnamed section of this kind. If the configuration omits it, the result is an empty section.
 ConfigSection unnamedIn(const Settings& settings, const std::string& kind) {
   const ConfigSection* given = sectionIn(settings, kind, "");
   return given != nullptr ? *given : ConfigSection{kind, "", settings.folders.origin, {}};
@@ -45,7 +45,7 @@ bool sameMeaning(const ck_option& row, const std::optional<OptionValue>& a,
   return row.type == CK_TYPE_LIST ? a->items == b->items : a->text == b->text;
 }
 
-// What a section that is not there would have: defaults, which nobody has written down.
+// Returns the value of `row`. Null `options` stand for an absent section, which has the defaults.
 std::optional<OptionValue> optionIn(const CheckedOptions* options, const ck_option& row) {
   if (options == nullptr)
     return row.fallback != nullptr ? std::optional(parseOption(row, row.fallback, {})) : std::nullopt;
@@ -58,7 +58,8 @@ std::optional<std::string> shown(const CheckedOptions* options, const std::optio
   return options != nullptr && value ? std::optional(withCredentialsHidden(value->text)) : std::nullopt;
 }
 
-// Free text of a plugin may be a credential: a header of a webhook, an argument of a script.
+// Returns true if the value may be shown. A plugin's free text may be a credential, such as a header of a
+// webhook or an argument of a script.
 bool maySay(const ck_option& row, SectionOwner owner) {
   if (row.type == CK_TYPE_SECRET) return false;
   return owner == SectionOwner::Core || (row.type != CK_TYPE_STRING && row.type != CK_TYPE_LIST);
@@ -68,7 +69,7 @@ class Comparison {
  public:
   facade::ReloadView changed;
 
-  // Null: the section is not there. `owner`: whose rows these are.
+  // `before` or `after` is null if the section is absent there. `owner` says who has declared the rows.
   template <class Way>
   void compare(const std::string& section, const OptionRows& rows, const CheckedOptions* before,
                const CheckedOptions* after, SectionOwner owner, const Way& takenBy) {
@@ -85,7 +86,7 @@ class Comparison {
     }
   }
 
-  // The file may hold others than before.
+  // The secrets in the file may have changed although its path has not.
   void noteSecrets(const Settings& running, const Settings& fresh) {
     constexpr const char* name = "cluster.secret_file";
     const auto isNamed = [](const facade::ReloadView::Key& key) { return key.key == name; };
@@ -141,10 +142,10 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
       const ChosenPlugin* old = pluginOf(running, plugins, schema.kind, name);
       const ChosenPlugin* now = pluginOf(fresh.settings, fresh.plugins, schema.kind, name);
       const ChosenPlugin* known = now != nullptr ? now : old;
-      if (known == nullptr) continue;  // a section of the core alone
-      // Keys of another plugin say nothing of those of this one.
+      if (known == nullptr) continue;  // The section has no plugin.
+      // The options of two different plugins cannot be compared.
       if (old != nullptr && std::string_view(old->component.id) != known->component.id) old = nullptr;
-      // A sink is made anew with all it has. The other plugins read their options when they are created.
+      // A reload creates a sink again with all its options. The other plugins read theirs only at the start.
       const TakenBy way = schema.kind == "sink" ? TakenBy::Reload : TakenBy::Restart;
       comparison.compare(title, known->options.rows(), old != nullptr ? &old->options : nullptr,
                          now != nullptr ? &now->options : nullptr, SectionOwner::Plugin,

@@ -1,5 +1,5 @@
-// What a configuration that was read anew means for a node that runs: which keys have changed, and what it runs with once
-// those that can change meanwhile are taken. Whether one can, its row in the table of keys says. Pure.
+// Compares a reloaded configuration with the running one. The row of a key in the settings schema says
+// whether a reload can change it. The functions have no state.
 #pragma once
 
 #include "config/chosen_plugins.hpp"
@@ -12,13 +12,14 @@ struct Configuration {
   ChosenPlugins plugins;
 };
 
-// `taken` and `restart`, in the order of the table; keys of a section's plugin stand behind the section's own. Keys of the
-// cluster are left out: what counts there is not what this node had before.
+// Returns the changed keys: in `taken` those that a reload applies, and in `restart` those that need a
+// restart. They are in schema order, and a section's own keys precede those of its plugin. Cluster-wide keys
+// are left out, because they have to be compared with the cluster's values, not with this node's.
 facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plugins,
                                const Configuration& fresh);
 
-// The settings of `fresh` where a reload takes them, those of `running` elsewhere. Throws ConfigError where the two do not
-// go together.
+// Returns the values of `fresh` for keys that a reload can change, and those of `running` for all others.
+// Throws ConfigError if that combination is invalid.
 Settings settingsAfterReload(const Settings& running, const Settings& fresh);
 
 }  // namespace clusterkit
