@@ -12,7 +12,8 @@ namespace {
 
 using Counts = std::vector<std::int64_t>;  // by worker
 
-// Shares are rounded up for the workers that have that many already.
+// Returns how many partitions each worker should have. Shares are rounded up first for the workers that
+// already have that many.
 Counts targetsOf(const ShareProblem& problem, const Counts& has) {
   const auto total = static_cast<std::int64_t>(problem.partitions.size());
   std::vector<ShareRequest> requests;
@@ -42,7 +43,7 @@ Counts targetsOf(const ShareProblem& problem, const Counts& has) {
   return targets;
 }
 
-// Those without a worker first, then what workers have too much.
+// Returns the partitions to hand out: first those without a worker, then the surplus of each worker.
 std::vector<std::size_t> toBeGiven(const ShareProblem& problem, Counts& has, const Counts& targets) {
   std::vector<std::size_t> pool;
   for (std::size_t p = 0; p < problem.partitions.size(); ++p)
@@ -61,7 +62,7 @@ std::vector<std::size_t> toBeGiven(const ShareProblem& problem, Counts& has, con
 
 }  // namespace
 
-// The emptiest worker gets the next partition, so neighbors go to different workers.
+// The emptiest worker gets the next partition, so adjacent partitions go to different workers.
 void shareEvenly(ShareProblem& problem) {
   Counts has(problem.workers.size());
   for (const ShareProblem::Partition& partition : problem.partitions)

@@ -1,11 +1,12 @@
-// Shares by number.
+// Distributes the partitions of a group by count.
 #pragma once
 
 #include "groups/share_problem.hpp"
 
 namespace clusterkit {
 
-// Every partition gets a worker, and every worker its share by weight to within one partition, with the fewest moves.
+// Gives every partition a worker, with the fewest moves. Each worker gets its share by weight to within one
+// partition, as far as pins allow.
 void shareEvenly(ShareProblem& problem);
 
 }  // namespace clusterkit

@@ -11,14 +11,18 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kPlanAgain = 200ms;  // after a command that failed
-// A plan looks at every partition and worker. With this pause for each, planning takes a small part of the leader's time.
+// The planner pauses this long after a command has failed.
+constexpr Duration kPlanAgain = 200ms;
+// A plan looks at every partition and worker. With this pause for each, planning takes a small part of the
+// leader's time.
 constexpr Duration kPausePerPartition = 4us;
 constexpr Duration kBetweenLooks = 5s;
-constexpr int kMaxDelay = 5;                   // times `delay`: joins that never end put no plan off for ever
-constexpr std::size_t kMaxMovesPerPlan = 200;  // they fit one command, whatever their names
+// Continuous joins postpone a plan by at most this many times `delay`.
+constexpr int kMaxDelay = 5;
+// This many moves fit one command, however long their names are.
+constexpr std::size_t kMaxMovesPerPlan = 200;
 
-// False: some were cut off.
+// Drops the assignments that do not fit one command. Returns false if it dropped any.
 bool cutToFit(std::vector<PartitionAssignment>& assignments) {
   std::size_t bytes = 0;
   const auto end = std::ranges::find_if(assignments, [&bytes](const PartitionAssignment& one) {
@@ -99,7 +103,7 @@ std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& s
   return decision;
 }
 
-// Without a decision, each step says when it wants to look again.
+// A step that makes no decision schedules its own next check.
 std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& state, const Group& group,
                                                            Memory& memory, MonotonicTime now) {
   if (group.waits) {
@@ -141,7 +145,8 @@ std::optional<ControlWorker> GroupPlanner::overdueWorker(const ClusterState& sta
   return eviction;
 }
 
-// While workers join, nothing that works is moved. Neither does the first worker get all partitions.
+// While workers are joining, no held partition is moved, and a group without grants gets none. Otherwise the
+// first worker would get all partitions.
 std::optional<AssignPartitions> GroupPlanner::share(GroupView& view, const Group& group, Memory& memory,
                                                     MonotonicTime now) {
   const bool joining = now < memory.joinsUntil;
@@ -159,13 +164,15 @@ std::optional<AssignPartitions> GroupPlanner::share(GroupView& view, const Group
   std::vector<PartitionAssignment>& assignments = command.assignments;
   if (!joining) std::ranges::move(view.moves(), std::back_inserter(assignments));
   if (cutToFit(assignments) && whole) command.plannedAt = group.version;
-  // A new worker that has got all that it needs must not take more later, beside the pace of loads.
+  // Even an empty command is needed to record that the new workers have their share. Otherwise they could
+  // take more later, and bypass the limit on moves by load.
   const bool endsNews =
       group.byLoad && whole && std::ranges::any_of(view.problem().workers, &ShareProblem::Worker::isNew);
   return assignments.empty() && !endsNews ? std::nullopt : std::optional(std::move(command));
 }
 
-// The moves go on to half the tolerance, so that the next small change of a load does not start them again.
+// The moves continue down to half the tolerance, so that the next small change of a load does not restart
+// them.
 std::optional<GroupPlanner::Decision> GroupPlanner::lookAtLoads(GroupView& view, const Group& group,
                                                                 Memory& memory, MonotonicTime now) {
   if (memory.loads.empty() && !group.byLoad) return std::nullopt;
@@ -176,7 +183,8 @@ std::optional<GroupPlanner::Decision> GroupPlanner::lookAtLoads(GroupView& view,
   memory.loads.forgetOld(now);
   memory.pace.forgetOld(now);
   if (group.byLoad && memory.loads.empty() && now - since_ >= LoadMeter::kRemembered)
-    return Decision{group.name, AssignPartitions{group.name}};  // by number again
+    // No loads are reported any more, so the group is distributed by count again.
+    return Decision{group.name, AssignPartitions{group.name}};
   if (!memory.loads.isWarm(now)) return std::nullopt;
 
   view.weigh(memory.loads);

@@ -1,5 +1,4 @@
-// When the leader plans a group, and the command that follows: an assignment, the eviction of a worker that does not
-// release or leave, or the end of the wait after a restore. Each group has at most one command under way.
+// Decides when the leader plans a group, and which command follows.
 #pragma once
 
 #include <map>
@@ -14,44 +13,65 @@
 
 namespace clusterkit {
 
+// GroupPlanner produces three kinds of command: an assignment of partitions, the eviction of a worker that
+// does not release or leave in time, and the end of the wait after a restore. Each group has at most one
+// command in flight.
+//
+// It exists for one term. It is pure: the caller passes the time. It is not thread-safe.
 class GroupPlanner {
  public:
   struct Decision {
     std::string group;
     CommandBody command;
+    // The command moves this many partitions to relieve busy workers.
     std::size_t movesByLoad = 0;
   };
 
-  // Everything of earlier terms is applied.
+  // Makes every group due at `now`. `state` must include all entries of earlier terms.
   GroupPlanner(const ClusterState& state, MonotonicTime now);
 
+  // Schedules a plan for the group that has changed, or forgets the group if it was deleted.
   void onChange(const ClusterState& state, const GroupChange& change, MonotonicTime now);
-  // Counts only while the worker holds the partition.
+  // Records a load that a worker has reported. It is ignored unless the worker holds the partition.
   void onLoad(const ClusterState& state, const WorkerRecord& worker, const std::string& partition,
               double load, MonotonicTime now);
-  // A worker that has reported a release is not overdue, also while the log takes nothing.
+  // Restarts the release timeout of the partitions that `report` releases. Call it before the report is
+  // proposed, so that the worker is not evicted while the log accepts no writes.
   void onReport(const ReportWorker& report, MonotonicTime now);
-  const LoadMeter* loadsOf(const std::string& group) const;  // null: there is no such group
+  // Returns the loads of a group, or null if there is no such group.
+  const LoadMeter* loadsOf(const std::string& group) const;
 
+  // Returns when the next group is due, or MonotonicTime::max() if none is.
   MonotonicTime nextWake() const { return wakes_.next(); }
-  // Looks at one group whose time has come. done() follows each decision.
+  // Plans one group that is due. Returns nothing if none is due, or if that group needs no command. The
+  // caller must report the result of each decision with done().
   std::optional<Decision> decide(const ClusterState& state, MonotonicTime now);
+  // Allows the group's next decision, after a pause if the command was not applied.
   void done(const std::string& group, bool applied, MonotonicTime now);
 
  private:
-  struct Order {     // to release, or to end a leave
-    LogIndex epoch;  // or the incarnation of the worker that leaves
+  // A release or a graceful leave that the leader is waiting for. Its timeout counts from `since`.
+  struct Order {
+    // This is the epoch of the grant to release, or the incarnation of the leaving worker.
+    LogIndex epoch;
     MonotonicTime since;
   };
+  // What the leader keeps about one group.
   struct Memory {
+    // A decision is waiting for done().
     bool busy = false;
+    // A change of the group causes no plan before this time.
     MonotonicTime notBefore = {};
+    // Workers have been joining since `firstJoin`. No held partition is moved before `joinsUntil`.
     MonotonicTime firstJoin = {}, joinsUntil = {};
-    std::map<std::string, Order> orders;  // by partitionKey(), or by the id of the worker
+    // Releases are keyed by partitionKey(), and leaves by the worker's id.
+    std::map<std::string, Order> orders;
     LoadMeter loads;
     LoadPace pace;
-    MonotonicTime nextLook = {};  // at the loads
-    bool relieving = false;       // the busiest worker was above the tolerance, and is not well below it yet
+    // The loads are next examined at this time.
+    MonotonicTime nextLook = {};
+    // The busiest worker has exceeded the tolerance, and is not yet down to half of it.
+    bool relieving = false;
   };
 
   void wakeBy(const std::string& group, MonotonicTime when);
@@ -63,7 +83,8 @@ class GroupPlanner {
                                         MonotonicTime now);
   std::optional<Decision> lookAtLoads(GroupView& view, const Group& group, Memory& memory, MonotonicTime now);
 
-  const MonotonicTime since_;  // this node leads
+  // This node has led since this time.
+  const MonotonicTime since_;
   std::map<std::string, Memory> memories_;
   Deadlines wakes_;
 };

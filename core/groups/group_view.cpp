@@ -7,7 +7,8 @@
 namespace clusterkit {
 namespace {
 
-// Of the mean load: also a partition that is idle costs something, and may wake up.
+// Each partition gets this fraction of the mean load on top, because even an idle one has a cost and may
+// become busy.
 constexpr double kMinLoad = 0.001;
 
 }  // namespace

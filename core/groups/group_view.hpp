@@ -1,4 +1,4 @@
-// One group of a state as a ShareProblem, and what has changed in the problem as assignments. Valid while the state is.
+// Converts between a group of the replicated state and a ShareProblem.
 #pragma once
 
 #include <string>
@@ -12,19 +12,26 @@
 
 namespace clusterkit {
 
-// It leaves out workers that get no partitions, and partitions that are removed or wait for their worker's return.
+// GroupView presents one group as a ShareProblem, and turns the changes that an algorithm makes there into
+// assignments. It leaves out workers that take no partitions, and partitions that are removed or wait for
+// their worker's return.
+//
+// It points into the state, which must outlive it and stay unchanged. It is not thread-safe.
 class GroupView {
  public:
   GroupView(const GroupState& state, const Group& group);
 
   ShareProblem& problem() { return problem_; }
   const std::string& nameOf(std::size_t partition) const { return partitions_[partition]->name; }
-  // A partition without a load counts as an average one.
+  // Sets the load of each partition, relative to the mean. A partition without a reported load counts as
+  // average. Does nothing if the mean is 0.
   void weigh(const LoadMeter& loads);
+  // Marks the partitions that must not be moved by load: those being released, and those moved recently.
   void rest(const LoadPace& pace);
 
-  // Of partitions that had no worker in the problem, and of all others.
+  // Returns the new assignments of partitions that had no worker in the problem.
   std::vector<PartitionAssignment> grants() const { return changes(true); }
+  // Returns the new assignments of partitions that had another worker.
   std::vector<PartitionAssignment> moves() const { return changes(false); }
 
  private:
@@ -33,7 +40,8 @@ class GroupView {
   ShareProblem problem_;
   std::vector<const WorkerRecord*> workers_;
   std::vector<const GroupPartition*> partitions_;
-  std::vector<std::size_t> before_;  // the worker of each partition
+  // This has the worker of each partition as in the state, or kNoWorker.
+  std::vector<std::size_t> before_;
 };
 
 }  // namespace clusterkit

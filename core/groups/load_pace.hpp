@@ -1,4 +1,4 @@
-// How fast loads may move the partitions of one group: a twentieth of them a minute, and none twice in five minutes.
+// The rate limit for moves by load.
 #pragma once
 
 #include <algorithm>
@@ -11,8 +11,11 @@
 
 namespace clusterkit {
 
+// LoadPace lets loads move at most 5 % of one group's partitions per minute, and no partition twice in five
+// minutes. It is pure: the caller passes the time. It is not thread-safe.
 class LoadPace {
  public:
+  // Forgets the moves that are at least five minutes old, so that their partitions may move again.
   void forgetOld(MonotonicTime now) {
     for (; !moves_.empty() && now - moves_.front().at >= kRest; moves_.pop_front())
       resting_.erase(moves_.front().partition);
@@ -22,8 +25,10 @@ class LoadPace {
     resting_.insert(partition);
   }
 
+  // Returns true if the partition has a recorded move that forgetOld() has not dropped.
   bool rests(const std::string& partition) const { return resting_.contains(partition); }
-  // A small group gets one move a minute.
+  // Returns how many more moves a group with `partitions` partitions may make now. A small group gets one
+  // move per minute.
   std::size_t movesLeft(std::size_t partitions, MonotonicTime now) const {
     const auto isRecent = [now](const Move& move) { return now - move.at < std::chrono::minutes(1); };
     const std::size_t most = std::max<std::size_t>(1, partitions / 20);

@@ -7,14 +7,16 @@
 namespace clusterkit {
 namespace {
 
-// A move must still help when its partition is this much heavier. So noise moves nothing back and forth.
+// A move must still help if its partition is heavier by this factor, so that noise moves nothing back and
+// forth.
 constexpr double kDoubt = 1.5;
-// Bounds of the search for room: heavy partitions of a worker, receivers for each, workers that nothing helps.
+// These bound the search: the heavy partitions tried per worker, the receivers tried per partition, and the
+// workers for which no move was found.
 constexpr std::size_t kHeavyTried = 4, kReceiversTried = 8, kMaxStuck = 16;
-// Partitions that one plan may look at, some milliseconds. The next plan goes on.
+// One plan looks at this many partitions at most, which takes a few milliseconds. The next plan continues.
 constexpr std::size_t kMaxSteps = 2'000'000;
 
-// The workers in the order of their levels, while partitions move.
+// Levels keeps the workers sorted by level while partitions move.
 class Levels {
  public:
   explicit Levels(ShareProblem& problem)
@@ -51,7 +53,8 @@ class Levels {
     add(to, cost(p, to));
   }
 
-  // The partition of `from` whose move leaves the higher of the two levels lowest. `except`: moved already.
+  // Returns the partition of `from` whose move minimizes the higher of the two levels, or nothing if no move
+  // helps. `except` has the partitions that have already moved.
   std::optional<std::size_t> bestMove(std::size_t from, std::size_t to, const std::set<std::size_t>& except) {
     std::optional<std::size_t> best;
     double lowest = of(from);
@@ -103,7 +106,7 @@ double bestLevel(const ShareProblem& problem) {
   return best;
 }
 
-// The moves of one look at the loads.
+// Relief finds the moves of one call of relieveBusiest().
 class Relief {
  public:
   Relief(ShareProblem& problem, double margin, std::size_t most)
@@ -133,7 +136,7 @@ class Relief {
     return some;
   }
 
-  // In the order of their loads.
+  // Returns the worker's movable partitions, the lightest first.
   std::vector<std::size_t> movableOf(std::size_t w) const {
     std::vector<std::size_t> some = levels_.partitionsOf(w);
     std::erase_if(some, [this](std::size_t p) { return !levels_.mayMove(p) || moved_.contains(p); });
@@ -155,7 +158,8 @@ class Relief {
     return false;
   }
 
-  // All that `from` has is too heavy for anybody. Another worker gives lighter partitions away, and then takes one.
+  // Handles a worker whose partitions are all too heavy for the others: another worker gives lighter
+  // partitions away, and then takes a heavy one.
   bool makeRoom(std::size_t from) {
     std::vector<std::size_t> heavy = movableOf(from);
     heavy.resize(std::min(heavy.size(), kHeavyTried));
@@ -169,7 +173,9 @@ class Relief {
     return false;
   }
 
-  // Tries it, and leaves all as it was. The pace may allow only the first moves, so `from` gets nothing before it has given.
+  // Returns the moves that let `to` take `heavy`, or none if they do not help. It tries them and undoes them.
+  // The rate limit may allow only the first moves, so `from` receives nothing before it has given `heavy`
+  // away.
   Moves roomFor(std::size_t heavy, std::size_t from, std::size_t to) {
     const double ceiling = levels_.of(from) * (1 - margin_);
     std::vector<std::size_t> light = movableOf(to);
@@ -210,7 +216,7 @@ void shareByLoad(ShareProblem& problem) {
   for (const std::size_t p : free) levels.move(p, levels.idlest());
 }
 
-// The idlest of the new workers takes next, so that they rise together.
+// The least loaded new worker takes the next partition, so that their levels rise together.
 bool fillNewWorkers(ShareProblem& problem) {
   Levels levels(problem);
   const double mean = meanLevel(problem);

@@ -1,4 +1,4 @@
-// A group as the planning algorithms see it: workers and partitions by number.
+// A group as the planning algorithms see it.
 #pragma once
 
 #include <cstddef>
@@ -10,18 +10,25 @@ namespace clusterkit {
 
 inline constexpr std::size_t kNoWorker = std::numeric_limits<std::size_t>::max();
 
-// The algorithms change `Partition::worker`, and nothing else. There is at least one worker.
+// Workers and partitions are identified by their positions in the two vectors. There is at least one worker.
+// The algorithms change `Partition::worker` and nothing else.
 struct ShareProblem {
   struct Worker {
     std::uint32_t weight = 1;
-    bool isNew = false;  // it has not had its share yet
+    // The worker has not received its share yet.
+    bool isNew = false;
   };
   struct Partition {
-    std::size_t worker = kNoWorker;  // that has it, or is to get it
-    double load = 1;                 // above 0
+    // This worker holds the partition or is about to get it. kNoWorker means that it is unassigned.
+    std::size_t worker = kNoWorker;
+    // The load is greater than 0.
+    double load = 1;
+    // The partition must stay with `worker`.
     bool pinned = false;
-    bool underWay = false;  // its worker has not begun, so another one costs no move
-    bool rests = false;     // loads have moved it a short time ago
+    // `worker` has not started on the partition yet, so choosing another worker costs no additional move.
+    bool underWay = false;
+    // The partition must not be moved by load, because it is moving or has moved recently.
+    bool rests = false;
   };
   std::vector<Worker> workers;
   std::vector<Partition> partitions;

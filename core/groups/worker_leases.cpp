@@ -18,7 +18,7 @@ void WorkerLeases::countFrom(const GroupState& state, const WorkerRecord& worker
   leases_.set(keyOf(worker), now + (absent ? state.groups.find(worker.group)->settings.grace : worker.ttl));
 }
 
-// The state may be further on than the event.
+// `state` may already include later changes than this one.
 void WorkerLeases::onChange(const GroupState& state, const GroupChange& change, MonotonicTime now) {
   if (change.kind != GroupChange::Kind::WorkerJoined && change.kind != GroupChange::Kind::WorkerLeft) return;
   while (left_.takeDue(now)) {
@@ -51,7 +51,6 @@ std::vector<EndWorker> WorkerLeases::takeExpired(const GroupState& state, Monoto
   return expired;
 }
 
-// Unless it was applied after all, and the id has a new lease.
 void WorkerLeases::stillThere(const EndWorker& end, MonotonicTime again) {
   leases_.retryEnd(workerKey(end.group, end.worker), again);
 }
