@@ -43,16 +43,16 @@ class LeaseTable {
   // Returns the earliest deadline, or MonotonicTime::max() if there is none.
   MonotonicTime nextExpiry() const { return deadlines_.next(); }
 
-  // Marks the lease with the earliest deadline as ending and returns its key, or returns nothing if no deadline
-  // is at or before `now`. The lease is returned again only after it has been given a new deadline.
+  // Marks the lease with the earliest deadline as ending and returns its key, or returns nothing if no
+  // deadline is at or before `now`. The lease is returned again only after it has been given a new deadline.
   std::optional<std::string> takeExpired(MonotonicTime now) {
     std::optional<std::string> key = deadlines_.takeDue(now);
     if (key) ending_.insert(*key);
     return key;
   }
 
-  // Makes an ending lease expire again at `when`, because its end may not have been committed. Does nothing if
-  // the lease has been erased since it expired, even if the key has a new lease.
+  // Makes an ending lease expire again at `when`, because its end may not have been committed. Does nothing
+  // if the lease has been erased since it expired, even if the key has a new lease.
   void retryEnd(const std::string& key, MonotonicTime when) {
     if (isEnding(key)) set(key, when);
   }

@@ -80,8 +80,8 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
       if (verdict == Verdict::Alive) return become(NodeStatus::Active);
       return std::nullopt;
     case NodeStatus::Down:
-      // It was cut off and not restarted: nobody but the leader knows that it is back, and it may lead itself
-      // by now. A new run tells of itself.
+      // The node was partitioned and has not restarted, so only the leader knows that it is back. It may even
+      // be the leader by now. A restarted node announces itself instead.
       if (verdict == Verdict::Alive && isSameRun(node))
         return RejoinNode{node.spec, node.lastSeenAt, holdsBackReturn(node.spec.member, now)};
       return std::nullopt;
@@ -116,7 +116,7 @@ bool Controller::mayBecomeActive(const NodeRecord& node) const {
   return node.spec.member == self_.member || (member && member->catchUp == CatchUp::CaughtUp);
 }
 
-// It owns nothing any more and no quorum needs it.
+// A node has left once it owns no partition and no quorum needs it.
 bool Controller::hasLeft(const NodeRecord& node) const {
   const MemberId id = node.spec.member;
   const ConsensusMember* member = consensus_.find(id);

@@ -8,7 +8,8 @@
 namespace clusterkit {
 
 // TermLeases exists for one term. The leader creates it once it has applied all entries of earlier terms, and
-// destroys it when it loses the leadership. That cancels the timers, and late results no longer reach the members.
+// destroys it when it loses the leadership. That cancels the timers, and late results no longer reach the
+// members.
 //
 // It runs on the node loop. All arguments of the constructor must outlive it. `keeper` and `expiry` hold what
 // every node counts across terms: lock delays and the TTLs of keys.

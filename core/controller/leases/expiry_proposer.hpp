@@ -26,19 +26,20 @@ class ExpirySource {
 // ExpiryProposer calls its source whenever something is due, and submits the source's commands to this node's
 // log. It never forwards them to another leader.
 //
-// It exists for one term, and runs on the node loop. The loop, the coordinator and the source must outlive it.
+// It exists for one term, and runs on the node loop. The loop, the coordinator and the source must outlive
+// it.
 class ExpiryProposer {
  public:
-  // Receives the result of a proposal. `retryAt` is set if the command was not committed, or if that is
-  // unknown: the source must then make the work due again at that time. A handler runs once, never inside the
-  // proposing call, and also after the proposer has been destroyed, so it must guard what it captures.
+  // Receives the result of a proposal. If the command was not committed, or if that is unknown, `retryAt` is
+  // the time at which an end should become due again. A handler runs once, never inside the proposing call,
+  // and also after the proposer has been destroyed, so it must guard what it captures.
   using Done = UniqueFunction<void(const WriteResult& result, std::optional<MonotonicTime> retryAt)>;
 
   // At most `maxOpenEnds` ends wait for their results at a time. The constructor does not call the source.
   ExpiryProposer(EventLoop& loop, Coordinator& coordinator, ExpirySource& source, std::size_t maxOpenEnds);
 
-  // Starts the timer for the source's next work, unless it fires by then anyway. Call it whenever that time may
-  // have become earlier. The proposer calls it itself after proposeDue() and after each Done.
+  // Starts the timer for the source's next work, unless it fires by then anyway. Call it whenever that time
+  // may have become earlier. The proposer calls it itself after proposeDue() and after each Done.
   void schedule();
 
   // Proposes a command that counts against `maxOpenEnds` until its result arrives.

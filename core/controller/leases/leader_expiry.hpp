@@ -5,8 +5,8 @@
 
 namespace clusterkit {
 
-// LeaderExpiry makes a ValueExpiry propose the deletion of expired keys for as long as this object exists, which
-// is one term. It runs on the node loop. All arguments of the constructor must outlive it.
+// LeaderExpiry makes a ValueExpiry propose the deletion of expired keys for as long as this object exists,
+// which is one term. It runs on the node loop. All arguments of the constructor must outlive it.
 class LeaderExpiry {
  public:
   LeaderExpiry(EventLoop& loop, Coordinator& coordinator, ValueExpiry& values)

@@ -6,12 +6,12 @@
 
 namespace clusterkit {
 
-// ValueExpiry counts the TTLs of keys on every node, so that a new leader continues with its own count. While a
-// proposer is attached, it proposes the deletion of expired keys, one batch at a time.
+// ValueExpiry counts the TTLs of keys on every node, so that a new leader continues with its own count. While
+// a proposer is attached, it proposes the deletion of expired keys, one batch at a time.
 //
 // It outlives terms, because a batch can: the keys of a failed batch become due again whenever its result
-// arrives, and a later term waits for that result. It runs on the node loop. The loop and the coordinator must
-// outlive it.
+// arrives, and a later term waits for that result. It runs on the node loop. The loop and the coordinator
+// must outlive it.
 class ValueExpiry final : public ExpirySource {
  public:
   ValueExpiry(EventLoop& loop, Coordinator& coordinator) : loop_(loop), coordinator_(coordinator) {}

@@ -22,11 +22,11 @@ class BackgroundPlanner {
   // `workers` is as for BackgroundWork. `onPlan` is called after each computation.
   BackgroundPlanner(EventLoop& loop, Workers* workers, Task onPlan);
 
-  // Returns the plan for exactly this input. Otherwise it returns null and has the plan computed: ask again after
-  // `onPlan`.
+  // Returns the plan for exactly this input. Otherwise it returns null and has the plan computed: ask again
+  // after `onPlan`.
   std::shared_ptr<const RebalancePlan> find(PlanInput input);
-  // Calls `planned` with the plan for this input or for a later one. It waits for at most two computations, however
-  // fast the inputs change.
+  // Calls `planned` with the plan for this input or for a later one. It waits for at most two computations,
+  // however fast the inputs change.
   void get(PlanInput input, Planned planned);
   // Returns the number of get() calls that wait for a computation.
   std::size_t waiting() const;
