@@ -52,7 +52,7 @@ std::vector<ComponentNote> componentsFor(const PluginNotes& notes, const Request
   std::set<const Rule*> unused = request.only;
   bool hasTransport = false;
   for (const ComponentNote& note : notes.components) {
-    if (roleOf(note.kind).empty()) continue;  // for a later host
+    if (roleOf(note.kind).empty()) continue;  // This kind is for a later version of the host.
     ids.push_back(note.id);
     if (!request.component.empty() && request.component != note.id) continue;
     chosen.push_back(note);
@@ -69,7 +69,7 @@ std::vector<ComponentNote> componentsFor(const PluginNotes& notes, const Request
   return chosen;
 }
 
-// Its run-time library must be the first one of the process.
+// A sanitizer's runtime must be the first library of the process, so it cannot be loaded with the plugin.
 std::optional<Verdict> missingSanitizer(const Subject& subject) {
   const ElfSymbols symbols = readElfSymbols(subject.bytes).value_or(ElfSymbols());
   for (const char* start : {"__asan_init", "__tsan_init", "__msan_init"})

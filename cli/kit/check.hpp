@@ -9,8 +9,8 @@
 
 namespace clusterkit::kit {
 
-// `show` gets the text of the report, part by part. Throws std::invalid_argument for a request that does not fit the
-// file, and Interrupted.
+// Runs the rules, and passes the report's text to `show` piece by piece. Throws std::invalid_argument if the
+// file cannot be read or the request does not fit it, and Interrupted after a signal.
 Report check(const Request& request, const std::function<void(const std::string&)>& show);
 
 }  // namespace clusterkit::kit

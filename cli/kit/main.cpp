@@ -15,7 +15,7 @@ namespace clusterkit::kit {
 namespace {
 
 constexpr int kExitFailed = 1, kExitUsage = 2;
-constexpr int kExitSkipped = 77;  // as test drivers know it
+constexpr int kExitSkipped = 77;  // Test drivers take this code for a skipped test.
 
 int complain(const std::string& what, int code) {
   std::cerr << "clusterkit: " << what << "\n";

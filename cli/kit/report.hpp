@@ -12,7 +12,7 @@ namespace clusterkit::kit {
 
 struct Report {
   struct Component {
-    ComponentNote note;  // empty for a file that is no plugin
+    ComponentNote note;  // The note is empty if the file is not a plugin.
     std::vector<Result> results = {};
   };
 
@@ -23,7 +23,7 @@ struct Report {
   std::size_t count(Outcome outcome) const;
 };
 
-// The text comes in parts, so that each result is shown when it is there.
+// These three return the parts of the text report, so that each result can be shown as soon as it is known.
 std::string headingText(const Report& report, const ComponentNote& note);
 std::string resultText(const Report& report, const Result& result);
 std::string summaryText(const Report& report);
@@ -31,6 +31,7 @@ std::string summaryText(const Report& report);
 std::string reportJson(const Report& report);
 std::string reportJunit(const Report& report);
 
+// These two list all rules, for --list.
 std::string rulesText();
 std::string rulesJson();
 

@@ -31,7 +31,7 @@ const Rule* ruleOf(const std::string& flag, const std::string& wanted) {
                   (nearest.empty() ? "" : "; did you mean " + inQuotes(nearest) + "?"));
 }
 
-// The value may be a secret, so no message has it.
+// The value may be a secret, so no message contains it.
 Setting settingOf(const std::string& flag, const std::string& text) {
   const std::size_t equals = text.find('=');
   if (equals == std::string::npos || equals == 0)

@@ -34,7 +34,7 @@ int checked(int result, const std::string& what) {
   return result;
 }
 
-// As a node has it: without input, and SIGPIPE ends nothing.
+// Sets the process up like a node: it has no input, and ignores SIGPIPE.
 void becomeRuleProcess(int output) {
   ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -84,7 +84,7 @@ struct Ending {
   ExitStatus status = {};
 };
 
-// Ends the child's process group, too.
+// Waits for the child's exit, the deadline or an interrupt, and then kills the child's process group.
 Ending awaitChild(pid_t child, int signals, Clock::time_point deadline) {
   Ending ending;
   siginfo_t info{};
@@ -112,7 +112,7 @@ RuleProcesses::RuleProcesses() {
   sigset_t watched;
   sigemptyset(&watched);
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGCHLD}) sigaddset(&watched, signal);
-  ::signal(SIGCHLD, SIG_DFL);  // where it is ignored, children leave no status
+  ::signal(SIGCHLD, SIG_DFL);  // If SIGCHLD is ignored, children leave no exit status.
   signals_ = OwnedDescriptor(checked(::signalfd(-1, &watched, SFD_CLOEXEC | SFD_NONBLOCK), "signalfd"));
   std::string pattern = fs::absolute(fs::temp_directory_path() / "clusterkit-check-XXXXXX");
   checked(::mkdtemp(pattern.data()) != nullptr ? 0 : -1, "cannot make the directory " + pattern);
@@ -121,7 +121,7 @@ RuleProcesses::RuleProcesses() {
 }
 
 RuleProcesses::~RuleProcesses() {
-  std::error_code kept;  // a folder that stays behind changes no result
+  std::error_code kept;  // A leftover directory changes no result.
   fs::remove_all(folder_, kept);
   ::sigprocmask(SIG_SETMASK, &maskBefore_, nullptr);
 }

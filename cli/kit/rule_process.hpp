@@ -1,5 +1,4 @@
-// Runs rules, each in a child process with a time limit and a folder of its own. The parent runs no code of the plugin,
-// and has no thread.
+// Runs each rule in a child process.
 #pragma once
 
 #include <signal.h>
@@ -15,23 +14,28 @@ namespace clusterkit::kit {
 struct Result {
   const Rule* rule;
   Verdict verdict;
-  std::string output = {};  // the last lines that the plugin has logged or printed, for a failure
+  std::string output = {};  // For a failure, the last lines that the plugin has logged or printed.
   Duration took{0};
 };
 
-// SIGINT, SIGTERM, SIGHUP or SIGPIPE came. The child is gone.
+// This is thrown after SIGINT, SIGTERM, SIGHUP or SIGPIPE, once the child has been killed.
 struct Interrupted {
   int signal;
 };
 
+// RuleProcesses forks a child for each rule, with a time limit and a temporary directory. The parent runs no
+// code of the plugin, and must have only one thread. While this object exists, it blocks SIGCHLD and the
+// signals of Interrupted.
 class RuleProcesses {
  public:
-  RuleProcesses();  // throws std::system_error
+  RuleProcesses();  // Throws std::system_error.
   ~RuleProcesses();
   RuleProcesses(const RuleProcesses&) = delete;
   RuleProcesses& operator=(const RuleProcesses&) = delete;
 
-  Result run(const Rule& rule, const Subject& subject, const Conditions& conditions);  // throws Interrupted
+  // Runs the rule and waits for it. A crash or a timeout is a failed result. Throws Interrupted, or
+  // std::system_error if the child cannot be started.
+  Result run(const Rule& rule, const Subject& subject, const Conditions& conditions);
 
  private:
   std::filesystem::path folder_;

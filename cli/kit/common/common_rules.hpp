@@ -1,4 +1,4 @@
-// The rules of every plugin, and the table of kinds.
+// The rules that apply to every plugin, and the table of plugin kinds.
 #pragma once
 
 #include <span>
@@ -8,9 +8,11 @@
 
 namespace clusterkit::kit {
 
-std::span<const Rule> commonRules();  // the first one is `entry`
+// Returns the shared rules. The first one is `entry`, which loads the file.
+std::span<const Rule> commonRules();
 std::vector<const Rule*> allRules();
-const Kind& kindOf(const ComponentNote& note);  // of a kind that the host knows
+// Throws std::logic_error for a kind that the host does not know.
+const Kind& kindOf(const ComponentNote& note);
 
 namespace common_rules {
 

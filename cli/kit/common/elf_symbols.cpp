@@ -27,7 +27,8 @@ std::optional<ElfSymbols> symbolsOf(std::span<const std::uint8_t> file, const El
     if (!symbol || symbol->st_name >= names.size()) return std::nullopt;
     const std::string_view rest = names.substr(symbol->st_name);
     const int binding = ELF64_ST_BIND(symbol->st_info);
-    if (binding == STB_LOCAL || symbol->st_shndx == SHN_ABS) continue;  // absolute: the name of a version
+    // An absolute symbol is the name of a version.
+    if (binding == STB_LOCAL || symbol->st_shndx == SHN_ABS) continue;
     auto& list = symbol->st_shndx == SHN_UNDEF ? all.imported
                  : binding == STB_GNU_UNIQUE   ? all.unique
                                                : all.exported;

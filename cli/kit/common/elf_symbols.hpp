@@ -10,10 +10,11 @@
 namespace clusterkit::kit {
 
 struct ElfSymbols {
-  std::vector<std::string> exported, unique, imported;  // a GNU-unique symbol is not among the exported ones
+  std::vector<std::string> exported, unique, imported;  // A GNU-unique symbol is not listed in `exported`.
 };
 
-// `file` has passed readPluginNotes. Nothing: it has no section of dynamic symbols, or a damaged one.
+// Reads the symbols of a file that has passed readPluginNotes(). Returns nothing if the section of dynamic
+// symbols is missing or damaged.
 std::optional<ElfSymbols> readElfSymbols(std::span<const std::uint8_t> file);
 
 }  // namespace clusterkit::kit

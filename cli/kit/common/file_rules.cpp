@@ -1,4 +1,4 @@
-// What the file exports and imports.
+// Rules about the symbols that the file exports and imports.
 #include <algorithm>
 #include <array>
 #include <string>
@@ -22,7 +22,7 @@ constexpr std::array kNotDeterministic{
     "timespec_get"sv,   "nanosleep"sv,     "sleep"sv,           "usleep"sv,        "timerfd_create"sv,
     "pthread_create"sv, "thrd_create"sv,   "thrd_sleep"sv,      "getrandom"sv,     "getentropy"sv,
     "rand"sv,           "random"sv,        "arc4random"sv,      "arc4random_buf"sv};
-// Parts of the names of std::chrono's clocks, std::thread and std::random_device.
+// These are parts of the mangled names of std::chrono's clocks, std::thread and std::random_device.
 constexpr std::array kNotDeterministicInCxx{"_clock3nowEv"sv, "6thread15_M_start_thread"sv,
                                             "13random_device"sv};
 

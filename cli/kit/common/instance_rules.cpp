@@ -1,4 +1,4 @@
-// Instances that are created and never started, as `clusterkitd --check-config` makes them.
+// Rules about instances that are created and never started, as in `clusterkitd --check-config`.
 #include <algorithm>
 #include <filesystem>
 #include <memory>
@@ -24,7 +24,8 @@ std::string writtenNumber(const ck_option& row, std::int64_t number) {
   return row.type == CK_TYPE_SIZE ? formatSize(number) : std::to_string(number);
 }
 
-// What the host lets through to create: it refuses wrong types and numbers outside of the range itself.
+// Returns difficult values that the host passes on to `create`. The host itself refuses wrong types and
+// numbers out of range.
 std::vector<std::string> hardValuesOf(const ck_option& row) {
   const std::string garbage = "%s%n ?\t\xff", endless(5000, '?');
   switch (row.type) {

@@ -26,7 +26,7 @@ std::int64_t entriesIn(const char* folder) {
   return std::distance(std::filesystem::directory_iterator(folder), {});
 }
 
-// The rule's process adopts orphans, so grandchildren count, too.
+// The rule's process adopts orphans, so orphaned grandchildren are counted too.
 std::int64_t childCount() {
   std::int64_t count = 0;
   for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
@@ -58,7 +58,8 @@ void expectNoLeak(Trial& trial, int rounds, std::int64_t bytes, const char* roun
     const auto end = std::chrono::steady_clock::now() + trial.conditions().timeLimit / 8;
     int done = 0;
     for (; done < most && (done < 4 || std::chrono::steady_clock::now() < end); ++done) round();
-    trial.loop().runFor(std::chrono::milliseconds(20));  // threads that were joined leave the kernel's list
+    // Joined threads need a moment to leave the kernel's list.
+    trial.loop().runFor(std::chrono::milliseconds(20));
     return done;
   };
   phase(rounds / 5);

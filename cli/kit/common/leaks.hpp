@@ -1,5 +1,5 @@
-// Finds leaks as growth over rounds. A library may keep a pool of threads or a cache for the whole process, so what the
-// first rounds leave does not count.
+// Finds leaks as growth from round to round. A library may keep a thread pool or a cache for the whole
+// process, so what the first rounds leave behind is ignored.
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 
 namespace clusterkit::kit {
 
-// Runs `round` up to `rounds` times, fewer if it is slow. Fails when threads, descriptors or child processes grow in both
-// halves, or the heap by `bytes` or more a round.
+// Runs `round` up to `rounds` times, fewer if it is slow. Fails the rule if something grows in both halves of
+// the measurement: threads, descriptors or child processes, or the heap by at least `bytes` per round.
 void expectNoLeak(Trial& trial, int rounds, std::int64_t bytes, const char* roundName,
                   const std::function<void()>& round);
 

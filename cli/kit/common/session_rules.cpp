@@ -1,4 +1,4 @@
-// Instances in use. The strict host finds most of these faults, and does so in every other rule, too.
+// Rules about instances in use. The strict host finds most of these faults, in every other rule too.
 #include <chrono>
 #include <memory>
 

@@ -1,4 +1,4 @@
-// A cluster without faults. The oracle judges every upcall and answer beside what a rule looks at.
+// Rules about a cluster without faults. The Oracle also checks every upcall and result.
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -18,7 +18,7 @@ void expectEqual(const std::string& what, std::uint64_t told, std::uint64_t expe
   if (told != expected) fail(what + " is " + std::to_string(told) + ", expected " + std::to_string(expected));
 }
 
-// `kinds` has CK_MEMBER_* by the number of the node. They mean nothing if the quorum is outside.
+// `kinds` maps a node's number to its CK_MEMBER_ kind. The kinds are ignored if the quorum is external.
 void expectMembers(Trial& trial, Cluster& cluster, const std::map<int, std::uint32_t>& kinds,
                    const std::string& change) {
   std::map<std::uint64_t, std::uint32_t> expected;
@@ -167,7 +167,7 @@ void recovery(Trial& trial) {
                      {},
                      {index, term, std::string(view(config)), stateBytes(cluster.oracle().countUpTo(index))}};
   }
-  if (hasEngine) {  // it still has the log of the generation before
+  if (hasEngine) {  // The engine still has the log of the previous generation.
     survivor.cluster ^= std::uint64_t{1} << 16;
     survivor.restored = true;
   }

@@ -12,7 +12,7 @@
 namespace clusterkit::kit {
 namespace {
 
-// Not from the seed: an engine keeps the data of earlier runs.
+// The name does not come from the seed, because an engine keeps the data of earlier runs.
 std::string unusedClusterName() {
   std::random_device device;
   return hex64(std::uint64_t{device()} << 32 | device());
@@ -37,7 +37,7 @@ Cluster::Cluster(Trial& trial, int voters, const ck_component* component, int fi
   for (int number = first + 1; number < first + voters; ++number) add(number);
 }
 
-// The rule cannot judge a plugin whose engine does not serve it.
+// Ends the rule as unusable if the plugin's engine does not accept writes.
 void Cluster::awaitEngine(ConsensusNode& founder) {
   std::optional<EngineSight> engine = engineOf(founder.instance());
   if (!engine) return;
@@ -95,7 +95,7 @@ ConsensusNode& Cluster::start(int number) {
   return *(nodes_[number] = std::move(started));
 }
 
-// Out of the map first: the loop turns while a node ends.
+// The node leaves the map first, because the loop runs while a node is destroyed.
 void Cluster::stop(int number) {
   nodes_.extract(number).mapped().reset();
   for (ConsensusNode* other : running()) other->tellPeer(identity(number).member, false);

@@ -14,7 +14,7 @@ using Body = void(Trial& trial);
 Body single, members, stepDown, strangers, recovery;
 // In fault_rules.cpp: a cluster under faults.
 Body oneLeader, equalLogs, refusals, barriers, powerLoss, backPressure, snapshots, repeats;
-// In engine_rules.cpp: a consensus whose quorum is outside.
+// In engine_rules.cpp: a consensus with an external quorum.
 Body leases, oneSurvivor;
 
 }  // namespace consensus_rules

@@ -1,4 +1,4 @@
-// What clusterkit/consensus_engine.h promises. The engine is the user's, so the kit makes no faults in it.
+// Rules about clusterkit/consensus_engine.h. The engine is the user's, so the kit injects no faults into it.
 #include <algorithm>
 #include <cstdint>
 #include <set>
@@ -18,7 +18,7 @@ EngineSight sightOf(const Instance& instance) {
   return *std::move(sight);
 }
 
-// Skips the rule unless the quorum is outside.
+// Skips the rule unless the quorum is external.
 EngineSight factsBeforeStart(Trial& trial) {
   EngineSight facts = sightOf(Instance(trial, {}));
   if (!facts.quorumOutside()) skip("the nodes of the consensus vote");

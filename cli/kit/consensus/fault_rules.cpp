@@ -1,4 +1,5 @@
-// A cluster under faults. The oracle judges every upcall and answer; a rule makes the faults.
+// Rules about a cluster under faults. A rule injects the faults, and the Oracle checks every upcall and
+// result.
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -13,7 +14,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Simulated time costs little.
+// Simulated time is cheap, so it allows more rounds.
 int roundsOf(Trial& trial, int simulated) { return trial.loop().simulated() ? simulated : 3; }
 
 int cutOffLeader(Cluster& cluster) {
@@ -28,7 +29,7 @@ void partitions(Trial& trial, Cluster& cluster, int rounds) {
     cluster.network().lose(random.below(20));
     const int alone = random.percent(60) ? cutOffLeader(cluster) : cluster.any().identity().node;
     cluster.isolate({alone});
-    if (random.percent(40)) cluster.node(alone).propose(100);  // a long log of an old epoch
+    if (random.percent(40)) cluster.node(alone).propose(100);  // This makes a long log in an old epoch.
     cluster.load(milliseconds(random.between(50, 900)));
     if (random.percent(50)) continue;
     cluster.isolate({});
@@ -41,8 +42,8 @@ void needStore(const Trial& trial) {
   if (!trial.has(CK_COMPONENT_NEEDS_STORE)) skip("the consensus does not use the node's store");
 }
 
-// One follower has a command on its disk, the leader has it in memory, and the third node does not have it. Then the leader
-// loses power, and goes on with the third node.
+// One follower has a command on its disk, the leader has it only in memory, and the third node lacks it. Then
+// the leader loses power, and continues with the third node.
 void outrunTheLeadersDisk(Trial& trial, Cluster& cluster) {
   const Circumstance after("after a power cut of a leader whose disk was slow");
   const int leader = cluster.awaitLeader().identity().node, third = leader % 3 + 1, holder = third % 3 + 1;
@@ -80,7 +81,7 @@ void equalLogs(Trial& trial) {
   partitions(trial, cluster, roundsOf(trial, 240));
 }
 
-// A leader whose followers' answers are late or lost cannot know what becomes of its proposals.
+// A leader whose followers' responses are late or lost cannot know the outcome of its proposals.
 void refusals(Trial& trial) {
   Cluster cluster(trial, 3);
   for (int round = roundsOf(trial, 6); round > 0; --round) {
@@ -109,7 +110,8 @@ void barriers(Trial& trial) {
           milliseconds(100), [&] { return *passed; }, "a barrier on " + node->name() + " to return CK_OK");
     }
     ConsensusNode& old = cluster.node(cutOffLeader(cluster));
-    old.instance().holdTimers(round % 2 == 0);  // then it has not noticed that it is alone
+    // With its timers held, the old leader does not notice that it is alone.
+    old.instance().holdTimers(round % 2 == 0);
     cluster.write();
     old.barrier();
     old.instance().holdTimers(false);
@@ -122,7 +124,7 @@ void powerLoss(Trial& trial) {
   Cluster cluster(trial, 3);
   for (int round = 0; round < roundsOf(trial, 60); ++round) {
     cluster.load(milliseconds(trial.random().between(10, 150)));
-    cluster.write();  // the power goes at the moment of an acknowledgement
+    cluster.write();  // The power fails at the moment of an acknowledgement.
     std::vector<int> victims{1, 2, 3};
     if (round % 3 == 1) victims = {cluster.awaitLeader().identity().node};
     if (round % 6 == 2) victims = {cluster.follower().identity().node};

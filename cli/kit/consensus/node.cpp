@@ -134,7 +134,7 @@ ConsensusNode::~ConsensusNode() {
 
 void ConsensusNode::start() {
   const ck_store_image image = store_.image();
-  // One that needs no store has had a past life when it has run before.
+  // A consensus that needs no store restarts whenever it has run before.
   const bool isFirst =
       (needs_ & CK_COMPONENT_NEEDS_STORE) != 0 ? holdsNothing(identity_.disk) : identity_.boot == 0;
   run_ = {sizeof run_, std::exchange(identity_.restored, false) ? CK_RUN_RESTORED : 0U, identity_.boot + 10,
@@ -159,7 +159,7 @@ void ConsensusNode::stop() {
 void ConsensusNode::cutPower() {
   identity_.disk = store_.afterPowerCut();
   powered_ = port_.plugged = false;
-  store_.resume();  // its stop may wait for the store
+  store_.resume();  // The plugin's `stop` may wait for the store.
 }
 
 void ConsensusNode::later(const char* call, Task task) {

@@ -1,4 +1,4 @@
-// One run of a consensus under test, from start to stop or power cut, with the kit as the rest of its node. [loop]
+// One run of the consensus under test, from its start to a stop or a power cut.
 #pragma once
 
 #include <clusterkit/consensus.h>
@@ -21,24 +21,26 @@
 
 namespace clusterkit::kit {
 
-// What outlives a run.
+// What a node keeps from one run to the next.
 struct Identity {
   int node = 0;
   std::uint64_t member = 0, cluster = 0;
+  // The CK_BOOT_ mode of the node's first start.
   std::uint32_t firstBoot = CK_BOOT_JOIN;
   std::string endpoint = {};
   std::filesystem::path folder = {};
   Contents disk = {};
-  std::uint64_t boot = 0;  // of its last run
-  bool restored = false;   // its next run is CK_RUN_RESTORED
+  std::uint64_t boot = 0;  // The boot number of the last run; 0 before the first.
+  bool restored = false;   // If it is true, the next run gets CK_RUN_RESTORED.
 
   ck_peer peer() const { return {sizeof(ck_peer), 0, member, endpoint.c_str(), {}}; }
 };
 
-// What the table CK_CONSENSUS_ENGINE tells.
+// The status that a plugin reports through the table CK_CONSENSUS_ENGINE.
 struct EngineSight {
-  ck_engine_status told{};  // without holders_out
+  ck_engine_status told{};  // Its `holders_out` is null.
   std::string name, text;
+  // The members that hold a lease; unset if the plugin does not know them.
   std::optional<std::set<std::uint64_t>> holders;
 
   bool quorumOutside() const { return (told.flags & CK_ENGINE_QUORUM_OUTSIDE) != 0; }
@@ -46,16 +48,20 @@ struct EngineSight {
     return told.problem != CK_PROBLEM_NONE && (told.flags & CK_ENGINE_WARNING) == 0;
   }
 };
-// Nothing: the instance does not offer the table.
+// Asks the instance for its engine's status. Returns nothing if it does not offer the table.
 std::optional<EngineSight> engineOf(const Instance& instance);
 
-// The snapshot of a state that has this many commands.
+// Returns the snapshot data of a state that consists of `position` commands.
 std::string stateBytes(std::size_t position);
 
+// ConsensusNode is one instance of the consensus, with the kit in the role of the rest of the node: store,
+// transport and state machine. It reports upcalls and results to the Oracle. Use it on the loop's thread. All
+// references passed to the constructor must outlive it.
 class ConsensusNode {
  public:
   using Then = std::function<void(const Answer&)>;
 
+  // Creates and starts the plugin, with the store contents in `identity`.
   ConsensusNode(Trial& trial, const ck_component* component, Identity& identity, Oracle& oracle,
                 Network& network);
   ~ConsensusNode();
@@ -65,25 +71,29 @@ class ConsensusNode {
   const Identity& identity() const { return identity_; }
   std::string name() const { return "node " + std::to_string(identity_.node); }
 
-  // What it has told.
+  // These return what the plugin has reported in its latest upcalls.
   std::uint32_t role() const { return role_; }
   std::uint64_t epoch() const { return epoch_; }
   std::uint64_t leader() const { return leader_; }
-  const std::map<std::uint64_t, std::uint32_t>& members() const { return members_; }  // CK_MEMBER_* by id
-  std::size_t position() const { return position_; }                                  // commands in its state
+  // Returns the CK_MEMBER_ kind of each member ID.
+  const std::map<std::uint64_t, std::uint32_t>& members() const { return members_; }
+  std::size_t position() const { return position_; }  // Returns the number of commands in the node's state.
   int restores() const { return restores_; }
   ck_consensus_status status();
 
-  // The oracle judges each answer before `then` gets it.
+  // These two return at once. Each result is checked against the Oracle before `then` gets it.
   void propose(std::size_t count, const Then& then = {});
   void barrier(const Then& then = {});
+  // These two run the loop until the plugin has completed the call.
   Answer change(std::uint32_t kind, const Identity& member);
   Answer stepDown(std::uint64_t to);
 
   void receive(std::uint64_t from, std::uint32_t lane, std::string bytes);
   void tellPeer(std::uint64_t member, bool up);
-  void setBusy(bool busy);  // commit answers CK_AGAIN meanwhile
+  void setBusy(bool busy);  // While `busy` is true, the `commit` upcall returns CK_AGAIN.
+  // Stops the plugin. Unless the power was cut, it saves the store's contents in the identity.
   void stop();
+  // Saves in the identity what a power cut would leave of the store, and disconnects the node.
   void cutPower();
 
  private:
@@ -92,6 +102,7 @@ class ConsensusNode {
 
   void start();
   NodeStore::Listener storeListener();
+  // Posts a call into the plugin, which is dropped if the plugin has stopped by then.
   void later(const char* call, Task task);
   void completeExpected(ck_token token, Answer answer);
   ck_status commit(const ck_committed* entries, std::uint64_t count);
@@ -110,7 +121,7 @@ class ConsensusNode {
   std::size_t position_ = 0;
   int restores_ = 0;
   bool busy_ = false, mustRestore_ = false;
-  bool powered_ = true;  // without power it only stops, and what it tells does not count
+  bool powered_ = true;  // After a power cut, the node only stops, and its reports are ignored.
   std::map<ck_token, Expected> expected_;
   ck_token lastExpected_ = ck_token{1} << 62;
   Instance instance_;

@@ -1,5 +1,4 @@
-// The store that the kit gives to a consensus: in memory, with syncs that take time, and with power cuts. It fails the
-// rule when the consensus submits what store.h refuses. [loop]
+// The store that the kit gives to a consensus.
 #pragma once
 
 #include <clusterkit/store.h>
@@ -17,9 +16,11 @@
 
 namespace clusterkit::kit {
 
+// NodeStore keeps its data in memory, and simulates slow syncs and power cuts. It fails the rule if the
+// consensus submits a batch that store.h forbids. Use it on the loop's thread. The Instance must outlive it.
 class NodeStore {
  public:
-  // All of them act later, never inside the call.
+  // The store calls these inside the consensus's own call, so they must post their work to the loop.
   struct Listener {
     std::function<void(ck_token, Answer)> complete;
     std::function<void(std::uint64_t seq)> durable;
@@ -28,16 +29,19 @@ class NodeStore {
 
   NodeStore(Instance& user, Contents contents, std::uint64_t seed, Listener listener);
 
-  static const ck_store_1& table();  // its self is a NodeStore
+  static const ck_store_1& table();  // The `self` for its functions is a NodeStore.
   ck_store_image image() const;
+  // Returns the contents, including the batches that are not synced yet.
   const Contents& contents() const { return live_; }
+  // Returns the synced contents, sometimes with some of the unsynced batches, in order.
   Contents afterPowerCut();
 
-  // submit answers CK_AGAIN or CK_NO_SPACE until this is called with CK_OK.
+  // Makes `submit` return `status`, CK_AGAIN or CK_NO_SPACE, until this is called with CK_OK.
   void refuse(ck_status status);
-  void stall() { stalled_ = true; }  // no sync ends
+  void stall() { stalled_ = true; }  // No sync completes until resume().
   void resume();
-  bool install(Snapshot snapshot);  // false: it is stale
+  // Stores a snapshot durably. Returns false if it is not newer than the present one.
+  bool install(Snapshot snapshot);
 
  private:
   struct Calls;
@@ -60,7 +64,7 @@ class NodeStore {
   ck_status refusal_ = CK_OK;
   Snapshot incoming_;
   std::map<std::uint64_t, Snapshot> readable_;
-  Lifetime lifetime_;  // the instance outlives this store, and turns the loop while it ends
+  Lifetime lifetime_;  // The instance outlives this store, and runs the loop in its destructor.
 };
 
 }  // namespace clusterkit::kit

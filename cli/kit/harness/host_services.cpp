@@ -108,7 +108,7 @@ std::int32_t HostServices::logEnabled(void* cx, std::int32_t level) noexcept {
   return Instance::enter(cx, "log_enabled", Thread::Any) != nullptr && level >= CK_LOG_INFO ? 1 : 0;
 }
 
-// To the rule's output, whose end the report shows for a failure.
+// The line goes to the rule's output, whose last lines the report shows for a failure.
 void HostServices::writeLog(void* cx, std::int32_t level, const char* event, const ck_field* fields,
                             std::uint64_t count) noexcept {
   const Instance* instance = Instance::enter(cx, "log", Thread::Any);
@@ -135,7 +135,7 @@ void HostServices::fatal(void* cx, const ck_error* why) noexcept {
   const std::string reason =
       why != nullptr ? statusName(why->code) + " (" + messageOf(*why) + ")" : "no reason";
   if (!instance->fatalAllowed_) fail("the plugin called fatal with " + reason);
-  instance->post([instance] { ++instance->fatals_; });  // in order with its upcalls
+  instance->post([instance] { ++instance->fatals_; });  // Posting keeps the order with the upcalls.
 }
 
 const void* HostServices::iface(void* cx, const char* id) noexcept {

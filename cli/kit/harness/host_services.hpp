@@ -9,11 +9,16 @@
 
 namespace clusterkit::kit {
 
+// HostServices implements the host's function table for the plugin under test. Each function first checks
+// that the plugin may call it at this time and on this thread, and fails the rule otherwise.
+// clusterkit/plugin.h has the contract of each function.
 struct HostServices {
+  // Returns the table. `cx` is the Instance::Seat that the plugin passes back with every call.
   static ck_host table(void* cx);
 
  private:
-  // For the services that create must not use.
+  // Works like Instance::enter(), for a service that a plugin must not use in `create`. Records the first
+  // such use for Instance::forbiddenInCreate().
   static Instance* enter(void* cx, const char* function, Thread thread);
 
   static std::uint64_t now(void* cx) noexcept;

@@ -17,7 +17,7 @@ int living = 0;
 
 Instance::Instance(Trial& trial, Plan plan)
     : trial_(trial), loop_(trial.loop()), plan_(std::move(plan)), random_(trial.random().next()) {
-  // Not on the heap, where they would look like a leak of the plugin.
+  // The seats are not on the heap, where they would look like a leak of the plugin.
   static std::array<Seat, 8192> seats;
   static std::size_t taken = 0;
   seat_ = &seats.at(taken++);
@@ -59,7 +59,8 @@ void Instance::cannotStart(const std::string& why) {
 
 Instance::~Instance() {
   if (created()) {
-    // A posted function frees its argument. One that posts itself for ever is dropped, as in a node.
+    // Posted functions must run, because they free their arguments. One that posts itself again forever is
+    // dropped, as in a node.
     int turns = 0;
     loop_.await([&] { return offloaded_ == 0 && (posted_ == 0 || ++turns > 100); }, "offloaded work to end");
     phase_ = Phase::Destroying;
@@ -87,7 +88,7 @@ const void* Instance::wholeTable(const char* id, std::size_t bytes) const {
   if (size < bytes)
     fail(std::string("the table ") + id + " has the size " + std::to_string(size) + ", expected " +
          std::to_string(bytes) + " or more");
-  for (std::size_t at = 8; at < bytes; at += sizeof(void*)) {  // behind size and flags
+  for (std::size_t at = 8; at < bytes; at += sizeof(void*)) {  // Skips `size` and `flags`.
     const void* function = nullptr;
     std::memcpy(&function, found + at, sizeof function);
     if (function == nullptr)

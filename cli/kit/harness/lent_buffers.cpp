@@ -16,7 +16,7 @@ struct Loan {
   std::string bytes;
 };
 
-// By number and not by address, which the heap would use again.
+// Loans are identified by number, because the heap would reuse an address.
 std::mutex loansMutex;
 std::map<std::uintptr_t, Loan> loans;
 std::uintptr_t lastLoan = 0;
@@ -25,7 +25,7 @@ void dropLoan(ck_buf* buffer) noexcept {
   const std::lock_guard lock(loansMutex);
   const auto found = loans.find(reinterpret_cast<std::uintptr_t>(buffer->owner));
   if (found == loans.end()) fail("the plugin dropped a buffer twice");
-  found->second.bytes.assign(found->second.bytes.size(), '#');  // so that a late read shows
+  found->second.bytes.assign(found->second.bytes.size(), '#');  // This exposes a late read.
   loans.erase(found);
 }
 

@@ -8,7 +8,9 @@
 
 namespace clusterkit::kit {
 
+// Returns a buffer that owns `bytes`, and records it for `holder`. Dropping it twice fails the rule.
 ck_buf lendBuffer(const void* holder, std::string bytes);
+// Returns how many buffers of `holder` have not been dropped.
 std::size_t buffersHeldBy(const void* holder);
 
 }  // namespace clusterkit::kit

@@ -76,7 +76,8 @@ void Loop::turn(std::uint64_t until) {
 bool Loop::runUntil(const Condition& done, Duration limit) {
   const std::uint64_t end = in(limit);
   while (!done()) {
-    const bool last = now() >= end;  // one more turn: the machine may have stood still
+    // One more turn runs after the limit, because the machine may have been paused.
+    const bool last = now() >= end;
     turn(end);
     if (last) return done();
   }

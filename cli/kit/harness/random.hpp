@@ -1,4 +1,4 @@
-// Random numbers from a seed (SplitMix64), the same with every standard library.
+// Seeded random numbers.
 #pragma once
 
 #include <algorithm>
@@ -9,6 +9,8 @@
 
 namespace clusterkit::kit {
 
+// Random is the SplitMix64 generator. A seed gives the same numbers with every standard library. The class is
+// not thread-safe.
 class Random {
  public:
   explicit Random(std::uint64_t seed) : state_(seed) {}
@@ -19,8 +21,11 @@ class Random {
     z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
     return z ^ (z >> 31);
   }
+  // Returns a number from 0 to `end` - 1. `end` must not be 0.
   std::uint64_t below(std::uint64_t end) { return next() % end; }
+  // Returns a number from `low` to `high`, both included.
   std::uint64_t between(std::uint64_t low, std::uint64_t high) { return low + below(high - low + 1); }
+  // Returns true with a probability of `chance` percent.
   bool percent(std::uint64_t chance) { return below(100) < chance; }
 
   std::string bytes(std::size_t count) {

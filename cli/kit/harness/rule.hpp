@@ -1,4 +1,4 @@
-// A rule, and what each kind of plugin gives to the rules that all kinds share.
+// The type of a conformance rule, and what each kind of plugin provides to the rules that all kinds share.
 #pragma once
 
 #include <cstdint>
@@ -10,34 +10,42 @@
 
 namespace clusterkit::kit {
 
-// Later: the headers of the first releases did not state it, and --lenient skips it.
+// Says since when the public headers state a rule. Later means that the headers of the first releases did
+// not, so --lenient skips the rule.
 enum class Stated : std::uint8_t { Always, Later };
 
 struct Rule {
-  int number;  // numbers and names never change, and are never used again
+  int number;  // Numbers and names never change, and are never reused.
   const char* name;
-  const char* demand;  // one sentence, as --list prints it
+  const char* demand;  // The requirement in one sentence, as --list prints it.
+  // Checks the rule in a process of its own. The rule has passed if this function returns.
   void (*run)(Trial& trial);
   Stated stated = Stated::Always;
 };
 
-// A started plugin in ordinary use. Destruction stops and destroys it.
+// PluginSession is a started plugin in ordinary use. It lets the shared rules exercise any kind of plugin.
+// Its destructor stops and destroys the plugin. Use it on the loop's thread; the Trial must outlive it.
 class PluginSession {
  public:
   virtual ~PluginSession() = default;
-  virtual void work() = 0;       // a little of all that the kind does, to its end
-  virtual void beginWork() = 0;  // leaves calls under way
+  virtual void work() = 0;  // Does a little of everything that this kind of plugin does, and waits for it.
+  virtual void beginWork() = 0;  // Starts calls, and returns while they are outstanding.
+  // Stops the plugin and waits for that, but does not destroy it.
   virtual void stop() = 0;
 };
 
+// Describes a kind of plugin: store, transport, consensus or sink.
 struct Kind {
-  const char* role;  // "store"
+  const char* role;  // The kind's name, such as "store".
+  // The rules that apply only to this kind.
   std::span<const Rule> rules;
-  // Fails unless the instance offers the whole table of its kind, and whole extensions.
+  // Fails the rule unless the instance offers the complete table of its kind, and its extensions are
+  // complete.
   void (*checkTables)(const Instance& instance);
-  // `number` is 1, or 2 for a life beside another one.
+  // Starts a session. `number` is 1, or 2 for a session that runs beside another one.
   std::unique_ptr<PluginSession> (*begin)(Trial& trial, const ck_component& component, int number);
-  // What the options may name, for an instance without a life. Null: nothing.
+  // Sets up what the placeholders in the options name, for an instance that is created without a session. The
+  // caller keeps the result while the instance exists. The pointer is null if the kind needs nothing.
   std::shared_ptr<void> (*surroundings)(Trial& trial) = nullptr;
 };
 

@@ -33,7 +33,8 @@ Trial::Trial(const Subject& subject, const Conditions& conditions, fs::path fold
       folder_(std::move(folder)),
       random_(Random(conditions.seed).next() + static_cast<std::uint64_t>(rule)) {}
 
-// Not by PluginLibraries: who may write to an author's build folder says nothing about the plugin.
+// This bypasses PluginLibraries, which checks permissions: who may write to an author's build directory says
+// nothing about the plugin.
 const ck_component& Trial::load(const PluginFile& file) const {
   const InCall call("the loading of the file");
   try {
@@ -63,7 +64,7 @@ const ck_component& Trial::loadCopy() {
 }
 
 Loop& Trial::loop() {
-  // A sink has a thread and a receiver that live in real time.
+  // A sink has a thread and a receiver that run in real time.
   const bool simulated = has(CK_COMPONENT_DETERMINISTIC) && roleOf(subject_.note.kind) != "sink";
   if (!loop_)
     loop_ = std::make_unique<Loop>(simulated ? Loop::Time::Simulated : Loop::Time::Real,
@@ -86,7 +87,7 @@ bool Trial::mentions(std::string_view name) const {
 CheckedOptions Trial::options(int node, const fs::path& dataFolder, const std::vector<Setting>& more) {
   auto placeholders = placeholders_;
   placeholders["node"] = std::to_string(node);
-  placeholders.try_emplace("cluster", "none");  // of an instance that is never started
+  placeholders.try_emplace("cluster", "none");  // The default is for an instance that is never started.
   placeholders["dir"] = dataFolder.string();
   const std::string role(roleOf(subject_.note.kind));
   ConfigSection section{role, role == "sink" ? "check" : "", "--set", {}};

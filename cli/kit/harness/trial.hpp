@@ -1,4 +1,4 @@
-// What a rule is given: the plugin, its options, a folder, a loop and dice.
+// The environment in which one rule runs.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -18,52 +18,67 @@
 
 namespace clusterkit::kit {
 
+// The most nodes that a rule runs, and so the highest node number that --set accepts.
 inline constexpr int kMaxTrialNodes = 4;
 
-// One --set.
+// One plugin option, as given by --set or --wrong-key.
 struct Setting {
   std::string key, value;
-  int node = 0;  // 0: every node
+  int node = 0;  // The node that gets the option; 0 means every node.
 };
 
-// What the user has said about the run.
+// The user's settings for the whole run.
 struct Conditions {
+  // The options of --set, and those of --wrong-key.
   std::vector<Setting> settings, wrongKey;
   std::uint64_t seed = 1;
-  Duration timeLimit = std::chrono::minutes(2);  // of one rule
-  bool lenient = false;                          // demand only what the headers of the first releases state
+  Duration timeLimit = std::chrono::minutes(2);  // The limit applies to each rule.
+  // If it is true, the kit demands only what the headers of the first releases state.
+  bool lenient = false;
 };
 
-// One component of a file that is not loaded yet.
+// The component under test, in a plugin file that has been read but not loaded.
 struct Subject {
   PluginFile file;
+  // The content of the file.
   std::vector<std::uint8_t> bytes;
   ComponentNote note;
 };
 
+// Trial gives a rule the plugin, its options, directories, a loop and random numbers. Use it on the rule's
+// thread. The Subject and the Conditions must outlive it.
 class Trial {
  public:
+  // The trial creates its directories below `folder`. Its random numbers depend on the user's seed and on
+  // `rule`, the rule's number.
   Trial(const Subject& subject, const Conditions& conditions, std::filesystem::path folder, int rule);
 
   const Subject& subject() const { return subject_; }
   const Conditions& conditions() const { return conditions_; }
+  // Returns whether the component declares this CK_COMPONENT_ flag.
   bool has(std::uint32_t componentFlag) const { return (subject_.note.flags & componentFlag) != 0; }
   Random& random() { return random_; }
 
-  // These two begin at their first use, so a rule may fork before it.
+  // Returns the component. The first call loads the file, and fails the rule if it cannot. The loop is also
+  // created by the first call of loop(), so a rule may fork before it calls either.
   const ck_component& component();
+  // Returns the loop. Its time is simulated for a DETERMINISTIC plugin, unless the plugin is a sink.
   Loop& loop();
-  // Loads the file once more under another name, as a node does for a reload.
+  // Loads the file again under another path, as a node does for a reload. Fails the rule if it cannot.
   const ck_component& loadCopy();
 
+  // Creates an empty directory, and returns its path.
   std::filesystem::path newFolder();
-  // A trial at its beginning, with the same seed and a loop of its own.
+  // Returns a new trial with a loop of its own. All trials made this way draw the same random numbers.
   Trial again() { return {subject_, conditions_, newFolder(), 0}; }
 
-  // Whether an option has "{name}", and what stands for it from now on.
+  // Returns whether the value of any --set option contains the placeholder "{name}".
   bool mentions(std::string_view name) const;
+  // Makes options() replace the placeholder "{name}" by `value` from now on.
   void define(const std::string& name, std::string value) { placeholders_[name] = std::move(value); }
-  // The user's options for one node, then `more`. Throws ConfigError.
+  // Builds the options of one node: the user's for all nodes, then the user's for this node, then `more`; the
+  // last value of a key wins. A required path that is not set becomes a file in `dataFolder`. Throws
+  // ConfigError if the result does not fit the plugin's declarations.
   CheckedOptions options(int node, const std::filesystem::path& dataFolder, const std::vector<Setting>& more);
 
  private:

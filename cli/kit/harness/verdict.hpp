@@ -1,5 +1,5 @@
-// How a rule ends. A rule runs in a process of its own and ends that process at its first finding, from any thread, so
-// nothing unwinds through the plugin. The verdict lies in memory that the parent shares.
+// How a rule ends. A rule runs in a process of its own, and ends that process at its first finding, from any
+// thread. No exception therefore unwinds through the plugin. The verdict is in memory shared with the parent.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -11,7 +11,7 @@
 
 namespace clusterkit::kit {
 
-// Unusable: the plugin does not start with the options that it was given, so the rule cannot judge it.
+// Unusable means that the plugin does not start with the given options, so the rule cannot judge it.
 enum class Outcome : std::uint8_t { Passed, Failed, Skipped, Unusable };
 
 struct Verdict {
@@ -19,38 +19,45 @@ struct Verdict {
   std::string reason;
 };
 
+// VerdictBoard is the shared memory through which a rule's process reports to its parent. It must outlive
+// that process.
 class VerdictBoard {
  public:
   struct Shared;
 
-  VerdictBoard();  // before the fork; throws std::system_error
+  VerdictBoard();  // Maps the memory; call it before the fork. Throws std::system_error.
   ~VerdictBoard();
   VerdictBoard(const VerdictBoard&) = delete;
   VerdictBoard& operator=(const VerdictBoard&) = delete;
 
-  void adopt();  // in the child: the functions below write here
+  // Makes conclude(), Circumstance and InCall write to this board. The child calls it before it uses them.
+  void adopt();
 
-  // In the parent, after the child has ended.
+  // Returns the child's verdict, or nothing if the child gave none. The parent calls it after the child
+  // ended.
   std::optional<Verdict> verdict() const;
-  // `what` with the circumstance and the call into the plugin that were under way.
+  // Returns `what` with the circumstance and the call into the plugin that were current when the child ended.
+  // The parent uses it to describe a crash or a hang.
   std::string located(const std::string& what) const;
 
  private:
   Shared* shared_;
 };
 
-// The first verdict counts. [any]
+// Records the verdict and ends the process at once. If several threads or processes conclude, the first
+// verdict applies. [any]
 [[noreturn]] void conclude(Outcome outcome, std::string_view reason);
 [[noreturn]] inline void fail(std::string_view reason) { conclude(Outcome::Failed, reason); }
 [[noreturn]] inline void skip(std::string_view why) { conclude(Outcome::Skipped, why); }
 
-std::string statusName(ck_status status);  // "CK_NOT_FOUND"
-// Fails with "<call> answered CK_OK, expected CK_INVALID".
+std::string statusName(ck_status status);  // Returns a name such as "CK_NOT_FOUND".
+// Fails the rule if the statuses differ, with a reason such as "<call> returned CK_OK, expected CK_INVALID".
 void expectStatus(ck_status got, ck_status expected, std::string_view call);
-// The text of an error that the plugin has filled. Fails if it has no end.
+// Returns the message of an error that the plugin has filled in. Fails the rule if it is not zero-terminated.
 std::string messageOf(const ck_error& error);
 
-// Stands before the reason of every failure while it lives: "after a power cut at step 7". [loop]
+// While a Circumstance exists, its text precedes the reason of a failure, such as "after a power cut at step
+// 7". Circumstances do not nest: a new one replaces the text, and the destructor clears it. [loop]
 class Circumstance {
  public:
   explicit Circumstance(std::string_view text);
@@ -59,7 +66,8 @@ class Circumstance {
   Circumstance& operator=(const Circumstance&) = delete;
 };
 
-// Names the function of the plugin that runs, for the reason of a crash or a hang. `name` is a literal. [any]
+// While an InCall exists, the report of a crash or a hang names this function of the plugin. `name` must be a
+// string literal, because the parent reads it. [any]
 class InCall {
  public:
   explicit InCall(const char* name);

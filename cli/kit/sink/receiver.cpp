@@ -66,7 +66,8 @@ bool Receiver::attend(Client& client) {
          (count = ::recv(client.socket.descriptor(), bytes.data(), bytes.size(), 0)) > 0)
     client.request.append(bytes.data(), static_cast<std::size_t>(count));
   const bool gone = count >= 0 || errno != EAGAIN;
-  const Mood mood = mood_;  // first: a rule changes it when it sees the request
+  // The mood is read first, because a rule changes it once it sees the request.
+  const Mood mood = mood_;
   if (!client.whole && isWholeRequest(client.request)) {
     client.whole = true;
     ++requests_;

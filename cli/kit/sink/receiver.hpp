@@ -1,5 +1,4 @@
-// Where a sink under test delivers to: the file {file}, or the HTTP server {url} on the loopback. The server can fail
-// and can keep a sink waiting. [any]
+// The destination of a sink under test.
 #pragma once
 
 #include <atomic>
@@ -15,18 +14,24 @@
 
 namespace clusterkit::kit {
 
+// Receiver provides the file "{file}" and, if an option names it, an HTTP server "{url}" on the loopback. The
+// server has a thread of its own, and can refuse or delay requests. Create the receiver on the rule's thread;
+// any thread may then call it.
 class Receiver {
  public:
-  enum class Mood : std::uint8_t { Takes, Fails, Stalls };  // 200, 503, no answer for now
+  // The server responds with 200, with 503, or not yet.
+  enum class Mood : std::uint8_t { Takes, Fails, Stalls };
 
-  explicit Receiver(Trial& trial);  // defines both placeholders
+  explicit Receiver(Trial& trial);  // Defines the placeholders in the trial.
   ~Receiver();
 
+  // Returns whether an option of the sink names the file or the server.
   bool used() const { return usesFile_ || usesServer(); }
   bool usesServer() const { return server_.joinable(); }
   void set(Mood mood);
+  // Returns how many complete requests have arrived, whatever the response was.
   int requests() const { return requests_; }
-  // The file, and the requests that were answered with 200.
+  // Returns the content of the file, followed by the requests that got a 200.
   std::string taken() const;
 
  private:
@@ -37,7 +42,7 @@ class Receiver {
   };
 
   void serve();
-  bool attend(Client& client);  // false: it has gone
+  bool attend(Client& client);  // Reads and responds. Returns false once the client has gone.
 
   const std::filesystem::path file_;
   const bool usesFile_;

@@ -83,7 +83,7 @@ TestEvent::Plan SinkClient::nextEvent() {
   return {.seq = ++lastSeq_, .deadline = instance_.loop().in(instance_.loop().timeout() / 2)};
 }
 
-// The receiver is asked here, before the sink's thread can go on.
+// The receiver is checked here, before the sink's thread can continue.
 void SinkClient::answer(Delivery& delivery, Reply reply, const std::string& text) {
   const std::string event = "event " + std::to_string(delivery.seq);
   if (delivery.answered.exchange(true)) fail("the sink completed " + event + " twice");

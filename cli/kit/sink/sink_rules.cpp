@@ -40,7 +40,7 @@ void answers(Trial& trial) {
   SinkClient sink(trial);
   sink.probe();
   for (int i = 0; i < 10; ++i) sink.deliver(sink.nextEvent());
-  trial.loop().runFor(50ms);  // for a second answer
+  trial.loop().runFor(50ms);  // A second result would arrive in this time.
 }
 
 void delivers(Trial& trial) {
@@ -86,8 +86,8 @@ void failingReceiver(Trial& trial) {
     const Delivery& refused = sink.begin(event);
     trial.loop().await([&] { return sink.receiver().requests() > 0 || refused.reply != Reply::None; },
                        "the sink's request");
-    trial.loop().runUntil([&] { return refused.reply != Reply::None; },
-                          1s);  // a sink may also try again by itself
+    // A sink may also retry by itself.
+    trial.loop().runUntil([&] { return refused.reply != Reply::None; }, 1s);
     sink.receiver().set(Receiver::Mood::Takes);
     expectKept(sink.await(refused), "had failed");
   }
@@ -104,7 +104,7 @@ void slowReceiver(Trial& trial) {
     const Circumstance during("while the receiver did not respond");
     event.deadline = trial.loop().in(200ms);
     const Delivery& late = beginStalled(trial, sink, event);
-    // sink.h lets it block beyond the deadline.
+    // sink.h allows the sink to block beyond the deadline.
     trial.loop().runUntil([&] { return late.reply != Reply::None; }, 3s);
     sink.receiver().set(Receiver::Mood::Takes);
     expectKept(sink.await(late), "was slow");

@@ -1,5 +1,4 @@
-// An event for a sink under test. Its bytes end at a page that nobody may read, and after revoke() nobody may read
-// them either: a sink that reads too far or too late crashes at once.
+// An event for a sink under test.
 #pragma once
 
 #include <clusterkit/sink.h>
@@ -10,25 +9,29 @@
 
 namespace clusterkit::kit {
 
+// TestEvent holds a ck_event in memory that ends at an unreadable page. A sink that reads too far, or after
+// revoke(), therefore crashes at once.
 class TestEvent {
  public:
   struct Plan {
     std::uint64_t seq = 1;
     std::uint32_t attempt = 1;
+    // The deadline is a time of the loop; 0 means none.
     std::uint64_t deadline = 0;
     std::string type = "node_join";
-    std::string note = {};  // a further field of the JSON
+    std::string note = {};  // If it is not empty, it becomes an extra field of the JSON.
   };
 
+  // Throws std::system_error if the memory cannot be mapped.
   explicit TestEvent(const Plan& plan);
   ~TestEvent();
   TestEvent(const TestEvent&) = delete;
   TestEvent& operator=(const TestEvent&) = delete;
 
   const ck_event* abi() const { return abi_; }
-  void revoke();  // [any]
+  void revoke();  // Makes the whole event unreadable. [any]
 
-  // The subject, which also stands in the JSON: the receiver knows an event by it.
+  // Returns the event's subject. It is also in the JSON, so the receiver recognizes an event by it.
   static std::string subjectOf(std::uint64_t seq);
 
  private:

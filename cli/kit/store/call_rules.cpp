@@ -1,4 +1,4 @@
-// What the calls of an open store answer.
+// Rules about the results of an open store's calls.
 #include <clusterkit/store_names.h>
 
 #include <clusterkit/checksum.hpp>
@@ -12,7 +12,7 @@
 namespace clusterkit::kit::store_rules {
 namespace {
 
-// A new store that is open, and has the entries 1 to `last` of the term 1.
+// A new, open store with the entries 1 to `last`, all of term 1.
 class FilledStore : public StoreClient {
  public:
   FilledStore(Trial& trial, std::uint64_t last) : StoreClient(trial) {
@@ -21,7 +21,7 @@ class FilledStore : public StoreClient {
       store({.hard = ck_hard_state{9, 0, 0}, .entries = entriesOf(trial.random(), 1, last, 1, 100)});
   }
 
-  // Reads must see it before it is durable, and afterwards.
+  // Reads must see the batch both before and after it is durable.
   void check(const std::string& what, const Batch& batch) {
     const Circumstance after("after " + what);
     take(batch);
@@ -186,7 +186,7 @@ void queue(Trial& trial) {
     store.take({.entries = entriesOf(trial.random(), index, index, 1), .sync = index % 4 == 0});
   store.awaitDurable();
   store.expectModel();
-  // More than the queue of a store usually takes, while the loop stands still.
+  // This submits more than a store's queue usually takes, while the loop does not run.
   Batch large{.entries = entriesOf(trial.random(), 1, 1, 1, 1 << 20)};
   for (int i = 0; i < 40; ++i) {
     large.entries[0].index = store.model().next();

@@ -1,4 +1,4 @@
-// What a store holds after a stop, a kill and a power cut.
+// Rules about what a store holds after a stop, a kill and a power cut.
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -27,13 +27,15 @@ using Form = StoreClient::Form;
 
 constexpr std::size_t kCrashSteps = 30;
 
-// How far a script is, in steps. The store's threads write it, and for a kill another process reads it.
+// The progress of a script, in steps: how many were begun, and how many the store has reported as durable.
+// The store's threads write it, and after a kill another process reads it.
 struct Progress {
   std::atomic<std::size_t> begun{0}, promised{0};
   std::array<std::atomic<std::size_t>, 2 * kCrashSteps + 2> stepOfSeq{};
 };
 
-// Runs the script on a new store, and calls `onPromise` inside each durable and each completion of snap_commit.
+// Runs the script on a new store. Calls `onPromise` inside each `durable` upcall and each completion of
+// snap_commit.
 void runScript(Trial& trial, const fs::path& folder, const Script& script, Form form, Progress& progress,
                const std::function<void()>& onPromise) {
   const auto promise = [&](std::size_t step) {
@@ -57,7 +59,8 @@ void runScript(Trial& trial, const fs::path& folder, const Script& script, Form 
   store.store({});
 }
 
-// The store must hold the contents after a step from `promised` to `begun`, and take a further batch.
+// Checks that the store holds the contents after some step from `promised` to `begun`, and accepts another
+// batch.
 void expectPrefix(Trial& trial, const fs::path& folder, const Script& script, std::size_t promised,
                   std::size_t begun) {
   StoreClient store(trial, folder);
@@ -82,7 +85,8 @@ struct Victim {
   Progress* progress;
 };
 
-// In a child, which kills itself at its `count`th promise, or before its `count`th write or sync after open.
+// Runs in a child, which kills itself at its `count`th report of durability, or before its `count`th write or
+// sync after open.
 [[noreturn]] void runAndDie(Trial& trial, const Victim& victim, const Script& script, Form form,
                             bool atPromise, std::uint64_t count) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -100,7 +104,8 @@ void awaitDeath(pid_t child) {
   int status = 0;
   if (child < 0 || ::waitpid(child, &status, 0) != child)
     conclude(Outcome::Unusable, "the kit cannot start a process");
-  if (WIFEXITED(status)) ::_exit(WEXITSTATUS(status));  // it has given the verdict, or the plugin called exit
+  // The child has given the verdict, or the plugin has called exit.
+  if (WIFEXITED(status)) ::_exit(WEXITSTATUS(status));
   if (WTERMSIG(status) != SIGKILL) ::raise(WTERMSIG(status));
 }
 
@@ -110,7 +115,7 @@ struct Cut {
   int syncs;
 };
 
-// One at each promise, and one before each write and sync.
+// Returns the disk's image at each report of durability, and before each write and sync.
 std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form) {
   const fs::path folder = trial.newFolder();
   Progress progress;
@@ -119,7 +124,8 @@ std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form) {
   std::atomic<const Disk*> seen{nullptr};
   const auto cut = [&] {
     if (progress.begun == 0) return;
-    const std::size_t promised = progress.promised;  // what is promised before the image, and begun after it
+    // `promised` is read before the image is taken, and `begun` after it.
+    const std::size_t promised = progress.promised;
     Cut one{seen.load()->cut(), promised, progress.begun, seen.load()->syncs()};
     const std::lock_guard lock(mutex);
     cuts.push_back(std::move(one));
@@ -151,7 +157,7 @@ void reopening(Trial& trial) {
   }
 }
 
-// All children come first: a library may keep threads that a later fork would lose.
+// All children are forked first, because a library may keep threads that a later fork would lose.
 void kills(Trial& trial) {
   constexpr std::size_t count = 12;
   const Script script(trial.random(), kCrashSteps);
@@ -183,7 +189,8 @@ void powerLoss(Trial& trial) {
   for (const Form form : {Form::Oldest, Form::Newest}) {
     const Script script(trial.random(), kCrashSteps);
     const std::vector<Cut> cuts = cutsOf(trial, script, form);
-    // Of the cuts after one promise, the first is the hardest. The others meet a step in its middle.
+    // The first cut after a report of durability is the hardest, and is always tried. The others hit the
+    // middle of a step, and are sampled.
     for (std::size_t i = 0; i < cuts.size(); ++i) {
       const Cut& cut = cuts[i];
       const bool isPromise = cut.promised != (i == 0 ? 0 : cuts[i - 1].promised);

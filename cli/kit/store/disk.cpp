@@ -24,7 +24,7 @@ constexpr off_t kPage = 4096;
 constexpr off_t kWholeFile = std::numeric_limits<off_t>::max();
 
 std::atomic<Disk*> theDisk{nullptr};
-std::recursive_mutex diskMutex;  // beforeChange may cut
+std::recursive_mutex diskMutex;  // It is recursive, because `beforeChange` may call cut().
 
 std::string linkOf(int descriptor) { return "/proc/self/fd/" + std::to_string(descriptor); }
 
@@ -34,10 +34,10 @@ bool needsNewBlocks(const struct stat& file, off_t end) {
   return end > (file.st_size + kPage - 1) / kPage * kPage;
 }
 
-// The inode of each file, and 0 for a folder.
+// Returns the inode of each file, and 0 for a directory.
 std::map<fs::path, ino_t> listingOf(const fs::path& folder) {
   std::map<fs::path, ino_t> listing;
-  std::error_code gone;  // another thread renames and removes
+  std::error_code gone;  // Another thread may rename and remove files.
   for (fs::recursive_directory_iterator at(folder, gone), end; !gone && at != end; at.increment(gone)) {
     struct stat file {};
     if (::lstat(at->path().c_str(), &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)))
@@ -112,7 +112,8 @@ DiskImage Disk::cut() const {
   return image;
 }
 
-// Reading the file, and not replaying the writes, also finds what came by stdio or through a mapping.
+// This reads the file instead of replaying the writes, and so also finds what came by stdio or through a
+// mapping.
 void Disk::keep(const std::string& path, off_t from, off_t to) {
   struct stat now {};
   if (!plan_.keepsSynced || ::stat(path.c_str(), &now) != 0) return;
@@ -147,7 +148,7 @@ int Disk::change(bool writes, bool syncs, bool grows) {
   return 0;
 }
 
-// Without the lock for all but regular files: a signal handler may write to a pipe.
+// Only regular files take the lock, because a signal handler may write to a pipe.
 template <class Action>
 int Disk::onFile(int descriptor, const Action& action) {
   struct stat file {};

@@ -1,5 +1,4 @@
-// The disk under one folder, as the writes and syncs of this process reach it (interposed.cpp). It knows what a power
-// cut would leave, and it can be full or fail. One exists at a time. [any]
+// Simulates power cuts and disk errors for one directory.
 #pragma once
 
 #include <sys/stat.h>
@@ -18,23 +17,28 @@
 
 namespace clusterkit::kit {
 
-// A folder after a power cut. Each file has its present name, and the bytes that it had at its last sync.
+// A directory after a power cut. Each file has its present name, and the bytes that it had at its last sync.
 struct DiskImage {
   struct File {
     off_t size = 0;
-    std::map<off_t, std::shared_ptr<const std::string>> blocks;  // by offset; the rest are zeros
+    // The key is the block's offset. Missing blocks are zeros.
+    std::map<off_t, std::shared_ptr<const std::string>> blocks;
   };
-  std::map<std::filesystem::path, File> files;  // by relative path; a negative size: a folder
+  // The key is a relative path. A negative size marks a directory.
+  std::map<std::filesystem::path, File> files;
 
+  // Creates the files in `folder`. Ends the rule as unusable if it cannot write one.
   void writeTo(const std::filesystem::path& folder) const;
 };
 
+// Disk sees this process's writes and syncs below one directory, through interposed.cpp. It knows what a
+// power cut would leave, and it can be full or fail. Only one Disk may exist at a time. [any]
 class Disk {
  public:
   enum class Trouble : std::uint8_t { None, NextSyncFails, NextWriteFails, Full };
   struct Plan {
-    bool keepsSynced = false;                 // for cut()
-    std::function<void()> beforeChange = {};  // before each write and sync, on its thread
+    bool keepsSynced = false;                 // It must be true for cut() to see synced data.
+    std::function<void()> beforeChange = {};  // It runs before each write and sync, on that call's thread.
   };
 
   Disk(const std::filesystem::path& folder, Plan plan);
@@ -43,11 +47,13 @@ class Disk {
   Disk& operator=(const Disk&) = delete;
 
   void set(Trouble trouble) { trouble_ = trouble; }
-  int refused() const { return refused_; }  // calls that the trouble has failed
+  int refused() const { return refused_; }  // Returns how many calls the Trouble has failed.
   int syncs() const { return syncs_; }
+  // Returns what a power cut at this moment would leave.
   DiskImage cut() const;
 
-  // For the interposed functions. Each returns an errno, or 0. A negative offset: the descriptor's position.
+  // The interposed functions call these. A result is an errno, or 0. A negative offset means the descriptor's
+  // position.
   static int beforeWrite(int descriptor, off_t offset, std::size_t size, bool syncs);
   static void afterWrite(int descriptor, off_t offset, std::size_t size, bool syncs);
   static int beforeAllocation(int descriptor, off_t end);
@@ -57,7 +63,7 @@ class Disk {
 
  private:
   struct Synced {
-    OwnedDescriptor descriptor;  // keeps the inode's number from being used again
+    OwnedDescriptor descriptor;  // The open descriptor keeps the inode number from being reused.
     DiskImage::File file;
   };
 

@@ -1,4 +1,4 @@
-// What a store does when its folder is in use, and when its disk fails, is full, or has changed a bit.
+// Rules about a store whose directory is in use, or whose disk fails, is full, or has flipped a bit.
 #include <algorithm>
 #include <chrono>
 #include <cstring>
@@ -29,7 +29,7 @@ void openAndWrite(Trial& trial, StoreClient& store, StoreClient::Form form) {
   skipIfItKeepsNothing(trial, store.instance().folder());
 }
 
-// False: the store made no call that could fail.
+// Returns false if the store made no call that could fail.
 bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form form) {
   const fs::path folder = trial.newFolder();
   Disk disk(folder, {});
@@ -47,7 +47,7 @@ bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form
     disk.set(Disk::Trouble::None);
     return false;
   }
-  // The call that failed may have been behind the batch, such as one for a file that the store prepares.
+  // The failed call may have come after the batch, for example for a file that the store prepares.
   if (store.failures() == 0 && store.submit(nextEntry(trial, store, 100)) == CK_OK)
     loop.await([&] { return store.failures() > 0 || store.durable() == store.submitted(); },
                "durable with an error");
@@ -55,13 +55,13 @@ bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form
     fail("the store continued, and reported later batches as durable");
   loop.await([&] { return store.failures() > 0 && store.instance().fatals() > 0; },
              "durable with an error, and fatal");
-  store.submit(nextEntry(trial, store, 100));  // the disk works again, and the store must not
+  store.submit(nextEntry(trial, store, 100));  // The disk works again, but the store must stay failed.
   loop.runFor(50ms);
   if (store.failures() > 1) fail("durable reported the error " + std::to_string(store.failures()) + " times");
   return true;
 }
 
-// Stores make room in advance, so this may take many batches.
+// Stores allocate space in advance, so this may take many batches.
 void fillUntilRefused(Trial& trial, StoreClient& store, const Disk& disk) {
   Loop& loop = trial.loop();
   for (int batches = 0; disk.refused() == 0; ++batches) {
@@ -78,13 +78,14 @@ void fillUntilRefused(Trial& trial, StoreClient& store, const Disk& disk) {
       20ms, [&] { return status == CK_NO_SPACE; }, "submit to return CK_NO_SPACE");
 }
 
-// Flips one bit in each copy of these bytes. False: no file has them as they are.
+// Flips one bit in each copy of these bytes. Returns false if no file contains them verbatim.
 bool flipBit(const fs::path& folder, const std::string& bytes, std::size_t at) {
   bool found = false;
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
     if (!entry.is_regular_file()) continue;
     std::fstream file(entry.path(), std::ios::in | std::ios::out | std::ios::binary);
-    std::string start(std::min<std::uintmax_t>(entry.file_size(), 16 << 20), '\0');  // behind it is a reserve
+    // Anything after the first 16 MiB is preallocated space.
+    std::string start(std::min<std::uintmax_t>(entry.file_size(), 16 << 20), '\0');
     file.read(start.data(), static_cast<std::streamsize>(start.size()));
     for (std::size_t copy = start.find(bytes); copy != std::string::npos;
          copy = start.find(bytes, copy + 1)) {

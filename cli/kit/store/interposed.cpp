@@ -1,5 +1,6 @@
-// The C library's functions that write and sync. The program defines them, so a plugin and its libraries call these.
-// No sync reaches the real disk: the kit cuts no real power, and a busy disk would only make the rules slow.
+// The C library's functions that write and sync. The program defines them, so a plugin and its libraries call
+// these. No sync reaches the real disk: the kit cuts no real power, and a busy disk would only make the rules
+// slow.
 #include <dlfcn.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -11,7 +12,7 @@
 
 #include "cli/kit/store/disk.hpp"
 
-// Under names of our own, because the system's headers rename and wrap some of these functions.
+// The functions have C++ names of their own, because the system's headers rename and wrap some of them.
 #define KIT_INTERPOSES(symbol, result, function, ...)                                  \
   __attribute__((visibility("default"))) result function(__VA_ARGS__) __asm__(symbol); \
   result function(__VA_ARGS__)
@@ -106,7 +107,7 @@ KIT_INTERPOSES("syncfs", int, onSyncfs, int) { return resultOf(Disk::syncAll());
 
 KIT_INTERPOSES("sync", void, onSync, void) { Disk::syncAll(); }
 
-// The same for programs that are built for large files.
+// These are the variants that programs built for large files call.
 KIT_INTERPOSES("pwrite64", ssize_t, onPwrite64, int descriptor, const void* bytes, std::size_t size,
                off_t offset) {
   return onPwrite(descriptor, bytes, size, offset);

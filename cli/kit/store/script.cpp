@@ -46,7 +46,7 @@ Batch valued(Random& random) {
   return batch;
 }
 
-// Only what is not committed is cut.
+// Only uncommitted entries are truncated.
 Batch truncated(Random& random, const Contents& now, bool replace) {
   const std::uint64_t lowest = committedOf(now) + 1;
   Batch batch{.hard = nextTerm(random, now),

@@ -27,7 +27,7 @@ std::string termText(const std::optional<std::uint64_t>& term) {
   return term ? "the term " + std::to_string(*term) : "CK_NOT_FOUND";
 }
 
-// So that a store that has kept a pointer shows it.
+// Overwrites the batch, to expose a store that has kept a pointer into it.
 void scribbleOver(Batch& batch) {
   for (Entry& entry : batch.entries) entry.data.assign(entry.data.size(), '#');
   for (auto& [name, value] : batch.values) {
@@ -206,7 +206,8 @@ Answer StoreClient::trySnapshot(const Snapshot& snapshot, const ck_snap_meta& me
   return commitSnapshot(handle);
 }
 
-// The header does not say whether a snapshot may become durable before an earlier batch, so none is under way.
+// store.h does not say whether a snapshot may become durable before an earlier batch, so this first waits for
+// all batches.
 void StoreClient::snapshot(const Snapshot& snapshot) {
   if (durable_ != seq_) store({});
   if (const Answer answer = trySnapshot(snapshot, snapshot.abi()); answer.status != CK_OK)
@@ -330,7 +331,7 @@ void StoreClient::expectNames() {
 
 void StoreClient::expectModel() {
   Contents found;
-  found.hard = model_.hard;  // only open tells it
+  found.hard = model_.hard;  // Only `open` reports the hard state.
   std::string problem = readLog(model_.first(), model_.last(), found);
   if (problem.empty()) problem = readValues(names_, found);
   if (problem.empty()) problem = readWholeSnapshot(found);

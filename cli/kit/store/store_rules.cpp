@@ -78,7 +78,7 @@ class StoreSession final : public PluginSession {
     table.read(store_.self(), last, last + 1, 1000, instance.issue("read", {}));
     table.meta_get(store_.self(), "name", instance.issue("meta_get", {}));
     table.snap_open(store_.self(), instance.issue("snap_open", {}));
-    store_.allowFailure();  // stop may fail what is in flight
+    store_.allowFailure();  // `stop` may fail the calls that are in flight.
   }
 
   void stop() override { store_.stop(); }

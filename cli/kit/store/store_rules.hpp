@@ -10,11 +10,11 @@ const Kind& storeKind();
 namespace store_rules {
 
 using Body = void(Trial& trial);
-// In call_rules.cpp: what the calls of an open store answer.
+// In call_rules.cpp: the results of an open store's calls.
 Body entries, truncation, values, names, snapshots, compaction, queue, model, refusals, checksums;
-// In crash_rules.cpp: what a store keeps.
+// In crash_rules.cpp: what a store keeps after a stop or a crash.
 Body reopening, kills, powerLoss;
-// In disk_rules.cpp: what it does when its disk does not serve.
+// In disk_rules.cpp: what a store does when its directory is in use or its disk fails.
 Body inUse, failedSync, fullDisk, damage;
 
 }  // namespace store_rules

@@ -1,4 +1,4 @@
-// What happens to the messages between two transports.
+// Rules about the messages between two transports.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -20,14 +20,14 @@ std::uint64_t maxMessageOf(TransportNode& node) {
   return most;
 }
 
-// Parts that all lie in `block`.
+// Returns parts of `size` bytes in total, which all point into `block`.
 std::vector<std::string_view> partsOf(std::string_view block, std::uint64_t size) {
   std::vector<std::string_view> parts;
   for (; size > 0; size -= parts.back().size()) parts.push_back(block.substr(0, size));
   return parts;
 }
 
-// A message that was sent more than once may arrive at any of its places.
+// A message that was sent more than once may arrive at the position of any of its copies.
 void expectOrder(const Pair& pair, const TransportNode& receiver) {
   std::array<std::uint64_t, CK_LANE_COUNT> last{};
   for (const Parcel& parcel : receiver.arrivals()) {
@@ -102,7 +102,7 @@ void refusals(Trial& trial) {
   pair.a.reach(pair.b);
 }
 
-// The loop stands still while the lane is filled.
+// The loop does not run while the lane is being filled.
 void backPressure(Trial& trial) {
   Pair pair(trial);
   const std::uint64_t to = pair.b.member();

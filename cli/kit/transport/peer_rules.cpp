@@ -1,4 +1,4 @@
-// Who is a peer, and who is heard.
+// Rules about which peers a transport sends to and receives from.
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -51,7 +51,8 @@ void peers(Trial& trial) {
   reachEachOther(a, c);
 }
 
-// With its folder, and so with its key. Port 0 gives it another endpoint, unless it takes the old one as `listen`.
+// The node restarts with its directory, and so with its key. Port 0 gives it another endpoint, unless it
+// accepts the old one as `listen`.
 void restart(Trial& trial) {
   Ledger ledger{.records = {}, .reconnects = true};
   TransportNode a(trial, ledger, {.node = 1});
@@ -83,7 +84,7 @@ void upAndDown(Trial& trial) {
 
 void onDemand(Trial& trial) { const Pair pair(trial, nullptr, 1, CK_PEER_ON_DEMAND); }
 
-// The real member has stopped, so that nothing but the key stands in the impostor's way.
+// The real member is stopped first, so that only the key keeps the impostor out.
 void wrongKey(Trial& trial) {
   Pair pair(trial);
   auto& [ledger, a, b] = pair;

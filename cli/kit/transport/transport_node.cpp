@@ -58,8 +58,8 @@ void TransportNode::start(bool mayRefuse) {
     if (!mayRefuse) Instance::cannotStart(refusal_);
     return;
   }
-  if (member_ % 2 == 0)
-    Instance::hasStarted();  // options that serve one node alone are no fault of the plugin
+  // Options that work for only one node are not the plugin's fault.
+  if (member_ % 2 == 0) Instance::hasStarted();
   started_ = true;
   endpoint_.assign(endpoint.data(), ::strnlen(endpoint.data(), endpoint.size()));
   if (endpoint_.empty()) fail("start told no endpoint");
@@ -94,7 +94,7 @@ ck_status TransportNode::send(std::uint64_t to, std::uint32_t lane,
   std::uint64_t accepted = 0;
   const InCall call("send");
   const ck_status status = table_->send(instance_.self(), &message, 1, &accepted);
-  lent.assign(lent.size(), '#');  // so that a transport that has kept a pointer shows it
+  lent.assign(lent.size(), '#');  // This exposes a transport that has kept a pointer.
   if (accepted != (status == CK_OK ? 1u : 0u))
     fail("send of one message returned " + statusName(status) + " and accepted " + std::to_string(accepted));
   if (status != CK_OK) return status;

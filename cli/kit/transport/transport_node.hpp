@@ -1,4 +1,4 @@
-// Transports under test. Each knows what was sent to it, and fails the rule when something else arrives.
+// Transports under test.
 #pragma once
 
 #include <clusterkit/transport.h>
@@ -16,7 +16,7 @@
 
 namespace clusterkit::kit {
 
-// A message without its bytes.
+// Identifies a message by its addresses, lane, size and hash, without keeping its bytes.
 struct Parcel {
   std::uint64_t from, to;
   std::uint32_t lane;
@@ -26,28 +26,33 @@ struct Parcel {
   friend auto operator<=>(const Parcel&, const Parcel&) = default;
 };
 
-// What the stations of one rule have sent.
+// Records the messages that all nodes of one rule have sent.
 struct Ledger {
   struct Record {
-    std::uint64_t number = 0;  // rises with each new message
+    std::uint64_t number = 0;  // The position in the order of first sends, from 1.
     int sent = 0, arrived = 0;
   };
   std::map<Parcel, Record> records;
-  bool reconnects = false;  // then a message may come twice
+  bool reconnects = false;  // After a reconnect, a message may arrive twice or out of order.
 };
 
+// TransportNode is one instance of the transport. It fails the rule if a message arrives that is not in the
+// ledger, or arrives more often than it was sent. Use it on the loop's thread. The Trial and the Ledger must
+// outlive it.
 class TransportNode {
  public:
+  // The fields other than `member` are as in Instance::Plan.
   struct Plan {
     int node = 1;
-    std::uint64_t member = 0;  // 0: the number of the node
+    std::uint64_t member = 0;  // 0 means the node's number.
     std::filesystem::path folder = {};
     const ck_component* component = nullptr;
     std::vector<Setting> settings = {};
-    bool mayRefuse = false;  // to be created, or to start
+    bool mayRefuse = false;  // If it is true, a failed `create` or `start` does not end the rule.
   };
 
-  TransportNode(Trial& trial, Ledger& ledger, const Plan& plan);  // started, unless it may refuse
+  // Creates and starts the transport. With `mayRefuse`, check started() and refusal() afterwards.
+  TransportNode(Trial& trial, Ledger& ledger, const Plan& plan);
   ~TransportNode();
 
   bool started() const { return started_; }
@@ -57,20 +62,25 @@ class TransportNode {
   const ck_transport_1& table() const { return *table_; }
   std::uint64_t member() const { return member_; }
   const std::string& key() const { return key_; }
+  // Describes this node for setPeers() of another one. The result points into this object.
   ck_peer asPeer(std::uint32_t flags = 0) const;
 
   void setPeers(const std::vector<ck_peer>& peers);
-  // One message of these parts. CK_OK: it was accepted.
+  // Sends one message made of these parts. Returns the transport's status; CK_OK means that it was accepted.
   ck_status send(std::uint64_t to, std::uint32_t lane, const std::vector<std::string_view>& parts,
                  std::uint64_t expiresAt = 0);
-  // Messages may be lost, so this sends again until the message has arrived.
+  // Sends the message repeatedly until it has arrived, because messages may be lost. Fails the rule after the
+  // loop's timeout.
   void deliver(const TransportNode& to, std::uint32_t lane, const std::vector<std::string_view>& parts);
-  void reach(const TransportNode& to);  // on every lane
+  void reach(const TransportNode& to);  // Delivers a new message on every lane.
   void stop();
 
+  // Returns whether this message has arrived here.
   bool got(std::uint64_t from, std::uint32_t lane, std::string_view bytes) const;
   const std::vector<Parcel>& arrivals() const { return arrivals_; }
+  // Returns whether the last `peer` upcall for the member said that it is up.
   bool seesUp(std::uint64_t member) const { return up_.contains(member) && up_.at(member); }
+  // Returns how many `writable` upcalls have come for the member and lane.
   int writables(std::uint64_t member, std::uint32_t lane) { return writables_[{member, lane}]; }
 
  private:
@@ -94,7 +104,8 @@ class TransportNode {
   const ck_transport_1* table_ = nullptr;
 };
 
-// Two stations that are each other's only peer, and have reached each other.
+// Two nodes that are each other's only peer, and have exchanged messages on every lane. `flags` are the
+// CK_PEER_ flags of both.
 struct Pair {
   explicit Pair(Trial& trial, const ck_component* component = nullptr, int firstNode = 1,
                 std::uint32_t flags = 0);

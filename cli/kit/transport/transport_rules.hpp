@@ -12,7 +12,7 @@ namespace transport_rules {
 using Body = void(Trial& trial);
 // In message_rules.cpp: what happens to messages.
 Body messages, order, largest, refusals, backPressure, expiry, stats;
-// In peer_rules.cpp: who is heard.
+// In peer_rules.cpp: which peers are sent to and received from.
 Body peers, restart, upAndDown, onDemand, wrongKey;
 
 }  // namespace transport_rules
