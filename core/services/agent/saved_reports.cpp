@@ -50,14 +50,14 @@ void SavedReports::read() {
   }
 }
 
-CheckSchedule::Life SavedReports::resume(const ServiceCheck& check) const {
+CheckSchedule::TtlReport SavedReports::resume(const ServiceCheck& check) const {
   const auto saved = earlier_.find(check.spec.id);
   if (saved == earlier_.end())
     return {failedRun("no report since its node has started"), loop_.now() + check.spec.interval};
-  CheckSchedule::Life life = saved->second;
+  CheckSchedule::TtlReport report = saved->second;
   // The cluster may know of a later report than the file.
-  if (check.output != kNoResultYet) life.last.status = worst(life.last.status, check.status);
-  return life;
+  if (check.output != kNoResultYet) report.last.status = worst(report.last.status, check.status);
+  return report;
 }
 
 void SavedReports::saveWithin(Duration delay) {
@@ -80,9 +80,10 @@ void SavedReports::save() {
 std::string SavedReports::text() const {
   const Duration toWall = loop_.wall().time_since_epoch() - loop_.now().time_since_epoch();
   std::string lines;
-  for (const auto& [check, life] : schedule_.lives()) {
-    const Millis end = std::chrono::duration_cast<Millis>(life.endsAt.time_since_epoch() + toWall);
-    lines += std::to_string(end.count()) + " " + std::string(toString(life.last.status)) + " " + check + "\n";
+  for (const auto& [check, report] : schedule_.ttlReports()) {
+    const Millis end = std::chrono::duration_cast<Millis>(report.endsAt.time_since_epoch() + toWall);
+    lines +=
+        std::to_string(end.count()) + " " + std::string(toString(report.last.status)) + " " + check + "\n";
   }
   return lines;
 }

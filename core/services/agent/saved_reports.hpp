@@ -26,7 +26,7 @@ class SavedReports {
   SavedReports& operator=(const SavedReports&) = delete;
 
   // How a check goes on that the cluster knows from before this run. Without a saved report it is critical.
-  CheckSchedule::Life resume(const ServiceCheck& check) const;
+  CheckSchedule::TtlReport resume(const ServiceCheck& check) const;
   void saveWithin(Duration delay);
 
  private:
@@ -39,7 +39,7 @@ class SavedReports {
   Log& log_;
   const CheckSchedule& schedule_;
   const std::filesystem::path file_;
-  std::map<std::string, CheckSchedule::Life> earlier_;  // by check
+  std::map<std::string, CheckSchedule::TtlReport> earlier_;  // by check
   LoopTimer timer_{loop_, [this] { save(); }};
   MonotonicTime notBefore_{};  // the earliest time of the next save
   std::atomic<bool> failing_{false};

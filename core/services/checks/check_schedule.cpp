@@ -16,7 +16,7 @@ constexpr Duration kNameAgain = 5s;  // a service that should be gone by now
 constexpr Duration kSlowRun = 1s;
 constexpr Duration kMissedAgain = 1s;
 constexpr CheckPace kPaces[] = {CheckPace::Quick, CheckPace::Untried, CheckPace::Slow};
-constexpr const char* kLifeIsOver = "TTL expired";
+constexpr const char* kTtlExpired = "TTL expired";
 constexpr std::size_t kUntoldOutput =
     256;  // kept of a result that the cluster need not be told: no quota counts it
 
@@ -37,7 +37,7 @@ void CheckSchedule::setTime(Queue& queue, const std::string& check, std::optiona
 }
 
 CheckSchedule::Queue& CheckSchedule::queueOf(const Check& check) {
-  return check.known.spec.kind == CheckKind::Ttl ? lives_ : runs_[static_cast<std::size_t>(check.pace)];
+  return check.known.spec.kind == CheckKind::Ttl ? ttls_ : runs_[static_cast<std::size_t>(check.pace)];
 }
 
 bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t random) {
@@ -49,7 +49,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
     if (Check& check = present->second;
         known.status == CheckStatus::Critical && check.failures > 0 && check.found)
       check.found->status = CheckStatus::Critical;
-    if (known.resumed && !present->second.found) beginLife(name, present->second, now);
+    if (known.resumed && !present->second.found) startTtl(name, present->second, now);
     judge(name, present->second, now);
     return false;
   }
@@ -58,7 +58,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   check.known = known;
   const Duration interval = known.spec.interval;
   if (known.spec.kind == CheckKind::Ttl) {
-    beginLife(name, check, now);
+    startTtl(name, check, now);
   } else {
     setTime(queueOf(check), name, check.nextAt, now + part(std::min(interval, kFirstRun), random));
     check.secondRun = part(interval, random / 1000) + 1ns;
@@ -67,15 +67,15 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   return true;
 }
 
-void CheckSchedule::beginLife(const std::string& name, Check& check, MonotonicTime now) {
-  const std::optional<Life>& resumed = check.known.resumed;
+void CheckSchedule::startTtl(const std::string& name, Check& check, MonotonicTime now) {
+  const std::optional<TtlReport>& resumed = check.known.resumed;
   // A service that has just registered runs. Another one may still be starting.
   check.hadItsChance = !check.known.configured && !resumed;
   if (check.known.spec.interval == Duration{}) return;
   const MonotonicTime whole = now + check.known.spec.interval;
-  if (!resumed) return setTime(lives_, name, check.nextAt, whole);
-  check.found = resumed->endsAt > now ? resumed->last : failedRun(kLifeIsOver);
-  setTime(lives_, name, check.nextAt, std::min(resumed->endsAt, whole));
+  if (!resumed) return setTime(ttls_, name, check.nextAt, whole);
+  check.found = resumed->endsAt > now ? resumed->last : failedRun(kTtlExpired);
+  setTime(ttls_, name, check.nextAt, std::min(resumed->endsAt, whole));
 }
 
 void CheckSchedule::remove(const std::string& name) {
@@ -93,11 +93,11 @@ bool CheckSchedule::isDue(CheckPace pace, MonotonicTime now) const {
 }
 
 std::vector<CheckSchedule::Run> CheckSchedule::start(MonotonicTime now, std::size_t most) {
-  while (!lives_.empty() && lives_.begin()->first <= now) {
-    const std::string name = lives_.begin()->second;
+  while (!ttls_.empty() && ttls_.begin()->first <= now) {
+    const std::string name = ttls_.begin()->second;
     Check& check = checks_.at(name);
-    setTime(lives_, name, check.nextAt, std::nullopt);
-    found(name, check, failedRun(kLifeIsOver), now);
+    setTime(ttls_, name, check.nextAt, std::nullopt);
+    found(name, check, failedRun(kTtlExpired), now);
   }
   std::vector<Run> started;
   for (const CheckPace pace : kPaces) {
@@ -156,15 +156,16 @@ bool CheckSchedule::report(const std::string& name, CheckResult result, Monotoni
     return false;
   Check& check = at->second;
   const Duration live = check.known.spec.interval;
-  if (live > Duration{}) setTime(lives_, name, check.nextAt, now + live);
+  if (live > Duration{}) setTime(ttls_, name, check.nextAt, now + live);
   found(name, check, std::move(result), now);
   return true;
 }
 
-std::map<std::string, CheckSchedule::Life> CheckSchedule::lives() const {
-  std::map<std::string, Life> lives;
-  for (const auto& [endsAt, name] : lives_) lives.emplace(name, Life{{checks_.at(name).status()}, endsAt});
-  return lives;
+std::map<std::string, CheckSchedule::TtlReport> CheckSchedule::ttlReports() const {
+  std::map<std::string, TtlReport> reports;
+  for (const auto& [endsAt, name] : ttls_)
+    reports.emplace(name, TtlReport{{checks_.at(name).status()}, endsAt});
+  return reports;
 }
 
 void CheckSchedule::found(const std::string& name, Check& check, CheckResult result, MonotonicTime now) {
@@ -184,12 +185,12 @@ void CheckSchedule::judge(const std::string& name, Check& check, MonotonicTime n
     changed_.erase(name);
   if (check.found && check.found->output.size() > kUntoldOutput && !changed_.contains(name))
     std::string(cutUtf8(check.found->output, kUntoldOutput - 3) + "...").swap(check.found->output);
-  const Duration patience = check.known.spec.deregisterAfter;
-  const bool ends = status == CheckStatus::Critical && check.hadItsChance && patience > Duration{};
+  const Duration deregisterAfter = check.known.spec.deregisterAfter;
+  const bool ends = status == CheckStatus::Critical && check.hadItsChance && deregisterAfter > Duration{};
   if (!ends)
     setTime(ends_, name, check.deregisterAt, std::nullopt);
   else if (!check.deregisterAt)
-    setTime(ends_, name, check.deregisterAt, now + patience);
+    setTime(ends_, name, check.deregisterAt, now + deregisterAfter);
 }
 
 std::vector<CheckSchedule::Change> CheckSchedule::changes(std::size_t most) const {
@@ -222,7 +223,7 @@ std::optional<MonotonicTime> CheckSchedule::nextWake() const {
   const auto consider = [&next](const Queue& queue) {
     if (!queue.empty()) next = std::min(next.value_or(MonotonicTime::max()), queue.begin()->first);
   };
-  consider(lives_);
+  consider(ttls_);
   consider(ends_);
   // A run that waits for another one to end is started when that one does.
   for (const CheckPace pace : kPaces)

@@ -26,7 +26,7 @@ class CheckSchedule {
   void limitDescriptors(std::size_t most) { room_ = most; }
 
   // What a check with a time to live was last told, and when that ends.
-  struct Life {
+  struct TtlReport {
     CheckResult last;
     MonotonicTime endsAt;
   };
@@ -35,9 +35,10 @@ class CheckSchedule {
     std::string service;  // the id of the service that has it
     CheckSpec spec;
     CheckStatus status = CheckStatus::Critical;
-    bool configured = false;           // by this node's own configuration
-    bool explained = true;             // the cluster has what the check has said
-    std::optional<Life> resumed = {};  // from an earlier run of the node; counts unless a report has come
+    bool configured = false;  // by this node's own configuration
+    bool explained = true;    // the cluster has what the check has said
+    std::optional<TtlReport> resumed =
+        {};  // from an earlier run of the node; counts unless a report has come
   };
   // True: the check is new or is defined in another way than before, and begins anew.
   bool put(const Known& check, MonotonicTime now, std::uint64_t random);
@@ -58,7 +59,7 @@ class CheckSchedule {
   // What a service says of itself. False: there is no such check with a time to live.
   bool report(const std::string& check, CheckResult result, MonotonicTime now);
   // The times to live that have not ended, by check; without outputs.
-  std::map<std::string, Life> lives() const;
+  std::map<std::string, TtlReport> ttlReports() const;
 
   struct Change {
     std::string check;
@@ -99,7 +100,7 @@ class CheckSchedule {
   const Queue& runsOf(CheckPace pace) const { return runs_[static_cast<std::size_t>(pace)]; }
   bool isDue(CheckPace pace, MonotonicTime now) const;
   bool hasRoom(CheckPace pace) const { return used_ < shareOf(room_, pace); }
-  void beginLife(const std::string& name, Check& check, MonotonicTime now);
+  void startTtl(const std::string& name, Check& check, MonotonicTime now);
   void count(const std::string& name, Check& check, CheckResult result, MonotonicTime now);
   void found(const std::string& name, Check& check, CheckResult result, MonotonicTime now);
   void judge(const std::string& name, Check& check, MonotonicTime now);
@@ -108,7 +109,7 @@ class CheckSchedule {
   std::uint64_t lastRun_ = 0;
   std::map<std::string, Check> checks_;
   std::array<Queue, 3> runs_;      // by pace, then by nextAt
-  Queue lives_;                    // by nextAt: checks with a time to live
+  Queue ttls_;                     // by nextAt: checks with a time to live
   Queue ends_;                     // by deregisterAt
   std::set<std::string> changed_;  // found is another status than the cluster has
 };

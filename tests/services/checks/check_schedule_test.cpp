@@ -207,7 +207,7 @@ TEST_F(Schedule, ATimeToLiveGoesOnWhereItWasBeforeARestart) {
   EXPECT_EQ(schedule_.statusOf("reported"), CheckStatus::Passing);
   EXPECT_EQ(schedule_.statusOf("over"), CheckStatus::Critical);
   EXPECT_EQ(schedule_.statusOf("lasts"), CheckStatus::Passing);
-  EXPECT_EQ(schedule_.lives().at("lasts").endsAt, now_ + 5s);
+  EXPECT_EQ(schedule_.ttlReports().at("lasts").endsAt, now_ + 5s);
 }
 
 TEST_F(Schedule, AServiceIsNotRemovedBeforeItsCheckHasRun) {
