@@ -14,7 +14,8 @@ std::string textOf(const std::string& file) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-// gRPC would take a broken file and fail every call without a reason, so our own TLS judges the files first.
+// gRPC would accept a broken file and fail every call without a reason, so core/tls validates the files
+// first.
 Pem readPem(const tls::Files& files) try {
   if (files != tls::Files{}) (void)tls::Context::forClient(files);
   return {textOf(files.authorities), textOf(files.certificate), textOf(files.key)};
@@ -30,7 +31,7 @@ Pem readPem(const tls::Files& files) try {
 
 }  // namespace
 
-// The stamps come first: a change while the files are read is found at the next look.
+// The stamps are taken first, so the next refresh() detects a change that happens while the files are read.
 Certificates::Certificates(Host host, tls::Files files)
     : host_(host), files_(std::move(files)), stamps_(files_), pem_(readPem(files_)) {}
 

@@ -9,18 +9,20 @@
 
 namespace clusterkit::etcd::v3 {
 
-// The texts of the files; empty for a file that is not set.
+// The contents of the files. A text is empty if its file is not configured.
 struct Pem {
   std::string authorities, certificate, key;
 };
 
+// For one thread at a time. The constructor and refresh() block on the file system.
 class Certificates {
  public:
-  // Throws Error that names the option and the file.
+  // Reads the files. Throws Error, which names the option and the file, if one cannot be used.
   Certificates(Host host, tls::Files files);
 
   const Pem& pem() const { return pem_; }
-  // True when the files have changed and can be used. Files that cannot be used are logged, and pem() stays.
+  // Rereads the files if they have changed, and returns whether pem() is new. Unusable files are logged, and
+  // pem() keeps its value.
   bool refresh();
 
  private:

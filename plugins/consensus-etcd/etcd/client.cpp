@@ -5,7 +5,7 @@
 namespace clusterkit::etcd::v3 {
 namespace {
 
-// Checking a password costs etcd much processor time, so a refusal stands for so long.
+// Checking a password costs etcd much CPU time, so a refused login is not retried for this many nanoseconds.
 constexpr std::uint64_t kRefusalStands = 2'000'000'000;
 constexpr int kLoginsOfOneCall = 2;
 
@@ -17,7 +17,7 @@ struct Client::Call {
   std::size_t failures = 0;
   int logins = 0;
   Result worst = {};
-  // Of the attempt under way:
+  // These describe the current attempt.
   std::size_t endpoint = 0;
   std::uint64_t login = 0;
   Header before = {};
@@ -58,7 +58,7 @@ void Client::attempt(const Shared& call) {
   call->endpoint = request.only.value_or(endpoints_.current());
   call->login = logins_;
   call->before = newest_;
-  // A probe decides nothing in a hurry. A large request gets one more timeout for each half MiB.
+  // Probes and the second round get the longer timeout. A large request gets one more timeout per 512 KiB.
   const bool patient = request.only || call->failures >= settings_.endpoints.size();
   const auto timeouts = static_cast<int>((patient ? 3 : 1) + (request.bytes.size() >> 19));
   rpc_.call({call->endpoint, request.method, request.bytes, token_}, settings_.timeout * timeouts,
@@ -70,7 +70,8 @@ void Client::replied(const Shared& call, RpcReply reply) {
   Fault fault = faultOf(reply);
   const std::optional<Header> header = fault == Fault::None ? parseHeader(reply.bytes) : std::nullopt;
   if (fault == Fault::None && !header) fault = Fault::Garbled;
-  // When no endpoint knows better, the second round believes this one: etcd was put back from a backup.
+  // The second round accepts a stale response: if no endpoint has a newer one, etcd was restored from a
+  // backup.
   const bool mayDoubt =
       call->request.repeatable && !call->request.only && call->failures < settings_.endpoints.size();
   if (header && mayDoubt && isStale(*header, call->before)) fault = Fault::Stale;
@@ -84,7 +85,7 @@ void Client::replied(const Shared& call, RpcReply reply) {
   const bool wantsLogin = fault == Fault::TokenExpired || fault == Fault::LoginNeeded;
   if (!wantsLogin || settings_.user.empty() || call->isLogin() || ++call->logins > kLoginsOfOneCall)
     return call->done(failure(fault, endpoint));
-  if (call->login == logins_) {  // else another call has logged in meanwhile
+  if (call->login == logins_) {  // Otherwise another call has logged in meanwhile.
     loggedIn_ = false;
     token_.clear();
   }
@@ -123,7 +124,8 @@ void Client::loginEnded(Result result) {
     token_ = parseToken(result.bytes).value_or("");
     if (token_.empty()) result = failure(Fault::Garbled, result.endpoint);
   }
-  // As etcd's own clients do, so that nodes can get their password before authentication is enabled.
+  // Continue without a login, as etcd's own clients do. Nodes can then get their password before
+  // authentication is enabled.
   if (result.fault == Fault::LoginOff) host_.log(CK_LOG_WARN, "etcd_login_unused", {{"reason", result.line}});
   loggedIn_ = result.fault == Fault::None || result.fault == Fault::LoginOff;
   if (loggedIn_) {
@@ -132,7 +134,7 @@ void Client::loginEnded(Result result) {
   } else {
     if (result.fault == Fault::WrongPassword) nextLogin_ = host_.now() + kRefusalStands;
     if (result.outcome == Outcome::Unknown)
-      result.outcome = Outcome::NotDone;  // the waiting ones were not sent
+      result.outcome = Outcome::NotDone;  // The waiting requests were not sent.
     loginFailure_ = std::move(result);
   }
   releaseWaiting();

@@ -1,4 +1,4 @@
-// Requests to etcd as a whole: logged in, and sent to an endpoint that serves. [loop]
+// Sends requests to the etcd cluster. It logs in, and fails over to an endpoint that works.
 #pragma once
 
 #include <clusterkit/plugin.hpp>
@@ -22,32 +22,37 @@ namespace clusterkit::etcd::v3 {
 struct Request {
   const char* method;
   std::string bytes;
-  bool repeatable = true;                // false: it is sent again only after it was certainly not done
-  std::optional<std::size_t> only = {};  // this endpoint alone, once
+  // If false, the request is retried only after an attempt that certainly had no effect.
+  bool repeatable = true;
+  std::optional<std::size_t> only = {};  // If set, the request goes to this endpoint alone, without failover.
 };
 
 struct Result {
   Fault fault = Fault::None;
   Outcome outcome = Outcome::Done;
-  std::size_t endpoint = 0;
-  std::string line = {};   // of a fault
-  std::string bytes = {};  // of the response
+  std::size_t endpoint = 0;  // An index into Settings::endpoints.
+  std::string line = {};     // The message for the operator; empty without a fault.
+  std::string bytes = {};    // The encoded response.
 };
 
+// Runs on the node loop. The settings and the Rpc must outlive it.
 class Client {
  public:
   using Done = std::function<void(Result)>;
 
-  // `moved` is called when requests are served by another endpoint than before.
+  // `moved` is called when a different endpoint starts to serve the requests.
   Client(Host host, const Settings& settings, Rpc& rpc, std::function<void()> moved);
 
-  // Tries each endpoint within settings.timeout, and then each within three times that. `done` runs later.
+  // Tries each endpoint with Settings::timeout, and then each with three times that timeout. `done` runs
+  // later, never within this call. After stop() the request is dropped.
   void send(Request request, Done done);
+  // Drops the requests that wait for a login. Rpc::stop() ends those that were sent.
   void stop();
 
+  // Builds the result for a fault at this endpoint. `detail` is the message from gRPC or etcd.
   Result failure(Fault fault, std::size_t endpoint, std::string_view detail = {}) const;
   const Endpoints& endpoints() const { return endpoints_; }
-  const std::string& token() const { return token_; }
+  const std::string& token() const { return token_; }  // Empty without a login.
 
  private:
   struct Call;
@@ -67,14 +72,14 @@ class Client {
   std::function<void()> moved_;
   Endpoints endpoints_;
   std::optional<std::size_t> serving_;
-  std::string whyLeft_ = "start";  // why the requests have left the endpoint that served
+  std::string whyLeft_ = "start";  // Why the requests have left the previous endpoint.
   Header newest_;
   bool stopped_ = false;
 
   std::string token_;
   bool loggedIn_;
   std::uint64_t logins_ = 0;
-  std::vector<Shared> waiting_;  // for the login
+  std::vector<Shared> waiting_;  // The calls that wait for the login.
   std::optional<Result> loginFailure_;
   std::uint64_t nextLogin_ = 0;
   Timer release_;

@@ -1,4 +1,4 @@
-// What is known of each endpoint, and which one gets the next request. Pure.
+// Tracks the state of each endpoint, and chooses the one for the next request.
 #pragma once
 
 #include <cstddef>
@@ -11,17 +11,21 @@
 
 namespace clusterkit::etcd::v3 {
 
+// Does no I/O. For one thread at a time. The settings must outlive it, and an endpoint is an index into their
+// list.
 class Endpoints {
  public:
   explicit Endpoints(const Settings& settings) : settings_(settings), known_(settings.endpoints.size()) {}
 
   std::size_t current() const { return current_; }
-  // One line about an endpoint that does not serve or does not belong to the others; empty when all is well.
+  // Returns one line about an endpoint that fails or belongs to another etcd cluster. Empty if there is none.
   std::string problem() const;
 
-  // The requests go on to the next endpoint, if possible to one without trouble.
+  // Records a failure. If it is the current endpoint, requests move to the next one, preferably a healthy
+  // one.
   void failed(std::size_t endpoint, std::string line);
-  void responded(std::size_t endpoint, std::uint64_t cluster);  // 0: the response has no header
+  // Marks the endpoint as healthy. `cluster` is etcd's cluster id, or 0 if the response has no header.
+  void responded(std::size_t endpoint, std::uint64_t cluster);
 
  private:
   struct Known {
@@ -34,8 +38,8 @@ class Endpoints {
   std::size_t current_ = 0;
 };
 
-// Whether a response comes from a member that is behind one that responded before the request was sent, or
-// from another etcd.
+// Returns whether a response has an older term than `before`, or comes from another etcd cluster. `before` is
+// the newest header that was known when the request was sent.
 inline bool isStale(const Header& response, const Header& before) {
   return before.cluster != 0 && (response.cluster != before.cluster || response.term < before.term);
 }

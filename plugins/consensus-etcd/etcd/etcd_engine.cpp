@@ -83,7 +83,7 @@ class EtcdEngine final : public Engine {
     });
   }
 
-  // etcd's method is a stream, which may carry just one request.
+  // This method of etcd is a stream. Here it carries a single request.
   void renew(LeaseId lease, Callback done) override {
     client_.send({kKeepAlive, numberRequest(lease)},
                  [this, done = std::move(done)](const Result& result) { done(leaseOf(result)); });
@@ -96,7 +96,7 @@ class EtcdEngine final : public Engine {
 
   void watch(KeyRange range, Watcher changed) override { watch_.begin(std::move(range), std::move(changed)); }
 
-  // Up to the newest revision, which a request without operations learns.
+  // Compacts up to the newest revision, which a transaction without operations returns.
   void reclaim() override {
     if (!settings_.compact || std::exchange(compacting_, true)) return;
     client_.send({kTxn, readRequest({})}, [this](const Result& now) {

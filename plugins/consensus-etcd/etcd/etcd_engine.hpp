@@ -9,7 +9,8 @@
 
 namespace clusterkit::etcd::v3 {
 
-// Throws Error for a TLS file that cannot be used. It touches neither gRPC nor the network before start().
+// Creates the engine, which touches neither gRPC nor the network before start(). Throws Error for a TLS file
+// that cannot be used.
 std::unique_ptr<Engine> makeEngine(Host host, Settings settings);
 
 }  // namespace clusterkit::etcd::v3

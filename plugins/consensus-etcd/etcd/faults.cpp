@@ -30,14 +30,16 @@ constexpr std::pair<std::string_view, Fault> kErrorTexts[] = {
     {"etcdserver: mvcc: required revision has been compacted", Fault::Compacted},
 };
 
-// gRPC says so when it found no connection for a call. Other words count as "may have been sent".
+// gRPC uses these texts when it has no connection for a call. With any other text the call may have been
+// sent.
 bool wasNotSent(const RpcReply& reply) {
   return reply.code == RpcCode::Unavailable &&
          (reply.message.starts_with("failed to connect to all addresses") ||
           reply.message.starts_with("DNS resolution failed"));
 }
 
-// The end of gRPC's text has the cause: "failed to connect to all addresses; last error: …: Connection refused".
+// The cause is at the end of gRPC's text, as in "failed to connect to all addresses; last error: …:
+// Connection refused".
 std::string parseCause(std::string_view detail) {
   constexpr std::size_t kMaxLength = 100;
   if (detail.starts_with("DNS resolution failed")) return "the name is not found";
@@ -50,7 +52,7 @@ std::string parseCause(std::string_view detail) {
   return cause;
 }
 
-// A server that hangs up tells no reason.
+// A server that closes the connection gives no reason, so the message suggests TLS as a possible cause.
 std::string hintOfTls(const Settings& settings, std::string_view cause) {
   for (const std::string_view plain :
        {"refused", "not found", "in time", "timed out", "unreachable", "No route"})
@@ -112,7 +114,8 @@ std::string refusalOfRequest(Fault fault, const Settings& settings) {
 Fault faultOf(const RpcReply& reply) {
   if (reply.code == RpcCode::Ok) return Fault::None;
   if (wasNotSent(reply)) {
-    // Not "tcp handshaker shutdown" or "Handshake timed out": those are a connection that takes too long.
+    // "tcp handshaker shutdown" and "Handshake timed out" must not match: they mean that connecting took too
+    // long.
     const bool ofTls =
         mentions(reply.message, "andshake failed") || mentions(reply.message, "peer certificate");
     return ofTls ? Fault::Handshake : Fault::NoConnection;
@@ -141,7 +144,7 @@ Outcome outcomeOf(Fault fault) {
     case Fault::NotEtcd:
     case Fault::NoLeader:
     case Fault::Compacted: return Outcome::NotDone;
-    case Fault::TooLarge:  // it would be refused again, and hold up the writes behind it
+    case Fault::TooLarge:  // A retry would be refused again, and block the writes behind it.
     case Fault::Handshake:
     case Fault::TokenExpired:
     case Fault::LoginNeeded:

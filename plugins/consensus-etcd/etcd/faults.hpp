@@ -1,4 +1,5 @@
-// Why a call of etcd has failed, what follows from that, and the line for the operator. Pure.
+// Classifies failed calls to etcd, and derives their outcome and the message for the operator. All functions
+// are pure.
 #pragma once
 
 #include <cstddef>
@@ -12,10 +13,10 @@
 
 namespace clusterkit::etcd::v3 {
 
-// When several endpoints fail, the operator is told of the fault that stands last here.
+// When several endpoints fail, the fault that is last in this list is reported.
 enum class Fault : std::uint8_t {
   None,
-  // Of one endpoint; another one may serve.
+  // Faults of one endpoint. Another endpoint may work.
   Stale,
   Other,
   Garbled,
@@ -27,7 +28,7 @@ enum class Fault : std::uint8_t {
   NotEtcd,
   Handshake,
   NoLeader,
-  // Of the request; every endpoint would say the same.
+  // Faults of the request. Every endpoint would respond the same way.
   TokenExpired,
   LoginNeeded,
   LoginOff,
@@ -39,12 +40,13 @@ enum class Fault : std::uint8_t {
   Compacted,
 };
 
+// Classifies a reply by its status code and its text. Returns Fault::None for a success.
 Fault faultOf(const RpcReply& reply);
 inline bool isOfEndpoint(Fault fault) { return fault != Fault::None && fault <= Fault::NoLeader; }
-// For a write that has met this fault.
+// Returns the outcome of a write that has ended with this fault.
 Outcome outcomeOf(Fault fault);
 
-// One line that names etcd, the endpoint and the remedy. `detail` is what gRPC or etcd said.
+// Returns one line that names etcd, the endpoint and the remedy. `detail` is the message from gRPC or etcd.
 std::string lineOf(Fault fault, const Settings& settings, std::size_t endpoint, std::string_view detail = {});
 
 }  // namespace clusterkit::etcd::v3

@@ -13,7 +13,7 @@ using fields::Varint;
 template <class... Field>
 using Table = fields::Record<Field...>;
 
-// A record inside of a record is a vector here, also where there is at most one.
+// A nested message is a vector here, even where there can be only one.
 using HeaderTable =
     Table<Varint<1, &Header::cluster>, Varint<3, &Header::revision>, Varint<4, &Header::term>>;
 using RecordTable = Table<Data<1, &Record::key>, Data<5, &Record::value>>;

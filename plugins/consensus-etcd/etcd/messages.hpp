@@ -1,5 +1,5 @@
-// The messages of etcd.proto. A function that reads a response gives nothing for bytes that are not
-// well-formed. Pure.
+// Encodes and parses the messages of etcd.proto. A function that parses a response returns nothing for
+// malformed bytes. All functions are pure.
 #pragma once
 
 #include <chrono>
@@ -27,8 +27,10 @@ std::string readRequest(const std::vector<KeyRange>& ranges);
 std::string writeRequest(const Transaction& transaction);
 std::string watchRequest(const KeyRange& range);
 std::string loginRequest(std::string_view user, std::string_view password);
-std::string numberRequest(std::int64_t number);  // the ttl of a grant, a lease, or the revision to compact
+// Encodes a request whose only field is a number: the TTL of a grant, a lease id, or the revision to compact.
+std::string numberRequest(std::int64_t number);
 
+// The header that every response of etcd has. `term` is etcd's own Raft term.
 struct Header {
   std::uint64_t cluster = 0, term = 0;
   std::int64_t revision = 0;
@@ -37,7 +39,7 @@ std::optional<Header> parseHeader(std::string_view response);
 
 struct TxnResponse {
   bool succeeded = false;
-  std::vector<std::vector<Record>> records;  // for each operation
+  std::vector<std::vector<Record>> records;  // One list for each operation.
 };
 std::optional<TxnResponse> parseTxnResponse(std::string_view bytes);
 
@@ -56,11 +58,13 @@ std::optional<WatchResponse> parseWatchResponse(std::string_view bytes);
 
 struct StatusResponse {
   std::int64_t size = 0, quota = 0;
-  bool full = false;  // the alarm NOSPACE is raised
+  bool full = false;  // The alarm NOSPACE is raised.
 };
 std::optional<StatusResponse> parseStatusResponse(std::string_view bytes);
 
+// Parses the response to a login. Also returns nothing if the token is not printable ASCII.
 std::optional<std::string> parseToken(std::string_view bytes);
+// Counts the members that are not learners in a response to MemberList.
 std::optional<std::uint32_t> parseVoterCount(std::string_view memberList);
 
 }  // namespace clusterkit::etcd::v3

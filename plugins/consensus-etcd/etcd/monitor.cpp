@@ -19,7 +19,7 @@ Monitor::Monitor(Host host, const Settings& settings, Client& client, std::funct
         beginRound();
       }) {}
 
-// Every user may ask for the members, so that is the probe. Some versions tell their status to root only.
+// Every user may list the members, so that request is the probe. Some versions allow Status only for root.
 void Monitor::beginRound() {
   before_();
   const auto ask = [this](const char* method, std::size_t endpoint, void (Monitor::*took)(const Result&)) {
@@ -34,7 +34,7 @@ void Monitor::beginRound() {
   if (host_.now() >= statusDeniedTo_)
     ask(kStatus, client_.endpoints().current(), &Monitor::tookStatus);
   else
-    state_.full = false;  // only the next write can tell
+    state_.full = false;  // Only the next write can show whether etcd is full.
 }
 
 void Monitor::tookMembers(const Result& result) {
@@ -55,7 +55,7 @@ void Monitor::tookStatus(const Result& result) {
   statusDeniedTo_ = 0;
   state_.full = status->full;
   state_.usedBytes = static_cast<std::uint64_t>(std::max<std::int64_t>(status->size, 0));
-  // etcd tells 0 for its default and before 3.6, and less than 0 when it has no quota.
+  // etcd reports 0 for its default quota and before version 3.6, and a negative number if it has no quota.
   const std::uint64_t told = status->quota == 0  ? kDefaultQuota
                              : status->quota < 0 ? 0
                                                  : static_cast<std::uint64_t>(status->quota);

@@ -1,4 +1,4 @@
-// Asks etcd about itself every few seconds: who of the endpoints serves, how many members vote, how full it is. [loop]
+// Polls etcd every few seconds: which endpoints work, how many members vote, and how full it is.
 #pragma once
 
 #include <clusterkit/plugin.hpp>
@@ -11,6 +11,7 @@
 
 namespace clusterkit::etcd::v3 {
 
+// Runs on the node loop. The settings and the client must outlive it.
 class Monitor {
  public:
   // `before` is called at the start of each round.
@@ -19,8 +20,9 @@ class Monitor {
   void start() { timer_.startAt(host_.now()); }
   void stop() { timer_.cancel(); }
 
-  void setFull(bool full) { state_.full = full; }      // what a write has just shown
-  const EngineState& state() const { return state_; }  // without a problem
+  // Records what a write has just shown, without waiting for the next round.
+  void setFull(bool full) { state_.full = full; }
+  const EngineState& state() const { return state_; }  // The field `problem` is always empty.
 
  private:
   void beginRound();
@@ -33,8 +35,8 @@ class Monitor {
   Client& client_;
   std::function<void()> before_;
   EngineState state_;
-  std::size_t open_ = 0;              // requests of this round
-  std::uint64_t statusDeniedTo_ = 0;  // a time; 0: etcd tells its status
+  std::size_t open_ = 0;              // The unanswered requests of this round.
+  std::uint64_t statusDeniedTo_ = 0;  // No Status request is sent before this time; 0 = it is permitted.
   Timer timer_;
 };
 

@@ -17,8 +17,8 @@
 namespace clusterkit::etcd::v3 {
 namespace {
 
-// gRPC has one log for the process, and would write it to stderr. While one of these lives, gRPC's errors go
-// to a host. Its traces are dropped: they show tokens.
+// gRPC has one log per process, and would write it to stderr. While an instance of this class exists, gRPC's
+// errors go to a host. Its traces are dropped, because they contain tokens.
 class LibraryUse {
  public:
   explicit LibraryUse(const Host& host) : host_(host) {
@@ -66,11 +66,11 @@ grpc::ChannelArguments channelArguments(std::chrono::nanoseconds timeout) {
   arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 100);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 500);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS,
-                   limitMillis);  // in spite of its name: the time to connect
+  // In spite of its name, this is the time limit for connecting.
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, limitMillis);
   arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 1000);
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS,
-                   10'000);  // etcd hangs up on pings that are less than 5 s apart
+  // etcd closes a connection whose pings are less than 5 s apart.
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, 10'000);
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, limitMillis);  // also TCP_USER_TIMEOUT
   arguments.SetMaxReceiveMessageSize(-1);
   arguments.SetUserAgentPrefix("clusterkit");
@@ -100,7 +100,7 @@ struct RpcCall {
   std::unique_ptr<grpc::GenericClientAsyncReaderWriter> stream;
   std::function<void(std::string)> received;
   Rpc::Ended ended;
-  bool abandoned = false;  // [loop]
+  bool abandoned = false;  // Accessed only on the node loop.
 };
 
 }  // namespace
@@ -186,14 +186,14 @@ class Rpc::Running {
     for (bool ok = false; queue_.Next(&raw, &ok);) {
       const std::unique_ptr<Tag> tag(static_cast<Tag*>(raw));
       if (stopping_) continue;
-      // Every call is abandoned before this object ends.
+      // Using `this` is safe: the destructor abandons every call.
       host_.post([this, call = std::move(tag->call), step = tag->step, ok] {
         if (!call->abandoned) (this->*step)(call, ok);
       });
     }
   }
 
-  // A callback may end this object, so it is the last thing in a step.
+  // A callback may destroy this object, so it must be the last action of a step.
   void finished(const Shared& call, bool) {
     calls_.erase(call);
     if (call == stream_) stream_.reset();

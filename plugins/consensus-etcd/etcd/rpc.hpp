@@ -1,4 +1,4 @@
-// Calls of gRPC as bytes, with their ends on the node loop. Only rpc.cpp sees gRPC's headers. [loop]
+// Makes gRPC calls with raw bytes. Only rpc.cpp includes gRPC's headers.
 #pragma once
 
 #include <chrono>
@@ -13,7 +13,7 @@
 
 namespace clusterkit::etcd::v3 {
 
-// Those of gRPC's status codes that make a difference here.
+// The gRPC status codes that the plugin distinguishes. A reply may have any other code too.
 enum class RpcCode : int {
   Ok = 0,
   DeadlineExceeded = 4,
@@ -25,15 +25,16 @@ struct RpcRequest {
   std::size_t endpoint;
   const char* method;
   const std::string& bytes;
-  const std::string& token;  // empty: none
+  const std::string& token;  // Empty without a login.
 };
 
 struct RpcReply {
   RpcCode code = RpcCode::Ok;
-  std::string message;  // of the status
+  std::string message;  // The text of the gRPC status.
   std::string bytes;
 };
 
+// Calls and callbacks run on the node loop; one internal thread waits for gRPC. The settings must outlive it.
 class Rpc {
  public:
   using Ended = std::function<void(RpcReply)>;
@@ -44,14 +45,19 @@ class Rpc {
   Rpc(const Rpc&) = delete;
   Rpc& operator=(const Rpc&) = delete;
 
-  // One request and one response. It is sent at most once, and only to a member of etcd that has a leader.
+  // Sends one request, at most once, and passes the response or the failure to `ended`. A member of etcd that
+  // has no leader refuses the request.
   void call(const RpcRequest& request, std::chrono::nanoseconds limit, Ended ended);
-  // One request and any number of responses. There is one stream at a time: this closes the one before.
+  // Sends one request, passes each response to `received`, and the final status to `ended`. There is one
+  // stream at a time, so this closes the previous one.
   void openStream(const RpcRequest& request, std::function<void(std::string)> received, Ended ended);
-  void closeStream();  // its callbacks do not run any more
+  // Cancels the stream. Its callbacks do not run afterwards.
+  void closeStream();
 
-  void reconnect(Pem pem);  // for the calls from now on
-  // Ends all calls and the thread. No callback runs afterwards, and new calls are dropped. Also from a callback.
+  // Uses new connections with these credentials for all later calls.
+  void reconnect(Pem pem);
+  // Cancels all calls and joins the thread. No callback runs afterwards, and new calls are dropped. A
+  // callback may call it.
   void stop();
 
  private:

@@ -1,4 +1,4 @@
-// The watch, kept alive at the endpoint that serves. [loop]
+// Keeps the engine's watch open at the endpoint that currently serves requests.
 #pragma once
 
 #include <clusterkit/plugin.hpp>
@@ -11,15 +11,18 @@
 
 namespace clusterkit::etcd::v3 {
 
+// Runs on the node loop. The settings, the client and the Rpc must outlive it.
 class Watch {
  public:
   Watch(Host host, const Settings& settings, Client& client, Rpc& rpc);
 
+  // Starts the watch as Engine::watch() describes. After a failure it is reopened, with pauses of up to 1 s.
   void begin(KeyRange range, Engine::Watcher changed);
-  void reopen();  // soon, at the client's endpoint
+  // Schedules a new stream at the client's current endpoint. Does nothing before begin() and after stop().
+  void reopen();
   void stop();
 
-  // One line while etcd serves reads but refuses the watch.
+  // Returns one line while etcd serves reads but refuses the watch, and otherwise an empty text.
   const std::string& problem() const { return problem_; }
 
  private:
@@ -36,7 +39,7 @@ class Watch {
   KeyRange range_;
   Engine::Watcher changed_;
   bool wanted_ = false, preparing_ = false;
-  unsigned failures_ = 0;  // since the watch was last established
+  unsigned failures_ = 0;  // Counts the failures since the watch was last established.
   std::string problem_;
   Timer timer_;
 };

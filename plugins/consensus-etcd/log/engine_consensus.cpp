@@ -10,7 +10,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-// For the revocation of the lease: less than the host gives a consensus to stop.
+// How long stop() waits for the revocation of the lease. The host gives a consensus longer than this to stop.
 constexpr std::uint64_t kFarewellNs = 250'000'000;
 
 }  // namespace
@@ -44,7 +44,7 @@ void EngineConsensus::start(const ck_cluster_boot& boot) {
 void EngineConsensus::propose(const ck_span* commands, std::uint64_t count, ck_token first) {
   std::uint64_t i = 0;
   while (i < count && !serves(first + i)) ++i;
-  // One event for all, so that they become one batch.
+  // All commands are proposed in one event, so that they become one batch.
   handle([&] {
     for (; i < count; ++i) node_->appender.propose(view(commands[i]), first + i);
   });
@@ -108,7 +108,7 @@ EngineReport EngineConsensus::engineReport() const {
   return report;
 }
 
-// Without its lease the member leaves no key behind, so a successor or its own next run need not wait.
+// Revoking the lease deletes this member's keys, so neither a successor nor its own next run has to wait.
 void EngineConsensus::stop(ck_token token) {
   stopping_ = true;
   stopToken_ = token;

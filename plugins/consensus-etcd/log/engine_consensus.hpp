@@ -1,10 +1,11 @@
-// The consensus on an engine, as a base for the class of a plugin:
+// The consensus on an Engine, as the base class of a plugin:
 //
 //   class Plugin final : public EngineConsensus {
 //    public:
 //     static const ck_option options[];
 //     static const void* extension(const char* wanted) { return extensionOf<Plugin>(wanted); }
-//     explicit Plugin(const Setup& setup) : EngineConsensus(setup.host, settingsFrom(setup), engineFrom(setup)) {}
+//     explicit Plugin(const Setup& setup)
+//         : EngineConsensus(setup.host, settingsFrom(setup), engineFrom(setup)) {}
 //   };
 //   CK_CONSENSUS(Plugin, "etcd", ..., CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT);
 //
@@ -25,11 +26,14 @@ namespace clusterkit::etcd {
 
 class LogNode;
 
+// Passes the host's calls to a LogNode. It owns the engine, and runs on the node loop. Requests fail with
+// CK_UNAVAILABLE until the local log is loaded, and after stop().
 class EngineConsensus : public Consensus {
  public:
   EngineConsensus(Host host, LogSettings settings, std::unique_ptr<Engine> engine);
   ~EngineConsensus() override;
 
+  // Returns the extension table named `wanted`, or null. `Plugin` is the class that CK_CONSENSUS names.
   template <class Plugin>
   static const void* extensionOf(const char* wanted) {
     if (std::string_view(wanted) == CK_CONSENSUS_RECOVERY) return &recovery::table<Plugin>;
@@ -51,18 +55,21 @@ class EngineConsensus : public Consensus {
   ck_status status(ck_consensus_status& out) override;
   void stop(ck_token token) override;
 
+  // Returns the state of the engine for the host. Before start() and after stop() it has only the name and
+  // what follows from the settings.
   EngineReport engineReport() const;
 
  private:
   template <class Event>
   void handle(Event&& event);
+  // Returns whether requests are accepted. If not, it has failed `token`.
   bool serves(ck_token token) const;
   void finishStop();
 
   Host host_;
   const LogSettings settings_;
   std::unique_ptr<Engine> engine_;
-  std::unique_ptr<LogNode> node_;  // from start on
+  std::unique_ptr<LogNode> node_;  // Null before start().
   bool stopping_ = false;
   ck_token stopToken_ = 0;
   Timer stopTimer_;

@@ -41,8 +41,9 @@ LogNode::LogNode(Host host, const LogSettings& settings, Engine& engine, const c
       appender(context, replica, chain, reader, office),
       archive(context, replica, reader, office, peers) {}
 
-// The host hears of a lost leadership before it gets an entry of a later epoch, and before a barrier ends. The next
-// batch leaves before the last one is applied, so the engine works meanwhile.
+// The order matters. The host learns of a lost leadership before it gets an entry of a later epoch, and
+// before a barrier completes. The next batch is sent before the last one is applied, so the engine works in
+// parallel.
 void LogNode::step() {
   if (context.local.rehearsal) return;
   if (!replica.isLoaded()) return replica.advance();
@@ -133,7 +134,7 @@ void LogNode::fill(ck_consensus_status& out) const {
   for (const Member& member : members.all) {
     out.voter_count += member.learner ? 0 : 1;
     if (!office.term() || member.id == context.self.id) continue;
-    // All are counted: the caller comes again with a larger array.
+    // Followers that do not fit are counted too, so that the caller can retry with a larger array.
     const std::uint64_t at = out.progress_count++;
     if (out.progress_out == nullptr || at >= out.progress_capacity) continue;
     const Peers::Heard* heard = peers.heard(member.id);

@@ -1,4 +1,4 @@
-// One started node: its parts, the order in which they act, and what it tells of itself.
+// A started node: its parts, the order in which they act, and the status that it reports.
 #pragma once
 
 #include <clusterkit/consensus_engine.hpp>
@@ -19,11 +19,17 @@
 
 namespace clusterkit::etcd {
 
+// Owns the parts, and advances them in each step of the Context. It runs on the node loop. The settings and
+// the engine must outlive it.
 class LogNode {
  public:
+  // Throws Error if the host lacks a service that the log needs, or if the store's content cannot be used.
   LogNode(Host host, const LogSettings& settings, Engine& engine, const ck_cluster_boot& boot);
 
+  // Writes the status. `progress_count` counts all followers of a leader, even if `progress_out` is too
+  // small.
   void fill(ck_consensus_status& out) const;
+  // Writes the engine's figures, and the most important problem or warning.
   void fill(EngineReport& out) const;
 
   Context context;
@@ -41,6 +47,7 @@ class LogNode {
 
  private:
   void step();
+  // Returns why linearizable reads cannot succeed. An outage counts after it has lasted for `timeout`.
   std::optional<Problem> whyNoReads(MonotonicTime now, Duration timeout) const;
   std::optional<Problem> problem(MonotonicTime now) const;
 };

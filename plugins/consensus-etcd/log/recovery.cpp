@@ -19,7 +19,7 @@ std::uint64_t memberCount(const ck_store_image& image, const ck_log_entry* log, 
   return count;
 }
 
-// The new generation has keys of its own, so its hash chain begins anew.
+// The new generation has keys of its own, so it starts a new hash chain.
 std::string soleConfig(std::uint64_t index, const ck_peer& member) {
   return encode(Checkpoint{{index, 0, 0, 0}, soleMember(memberOf(member), index)});
 }

@@ -1,4 +1,5 @@
-// clusterkit.consensus.recovery/1: what the store of a stopped node means. It needs no engine.
+// The table clusterkit.consensus.recovery/1, which interprets the store of a stopped node. It needs no
+// engine.
 #pragma once
 
 #include <clusterkit/consensus.hpp>
@@ -7,9 +8,13 @@
 
 namespace clusterkit::etcd::recovery {
 
-// All throw Error.
+// Points `command` at the data of a command entry. Returns CK_NOT_FOUND for the other entry types. Throws
+// Error(CK_CORRUPT) for an unknown type.
 ck_status commandOf(const ck_log_entry& entry, ck_span& command);
+// Returns the size of the newest member list in the snapshot and the log. Throws Error(CK_CORRUPT) if either
+// cannot be decoded.
 std::uint64_t memberCount(const ck_store_image& image, const ck_log_entry* log, std::uint64_t length);
+// Returns the configuration for a snapshot at `index` in which `member` is the only member.
 std::string soleConfig(std::uint64_t index, const ck_peer& member);
 
 // `Plugin` is the class that CK_CONSENSUS names.

@@ -8,14 +8,16 @@
 namespace clusterkit::etcd {
 
 struct LogSettings {
-  std::string prefix = "/clusterkit";  // every key begins with it and a slash; not empty, at most 256 bytes
-  std::chrono::seconds lease{5};       // at least 1 s; a dead leader is replaced after it
-  // A node takes a snapshot into its own store after so many entries or bytes of log. The leader uploads one,
-  // and trims the engine's log, only when that log has also grown by the size of the snapshot there.
+  // Every key begins with the prefix and a slash. The prefix has 1 to 256 bytes.
+  std::string prefix = "/clusterkit";
+  std::chrono::seconds lease{5};  // At least 1 s. A dead leader is replaced after this time.
+  // A node writes a snapshot to its own store after this many entries or bytes of log. The leader uploads
+  // one, and trims the engine's log, only when that log has also grown by the size of the engine's snapshot.
   std::uint64_t snapshotEntries = 10'000;
   std::uint64_t snapshotBytes = 64u << 20;
-  std::uint64_t maxEntry = 4u << 20;         // a larger command is refused; at most 32 MiB
-  std::uint64_t maxUncommitted = 64u << 20;  // proposals beyond this are refused until some are committed
+  std::uint64_t maxEntry = 4u << 20;  // In bytes, at most 32 MiB. A larger command is refused.
+  // Proposals beyond this many bytes are refused until some are committed.
+  std::uint64_t maxUncommitted = 64u << 20;
 };
 
 }  // namespace clusterkit::etcd

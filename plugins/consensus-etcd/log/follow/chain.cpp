@@ -12,7 +12,7 @@ constexpr std::uint64_t kMaxAhead = 32u << 20;
 
 }  // namespace
 
-// A log that a snapshot or a repair has cut may end within a batch. take() compares the hashes then.
+// A log that a snapshot or a repair has cut may end within a batch. In that case take() compares the hashes.
 Chain::Fit Chain::offer(Batch batch) {
   const Position& end = horizon();
   if (batch.after.index <= end.index) return Fit::Taken;
@@ -79,7 +79,7 @@ void Chain::fetchParts() {
     Batch& batch = ahead_.front();
     for (const Record& part : response.records[0]) batch.body += part.value;
     if (response.records[0].size() == batch.parts && !batch.body.empty()) return;
-    clear();  // trimmed meanwhile
+    clear();  // The leader has trimmed the parts meanwhile.
     noteGap();
   });
 }

@@ -1,4 +1,5 @@
-// Bridges a gap in the engine's log by the engine's snapshot: chunk by chunk into the store, then into the state.
+// Bridges a gap in the engine's log with the engine's snapshot. It copies the snapshot to the store chunk by
+// chunk, and then has the replica restore it.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 
 namespace clusterkit::etcd {
 
+// Runs on the node loop. The constructor's arguments must outlive it.
 class Download {
  public:
   Download(Context& context, Replica& replica, Chain& chain, Reader& reader)
@@ -20,15 +22,17 @@ class Download {
 
   void advance();
 
-  std::uint64_t needs() const;  // the lowest index of a snapshot that would help; 0 = none is needed
+  // Returns the lowest index of a snapshot that would bridge the gap, or 0 if there is no gap.
+  std::uint64_t needs() const;
+  // Returns a problem if a gap has lasted for a whole lease and no download is running.
   std::optional<Problem> problem() const;
 
  private:
   struct Transfer {
     Manifest manifest;
-    std::uint64_t handle = 0, offset = 0;
-    std::deque<std::string> chunks;  // fetched, and not yet written
-    bool busy = false;
+    std::uint64_t handle = 0, offset = 0;  // The store's handle (0 = none), and the next byte to write.
+    std::deque<std::string> chunks;        // Fetched, and not yet written.
+    bool busy = false;                     // A call to the engine or the store is in progress.
   };
 
   void begin(const Manifest& manifest);
@@ -41,8 +45,8 @@ class Download {
   Replica& replica_;
   Chain& chain_;
   Reader& reader_;
-  std::optional<Transfer> transfer_;  // stays while a call for it is under way
-  std::uint64_t damaged_ = 0;         // the index of a snapshot that could not be used
+  std::optional<Transfer> transfer_;  // Must not be reset while it is busy: callbacks refer to it.
+  std::uint64_t damaged_ = 0;         // The index of the last snapshot that was found damaged; 0 = none.
   MonotonicTime retryAt_, retryDamagedAt_;
   std::optional<MonotonicTime> gapSince_;
 };

@@ -8,11 +8,11 @@
 namespace clusterkit::etcd {
 namespace {
 
-// The engine limits a read by keys only, so their number follows the size of the last ones. It falls when a read
-// fails, which may have been too large for the time that it had.
+// The engine limits a read by the number of keys only, so that number follows the size of recent batches. It
+// is lowered after a failed read, which may have been too large for its timeout.
 constexpr std::uint64_t kFirstBatches = 16, kMaxBatches = 256, kBytesPerRead = 8u << 20;
 
-// The ranges of a read; the log comes last.
+// The positions of the ranges in a read. The batches, if requested, come last.
 enum Range : std::uint8_t { kOwner, kHead, kLeader, kSuccessor, kHolders, kManifest };
 
 std::optional<std::string> valueIn(const std::vector<Record>& records) {
@@ -135,7 +135,7 @@ void Reader::take(const Request& request, const Response& response) {
   if (!view_.isWhole) surveyWanted_ = true;
 }
 
-// A read is linearizable, so its head is at least all that this node knew when the read began.
+// A read is linearizable, so its head cannot be behind anything that this node knew when the read began.
 bool Reader::takeHead(const Request& request, const Position& head) {
   if (head.index < request.leastIndex) {
     contradict("ends at index " + std::to_string(head.index) + ", and this node has seen index " +
@@ -148,7 +148,7 @@ bool Reader::takeHead(const Request& request, const Position& head) {
     return false;
   }
   if (own || head.index > chain_.horizon().index) return true;
-  surveyWanted_ = true;  // a snapshot has passed it meanwhile; the next read tells
+  surveyWanted_ = true;  // A snapshot has passed this head meanwhile. The next read decides.
   return false;
 }
 
@@ -216,7 +216,7 @@ void Reader::onChanges(const std::vector<Change>& changes) {
   }
 }
 
-// The watch may be late, so only a read may find a hole or a fork.
+// The watch may lag, so only a read may conclude that there is a hole or a fork.
 void Reader::onBatch(const std::string& bytes) {
   std::optional<Batch> batch = decodeBatch(bytes);
   if (!batch) return hint(chain_.horizon().index + 1);

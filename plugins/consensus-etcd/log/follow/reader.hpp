@@ -1,5 +1,8 @@
-// Keeps this node's view of the engine. One linearizable read is under way at a time, and serves all who asked
-// before it began. The watch brings batches; of anything else it only tells that a read is due.
+// Maintains this node's view of the engine. One linearizable read runs at a time, and serves every request
+// that was made before it began. The watch delivers batches; any other change only triggers a read.
+//
+// Every read fetches `owner`, `head` and `leader`. A survey is a read that also fetches `next`, the keys in
+// `alive`, and the manifest.
 #pragma once
 
 #include <cstdint>
@@ -14,58 +17,71 @@
 
 namespace clusterkit::etcd {
 
-// How the engine's data stands to this node's log.
+// How the engine's data relates to this node's log.
 enum class Standing : std::uint8_t {
-  Unknown,  // no read has succeeded yet
-  Good,
-  Vacant,      // no owner, or no head
-  Taken,       // another cluster or generation owns the prefix
-  Rewound,     // an older or another log; this run never goes on
-  Unreadable,  // `head` or `leader` is damaged, or of a newer version
+  Unknown,     // No read has succeeded yet.
+  Good,        // The engine has this cluster's log, and does not contradict this node.
+  Vacant,      // The key `owner` or `head` is missing.
+  Taken,       // Another cluster or generation owns the prefix.
+  Rewound,     // The engine has an older or a different log. This is final until the node restarts.
+  Unreadable,  // `head` or `leader` is damaged, or was written by a newer version.
 };
 
-// What the last read found that left the standing Good.
+// The result of the last read that ended with the standing Good.
 struct View {
-  std::uint64_t read = 0;  // its number
+  std::uint64_t read = 0;  // The number of that read. Reads are numbered from 1.
   Position head;
   std::optional<Leader> leader;
 
-  // These are as of the last survey.
+  // The number of the last survey. The fields below are as of that survey.
   std::uint64_t survey = 0;
   MonotonicTime surveyedAt;
-  bool isWhole = false;  // the leader and the epoch have not changed since
+  bool isWhole = false;  // False if the leader or the epoch may have changed since the survey.
   std::optional<Successor> successor;
-  std::map<std::uint64_t, Holder> holders;  // by member; zeros for a value that cannot be read
+  std::map<std::uint64_t, Holder> holders;  // By member id. An unreadable value is all zeros.
+  // The raw values of this member's `alive` key and of the manifest, for conditions. Unset if the key is
+  // absent.
   std::optional<std::string> ownHolderBytes, manifestBytes;
   std::optional<Manifest> manifest;
 };
 
+// Runs on the node loop. The constructor's arguments must outlive it.
 class Reader {
  public:
   Reader(Context& context, Replica& replica, Chain& chain);
 
-  void judgeChain();  // after the chain has advanced
-  // `isCalm`: the lease is renewed and the leader replies, so it can look less often.
+  // Sets the standing Rewound if the chain has found a contradiction, and ends a dispute once the replica has
+  // reached the engine's head. Call it after Chain::advance().
+  void judgeChain();
+  // Starts the watch, and a read if one is due. `isCalm` says that the lease is held and the leader replies,
+  // so surveys can be less frequent.
   void advance(bool isCalm);
 
-  // Both return the number of a read that begins after this call. A survey reads all small keys.
+  // These ask for a read or a survey that begins after this call, and return its number. Wait until
+  // View::read or View::survey has reached that number.
   std::uint64_t askHead();
   std::uint64_t askSurvey();
-  void hint(std::uint64_t index);  // the log is said to reach so far
+  // Notes that the log reportedly reaches `index`. A read follows if this node is behind that.
+  void hint(std::uint64_t index);
 
   Standing standing() const { return standing_; }
   bool isGood() const { return standing_ == Standing::Good; }
   const View& view() const { return view_; }
-  const std::optional<std::string>& owner() const { return owner_; }  // also when it is another
-  std::uint64_t lastAnswered() const { return answered_; }            // whatever the standing
-  std::optional<Problem> problem() const;                             // of the standing
+  // Returns the raw value of `owner` from the last successful read, even if it names another cluster.
+  const std::optional<std::string>& owner() const { return owner_; }
+  // Returns the number of the last read that the engine has answered, whatever the standing is.
+  std::uint64_t lastAnswered() const { return answered_; }
+  // Describes the standing for the operator. Returns nothing for Good and Unknown.
+  std::optional<Problem> problem() const;
+  // Sets the standing Rewound, and marks the replica as disputed. `how` continues the sentence "the log in
+  // etcd".
   void contradict(std::string how);
 
  private:
   struct Request {
     std::uint64_t number;
     bool isSurvey, withLog;
-    std::uint64_t leastIndex, leastEpoch;  // that the head must have
+    std::uint64_t leastIndex, leastEpoch;  // The head must have at least these, or the engine was rewound.
     MonotonicTime sentAt;
   };
   using Records = std::vector<std::vector<Record>>;
@@ -84,7 +100,7 @@ class Reader {
   Replica& replica_;
   Chain& chain_;
   Standing standing_ = Standing::Unknown;
-  std::string detail_;  // of Rewound and Unreadable
+  std::string detail_;  // For Rewound, how the logs differ. For Unreadable, the key.
   View view_;
   std::optional<std::string> owner_;
 

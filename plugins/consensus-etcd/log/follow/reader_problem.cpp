@@ -1,4 +1,4 @@
-// What an operator is told when the engine's data is not this node's log.
+// The messages for the operator when the engine's data is not this node's log.
 #include "log/follow/reader.hpp"
 #include "log/wire/codec.hpp"
 

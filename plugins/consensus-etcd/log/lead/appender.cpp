@@ -70,7 +70,7 @@ void Appender::refuseQueue(ck_status status, std::string_view text) {
   context_.again();
 }
 
-// A command never moves on to a later epoch: the host sends it again then, and it would be applied twice.
+// A command is never carried into a later epoch: the host resends it then, so it would be applied twice.
 void Appender::advance() {
   if (flight_) follow(*flight_);
   if (queue_.empty()) return;
@@ -136,7 +136,7 @@ void Appender::follow(Flight& flight) {
   }
 }
 
-// The parts go first, each by a transaction of its own; only the last transaction moves `head`.
+// The parts are written first, each in its own transaction. Only the last transaction moves `head`.
 void Appender::send(Flight& flight) {
   const Keys& keys = context_.keys;
   const Batch& batch = flight.batch;
@@ -183,7 +183,7 @@ void Appender::onResponse(Flight& flight, const Response& response) {
       return;
     case Outcome::NotDone:
     case Outcome::LeaseGone:
-      // A batch that the engine never takes, such as one above its limit, must not hold up all others.
+      // A batch that the engine never accepts, such as one above its size limit, must not block all others.
       if (std::exchange(flight.contactAt, context_.health.contactAt()) != context_.health.contactAt())
         ++flight.refusals;
       if (flight.refusals > kMaxRefusals && !flight.mayLand) abandon(CK_UNAVAILABLE, response.text);
@@ -191,7 +191,7 @@ void Appender::onResponse(Flight& flight, const Response& response) {
   }
 }
 
-// The first batch after the flight's `before` is the flight, or shuts it out for ever.
+// The first batch after the flight's `before` either is the flight, or rules it out for good.
 void Appender::onTaken(const Position& after) {
   if (!flight_ || after.index <= flight_->batch.before.index) return;
   if (after != flight_->batch.after) return abandon(CK_NOT_LEADER, {});

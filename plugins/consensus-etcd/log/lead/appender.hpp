@@ -1,5 +1,6 @@
-// The leader's writes: one batch at a time, and what arrives meanwhile is the next batch. The comparison with
-// `head` lets a batch in once, however often it is sent. The log decides what has become of it.
+// The leader's writes. One batch is in flight at a time, and the commands that arrive meanwhile form the
+// next. The condition on `head` admits a batch only once, however often it is sent. After a lost response,
+// the log itself shows whether the batch was committed.
 #pragma once
 
 #include <cstdint>
@@ -19,18 +20,27 @@
 
 namespace clusterkit::etcd {
 
+// Runs on the node loop. The constructor's arguments must outlive it. It sets Chain::onTaken.
 class Appender {
  public:
   Appender(Context& context, const Replica& replica, Chain& chain, Reader& reader, const Office& office);
 
+  // Queues a copy of the command. The token completes with the command's index once it is applied here.
+  // CK_UNKNOWN means that the command may be committed; after any other failure it is not.
   void propose(std::string_view command, ck_token token);
+  // Queues a membership change, like propose(). Fails with CK_CONFLICT if another change is in progress, or
+  // if the change does not fit the members.
   void change(MemberChange change, ck_token token);
 
+  // Retries or abandons the batch in flight, and sends the next one. Fails the queued commands if this node
+  // does not lead or the engine is full.
   void advance();
-  void answer();  // the commands that are applied
+  // Completes the tokens of the commands that have been applied.
+  void answer();
 
   bool isAppending() const { return flight_ || !queue_.empty(); }
-  std::uint64_t lastIndex() const;  // with the batch under way
+  // Returns the last index of the log, including the batch in flight.
+  std::uint64_t lastIndex() const;
 
  private:
   struct Proposal {
@@ -38,17 +48,18 @@ class Appender {
     std::string command;
     std::optional<MemberChange> change;
   };
+  // The batch that is being written, with one token for each entry.
   struct Flight {
     std::uint64_t number = 0;
     Leader term;
     Batch batch;
     std::vector<ck_token> tokens;
     std::uint64_t partsWritten = 0;
-    bool calling = false;
-    bool mayLand = false;           // an attempt has ended Unknown, or Done
-    std::uint64_t awaitedRead = 0;  // it tells whether the last attempt was done
-    std::optional<std::string> full;
-    int refusals = 0;  // by an engine that answered other calls in between
+    bool calling = false;             // A write is waiting for its response.
+    bool mayLand = false;             // An attempt to move `head` has ended as Unknown or Done.
+    std::uint64_t awaitedRead = 0;    // The read that shows whether the last attempt took effect; 0 = none.
+    std::optional<std::string> full;  // The engine's message, if it was out of space.
+    int refusals = 0;  // Counts refused attempts between which the engine answered other calls.
     std::optional<MonotonicTime> contactAt;
     MonotonicTime retryAt, giveUpAt;
   };
@@ -72,8 +83,8 @@ class Appender {
   std::deque<Proposal> queue_;
   std::uint64_t queuedBytes_ = 0, lastFlight_ = 0;
   std::optional<Flight> flight_;
-  std::deque<std::pair<std::uint64_t, ck_token>> committed_;  // by index; not yet applied
-  ck_token changing_ = 0;
+  std::deque<std::pair<std::uint64_t, ck_token>> committed_;  // Not yet applied; sorted by index.
+  ck_token changing_ = 0;  // The token of the membership change in progress; 0 = none.
 };
 
 }  // namespace clusterkit::etcd

@@ -27,7 +27,8 @@ void Archive::advance() {
   }
 }
 
-// An upload costs the size of the state. When the log has grown by as much, uploads at most double the writes.
+// An upload costs as much as the state is large. It waits until the log has grown by that size, so uploads at
+// most double the bytes written.
 bool Archive::isDue() {
   const std::optional<Manifest>& manifest = reader_.view().manifest;
   const Position there = manifest ? manifest->checkpoint.at : Position();
@@ -57,13 +58,14 @@ void Archive::open(const Leader& term) {
   }));
 }
 
-// Chunks have one size whatever the store reads at once, so a repeated upload puts the same keys.
+// The size of a chunk does not depend on how much the store reads at once, so a repeated upload puts the same
+// keys.
 void Archive::proceed(Upload& upload) {
   const std::uint64_t size =
       std::min({kChunkBytes, context_.largestValue(), upload.manifest.size - upload.offset});
   if (size == 0 && upload.checksum.value() != upload.manifest.checksum)
     return unreadable("its checksum fails");
-  // A backup that was put back may have this leader's key too, and lack the entries of this snapshot.
+  // A restored backup of etcd may have this leader's key too, but lack the entries of this snapshot.
   if (size == 0 && upload.awaitedRead == 0) upload.awaitedRead = reader_.askHead();
   if (reader_.view().read < upload.awaitedRead) return;
   upload.busy = true;
@@ -110,7 +112,8 @@ void Archive::publish(Upload& upload) {
   Transaction transaction = context_.fenced(upload.term);
   transaction.conditions.push_back({keys.manifest(), upload.replacedBytes});
   transaction.puts.push_back({keys.manifest(), encode(upload.manifest)});
-  // All chunks go but those of this snapshot and the one before: also what aborted uploads have left.
+  // Keep only the chunks of this snapshot and the previous one. This also deletes what aborted uploads have
+  // left.
   KeyRange older{keys.chunksUpTo(index).key, keys.chunks(upload.manifest).key};
   if (upload.replaced) {
     const KeyRange kept = keys.chunks(*upload.replaced);

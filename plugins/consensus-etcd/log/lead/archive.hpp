@@ -1,5 +1,6 @@
-// The leader's care for space in the engine: it uploads its snapshot in fenced chunks, and trims what is older than
-// the snapshot before. So a node that is a little behind, or still downloads, finds what it needs.
+// Bounds the space that the log takes in the engine. The leader uploads its snapshot in fenced chunks, and
+// deletes what is older than the previous snapshot. So a node that is slightly behind, or is still
+// downloading, finds what it needs.
 #pragma once
 
 #include <clusterkit/checksum.hpp>
@@ -15,26 +16,30 @@
 
 namespace clusterkit::etcd {
 
+// Runs on the node loop. The constructor's arguments must outlive it.
 class Archive {
  public:
   Archive(Context& context, Replica& replica, Reader& reader, const Office& office, const Peers& peers)
       : context_(context), replica_(replica), reader_(reader), office_(office), peers_(peers) {}
 
+  // Starts or continues an upload, and frees space in a full engine. A failed upload is logged and retried.
+  // Only the leader starts any work.
   void advance();
 
  private:
   struct Upload {
     Leader term;
-    std::optional<Manifest> replaced;
+    std::optional<Manifest> replaced;  // The engine's manifest when the upload began.
     std::optional<std::string> replacedBytes;
-    std::optional<std::uint64_t> handle;
+    std::optional<std::uint64_t> handle;  // The store's handle of the open snapshot.
     Manifest manifest;
-    std::uint64_t offset = 0;  // of the chunk
+    std::uint64_t offset = 0;  // The position of `chunk` in the snapshot.
     std::string chunk;
     Crc64 checksum;
-    int failures = 0;               // of this chunk
-    std::uint64_t awaitedRead = 0;  // after the last chunk
-    bool busy = false;
+    int failures = 0;  // Failed attempts to put `chunk`.
+    // The read between the last chunk and the manifest; 0 = not requested yet.
+    std::uint64_t awaitedRead = 0;
+    bool busy = false;  // A call to the engine or the store is in progress.
   };
 
   bool isDue();
@@ -46,7 +51,7 @@ class Archive {
   void unreadable(const std::string& why);
   void end(const std::string& failure);
 
-  // archive_space.cpp
+  // These three are in archive_space.cpp.
   void watchSpace(const Leader& term);
   void freeSpace(const Leader& term);
   void trim(Transaction& transaction, std::uint64_t index) const;
@@ -57,12 +62,12 @@ class Archive {
   const Office& office_;
   const Peers& peers_;
 
-  std::optional<Upload> upload_;  // stays while a call for it is under way
-  std::uint64_t leastIndex_ = 0;  // older snapshots of this node must not be uploaded
+  std::optional<Upload> upload_;  // Must not be reset while it is busy: callbacks refer to it.
+  std::uint64_t leastIndex_ = 0;  // Snapshots below this index must not be uploaded.
   std::uint64_t awaitedSurvey_ = 0;
   MonotonicTime retryAt_, probeAt_;
   bool probing_ = false, freed_ = false;
-  bool mayPublish_ = false;  // the last request of an upload may still land
+  bool mayPublish_ = false;  // The write of a manifest has an unknown outcome, and may still take effect.
 };
 
 }  // namespace clusterkit::etcd

@@ -1,4 +1,5 @@
-// A full engine takes deletes only. The leader deletes what it can do without, and tries a small put until one succeeds.
+// A full engine accepts only deletes. The leader deletes what is not needed, and retries a small put until
+// one succeeds.
 #include <algorithm>
 #include <utility>
 
@@ -20,14 +21,15 @@ void Archive::watchSpace(const Leader& term) {
   if (!isFull) freed_ = false;
   if (!isFull && !context_.engine.state().full && !context_.health.whyDenied(context_.now())) return;
   if (isFull && !freed_ && !upload_) freeSpace(term);
-  // No follower watches this key. A refusal of it also keeps the problem in this node's health.
+  // No follower watches this key. A refused probe also keeps the problem from expiring in Health.
   Transaction probe = context_.fenced(term);
   probe.puts.push_back({context_.keys.probe(), encode(term), term.lease});
   probing_ = true;
   context_.write(std::move(probe), [this](const Response&) { probing_ = false; });
 }
 
-// The request may land at any later time. So no snapshot whose chunks it deletes is uploaded afterwards.
+// The request may take effect at any later time. So no snapshot whose chunks it deletes is uploaded
+// afterwards.
 void Archive::freeSpace(const Leader& term) {
   const Keys& keys = context_.keys;
   const View& view = reader_.view();

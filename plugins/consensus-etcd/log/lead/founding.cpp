@@ -7,7 +7,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-// The middle of a cluster's id counts its recoveries.
+// Bits 16 to 31 of a cluster id count its recoveries.
 std::uint64_t generationIn(std::uint64_t cluster) { return cluster >> 16 & 0xffff; }
 
 }  // namespace
@@ -25,7 +25,8 @@ bool Founding::isUnderWay() const {
   return !reader_.owner() || otherGeneration();
 }
 
-// A restored folder that is started late must not wipe a cluster that has gone on without it, whether that runs or not.
+// A restored data directory that is started late must not wipe a cluster that has continued without it,
+// whether or not that cluster is running.
 std::optional<Problem> Founding::problem() const {
   const std::optional<std::uint64_t> owner = isUnderWay() ? otherGeneration() : std::nullopt;
   if (!owner || generationIn(*owner) < generationIn(context_.cluster)) return std::nullopt;

@@ -1,5 +1,5 @@
-// Brings a log into the engine that begins at this node: that of a new cluster, or of a restored one, which
-// replaces the generation before it. No other node ever writes `owner`.
+// Writes the beginning of a log to the engine: that of a new cluster, or of a restored one, which replaces
+// the previous generation. Only the node at which the log begins ever writes the key `owner`.
 #pragma once
 
 #include <cstdint>
@@ -11,20 +11,23 @@
 
 namespace clusterkit::etcd {
 
+// Runs on the node loop. The constructor's arguments must outlive it.
 class Founding {
  public:
   Founding(Context& context, const Replica& replica, Reader& reader)
       : context_(context), replica_(replica), reader_(reader) {}
 
+  // Claims the prefix once the local log is durable, and retries until a read has the standing Good.
   void advance();
 
-  // The reader's standing is no problem then: this node is about to change it.
+  // Returns whether this node is about to claim the prefix. If so, problem() replaces Reader::problem().
   bool isUnderWay() const;
+  // Returns a problem if the engine has a generation of this cluster that is not older than the restored one.
   std::optional<Problem> problem() const;
 
  private:
-  std::optional<std::uint64_t> otherGeneration()
-      const;  // the owner, if this folder is a restored one of its cluster
+  // Returns the prefix's owner if this node was restored, and the owner is another generation of its cluster.
+  std::optional<std::uint64_t> otherGeneration() const;
   void found(std::optional<std::uint64_t> owner);
   void pause();
 

@@ -1,4 +1,4 @@
-// Keeping the office, leaving it, and telling the host.
+// Keeps the leadership, gives it up, and reports changes to the host.
 #include "log/lead/office.hpp"
 
 #include <algorithm>
@@ -31,7 +31,7 @@ void Office::keep(const Leader& term, bool appending) {
   if (handOver_ && (!appending || context_.due(handOver_->since + context_.longPause())))
     return leave(handOver_->heir);
 
-  // Nobody could be elected into a full engine.
+  // A full engine would refuse the campaign of a successor.
   const bool mayResign = !context_.health.whyFull(context_.now());
   const std::uint64_t unheard = mayResign && std::exchange(judgedSurvey_, view.survey) != view.survey
                                     ? heirOfTheUnheard(term.epoch)
@@ -45,7 +45,8 @@ void Office::keep(const Leader& term, bool appending) {
   leave(unheard != 0 ? unheard : fitter);
 }
 
-// Followers say in the engine that they miss their leader. So a dead one, whose lease lingers, counts against nobody.
+// Followers record in the engine that their leader does not reply. So a dead follower, whose lease has not
+// expired yet, is not taken for one that cannot reach the leader.
 std::uint64_t Office::heirOfTheUnheard(std::uint64_t epoch) const {
   std::size_t holders = 0, unheard = 0;
   std::uint64_t heir = 0;
@@ -59,8 +60,9 @@ std::uint64_t Office::heirOfTheUnheard(std::uint64_t epoch) const {
   return 2 * unheard > holders ? heir : 0;
 }
 
-// A leader that cannot apply renews no lease of a session or a worker. Behind a hanging disk its log still grows, so a
-// follower's last report may never reach the end of that log. A follower that has applied more is good enough.
+// A leader that cannot apply renews no lease of a session or a worker. While its disk hangs its log still
+// grows, so a follower's last report may never reach the end of that log. A follower that has applied more is
+// good enough.
 std::uint64_t Office::heirOfABadDisk() {
   if (replica_.storeIsFull()) return bestFollower(replica_.end().index);
   const std::optional<MonotonicTime> since = replica_.stalledSince();
@@ -112,7 +114,7 @@ void Office::settleHandOver() {
   context_.host.complete(handOver.token, reached ? CK_OK : CK_TIMEOUT);
 }
 
-// A key `leader` with this member's id is of an earlier run, or is being given up.
+// A key `leader` with this member's id belongs to an earlier run, or is being given up.
 std::uint64_t Office::knownLeader(std::uint64_t epoch) {
   if (term_) return context_.self.id;
   const std::optional<Leader>& leader = reader_.view().leader;

@@ -1,6 +1,6 @@
-// Who leads. A member that has applied the whole log campaigns by one transaction, which puts `leader` under its
-// lease and appends the first entry of the next epoch. Safety rests on the comparison with `leader` in every
-// later write; the lease only decides when others may try.
+// Leader election. A member that has applied the whole log campaigns with one transaction, which puts
+// `leader` under its lease and appends the first entry of the next epoch. Safety rests on the condition on
+// `leader` in every later write. The lease only decides when others may campaign.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +15,7 @@
 
 namespace clusterkit::etcd {
 
+// Runs on the node loop. The objects in Parts must outlive it.
 class Office {
  public:
   struct Parts {
@@ -25,7 +26,7 @@ class Office {
     const Presence& presence;
     const Peers& peers;
   };
-  // What the host has been told last.
+  // The role, the epoch and the leader (0 = unknown) that were last reported to the host.
   struct Told {
     std::uint32_t role = CK_ROLE_FOLLOWER;
     std::uint64_t epoch = 0, leader = 0;
@@ -34,30 +35,40 @@ class Office {
 
   explicit Office(const Parts& parts);
 
-  // `appending`: commands of this leader are not yet in the log.
+  // Campaigns, keeps the leadership or gives it up, and reports changes to the host. `appending` says that
+  // some commands of this leader are not in the log yet; a handover waits briefly for them.
   void advance(bool appending);
+  // Hands the leadership to `to`, or for 0 to the follower that has applied the most. The token completes
+  // with CK_OK once that member (for 0, any other) leads, and otherwise with CK_TIMEOUT. It fails at once
+  // with CK_NOT_LEADER or CK_UNAVAILABLE if this node does not lead, and with CK_CONFLICT if a handover is in
+  // progress, the engine is full, or the successor holds no lease.
   void stepDown(std::uint64_t to, ck_token token);
 
-  const std::optional<Leader>& term() const { return term_; }  // while this node leads
+  // Returns this node's value of the key `leader` while it leads, and nothing otherwise.
+  const std::optional<Leader>& term() const { return term_; }
   bool takesCommands() const { return term_ && !handOver_; }
   const Told& told() const { return told_; }
+  // Returns when the leader or the epoch in told() last changed.
   MonotonicTime electedAt() const { return electedAt_; }
+  // Returns whether this node should probe all members: it has resigned as unreachable, and nobody leads. It
+  // campaigns again only when it hears from half of the lease holders, counting itself.
   bool canvasses() const { return shunned_ && reader_.isGood() && !reader_.view().leader; }
 
  private:
   struct HandOver {
     ck_token token;
-    std::uint64_t asked, heir;
+    std::uint64_t asked, heir;  // The requested successor (0 = any), and the chosen one.
     MonotonicTime since;
   };
 
   void keep(const Leader& term, bool appending);
   void leave(std::uint64_t heir);
+  // These three return a successor, or 0 if there is none or no reason to resign.
   std::uint64_t heirOfABadDisk();
   std::uint64_t bestFollower(std::uint64_t leastApplied) const;
   std::uint64_t heirOfTheUnheard(std::uint64_t epoch) const;
 
-  // office_campaign.cpp
+  // These are in office_campaign.cpp.
   void seek();
   void claim(const Leader& own);
   void release(const Leader& own);
@@ -78,15 +89,16 @@ class Office {
   const Peers& peers_;
 
   std::optional<Leader> term_;
-  std::uint64_t lastLed_ = 0;  // an epoch that was given up is never taken again
-  std::uint64_t heir_ = 0;     // of that epoch
+  // The last epoch that this node has led or given up. It is never claimed again.
+  std::uint64_t lastLed_ = 0;
+  std::uint64_t heir_ = 0;  // The preferred successor for that epoch; 0 = none.
   std::uint64_t judgedSurvey_ = 0;
   std::optional<HandOver> handOver_;
-  bool shunned_ = false;  // it has resigned because most members could not reach it
+  bool shunned_ = false;  // This node has resigned because most members could not reach it.
 
   bool writing_ = false;
   std::uint64_t awaitedSurvey_ = 0;
-  std::optional<MonotonicTime> vacantSince_;
+  std::optional<MonotonicTime> vacantSince_;  // Since when this node has seen no key `leader`.
   MonotonicTime retryAt_, electedAt_;
   Told told_;
 };

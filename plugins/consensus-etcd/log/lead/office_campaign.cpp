@@ -1,4 +1,5 @@
-// Getting the office. Whatever the response to a campaign was, only a read of `leader` makes a leader.
+// Acquires the leadership. Whatever the response to a campaign was, a node leads only after it has read its
+// own value in `leader`.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -61,8 +62,8 @@ bool Office::hearsHalf() const {
   return 2 * heard >= holders;
 }
 
-// The wished successor goes first, then the holders one after the other: a hundred campaigns at once would cost the
-// engine a hundred writes.
+// Returns how long this node waits before it campaigns. The preferred successor goes first, and then the
+// lease holders one after another: a hundred simultaneous campaigns would cost the engine a hundred writes.
 Duration Office::campaignDelay() const {
   const View& view = reader_.view();
   const bool hasSuccessor = view.successor && view.successor->epoch == view.head.epoch &&

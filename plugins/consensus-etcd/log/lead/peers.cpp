@@ -9,7 +9,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-// A follower counts beats and not time, so that its own standstill blames no leader.
+// A follower counts beats instead of time, so that it does not blame the leader after it was paused itself.
 constexpr int kSilentBeats = 4;
 
 }  // namespace
@@ -43,7 +43,7 @@ void Peers::advance(const Task& task) {
   if (beats) {
     beatAt_ = context_.now() + context_.beat();
     context_.again();
-    reader_.hint(leaderApplied_);  // the watch has had its time to bring that
+    reader_.hint(leaderApplied_);  // The watch has had enough time to deliver these entries.
   }
   if (task.leader != 0) {
     unanswered_ += beats ? 1 : 0;
@@ -57,7 +57,7 @@ void Peers::advance(const Task& task) {
   }
 }
 
-// A message that the transport does not take is as good as lost: the next beat repeats it.
+// A message that the transport refuses is treated as lost. The next beat repeats it.
 void Peers::send(std::uint64_t to, bool isReply) {
   const std::string bytes = encode(Note{context_.cluster, isReply, replica_.applied().index, task_.needs,
                                         context_.health.whyFull(context_.now()).has_value()});

@@ -14,7 +14,7 @@ bool Presence::holds() const {
          own->second.lease == lease_;
 }
 
-// A lease that its run has left ends within its time, or somewhat later when etcd elects meanwhile.
+// The lease of a process that has ended expires within its TTL, or somewhat later if etcd has an election.
 std::optional<Problem> Presence::problem() const {
   if (!rival_) return std::nullopt;
   const bool isLater = rival_->boot > context_.local.previousBoot;
@@ -47,7 +47,7 @@ bool Presence::isBlocked() {
     rival_.reset();
     return false;
   }
-  // An engine that is away ends no lease.
+  // An engine that is down expires no lease.
   if (!rival_ || rival_->run != own->second.run || (context_.health.isFailing() && !problem()))
     rivalSince_ = context_.now();
   rival_ = own->second;
@@ -59,7 +59,7 @@ MonotonicTime Presence::retryAfter(const Response& response) const {
   return context_.now() + (lasts ? context_.longPause() : 4 * context_.shortPause());
 }
 
-// The engine counts from the arrival of the request, and its clock may run faster.
+// The engine counts from the arrival of the request, and its clock may run faster than this node's.
 void Presence::extend(MonotonicTime sentAt, std::chrono::seconds ttl) {
   const Duration span =
       std::clamp<std::chrono::seconds>(ttl, std::chrono::seconds(1), std::chrono::hours(24));
@@ -109,7 +109,7 @@ void Presence::announce(const Holder& holder) {
   });
 }
 
-// When the request is lost, the lease ends by its time.
+// If the request is lost, the lease expires after its TTL.
 void Presence::giveUp() {
   if (lease_ == 0) return;
   context_.engine.revoke(std::exchange(lease_, 0), [](const Response&) {});

@@ -1,5 +1,6 @@
-// This member's lease, and its key `alive` under it. While another run holds that key this one holds nothing: the
-// other is this node's last run, whose lease ends soon, or the original of a copied data folder.
+// This member's lease, and its key `alive` under that lease. While another process holds the key, this one
+// holds no lease. The other process is either this node's previous run, whose lease expires soon, or runs on
+// another copy of the data directory.
 #pragma once
 
 #include <chrono>
@@ -11,18 +12,23 @@
 
 namespace clusterkit::etcd {
 
+// Runs on the node loop. The constructor's arguments must outlive it.
 class Presence {
  public:
   Presence(Context& context, Reader& reader)
       : context_(context), reader_(reader), ttl_(context.settings.lease) {}
 
-  // `misses`: see Holder.
+  // Acquires and renews the lease while `wanted`, and revokes it otherwise. Publishes `misses` as
+  // Holder::misses.
   void advance(bool wanted, std::uint64_t misses);
 
-  // The lease is sure to last a little longer, and the engine shows this run as the member's.
+  // Returns whether the lease is certain to last a little longer, and the member's key names this process.
   bool holds() const;
   LeaseId lease() const { return lease_; }  // 0 = none
+  // Returns the TTL that the engine has granted, or the configured one before the first grant.
   std::chrono::seconds ttl() const { return ttl_; }
+  // Returns a problem if the key's holder cannot be this node's previous run, so the data directory was
+  // copied.
   std::optional<Problem> problem() const;
 
  private:
@@ -42,7 +48,7 @@ class Presence {
   bool leasing_ = false, announcing_ = false;
   std::uint64_t awaitedSurvey_ = 0;
 
-  std::optional<Holder> rival_;
+  std::optional<Holder> rival_;  // The other process that holds this member's key.
   MonotonicTime rivalSince_;
 };
 

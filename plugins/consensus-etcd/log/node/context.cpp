@@ -10,9 +10,9 @@
 namespace clusterkit::etcd {
 namespace {
 
-// Keys, conditions and headers beside the one large value of a transaction, with the longest prefix.
+// The space in a transaction for keys, conditions and headers, assuming the longest prefix.
 constexpr std::uint64_t kBesideTheValue = 4096;
-constexpr std::uint64_t kBesideTheCommand = 16u << 10;  // of a message between nodes
+constexpr std::uint64_t kBesideTheCommand = 16u << 10;  // The overhead of a forwarded command.
 
 std::uint64_t newRun(const Host& host) {
   std::uint64_t run = 0;
@@ -58,7 +58,7 @@ bool Context::enter() {
   return true;
 }
 
-// Most events move a deadline away. The timer stays then, and rings once in vain.
+// Most events postpone a deadline. The timer is not moved then, and fires once without effect.
 void Context::settle() {
   while (std::exchange(again_, false) && !stopped_) {
     wakeAt_ = MonotonicTime::max();

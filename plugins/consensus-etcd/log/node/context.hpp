@@ -1,6 +1,7 @@
-// What the parts of a running node share: who it is, the host, the engine, the time, and the rule by which they
-// run. Each event changes some state; then `step` lets every part look at the state and act, until none asks
-// for another round. A part never calls the host's upcalls outside of a step. Everything [loop].
+// What the parts of a running node share: its identity, the host, the engine, the time, and their scheduling.
+//
+// An event changes some state. Then steps run, in which every part examines the state and acts, until no part
+// asks for another step. A part makes upcalls to the host only within a step.
 #pragma once
 
 #include <clusterkit/consensus.hpp>
@@ -20,7 +21,7 @@
 
 namespace clusterkit::etcd {
 
-// The result of a call of the store.
+// The result of an asynchronous call to the store. `text` is the error message.
 struct StoreResult {
   ck_status status = CK_OK;
   std::uint64_t value0 = 0;
@@ -29,15 +30,18 @@ struct StoreResult {
   bool ok() const { return status == CK_OK; }
 };
 
+// Runs on the node loop. The settings and the engine must outlive it.
 class Context {
  public:
-  // Throws Error when the host lacks what the log needs.
+  // Throws Error if the host lacks a service that the log needs, or if the transport's largest message is too
+  // small for a command. `step` advances all parts once.
   Context(Host services, const LogSettings& options, Engine& outside, const ck_cluster_boot& boot,
           std::function<void()> step);
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
 
-  // Runs an event, and the steps after it. An event that comes within a step only asks for another step.
+  // Runs `event`, and then the steps. If it is called within an event or a step, it runs `event` and only
+  // asks for another step. Does nothing after stop().
   template <class Event>
   void handle(Event&& event) {
     if (stopped_) return;
@@ -46,30 +50,35 @@ class Context {
     again();
     if (outermost) settle();
   }
+  // Asks for another step after the current event or step.
   void again() { again_ = true; }
-  // True when the time has come; otherwise there will be a step then.
+  // Returns whether `when` has come. If not, it schedules a step for that time. The schedule is rebuilt in
+  // each step, so a part must ask again in every step while it waits.
   bool due(MonotonicTime when);
-  MonotonicTime now() const { return now_; }  // read once for each event
-  MonotonicTime clock() const;
+  MonotonicTime now() const { return now_; }  // Returns the time at which the current event began.
+  MonotonicTime clock() const;                // Reads the host's clock, for use outside of an event.
   void stepSoon() { timer_.startAt(host.now()); }
-  void stop();  // no event runs after it
+  void stop();  // No event runs afterwards.
 
-  // The engine's calls; each response is an event.
+  // These call the engine. Each response updates `health`, and runs `done` as an event.
   void read(std::vector<KeyRange> ranges, Engine::Callback done);
   void write(Transaction transaction, Engine::Callback done);
   void grant(Engine::Callback done);
   void renew(LeaseId id, Engine::Callback done);
 
-  // An empty transaction that needs this cluster to own the prefix; with a leader, that it leads too.
+  // Returns an empty transaction with the condition that this cluster owns the prefix.
   Transaction owned() const;
+  // Returns owned() with the further condition that the key `leader` has this value.
   Transaction fenced(const Leader& leader) const;
-  std::uint64_t largestValue() const;  // that one transaction can put beside its conditions
+  // Returns how many bytes of payload one transaction can put, apart from its keys and conditions.
+  std::uint64_t largestValue() const;
 
-  // A token for a call of the store, whose completion is an event.
+  // Returns a token for one asynchronous call to the store or the host. Its completion runs `done` as an
+  // event. An exception from `done` is fatal for the node.
   ck_token expect(std::function<void(StoreResult)> done);
   void* cx() const { return host.raw()->cx; }
 
-  // Every pause is a share of the lease, so one option scales them all. These are for 5 s.
+  // Every pause is a fraction of the lease, so one option scales them all. The times below are for 5 s.
   Duration lease() const { return settings.lease; }
   Duration longPause() const { return lease() / 5; }     // 1 s
   Duration beat() const { return lease() / 10; }         // 500 ms
@@ -81,10 +90,11 @@ class Context {
   const std::uint64_t cluster;
   const Member self;
   const LocalRun local;
-  const std::uint64_t run;  // random, not 0
+  const std::uint64_t run;  // Identifies this process. It is random, and never 0.
   const Keys keys;
   Health health;
 
+  // The host's upcalls, the store and the transport. The tables are never null after construction.
   const ck_consensus_host_1* up = nullptr;
   const ck_store_1* store = nullptr;
   void* storeSelf = nullptr;

@@ -58,7 +58,7 @@ void Replica::setDisputed(bool disputed) {
   if (std::exchange(disputed_, disputed) != disputed) disputeChanged_ = true;
 }
 
-// One batch; false when there was none, or the store has refused it.
+// Submits one batch. Returns false if there was nothing to submit, or if the store has refused it.
 bool Replica::store() {
   if (refusal_ != CK_OK) return false;
   records_.clear();
@@ -70,7 +70,7 @@ bool Replica::store() {
   }
   const std::uint64_t last = stored_ + records_.size();
   const ck_hard_state hard{std::max(hard_.term, end_.epoch), 0, std::max(hard_.commit, last)};
-  // The commit index is only a note for the tools, and costs the store a page.
+  // Only the tools read the commit index, and each update costs the store a page. So it is written rarely.
   const bool tellsHard =
       hard.term != hard_.term || (hard.commit != hard_.commit && context_.due(nextHardAt_));
   if (records_.empty() && !tellsHard && compactTo_ == 0 && !disputeChanged_) return false;
@@ -110,7 +110,7 @@ void Replica::onDurable(std::uint64_t uptoSeq) {
     durable_ = std::max(durable_, unsynced_.front().second);
 }
 
-// Only what the store has taken: what the host keeps in the store must not get ahead of the log there.
+// Applies only what the store has accepted: the host's own data in the store must not get ahead of the log.
 void Replica::apply() {
   const std::uint64_t count = std::min(stored_, end_.index) - applied_.at.index;
   if (count == 0 || hostBusy_) return;
@@ -154,7 +154,7 @@ void Replica::onSnapshot(const ck_snap_meta& meta) {
   compactTo_ = snapshot_.index;
 }
 
-// The store writes one snapshot at a time: it aborts this node's own, and nobody tells of that.
+// The store writes one snapshot at a time. It aborts this node's own snapshot, and sends no notification.
 void Replica::beginInstall() {
   installing_ = true;
   writingSnapshot_ = 0;

@@ -1,5 +1,5 @@
-// This node's copy of the log: into the store without waiting for a sync, then to the host's state, and now and
-// then into a snapshot. It holds committed entries only, so nothing is ever taken back.
+// This node's copy of the log. Entries go to the store without waiting for a sync, then to the host's state,
+// and periodically into a snapshot. The copy has only committed entries, so nothing is ever rolled back.
 #pragma once
 
 #include <cstdint>
@@ -12,58 +12,75 @@
 
 namespace clusterkit::etcd {
 
+// Runs on the node loop. The context must outlive it.
 class Replica {
  public:
-  Replica(Context& context, const ck_cluster_boot& boot);  // throws Error for a store of another consensus
+  // Throws Error(CK_CORRUPT) if another consensus has written the snapshot, or if the log does not continue
+  // it.
+  Replica(Context& context, const ck_cluster_boot& boot);
 
+  // Loads the store at first; then stores and applies new entries, and starts a snapshot when one is due.
+  // Throws Error if the store rejects a batch for another reason than a full queue or disk.
   void advance();
 
-  void append(Entry entry);  // it follows end()
-  // A snapshot from the engine replaces the log: begin while isQuiet(), and end once the store has it or not.
+  // Adds a committed entry, which must directly follow end().
+  void append(Entry entry);
+  // Begins to replace the log by a snapshot from the engine. Call it only while isQuiet().
   void beginInstall();
+  // Ends the installation. `installed` is the snapshot that the store has committed, or null after a failure.
   void endInstall(const Checkpoint* installed);
+  // Asks for a snapshot even if the limits are not reached. Does nothing while one is being written.
   void wantSnapshot();
 
-  // The host's calls.
+  // These pass on the host's calls applied(), compact(), onDurable() and onStoreWritable().
   void onApplied() { hostBusy_ = false; }
   void onSnapshot(const ck_snap_meta& meta);
   void onDurable(std::uint64_t uptoSeq);
   void onWritable() { refusal_ = CK_OK; }
 
-  bool isLoaded() const { return stage_ == Stage::Loaded; }  // all of the store has been read
+  // Returns whether the whole log has been read from the store.
+  bool isLoaded() const { return stage_ == Stage::Loaded; }
+  // Returns whether the log is loaded, every entry is applied, and no snapshot is being restored.
   bool isQuiet() const { return isLoaded() && !restoring_ && !mustRestore_ && backlog_.empty(); }
   bool hasApplied(std::uint64_t index) const {
     return !restoring_ && !mustRestore_ && applied_.at.index >= index;
   }
+  // Returns whether more entries fit: no snapshot is being installed, and less than 64 MiB is unapplied.
   bool hasRoom() const;
   bool storeIsFull() const { return refusal_ == CK_NO_SPACE; }
   // Returns since when the store's queue has been full, if it is. Nothing is applied meanwhile.
   std::optional<MonotonicTime> stalledSince() const {
     return refusal_ == CK_AGAIN ? std::optional(refusedAt_) : std::nullopt;
   }
-  // The log is as a founding or a restore has made it, so the engine may never have seen it.
+  // Returns whether the log is still as a bootstrap or a restore has created it. The engine may then never
+  // have seen it.
   bool isAtOrigin() const;
-  // A crash can no longer make the folder look new, or just restored.
+  // Returns whether an entry after that origin is durable, so that a crash cannot make the data directory
+  // look new or freshly restored.
   bool isAnchored() const { return durable_ > anchor_; }
 
   const Position& end() const { return end_; }
   const Position& applied() const { return applied_.at; }
   const Position& snapshot() const { return snapshot_; }
+  // Returns the first index of the log in the store, or 0 if that log is empty.
   std::uint64_t first() const { return first_ <= end_.index ? first_ : 0; }
   std::uint64_t durable() const { return durable_; }
-  const Members& members() const { return members_; }  // as of end()
+  const Members& members() const { return members_; }  // Returns the members as of end().
   bool isMember() const { return isMember_; }
   bool isRemoved() const { return isRemoved_; }
-  const ck_hard_state& reached() const { return hard_; }  // may be beyond end() after damage
+  // Returns the highest epoch and commit index that were recorded in the store. They may be beyond end()
+  // after the store was damaged.
+  const ck_hard_state& reached() const { return hard_; }
 
-  // Kept in the store: the engine has contradicted this log.
+  // Returns whether the engine has contradicted this log. The flag is kept in the store, and survives a
+  // restart.
   bool isDisputed() const { return disputed_; }
   void setDisputed(bool disputed);
 
  private:
   enum class Stage : std::uint8_t { Fresh, Waiting, Replaying, Loaded };
 
-  // replica_start.cpp
+  // These three are in replica_start.cpp.
   void load();
   void replay(const StoreResult& result);
   void restore();
@@ -82,21 +99,24 @@ class Replica {
   Position end_, snapshot_;
   Members members_;
   bool membersChanged_ = false, isMember_ = false, isRemoved_ = false;
-  std::deque<Entry> backlog_;  // after applied_, up to end_
+  std::deque<Entry> backlog_;  // The entries after applied_, up to end_.
   bool hostBusy_ = false, mustRestore_ = false, restoring_ = false;
   std::vector<ck_committed> handing_;
 
+  // stored_ is the last index that the store has accepted, and durable_ <= stored_ the last one it has
+  // synced. anchor_ is the index of the origin if the node started there, otherwise 0.
   std::uint64_t first_, stored_, durable_, anchor_ = 0;
-  std::uint64_t lastSeq_ = 0, compactTo_ = 0;
-  std::deque<std::pair<std::uint64_t, std::uint64_t>> unsynced_;  // the store's seq, and its last index
+  std::uint64_t lastSeq_ = 0, compactTo_ = 0;  // compactTo_ is 0 unless a compaction is pending.
+  // The sequence number and the last index of each batch that is not durable yet.
+  std::deque<std::pair<std::uint64_t, std::uint64_t>> unsynced_;
   std::vector<ck_log_entry> records_;
   ck_hard_state hard_;
   MonotonicTime nextHardAt_;
-  ck_status refusal_ = CK_OK;
+  ck_status refusal_ = CK_OK;  // Why the store refuses batches; CK_OK once it is writable again.
   MonotonicTime refusedAt_;
   bool disputed_ = false, disputeChanged_ = false;
 
-  std::uint64_t writingSnapshot_ = 0;  // its index
+  std::uint64_t writingSnapshot_ = 0;  // The index of the snapshot in progress; 0 = none.
   bool snapshotWanted_ = false, installing_ = false;
 };
 

@@ -1,4 +1,4 @@
-// From the store's image to a replica: the snapshot is restored, then the log is read in pieces.
+// Starts a replica from the store's image: restores the snapshot, and then reads the log in pieces.
 #include <algorithm>
 
 #include "log/node/replica.hpp"
@@ -47,8 +47,8 @@ void Replica::load() {
     context_.store->read(context_.storeSelf, end_.index + 1, stored_ + 1, kReplayBytes,
                          context_.expect([this](const StoreResult& result) { replay(result); }));
   } else if (stage_ == Stage::Replaying) {
-    // The founder's store has the first entry before the engine has it. So a crash in between founds the same
-    // cluster again, and not a second one that finds the prefix taken.
+    // The bootstrapping node stores the first entry before the engine gets it. After a crash in between it
+    // bootstraps the same cluster again, and not a second one that would find the prefix taken.
     if (founds_ && end_.index == 0) {
       std::string members = encode(soleMember(context_.self, 1));
       const Position at = end_.next(1, EntryType::Members, members);

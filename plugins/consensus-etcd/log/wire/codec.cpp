@@ -15,13 +15,14 @@ namespace {
 constexpr char kVersion = 1;
 constexpr std::string_view kOwnerIntro = "clusterkit/1 ";
 constexpr std::uint64_t kMaxParts = 1 << 16;
-constexpr std::uint64_t kHighestNumber = std::uint64_t{1} << 62;  // so that counting on cannot overflow
+// Indexes and epochs stay below this, so that incrementing them cannot overflow.
+constexpr std::uint64_t kHighestNumber = std::uint64_t{1} << 62;
 
 using fields::Data, fields::Fixed64, fields::Varint;
 template <class... Field>
 using Table = fields::Record<Field...>;
 
-// The member is one struct with the table `Inner`.
+// A field whose member is a single struct, encoded with the table `Inner`.
 template <int number, auto member, class Inner>
 struct Nested : fields::OneTag<number, fields::WireType::Bytes> {
   template <class Of>
@@ -69,7 +70,7 @@ struct Layout<Holder> : Table<Varint<1, &Holder::boot>, Fixed64<2, &Holder::run>
 template <>
 struct Layout<Note> : Table<Fixed64<1, &Note::cluster>, Varint<2, &Note::isReply>, Varint<3, &Note::applied>,
                             Varint<4, &Note::needs>, Varint<5, &Note::full>> {};
-// The header alone: the hash chain covers the body.
+// This table has only the header. The hash chain protects the body.
 template <>
 struct Layout<Batch> : Table<Nested<1, &Batch::before, Layout<Position>>,
                              Nested<2, &Batch::after, Layout<Position>>, Varint<3, &Batch::parts>> {};

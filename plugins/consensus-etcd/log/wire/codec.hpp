@@ -1,4 +1,5 @@
-// The bytes of the records: a version byte, protobuf by tables of fields, and a CRC-64 of both. Pure.
+// Encodes and decodes the records. A value is a version byte, a protobuf message that tables of fields
+// describe, and a CRC-64 of both. All functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -11,27 +12,31 @@
 
 namespace clusterkit::etcd {
 
-// For Position, Members, Checkpoint, Manifest, Leader, Wish, Holder and Note.
+// Encodes a Position, Members, Checkpoint, Manifest, Leader, Successor, Holder or Note.
 template <class Value>
 std::string encode(const Value& value);
-// Nothing for another version, for damaged bytes, and for a value that no node writes.
+// Decodes the result of encode(). Returns nothing for another version, for damaged bytes, and for a value
+// that no node would write.
 template <class Value>
 std::optional<Value> decode(std::string_view bytes);
 
-// The value of a key of the log. With parts, the body is left out.
+// Encodes the value of a batch's key. The body is left out if the batch has parts.
 std::string encodeBatch(const Batch& batch);
+// Decodes the header and copies the body; decodeBody() yields the entries. Returns nothing for invalid bytes.
 std::optional<Batch> decodeBatch(std::string_view bytes);
 
-// At most what an entry adds to a body beside its data.
+// The maximum number of bytes that an entry adds to a body, apart from its data.
 inline constexpr std::uint64_t kEntryFraming = 16;
 std::string encodeBody(const Batch& batch);
-// Fills the entries from the body. False when they do not lead from `before` to `after`.
+// Fills `entries` from `body`. Returns false if the body is invalid, or if its entries do not lead from
+// `before` to `after`.
 bool decodeBody(Batch& batch);
 
-// Text, so that an operator can read it with etcdctl.
+// Encodes the value of the key `owner` as text, so that an operator can read it with etcdctl.
 std::string encodeOwner(std::uint64_t cluster);
 std::optional<std::uint64_t> decodeOwner(std::string_view bytes);
 
+// Parses exactly what hex64() writes. Returns nothing for any other text.
 std::optional<std::uint64_t> numberInHex(std::string_view sixteenDigits);
 
 }  // namespace clusterkit::etcd

@@ -1,4 +1,4 @@
-// What the log keeps in the engine and in a node's store, and what nodes tell each other. Pure.
+// The records that the log keeps in the engine and in a node's store, and the message between nodes.
 #pragma once
 
 #include <cstdint>
@@ -10,44 +10,47 @@
 
 namespace clusterkit::etcd {
 
-// The numbers are stored, and are none of Raft's.
+// These numbers are stored. They differ from all entry types of the Raft plugin.
 enum class EntryType : std::uint32_t { Command = 16, Members = 17, Election = 18 };
 
 // The end of a log. Equal positions mean equal logs, because the hash is chained over all entries.
 struct Position {
   std::uint64_t index = 0, epoch = 0, hash = 0;
-  std::uint64_t bytes = 0;  // of all entries so far
+  std::uint64_t bytes = 0;  // The size of all entries so far, including a fixed overhead for each.
 
+  // Returns the position after one more entry.
   Position next(std::uint64_t inEpoch, EntryType type, std::string_view data) const;
   bool operator==(const Position&) const = default;
 };
 
+// One entry of the log. `at` is the position of the log that ends with this entry.
 struct Entry {
   Position at;
   EntryType type = EntryType::Command;
   std::string data;
 };
 
-// Entries of one epoch that one transaction has added to the log.
+// The entries that one transaction has added to the log. They all have the same epoch.
 struct Batch {
   Position before, after;
-  std::uint64_t parts = 0;     // not 0: the body is in so many keys of their own
-  std::string body;            // the encoded entries
-  std::vector<Entry> entries;  // empty until the body is decoded
+  std::uint64_t parts = 0;     // The number of separate keys that hold the body; 0 = it is inline.
+  std::string body;            // The encoded entries.
+  std::vector<Entry> entries;  // Empty until the body is decoded.
 };
 
 struct Member {
   std::uint64_t id = 0;
   std::string endpoint, publicKey;
-  bool learner = false;  // only kept for the host: every member may lead
+  bool learner = false;  // Kept only for the host. Any member may lead.
 };
 
+// The member list as of one log entry.
 struct Members {
-  std::uint64_t index = 0;  // of the entry that made them
+  std::uint64_t index = 0;  // The index of that entry.
   std::vector<Member> all;
-  std::vector<std::uint64_t> removed;  // the latest, oldest first
+  std::vector<std::uint64_t> removed;  // The most recently removed members, oldest first.
 
-  const Member* find(std::uint64_t id) const;
+  const Member* find(std::uint64_t id) const;  // Returns null if `id` is not a member.
   bool wasRemoved(std::uint64_t id) const;
 };
 
@@ -57,43 +60,44 @@ struct Checkpoint {
   Members members;
 };
 
-// The snapshot in the engine.
+// Describes the snapshot in the engine.
 struct Manifest {
   Checkpoint checkpoint;
-  std::uint64_t epoch = 0;  // of the leader that uploaded it
-  std::uint64_t size = 0;   // 0: the log begins at a snapshot that is not uploaded yet
+  std::uint64_t epoch = 0;  // The epoch of the leader that uploaded it.
+  std::uint64_t size = 0;   // In bytes. 0 means that the log begins at a snapshot that is not uploaded yet.
   std::uint64_t checksum = 0;
 };
 
-// No two values of `leader` are equal, so a comparison with it fences.
+// The value of the key `leader`. No two leaderships have the same value, so a write that compares it is
+// fenced.
 struct Leader {
   std::uint64_t member = 0, epoch = 0, run = 0;
   LeaseId lease = 0;
   bool operator==(const Leader&) const = default;
 };
 
-// The successor that the leader of `epoch` wants.
+// The value of the key `next`: the successor that the leader of `epoch` prefers.
 struct Successor {
   std::uint64_t member = 0, epoch = 0;
 };
 
-// The run that holds the lease of a member.
+// The value of a key `alive/<member>`: the process that holds the member's lease.
 struct Holder {
   std::uint64_t boot = 0;
-  std::uint64_t run = 0;  // random, because two copies of a folder can have the same boot number
+  std::uint64_t run = 0;  // Random, because two copies of a data directory can have the same boot number.
   LeaseId lease = 0;
-  std::uint64_t seconds = 0;  // of the lease
-  std::uint64_t misses = 0;   // the epoch whose leader does not reply to this member; 0 = none
+  std::uint64_t seconds = 0;  // The TTL of the lease.
+  std::uint64_t misses = 0;   // The epoch whose leader does not reply to this member; 0 = none.
   bool operator==(const Holder&) const = default;
 };
 
-// A message between two nodes. Each one that is no reply gets a reply.
+// A message between two nodes. The receiver replies to every message that is not itself a reply.
 struct Note {
   std::uint64_t cluster = 0;
   bool isReply = false;
-  std::uint64_t applied = 0;
-  std::uint64_t needs = 0;  // the sender can only go on from a snapshot at this index or later
-  bool full = false;        // the engine refuses the sender's writes for lack of space
+  std::uint64_t applied = 0;  // The last index that the sender has applied.
+  std::uint64_t needs = 0;    // The sender needs a snapshot at this index or later to continue; 0 = none.
+  bool full = false;          // The engine refuses the sender's writes for lack of space.
 };
 
 }  // namespace clusterkit::etcd

@@ -9,7 +9,7 @@
 namespace clusterkit::etcd {
 namespace {
 
-constexpr std::size_t kMaxRemembered = 1024;  // of removed members
+constexpr std::size_t kMaxRemembered = 1024;  // The length limit of Members::removed.
 
 Error unreadable(const ck_log_entry& record) {
   return {CK_CORRUPT, "log entry " + std::to_string(record.index) + " of type " +
