@@ -18,7 +18,7 @@ namespace {
 
 using Stat = struct stat;  // the function of the same name hides it
 
-constexpr std::string_view kBegin = "{\"seq\":";  // of every event's line
+constexpr std::string_view kBegin = "{\"seq\":";  // The line of every event begins with this.
 constexpr std::size_t kChunk = 64 * 1024;
 
 [[noreturn]] void fail(const char* what) {
@@ -44,7 +44,7 @@ std::string kindOf(mode_t mode) {
   return "a device";
 }
 
-// The last `length` bytes before `end`.
+// Returns the last `length` bytes before `end`.
 std::string before(int fd, off_t end, std::size_t length) {
   std::string text(length, '\0');
   const ssize_t got = ::pread(fd, text.data(), length, end - static_cast<off_t>(length));
@@ -52,7 +52,7 @@ std::string before(int fd, off_t end, std::size_t length) {
   return text;
 }
 
-// Where the last line begins that has an end; `end` when that is the last one.
+// Returns the offset after the last newline before `end`, or 0 if there is none.
 off_t endOfWholeLines(int fd, off_t end) {
   for (off_t at = end; at > 0;) {
     const std::size_t length = std::min(kChunk, static_cast<std::size_t>(at));
@@ -63,7 +63,7 @@ off_t endOfWholeLines(int fd, off_t end) {
   return 0;
 }
 
-// A new name in a folder is on the disk when the folder is.
+// A new file name is durable only after its directory is synced.
 void syncFolder(const std::string& path) {
   if (const int error = trySync(folderOf(path)); error != 0)
     throw std::system_error(error, std::generic_category(), "its directory cannot be written");
@@ -92,13 +92,13 @@ void LineFile::append(std::string_view line) {
     write(std::string(line) + '\n');
     if (sync_ == Sync::Yes && ::fdatasync(fd_) != 0) fail("cannot be written to the disk");
   } catch (...) {
-    (void)::ftruncate(fd_, end);  // if not now, then when it is opened again
+    (void)::ftruncate(fd_, end);  // If this fails, the next open() cuts the line off.
     close();
     throw;
   }
 }
 
-// O_NONBLOCK: a pipe that took the file's place would wait for a reader.
+// Without O_NONBLOCK, a pipe that has replaced the file would wait for a reader.
 void LineFile::open() {
   constexpr int flags = O_RDWR | O_APPEND | O_CLOEXEC | O_NONBLOCK | O_NOCTTY;
   fd_ = ::open(path_.c_str(), flags | O_CREAT | O_EXCL, mode_);
@@ -130,7 +130,8 @@ bool LineFile::isMoved() const {
   return named.st_ino != opened.st_ino || named.st_dev != opened.st_dev;
 }
 
-// Its event was never acknowledged, so it comes again. Text of somebody else gets the end that it lacks.
+// The event of a partial line was never acknowledged, so it is delivered again. A partial line that another
+// program has written is kept, and gets a newline.
 void LineFile::cutTornLine() const {
   const off_t end = statOf(fd_).st_size;
   const off_t whole = endOfWholeLines(fd_, end);

@@ -1,4 +1,4 @@
-// A file to which whole lines are appended, and nothing else: what a full disk or a crash has left of a line is cut off.
+// Appends whole lines to a file. A partial line that a full disk or a crash has left is cut off.
 #pragma once
 
 #include <sys/types.h>
@@ -8,20 +8,23 @@
 
 namespace clusterkit::file {
 
+// For one thread at a time; its calls block. The first append() opens the file and locks it with flock().
 class LineFile {
  public:
   enum class Sync : bool { No, Yes };
 
-  // `mode` is that of a file that it makes.
+  // `mode` has the permissions for a file that this object creates.
   LineFile(std::string path, mode_t mode, Sync sync) : path_(std::move(path)), mode_(mode), sync_(sync) {}
   ~LineFile() { close(); }
   LineFile(const LineFile&) = delete;
   LineFile& operator=(const LineFile&) = delete;
 
-  // Throws std::runtime_error for what could never be written to. Makes and changes nothing.
+  // Throws std::runtime_error if the path is not a writable regular file and none can be created there. It
+  // creates and changes nothing.
   void check() const;
-  // With Sync::Yes the line is on the disk afterwards. Throws std::system_error, and then the file is as it was. A file
-  // that was moved away meanwhile, by logrotate say, is left, and the line goes to a new one.
+  // Appends `line` and a newline. With Sync::Yes the line is durable on return. Throws std::system_error on
+  // failure, and then removes what it has written. If the file was moved away, for example by logrotate, the
+  // line goes to a new file.
   void append(std::string_view line);
 
  private:

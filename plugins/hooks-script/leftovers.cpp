@@ -8,7 +8,7 @@ namespace {
 
 constexpr int kLookMillis = 5;
 
-// Sends the signal again and again. False: some process is still there after `limit`.
+// Sends the signal repeatedly. Returns false if a process still exists after `limit`.
 bool emptiesWithin(const SignalAll& signalAll, int signal, std::chrono::milliseconds limit) {
   const auto end = std::chrono::steady_clock::now() + limit;
   while (signalAll(signal)) {
@@ -20,8 +20,8 @@ bool emptiesWithin(const SignalAll& signalAll, int signal, std::chrono::millisec
 
 }  // namespace
 
-// Once they have all ended their number is free, but comes round only after all others have been given out, which
-// takes far longer than one look.
+// The group's id is free once all its processes have exited. The kernel reuses it only after all other ids,
+// which takes far longer than the pause between two signals.
 void endLeftovers(const SignalAll& signalAll, std::chrono::milliseconds grace) {
   if (signalAll(SIGTERM) && !emptiesWithin(signalAll, 0, grace)) emptiesWithin(signalAll, SIGKILL, grace);
 }

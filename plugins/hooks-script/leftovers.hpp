@@ -1,4 +1,4 @@
-// What a script leaves running when it ends.
+// Ends the processes that a script leaves running.
 #pragma once
 
 #include <chrono>
@@ -6,11 +6,12 @@
 
 namespace clusterkit::script {
 
-// Sends a signal to some processes. False: none is there.
+// Sends a signal to a set of processes. Returns false if none of them exists.
 using SignalAll = std::function<bool(int number)>;
 
-// For a group or a session whose leader has ended and been waited for: SIGTERM to whoever is left, SIGKILL to those that
-// are there after `grace`. Returns at once when nobody is left.
+// Ends a process group or session whose leader has exited and was reaped. Sends SIGTERM to the remaining
+// processes, and SIGKILL to those that still exist after `grace`. Blocks for up to twice `grace`, and returns
+// at once if no process is left.
 void endLeftovers(const SignalAll& signalAll, std::chrono::milliseconds grace);
 
 }  // namespace clusterkit::script

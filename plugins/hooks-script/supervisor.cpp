@@ -11,7 +11,7 @@
 namespace clusterkit::script {
 namespace {
 
-// All of it, or nothing: small messages are never torn apart in a pipe.
+// Reads the whole message or nothing: a pipe never splits a small write.
 template <class Message>
 ssize_t receive(const OwnedDescriptor& from, Message& message) {
   ssize_t count = 0;
@@ -34,7 +34,8 @@ Supervisor::Supervisor(const Spawn& spawn) {
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (pid_ < 0) throw std::system_error(error, std::generic_category(), "fork");
   reports.write.close();
-  if (receive(reports.read, started_) != sizeof started_) started_.error = EAGAIN;  // it was killed
+  // The report is missing if the intermediate process was killed.
+  if (receive(reports.read, started_) != sizeof started_) started_.error = EAGAIN;
   if (started_.error != 0) waitEnd();
   setNonBlocking(reports.read);
   reports_ = std::move(reports.read);
@@ -45,7 +46,8 @@ void Supervisor::run(const Spawn& spawn, int reports) {
   ::signal(SIGCHLD, SIG_DFL);
   Started started{};
   started.error = spawn(started.pid);
-  // The application's files and sockets end when it wants, not when the program does.
+  // Close the inherited descriptors, or the application's files and sockets would stay open until the program
+  // exits.
   ::dup2(reports, STDIN_FILENO);
   ::closefrom(STDIN_FILENO + 1);
   bool told = ::write(STDIN_FILENO, &started, sizeof started) == sizeof started;
@@ -57,7 +59,7 @@ void Supervisor::run(const Spawn& spawn, int reports) {
   ::_exit(told ? 0 : 1);
 }
 
-// Where SIGCHLD is ignored, this waits until it is gone, and finds nothing.
+// If SIGCHLD is ignored, waitpid() blocks until the process is gone, and then fails with ECHILD.
 void Supervisor::waitEnd() const {
   while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }

@@ -1,6 +1,6 @@
-// Starts a program and waits for it in a process between, for when this one cannot learn how its children end:
-// it ignores SIGCHLD, or another part of it waits for everybody's children. That is the application's affair,
-// so nothing of it is changed.
+// Starts a program from an intermediate process, which waits for it and reports its exit status. This is
+// needed when the application ignores SIGCHLD, or when another part of it reaps all children. The plugin does
+// not change how the application handles its children.
 #pragma once
 
 #include <sys/types.h>
@@ -13,20 +13,25 @@
 
 namespace clusterkit::script {
 
+// For one thread at a time.
 class Supervisor {
  public:
-  // Starts the program and returns an error of the system, or 0. Called in the new process, where it must not
-  // take memory or a lock.
+  // Starts the program, and returns 0 or an errno value. It runs in the intermediate process after fork(), so
+  // it must not allocate memory or take a lock.
   using Spawn = std::function<int(pid_t& pid)>;
 
-  explicit Supervisor(const Spawn& spawn);  // throws std::system_error
+  // Blocks until `spawn` has returned. Throws std::system_error if the pipe or the process cannot be created.
+  explicit Supervisor(const Spawn& spawn);
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  int error() const { return started_.error; }  // what `spawn` returned
+  // Returns the result of `spawn`, or EAGAIN if the intermediate process was killed before it reported.
+  int error() const { return started_.error; }
   pid_t program() const { return started_.pid; }
-  int descriptor() const { return reports_.get(); }  // readable once the program has ended
-  std::optional<ExitStatus> status();                // when it has ended
+  int descriptor() const { return reports_.get(); }  // Becomes readable when the program has exited.
+  // Returns nothing while the program runs. Otherwise it reaps the intermediate process and returns the
+  // program's status, which can be fetched only once.
+  std::optional<ExitStatus> status();
 
  private:
   struct Started {
@@ -35,7 +40,7 @@ class Supervisor {
   };
 
   [[noreturn]] static void run(const Spawn& spawn, int reports);
-  void waitEnd() const;  // of the process between, once it has told its last
+  void waitEnd() const;  // Reaps the intermediate process after its last report.
 
   pid_t pid_ = 0;
   Started started_{};

@@ -1,5 +1,6 @@
-// What 409 means. To a request that came before it says that the receiver still works on the first one, as the
-// IETF's draft of Idempotency-Key has it and Stripe does it; or else that it wants no event like this.
+// Interprets the HTTP status 409. For a repeated request it means that the receiver is still processing the
+// first one, as in the IETF draft on Idempotency-Key and in Stripe's API. Otherwise it means that the
+// receiver refuses the event.
 #pragma once
 
 #include <chrono>
@@ -11,18 +12,20 @@
 
 namespace clusterkit::webhook {
 
-// Keeps since when each event has been answered 409. Time is given. [any]
+// Remembers since when each event has been answered with 409. Thread-safe.
 class Conflicts {
  public:
-  // No receiver works for longer on one request: what it says then is no.
+  // No receiver processes one request for longer than this. A later 409 counts as a refusal.
   static constexpr std::chrono::nanoseconds kMaxRetryTime = std::chrono::minutes(2);
 
-  // The answer to event `seq`, which an earlier request may have brought when `repeated`.
+  // Classifies the response to event `seq`. `repeated` says that an earlier request may have delivered the
+  // event, and `now` is in nanoseconds. Returns Refusal for every status other than 409, and forgets the
+  // event then.
   Conflict meaningOf(const Answer& answer, std::uint64_t seq, bool repeated, std::uint64_t now);
 
  private:
   std::mutex mutex_;
-  std::map<std::uint64_t, std::uint64_t> since_;  // by seq
+  std::map<std::uint64_t, std::uint64_t> since_;  // The time of the first 409, by `seq`.
 };
 
 }  // namespace clusterkit::webhook

@@ -29,7 +29,7 @@ class OwnEnvironment : public rocksdb::EnvWrapper {
   void Schedule(void (*job)(void*), void* argument, Priority priority, void*, void (*)(void*)) override {
     (priority == HIGH ? flushes_ : compactions_)->SubmitJob([job, argument] { job(argument); });
   }
-  // A database that closes waits for its jobs, and they end at once.
+  // Jobs need not be removed: a closing database waits for them, and they return at once.
   int UnSchedule(void*, Priority) override { return 0; }
 
   int GetBackgroundThreads(Priority priority) override { return priority == HIGH || priority == LOW ? 1 : 0; }

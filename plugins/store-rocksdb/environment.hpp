@@ -1,5 +1,5 @@
-// RocksDB's view of the system, for one open database. The default keeps its threads until the process ends,
-// and shares them among all databases; these end with the object.
+// The rocksdb::Env for one open database. The default Env shares its threads among all databases and keeps
+// them until the process exits. The threads of this one end with the object.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -8,7 +8,8 @@
 
 namespace clusterkit::rocks {
 
-// One thread for flushes and one for compactions, and WAL files that are padded. Must outlive the database.
+// Creates an Env with one thread for flushes, one for compactions, and padded WAL files. It must outlive the
+// database.
 std::unique_ptr<rocksdb::Env> makeEnvironment();
 
 }  // namespace clusterkit::rocks

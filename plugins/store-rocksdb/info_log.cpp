@@ -21,7 +21,7 @@ class InfoLog : public rocksdb::Logger {
   using Logger::Logv;
   void Logv(rocksdb::InfoLogLevel level, const char* format, std::va_list arguments) override {
     if (level < rocksdb::WARN_LEVEL || level == rocksdb::HEADER_LEVEL) return;
-    // RocksDB 7.8 says this of each table that its own VerifyChecksum has read.
+    // RocksDB 7.8 logs this for each table that its own VerifyChecksum has read.
     if (std::string_view(format).find("opened without unique ID") != std::string_view::npos) return;
     const std::lock_guard lock(mutex_);
     if (const std::uint64_t now = host_.now(); now >= minuteEnds_) {

@@ -1,4 +1,4 @@
-// RocksDB's warnings and errors as lines of the node's log, ten a minute at most. There is no file LOG.
+// Writes RocksDB's warnings and errors to the node's log, at most ten per minute, instead of a file LOG.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -8,6 +8,7 @@
 
 namespace clusterkit::rocks {
 
+// Creates the logger, which is thread-safe.
 std::shared_ptr<rocksdb::Logger> makeInfoLog(Host host);
 
 }  // namespace clusterkit::rocks

@@ -19,7 +19,7 @@ class PaddedFile : public rocksdb::FSWritableFileOwnerWrapper {
  public:
   using FSWritableFileOwnerWrapper::FSWritableFileOwnerWrapper;
 
-  // The zeros first, so that a full disk does not fail a record that is whole in the file.
+  // The zeros are written first, so that a full disk cannot fail a record that is complete in the file.
   IOStatus Append(const rocksdb::Slice& data, const IOOptions& options, IODebugContext* debug) override {
     const std::uint64_t end = end_ + data.size();
     if (end > padded_) {
@@ -34,7 +34,7 @@ class PaddedFile : public rocksdb::FSWritableFileOwnerWrapper {
                   IODebugContext* debug) override {
     return Append(data, options, debug);
   }
-  // No preallocation on top of the padding.
+  // Disables preallocation, which the padding replaces.
   void PrepareWrite(std::size_t, std::size_t, const IOOptions&, IODebugContext*) override {}
 
  private:

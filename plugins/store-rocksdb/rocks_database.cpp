@@ -16,8 +16,8 @@ namespace clusterkit::rocks {
 
 using rocksdb::Status;
 
-// The first failure of a write, flush or compaction. After some of them RocksDB would go on without
-// compactions until writes stall for ever, and after others it would resume by itself, on a thread of its own.
+// Records the first failure of a write, flush or compaction. After some failures RocksDB would continue
+// without compactions until writes stall for good. After others it would resume by itself, on its own thread.
 class FirstFailure : public rocksdb::EventListener {
  public:
   void OnBackgroundError(rocksdb::BackgroundErrorReason, Status* status) override {
@@ -91,7 +91,7 @@ void RocksDatabase::open(const std::filesystem::path& folder) {
   std::filesystem::remove(folder_ / probeName);
   environment_ = makeEnvironment();
   check(openFor(Access::createIfMissing));
-  check(db_->VerifyChecksum());  // also of erased data: a compaction would stop at its damage
+  check(db_->VerifyChecksum());  // Covers erased data too: its damage would stop a compaction.
 }
 
 Status RocksDatabase::openFor(Access access) {
@@ -125,8 +125,8 @@ void RocksDatabase::write(const Changes& changes) {
   check(status);
 }
 
-// Not DB::Resume: it refuses after some failures, and an open mends them all. Until an open can succeed, the
-// stopped database serves the reads.
+// DB::Resume refuses after some failures, while reopening recovers from all of them. Until reopening can
+// succeed, the stopped database serves the reads.
 void RocksDatabase::reopenAfterFullDisk(std::uint64_t batchBytes) {
   std::uint64_t unflushed = 0;
   if (db_) db_->GetIntProperty(rocksdb::DB::Properties::kCurSizeAllMemTables, &unflushed);
@@ -140,9 +140,11 @@ void RocksDatabase::reopenAfterFullDisk(std::uint64_t batchBytes) {
   mustReopen_ = false;
 }
 
-// By writing, because the free space of a disk tells nothing of a quota. An open that fails leaves files.
+// Tests for space by writing a file, because the free space of a disk does not show a quota. Simply trying to
+// open the database would leave files behind when it fails.
 Status RocksDatabase::probeRoom(std::uint64_t bytes) {
-  const std::string zeros(512 * 1024, '\0');  // one more than `bytes` need, for the manifest and the padding
+  // One block more than `bytes` needs is written, for the manifest and the padding.
+  const std::string zeros(512 * 1024, '\0');
   std::unique_ptr<rocksdb::WritableFile> file;
   Status status = environment_->NewWritableFile(folder_ / probeName, &file, rocksdb::EnvOptions());
   for (std::uint64_t size = 0; status.ok() && size < bytes + zeros.size(); size += zeros.size())

@@ -1,4 +1,4 @@
-// The four functions of a store, on RocksDB.
+// Implements the four functions of KeyValueDatabase on RocksDB.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -15,6 +15,8 @@ namespace clusterkit::rocks {
 
 class FirstFailure;
 
+// For one thread at a time. A failure of RocksDB throws Error with CK_NO_SPACE for a full disk or quota,
+// CK_CORRUPT for damage, and otherwise CK_IO. After a failed write, the next write reopens the database.
 class RocksDatabase : public KeyValueDatabase {
  public:
   static constexpr ck_option options[] = {
@@ -41,9 +43,9 @@ class RocksDatabase : public KeyValueDatabase {
   const std::shared_ptr<rocksdb::Logger> infoLog_;
   std::filesystem::path folder_;
   std::unique_ptr<rocksdb::Env> environment_;
-  std::shared_ptr<FirstFailure> failure_;  // of `db_`
+  std::shared_ptr<FirstFailure> failure_;  // The listener of `db_`.
   std::unique_ptr<rocksdb::DB> db_;
-  rocksdb::SequenceNumber written_ = 0;  // the last that `write` has reported as durable
+  rocksdb::SequenceNumber written_ = 0;  // The last sequence number that write() has reported as durable.
   bool mustReopen_ = false;
 };
 

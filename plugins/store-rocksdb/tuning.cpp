@@ -15,8 +15,8 @@ constexpr std::uint64_t mebibyte = 1024 * 1024;
 void setDurability(rocksdb::Options& options) {
   options.paranoid_checks = true;
   options.fail_if_options_file_error = true;
-  // A power loss may tear any sector of the last record; the stricter modes would refuse to open then. This
-  // mode also drops all behind real damage without a word, and the high-water mark finds that.
+  // A power loss may tear any sector of the last record, and the stricter modes would then refuse to open.
+  // This mode also silently drops everything after real damage; the SDK's high-water mark detects that.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   // Every open writes what the WAL shows to a new file. After a failed sync the kernel's cache may show bytes
   // that no later sync would write.

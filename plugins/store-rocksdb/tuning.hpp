@@ -1,4 +1,4 @@
-// RocksDB's options for a log: one writer, keys that rise, and data that dies young.
+// RocksDB's options for a log: one writer, ascending keys, and short-lived data.
 #pragma once
 
 #include <rocksdb/options.h>
@@ -7,7 +7,7 @@
 
 namespace clusterkit::rocks {
 
-// `memory`: bytes for memtables, cache and the buffers of background jobs together.
+// `memory` is the total number of bytes for memtables, the cache and the buffers of background jobs.
 rocksdb::Options optionsForLog(std::uint64_t memory);
 
 }  // namespace clusterkit::rocks

@@ -1,4 +1,5 @@
-// A folder takes a newer format. The database's commit of `user_version` is the moment of the change.
+// Upgrades a data directory to a newer format. The change takes effect when the database commits
+// `user_version`.
 #include "journal.hpp"
 #include "log_files.hpp"
 
@@ -9,7 +10,7 @@ namespace {
 constexpr std::uint64_t copiedAtOnce = 4 << 20;
 constexpr std::uint64_t fewEntries = 2000;
 
-// Nothing of it counts before the database knows of it, so it may take many commits.
+// The copy has no effect until the database refers to it, so it may take many commits.
 void copyLog(Log& from, LogFiles& to, std::uint64_t step) {
   to.begin(step);
   to.clear(from.base().index);
@@ -36,7 +37,7 @@ bool Journal::upgradeIsDue(int format) const {
 void Journal::upgrade(int format) {
   if (format <= format_) return;
   log_->isInDatabase() ? moveLogToFiles(format) : saltLog();
-  checkpoint();  // so that no damage to the WAL takes the change back
+  checkpoint();  // After this, damage to the WAL cannot undo the change.
 }
 
 void Journal::moveLogToFiles(int format) {
@@ -53,17 +54,20 @@ void Journal::moveLogToFiles(int format) {
     if (rows) log_ = std::move(rows);
     rollback();
     files.reset();
-    // After any other failure the database may know them at the next start.
+    // After any failure but a full disk, the database may refer to the files at the next start.
     std::error_code ignored;
     if (e.status() == CK_NO_SPACE) std::filesystem::remove_all(options_.folder / "log", ignored);
     throw;
   }
 }
 
-// Nothing is copied: a header says whether its segment has a salt, and compactions take the others away.
+// Nothing is copied. Each header says whether its segment has a salt, and compactions remove the unsalted
+// ones.
 void Journal::saltLog() {
   auto& files = static_cast<LogFiles&>(*log_);
-  files.reserveSegment();  // or a full disk would stop the next write, for which the present segment has room
+  // Without a reserved file, a full disk would stop the next write, although the current segment has space
+  // for it.
+  files.reserveSegment();
   begin();
   try {
     commitFormat(formatWithSalts);

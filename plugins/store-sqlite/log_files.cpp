@@ -8,16 +8,17 @@ namespace clusterkit::sqlite {
 
 namespace {
 
-// Whoever needs one entry reads its whole frame, so a frame takes no more entries when it has so many bytes.
+// Reading one entry reads its whole frame, so a frame takes no more entries once it has this many bytes.
 constexpr std::size_t fullFrameBytes = 64 * 1024;
 
 // A write that ends within a page would have the rest of it read from the disk first.
 constexpr std::size_t pageBytes = 4096;
 
-// What a usual transaction needs; the memory of a large one is given back.
+// The write buffer is kept up to this size, which is enough for a usual transaction. A larger one is freed.
 constexpr std::size_t keptBytes = 1 << 20;
 
-// What was written may be on the disk all the same, so no failure of this is waited out.
+// The data may be on the disk even if the sync fails. So every failure is CK_IO, and is never retried like a
+// full disk.
 void syncForGood(File& file) {
   try {
     file.sync();
@@ -80,7 +81,8 @@ void LogFiles::clear(std::uint64_t index) {
 
 void LogFiles::compact(std::uint64_t upto) { end_.base = std::max(end_.base, std::min(upto, end_.last)); }
 
-// Those that stood there before the transaction are kept for a rollback.
+// Removes the extents from index `from` on. Those that existed before the transaction are kept for a
+// rollback.
 void LogFiles::cut(std::uint64_t from) {
   const auto begin = extentOf(from);
   if (begin == extents_.end()) return;
@@ -96,7 +98,7 @@ void LogFiles::cut(std::uint64_t from) {
   extents_.push_back(std::move(first));
 }
 
-// Whether the present segment takes a frame of so many bytes.
+// Returns whether the current segment can take a frame of `space` bytes.
 bool LogFiles::takes(std::uint64_t space) const {
   if (live_.empty() || (salting_ && live_.back()->use.salt == 0)) return false;
   return end_.position + space <= live_.back()->size;
@@ -172,7 +174,7 @@ void LogFiles::rollback() {
   untouched_ = extents_.size();
 }
 
-// The one that holds the entry, or else the next one.
+// Returns the extent that holds the entry, or else the next one.
 std::deque<LogFiles::Extent>::const_iterator LogFiles::extentOf(std::uint64_t index) const {
   return std::partition_point(extents_.begin(), extents_.end(),
                               [index](const Extent& extent) { return extent.last < index; });

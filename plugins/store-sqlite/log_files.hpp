@@ -1,8 +1,9 @@
-// The log in files of its own, "segment-1" and so on in one folder: a transaction is one write and one sync.
-// What a compaction leaves behind is written over, so nothing is ever written twice.
+// The log in separate files, named "segment-1" and so on, in one directory. A transaction costs one write and
+// one sync. Segments that a compaction has freed are overwritten, so no entry is ever copied.
 //
-// Which segments count, the newest commit says (log_frames.hpp). A segment is used again only after a commit
-// that no longer names it, and that only after the database stands on the disk without it.
+// The newest commit names the segments that are in use (log_frames.hpp). A segment is reused only after a
+// commit that no longer names it. That commit is written only when the database is durable without the
+// segment.
 #pragma once
 
 #include <future>
@@ -14,22 +15,23 @@
 
 namespace clusterkit::sqlite {
 
+// Call scan() or create() first. A short-lived thread (`ck-segment`) creates the next segment in advance.
 class LogFiles final : public Log {
  public:
   enum class Sync : std::uint8_t { Always, Never };
 
   LogFiles(std::filesystem::path folder, Sync sync, std::uint64_t segmentBytes = Segment::usualSize);
-  // Makes the folder anew, for a log that has no files yet.
+  // Deletes and recreates the directory, for a log that has no files yet.
   void create();
-  // What is written from now on goes to segments with a salt, which format 4 does not know.
+  // Sends all later writes to segments with a salt, which format 4 does not support.
   void startSalting() { salting_ = true; }
-  // Makes sure that there is a file for the next segment. Between two transactions.
+  // Ensures that a file for the next segment exists. Call it between transactions.
   void reserveSegment();
 
   bool isInDatabase() const override { return false; }
   Scan scan(LogBase base, std::uint64_t step) override;
   void keepDamaged() override;
-  void removeDamaged() override {}  // what follows takes its place
+  void removeDamaged() override {}  // Later writes overwrite the damaged part.
 
   void begin(std::uint64_t step) override;
   void add(const ck_hard_state& hard) override;
@@ -48,7 +50,8 @@ class LogFiles final : public Log {
 
  private:
   using SegmentPtr = std::shared_ptr<Segment>;
-  struct Extent {  // where entries are: a frame, of which those up to `last` count
+  // The location of one frame of entries. Only those up to `last` are valid.
+  struct Extent {
     std::uint64_t first = 0, last = 0;
     SegmentPtr segment;
     std::uint64_t offset = 0, size = 0;
@@ -59,8 +62,8 @@ class LogFiles final : public Log {
     std::string bytes;
   };
   struct End {
-    std::uint64_t base = 0, last = 0;       // entries
-    std::uint64_t chain = 0, position = 0;  // of the last frame; behind it
+    std::uint64_t base = 0, last = 0;       // As base().index and last().
+    std::uint64_t chain = 0, position = 0;  // The checksum of the last frame, and the offset after it.
     std::size_t segments = 0;
   };
   class Replay;  // log_files_scan.cpp
@@ -87,17 +90,17 @@ class LogFiles final : public Log {
   const std::uint64_t segmentBytes_;
   bool salting_ = false;
   std::vector<SegmentPtr> live_, free_;  // oldest first
-  std::future<SegmentPtr> spare_;        // on its way
+  std::future<SegmentPtr> spare_;        // The segment that is being created in advance.
   std::uint64_t lastNumber_ = 0, lastPath_ = 0;
   std::deque<Extent> extents_;
-  std::set<std::filesystem::path> suspects_;  // files that may hold what the scan has not reached
+  std::set<std::filesystem::path> suspects_;  // Files that may hold data that the scan has not reached.
 
   std::uint64_t step_ = 0;
-  End end_, saved_;            // now, and before the open transaction
-  std::vector<Write> writes_;  // of the open transaction
-  std::string memory_;         // for the next one
-  std::size_t untouched_ = 0;  // extents that the open transaction has left as they were
-  std::vector<Extent> cut_;    // those behind them
+  End end_, saved_;            // The end now, and before the open transaction.
+  std::vector<Write> writes_;  // The pending writes of the open transaction.
+  std::string memory_;         // A buffer that the next transaction reuses.
+  std::size_t untouched_ = 0;  // The number of leading extents that the open transaction has not changed.
+  std::vector<Extent> cut_;    // The extents that followed them, kept for a rollback.
 };
 
 }  // namespace clusterkit::sqlite

@@ -1,4 +1,4 @@
-// The files that the log will need next: used again, made beforehand, or removed when there are too many.
+// Manages the files for future segments: reuses them, creates them in advance, and removes the excess.
 #include <pthread.h>
 
 #include <algorithm>
@@ -9,7 +9,7 @@ namespace clusterkit::sqlite {
 
 namespace {
 
-// An idle node keeps no more.
+// Free segments are removed while all segments together exceed this size.
 constexpr std::uint64_t mostBytes = 16 << 20;
 
 template <class Segments>
@@ -21,8 +21,8 @@ std::uint64_t bytesIn(const Segments& segments) {
 
 }  // namespace
 
-// One without a file gets it with the commit: a full disk shows there, and until then all that was taken
-// can be read.
+// A new segment gets its file only at the commit. So a full disk is reported there, and until then everything
+// that was accepted can be read.
 LogFiles::SegmentPtr LogFiles::freeSegment(std::uint64_t space) {
   const auto found =
       std::find_if(free_.begin(), free_.end(), [space](const SegmentPtr& s) { return s->size >= space; });
@@ -36,7 +36,7 @@ LogFiles::SegmentPtr LogFiles::freeSegment(std::uint64_t space) {
   return segment;
 }
 
-// Null when there is none, or there was no room for it: there may be some by now.
+// Returns null if there is no spare, or if the disk was full when it was created: there may be space by now.
 LogFiles::SegmentPtr LogFiles::takeSpare() {
   try {
     return spare_.valid() ? spare_.get() : nullptr;
@@ -54,7 +54,7 @@ void LogFiles::giveFile(Segment& segment) {
   segment.size = made->size;
 }
 
-// Made before it is needed, and on a thread of its own, so that no commit waits for it.
+// Creates the next segment in advance on a separate thread, so that no commit waits for it.
 void LogFiles::prepareSpare() {
   if (!free_.empty() || spare_.valid() || end_.position < live_.back()->size / 2) return;
   try {
@@ -63,7 +63,7 @@ void LogFiles::prepareSpare() {
       return Segment::make(path, size);
     });
   } catch (const std::system_error&) {
-    // No thread can be had now: the next segment is made when it is needed.
+    // No thread is available. The next segment is created when it is needed.
   }
 }
 

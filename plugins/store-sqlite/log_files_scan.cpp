@@ -1,4 +1,4 @@
-// Opening the log's files: which segments count, what is in them, and where the log ends.
+// Opens the log's files, and finds the segments in use, their content, and the end of the log.
 #include <algorithm>
 #include <charconv>
 #include <cstring>
@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::string_view prefix = "segment-";
 
-// Numbers that one start skips at most, so that no value can use them up.
+// One start skips at most this many segment numbers, so that a stored value that looks like a frame cannot
+// exhaust them.
 constexpr std::uint64_t mostSkipped = std::uint64_t{1} << 32;
 
 // The number in "segment-7"; 0 for other names.
@@ -26,19 +27,21 @@ std::uint64_t parseSegmentNumber(const std::string& name) {
 
 }  // namespace
 
-// Follows the frames from the oldest segment that counts. Each names the one before it, so what a transaction
-// that came to nothing has left is never taken for the one that was written instead.
+// Follows the frames from the oldest segment in use. Each frame names its predecessor, so the remains of an
+// aborted transaction are never mistaken for the transaction that replaced it.
 class LogFiles::Replay {
  public:
-  // What the database knows: the newest commit when it was written, and its own newest step.
+  // `known` is the checksum of the log's commit that the database has recorded, and `step` is the database's
+  // newest step.
   Replay(LogFiles& log, std::uint64_t known, std::uint64_t step)
       : log_(log), known_(known), databaseStep_(step) {}
 
   void look();
   void run();
-  // Each transaction is on the disk before the next one begins, unless nothing is synced. So a commit
-  // behind the end with something newer behind it shows that something before it is damaged; the newest
-  // alone may just be incomplete. What an earlier repair has given up is older than the database.
+  // Returns whether committed data is lost. Unless syncing is off, each transaction is durable before the
+  // next begins. So a commit beyond the end that is followed by something newer proves earlier damage, while
+  // the newest transaction alone may just be incomplete. Frames that an earlier repair has discarded are
+  // older than the database's step.
   bool hasLost() const;
   void addLost();
   Scan scan;
@@ -46,7 +49,7 @@ class LogFiles::Replay {
  private:
   struct Found {
     SegmentPtr segment;
-    std::vector<Frame> frames;  // not none
+    std::vector<Frame> frames;  // Never empty.
   };
   struct Transaction {
     std::vector<std::pair<const Found*, const Frame*>> frames;  // the last one is its commit
@@ -66,11 +69,11 @@ class LogFiles::Replay {
   LogFiles& log_;
   const std::uint64_t known_, databaseStep_;
   std::vector<Found> found_;         // by number
-  std::set<std::uint64_t> claimed_;  // stamps, also those in values
+  std::set<std::uint64_t> claimed_;  // All stamps found, including false ones inside values.
   const Found* present_ = nullptr;
-  std::uint64_t position_ = 0, chain_ = 0;  // behind the last frame that was read
+  std::uint64_t position_ = 0, chain_ = 0;  // The offset after the last frame read, and its checksum.
   Transaction open_;
-  Transaction doubtful_;  // the database does not know it: counts only when another follows
+  Transaction doubtful_;  // Unknown to the database; valid only if another transaction follows.
   std::vector<std::uint64_t> commits_;
 };
 
@@ -81,7 +84,7 @@ void LogFiles::Replay::look() {
     log_.lastPath_ = std::max(log_.lastPath_, number);
     lookAt(entry.path());
   }
-  syncFolder(log_.folder_);  // the maker of a file may have been killed before its name was on the disk
+  syncFolder(log_.folder_);  // A process may have been killed before the name of its new file was durable.
   std::sort(found_.begin(), found_.end(),
             [](const Found& a, const Found& b) { return a.segment->use.number < b.segment->use.number; });
   log_.lastNumber_ = lastNumber();
@@ -97,22 +100,23 @@ void LogFiles::Replay::lookAt(const std::filesystem::path& path) {
     segment->use = useOf(frames.front());
     found_.push_back({std::move(segment), std::move(frames)});
   } else if (segment->size < log_.segmentBytes_) {
-    removeFile(path);  // its maker was interrupted
+    removeFile(path);  // Its creation was interrupted.
   } else {
     if (bytes.find_first_not_of('\0') != std::string::npos) log_.suspects_.insert(path);
     log_.free_.push_back(std::move(segment));
   }
 }
 
-// A torn write may have left frames without their header. Version 0.2.0, to which a folder of format 4 can go
-// back, takes them for a use of their file, so their number must not be given again.
+// A torn write may have left frames without their header. A data directory of format 4 can be downgraded to
+// version 0.2.0, which treats such frames as a use of their file. So their number must not be assigned again.
 std::uint64_t LogFiles::Replay::lastNumber() const {
   const std::uint64_t known = found_.empty() ? 0 : found_.back().segment->use.number;
   const auto beyond = claimed_.upper_bound(known + mostSkipped);
   return beyond == claimed_.begin() ? known : std::max(known, *std::prev(beyond));
 }
 
-// The number that commits name only rises.
+// Returns the oldest segment in use. The number that commits name never decreases, so the highest one is
+// current.
 const LogFiles::Replay::Found* LogFiles::Replay::oldest() const {
   std::uint64_t number = 0;
   for (const Found& found : found_)
@@ -123,7 +127,7 @@ const LogFiles::Replay::Found* LogFiles::Replay::oldest() const {
   return first == found_.end() ? nullptr : &*first;
 }
 
-// The newest of those that continue what was read.
+// Returns the newest segment that continues what was read.
 const LogFiles::Replay::Found* LogFiles::Replay::next() {
   for (auto found = found_.rbegin(); found != found_.rend(); ++found) {
     if (found->segment->use.number <= present_->segment->use.number) break;
@@ -132,8 +136,8 @@ const LogFiles::Replay::Found* LogFiles::Replay::next() {
   return nullptr;
 }
 
-// Behind the last commit, or the one before when that is doubtful, may stand what is left of a transaction
-// that came to nothing.
+// The remains of an aborted transaction may follow the last commit, or the commit before it if the last is
+// doubtful.
 bool LogFiles::Replay::continuesAt(std::uint64_t before) {
   if (before == chain_) return true;
   const bool afterDoubtful = !doubtful_.frames.empty() && before == doubtful_.frames.back().second->crc;
@@ -250,14 +254,14 @@ Log::Scan LogFiles::scan(LogBase base, std::uint64_t step) {
   return scan;
 }
 
-// Beside each of them, as "segment-7.damaged".
+// Copies each suspect file to a name such as "segment-7.damaged".
 void LogFiles::keepDamaged() {
   const auto copyOf = [](const std::filesystem::path& file) { return file.string() + ".damaged"; };
   try {
     for (const std::filesystem::path& file : suspects_)
       std::filesystem::copy_file(file, copyOf(file), std::filesystem::copy_options::overwrite_existing);
   } catch (const std::filesystem::filesystem_error&) {
-    std::error_code ignored;  // they may take the room that the repair needs
+    std::error_code ignored;  // The copies may take the space that the repair needs.
     for (const std::filesystem::path& file : suspects_) std::filesystem::remove(copyOf(file), ignored);
     throw;
   }

@@ -17,7 +17,7 @@ std::uint64_t crcOf(const Frame& frame, std::string_view body) {
   return crc.value();
 }
 
-// Whatever stands there, unchecked. Nothing behind the end.
+// Returns the bytes at `offset` as an unchecked head, or nothing if they extend beyond the end.
 std::optional<Frame> headAt(std::string_view bytes, std::uint64_t offset) {
   Frame head;
   if (offset + sizeof head > bytes.size()) return std::nullopt;
@@ -31,15 +31,16 @@ std::optional<Frame> frameAt(std::string_view segment, std::uint64_t offset, std
   return head && head->stamp == stamp ? parseFrame(segment.substr(offset), offset) : std::nullopt;
 }
 
-// No value has the salt, so each frame with the header's stamp is one, wherever it stands.
+// No value can know the salt, so every frame with the header's stamp is genuine, wherever it is.
 std::optional<Frame> nextByStamp(std::string_view segment, const Frame& frame) {
   for (std::uint64_t at = endOf(frame); at < segment.size(); at += sizeof frame)
     if (const auto next = frameAt(segment, at, frame.stamp)) return next;
   return std::nullopt;
 }
 
-// Without a salt a value can have the stamp, but it cannot know the checksum of a frame that was written later.
-// So this follows the chain and never searches. It steps over one damaged frame whose size is intact.
+// Without a salt a value can contain the stamp, but it cannot know the checksum of a frame that was written
+// later. So this function follows the chain and never searches. It skips one damaged frame whose size is
+// intact.
 std::optional<Frame> nextByChain(std::string_view segment, const Frame& frame) {
   const std::uint64_t at = endOf(frame);
   if (const auto next = frameAt(segment, at, frame.stamp); next && next->before == frame.crc) return next;

@@ -17,7 +17,7 @@ std::shared_ptr<Segment> Segment::make(const std::filesystem::path& path, std::u
     segment->file.sync();
     syncFolder(path.parent_path());
   } catch (...) {
-    std::error_code ignored;  // a part of it takes room that lacks, and is made anew anyway
+    std::error_code ignored;  // A partial file takes scarce space, and would be recreated anyway.
     std::filesystem::remove(path, ignored);
     throw;
   }

@@ -1,5 +1,5 @@
-// One file of the log. Its blocks are written once with zeros when it is made and written over from then on,
-// because a sync of a file that grows also waits for its inode and its block map.
+// One file of the log. It is filled with zeros when it is created, and only overwritten afterwards, because a
+// sync of a growing file also waits for its inode and its block map.
 #pragma once
 
 #include <filesystem>
@@ -13,16 +13,16 @@ namespace clusterkit::sqlite {
 struct Segment {
   static constexpr std::uint64_t usualSize = 4 << 20;
 
-  // Makes one of so many bytes, or a few more; durable when this returns.
+  // Creates a durable file of at least `bytes` bytes. Throws Error on failure, and then removes the file.
   static std::shared_ptr<Segment> make(const std::filesystem::path& path, std::uint64_t bytes);
   static std::shared_ptr<Segment> open(const std::filesystem::path& path);
 
-  File file;  // not open: there will be one
+  File file;  // Not open while the segment is still waiting for its file.
   std::uint64_t size = 0;
-  SegmentUse use;  // the newest
+  SegmentUse use;  // The most recent use.
 };
 
-// Random, and not 0.
+// Returns a random number other than 0. Throws Error(CK_IO) if the system provides none.
 std::uint64_t drawSalt();
 
 }  // namespace clusterkit::sqlite

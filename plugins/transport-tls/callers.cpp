@@ -21,7 +21,8 @@ void Callers::admit(net::Socket socket, std::string source) try {
   wiring_.refusals.note(Refusal::Crowded, 0, why.what());
 }
 
-// The oldest of the address that has the most goes: a flood from one machine evicts only its own connections.
+// Evicts the oldest connection of the address that has the most, so a flood from one machine evicts only its
+// own.
 void Callers::makeRoomForStranger() {
   if (all_.size() < kMaxUnauthenticated) return;
   std::vector<Place> strangers;
@@ -56,7 +57,8 @@ void Callers::advance(Place caller) {
   if (caller->hello().from != 0) greeted(caller);
 }
 
-// A sender has one connection for a lane. What is left in the one before must not overtake what comes now.
+// A sender has one connection per lane. The previous one is closed, so that its unread messages cannot arrive
+// out of order.
 void Callers::greeted(Place caller) {
   const Greeting& hello = caller->hello();
   std::vector<Place> otherSessions;
@@ -90,7 +92,7 @@ void Callers::check(unsigned& checksLeft) {
   }
 }
 
-// A caller that hangs up is no news: load balancers and port scanners do.
+// A caller that just disconnects is not reported: load balancers and port scanners do that.
 void Callers::drop(Place caller, const Error& why) {
   if (why.status() != CK_UNAVAILABLE)
     wiring_.refusals.note(Refusal::Unauthorized, caller->hello().from, caller->source() + ": " + why.what());

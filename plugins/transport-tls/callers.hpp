@@ -1,4 +1,4 @@
-// The connections that have come to the port, and the bounds on them. Everything [loop].
+// Owns the accepted connections, and bounds their number.
 #pragma once
 
 #include <list>
@@ -9,17 +9,21 @@
 
 namespace clusterkit::tls_transport {
 
+// Runs on the node loop. The wiring and the links must outlive it.
 class Callers {
  public:
-  // Connections in their handshake, and those of nodes that are no peers.
+  // The limit for connections that are in their handshake, or come from nodes that are not peers.
   static constexpr std::size_t kMaxUnauthenticated = 128;
-  // Connections of one peer on one lane. There are several while those of an earlier run time out.
+  // The limit for one peer on one lane. A peer has several connections while those of an earlier run time
+  // out.
   static constexpr std::size_t kMaxPeerSessions = 4;
 
-  Callers(Wiring& wiring, Links& links);  // throws Error
+  // Starts to listen. Throws Error if that fails.
+  Callers(Wiring& wiring, Links& links);
 
   std::uint16_t port() const { return listener_.port(); }
-  // Once a second: closes connections that have not greeted in time, or are not trusted any more.
+  // Closes connections that have not sent Hello in time, or are no longer trusted. Call it once a second. For
+  // `checksLeft`, see Connection::checkTrust().
   void check(unsigned& checksLeft);
 
  private:

@@ -14,11 +14,13 @@
 namespace clusterkit::tls_transport {
 namespace {
 
-// Of one call, so that a large message on one lane holds up neither the other lanes nor the loop.
+// One call moves about this many bytes at most, so that a large message blocks neither the other lanes nor
+// the loop.
 constexpr std::size_t kMaxAtOnce = 256 * 1024;
 // A read that brings less has emptied the socket.
 constexpr std::size_t kFullRead = 16 * 1024;
-// Only the control lane has heartbeats. On the others, TCP gives up when it gets no acknowledgement for so long.
+// Only the control lane has heartbeats. On the others, TCP gives up after this long without an
+// acknowledgement.
 constexpr int kUnacknowledgedMs = 10'000;
 
 Error unreachable(int error) { return {CK_UNAVAILABLE, std::generic_category().message(error), error}; }

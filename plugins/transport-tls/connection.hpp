@@ -1,4 +1,4 @@
-// One TCP connection with TLS and frames on it, dialled or accepted. Everything [loop].
+// One dialled or accepted TCP connection that carries frames over TLS.
 //
 // A function that throws Error has found the connection to be of no more use:
 //   CK_UNAVAILABLE  the other end is gone or silent
@@ -17,33 +17,36 @@
 
 namespace clusterkit::tls_transport {
 
-// From the first packet to the other end's greeting.
+// The time limit from the first packet to the other end's greeting, in nanoseconds.
 inline constexpr std::uint64_t kGreetingTime = 5 * kSecond;
 
+// Runs on the node loop. The wiring must outlive it.
 class Connection {
  public:
   Connection(Wiring& wiring, net::Socket accepted);
+  // Starts to connect, without waiting.
   Connection(Wiring& wiring, const net::SocketAddress& to);
 
-  // `ready` is to call receive(), then flush().
+  // Sets the callback for socket events. It must call receive() and then flush().
   void onReady(Poller::Ready ready) { watch_.onReady(std::move(ready)); }
-  // Takes the connection as far as it can go now, and reads a bounded amount.
+  // Advances the connect and the handshake, reads a bounded amount, and passes the frames to `handler`.
   void receive(FrameReader::Handler& handler);
 
-  bool connecting() const { return connecting_; }  // TCP has no connection yet
-  bool hungUp() const;                             // the other side has closed, whatever is left to read
-  const std::string& name() const {
-    return shown_.name;
-  }  // in the other end's certificate; empty in the handshake
-  std::uint64_t age() const { return wiring_.host.now() - began_; }
+  bool connecting() const { return connecting_; }  // TCP is not connected yet.
+  bool hungUp() const;                             // The other side has closed, even if data is left to read.
+  // Returns the name in the other end's certificate. It is empty during the handshake.
+  const std::string& name() const { return shown_.name; }
+  std::uint64_t age() const { return wiring_.host.now() - began_; }  // In nanoseconds.
 
-  void stage(std::string frames);  // after the handshake
+  // Queues frames for flush(). Call it only after the handshake.
+  void stage(std::string frames);
   bool drained() const { return staged_.empty(); }
-  // Writes a bounded amount. `more`: the caller has further frames, and wants to be called when there is room.
+  // Writes a bounded amount. With `more`, the caller has further frames, and its callback runs when the
+  // socket is writable.
   void flush(bool more = false);
 
-  // Throws when the other end's certificate has expired, or the authorities no longer vouch for it. The second check
-  // takes time, and one of `checksLeft`; without one it is left to a later call.
+  // Throws if the other end's certificate has expired, or if reloaded CAs no longer trust it. The second
+  // check is expensive: it decrements `checksLeft`, and is left to a later call if that is 0.
   void checkTrust(unsigned& checksLeft);
 
  private:
@@ -60,7 +63,7 @@ class Connection {
   tls::Identity shown_;
   FrameReader reader_;
   std::string staged_;
-  std::size_t written_ = 0;  // of staged_
+  std::size_t written_ = 0;  // The number of bytes of staged_ that are written.
 };
 
 }  // namespace clusterkit::tls_transport

@@ -17,7 +17,7 @@ std::string optionOf(tls::FileError::Of file) {
 
 }  // namespace
 
-// The stamps come first: a change while the files are read is found at the next look.
+// The stamps are taken first, so the next check detects a change that happens while the files are read.
 Credentials readCredentials(const tls::Files& files) try {
   Credentials read{tls::FileStamps(files), tls::Context::forPeers(files), {}};
   read.own = tls::ownIdentity(*read.context, files);
@@ -45,7 +45,8 @@ struct CredentialWatch::Look {
   std::optional<Credentials> fresh = {};
   std::string problem = {};
 
-  // [pool] Refused files are read at each look: a certificate that is not valid yet will be.
+  // Runs on the host's pool. Refused files are reread each time, because a certificate may become valid
+  // later.
   void run() noexcept try {
     const tls::FileStamps before = std::exchange(seen, tls::FileStamps(files));
     if (seen == inUse || seen != before) return;
@@ -78,7 +79,8 @@ void CredentialWatch::look() {
       result->host.fatal(currentError());
     }
   };
-  looking_ = host_.raw()->offload(host_.raw()->cx, work, done, job.get()) == CK_OK;  // else at the next look
+  // If the pool refuses the job, the next call tries again.
+  looking_ = host_.raw()->offload(host_.raw()->cx, work, done, job.get()) == CK_OK;
   if (looking_) (void)job.release();
 }
 
@@ -94,7 +96,7 @@ void CredentialWatch::looked(Look& result) {
   tellValidity();
 }
 
-// Certificates are held to the system's clock, as OpenSSL holds them.
+// Validity is judged by the system clock, as OpenSSL does.
 void CredentialWatch::tellValidity() {
   using namespace std::chrono;
   const tls::Identity& own = present_.own.identity;

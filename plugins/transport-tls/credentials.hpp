@@ -1,5 +1,5 @@
-// This node's certificate, key and authorities, read again when their files change. Files that cannot be used leave
-// the last good ones in force.
+// This node's certificate, key and CAs, which are reloaded when their files change. If the new files are
+// unusable, the last good ones stay in use.
 #pragma once
 
 #include <chrono>
@@ -20,14 +20,16 @@ struct Credentials {
   tls::OwnIdentity own;
 };
 
-// Blocks. Throws Error that names the option.
+// Reads the files, and blocks while doing so. Throws Error, which names the option of an unusable file.
 Credentials readCredentials(const tls::Files& files);
 
 enum class Validity : std::uint8_t { Good, EndsSoon, OutOfTime };
-// Soon is the last fifth of its time, and at most 30 days: automatic renewals come earlier. Pure.
+// Classifies a certificate at the time `now`. EndsSoon is the last 20 % of its lifetime, but at most 30 days;
+// automatic renewals happen earlier.
 Validity validityOf(const tls::Identity& identity, std::chrono::system_clock::time_point now);
 
-// Everything [loop].
+// Holds the current credentials, and reports their expiry in metrics and in the log. It runs on the node
+// loop.
 class CredentialWatch {
  public:
   CredentialWatch(Host host, tls::Files files, Credentials first);
@@ -35,8 +37,9 @@ class CredentialWatch {
   const std::shared_ptr<const tls::Context>& context() const { return present_.context; }
   const std::string& name() const { return present_.own.identity.name; }
 
-  // Once a second. The files are read on the host's pool, when they have not changed since the look before: so a
-  // certificate and its key may be replaced one after the other.
+  // Checks the files on the host's pool; call it once a second. Changed files are read only when they are the
+  // same as at the previous check, so a certificate and its key may be replaced one after the other. A
+  // certificate with another name is refused.
   void look();
 
  private:

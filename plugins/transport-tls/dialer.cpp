@@ -13,7 +13,7 @@ namespace {
 constexpr std::uint64_t kNever = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t kBetweenAddresses = 250 * kMillisecond;
 constexpr std::uint64_t kMinPause = 50 * kMillisecond;  // and up to twice as long
-constexpr std::uint64_t kPauseAfterRefusal = kSecond;   // a handshake costs both nodes' loops
+constexpr std::uint64_t kPauseAfterRefusal = kSecond;   // A handshake takes time from both nodes' loops.
 constexpr std::uint64_t kBetweenLookUps = kSecond;
 
 }  // namespace
@@ -92,12 +92,12 @@ void Dialer::advance(Outbound& attempt) {
   outcomes_.connected(std::move(winner));
 }
 
-// That nobody listens is no news about a peer that is down.
+// An unreachable address is not reported: that is expected of a peer that is down.
 void Dialer::note(const Error& failure) {
   if (failure.status() != CK_UNAVAILABLE) refusal_ = failure;
 }
 
-// The addresses of the last look-up are tried meanwhile, and stay when the name service fails.
+// The previous addresses are tried during the lookup, and are kept if it fails.
 void Dialer::lookUp() {
   if (wiring_.host.now() < lookUpAt_) return;
   lookUpAt_ = kNever;

@@ -11,7 +11,8 @@
 namespace clusterkit::tls_transport {
 namespace {
 
-// Of certificates against new authorities, in one second. Each takes a fraction of a millisecond.
+// The number of certificates per second that are checked against reloaded CAs. Each takes a fraction of a
+// millisecond.
 constexpr unsigned kTrustChecksAtOnce = 128;
 
 }  // namespace
@@ -65,7 +66,7 @@ void Exchange::tellOfChangedName(const ck_peer& own) {
                      {{"name", name}, {"known_as", knownAs}, {"effect", "other members refuse this node"}});
 }
 
-// Two members at one endpoint are one node that has lost its data folder.
+// Two members with the same endpoint are not reported: they are one node that has lost its data directory.
 void Exchange::tellOfSharedName(std::span<const ck_peer> peers) {
   std::map<std::string, std::string_view> endpoints;  // by name
   for (const ck_peer& peer : peers) {
@@ -107,7 +108,8 @@ ck_status Exchange::sendOne(const ck_message& message, std::uint64_t now) {
   return CK_OK;
 }
 
-// In the loop's next turn: all messages of this turn for one lane are one TLS record and one system call.
+// Flushes in the loop's next turn, so that a lane's messages of this turn share a TLS record and a system
+// call.
 void Exchange::flushSoon() {
   if (std::exchange(flushPosted_, true)) return;
   wiring_.host.post([self = std::weak_ptr(self_)] {

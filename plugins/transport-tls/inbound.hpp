@@ -1,6 +1,6 @@
-// A connection that another node has dialled, for one lane. Any holder of a trusted certificate is greeted, because a
-// leader tries a candidate that does not know it yet. A message counts only while the member that the connection has
-// named is a peer with the name in that certificate. Everything [loop]; throws as Connection does.
+// A connection that another node has dialled, for one lane. Anyone with a trusted certificate gets a Welcome,
+// because a leader probes a joining node that does not know it yet. A message is accepted only while the
+// member named in Hello is a peer with the name in that certificate.
 #pragma once
 
 #include <optional>
@@ -11,6 +11,7 @@
 
 namespace clusterkit::tls_transport {
 
+// Runs on the node loop, and throws as Connection does. The wiring and the links must outlive it.
 class Inbound final : private FrameReader::Handler {
  public:
   // `source` is the caller's IP address.
@@ -18,12 +19,13 @@ class Inbound final : private FrameReader::Handler {
 
   Connection& connection() { return connection_; }
   const std::string& source() const { return source_; }
-  const Greeting& hello() const { return hello_; }  // from 0: none has come
-  Link* sender() const;                             // null: a stranger
+  const Greeting& hello() const { return hello_; }  // Its `from` is 0 until Hello has arrived.
+  Link* sender() const;  // Returns null unless the caller is an authenticated peer.
 
-  void advance();  // when the connection is ready
+  // Reads and responds. Call it when the socket is ready.
+  void advance();
 
-  std::uint64_t charged = 0;  // the loop's time that it has taken before its greeting
+  std::uint64_t charged = 0;  // The nanoseconds that the loop has spent on this connection up to Hello.
 
  private:
   bool wants(FrameKind kind, std::size_t size) override;

@@ -9,7 +9,8 @@
 namespace clusterkit::tls_transport {
 namespace {
 
-constexpr std::uint64_t kIdleTime = 10 * kSecond;  // of a link on demand
+// An on-demand link closes after this long without a message.
+constexpr std::uint64_t kIdleTime = 10 * kSecond;
 
 }  // namespace
 

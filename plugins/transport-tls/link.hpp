@@ -1,5 +1,6 @@
-// This node's way to one declared peer: for each lane an outbox and a connection. The peer is up while the control
-// connection is; the other lanes connect with their first message. When one connection fails, all end. Everything [loop].
+// The outgoing path to one declared peer: an outbox and a connection for each lane. The peer is up while the
+// control connection is. The other lanes connect with their first message. When one connection fails, all are
+// closed.
 #pragma once
 
 #include <array>
@@ -14,6 +15,7 @@
 
 namespace clusterkit::tls_transport {
 
+// Runs on the node loop. The wiring must outlive it. Failures are reported through Upcalls.
 class Link {
  public:
   Link(Wiring& wiring, std::uint64_t member);
@@ -21,19 +23,27 @@ class Link {
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
 
+  // Sets the peer's endpoint, name and flags. Reconnects if the endpoint or the name has changed.
   void declare(const ck_peer& peer);
-  void abandon();  // it is no peer any more
-  // In the peer's certificate; empty: the cluster knows none, and nobody is heard as this peer.
+  // Drops the queued messages of a peer that is being removed.
+  void abandon();
+  // Returns the name that the peer's certificate must have. If it is empty, the cluster knows none, and no
+  // connection is accepted as this peer.
   const std::string& name() const { return name_; }
   net::PeerCounters& counters() { return counters_; }
 
-  // False: the lane is full. Nothing is written before flush().
+  // Queues a message of `bytes` bytes for flush(), or drops it if it has expired. Returns false if the lane
+  // is full.
   bool send(const ck_message& message, std::size_t bytes, std::uint64_t now);
   void flush();
 
-  void beat();  // at each heartbeat interval
+  // Drops expired messages, closes an idle on-demand link, and pings the peer. Call it at each heartbeat
+  // interval.
+  void beat();
+  // Closes the link if Connection::checkTrust() fails for one of its connections.
   void checkTrust(unsigned& checksLeft);
-  void hurry();  // the peer has just connected to this node
+  // Dials or pings at once. Call it when the peer has just connected to this node.
+  void hurry();
 
  private:
   struct Lane {
@@ -59,9 +69,9 @@ class Link {
   std::array<Lane, CK_LANE_COUNT> lanes_;
   std::optional<std::string> endpoint_;
   std::string name_;
-  std::optional<Dialer> dialer_;  // nothing: the peer cannot be dialled as it was declared
+  std::optional<Dialer> dialer_;  // Unset if the declared endpoint or name is unusable.
   bool onDemand_ = false;
-  std::uint64_t wantedUntil_ = 0;  // on demand
+  std::uint64_t wantedUntil_ = 0;  // An on-demand link stays open at least until this time.
   std::string toldRefusal_;
 };
 

@@ -11,11 +11,13 @@ namespace {
 
 constexpr int kBacklog = 1024;
 constexpr int kAcceptsAtOnce = 8;
-constexpr std::uint64_t kTimePerHandshakeTime = 4;  // strangers get a quarter of the loop's time
-// At most 500 connections a second, so that a flood leaves a node the time for its handshake before it is evicted.
+constexpr std::uint64_t kTimePerHandshakeTime = 4;  // Unauthenticated callers get 25 % of the loop's time.
+// Accept at most 500 connections per second, so that during a flood a node can finish its handshake before it
+// is evicted.
 constexpr std::uint64_t kTimePerAccept = 2 * kMillisecond;
 constexpr std::uint64_t kBurst = 200 * kMillisecond;
-constexpr std::uint64_t kMaxDebt = kSecond;  // a process that was stopped in a handshake has spent nothing
+// The debt is capped, because a process that was paused during a handshake has not spent that time.
+constexpr std::uint64_t kMaxDebt = kSecond;
 constexpr std::uint64_t kPauseWithoutDescriptors = 100 * kMillisecond;
 
 std::string sourceOf(const net::Socket& socket) {

@@ -1,5 +1,5 @@
-// The port. It takes connections only as fast as the loop can afford the handshakes of strangers; the others wait in the kernel.
-// Everything [loop].
+// The listening port. It accepts only as fast as the loop can afford handshakes with unauthenticated callers.
+// The other connections wait in the kernel's backlog.
 #pragma once
 
 #include <cstdint>
@@ -12,15 +12,20 @@
 
 namespace clusterkit::tls_transport {
 
+// Runs on the node loop. The wiring must outlive it.
 class Listener {
  public:
+  // `source` is the caller's IP address, or empty if it is unknown.
   using Accepted = std::function<void(net::Socket socket, std::string source)>;
 
-  Listener(Wiring& wiring, Accepted accepted);  // throws Error
+  // Starts to listen. Throws Error if that fails.
+  Listener(Wiring& wiring, Accepted accepted);
 
   std::uint16_t port() const { return listening_.port; }
-  void charge(std::uint64_t time);  // that the handshake of an accepted connection has taken
-  void refund(std::uint64_t time);  // it was a peer's
+  // Accounts for the nanoseconds that a handshake has taken, which delays later accepts.
+  void charge(std::uint64_t time);
+  // Takes a charge back, because the caller has turned out to be a peer.
+  void refund(std::uint64_t time);
 
  private:
   void owe(std::uint64_t time);
@@ -33,7 +38,7 @@ class Listener {
   const net::Listening listening_;
   std::list<Poller::Watch> watches_;
   Timer resume_;
-  std::uint64_t paidUntil_ = 0;  // a leaky bucket
+  std::uint64_t paidUntil_ = 0;  // A leaky bucket: the time at which all charges have drained.
 };
 
 }  // namespace clusterkit::tls_transport

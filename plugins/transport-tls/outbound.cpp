@@ -5,9 +5,9 @@
 namespace clusterkit::tls_transport {
 namespace {
 
-// TCP itself would wait longer and longer between its attempts, and find a network that has healed late.
+// TCP's own backoff keeps growing, so it would be slow to notice that the network has recovered.
 constexpr std::uint64_t kConnectTime = 2 * kSecond;
-// Counted and not timed: when this node's own loop has stood still, no peer is to blame.
+// Heartbeats are counted instead of timed, so that a pause of this node's own loop is not blamed on a peer.
 constexpr unsigned kMaxUnanswered = 3;
 
 }  // namespace

@@ -1,5 +1,5 @@
-// A connection that this node has dialled, for one lane to one peer. It carries messages once the other end has shown
-// the peer's certificate and named the peer's member id. Everything [loop]; throws as Connection does.
+// A connection that this node has dialled, for one lane to one peer. It carries messages once the other end
+// has presented the peer's certificate and named the peer's member id.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,10 @@ namespace clusterkit::tls_transport {
 
 struct Addressee {
   std::uint64_t member = 0;
-  std::string name;  // in its certificate
+  std::string name;  // The name that its certificate must have.
 };
 
+// Runs on the node loop, and throws as Connection does. The wiring must outlive it.
 class Outbound final : private FrameReader::Handler {
  public:
   Outbound(Wiring& wiring, const net::SocketAddress& address, Addressee peer, std::uint32_t lane);
@@ -23,9 +24,11 @@ class Outbound final : private FrameReader::Handler {
   const net::SocketAddress& address() const { return address_; }
   bool welcomed() const { return welcomed_; }
 
-  void receive();        // when the connection is ready
-  bool overdue() const;  // it should have been welcomed by now
-  // Counts a heartbeat and asks for a sign of life; throws when three have brought none.
+  // Reads, and stages Hello once the handshake is done. Call it when the socket is ready.
+  void receive();
+  // Returns whether the time limit for connecting or for the Welcome has passed.
+  bool overdue() const;
+  // Stages a Ping. Throws if nothing has arrived since the last three.
   void beat();
 
  private:

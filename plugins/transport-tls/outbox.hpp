@@ -1,4 +1,4 @@
-// The messages that wait for one lane of one peer, bounded in bytes. Time is an argument. Everything [loop].
+// The queued messages for one lane of one peer, bounded in bytes.
 #pragma once
 
 #include <cstdint>
@@ -12,20 +12,23 @@
 
 namespace clusterkit::tls_transport {
 
+// Runs on the node loop, and reads no clock. The counters must outlive it.
 class Outbox {
  public:
   Outbox(std::uint64_t limit, net::PeerCounters& counters) : credit_(limit), counters_(counters) {}
 
-  // False: it is full, until takeRefilled(). `bytes`: of all parts of the message.
+  // Copies a message whose parts have `bytes` bytes in total. Returns false if the outbox is full;
+  // takeRefilled() tells when to try again.
   bool add(const ck_message& message, std::size_t bytes);
   bool empty() const { return waiting_.empty(); }
 
-  // The frames for one write: one large message, or many small ones. They count as sent. Expired ones are dropped.
+  // Removes and returns the frames for one write: one large message, or many small ones. They are counted as
+  // sent. Expired messages are dropped.
   std::string takeBatch(std::uint64_t now);
   void dropExpired(std::uint64_t now);
   void dropAll();
 
-  // True once after add() has failed, when there is room again.
+  // Returns true once when there is space again after add() has failed.
   bool takeRefilled() { return credit_.takeRefilled(); }
 
  private:

@@ -12,7 +12,7 @@ namespace clusterkit::tls_transport {
 namespace {
 
 // A handshake takes a millisecond or more, and the loop has other work.
-constexpr std::uint64_t kTimeForHandshakes = 2 * kMillisecond;  // of one round
+constexpr std::uint64_t kTimeForHandshakes = 2 * kMillisecond;  // Per round.
 
 }  // namespace
 
@@ -61,7 +61,7 @@ Poller::Poller(Host host, Ready afterRound)
 
 Poller::~Poller() { readiness_->unwatch(host_.raw()->cx, epoll_.get()); }
 
-// Descriptors that are passed over stay ready, and epoll reports the ready ones by turns.
+// Skipped descriptors stay ready, and epoll reports ready descriptors round-robin.
 void Poller::round() {
   std::array<epoll_event, 64> events;
   const int found = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), 0);
@@ -80,8 +80,8 @@ void Poller::round() {
   afterRound_();
 }
 
-// Served by turns, more handshakes than the loop has time for would all be half done when their time is over, and so
-// again and again. So what is begun goes first, and then the newest, which has the most time left.
+// If the loop served too many handshakes round-robin, all would time out half done, again and again. So those
+// that have begun go first, and then the newest, which has the most time left.
 void Poller::shakeHands(std::vector<Turn> turns) {
   if (turns.empty()) return;
   std::sort(turns.begin(), turns.end(), std::greater());

@@ -1,5 +1,5 @@
-// Waits for the transport's sockets on the node loop. The host only tells when a descriptor can be read, so it watches
-// one epoll instance that has them all. Everything [loop].
+// Waits for the transport's sockets on the node loop. The host only reports that a descriptor is readable, so
+// it watches one epoll instance that contains all sockets.
 #pragma once
 
 #include <sys/epoll.h>
@@ -15,21 +15,25 @@
 
 namespace clusterkit::tls_transport {
 
+// Runs on the node loop, and must outlive its watches. An exception from a callback is fatal for the node.
 class Poller {
  public:
   using Ready = std::function<void()>;
 
-  // Calls `ready` while the descriptor has one of the wanted events, at first EPOLLIN. `ready` may destroy any watch.
+  // Calls `ready` while the descriptor has one of the wanted events, initially EPOLLIN. `ready` may destroy
+  // any watch.
   class Watch {
    public:
     Watch(Poller& poller, int descriptor, Ready ready);  // throws Error(CK_IO)
-    ~Watch();                                            // before the descriptor is closed
+    ~Watch();                                            // Must run before the descriptor is closed.
     Watch(const Watch&) = delete;
     Watch& operator=(const Watch&) = delete;
 
+    // Replaces the wanted epoll events. Throws Error(CK_IO).
     void want(std::uint32_t events);
     void onReady(Ready ready) { poller_.watched_[id_].ready = std::move(ready); }
-    // Until then it has its turn only while a round has time left: hundreds of handshakes delay no heartbeat.
+    // Marks the handshake as done. Until then the watch is served only while a round has time left, so
+    // hundreds of handshakes do not delay a heartbeat.
     void establish() { poller_.watched_[id_].established = true; }
 
    private:
@@ -37,11 +41,13 @@ class Poller {
 
     Poller& poller_;
     const int descriptor_;
-    const std::uint64_t id_;  // a descriptor's number may be another socket's before its event is handled
+    // Events carry this id, because the descriptor's number may be reused before its event is handled.
+    const std::uint64_t id_;
     std::uint32_t events_ = 0;
   };
 
-  // `afterRound` follows the calls for the descriptors that were ready together. Throws Error.
+  // `afterRound` runs after the callbacks of all descriptors that were ready together. Throws Error if no
+  // descriptor is left, or if the host cannot watch descriptors.
   Poller(Host host, Ready afterRound);
   ~Poller();
   Poller(const Poller&) = delete;
@@ -52,7 +58,8 @@ class Poller {
     Ready ready;
     bool begun = false, established = false;
   };
-  struct Turn {  // of a handshake; the greatest goes first
+  // A handshake that is ready. The greatest is served first.
+  struct Turn {
     bool begun;
     std::uint64_t id;
     auto operator<=>(const Turn&) const = default;

@@ -33,7 +33,7 @@ ck_status TlsTransport::send(const ck_message* messages, std::uint64_t count, st
   return exchange_ ? exchange_->send({messages, count}, accepted) : CK_UNAVAILABLE;
 }
 
-// The last messages of a node that leaves are those that hand its work over.
+// Flushes first, because the last messages of a leaving node are those that hand its work over.
 void TlsTransport::stop(ck_token token) {
   if (exchange_) exchange_->flush();
   exchange_.reset();

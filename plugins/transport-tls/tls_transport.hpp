@@ -12,11 +12,13 @@ namespace clusterkit::tls_transport {
 
 class Exchange;
 
+// Runs on the node loop, except that any thread may call stats(). setPeers() and send() return CK_UNAVAILABLE
+// before start() and after stop(). An instance starts only once.
 class TlsTransport : public Transport {
  public:
   static constexpr const ck_option* options = tls_transport::options;
 
-  // Reads the files, so that a check of the configuration finds what is wrong with them.
+  // Reads the files at once, so that a configuration check finds their problems. Throws Error.
   explicit TlsTransport(const Setup& setup);
   ~TlsTransport() override;
 

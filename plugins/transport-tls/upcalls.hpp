@@ -1,4 +1,4 @@
-// What the host is to be told, kept in order until no call of the host is under way. Everything [loop].
+// Queues the upcalls to the host in order, so that none is made from within a call by the host.
 #pragma once
 
 #include <clusterkit/transport.hpp>
@@ -10,6 +10,7 @@
 
 namespace clusterkit::tls_transport {
 
+// Runs on the node loop.
 class Upcalls {
  public:
   struct Received {
@@ -20,7 +21,7 @@ class Upcalls {
   struct PeerChanged {
     std::uint64_t member;
     bool up;
-    std::optional<Error> why = {};  // nothing: all is well
+    std::optional<Error> why = {};  // Unset if there was no failure.
   };
   struct Writable {
     std::uint64_t member;
@@ -28,9 +29,11 @@ class Upcalls {
   };
   using Upcall = std::variant<Received, PeerChanged, Writable>;
 
-  explicit Upcalls(Host host);  // throws Error when the host takes none
+  // Throws Error if the host lacks the interface for transports.
+  explicit Upcalls(Host host);
 
-  // Delivered by the next deliver(). News of a peer or of room come by themselves in the loop's next turn.
+  // Queues an upcall for the next deliver(). PeerChanged and Writable also schedule that for the loop's next
+  // turn.
   void add(Upcall upcall);
   void deliver();
 
@@ -41,7 +44,7 @@ class Upcalls {
 
   const Host host_;
   const ck_transport_host_1* const table_;
-  std::vector<Upcall> waiting_, delivered_;  // two, so that both keep their capacity
+  std::vector<Upcall> waiting_, delivered_;  // They are swapped, so both keep their capacity.
   Timer soon_;
 };
 

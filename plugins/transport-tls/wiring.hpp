@@ -1,4 +1,4 @@
-// What all parts of a running transport share. Everything [loop].
+// What all parts of a running transport share. It is used on the node loop only.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +17,13 @@ struct Wiring {
   const Host host;
   const Settings& settings;
   Statistics& statistics;
-  const std::uint64_t member, session;
+  const std::uint64_t member, session;  // This node's id, and a random number for this start.
   CredentialWatch credentials;
   Upcalls upcalls;
   Refusals refusals;
   Poller poller;
-  std::string room =
-      std::string(tls::Stream::kRoom, '\0');  // for one read: a waiting connection has no buffer
+  // The buffer for one read. It is shared, so that an idle connection needs none.
+  std::string room = std::string(tls::Stream::kRoom, '\0');
 };
 
 inline std::uint64_t randomNumber(const Host& host) {

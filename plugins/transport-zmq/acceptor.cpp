@@ -38,7 +38,7 @@ void Acceptor::service(std::uint64_t now) {
   if (proxy_) proxy_->service(now);
 }
 
-// By turns, so that one kind of connections cannot keep the other waiting.
+// The two listeners take turns, so that one kind of connection cannot starve the other.
 std::optional<Acceptor::Arrival> Acceptor::next() {
   plainFirst_ = plain_ && !plainFirst_;
   for (const bool fromPlain : {plainFirst_, !plainFirst_}) {

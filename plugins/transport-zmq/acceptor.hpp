@@ -1,5 +1,5 @@
-// The one port that all peers connect to, and who accepts there: a ROUTER, or a proxy before two of them while members
-// without a key are heard. [loop]
+// The port that all peers connect to. One ROUTER accepts there. While connections without a key are allowed
+// beside those with one, a proxy accepts instead, and forwards to two ROUTERs.
 #pragma once
 
 #include <poll.h>
@@ -12,29 +12,35 @@
 
 namespace clusterkit::zmq {
 
+// Runs on the node loop. The wiring must outlive it.
 class Acceptor {
  public:
-  // Begins to listen. Throws Error: CK_CONFLICT when the address is in use.
+  // Starts to listen. Throws Error, with CK_CONFLICT if the address is in use.
   explicit Acceptor(Wiring& wiring);
 
-  const Address& bound() const { return bound_; }  // with a port in place of 0
+  const Address& bound() const { return bound_; }  // Has the actual port if port 0 was configured.
 
-  // Ends all connections that came while plain ones were taken: members connect anew, with their keys. Does nothing
-  // where only keys are taken already.
+  // Removes the proxy and closes all its connections, so members reconnect with their keys. Does nothing if
+  // there is no proxy.
   void takeOnlyKeys();
 
+  // Lets the proxy, if there is one, accept connections and forward bytes.
   void service(std::uint64_t now);
   struct Arrival {
-    Listener& over;  // the answer goes back there
+    Listener& over;  // A response must be sent through this listener.
     Listener::Frame frame;
   };
-  std::optional<Arrival> next();  // nothing: all that has arrived is read
+  // Returns the next frame, or nothing when all that has arrived has been read.
+  std::optional<Arrival> next();
+  // Appends the descriptors that the caller must poll.
   void addWaits(std::vector<pollfd>& out) const;
-  std::uint64_t deadline() const;  // ns on the host's clock; UINT64_MAX = none
+  // Returns when service() is due, in nanoseconds on the host's clock; UINT64_MAX = never.
+  std::uint64_t deadline() const;
 
  private:
   Listener router_;
-  std::optional<Listener> plain_;  // beside router_, which takes keys then
+  // Exists together with the proxy. router_ then takes the keyed connections.
+  std::optional<Listener> plain_;
   std::optional<GreetingProxy> proxy_;
   bool plainFirst_ = false;
   Address bound_;

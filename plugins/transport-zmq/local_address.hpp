@@ -1,4 +1,5 @@
-// Connections inside this process: an unnamed socket of Linux, which leaves no file behind.
+// Connections within this process, over a Unix socket in Linux's abstract namespace, which leaves no file
+// behind.
 #pragma once
 
 #include <sys/socket.h>
@@ -17,13 +18,14 @@ struct LocalAddress {
 
 struct LocalListening {
   net::Socket socket;
-  LocalAddress address;  // the kernel has chosen it
+  LocalAddress address;  // Chosen by the kernel.
 };
 
-// Throws std::system_error.
+// Listens on a new address. Throws std::system_error.
 LocalListening listenLocally(int backlog);
 
-// Nothing when there is no room for another connection now.
+// Connects to a local listener. Returns nothing on failure, as when its backlog is full or no descriptor is
+// left.
 std::optional<net::Socket> connectTo(const LocalAddress& address);
 
 }  // namespace clusterkit::zmq

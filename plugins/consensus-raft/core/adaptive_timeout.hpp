@@ -1,6 +1,7 @@
-// The election timeout that a node uses at the moment. It is the configured one on a healthy network. It rises,
-// up to five times that, when live peers turn out to be late or an election fails, and returns to the configured
-// value after 30 election timeouts without either. Only liveness depends on it. Pure; one thread at a time.
+// The election timeout that a node currently uses. It is the configured one on a healthy network. It rises to
+// at most five times that value when live peers are late or an election fails. It returns to the configured
+// value after 30 election timeouts without either. Only liveness depends on it. It does no I/O, and is for
+// one thread at a time.
 #pragma once
 
 #include <algorithm>
@@ -19,11 +20,11 @@ class AdaptiveTimeout {
 
   Duration at(MonotonicTime now) const { return now < raisedUntil_ ? raised_ : configured_; }
 
-  // Returns whether a gap between two messages of a live peer says something about the network. A short gap is
-  // normal. A very long one was an outage, which no timeout should have covered.
+  // Returns whether a gap between two messages of a live peer says something about the network. A short gap
+  // is normal. A very long one was an outage, which no timeout should have covered.
   bool isLate(Duration gap) const { return gap > 2 * heartbeat_ && gap < 2 * kMaxFactor * configured_; }
 
-  // Makes room for more than the gap that was seen, because TCP doubles its pause with each lost retransmission.
+  // Raises the timeout beyond a late gap, because TCP doubles its pause with each lost retransmission.
   void noteGap(MonotonicTime now, Duration gap) {
     if (isLate(gap)) raise(now, configured_ + 4 * (gap - heartbeat_));
   }

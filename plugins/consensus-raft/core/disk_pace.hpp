@@ -1,6 +1,7 @@
-// Compares the leader's disk with those of the other voters. It follows one new entry at a time, and measures how
-// long that entry takes to be committed and how long to be durable here. An entry that is committed first was stored
-// by a majority without this disk, and that majority can elect another leader. Pure; it lives as long as a leadership.
+// Compares the leader's disk with those of the other voters. It follows one new entry at a time, and measures
+// how long that entry takes to be committed and how long to be durable here. An entry that is committed first
+// was stored by a majority without this disk, and that majority can elect another leader. It does no I/O, is
+// for one thread at a time, and lives as long as a leadership.
 #pragma once
 
 #include <optional>
@@ -33,8 +34,8 @@ class DiskPace {
     if (appended) sample_ = Sample{indexes.last, now, std::nullopt, std::nullopt};
   }
 
-  // Returns true when the disk has been clearly slower than a majority for four election timeouts, in one write or
-  // in several consecutive ones.
+  // Returns true when the disk has been clearly slower than a majority for four election timeouts, in one
+  // write or in several consecutive ones.
   bool isTooSlow(MonotonicTime now, const Options& options) const {
     Duration slowFor = slowFor_;
     if (sample_ && sample_->committedAfter) {

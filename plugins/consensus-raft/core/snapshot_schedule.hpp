@@ -1,5 +1,6 @@
-// How much log leads to the next snapshot (5.1.3). A snapshot costs its size. At fixed limits, filling a large state
-// would take time in the square of its size, so the limits rise with it.
+// Decides after how much log the next snapshot is taken (section 5.1.3 of the Raft dissertation). The cost of
+// a snapshot is proportional to its size. With fixed limits, filling a large state would take quadratic time,
+// so the limits rise with the size.
 #pragma once
 
 #include <algorithm>
@@ -9,22 +10,26 @@
 
 namespace clusterkit::raft {
 
+// Does no I/O. For one thread at a time.
 class SnapshotSchedule {
  public:
   struct Limits {
     std::uint64_t entries, bytes;
   };
 
+  // Sets the size in bytes of an existing snapshot, without counting it as growth.
   void resume(std::uint64_t size) { size_ = weight_ = size; }
 
-  // While the state grows, most of the log is still needed and a snapshot frees little: growth counts fourfold.
+  // Records the size of a new snapshot. While the state grows, most of the log is still needed and a snapshot
+  // frees little, so growth counts four times.
   void note(std::uint64_t size) {
     weight_ = size + 3 * (size - std::min(size, size_));
     size_ = size;
   }
 
-  // The configured limits, once for each 64 MiB. They stay below the half of the log that compactLog() keeps for a
-  // follower, or one that is being sent a snapshot would have to begin again after the next.
+  // Returns the configured limits, multiplied by the number of times that the weighted size contains 64 MiB.
+  // The byte limit is not raised to half of the log that compactLog() keeps for a follower. Otherwise a
+  // follower that is receiving a snapshot would have to start over after the next one.
   Limits limits(const Options& options) const {
     const std::uint64_t times = std::max<std::uint64_t>(weight_ / kPlainSize, 1);
     const std::uint64_t mostBytes = std::max(options.snapshotBytes, options.maxLogBytes / 8 * 3);
@@ -33,7 +38,8 @@ class SnapshotSchedule {
 
  private:
   static constexpr std::uint64_t kPlainSize = 64u << 20;
-  std::uint64_t size_ = 0, weight_ = 0;  // of the newest snapshot; 0: the host does not tell
+  // The size of the newest snapshot, and that size weighted by its growth; 0 = the host does not report it.
+  std::uint64_t size_ = 0, weight_ = 0;
 };
 
 }  // namespace clusterkit::raft

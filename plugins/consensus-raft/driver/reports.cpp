@@ -1,4 +1,4 @@
-// What the driver reports to people: lines of the log, and counters.
+// The driver's log events and counters.
 #include <array>
 #include <utility>
 

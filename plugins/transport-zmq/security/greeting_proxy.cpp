@@ -19,7 +19,7 @@ constexpr std::uint64_t greetingTime = 2000 * ms;
 constexpr std::uint64_t pauseTime = 100 * ms;  // when the process has no descriptor left
 constexpr int acceptBatch = 16;
 constexpr std::size_t pieceSize = 64 * 1024;
-constexpr std::uint64_t listeningId = 0;  // of both ends; connections count from 1
+constexpr std::uint64_t listeningId = 0;  // Marks the listening sockets. Connection ids start at 1.
 
 bool isLackOfRoom(int error) {
   return error == EMFILE || error == ENFILE || error == ENOBUFS || error == ENOMEM;
@@ -62,7 +62,7 @@ void GreetingProxy::service(std::uint64_t now) {
       continue;
     }
     const auto it = connections_.find(id);
-    if (it == connections_.end()) continue;  // its other end has ended just now
+    if (it == connections_.end()) continue;  // An event for its other end has just closed it.
     const auto end = static_cast<ProxiedConnection::End>(event.data.u64 % 2);
     if (!it->second.service(end, event.events, routers_, piece_)) connections_.erase(it);
   }

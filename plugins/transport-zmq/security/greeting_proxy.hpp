@@ -1,5 +1,5 @@
-// Accepts on the node's port while members without a key are heard: a ROUTER of libzmq speaks either with keys or
-// without, so there are two, and each connection is led to the one that its greeting asks for. [loop]
+// Accepts on the node's port while connections without a key are allowed. A ROUTER of libzmq works either
+// with keys or without, so there are two. Each connection is forwarded to the one that its greeting asks for.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +13,7 @@
 
 namespace clusterkit::zmq {
 
+// Runs on the node loop.
 class GreetingProxy {
  public:
   // Throws Error(CK_IO) when the process has no descriptor left.
@@ -21,12 +22,14 @@ class GreetingProxy {
   GreetingProxy(const GreetingProxy&) = delete;
   GreetingProxy& operator=(const GreetingProxy&) = delete;
 
-  // Does some of what can be done now; the descriptor stays readable while there is more.
+  // Does a bounded amount of work, and closes connections whose greeting is overdue. descriptor() stays
+  // readable while there is more to do.
   void service(std::uint64_t now);
   int descriptor() const { return epoll_; }
-  std::uint64_t deadline() const;  // ns on the host's clock; UINT64_MAX = none
+  // Returns when service() is due, in nanoseconds on the host's clock; UINT64_MAX = never.
+  std::uint64_t deadline() const;
 
-  // The listening sockets; whoever has come since the last service() still waits there.
+  // Gives up the listening sockets. Connections that were not accepted yet stay in their backlog.
   std::vector<net::Socket> release();
 
  private:
@@ -44,8 +47,8 @@ class GreetingProxy {
   int epoll_;
   std::map<std::uint64_t, ProxiedConnection> connections_;
   std::uint64_t made_ = 0;
-  std::deque<Greeting> greetings_;  // in the order of their ends; some are over already
-  std::uint64_t listenAt_ = 0;      // again, after a lack of descriptors; 0: it listens
+  std::deque<Greeting> greetings_;  // Sorted by deadline. Some may be complete already.
+  std::uint64_t listenAt_ = 0;      // When to listen again after a lack of descriptors; 0 = it listens.
   std::vector<char> piece_;
 };
 

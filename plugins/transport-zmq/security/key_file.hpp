@@ -1,4 +1,4 @@
-// The file in which a node keeps the secret key that it has made for itself.
+// The file in which a node keeps the secret key that it has generated.
 #pragma once
 
 #include <string>
@@ -7,8 +7,9 @@
 
 namespace clusterkit::zmq {
 
-// Makes the file when it is not there: whole or, after a crash, not at all. Throws Error that names the file when
-// it is damaged or others than its owner and group may read it; it is never replaced.
+// Reads the key pair. If the file is missing, it first creates it atomically with a new key. Throws Error,
+// which names the file, if it is damaged or accessible to others than its owner and group. An existing file
+// is never replaced.
 KeyPair keysKeptIn(const std::string& path);
 
 }  // namespace clusterkit::zmq

@@ -1,8 +1,8 @@
-// Who may connect, whose word counts, and who is dialled with a key, by the keys that the cluster knows. Pure.
+// Decides from the members' keys who may connect, whose messages are accepted, and who is dialled with a key.
 //
-// With `plain_peers` a cluster takes up keys while it runs. Until every member has one, the word of a connection
-// without a key, or with a key that nobody has yet, counts for the member that it names. Afterwards only members'
-// keys count, for as long as this node runs.
+// With `plain_peers`, a running cluster can introduce keys. Until every member has one, a connection without
+// a key, or with a key that no member has yet, may speak for the member that it names. Afterwards only
+// members' keys are accepted, until this node stops.
 #pragma once
 
 #include <cstdint>
@@ -15,33 +15,39 @@
 
 namespace clusterkit::zmq {
 
+// Does no I/O. For one thread at a time.
 class KeyRules {
  public:
-  // `settings` outlives this; its keys are there before the first question.
+  // `settings` must outlive this object, and must have its keys before the first query.
   explicit KeyRules(const Settings& settings)
       : settings_(settings), unproven_(settings.plainPeers ? Unproven::greeted : Unproven::refused) {}
 
-  // The keys of all peers, empty for one without. `own`: the key in this node's own record; nothing: the cluster
-  // has no record of this node yet.
+  // Sets the keys of all peers, by member id; a peer without a key has an empty one. `own` is the key in this
+  // node's own record, or nothing if the cluster has no record of this node yet.
   void declare(std::map<std::uint64_t, std::string> keys, const std::optional<std::string>& own);
 
-  // Connections without a key, and with one that nobody has, may be made; hears() says what they are good for.
+  // Returns whether connections without a key or with an unknown key are allowed. hears() decides about their
+  // messages.
   bool takesPlain() const { return unproven_ != Unproven::refused; }
-  // Members without a key are heard; which ones: this node may be among them.
+  // Returns whether messages on such connections are accepted, because some member, possibly this node, has
+  // no key yet.
   bool hearsPlain() const { return unproven_ == Unproven::heard; }
 
+  // Returns whether a connection that has proved this key is allowed.
   bool admits(const std::string& key) const;
-  // `key`: what the connection has proved; empty: nothing.
+  // Returns whether a message in the name of `member` is accepted. `key` is the key that its connection has
+  // proved, or empty for none.
   bool hears(std::uint64_t member, const std::string& key) const;
 
-  // To be given to a connection to a peer with this key; empty: a plain one.
+  // Returns the server key for a connection to a peer with this key, or an empty text for a plain connection.
   std::string dialledWith(const std::string& key) const { return settings_.keys.present() ? key : ""; }
-  // Why a peer with this key can never be dialled; empty: it can.
+  // Returns why a peer with this key can never be dialled, or an empty text if it can.
   std::string problemOf(const std::string& key) const;
 
  private:
+  // How a connection without a member's key is treated.
   enum class Unproven {
-    greeted,  // only told who is here: this node joins, and the leader looks whether it is reached
+    greeted,  // It only learns who this node is: this node is joining, and the leader probes it.
     heard,
     refused
   };

@@ -31,10 +31,12 @@ bool ProxiedConnection::service(End end, std::uint32_t events, const Routers& ro
   if (!from.unsent.empty() && !send(from, std::exchange(from.unsent, {}))) return false;
   const bool readable = (events & (EPOLLIN | ended)) != 0;
   if (readable && to.unsent.empty() && !pass(from, to, piece)) {
-    pass(to, from, piece);  // a ROUTER says why it ends, and may have ended while the client still spoke
+    // A ROUTER sends its reason before it closes, and may have closed while the client was still sending.
+    pass(to, from, piece);
     return false;
   }
-  // What the other side cannot take at once when this one has ended is lost, like the rest of the message.
+  // When this side has closed, bytes that the other cannot take at once are lost, like the rest of the
+  // message.
   if ((events & ended) != 0 && !to.unsent.empty()) return false;
   return watch(from, &to) && watch(to, &from);
 }

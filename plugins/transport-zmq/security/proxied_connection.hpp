@@ -1,5 +1,5 @@
-// A connection that came to the port while nodes with and without keys are taken: its greeting says which ROUTER it is
-// for; from then on bytes go both ways until one side ends. [loop]
+// One connection of the GreetingProxy. Its greeting selects the ROUTER. From then on, bytes are forwarded in
+// both directions until one side closes.
 #pragma once
 
 #include <cstddef>
@@ -13,6 +13,8 @@
 
 namespace clusterkit::zmq {
 
+// Runs on the node loop. begin() and service() return false when the connection is finished; the caller then
+// destroys the object.
 class ProxiedConnection {
  public:
   enum class End : std::uint8_t { client, router };
@@ -20,22 +22,25 @@ class ProxiedConnection {
     LocalAddress plain, curve;
   };
 
-  // `epoll` tells of its ends as id * 2 + End.
+  // The sockets are registered with `epoll`, which must outlive this object. Their event data is id * 2 +
+  // End.
   ProxiedConnection(net::Socket client, int epoll, std::uint64_t id);
 
-  // Says what a ROUTER would say first. False, like each call below: the connection is over.
+  // Sends the first bytes of the greeting, as a ROUTER would.
   bool begin();
-  // Does what one end is ready for. At most `piece` is moved, and as much waits here for either end.
+  // Handles the events of one end, with `piece` as the buffer. It reads at most that many bytes, and keeps at
+  // most as many unsent for each end.
   bool service(End end, std::uint32_t events, const Routers& routers, std::vector<char>& piece);
 
-  bool greets() const { return !router_; }  // nobody knows yet whom it is for
+  // Returns whether the greeting is still incomplete, so that no ROUTER is chosen yet.
+  bool greets() const { return !router_; }
 
  private:
   struct Side {
     net::Socket socket;
     End end;
-    std::optional<std::uint32_t> watched{};  // events; nothing: not by epoll yet
-    std::string unsent{};                    // while there is some, nothing more is read for this side
+    std::optional<std::uint32_t> watched{};  // The registered events; unset before the first registration.
+    std::string unsent{};                    // While this is not empty, nothing is read from the other side.
   };
 
   bool greet(const Routers& routers);
@@ -48,7 +53,8 @@ class ProxiedConnection {
   Side client_;
   std::optional<Side> router_;
   std::string greeting_;
-  std::size_t repeated_ = greetingStart.size();  // of the ROUTER's bytes: begin() has said them already
+  // How many of the ROUTER's first bytes remain to be dropped, because begin() has already sent them.
+  std::size_t repeated_ = greetingStart.size();
 };
 
 }  // namespace clusterkit::zmq
