@@ -22,7 +22,7 @@ std::string padded(std::string text, std::size_t columns) {
   return text;
 }
 
-// `head`, then the items in as many lines as they need, each line `indent` columns in.
+// Prints `head`, and then the items in as many lines as they need, each indented by `indent` columns.
 void printWrapped(Printer& out, Span head, std::size_t indent, const std::vector<std::string>& items,
                   std::string_view gap = " ") {
   if (head.text.size() > indent) {
@@ -42,7 +42,7 @@ void printParagraph(Printer& out, const std::string& text) {
   printWrapped(out, {}, 0, splitTrimmed(text, ' '));
 }
 
-// "kv get|put|delete", and "rebalance [plan|show]" where the first word is a command, too.
+// Returns names such as "kv get|put|delete", or "rebalance [plan|show]" if the first word is a command too.
 std::vector<std::string> shortNamesIn(const CommandGroup& group) {
   std::vector<std::string> names;
   std::string first;
@@ -75,7 +75,7 @@ void printOverview(Printer& out) {
              "clusterkit help COMMAND (flags, an example)  clusterkit help --all"});
 }
 
-// Each flag as it is typed, with its meaning.
+// Returns each flag as it is typed, with its meaning.
 std::vector<std::pair<std::string, std::string>> flagRowsOf(const Command& command) {
   std::vector<std::pair<std::string, std::string>> rows;
   for (const std::string& usage : Arguments::flagsOf(command.syntax)) {
@@ -92,7 +92,8 @@ std::string usageOf(const Command& command) {
   return std::string(trimmed(command.name + (" " + helpOf(command.syntax))));
 }
 
-// The manual page and the completion read this: an indented line is an option or a command, or a flag of that command.
+// The manual page and the shell completion parse this output: an indented line is an option, a command, or a
+// flag of that command.
 void printAll(Printer& out) {
   const auto row = [&out](const std::string& left, const std::string& about) {
     out.line("  " + padded(left, kFullRowColumns) + about);
@@ -173,7 +174,8 @@ void printTopic(Printer& out, const std::vector<std::string>& topic) {
   printFamily(out, topic[0]);
 }
 
-// The key and value of a `kv put` that has --help or -h for one of them; empty for any other line.
+// Returns the key and value of a `kv put` in which one of them is --help or -h. Returns an empty list for any
+// other line.
 std::vector<std::string> dataOfPut(const Named& named) try {
   const Command& command = *named.command;
   if (std::string_view(command.name) != "kv put" || named.rest.size() < 2) return {};
@@ -182,7 +184,7 @@ std::vector<std::string> dataOfPut(const Named& named) try {
   return {};
 }
 
-// Whether -h stands where a key belongs, and --help nowhere.
+// Returns whether -h is in the place of a key, and nothing else asks for help.
 bool hasShortHelpForKey(const Named& named) {
   const std::string_view name = named.command->name;
   const bool takesKey = name == "kv get" || name == "kv put" || name == "kv delete" || name == "kv list" ||
@@ -210,7 +212,7 @@ std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& 
     return asked ? 0 : 2;
   }
   if (!Arguments::wantHelp(named.command->syntax, named.rest)) return std::nullopt;
-  // A script must be able to set any key to any value. A person at a terminal wants help, and no write.
+  // A script must be able to set any key to any value. A person at a terminal wants help, and not a write.
   const std::vector<std::string> data = dataOfPut(named);
   if ((!data.empty() || hasShortHelpForKey(named)) && !out.terminal().present) return std::nullopt;
   printCommand(out, *named.command);

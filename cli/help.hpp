@@ -1,4 +1,4 @@
-// All help, made from the table of commands.
+// Generates all help texts from the table of commands.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,8 @@
 
 namespace clusterkit::cli {
 
-// If the words ask for help or the version, or lack the rest of a command's name: prints that, and gives the exit code.
-// Throws UsageError for help on what is no command.
+// If the words ask for help or the version, or are only the start of a command's name, prints the text and
+// returns the exit code. Otherwise returns nothing. Throws UsageError for help on an unknown command.
 std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& out, Printer& error);
 
 }  // namespace clusterkit::cli

@@ -36,7 +36,7 @@ Arguments argumentsOf(const Command& command, const std::vector<std::string>& ty
 
 std::string secondWordOf(const Command& command) { return splitTrimmed(command.name, ' ').back(); }
 
-// "kv" and "gte" give "kv get"; with a second word that is near to none, "kv".
+// Returns "kv get" for "kv" and "gte", or just "kv" if the second word resembles none.
 std::string nearestBelow(const std::string& first, const std::vector<std::string>& words) {
   std::vector<std::string> seconds;
   for (const Command* command : commandsBelow(first)) seconds.push_back(secondWordOf(*command));
@@ -51,15 +51,15 @@ bool isValidInvocation(const std::vector<std::string>& words) try {
   return false;
 }
 
-// Empty: none is near.
+// Returns "" if no command is similar.
 std::string nearestCommand(const std::vector<std::string>& words) {
   std::vector<std::string> firsts, owners;
   for (const Command& command : commands()) {
     firsts.push_back(splitTrimmed(command.name, ' ').front());
     if (secondWordOf(command) == words[0]) owners.emplace_back(command.name);
   }
-  if (!owners.empty())
-    return (owners.size() > 1 ? "one of " : "") + joined(owners);  // "export" is "kv export"
+  // For example, "export" gives "kv export".
+  if (!owners.empty()) return (owners.size() > 1 ? "one of " : "") + joined(owners);
   firsts.insert(firsts.end(), {"help", "version"});
   for (const Alias& alias : otherNames())
     if (alias.typed.find(' ') == std::string_view::npos) firsts.emplace_back(alias.typed);
@@ -110,7 +110,7 @@ void refuseCommand(const std::vector<std::string>& words) {
 Invocation invocationOf(const std::vector<std::string>& words) {
   const auto [command, rest] = commandNamedBy(words);
   if (command == nullptr) refuseCommand(words);
-  // `access clsoe` names `access`, which takes no word.
+  // `access clsoe` resolves to the command `access`, which takes no words. Report it as a misspelled command.
   if (!rest.empty() && !rest[0].starts_with('-') && *command->syntax == '\0' &&
       !commandsBelow(command->name).empty())
     refuseCommand(words);

@@ -1,4 +1,4 @@
-// The command that some words name, with its arguments.
+// Finds the command that a command line names, and parses its arguments.
 #pragma once
 
 #include <string>
@@ -15,21 +15,22 @@ struct Invocation {
 };
 
 struct Named {
-  const Command* command = nullptr;  // null: the words name none
+  const Command* command = nullptr;  // It is null if the words name no command.
+  // The words after the command's name.
   std::vector<std::string> rest = {};
 };
-// Habits count, and so does the longest name. `words` is not empty.
+// Finds the command, also by an alias. The longest matching name wins. `words` must not be empty.
 Named commandNamedBy(const std::vector<std::string>& words);
-// Those whose names begin with this word and have a second one.
+// Returns the commands whose names consist of this word and a second one.
 std::vector<const Command*> commandsBelow(const std::string& word);
-// Throws UsageError with the nearest command.
+// Throws a UsageError that suggests the most similar command.
 [[noreturn]] void refuseCommand(const std::vector<std::string>& words);
 
-// `words` is not empty. Throws UsageError.
+// Finds the command and parses its arguments. `words` must not be empty. Throws UsageError.
 Invocation invocationOf(const std::vector<std::string>& words);
 
-// Parses like parseCommandLine, and also accepts --address=HOST:PORT after the command, unless the command takes that
-// word as a key or a value. Throws UsageError.
+// Parses like parseCommandLine, and also accepts --address=HOST:PORT after the command, unless the command
+// takes that word as a key or a value. Throws UsageError.
 Request requestOf(std::vector<std::string> words, const Variables& variables);
 
 }  // namespace clusterkit::cli

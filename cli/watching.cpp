@@ -19,7 +19,7 @@ namespace {
 constexpr std::chrono::seconds kWatchPause{1};
 
 struct Look {
-  std::string text, problem;  // `text` is what a printer has made
+  std::string text, problem;  // `text` is a Printer's output, so it is already escaped.
 };
 
 Look lookOnce(const Terminal& terminal, bool isFirst, const std::function<void(Printer&)>& once) {
@@ -36,7 +36,7 @@ Look lookOnce(const Terminal& terminal, bool isFirst, const std::function<void(P
   return {text.str(), {}};
 }
 
-// A printer's line, whose only escape sequences are colors.
+// Cuts a line of a Printer, whose only escape sequences are colors, to this width.
 std::string cutLine(std::string_view line, std::size_t columns) {
   std::string out;
   for (;;) {
@@ -51,14 +51,14 @@ std::string cutLine(std::string_view line, std::size_t columns) {
   }
 }
 
-// It sets no mode of the terminal, so Ctrl-C leaves nothing to restore.
+// The frame sets no terminal mode, so Ctrl-C leaves nothing to restore.
 std::string frameOf(const Look& look, const Terminal& terminal) {
   std::ostringstream whole;
   Printer printer(whole, terminal);
   const WallTime now = std::chrono::system_clock::now();
   printer.line({clockTimeOf(now, now) + "  every second; Ctrl-C stops", Tone::Faint});
   printer.line({look.problem, Tone::Bad});
-  const std::size_t room = std::max<std::size_t>(terminal.rows, 5) - 3;  // the cursor needs a line, too
+  const std::size_t room = std::max<std::size_t>(terminal.rows, 5) - 3;  // The cursor needs a line too.
   const auto count = static_cast<std::size_t>(std::ranges::count(look.text, '\n'));
   std::size_t end = 0;
   for (std::size_t left = count > room ? room - 1 : count; left > 0; --left)
@@ -77,7 +77,8 @@ std::string frameOf(const Look& look, const Terminal& terminal) {
 void watch(Printer& out, bool inPlace, const std::function<void(Printer&)>& once) {
   Look before;
   for (bool isFirst = true;; isFirst = false) {
-    const Terminal terminal = inPlace ? terminalAt(STDOUT_FILENO) : out.terminal();  // the window may change
+    // The window may be resized.
+    const Terminal terminal = inPlace ? terminalAt(STDOUT_FILENO) : out.terminal();
     Look look = lookOnce(terminal, isFirst, once);
     if (inPlace) {
       out.exact() << (isFirst ? "\x1b[2J" : "") + frameOf(look, terminal);

@@ -1,4 +1,4 @@
-// `--watch`: a command that lists something runs every second.
+// Implements `--watch`, which repeats a listing command every second.
 #pragma once
 
 #include <functional>
@@ -7,8 +7,10 @@
 
 namespace clusterkit::cli {
 
-// A terminal is drawn anew; anything else gets the output again when it has changed. Errors of `once` are shown, and it goes on.
-// It throws only for wrong arguments, for an output that cannot be written, and if the first run has printed nothing and failed.
+// Runs `once` until the process is interrupted. With `inPlace`, it redraws the terminal; otherwise it prints
+// the output again whenever that has changed. Errors of `once` are shown, and the watch continues. It throws
+// only for invalid arguments, if the output cannot be written, or if the first run fails without printing
+// anything.
 [[noreturn]] void watch(Printer& out, bool inPlace, const std::function<void(Printer&)>& once);
 
 }  // namespace clusterkit::cli

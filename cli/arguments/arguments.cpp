@@ -49,7 +49,8 @@ struct Arguments::Declared {
     return flag != flags.end() && flag->second == Value::Needed;
   }
 
-  // "'--tll' is no option: did you mean --ttl?"; empty when it resembles none.
+  // Returns a message such as "'--tll' is not an option: did you mean --ttl?", or "" if the word resembles no
+  // flag.
   std::string misspelling(const std::string& word) const {
     std::vector<std::string> names{"--json", "--address", "--help"};
     for (const auto& flag : flags) names.push_back(flag.first);
@@ -86,7 +87,8 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
     usage_ = "usage: clusterkit " + std::string(name) + (syntax.empty() ? "" : " ") + withoutBraces(syntax);
   const Declared declared(syntax);
   auto end = std::ranges::find(typed, "--");
-  // In "KEY [VALUE] [--cas VERSION]" also "--" is a key or a value. Only the key --help cannot do without its guard.
+  // In "KEY [VALUE] [--cas VERSION]", even "--" can be a key or a value. Only the key --help needs a "--"
+  // before it.
   const std::size_t ofCondition = typed.size() >= 3 && typed[typed.size() - 2] == "--cas" ? 2 : 0;
   const bool isAllData = kind == Words::Keys && typed.size() - ofCondition <= declared.words.size() &&
                          typed != std::vector<std::string>{"--", "--help"};
@@ -109,7 +111,7 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
 }
 
 bool Arguments::readLiterally(const Declared& declared, Words kind, const std::vector<std::string>& typed) {
-  std::size_t lastFlags = typed.size();  // where the pairs of flag and value at the end begin
+  std::size_t lastFlags = typed.size();  // The flags with values at the end begin at this index.
   while (lastFlags > 2 && declared.needsValue(typed[lastFlags - 2])) lastFlags -= 2;
   for (std::size_t at = 0; at < typed.size(); ++at) {
     const std::string& word = typed[at];
@@ -134,7 +136,8 @@ void Arguments::readFreely(const Declared& declared, Words kind, const std::vect
   for (; at < typed.size() && typed[at] != "--"; ++at) {
     const std::string& word = typed[at];
     const std::size_t equals = word.find('=');
-    const std::string written = word.substr(0, equals), doubled = "-" + written;  // consul has one dash
+    // consul writes flags with one dash.
+    const std::string written = word.substr(0, equals), doubled = "-" + written;
     const std::string name = declared.flags.contains(doubled) ? doubled : written;
     const auto flag = declared.flags.find(name);
     if (flag == declared.flags.end()) {

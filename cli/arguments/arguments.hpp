@@ -1,4 +1,4 @@
-// The words and flags behind the name of a command, read by what the command declares. Pure.
+// Parses the words and flags after a command's name, according to the command's syntax. Pure.
 #pragma once
 
 #include <cstdint>
@@ -10,41 +10,45 @@
 
 namespace clusterkit::cli {
 
-// Wrong words on the command line; exit code 2.
+// An invalid command line. The program exits with code 2.
 class UsageError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-// Which arguments are flags, and which are words, when a line is read literally. A line that does not fit then is read freely: flags
-// count anywhere, also as "--flag=value" and "-flag", and all behind "--" is words.
+// Decides which arguments are flags and which are words. A line is first read literally, as each value below
+// says. If it does not fit the syntax that way, it is read freely: flags apply anywhere, also as
+// "--flag=value" and "-flag", and everything after "--" is a word.
 enum class Words : std::uint8_t {
-  Any,      // a declared flag counts anywhere; all else is a word, unless it is a misspelled flag
-  First,    // as Any, but the first argument is always a word
-  Keys,     // as First, and a flag counts only at the end, with its value
-  OneKey,   // as Any, but an argument that stands alone is always a word
-  NoFlags,  // as Any, but no word begins with "--"
-  Names,  // as NoFlags; empty words before the first name are skipped, and errors say what is missing or too much
+  Any,      // A declared flag applies anywhere. All else is a word, unless it is a misspelled flag.
+  First,    // Like Any, but the first argument is always a word.
+  Keys,     // Like First, and a flag applies only at the end, with its value.
+  OneKey,   // Like Any, but a single argument is always a word.
+  NoFlags,  // Like Any, but no word begins with "--".
+  Names,    // Like NoFlags. Leading empty words are skipped, and errors say what is missing or extra.
   Literal,  // A declared flag applies anywhere, and all else is a word. The line is never read freely.
 };
 
-// A syntax is what follows a command's name, such as "KEY [VALUE] [--cas VERSION]"; README.md has its rules.
-// The help text has "[OPTION...]" in the place of its braces.
+// Returns the syntax for the help text, with "[OPTION...]" in place of the part in braces. A syntax is what
+// follows a command's name, such as "KEY [VALUE] [--cas VERSION]"; cli/README.md has its rules.
 std::string helpOf(std::string_view syntax);
 
+// Arguments holds the parsed words and flags of one command. Flag names include their dashes.
 class Arguments {
  public:
   struct Given {
-    std::string flag, value;  // a word has no flag
+    std::string flag, value;  // For a word, `flag` is empty. After the "--" of a syntax, it is "--".
   };
 
-  // Throws UsageError, as refuse() does. With an empty `name`, errors have no usage line.
+  // Parses `typed`. Throws UsageError, as refuse() does, if it does not fit the syntax. With an empty `name`,
+  // errors have no usage line.
   Arguments(std::string_view name, std::string_view syntax, Words kind,
             const std::vector<std::string>& typed);
 
-  // Whether --help or -h stands before any "--", and is not the value of a flag.
+  // Returns whether --help or -h comes before any "--", and is not the value of a flag.
   static bool wantHelp(std::string_view syntax, const std::vector<std::string>& typed);
-  static std::vector<std::string> flagsOf(std::string_view syntax);  // "--ttl TIME", in their order
+  // Returns the declared flags in their order, each in a form such as "--ttl TIME".
+  static std::vector<std::string> flagsOf(std::string_view syntax);
 
   const std::vector<std::string>& words() const { return words_; }
   const std::string& word(std::size_t at) const { return words_.at(at); }
@@ -52,8 +56,11 @@ class Arguments {
     return at < words_.size() ? words_[at] : fallback;
   }
   bool has(std::string_view flag) const { return !values(flag).empty(); }
-  std::optional<std::string> value(const std::string& flag) const;  // refuses a flag that is there twice
+  // Returns the flag's value, which is empty for a flag without one, or nothing if the flag is absent. Throws
+  // UsageError if the flag is given twice.
+  std::optional<std::string> value(const std::string& flag) const;
   std::vector<std::string> values(std::string_view flag) const;
+  // Returns all words and flags in the order in which they were typed.
   const std::vector<Given>& inOrder() const { return given_; }
 
   // Throws UsageError with the problem and the usage line.
@@ -61,10 +68,10 @@ class Arguments {
 
  private:
   struct Declared;
-  bool readLiterally(const Declared& declared, Words kind,
-                     const std::vector<std::string>& typed);  // false: it does not fit
+  // Returns false if the line does not fit the syntax.
+  bool readLiterally(const Declared& declared, Words kind, const std::vector<std::string>& typed);
   void readFreely(const Declared& declared, Words kind, const std::vector<std::string>& typed);
-  // Returns how many of the arguments from `next` on it has taken as its value.
+  // Records the flag, and returns how many arguments from `next` on it has consumed as its value.
   std::size_t takeFlag(const Declared& declared, const std::string& flag,
                        const std::vector<std::string>& typed, std::size_t next);
   void takeWord(Words kind, const std::string& word);
@@ -74,7 +81,7 @@ class Arguments {
   std::vector<Given> given_;
 };
 
-// "; did you mean plan?", or empty.
+// Returns a hint such as "; did you mean plan?", or "" if no allowed word is similar.
 std::string didYouMean(const std::string& word, const std::vector<std::string>& allowed);
 
 }  // namespace clusterkit::cli

@@ -1,4 +1,4 @@
-// The flag that somebody means who has typed a wrong one, or one of consul or etcdctl. Pure.
+// Guesses the flag that a user meant by a misspelled one, or by one of consul or etcdctl. Pure.
 #pragma once
 
 #include <string>
@@ -7,7 +7,8 @@
 
 namespace clusterkit::cli {
 
-// One of `flags`, or empty. "-ttl=3s" and "--tll" are "--ttl", "-recurse" is "--prefix", "--endpoints" is "--address".
+// Returns one of `flags`, or "" if none fits. For example, "-ttl=3s" and "--tll" give "--ttl", "-recurse"
+// gives "--prefix", and "--endpoints" gives "--address".
 std::string flagMeantBy(std::string_view word, const std::vector<std::string>& flags);
 
 }  // namespace clusterkit::cli

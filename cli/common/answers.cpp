@@ -26,7 +26,7 @@ std::string checked(const http::ClientAnswer& answer, const std::string& feature
 }
 
 JsonBody answerIn(const std::string& body, JsonBody::Names names) {
-  constexpr std::size_t kDeepest = 1000;  // only protects the stack
+  constexpr std::size_t kDeepest = 1000;  // The limit only protects the stack.
   if (body.empty()) throw JsonError("the body is empty");
   return JsonBody(body, names, kDeepest);
 }

@@ -1,4 +1,4 @@
-// What a node answers: checked, read, and printed as JSON or as a table. Reading throws JsonError.
+// Checks and parses a node's responses, and prints them as JSON or as tables. Parsing throws JsonError.
 #pragma once
 
 #include <cstdint>
@@ -11,26 +11,29 @@
 
 namespace clusterkit::cli {
 
-// The body of a 2xx answer; anything else is thrown as RequestRefused with the API's own message.
+// Returns the body of a 2xx response. For any other status, throws RequestRefused with the API's message.
 std::string checked(const http::ClientAnswer& answer);
-// The same where a 404 means that the node's version lacks `feature`.
+// Works like checked() above, but takes a 404 to mean that the node's version lacks `feature`.
 std::string checked(const http::ClientAnswer& answer, const std::string& feature);
 
+// Parses a response's body as a JSON object.
 JsonBody answerIn(const std::string& body, JsonBody::Names names = JsonBody::Names::Exact);
-// With --json it prints the body; otherwise it gives the body parsed.
+// With --json, prints the body and returns nothing. Otherwise returns the parsed body for the caller to
+// print.
 std::optional<JsonBody> shown(const Session& session, const std::string& body);
-// For commands that give a pipe JSON also without --json: it gives the body parsed only at a terminal.
+// Works like shown(), for commands that print JSON to a pipe even without --json.
 std::optional<JsonBody> shownUnlessForPeople(const Session& session, const std::string& body);
-// Such a command that has one sentence for people.
+// Prints `sentence` at a terminal, and the body to a pipe or with --json.
 void printDone(const Session& session, const std::string& body, const std::string& sentence);
-// The objects of an array that must be there.
+// Returns the objects of the array `name`. Throws JsonError if the array is missing.
 std::vector<JsonBody> listIn(const JsonBody& answer, const char* name);
 
-// A field for people: "-" for null, and an array of strings as "a,b".
+// Formats a field for a table: null as "-", an empty string as `forEmpty`, and an array of strings as "a,b".
 std::string cell(const JsonBody& object, const std::string& field, const char* forEmpty = "");
-// The same for an array, with blanks: "a, b".
+// Formats an array of strings as "a, b", or as "-" if it is empty.
 std::string listCell(const JsonBody& object, const std::string& field);
 
+// A column of tableOf(). State cells are colored, and Size cells get a unit at a terminal.
 struct Column {
   enum Kind : std::uint8_t { Text, State, Size };
   const char *heading, *field;
@@ -38,13 +41,15 @@ struct Column {
 };
 Table tableOf(const std::vector<JsonBody>& rows, const std::vector<Column>& columns,
               const char* forEmpty = "");
-// Asks page after page for the array `list`. What changes meanwhile may or may not be in it.
+// Fetches all pages of `target`, and returns the items of their array `list`. Changes made meanwhile may or
+// may not be included.
 std::vector<JsonBody> pagesOf(http::HttpClient& client, const std::string& target, const char* list);
-// With --json it prints that array; otherwise it gives it.
+// With --json, prints the array of pagesOf() and returns nothing. Otherwise returns the array.
 std::optional<std::vector<JsonBody>> shownPages(const Session& session, const std::string& target,
                                                 const char* list);
 
-// Call it after the output, which says what the node knew last.
+// Throws CommandFailed to say that the node knows no leader. Call it after printing the node's last known
+// state.
 [[noreturn]] void failAsCutOff(const Session& session, const JsonBody& answer);
 
 }  // namespace clusterkit::cli

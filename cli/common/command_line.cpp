@@ -32,7 +32,8 @@ const AccessOption* accessOption(const std::string& word) {
 
 namespace {
 
-// A script that has set an address which is not in the list may mean another cluster.
+// Returns the list of a worker's nodes, beginning with `address`. If the address is not in the list, the
+// result is empty, because a script that has set it may mean another cluster.
 std::vector<std::string> nodesFrom(const std::string& address, const std::string& list) {
   std::vector<std::string> nodes = splitTrimmed(list, ',');
   const auto first = std::ranges::find(nodes, address);
@@ -45,7 +46,7 @@ std::vector<std::string> nodesFrom(const std::string& address, const std::string
   return nodes;
 }
 
-// "a:1,b:1": `address` becomes the first of them.
+// Splits a list such as "a:1,b:1" into `nodes`; `address` becomes the first of them.
 void splitAddresses(Request& request) {
   if (request.address.find(',') == std::string::npos) return;
   for (const std::string& node : splitTrimmed(request.address, ',')) {
@@ -59,14 +60,15 @@ void splitAddresses(Request& request) {
 [[noreturn]] void refuseOption(const std::string& word) {
   std::vector<std::string> all{"--address", "--json", "--help", "--version"};
   for (const AccessOption& option : accessOptions()) all.push_back(option.name);
-  // What stands behind '=' may be a secret.
+  // The text after '=' may be a secret.
   const std::string name = word.substr(0, word.find('=')), meant = flagMeantBy(name, all);
   if (meant == name) throw UsageError(name + " takes no '='");
   throw UsageError("'" + name + "' is not an option" +
                    (meant.empty() ? "" : ": did you mean " + meant + "?"));
 }
 
-// What no option has said. A token in a variable of its own comes before one in a file.
+// Fills in from the environment what no option has set. CLUSTERKIT_TOKEN has priority over
+// CLUSTERKIT_TOKEN_FILE.
 void addVariables(Request& request, const Variables& variables) {
   if (request.address.empty()) {
     request.address = variables(variables::kAddress);
@@ -91,14 +93,16 @@ std::string variableOfProcess(const char* name) {
 
 Request parseCommandLine(const std::vector<std::string>& words, const Variables& variables) {
   Request request;
-  std::vector<std::string> ofNode;  // options that the commands on a data folder also take in front of them
+  // The commands on a data directory also accept these options before their name.
+  std::vector<std::string> ofNode;
   for (auto word = words.begin(); word != words.end(); ++word) {
     const auto next = [&](const std::string& what) {
       const std::string option = *word;
       if (++word == words.end() || word->empty()) throw UsageError(option + " needs " + what);
       return *word;
     };
-    if (*word == "--" && !request.words.empty()) {  // behind it stands another program's command line
+    // Another program's command line follows "--".
+    if (*word == "--" && !request.words.empty()) {
       request.words.insert(request.words.end(), word, words.end());
       break;
     }

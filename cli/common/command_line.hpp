@@ -1,4 +1,4 @@
-// The words behind `clusterkit`, and the variables that stand for some of them.
+// Parses the CLI's global options, and the environment variables that replace some of them.
 #pragma once
 
 #include <array>
@@ -12,24 +12,26 @@ namespace clusterkit::cli {
 
 struct Request {
   std::string address;
-  http::ClientAccess access = {};  // as it was given; no file has been looked at
+  http::ClientAccess access = {};  // As it was given; no file has been read yet.
   Output output = Output::Table;
-  std::vector<std::string> words = {};  // the command and its arguments
-  std::vector<std::string> nodes = {};  // `address`, then those that may take its place; empty: none may
+  std::vector<std::string> words = {};  // The command and its arguments.
+  // `address`, followed by the nodes to try in its place. It is empty if there are no others.
+  std::vector<std::string> nodes = {};
 };
 
-// The value of a variable; empty when there is none.
+// Returns the value of an environment variable, or "" if it is not set.
 using Variables = std::function<std::string(const char* name)>;
 std::string variableOfProcess(const char* name);
 
-// Throws UsageError.
+// Separates the global options from the command's words. Throws UsageError.
 Request parseCommandLine(const std::vector<std::string>& words, const Variables& variables);
 
 inline constexpr const char* kDefaultAddress = "127.0.0.1:8080";
-// `clusterkit work` gives its commands all its nodes in this variable, with commas between them.
+// `clusterkit work` passes all its nodes to its commands in this variable, separated by commas.
 inline constexpr const char* kWorkerNodes = "CLUSTERKIT_WORKER_NODES";
 
-// They stand before the command: behind it a word may be a key or a value.
+// An option that names a file with credentials. It must come before the command, because a later word may be
+// a key or a value.
 struct AccessOption {
   std::string name;
   const char* variable;
@@ -37,6 +39,6 @@ struct AccessOption {
   const char* about;
 };
 const std::array<AccessOption, 4>& accessOptions();
-const AccessOption* accessOption(const std::string& word);  // null when the word is none
+const AccessOption* accessOption(const std::string& word);  // Returns null if the word is no such option.
 
 }  // namespace clusterkit::cli

@@ -10,7 +10,7 @@ namespace clusterkit::cli {
 namespace {
 
 constexpr std::array<int, 4> kEndings = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
-termios before;  // for the signal handler
+termios before;  // It is global for the signal handler.
 
 void restoreAndEnd(int signal) {
   ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);
@@ -29,7 +29,7 @@ HiddenInput::HiddenInput() : isTerminal_(::tcgetattr(STDIN_FILENO, &before) == 0
   onEndings(restoreAndEnd);
   termios silent = before;
   silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
-  silent.c_lflag |= ECHONL;  // the line still ends on the screen
+  silent.c_lflag |= ECHONL;  // The newline is still echoed.
   ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
 }
 

@@ -1,10 +1,10 @@
-// What a user types into a terminal that does not show it.
+// Hides what a user types at a terminal.
 #pragma once
 
 namespace clusterkit::cli {
 
-// While it lives, standard input has no echo, if it is a terminal. A signal that ends the process brings it back, too. One
-// at a time.
+// While a HiddenInput exists, standard input has no echo, if it is a terminal. The echo is also restored if
+// SIGINT, SIGTERM, SIGHUP or SIGQUIT ends the process. Only one may exist at a time.
 class HiddenInput {
  public:
   HiddenInput();

@@ -1,4 +1,4 @@
-// A file that a command reads whole; "-" is standard input.
+// Reads a command's input file; "-" means standard input.
 #pragma once
 
 #include <string>
@@ -7,8 +7,9 @@
 
 namespace clusterkit::cli {
 
-// Says how to end the input when that is a terminal. Throws std::system_error with the name and the system's reason.
+// Returns the whole content. At a terminal, it first says how to end the input. Throws std::system_error with
+// the name and the system's reason.
 std::string readInput(const Session& session, const std::string& path);
-std::string nameOfInput(const std::string& path);  // for messages
+std::string nameOfInput(const std::string& path);  // Returns the name to use in messages.
 
 }  // namespace clusterkit::cli

@@ -9,14 +9,15 @@ namespace clusterkit::cli {
 
 Logins Logins::ofUser(const Variables& variables) {
   const fs::path chosen = variables("XDG_CONFIG_HOME"), home = variables("HOME");
-  if (chosen.is_absolute()) return Logins(chosen / "clusterkit");  // others do not count, as XDG says
+  // The XDG specification ignores relative paths.
+  if (chosen.is_absolute()) return Logins(chosen / "clusterkit");
   return Logins(home.empty() ? fs::path() : home / ".config" / "clusterkit");
 }
 
 fs::path Logins::fileFor(const std::string& address) const {
   if (folder_.empty()) return {};
   const fs::path file = pathOf(address);
-  std::error_code ignored;  // who may not look there has no token there
+  std::error_code ignored;  // A user who cannot look there has no token there.
   const fs::file_status status = fs::status(file, ignored);
   if (!fs::exists(status)) return {};
   if ((status.permissions() & fs::perms(077)) != fs::perms::none)

@@ -1,4 +1,4 @@
-// The tokens that `clusterkit login` has kept for this user, one file for each address.
+// The tokens that `clusterkit login` has saved for this user, in one file for each address.
 #pragma once
 
 #include <filesystem>
@@ -11,19 +11,22 @@ namespace clusterkit::cli {
 class Logins {
  public:
   explicit Logins(std::filesystem::path folder) : folder_(std::move(folder)) {}
-  // In ~/.config/clusterkit, or where XDG_CONFIG_HOME says. Without a home there are none.
+  // Uses the directory `clusterkit` in XDG_CONFIG_HOME, or else in ~/.config. A user without either has no
+  // logins.
   static Logins ofUser(const Variables& variables);
 
-  // Of the token for this address; empty: there is none. Throws UsageError when others may read it.
+  // Returns the file with the token for this address, or an empty path if there is none. Throws UsageError if
+  // other users may access the file.
   std::filesystem::path fileFor(const std::string& address) const;
-  // On disk when it returns; a crash leaves the old one or the new one. Throws UsageError without a home.
+  // Saves the token durably; a crash leaves the old token or the new one. Throws UsageError if the user has
+  // no home directory, and std::system_error if the file cannot be written.
   void keep(const std::string& address, const std::string& token) const;
-  bool forget(const std::string& address) const;  // false: there was none
+  bool forget(const std::string& address) const;  // Removes the token. Returns false if there was none.
 
  private:
   std::filesystem::path pathOf(const std::string& address) const;
 
-  std::filesystem::path folder_;  // empty: the user has no home
+  std::filesystem::path folder_;  // It is empty if the user has no home directory.
 };
 
 }  // namespace clusterkit::cli

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view kTls = "https://";
 
-// Nothing for what is no address: the client says why when it is made.
+// Returns nothing for an invalid address. The client reports the reason when it is created.
 std::optional<http::NodeUrl> tryParseUrl(const std::string& address) {
   return http::isAddress(address) ? std::optional(http::parseNodeUrl(address)) : std::nullopt;
 }
@@ -24,7 +24,8 @@ bool isOverTls(const std::string& address, const http::ClientAccess* access) {
   return url && url->scheme.value_or(usual) == http::Scheme::Tls;
 }
 
-// As it was written, because logins are kept under it; but with the port that a scheme stands for.
+// Keeps the address as it was written, because logins are saved under it, but adds the port that a scheme
+// implies.
 std::string withoutScheme(const std::string& address) {
   const auto url = tryParseUrl(address);
   if (!url) return address;
@@ -84,8 +85,8 @@ std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
 std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>& nodes,
                                                  const std::shared_ptr<const http::ClientAccess>& access) {
   constexpr std::chrono::seconds kProbeTime{2};
-  for (const std::string& node : nodes)
-    http::parseNodeUrl(node);  // a typing error is told also while the first node lives
+  // A typing error is reported even while the first node is up.
+  for (const std::string& node : nodes) http::parseNodeUrl(node);
   const std::string *notReady = nullptr, *slow = nullptr;
   for (const std::string& node : nodes) {
     auto client = clientFor(node, access, {.connect = kProbeTime, .answer = kProbeTime});
@@ -93,8 +94,8 @@ std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>&
       const http::ClientAnswer answer = client->get("/ready");
       client->setTimeouts({});
       if (answer.status < 500) return client;
-      if (notReady == nullptr && answer.body.starts_with('{'))
-        notReady = &node;  // else it is a proxy without its node
+      // A body that is not JSON comes from a proxy whose node is down.
+      if (notReady == nullptr && answer.body.starts_with('{')) notReady = &node;
     } catch (const http::ClientError& error) {
       if (slow == nullptr && error.reached() == http::ClientError::Reached::Possibly) slow = &node;
     }

@@ -1,4 +1,4 @@
-// Who the command is to the nodes that it asks.
+// Chooses the credentials and creates the HTTP clients with which the CLI contacts nodes.
 #pragma once
 
 #include <memory>
@@ -10,27 +10,30 @@
 
 namespace clusterkit::cli {
 
-// As the request says; without a token in it that of the first of its addresses that has a login. Throws UsageError.
+// Returns the request's credentials. If they have no token, it adds that of the first address with a saved
+// login. Throws UsageError.
 std::shared_ptr<const http::ClientAccess> accessOf(const Request& request, const Logins& logins);
 
-// Under which a login at the address is kept: one without TLS is another.
+// Returns the name under which a login for the address is saved. The names differ with and without TLS.
 std::string loginAddress(const std::string& address, const http::ClientAccess* access);
 
-// Whether others on the way to this address could read the token.
+// Returns whether the token would travel unencrypted to another machine.
 bool showsTokenInTheClear(const std::string& address, const http::ClientAccess* access);
 
-// For any node of the cluster. The first time that the token would go over a network in the clear, a line on standard
-// error says so. [any]
+// Creates a client for any node of the cluster. The first time that the token would cross a network
+// unencrypted, it prints a warning on standard error. [any]
 std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
                                             std::shared_ptr<const http::ClientAccess> access,
                                             http::ClientTimeouts timeouts = {});
 
-// For the first of `nodes` that says that it is ready, so that the command's own request is sent only once. If none does: for
-// the first that responds, else for the first that took the connection, else for the first of all. `nodes` is not empty.
+// Creates a client for the first of `nodes` that reports ready, so that the command's own request is sent
+// only once. If none is ready, it chooses the first that responds, else the first that accepted the
+// connection, else the first of all. `nodes` must not be empty.
 std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>& nodes,
                                                  const std::shared_ptr<const http::ClientAccess>& access);
 
-// Input may take long, and the chosen node may have gone meanwhile. Null: the session has no other node.
+// Chooses a node again, because reading the input may take long and the first node may have gone meanwhile.
+// Returns null if the session has no other node.
 std::unique_ptr<http::HttpClient> clientAfterInput(const Session& session);
 
 }  // namespace clusterkit::cli

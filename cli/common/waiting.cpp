@@ -15,7 +15,7 @@ constexpr std::chrono::milliseconds kLookPause{100};
 constexpr std::chrono::seconds kOutagePause{1};
 constexpr const char* kAppliedIndex = "X-ClusterKit-Index";
 
-// Empty for a response that is the node's last word. 502 and 504 come from a proxy.
+// Returns "" for a response that is final. The statuses 502 and 504 come from a proxy.
 std::string describeOutage(const http::ClientAnswer& answer) {
   if (answer.status == 429) return "the node limits the requests of this machine";
   return answer.status >= 502 && answer.status <= 504 ? "the node is not ready" : "";

@@ -1,4 +1,4 @@
-// What commands share that ask again and again: until something is done, or until they are ended.
+// Helpers for commands that poll, until something is done or until they are interrupted.
 #pragma once
 
 #include <chrono>
@@ -13,14 +13,17 @@
 
 namespace clusterkit::cli {
 
-// Reads from the session's node, and from another one of its nodes when that one is away.
+// Reader sends GET requests to the session's node, and fails over to the session's other nodes. The Session
+// must outlive it.
 class Reader {
  public:
   explicit Reader(const Session& session) : session_(session) {}
 
-  // Throws http::ClientError. After that, and after a 503, the next call chooses a node anew.
+  // Throws http::ClientError. After that, and after a 429, 502, 503 or 504, the next call chooses a node
+  // again.
   http::ClientAnswer get(const std::string& target);
-  // For commands that follow something. Nothing: the node is away or busy; it has said so once, and made a pause.
+  // Works like get(), for commands that follow something. If the node is unreachable or busy, it says so once
+  // per outage, sleeps for a second, and returns nothing.
   std::optional<http::ClientAnswer> follow(const std::string& target);
   http::HttpClient& client() { return other_ ? *other_ : session_.client; }
 
@@ -31,23 +34,26 @@ class Reader {
 };
 
 inline constexpr std::chrono::hours kUsualWait{1};
-// Of `--wait [TIME]`; nothing without the flag.
+// Parses `--wait [TIME]`. Returns nothing without the flag, and kUsualWait without a time. Throws UsageError.
 std::optional<Duration> parseWait(const Arguments& arguments);
 
+// The state of something that is not done yet.
 struct Standing {
-  std::string text;  // what is missing
+  std::string text;  // What is still missing.
+  // If `total` is not 0, the progress line has a bar.
   std::uint64_t done = 0, total = 0;
 };
 
 struct Waited {
   bool done;
-  std::string last = {};  // when the time is over: what was missing
+  std::string last = {};  // After a timeout, what was still missing.
 };
-// Calls `look` until it returns nothing, and shows each Standing as progress.
+// Calls `look` until it returns nothing or `longest` has passed, and shows each Standing as progress.
 Waited waitUntil(Duration longest, const std::function<std::optional<Standing>()>& look);
 
-// Reads `target` until `judge` returns nothing for a response, and gives that response. It waits through outages, and skips
-// responses of a node that has not applied `change` yet. Throws RequestRefused with `what` when the time is over.
+// Reads `target` until `judge` returns nothing for a response, and returns that response. It waits through
+// outages, and skips responses of a node that has not applied `change` yet. After `longest`, throws
+// RequestRefused with `what` in its message.
 http::ClientAnswer awaitChange(
     const Session& session, const http::ClientAnswer& change, const std::string& target, Duration longest,
     const std::string& what, const std::function<std::optional<Standing>(const http::ClientAnswer&)>& judge);

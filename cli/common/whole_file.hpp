@@ -1,4 +1,5 @@
-// A file that appears whole, or stays as it was, whatever happens while it is written. Blocking.
+// Output files as streams. All calls block, and throw std::system_error with the path and the system's
+// reason.
 #pragma once
 
 #include <filesystem>
@@ -10,26 +11,28 @@
 
 namespace clusterkit::cli {
 
-// An open descriptor with its stream. All throw std::system_error with the path and the system's reason.
+// OpenFile owns a descriptor, and a stream on it.
 class OpenFile {
  public:
-  OpenFile(int descriptor, const std::filesystem::path& path);  // negative: errno says why
+  // Takes the result of open(). If it is negative, throws with errno.
+  OpenFile(int descriptor, const std::filesystem::path& path);
 
   int descriptor() const { return descriptor_.get(); }
   std::ostream& stream() { return stream_; }
 
  private:
   const OwnedDescriptor descriptor_;
-  DescriptorStream stream_;  // ends first, and writes what it has left
+  DescriptorStream stream_;  // It is destroyed first, and writes what it has left.
 };
 
-// Written beside `path`, under a name that nobody else writes to, and then put in its place. Only the owner may read it.
+// WholeFile writes a uniquely named draft beside `path`, which only the owner may read. The file at `path`
+// stays as it was until finish(), whatever happens.
 class WholeFile {
  public:
   explicit WholeFile(const std::filesystem::path& path);
 
   std::ostream& stream() { return stream_; }
-  void finish();  // it is on disk, in its place
+  void finish();  // Puts the draft in the file's place, durably. Write nothing afterwards.
 
  private:
   FileReplacement replacement_;

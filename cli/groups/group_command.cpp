@@ -1,4 +1,5 @@
-// `clusterkit group`: groups are listed, shown, changed and deleted; their workers drained and evicted; partitions pinned.
+// `clusterkit group`: lists, shows, changes and deletes groups, drains and evicts workers, and pins
+// partitions.
 #include <algorithm>
 #include <set>
 
@@ -12,7 +13,7 @@
 namespace clusterkit::cli {
 namespace {
 
-// With --json it prints the response, and otherwise the line that `forPeople` makes of it.
+// With --json, prints the response. Otherwise prints the line that `forPeople` makes of it.
 void tell(const Session& session, const http::ClientAnswer& response, const auto& forPeople) {
   if (const auto answer = shown(session, groupResponse(response))) session.out.line(forPeople(*answer));
 }
@@ -41,7 +42,7 @@ std::uint64_t wholeNumber(const std::string& what, const std::string& text) {
   return *number;
 }
 
-// Whether a value is in its range, the node says.
+// The node checks whether a value is in its range.
 void writeSettings(JsonText& json, const Arguments& arguments) {
   const std::vector<std::string> known{"grace", "delay", "max_ttl", "release_timeout", "tolerance"};
   std::set<std::string> seen;
@@ -61,7 +62,7 @@ void writeSettings(JsonText& json, const Arguments& arguments) {
   }
 }
 
-// Of `add` and `remove`.
+// Returns the tasks that `add` or `remove` names, in words or in a file.
 TaskNames parseTasks(const Session& session, const Arguments& arguments) {
   TaskNames tasks = tasksOfWords({arguments.words().begin() + 1, arguments.words().end()});
   const auto file = arguments.value("--file");
@@ -80,7 +81,7 @@ void changeTasks(const Session& session, const std::string& group, const char* f
   });
 }
 
-// Call it before the list is replaced: the response to that does not say what was there.
+// Call this before the list is replaced, because the response to that does not say what the list was.
 std::string changeOfTasks(const Session& session, const std::string& group, const TaskNames& wanted) {
   std::size_t kept = 0, removed = 0;
   if (const auto map = session.client.get(groupTarget(group)); map.status != 404) {
@@ -99,7 +100,7 @@ void controlWorker(const Session& session, const Arguments& arguments, const cha
            "worker " + arguments.word(1) + " " + result);
 }
 
-// "7" is partition-7, unless the group has tasks.
+// "7" means partition-7, unless the group has tasks.
 std::string parsePartition(const Session& session, const Arguments& arguments) {
   const std::string& name = arguments.word(1);
   const bool numbered = http::parseDecimal(name) && mapOf(session, arguments.word(0)).text("kind") != "tasks";
@@ -110,7 +111,7 @@ std::string pinTarget(const std::string& group, const std::string& partition) {
   return groupTarget(group) + "/partitions/" + http::percentEncode(partition) + "/pin";
 }
 
-// An empty word, as from a variable that is not set, would lead to another route.
+// An empty word, as from an unset variable, would lead to another route.
 const Arguments& withNames(const Arguments& arguments) {
   if (std::ranges::any_of(arguments.words(), &std::string::empty)) arguments.refuse("a name is empty");
   return arguments;
@@ -120,7 +121,7 @@ const Arguments& withNames(const Arguments& arguments) {
 
 void listGroups(const Session& session, const Arguments& arguments) {
   const std::string target = "/v1/groups?prefix=" + http::percentEncode(arguments.word(0, ""));
-  groupResponse(session.client.get(target + "&limit=1&consistency=local"));  // the node may be too old
+  groupResponse(session.client.get(target + "&limit=1&consistency=local"));  // The node may be too old.
   if (const auto all = shownPages(session, target + "&limit=1000", "groups"))
     session.out.table(tableOf(*all, groupColumns()), "no groups");
 }
@@ -165,7 +166,7 @@ void addTasks(const Session& session, const Arguments& arguments) {
   changeTasks(session, withNames(arguments).word(0), "add_tasks", parseTasks(session, arguments));
 }
 
-// As rm(1) does, it removes what is there, and fails for the rest.
+// Like rm(1), this removes the tasks that exist, and fails for the rest.
 void removeTasks(const Session& session, const Arguments& arguments) {
   const std::string& group = withNames(arguments).word(0);
   const TaskNames tasks = parseTasks(session, arguments);

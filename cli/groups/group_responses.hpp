@@ -1,4 +1,4 @@
-// What all requests about groups share.
+// Helpers for all requests about groups.
 #pragma once
 
 #include <string>
@@ -7,9 +7,10 @@
 
 namespace clusterkit::cli {
 
+// Returns the group's path in the API.
 std::string groupTarget(const std::string& group);
 
-// As checked(), and it tells a node without groups from a group that is not there.
+// Works like checked(), and distinguishes a node whose version has no groups from a missing group.
 std::string groupResponse(const http::ClientAnswer& response);
 
 }  // namespace clusterkit::cli

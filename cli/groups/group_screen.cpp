@@ -48,7 +48,7 @@ Spans partitionCells(const JsonBody& partition, const LoadTexts& loads) {
           nameCell(partition, "pinned_to")};
 }
 
-// The workers or the partitions of a map.
+// Describes the table of a group's workers, or that of its partitions.
 struct Section {
   const char* field;
   std::vector<std::string> heading;

@@ -1,4 +1,4 @@
-// Groups as tables for people. Pure; reading throws JsonError.
+// Prints groups as tables. Pure; the functions throw JsonError for a malformed response.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +12,13 @@ namespace clusterkit::cli {
 
 const std::vector<Column>& groupColumns();
 
-// The row of the group, and its settings as `group set` takes them.
+// Prints the group's row, and its settings in the form that `group set` accepts.
 void printGroupHead(Printer& out, const JsonBody& group);
 
-// Some: a long table is cut, and begins with the rows that an operator looks for.
+// With Some, a long table is cut short and begins with the rows that need attention.
 enum class Rows : std::uint8_t { Some, All };
-// `map` and `loads` are the responses to GET /v1/groups/{group} and …/load.
+// Prints the group with its workers and partitions. `map` and `loads` are the responses to GET
+// /v1/groups/{group} and GET /v1/groups/{group}/load.
 void printGroup(Printer& out, const JsonBody& map, const JsonBody& loads, Rows rows);
 
 }  // namespace clusterkit::cli

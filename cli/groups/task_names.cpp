@@ -16,7 +16,8 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr std::size_t kLargestTaskFile = 8 * 1024 * 1024;  // all tasks with their longest names, in UTF-16
+// This fits the maximum number of tasks with the longest names, in UTF-16.
+constexpr std::size_t kLargestTaskFile = 8 * 1024 * 1024;
 
 std::string taskTextOf(std::istream& in, const std::string& source) {
   std::string bytes;

@@ -1,4 +1,4 @@
-// The names of tasks, as an operator gives them. All throw UsageError for a name that no task may have.
+// Parses the task names that an operator gives. Both functions throw UsageError for an invalid name.
 #pragma once
 
 #include <iosfwd>
@@ -10,12 +10,12 @@ namespace clusterkit::cli {
 
 using TaskNames = std::set<std::string>;
 
-// A word may have several names, with commas between them. Blanks around a name do not count.
+// A word may contain several names, separated by commas. Spaces around a name are ignored.
 TaskNames tasksOfWords(const std::vector<std::string>& words);
 
-// One name a line, in UTF-8 or UTF-16, with any line ends. Empty lines, and blanks around a name, do not count.
-// The path "-" is `standardInput`. A file without a name is refused: the program that should write it may have failed.
-// Throws std::system_error for a file that cannot be read.
+// Reads one name per line, in UTF-8 or UTF-16, with any line endings. Empty lines and spaces around a name
+// are ignored. The path "-" means `standardInput`. A file without any name is refused, because the program
+// that should write it may have failed. Throws std::system_error if the file cannot be read.
 TaskNames tasksOfFile(const std::string& path, std::istream& standardInput);
 
 }  // namespace clusterkit::cli

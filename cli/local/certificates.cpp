@@ -14,7 +14,7 @@ namespace clusterkit::cli {
 namespace {
 
 constexpr long kHour = 3600, kDay = 24 * kHour;
-constexpr long kClockError = kHour;  // so far a clock may be behind ours
+constexpr long kClockError = kHour;  // Another machine's clock may be this far behind ours.
 
 template <auto free>
 struct Freed {
@@ -48,7 +48,7 @@ auto readPem(auto read, const std::string& pem) {
 void setSerial(X509* certificate) {
   std::array<unsigned char, 16> bytes{};
   must(RAND_bytes(bytes.data(), bytes.size()) == 1);
-  bytes[0] = 0x40 | (bytes[0] & 0x3f);  // positive, and of this length
+  bytes[0] = 0x40 | (bytes[0] & 0x3f);  // The serial is positive, and has the full length.
   const std::unique_ptr<BIGNUM, Freed<BN_free>> number(BN_bin2bn(bytes.data(), bytes.size(), nullptr));
   must(number && BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr);
 }
@@ -78,8 +78,8 @@ Certificate begin(const std::string& name, EVP_PKEY* key, long days) {
   must(key != nullptr && certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1);
   setSerial(certificate.get());
   X509_gmtime_adj(X509_getm_notBefore(certificate.get()), -kClockError);
-  X509_gmtime_adj(X509_getm_notAfter(certificate.get()),
-                  days * kDay - kClockError - 1);  // both seconds count
+  // The validity includes both its first and its last second.
+  X509_gmtime_adj(X509_getm_notAfter(certificate.get()), days * kDay - kClockError - 1);
   must(X509_set_pubkey(certificate.get(), key) == 1);
   must(X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate.get()), "CN", MBSTRING_UTF8,
                                   reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1);

@@ -1,4 +1,4 @@
-// `clusterkit new certificates`: an authority and certificates for a test cluster, as files.
+// `clusterkit new certificates`: writes a CA and certificates for a test cluster.
 #include <arpa/inet.h>
 
 #include <algorithm>
@@ -35,11 +35,12 @@ bool consistsOf(const std::string& text, std::string_view others) {
 
 bool isHost(const std::string& text) {
   in6_addr ignored{};
-  const bool isName = !text.empty() && text.size() <= 253 && consistsOf(text, ".-_*");  // or IPv4
+  // An IPv4 address also passes as a name.
+  const bool isName = !text.empty() && text.size() <= 253 && consistsOf(text, ".-_*");
   return isName || ::inet_pton(AF_INET6, text.c_str(), &ignored) == 1;
 }
 
-// The name becomes that of two files.
+// The name is used for two files.
 void checkHolderName(const std::string& name) {
   if (name.empty() || name.size() > 64 || name[0] == '.' || name[0] == '-' || !consistsOf(name, ".-_:"))
     throw UsageError("new certificates: " + inQuotes(name) +
@@ -47,7 +48,8 @@ void checkHolderName(const std::string& name) {
   if (name == kAuthority) throw UsageError("new certificates: the name 'authority' is reserved for the CA");
 }
 
-// "node-1" or "node-1=10.0.0.1,node1.example"; a server is also asked on its own machine.
+// Parses "node-1" or "node-1=10.0.0.1,node1.example". The loopback is always included, because a server is
+// also called from its own machine.
 Holder serverOf(const std::string& word) {
   const std::size_t equals = word.find('=');
   Holder server{word.substr(0, equals), {"localhost", "127.0.0.1", "::1"}};
@@ -67,7 +69,8 @@ Holder serverOf(const std::string& word) {
 std::vector<Holder> parseHolders(const Arguments& arguments) {
   std::vector<Holder> holders;
   std::set<std::string> names;
-  for (const auto& [flag, name] : std::span(arguments.inOrder()).subspan(1)) {  // behind the folder
+  // The first argument is the directory.
+  for (const auto& [flag, name] : std::span(arguments.inOrder()).subspan(1)) {
     if (!flag.empty()) checkHolderName(name);
     holders.push_back(flag.empty() ? serverOf(name) : Holder{name, {}});
     if (!names.insert(holders.back().name).second)
@@ -121,8 +124,8 @@ void print(Printer& out, const Holder& holder, const Files& files, const fs::pat
 
 }  // namespace
 
-// An authority that is in the folder signs; else there is a new one. Prints the configuration that uses the files.
-// Touches no file that is there.
+// Signs with the CA in the directory, or creates one. Prints the configuration that uses the files. Never
+// changes an existing file.
 void newCertificates(const Session& session, const Arguments& arguments) {
   if (arguments.inOrder().size() < 2) arguments.refuse();
   const fs::path folder = fs::absolute(arguments.word(0)).lexically_normal();

@@ -1,4 +1,4 @@
-// clusterkit check-plugin: becomes the program of cli/kit.
+// `clusterkit check-plugin`: replaces this process with the program of cli/kit.
 #include <unistd.h>
 
 #include <cerrno>

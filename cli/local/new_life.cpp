@@ -61,7 +61,7 @@ std::string ofGroups(const ClusterState& copy, const ClusterState& restored) {
          rfc3339Seconds(copy.lastStamp) + " are unknown";
 }
 
-// They have no marks, and do not stop when the cluster forgets them.
+// Application stores of version 0.2.0 have no marks, and do not stop when the cluster forgets them.
 std::string ofOldStores(const ClusterState& copy) {
   std::vector<std::string> nodes;
   for (const auto& node : copy.nodes) {

@@ -1,4 +1,5 @@
-// What `snapshot restore` and `recover` share: their options, and what they say before they act.
+// What `snapshot restore` and `recover` share: their options, and the summary that they print before they
+// act.
 #pragma once
 
 #include <string>
@@ -13,12 +14,13 @@ namespace clusterkit::cli {
 // Reads --lock-wait TIME, --keep-level and --keep-nodes. Throws UsageError.
 LifeOptions lifeOptionsOf(const Arguments& arguments);
 
+// One consequence of a restore: its topic, such as "locks", and a sentence about it.
 struct Difference {
   std::string subject, text;
 };
-// What will be different in a cluster that begins as `restored`, from the one that wrote `copy`. Pure.
+// Describes how a cluster that starts from `restored` differs from the one that wrote `copy`. Pure.
 std::vector<Difference> differencesOf(const ClusterState& copy, const ClusterState& restored);
-// To standard error; with --json as the field `afterwards` of `facts`.
+// Prints the differences on standard error. With --json, stores them in the field `afterwards` of `facts`.
 void announce(const Session& session, const std::vector<Difference>& differences, Facts& facts);
 
 }  // namespace clusterkit::cli

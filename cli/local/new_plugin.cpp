@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The name becomes that of a folder, a CMake target and a plugin.
+// The name is used for a directory, a CMake target and a plugin.
 void checkName(const std::string& kind, const std::string& name) {
   const std::string asked = "new " + kind + " '" + name + "': ";
   const auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };

@@ -1,5 +1,5 @@
-// `clusterkit new sink NAME` and `new store NAME`: a project for a plugin of one's own, which builds, tests and
-// runs as it is written.
+// `clusterkit new sink NAME` and `new store NAME`: generate a plugin project that builds, passes its tests
+// and runs unchanged.
 #pragma once
 
 #include <filesystem>
@@ -10,8 +10,9 @@
 
 namespace clusterkit::cli {
 
-// Makes the folder NAME in `parent` with the template's files and returns their names. Throws UsageError when
-// the name is not allowed or the folder exists; std::runtime_error when a file cannot be written.
+// Creates the directory `name` in `parent` with the template's files, and returns their names. Throws
+// UsageError if the name is not allowed or the directory exists, and std::runtime_error if a file cannot be
+// written.
 std::vector<std::string> writePluginProject(const PluginTemplate& project, const std::string& name,
                                             const std::filesystem::path& parent);
 

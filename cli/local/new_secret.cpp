@@ -35,7 +35,7 @@ void orThrow(int result, const fs::path& file) {
   if (result < 0) throw fs::filesystem_error("new secret", file, {errno, std::generic_category()});
 }
 
-// On disk when this returns. EEXIST when there is something of this name.
+// Creates the file and syncs it. Throws with EEXIST if the name exists.
 void writeNew(const fs::path& file, const std::string& text) {
   const OwnedDescriptor descriptor(::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   orThrow(descriptor.get(), file);

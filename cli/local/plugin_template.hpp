@@ -1,4 +1,4 @@
-// The projects of examples/ that `clusterkit new sink` and `new store` write, built into the command.
+// The projects of examples/ that `clusterkit new sink` and `new store` write. They are compiled into the CLI.
 #pragma once
 
 #include <string_view>
@@ -11,8 +11,8 @@ struct TemplateFile {
 };
 
 struct PluginTemplate {
-  // The example's name: its kind, a dash, and more. The new plugin's name replaces it in the names of files and in
-  // their texts.
+  // The example's name, which begins with its kind and a dash. The new plugin's name replaces it in file
+  // names and contents.
   std::string_view placeholder;
   std::vector<TemplateFile> files;
 };

@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 namespace clusterkit::cli {
 namespace {
 
-constexpr int kMaxLinks = 40;  // as Linux follows
+constexpr int kMaxLinks = 40;  // Linux follows this many links.
 
 class FileTarget final : public SnapshotTarget {
  public:
@@ -34,7 +34,8 @@ class DeviceTarget final : public SnapshotTarget {
   void write(std::string_view piece) override { file_.stream() << piece; }
   void finish() override {
     file_.stream().flush();
-    if (::fsync(file_.descriptor()) != 0 && errno != EINVAL)  // EINVAL: a pipe or terminal keeps nothing
+    // EINVAL comes from a pipe or a terminal, which has nothing to sync.
+    if (::fsync(file_.descriptor()) != 0 && errno != EINVAL)
       throw StreamError(errno, std::generic_category(), path_);
   }
 
@@ -53,7 +54,7 @@ class OutputTarget final : public SnapshotTarget {
   std::ostream& out_;
 };
 
-// Also when there is nothing yet where the link leads.
+// Follows symbolic links, even if the final target does not exist yet.
 fs::path withoutLinks(fs::path path) {
   for (int links = 0; links < kMaxLinks && fs::is_symlink(fs::symlink_status(path)); ++links)
     path = path.parent_path() / fs::read_symlink(path);

@@ -72,7 +72,7 @@ StoppedNode::Locks StoppedNode::lock(FolderLock::Use use) const {
 }
 
 void StoppedNode::readFolder(const std::string& store, const std::string& consensus) {
-  if (!store.empty()) catalog_.resolve("store", store);  // a typing error is told as one
+  if (!store.empty()) catalog_.resolve("store", store);  // This reports a misspelled plugin as such.
   const WantedPlugins wanted{typedOr(store, plugins_.store), typedOr(consensus, plugins_.consensus),
                              catalog_.ids("store")};
   const KnownFolder known = recognize(dataDir_, wanted);
@@ -98,7 +98,7 @@ void StoppedNode::refuseOtherConsensus() const {
     throw StoreNotReadable(holdsAnotherConsensus(dataDir_, record_, plugins_.consensus));
 }
 
-// A folder that has lost its store still knows which plugins it had.
+// A directory that has lost its store still records which plugins it had.
 void StoppedNode::planFolder(const std::string& store, const std::string& consensus) {
   const std::optional<FolderRecord> before = readRecord(dataDir_);
   const bool asBefore = before && !settings_ && before->store != kMemoryStore;

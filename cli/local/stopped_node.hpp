@@ -1,5 +1,4 @@
-// What a command knows of a node that does not run: its data folder, its plugins and their options. The sources are the
-// command's words, the node's configuration (--config, --set, --plugin-path) and the folder's record. Blocking.
+// Finds the data directory, the plugins and the plugin options of a node that is not running.
 #pragma once
 
 #include <filesystem>
@@ -16,40 +15,49 @@
 
 namespace clusterkit::cli {
 
-// The folder cannot be looked at: not there, in use, no room for the copy. Nothing is known about the data.
+// The directory cannot be examined: it is missing or in use, or there is no space for a copy. This says
+// nothing about the state of the data.
 class StoreNotReadable : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
+// StoppedNode combines the command's arguments, the node's configuration (--config, --set, --plugin-path) and
+// the directory's record. Its calls block.
 class StoppedNode {
  public:
   struct Locks {
     FolderLock folder, store;
   };
 
-  // The word at `folderAt` is the data folder; the configuration may stand for it. Throws UsageError, PluginRefused.
+  // The word at index `folderAt` names the data directory; without it, the configuration does. Throws
+  // UsageError or PluginRefused.
   StoppedNode(const Arguments& arguments, std::size_t folderAt);
 
   const std::filesystem::path& dataDir() const { return dataDir_; }
-  std::optional<std::string> configuredId() const;  // node.id
-  // Keeps a node from starting. Throws StoreNotReadable when the folder is in use.
+  std::optional<std::string> configuredId() const;  // Returns node.id, or nothing without a configuration.
+  // Keeps a node from starting while the result exists. Throws StoreNotReadable if the directory is in use.
   Locks lock(FolderLock::Use use) const;
 
-  // One of these comes before the rest. An id that was typed is not empty. Both throw StoreNotReadable, NodeFailure.
-  void readFolder(const std::string& store, const std::string& consensus);  // the plugins that wrote it
-  void planFolder(const std::string& store,
-                  const std::string& consensus);  // the plugins that are to write it
+  // Call one of these two before the functions below. `store` and `consensus` are the plugin IDs that the
+  // user has typed, or empty. Both throw StoreNotReadable or NodeFailure.
+  //
+  // readFolder() finds the plugins that wrote the directory.
+  void readFolder(const std::string& store, const std::string& consensus);
+  // planFolder() chooses the plugins that are to write the directory.
+  void planFolder(const std::string& store, const std::string& consensus);
 
-  // After readFolder(). Throws StoreNotReadable when the configuration names another consensus than the folder.
+  // Throws StoreNotReadable if the configuration names another consensus than the directory. Call it after
+  // readFolder().
   void refuseOtherConsensus() const;
 
-  const FolderRecord& record() const { return record_; }  // of the folder, or as it is planned
-  // These throw PluginRefused, ConfigError.
+  // Returns the directory's record, or the planned one.
+  const FolderRecord& record() const { return record_; }
+  // The functions below throw PluginRefused or ConfigError.
   const ck_component& store() { return libraries_.component(catalog_, "store", record_.store); }
   const ck_component& consensus() { return libraries_.component(catalog_, "consensus", record_.consensus); }
   ConfigSection storeSection() const;
-  // For a plugin whose data_dir is `home`.
+  // These two return the options for a plugin whose data directory is `home`.
   CheckedOptions storeOptions(const ConfigSection& section, const std::filesystem::path& home);
   CheckedOptions consensusOptions(const std::filesystem::path& home);
 

@@ -1,5 +1,5 @@
-// `clusterkit store wait PLUGIN [DIR]`: waits until the asked node serves with another store. A node has no API while it
-// copies its data, so only its data folder tells how far it is.
+// `clusterkit store wait PLUGIN [DIR]`: waits until the node serves with another storage plugin. A node has
+// no API while it copies its data, so only its data directory shows the progress.
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -16,7 +16,7 @@
 namespace clusterkit::cli {
 namespace {
 
-// Files come and go meanwhile: what cannot be seen does not count.
+// Files are created and removed meanwhile, so anything that cannot be read is skipped.
 std::uint64_t bytesBelow(const std::filesystem::path& folder) {
   std::uint64_t bytes = 0;
   std::error_code error, ofFile;
@@ -31,7 +31,7 @@ class ChangeInFolder {
   ChangeInFolder(std::filesystem::path folder, std::string wanted)
       : folder_(std::move(folder)), wanted_(std::move(wanted)) {}
 
-  // Nothing: no copy is being made. Throws CommandFailed when the node has given one up.
+  // Returns nothing if no copy is in progress. Throws CommandFailed if the node has abandoned one.
   std::optional<Standing> look() {
     const auto record = readRecord(folder_);
     if (!record)
@@ -51,7 +51,7 @@ class ChangeInFolder {
   }
 
  private:
-  // A start removes the copy of a crashed one before it begins its own.
+  // A starting node removes the copy of a crashed run before it begins its own. This allows for that gap.
   static constexpr std::chrono::seconds kFreshStart{5};
 
   const std::filesystem::path folder_;
@@ -59,7 +59,7 @@ class ChangeInFolder {
   std::optional<MonotonicTime> copiedAt_;
 };
 
-// Nothing: the node is ready, with this store.
+// Returns nothing once the node is ready with the wanted storage plugin.
 std::optional<Standing> standingOfNode(http::HttpClient& client, const std::string& wanted) try {
   const http::ClientAnswer status = client.get("/v1/status");
   if (status.status >= 500) return Standing{client.address() + " is not ready"};

@@ -18,7 +18,7 @@ DescriptorBuffer::~DescriptorBuffer() {
   try {
     DescriptorBuffer::sync();
   } catch (const StreamError&) {
-    // The error that ends the command is told instead.
+    // The error that is ending the command is reported instead.
   }
 }
 
@@ -51,7 +51,8 @@ std::streamsize DescriptorBuffer::xsputn(const char* bytes, std::streamsize coun
 int DescriptorBuffer::sync() {
   const char* const begin = pbase();
   const auto count = static_cast<std::size_t>(pptr() - begin);
-  setp(output_.data(), output_.data() + output_.size());  // also after an error: nothing is written twice
+  // The buffer is emptied first, so that nothing is written twice after an error.
+  setp(output_.data(), output_.data() + output_.size());
   write(begin, count);
   return 0;
 }

@@ -1,5 +1,5 @@
-// Standard input and output, files, pipes and devices as streams. Unlike those of the C++ library they never
-// lose an error: what cannot be read or written is thrown where it happens. Blocking.
+// Blocking streams on descriptors. Unlike the streams of the C++ library, they never lose an error: a failed
+// read or write throws at once.
 #pragma once
 
 #include <iostream>
@@ -10,16 +10,18 @@
 
 namespace clusterkit::cli {
 
-// "standard output: No space left on device"; code() is the system's. EPIPE: nobody reads any more.
+// Its message is such as "standard output: No space left on device", and code() is the errno. EPIPE means
+// that the reader has gone.
 using StreamError = std::system_error;
 
 class DescriptorBuffer : public std::streambuf {
  public:
-  // `name` is what errors say. The descriptor stays the caller's.
+  // `name` appears in errors. The caller keeps owning the descriptor, which must outlive the buffer.
   DescriptorBuffer(int descriptor, std::string name);
   DescriptorBuffer(const DescriptorBuffer&) = delete;
   DescriptorBuffer& operator=(const DescriptorBuffer&) = delete;
-  // Writes what is left, for a command that fails behind it. Whoever wants to know of errors flushes before.
+  // Writes what is left, so that a failing command keeps its output, and ignores errors. Flush first to see
+  // them.
   ~DescriptorBuffer() override;
 
  protected:
@@ -42,7 +44,7 @@ class DescriptorStream : public std::iostream {
   DescriptorStream(int descriptor, std::string name)
       : std::iostream(nullptr), buffer_(descriptor, std::move(name)) {
     rdbuf(&buffer_);
-    exceptions(std::ios::badbit);  // hands on what the buffer throws
+    exceptions(std::ios::badbit);  // This passes on what the buffer throws.
   }
 
  private:

@@ -31,7 +31,8 @@ Character takeCharacter(std::string_view& text) {
   return taken;
 }
 
-// C0 and C1 controls; separators of lines, embeddings and overrides; isolates.
+// These are the C0 and C1 controls, the line separators, and the bidirectional embeddings, overrides and
+// isolates.
 bool steersTerminal(unsigned point) {
   return point < 0x20 || (point >= 0x7f && point <= 0x9f) || (point >= 0x2028 && point <= 0x202e) ||
          (point >= 0x2066 && point <= 0x2069);
@@ -53,7 +54,8 @@ std::string escaped(std::string_view text, bool hasByteEscapes) {
   return out;
 }
 
-// The C library knows the widths only in a locale with UTF-8. The user's locale may be missing on this machine.
+// The C library knows the widths only in a locale with UTF-8. The user's locale may be missing on this
+// machine.
 std::size_t columnsOfPoint(unsigned point) {
   if (point < 0x80) return 1;
   static const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);

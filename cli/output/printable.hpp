@@ -1,4 +1,4 @@
-// Text of other people, as a terminal may get it. [any]
+// Makes untrusted text safe for a terminal, and measures it. [any]
 #pragma once
 
 #include <cstddef>
@@ -7,16 +7,16 @@
 
 namespace clusterkit::cli {
 
-// Line ends, characters that drive a terminal or turn the direction of a line, and bytes that are no UTF-8 become escapes,
-// such as \x1b and \u009b.
+// Replaces line ends, control characters, characters that change the direction of a line, and invalid UTF-8
+// by escapes such as \x1b and \u009b.
 std::string printable(std::string_view text);
-// The same with the escapes of JSON, so that a parser reads what it would have read.
+// Works like printable() with the escapes of JSON, so that a parser still reads the same value.
 std::string printableJson(std::string_view json);
 
-// These take printable text.
+// The functions below expect text that has passed printable().
 std::size_t charactersIn(std::string_view text);
-std::size_t columnsOf(std::string_view text);  // a wide character has two, an accent none
-std::string cutToColumns(std::string_view text,
-                         std::size_t columns);  // ends with "..." if something is left out
+std::size_t columnsOf(std::string_view text);  // A wide character takes two columns, and an accent none.
+// Shortens the text to `columns`. The result ends with "..." if something was left out.
+std::string cutToColumns(std::string_view text, std::size_t columns);
 
 }  // namespace clusterkit::cli

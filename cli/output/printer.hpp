@@ -1,4 +1,4 @@
-// All that the command prints goes through here, and comes out as text: only the printer itself writes line ends and colors.
+// All output of the CLI goes through a Printer.
 #pragma once
 
 #include <iosfwd>
@@ -10,7 +10,8 @@
 
 namespace clusterkit::cli {
 
-// All throw what the stream throws.
+// Printer escapes the text that it is given, so only the printer itself writes line ends and colors. Its
+// functions pass on the stream's exceptions. The stream must outlive it.
 class Printer {
  public:
   explicit Printer(std::ostream& stream, Terminal terminal = {}) : stream_(stream), terminal_(terminal) {}
@@ -19,12 +20,12 @@ class Printer {
 
   void line(const Span& text = {}) { spans({text}); }
   void spans(const Spans& line);
-  // A terminal gets `whenEmpty` in place of a heading without rows.
+  // Prints the table. For a table without rows, a terminal gets `whenEmpty` instead, if that is not empty.
   void table(const Table& table, const std::string& whenEmpty = {});
-  void json(std::string_view text);  // one line
+  void json(std::string_view text);  // Prints the text as one line.
   void flush();
 
-  // For bytes that must arrive as they are.
+  // Returns the stream, for bytes that must not be escaped.
   std::ostream& exact() { return stream_; }
 
  private:
@@ -33,7 +34,7 @@ class Printer {
 };
 
 Printer standardError();
-// "clusterkit: TEXT" on standard error. [any]
+// Prints "clusterkit: TEXT" on standard error. [any]
 void say(const std::string& text, Tone tone = Tone::Warning);
 
 }  // namespace clusterkit::cli

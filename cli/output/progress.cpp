@@ -13,7 +13,7 @@ namespace clusterkit::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kRedrawPause{100};
-constexpr std::chrono::seconds kNewLinePause{5};  // at a terminal that cannot draw a line anew
+constexpr std::chrono::seconds kNewLinePause{5};  // This applies to a terminal that cannot redraw a line.
 constexpr std::size_t kBarColumns = 20;
 
 std::string barOf(std::uint64_t done, std::uint64_t total) {
@@ -31,7 +31,7 @@ void Progress::show(const std::string& text, std::uint64_t done, std::uint64_t t
   if (!wanted_) return;
   const MonotonicTime now = std::chrono::steady_clock::now();
   if (now < next_) return;
-  Printer error = standardError();  // the window may have another size by now
+  Printer error = standardError();  // The window may have been resized.
   const bool lasts = now - began_ >= std::chrono::seconds(1);
   const std::string line =
       barOf(done, total) + text + (lasts ? " (" + durationInWords(now - began_) + ")" : "");

@@ -1,4 +1,4 @@
-// How far a long command has got: one line on standard error, if that is a terminal. The line is gone when the object ends.
+// The progress line of a long command.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -7,6 +7,7 @@
 
 namespace clusterkit::cli {
 
+// Progress draws one line on standard error, if that is a terminal. The destructor erases the line.
 class Progress {
  public:
   Progress();
@@ -14,14 +15,15 @@ class Progress {
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
-  // Call it as often as you like. With a `total` the line has a bar.
+  // Updates the line; it limits its own rate, so call it as often as you like. With a `total`, the line has a
+  // bar.
   void show(const std::string& text, std::uint64_t done = 0, std::uint64_t total = 0);
-  void clear();  // before something else is printed
+  void clear();  // Erases the line. Call it before printing anything else.
 
  private:
   const bool wanted_;
   const MonotonicTime began_;
-  MonotonicTime next_{};  // nothing is drawn before
+  MonotonicTime next_{};  // Nothing is drawn before this time.
   bool drawn_ = false;
 };
 

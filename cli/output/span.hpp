@@ -17,16 +17,16 @@ struct Span {
   Span(std::string words, Tone color = Tone::Plain, std::string atTerminal = {})
       : text(std::move(words)), tone(color), forPeople(std::move(atTerminal)) {}
 
-  std::string text;  // any bytes
+  std::string text;  // It may contain any bytes.
   Tone tone = Tone::Plain;
-  std::string forPeople;  // what a terminal gets in place of `text`; empty: the same
+  std::string forPeople;  // If it is not empty, a terminal gets it in place of `text`.
 };
 
 using Spans = std::vector<Span>;
 
-// The printable text that this output gets.
+// Returns the escaped text that this kind of output gets.
 std::string wordsOf(const Span& span, const Terminal& terminal);
-// With the escape sequences of the tone, if the terminal has colors.
+// Adds the tone's escape sequences, if the terminal has colors.
 std::string painted(std::string words, Tone tone, const Terminal& terminal);
 
 }  // namespace clusterkit::cli

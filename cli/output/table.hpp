@@ -1,4 +1,4 @@
-// Rows of text under a heading, columns as wide as their widest cell. Pure.
+// A table whose columns are as wide as their widest cell. Pure.
 #pragma once
 
 #include <string>
@@ -11,12 +11,12 @@ namespace clusterkit::cli {
 
 class Table {
  public:
-  Table() = default;  // without a heading
+  Table() = default;  // Creates a table without a heading.
   explicit Table(const std::vector<std::string>& heading);
 
   void add(Spans row) { rows_.push_back(std::move(row)); }
   bool empty() const { return rows_.size() == (hasHeading_ ? 1U : 0U); }
-  // One printable line per row, two spaces between columns, no blanks at the ends.
+  // Returns one escaped line per row, with two spaces between columns and no trailing spaces.
   std::string text(const Terminal& terminal) const;
 
  private:

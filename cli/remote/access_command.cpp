@@ -1,4 +1,4 @@
-// `clusterkit access` and `clusterkit token`: who may do what in the cluster.
+// `clusterkit access` and `clusterkit token`: authentication and permissions.
 
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
@@ -11,7 +11,7 @@ namespace {
 
 Span endOf(const JsonBody& token, const std::string& name, const std::string& never) {
   const auto time = token.text(name);
-  return time ? timeSpan(time->substr(0, 19) + "Z") : Span(never);  // to the second
+  return time ? timeSpan(time->substr(0, 19) + "Z") : Span(never);  // Fractions of a second are cut.
 }
 
 std::string rulesOf(const JsonBody& token) {
@@ -20,7 +20,7 @@ std::string rulesOf(const JsonBody& token) {
   return all;
 }
 
-// A 404 may also be that of a token.
+// A 404 may mean that the route is missing, or that the token is.
 std::string answered(const http::ClientAnswer& answer) {
   const bool noPath = answer.body.find(R"("message":"there is no such path")") != std::string::npos;
   return noPath ? checked(answer, "tokens") : checked(answer);
@@ -48,7 +48,7 @@ std::string tokenBody(const Arguments& arguments) {
   json.beginObject().key("rules").beginArray();
   for (std::size_t i = 1; i < arguments.words().size(); ++i) json.string(arguments.word(i));
   json.endArray();
-  const auto times = arguments.values("--expires");  // the last one counts
+  const auto times = arguments.values("--expires");  // The last one applies.
   if (!times.empty() && !times.back().empty()) json.field("expires_in", times.back());
   return json.endObject().take();
 }
@@ -67,7 +67,7 @@ void openAccess(const Session& session, const Arguments&) {
   printAccess(session, session.client.post("/v1/access/open", ""));
 }
 
-// Writes the token, and nothing else, to the output: the only time that anybody sees its secret.
+// Prints only the token on standard output. This is the only time that its secret is shown.
 void newToken(const Session& session, const Arguments& arguments) {
   const bool certificate = arguments.has("--certificate");
   const std::string name = std::string(certificate ? kCertificateToken : "") + arguments.word(0);

@@ -1,4 +1,4 @@
-// `clusterkit check`: is all well, and what should I do? Asks every node, and prints what they tell as one screen.
+// `clusterkit check`: asks every node, and prints the cluster's problems with advice on one screen.
 #include <algorithm>
 #include <chrono>
 
@@ -51,7 +51,8 @@ void printSubjects(Printer& out, const std::vector<Subject>& subjects) {
 
 }  // namespace
 
-// Ends with exit code 0: all is well, 1: something is to be done, 2: the node could not be asked.
+// The exit code is 0 if the cluster is healthy, 1 if there are problems, and 2 if the node could not be
+// reached.
 void check(const Session& session, const Arguments&) {
   std::vector<Subject> subjects;
   try {

@@ -20,7 +20,7 @@ std::string ownFieldsOf(const JsonBody& event) {
   return out;
 }
 
-// Nothing for a field that is absent or empty.
+// Returns `before` and the field's value, or "" if the field is absent or empty.
 std::string ifThere(const JsonBody& event, const char* before, const char* field) {
   const std::string value = event.scalar(field).value_or("");
   return value.empty() ? value : before + value;
@@ -62,7 +62,7 @@ Span healthChangeOf(const JsonBody& event) {
           stateSpan(cell(event, "status")).tone};
 }
 
-// Empty for a type that this version does not know.
+// The text is empty for a type that this version does not know.
 Span sentenceOf(const JsonBody& event) {
   const std::string type = cell(event, "type"), change = cell(event, "change");
   const auto field = [&event](const char* name) { return cell(event, name); };

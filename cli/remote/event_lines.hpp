@@ -1,4 +1,4 @@
-// One event as a line. The event has its fields in the order of the text.
+// Formats an event as one line. The event must have been parsed with its fields in their original order.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -9,9 +9,9 @@
 
 namespace clusterkit::cli {
 
-// For a pipe: number, time, type, then its fields as name=value.
+// Returns the line for a pipe: number, time, type, and then the other fields as name=value.
 std::string eventFields(const JsonBody& event);
-// For a terminal: number, local time, type, and what has happened.
+// Returns the line for a terminal: number, local time, type, and what has happened.
 Spans eventForPeople(const JsonBody& event, WallTime now);
 
 }  // namespace clusterkit::cli

@@ -1,4 +1,5 @@
-// `clusterkit explain`, `simulate` and `owners`: why, what if, and who had a partition when.
+// `clusterkit explain`, `simulate` and `owners`: the reasons for a state, the effects of a change, and a
+// partition's past owners.
 #include <algorithm>
 #include <chrono>
 #include <ctime>
@@ -23,7 +24,7 @@ std::string explainedBody(const http::ClientAnswer& response, const char* featur
                                                                           : checked(response);
 }
 
-// The id of a node may have a slash, or be a number.
+// A node is tried first, because its ID may contain a slash or be a number.
 http::ClientAnswer askWhy(http::HttpClient& client, const std::string& subject) {
   using http::percentEncode;
   const std::string asPartition = "/v1/explain?partition=",
@@ -53,7 +54,7 @@ void printSince(Printer& out, const std::string& indent, const JsonBody& object)
     out.spans({{indent + "since ", Tone::Faint}, sinceSpan(*since)});
 }
 
-// "n5", "n5:weight=2,zone=b"
+// Parses "n5" or "n5:weight=2,zone=b".
 void writeNewNode(JsonText& json, const Arguments& arguments, const std::string& text) {
   const std::size_t colon = text.find(':');
   json.beginObject().field("id", text.substr(0, colon));
@@ -101,7 +102,7 @@ void printSimulatedMoves(Printer& out, const std::vector<JsonBody>& moves, bool 
     out.line({"and " + std::to_string(moves.size() - shownMoves) + " more: --all lists them", Tone::Faint});
 }
 
-// "12:03" or "12:03:07" by this machine's zone: the last such moment that is past.
+// Returns the most recent past moment with this time of day, "12:03" or "12:03:07", in this machine's zone.
 std::optional<WallTime> lastTimeOfDay(const std::string& text, WallTime now) {
   std::vector<std::uint64_t> parts;
   for (const std::string& part : splitTrimmed(text, ':'))
@@ -123,7 +124,7 @@ std::optional<WallTime> lastTimeOfDay(const std::string& text, WallTime now) {
   return std::nullopt;
 }
 
-// The node reads RFC 3339, and refuses what only begins like it.
+// Text that begins like RFC 3339 is passed on; the node validates it.
 std::string parseMoment(const Arguments& arguments, const std::string& text) {
   const WallTime now = std::chrono::system_clock::now();
   if (const auto ago = parseDuration(text)) return rfc3339(now - *ago);

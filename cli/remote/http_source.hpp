@@ -1,4 +1,4 @@
-// The diagnosis asks a node as the command's user.
+// Lets the diagnosis send requests to a node with the user's credentials.
 #pragma once
 
 #include <memory>
@@ -12,12 +12,13 @@ namespace clusterkit::cli {
 
 class HttpSource final : public diagnosis::Source {
  public:
+  // The client must outlive this object.
   explicit HttpSource(http::HttpClient& client) : client_(client) {}
   explicit HttpSource(std::unique_ptr<http::HttpClient> client) : own_(std::move(client)), client_(*own_) {}
 
   http::ClientAnswer get(const std::string& target) override {
     http::ClientAnswer answer = client_.get(target);
-    if (answer.status == 401) checked(answer);  // throws, and says how to log in
+    if (answer.status == 401) checked(answer);  // This throws, and says how to log in.
     return answer;
   }
   std::string address() const override { return client_.address(); }

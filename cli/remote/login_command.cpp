@@ -1,4 +1,4 @@
-// `clusterkit login` and `clusterkit logout`: the token for a node, typed once.
+// `clusterkit login` and `clusterkit logout`: save and remove the token for a node.
 
 #include <istream>
 #include <ostream>
@@ -19,7 +19,8 @@ std::string readToken(const Session& session) {
     standardError().exact() << "token for " + printable(session.client.address()) + ": " << std::flush;
   std::string line;
   std::getline(session.in, line);
-  return http::parseToken(line).value_or(std::string(trimmed(line)));  // what is none is refused later
+  // An invalid token is refused later.
+  return http::parseToken(line).value_or(std::string(trimmed(line)));
 }
 
 std::vector<std::string> keptAs(const Session& session) {
@@ -31,7 +32,8 @@ std::vector<std::string> keptAs(const Session& session) {
 
 }  // namespace
 
-// Reads the token from the input, without an echo when that is a terminal, asks the node who has it, and keeps it.
+// Reads the token from the input, without an echo at a terminal. Asks the node whose token it is, and saves
+// it.
 void login(const Session& session, const Arguments&) {
   const auto known = session.client.access();
   Request request{.address = session.client.address(), .access = known ? *known : http::ClientAccess{}};

@@ -12,7 +12,7 @@
 namespace clusterkit::cli {
 namespace {
 
-// "no further partitions until 2026-12-21T17:20:05Z: it went down too often"
+// Returns a note such as "no further partitions until 2026-12-21T17:20:05Z: it went down too often", or "".
 std::string noteOf(const JsonBody& node) {
   const auto none = node.object("no_partitions");
   if (!none) return "";
@@ -60,12 +60,13 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
                 Duration longest) {
   const std::string& id = arguments.word(0);
   const auto refusal = http::parseErrorResponse(begun);
-  const bool mayHaveLeft = refusal && refusal->code == "illegal_transition";  // by an earlier drain
+  // The node may have left through an earlier drain.
+  const bool mayHaveLeft = refusal && refusal->code == "illegal_transition";
   std::uint64_t most = mayHaveLeft ? 0 : copiesOf(answerIn(checked(begun)));
   const auto judge = [&](const http::ClientAnswer& response) -> std::optional<Standing> {
     const JsonBody node = answerIn(checked(response));
     const std::uint64_t left = copiesOf(node);
-    const bool hasLeft = node.text("status") == "left";  // that ends the request
+    const bool hasLeft = node.text("status") == "left";  // Leaving clears the drain request.
     if (hasLeft && left == 0) return std::nullopt;
     if (!hasLeft) checked(begun);
     if (!hasLeft && node.flag("drain_requested") == false)
@@ -78,7 +79,8 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
             id + " has left and owns nothing: you can stop it");
 }
 
-// A leader of 0.2.0 would raise the level above its own, and all nodes of that version would end.
+// This checks the versions itself, because a leader of 0.2.0 would raise the level above its own, and all
+// nodes of that version would exit.
 http::ClientAnswer finishUpgrade(const Session& session) {
   const auto before = session.client.get("/v1/upgrade");
   const JsonBody levels = answerIn(before.status == 200 ? before.body : "{}");

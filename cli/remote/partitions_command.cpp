@@ -1,4 +1,4 @@
-// Where partitions are: `partitions`, `lookup`, `move`, `unpin`.
+// Commands about the owners of partitions: `partitions`, `lookup`, `move`, `unpin`.
 #include <algorithm>
 
 #include "base/json_text.hpp"
@@ -13,7 +13,8 @@ std::string pinTarget(const Arguments& arguments) {
   return "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/pin";
 }
 
-// A name that no partition of the nodes can have may be that of a task.
+// A name that is invalid for a partition of the nodes may be a task's, so the error suggests the group
+// command.
 std::string pinResponse(const http::ClientAnswer& response, const std::string& groupCommand) {
   try {
     return checked(response);

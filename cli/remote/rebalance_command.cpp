@@ -1,4 +1,4 @@
-// `clusterkit rebalance`: how partitions move.
+// `clusterkit rebalance`: starts, shows and controls rebalances.
 #include <algorithm>
 
 #include "cli/common/answers.hpp"
@@ -55,7 +55,8 @@ std::optional<Standing> standingOfRebalance(const http::ClientAnswer& response) 
                   present->requiredNumber("partitions_to_move")};
 }
 
-// `wasUnderWay`: the last rebalance is then one that the user has waited for.
+// `wasUnderWay` means that a rebalance was already in progress, so the last one is what the user has waited
+// for.
 void awaitRebalance(const Session& session, const http::ClientAnswer& begun, Duration longest,
                     bool wasUnderWay) {
   const std::string body = awaitChange(session, begun, kRebalance, longest, "the rebalance",
@@ -92,7 +93,8 @@ void startRebalance(const Session& session, const Arguments& arguments) {
   const auto longest = parseWait(arguments);
   const http::ClientAnswer answer = session.client.post(kRebalance, "");
   const auto refusal = http::parseErrorResponse(answer);
-  // Nothing to move, or one is under way: the user wants the map to be even, whoever has started that.
+  // A conflict means that nothing needs to move, or that a rebalance is in progress. The user wants an even
+  // map, whoever has started the rebalance.
   if (longest && refusal && refusal->code == "conflict")
     return awaitRebalance(session, answer, *longest, false);
   const std::string body = checked(answer);

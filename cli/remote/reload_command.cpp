@@ -1,4 +1,4 @@
-// `clusterkit reload`: the asked node takes its configuration as it is now.
+// `clusterkit reload`: makes the node reload its configuration.
 
 #include "cli/common/answers.hpp"
 

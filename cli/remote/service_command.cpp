@@ -18,7 +18,7 @@ std::string serviceTarget(const Arguments& arguments) {
          (node ? "?node=" + http::percentEncode(*node) : "");
 }
 
-// The field of the API for a flag: "--deregister-after" is "deregister_after".
+// Returns the API's field for a flag: "--deregister-after" gives "deregister_after".
 std::string checkFieldOf(const std::string& flag) {
   std::string field = flag.substr(2);
   std::replace(field.begin(), field.end(), '-', '_');
@@ -29,7 +29,7 @@ struct CheckOption {
   enum class Type { Text, Number, Switch };
   std::string flag;
   Type type;
-  std::string kinds;  // with which it goes
+  std::string kinds;  // The kinds of check that accept the option.
 };
 
 std::vector<CheckOption> checkOptions() {
@@ -62,7 +62,7 @@ void writeCheckOption(JsonText& json, const CheckOption& option, const Arguments
   }
 }
 
-// What is wrong with a value, the node says.
+// The node validates the values.
 void writeCheck(JsonText& json, const Arguments& arguments) {
   std::string kind;
   for (const char* flag : {"--http", "--tcp", "--grpc", "--ttl", "--script"}) {

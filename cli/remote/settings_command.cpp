@@ -1,4 +1,5 @@
-// `clusterkit settings` and `clusterkit rebalance settings`: what belongs to the cluster and can be changed.
+// `clusterkit settings` and `clusterkit rebalance settings`: show and change the settings of the whole
+// cluster.
 #include <map>
 
 #include "base/json_text.hpp"
@@ -8,7 +9,7 @@
 namespace clusterkit::cli {
 namespace {
 
-// What is wrong with a name or a value, the node says.
+// The node validates the names and values.
 std::string changeOf(const SettingsGroup& group, const std::vector<std::string>& arguments) {
   std::map<std::string, std::string> values;
   for (const std::string& argument : arguments) {

@@ -1,4 +1,4 @@
-// `clusterkit sink`: the hook sinks of the asked node.
+// `clusterkit sink`: shows and controls the hook sinks of one node.
 #include <optional>
 #include <utility>
 
@@ -56,7 +56,7 @@ struct Letters {
   std::vector<JsonBody> newest;
 };
 
-// Nothing: the node's version cannot list them.
+// Returns nothing if the node's version cannot list dead letters.
 std::optional<Letters> lettersOf(const Session& session, const std::string& sink, bool all) {
   Letters letters;
   for (;;) {

@@ -1,4 +1,4 @@
-// `clusterkit status` and `clusterkit plugins`: what the asked node is.
+// `clusterkit status` and `clusterkit plugins`: the state of one node.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -10,7 +10,8 @@
 namespace clusterkit::cli {
 namespace {
 
-// Objects as their parts, "leader.id"; lists have commands of their own.
+// Flattens objects into names such as "leader.id". Lists are left out, because they have commands of their
+// own.
 void addFields(Table& table, const JsonBody& object, const std::string& prefix) {
   for (const std::string& name : object.names()) {
     if (object.isObject(name))
@@ -115,7 +116,7 @@ void plugins(const Session& session, const Arguments&) {
                               {"VERSION", "version"},
                               {"STATE", "state", Column::State},
                               {"FILE", "file"}};
-  // For people the long column comes last.
+  // At a terminal, the long column comes last.
   if (std::ranges::any_of(all, [](const JsonBody& plugin) { return plugin.text("kind") == "sink"; }))
     columns.insert(columns.end() - (session.forPeople() ? 1 : 0), {"SINK", "instance"});
   session.out.table(tableOf(all, columns));

@@ -1,4 +1,4 @@
-// `clusterkit wait`: for scripts that start nodes and go on when these serve.
+// `clusterkit wait`: for scripts that start nodes, and continue once these are ready.
 #include <chrono>
 #include <optional>
 
@@ -16,13 +16,14 @@ constexpr const char* kMaxPoll = "30s";
 
 struct Readiness {
   bool ready;
-  std::string text;  // the node's answer, or why there is none
+  std::string text;  // The node's response, or the reason why there is none.
 };
 
 Readiness ask(Reader& reader) {
   try {
     const http::ClientAnswer answer = reader.get("/ready");
-    // Such a 503 has the body of a 200. One with an error comes from a node that has too many clients.
+    // A node that is not ready sends a 503 with the body of a 200. A 503 with an error means that it has too
+    // many clients.
     if (const auto refusal = http::parseErrorResponse(answer); answer.status == 503 && refusal)
       return {false, refusal->message};
     if (answer.status != 503) return {true, checked(answer)};

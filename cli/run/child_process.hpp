@@ -1,7 +1,4 @@
-// Another program below this one. It and all that it starts get the signals that this process gets, and do not outlive it.
-//
-// A supervisor process stands between the two (supervisor.hpp). The program stays in the caller's process group, so the
-// terminal and the shell's job control work as usual.
+// The program that `clusterkit lock` runs.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -15,22 +12,26 @@
 
 namespace clusterkit::cli {
 
+// ChildProcess runs a program below a supervisor process (supervisor.hpp). The program and all that it starts
+// get the signals that this process gets, and do not outlive this process. The program stays in the caller's
+// process group, so the terminal and the shell's job control work as usual.
 class ChildProcess {
  public:
-  // `command` is looked up in PATH. `variable`, "NAME=VALUE", is added to its environment. Signals to this process are
-  // held back from now on: wait() passes them on. Throws CommandFailed when it cannot be started, with the exit codes of
-  // shells. Times to kill at are by CLOCK_BOOTTIME.
+  // Starts `command`, which is looked up in PATH, with `variable` ("NAME=VALUE") added to its environment.
+  // From now on, signals to this process are blocked, and wait() passes them on. `killAt` is a time of
+  // CLOCK_BOOTTIME. Throws CommandFailed with a shell's exit code if the program cannot be started.
   ChildProcess(const std::vector<std::string>& command, const std::string& variable, MonotonicTime killAt);
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
-  // Its exit code, or 128 and the signal that ended it, once all its processes have ended. Nothing: some process still runs,
-  // and `until` has come, or `stop` (a descriptor; -1: none) can be read.
+  // Waits until all of the program's processes have exited, and returns its exit code, or 128 plus the signal
+  // that killed it. Returns nothing if `until` (of the steady clock) passes first, or the descriptor `stop`
+  // becomes readable; -1 means none.
   std::optional<int> wait(MonotonicTime until, int stop = -1);
   void signal(int number) const { command_.signal(number); }
-  // All its processes get SIGKILL at this time instead of the one before, whatever this process does then.
+  // Moves the time at which all of the program's processes get SIGKILL, whatever this process does then.
   void killAt(MonotonicTime time) { command_.killAt(time); }
-  // After Ctrl-C has ended the program: ends this process by SIGINT, too, so that a calling script stops.
+  // If Ctrl-C has ended the program, ends this process by SIGINT too, so that a calling script stops.
   void shareInterrupt(int exitCode) const;
 
  private:
@@ -38,7 +39,8 @@ class ChildProcess {
 
   const CommandParent parent_;
   SupervisedCommand command_;
-  GroupWitness witness_;  // after the command: what the witness gets, the command has got
+  // It is created after the command, so the command has got every signal that the witness gets.
+  GroupWitness witness_;
   bool interrupted_ = false;
 };
 

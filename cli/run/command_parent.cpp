@@ -16,7 +16,7 @@
 namespace clusterkit::cli {
 
 CommandParent::CommandParent() {
-  ::signal(SIGCHLD, SIG_DFL);  // inherited as ignored, it would lose the exit code
+  ::signal(SIGCHLD, SIG_DFL);  // If SIGCHLD were inherited as ignored, exit codes would be lost.
   const sigset_t set = heldBack();
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
   signals_ = OwnedDescriptor(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
@@ -47,7 +47,7 @@ std::vector<CommandParent::Signal> CommandParent::takeSignals() const {
   return taken;
 }
 
-// Nobody can tell daemons from the rest any more.
+// Without the supervisor, daemons cannot be told from other processes, so all are killed.
 void CommandParent::killOrphans(std::vector<pid_t> supervisors) const {
   supervisors.insert(supervisors.end(), inherited_.begin(), inherited_.end());
   for (;;) {

@@ -1,4 +1,4 @@
-// This process as the parent of supervisors. Its signals are held back from now on, and it adopts what a killed supervisor leaves.
+// Prepares this process to be the parent of supervisors.
 #pragma once
 
 #include <signal.h>
@@ -10,26 +10,30 @@
 
 namespace clusterkit::cli {
 
+// The constructor blocks the signals of heldBack(), and makes this process adopt what a killed supervisor
+// leaves behind. The destructor undoes neither.
 class CommandParent {
  public:
   struct Signal {
     int number = 0;
-    bool typed = false;  // a key at the terminal, which has reached the whole process group
+    bool typed = false;  // It came from a key at the terminal, and so has reached the whole process group.
     pid_t sender = 0;
   };
 
-  CommandParent();  // throws CommandFailed and std::system_error
+  CommandParent();  // Throws CommandFailed without /proc, and std::system_error.
 
   static sigset_t heldBack();
-  int signals() const { return signals_.get(); }  // readable after one of them, and when a child has ended
-  std::vector<Signal> takeSignals() const;        // without SIGCHLD
+  // Returns a descriptor that is readable after a blocked signal, and when a child has exited.
+  int signals() const { return signals_.get(); }
+  std::vector<Signal> takeSignals() const;  // Returns the pending signals, except SIGCHLD.
 
-  // After a supervisor was killed. `supervisors`: those that still run.
+  // Kills all descendants except `supervisors`, which still run, inherited children, and the processes below
+  // these. Call it after a supervisor was killed.
   void killOrphans(std::vector<pid_t> supervisors) const;
 
  private:
   OwnedDescriptor signals_;
-  std::vector<pid_t> inherited_;  // children from before this program took the place of another
+  std::vector<pid_t> inherited_;  // The children that this process already had when it exec'd this program.
 };
 
 }  // namespace clusterkit::cli

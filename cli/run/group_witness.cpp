@@ -19,7 +19,7 @@ namespace {
 constexpr int kWitnessTimeoutMillis = 1000;
 constexpr const char* kWitnessName = "ck-witness";
 
-// A request, and with `seen` its response.
+// A request to the witness, and with `seen` its response.
 struct Testimony {
   std::uint32_t number;
   int signal;
@@ -32,9 +32,11 @@ std::size_t commandLineBytes() {
   return std::string(std::istreambuf_iterator<char>(file), {}).size();
 }
 
-// [in the witness] Linux signals the newest member of a group first, so the witness has a signal before its parent asks.
+// Runs in the witness. Linux signals the newest member of a group first, so the witness has a signal before
+// its parent asks.
 [[noreturn]] void testify(int socket, std::size_t commandLine) {
-  // `pkill -f` of the parent must not match the witness: the signal would count as one to the group, and be lost.
+  // A `pkill -f` for the parent must not match the witness: the signal would be taken for one to the group,
+  // and be lost.
   ::prctl(PR_SET_NAME, kWitnessName);
   if (commandLine > 0) std::strncpy(program_invocation_name, kWitnessName, commandLine - 1);
   ::dup2(socket, STDIN_FILENO);
@@ -63,7 +65,7 @@ GroupWitness::GroupWitness() {
   if (process_ == 0) testify(theirs.get(), commandLine);
 }
 
-// Somebody may have killed the witness, and another part of this process has then waited for it.
+// The witness may have been killed, and then another part of this process has already waited for it.
 GroupWitness::~GroupWitness() {
   if (process_ <= 0 || ::waitpid(process_, nullptr, WNOHANG) != 0) return;
   ::kill(process_, SIGKILL);

@@ -1,5 +1,4 @@
-// Tells a signal to this process alone from a signal to its whole process group. The kernel does not, so a second process
-// waits in the group: it gets the signals of the second kind only.
+// Distinguishes a signal to this process alone from a signal to its whole process group.
 #pragma once
 
 #include <sys/types.h>
@@ -10,15 +9,19 @@
 
 namespace clusterkit::cli {
 
+// The kernel does not tell the two apart. So GroupWitness forks a second process into the group, which gets
+// only the signals that are sent to the group.
 class GroupWitness {
  public:
-  // The signals of interest are blocked already. Without a process or a descriptor for the witness, sawToo() is false.
+  // The signals of interest must already be blocked. If the witness cannot be started, sawToo() returns
+  // false.
   GroupWitness();
   ~GroupWitness();
   GroupWitness(const GroupWitness&) = delete;
   GroupWitness& operator=(const GroupWitness&) = delete;
 
-  // Once for each signal that this process has got. False if the witness does not respond within a second.
+  // Returns whether the witness has got the same signal. Call it once for each signal that this process gets.
+  // Returns false if the witness does not respond within a second.
   bool sawToo(int signal, pid_t sender);
 
  private:

@@ -16,7 +16,7 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr int kNotAcquired = 124;  // as `timeout` has it
+constexpr int kNotAcquired = 124;  // `timeout` exits with the same code.
 
 struct LockRequest {
   std::string key;
@@ -46,15 +46,17 @@ std::string holderName() {
   return std::string(host) + ", process " + std::to_string(::getpid());
 }
 
-// The command has the time until another program may have the lock, but for a little.
+// Returns when the command must be killed: shortly before another program may acquire the lock.
 MonotonicTime lastMoment(const Lock& held, const LockRequest& request) {
-  // From the steady clock to CLOCK_BOOTTIME. In this order, a suspend between two of these lines makes the moment earlier.
+  // This converts from the steady clock to CLOCK_BOOTTIME. In this order, a suspend between two of these
+  // lines makes the result earlier.
   const MonotonicTime boot = bootNow();
   const MonotonicTime steady = std::chrono::steady_clock::now();
   return boot + (held.heldUntil() - steady) - request.ttl / 15;
 }
 
-// The exit code of the command. Nothing: the lock is lost, which `lost` tells at once.
+// Returns the command's exit code, or nothing if the lock is lost. The descriptor `lost` reports a loss at
+// once.
 std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const LockRequest& request,
                                  int lost) {
   do {
@@ -65,14 +67,14 @@ std::optional<int> waitWhileHeld(ChildProcess& command, const Lock& held, const 
   return std::nullopt;
 }
 
-// The signal comes before the words: their reader may stand still.
+// The signal is sent before the message, because writing to standard error may block.
 int endWithoutLock(ChildProcess& command, const LockRequest& request) {
   command.signal(SIGTERM);
   say("the lock '" + request.key + "' is lost; the command has to end");
   return *command.wait(MonotonicTime::max());
 }
 
-// False: the lock was lost before.
+// Returns false if the lock had already been lost.
 bool releaseAfterCommand(Lock& held, const LockRequest& request) {
   try {
     return held.release();

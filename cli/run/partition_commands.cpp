@@ -19,8 +19,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kFirstRestartPause = 100ms, kMaxRestartPause = 30s;
-constexpr Duration kSoundRun = 10s;  // after so long the pauses begin anew
-constexpr int kStartsInARow = 8;     // then signals and the lease are looked at again
+constexpr Duration kSoundRun = 10s;  // After a run this long, the pause starts again at its minimum.
+constexpr int kStartsInARow = 8;     // After this many starts, signals and the lease are checked again.
 constexpr std::uint64_t kOtherDescriptors = 64;
 
 }  // namespace
@@ -40,12 +40,14 @@ void PartitionCommands::signal(int number) const {
     if (partition.command) partition.command->signal(number);
 }
 
-// A command has the time until another worker may have its partition, but for a little.
+// Returns when the command must be killed: at the end of its stop timeout, or shortly before another worker
+// may get its partition.
 MonotonicTime PartitionCommands::lastMoment(const Partition& partition) const {
   return std::min(partition.stopEnd, partition.grant.lease->endsAt() - plan_.ttl / 15);
 }
 
-// Renewals may follow each other closely, and each order wakes a process.
+// Small extensions are skipped, because renewals may follow each other closely and each order wakes a
+// process.
 void PartitionCommands::extend() {
   for (auto& [name, partition] : partitions_) {
     if (!partition.command) continue;

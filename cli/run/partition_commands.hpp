@@ -1,5 +1,4 @@
-// The commands of `clusterkit work`: one for each grant, started again when it has ended. A command has ended when all its
-// processes have. Times are those of CLOCK_BOOTTIME. One thread.
+// The commands that `clusterkit work` runs.
 #pragma once
 
 #include <clusterkit/worker.hpp>
@@ -14,35 +13,44 @@
 
 namespace clusterkit::cli {
 
+// PartitionCommands runs one command for each grant, and restarts it when it has exited. A command has exited
+// when all its processes have. Times are those of CLOCK_BOOTTIME. Use it on one thread. The CommandParent
+// must outlive it.
 class PartitionCommands {
  public:
   struct Plan {
     std::vector<std::string> command;
-    std::vector<std::string> variables;  // "NAME=VALUE", the same for all partitions
+    std::vector<std::string> variables;  // "NAME=VALUE", the same for all partitions.
     Duration ttl{};
-    Duration stopTimeout{};  // from SIGTERM to SIGKILL, while the lease lasts
+    Duration stopTimeout{};  // The time from SIGTERM to SIGKILL, as long as the lease lasts.
   };
 
   PartitionCommands(const CommandParent& parent, Plan plan) : parent_(parent), plan_(std::move(plan)) {}
 
+  // Adds a partition, whose command startDue() will start.
   void begin(const Grant& grant);
+  // Sends SIGTERM to the partition's command, and does not restart it. begin() must have added the partition.
   void end(const std::string& partition);
+  // Sends the signal to all running commands.
   void signal(int number) const;
 
-  // The partitions that were told to end, and have no process any more.
+  // Reaps exited commands. Removes and returns the partitions that end() was called for and that have no
+  // process left.
   std::vector<std::string> takeEnded();
-  // Tells the supervisors of renewed leases.
+  // Passes renewed leases on to the supervisors.
   void extend();
-  // Starts a few of the commands whose time has come, with `node` as their address. Throws CommandFailed.
+  // Starts a few of the commands that are due, with `node` as their address. Throws CommandFailed.
   void startDue(const std::string& node);
+  // Returns when the next command is due, or MonotonicTime::max() if none waits.
   MonotonicTime nextStart() const;
 
  private:
   struct Partition {
     Grant grant;
     std::optional<SupervisedCommand> command = {};
-    MonotonicTime startsAt = {};  // or has started
-    Duration pause = {};          // before that start
+    MonotonicTime startsAt = {};  // The time of the next start, or of the last one while the command runs.
+    Duration pause = {};          // The pause before that start.
+    // The end of the stop timeout, once end() was called.
     MonotonicTime stopEnd = MonotonicTime::max();
 
     bool ends() const { return stopEnd != MonotonicTime::max(); }

@@ -1,4 +1,4 @@
-// What `lock` and `work` read from their arguments and from the asked node.
+// What `lock` and `work` read from their arguments and from the node.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -9,13 +9,15 @@
 
 namespace clusterkit::cli {
 
-// The flag's value, or `time`. Throws UsageError.
+// Returns the flag's last value as a duration, or `time` without the flag. Throws UsageError.
 Duration parseTime(const Arguments& arguments, const std::string& flag, Duration time);
 
 struct KnownNodes {
-  std::vector<std::string> addresses;  // the asked node, those that the user has named, then the others
-  std::string whyNoOthers = {};        // empty: the node has listed them
+  // The session's node, then those that the user has named, then those that the node has listed.
+  std::vector<std::string> addresses;
+  std::string whyNoOthers = {};  // Why the node is the only one known; empty if there is no such problem.
 };
+// Asks the session's node for the other nodes. Throws http::ClientError if it cannot be reached.
 KnownNodes nodesOf(const Session& session);
 
 }  // namespace clusterkit::cli

@@ -47,7 +47,7 @@ void addOwnEnvironment(std::vector<std::string>& variables) {
   ::_exit(::write(report, &error, sizeof error) == sizeof error ? kNotFound : kNotStarted);
 }
 
-// [in the supervisor]
+// Runs in the supervisor.
 pid_t start(char* const* command, char* const* environment, int report, bool apart) {
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t parent = ::getpid(), child = ::fork();
@@ -67,7 +67,8 @@ pid_t start(char* const* command, char* const* environment, int report, bool apa
   reportErrno(report);
 }
 
-// [in the supervisor] Its copies would keep the parent's connections open, and the sockets to other supervisors.
+// Runs in the supervisor, and closes all other descriptors above standard error. Its copies would keep open
+// the parent's connections, and the sockets to other supervisors.
 void keepOnly(int& one, int& other) {
   int next = STDERR_FILENO + 1;
   for (int* kept : {one < other ? &one : &other, one < other ? &other : &one}) *kept = ::dup2(*kept, next++);
@@ -76,7 +77,7 @@ void keepOnly(int& one, int& other) {
 
 }  // namespace
 
-// Without PATH, the C library has a list of its own.
+// Without PATH, nothing is checked, because the C library then has a list of its own.
 void requireProgram(const std::string& name) {
   const char* const path = std::getenv("PATH");
   std::vector<std::string> files;
@@ -117,7 +118,7 @@ SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<st
   }
   int error = supervisor_ < 0 ? errno : 0;
   report.close();
-  // Nothing comes once the command runs: exec() closes the pipe.
+  // The read returns nothing once the command runs, because exec() closes the pipe.
   while (supervisor_ > 0 && ::read(reports.get(), &error, sizeof error) < 0 && errno == EINTR) {
   }
   if (error == 0) return;
@@ -129,7 +130,8 @@ void SupervisedCommand::killAt(MonotonicTime time) {
   if (std::exchange(killAt_, time) != time) order({time});
 }
 
-// It fails only when the supervisor has ended, which the parent hears of, or has stood still for hundreds of orders.
+// Sending fails only if the supervisor has exited, which the parent notices, or has hung for hundreds of
+// orders.
 void SupervisedCommand::order(const SupervisorOrder& order) const {
   ::send(orders_.get(), &order, sizeof order, MSG_NOSIGNAL | MSG_DONTWAIT);
 }

@@ -1,5 +1,4 @@
-// A program below a supervisor (supervisor.hpp), as the supervisor's parent sees it. The parent waits for supervisor(). The end of this
-// object kills all processes of the program.
+// A program below a supervisor (supervisor.hpp), as the supervisor's parent sees it.
 #pragma once
 
 #include <sys/types.h>
@@ -14,21 +13,24 @@
 
 namespace clusterkit::cli {
 
-inline constexpr int kNotFound = 127, kNotStarted = 126;  // the exit codes of shells
+inline constexpr int kNotFound = 127, kNotStarted = 126;  // These are the exit codes of shells.
 
 // Throws CommandFailed if there is no such program in PATH.
 void requireProgram(const std::string& name);
 
+// Destroying a SupervisedCommand kills all processes of the program. The caller must wait for the process
+// supervisor(). Times are those of CLOCK_BOOTTIME.
 class SupervisedCommand {
  public:
-  // `command` is looked up in PATH. `variables`, "NAME=VALUE", are added to its environment. Throws CommandFailed when it
-  // cannot be started.
+  // Starts `command`, which is looked up in PATH, with `variables` ("NAME=VALUE") added to its environment.
+  // Throws CommandFailed if it cannot be started.
   SupervisedCommand(const CommandParent& parent, std::vector<std::string> command,
                     std::vector<std::string> variables, MonotonicTime killAt, const Supervision& supervision);
 
   pid_t supervisor() const { return supervisor_; }
+  // Signals all of the program's processes, except those in the process group `sparedGroup`; 0 spares none.
   void signal(int number, pid_t sparedGroup = 0) const { order({killAt_, number, sparedGroup}); }
-  // All its processes get SIGKILL at this time instead of the one before, whatever this process does then.
+  // Moves the time at which all of the program's processes get SIGKILL, whatever this process does then.
   void killAt(MonotonicTime time);
   MonotonicTime killsAt() const { return killAt_; }
 
@@ -37,7 +39,7 @@ class SupervisedCommand {
 
   pid_t supervisor_ = 0;
   MonotonicTime killAt_;
-  OwnedDescriptor orders_;  // to the supervisor
+  OwnedDescriptor orders_;  // The socket to the supervisor.
 };
 
 }  // namespace clusterkit::cli

@@ -25,8 +25,8 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int kLookAgainMillis = 50;            // no signal tells that a process has left its session
-constexpr std::chrono::seconds kLooksStuck(1);  // to a person who waits for the prompt
+constexpr int kLookAgainMillis = 50;            // No signal reports that a process has left its session.
+constexpr std::chrono::seconds kLooksStuck(1);  // After this long, a user at the prompt suspects a hang.
 
 class CommandProcesses {
  public:
@@ -34,7 +34,7 @@ class CommandProcesses {
 
   bool mayEndSilently() const { return !firstRuns() && !apart_; }
 
-  // The exit code of the first process, once all have ended.
+  // Returns the exit code of the first process, once all have exited.
   std::optional<int> reap() {
     int status = 0;
     pid_t ended = 0;
@@ -70,8 +70,8 @@ class CommandProcesses {
  private:
   bool firstRuns() const { return first_ != 0; }
 
-  // `su -c` begins a session for its child. The session is remembered, so that the child is no daemon when a signal has
-  // ended su.
+  // `su -c` creates a session for its child. The session is remembered, so that the child is not taken for a
+  // daemon after a signal has ended su.
   std::vector<pid_t> findAll() {
     for (;;) {
       const std::size_t known = sessions_.size();
@@ -84,7 +84,7 @@ class CommandProcesses {
     }
   }
 
-  pid_t first_;  // 0: it has ended
+  pid_t first_;  // It is 0 once that process has exited.
   const bool apart_;
   int exitCode_ = 0;
   std::set<pid_t> sessions_{::getsid(0)};
@@ -96,10 +96,10 @@ class CommandProcesses {
 
 void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
                const Supervision& supervision) noexcept try {
-  CommandProcesses processes(command, supervision.apart);  // remembers the caller's session
-  // Out of reach of what is sent to the caller's group, or by `pkill clusterkit`. A new group alone would not do:
-  // the command's end would then orphan the caller's group, and the kernel hangs up on an orphaned group with a
-  // stopped process.
+  CommandProcesses processes(command, supervision.apart);  // This records the caller's session.
+  // The supervisor moves out of reach of signals to the caller's group, and of `pkill clusterkit`. A new
+  // group alone would not do: the command's exit would then orphan the caller's group, and the kernel sends
+  // SIGHUP to an orphaned group with a stopped process.
   ::setsid();
   ::prctl(PR_SET_NAME, "ck-supervisor");
   ::signal(SIGPIPE, SIG_IGN);
@@ -112,7 +112,7 @@ void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
     ::poll(ready, std::size(ready), killing || processes.mayEndSilently() ? kLookAgainMillis : -1);
     for (signalfd_siginfo seen; ::read(signals, &seen, sizeof seen) > 0;) {
     }
-    // Orders first: one that waits may have a later time.
+    // Orders come first, because a waiting one may postpone the kill.
     const bool late = ready[1].revents == 0 && !killing && bootNow() >= killAt;
     if (SupervisorOrder order; ready[1].revents != 0) {
       killing = ::read(orders, &order, sizeof order) != sizeof order;
@@ -120,12 +120,13 @@ void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
       if (!killing && order.signal != 0) processes.signal(order.signal, order.sparedGroup);
     }
     killing |= late;
-    if (killing) processes.signal(SIGKILL);  // again and again: a process may have forked meanwhile
+    // The kill is repeated, because a process may have forked meanwhile.
+    if (killing) processes.signal(SIGKILL);
     if (late) sayIfHeard(supervision.whenLate);
   }
 } catch (const std::exception& error) {
   sayIfHeard(std::string("the command cannot be supervised, and is killed: ") + error.what());
-  ::_exit(exitCodeOf(SIGKILL));  // the kernel kills it at the end of its parent
+  ::_exit(exitCodeOf(SIGKILL));  // The kernel kills the command when its parent exits.
 }
 
 int exitCodeOf(int waitStatus) {

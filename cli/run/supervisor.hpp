@@ -1,6 +1,6 @@
-// The process between `clusterkit lock` or `clusterkit work` and a command. It adopts orphans, so it finds all processes of the
-// command, and it ends them in time also when its parent is killed or stands still. Times to kill at are by
-// CLOCK_BOOTTIME: a lock and a lease also run out while this machine is suspended.
+// The process between `clusterkit lock` or `clusterkit work` and a command. It adopts orphans, so it finds
+// all processes of the command, and it kills them in time even if its parent is killed or hangs. Kill times
+// are those of CLOCK_BOOTTIME, because a lock or a lease also expires while this machine is suspended.
 #pragma once
 
 #include <sys/types.h>
@@ -11,28 +11,28 @@
 namespace clusterkit::cli {
 
 struct Supervision {
-  // True: the command has a session of its own and no standard input, and all that it starts is a part of it.
-  // False: it shares the caller's terminal, and a daemon is no part of it: a process that has lost its parent and is in a
-  // session of its own.
+  // If true, the command has a session of its own and no standard input, and everything that it starts
+  // belongs to it. If false, it shares the caller's terminal, and a daemon does not belong to it; a daemon is
+  // a process that has lost its parent and has a session of its own.
   bool apart = false;
-  std::string whenLate;  // for standard error, when the time to kill has come
+  std::string whenLate;  // The message for standard error when the kill time is reached.
 };
 
-// One packet on a socket. The end of the socket means: kill all.
+// One packet from the parent to the supervisor. Closing the socket orders it to kill all processes.
 struct SupervisorOrder {
   MonotonicTime killAt;
-  int signal = 0;         // for all processes of the command; 0: none
-  pid_t sparedGroup = 0;  // it has got the signal already
+  int signal = 0;         // A signal for all processes of the command; 0 means none.
+  pid_t sparedGroup = 0;  // This process group has already got the signal; 0 means none.
 };
 
-// [in the supervisor] `signals`: a signalfd that tells of SIGCHLD. Ends with the exit code of the command, after the last
-// of its processes.
+// The main loop of the supervisor process. `signals` is a signalfd that reports SIGCHLD, and `orders` is the
+// socket from the parent. Exits with the command's exit code, after the last of its processes.
 [[noreturn]] void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
                             const Supervision& supervision) noexcept;
 
-// As shells have it: 128 and the number of the signal that has ended a process.
+// Converts a wait status as shells do: a process that was killed gets 128 plus the signal's number.
 int exitCodeOf(int waitStatus);
-// A line on standard error, unless its reader stands still: that must not keep a command from being ended.
+// Writes a line to standard error unless that would block, which must not delay the killing of a command.
 void sayIfHeard(const std::string& text);
 
 }  // namespace clusterkit::cli

@@ -1,4 +1,4 @@
-// `clusterkit work`: runs a command for each partition that it gets of a group.
+// `clusterkit work`: joins a group, and runs a command for each partition that it is granted.
 #include <signal.h>
 
 #include <cstdint>
@@ -18,9 +18,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kStopTimeout = 30s;  // half a group's default release_timeout
+constexpr Duration kStopTimeout = 30s;  // This is half a group's default release_timeout.
 
-// The cluster knows the upper limits.
+// The cluster checks the upper limits.
 std::uint32_t countOfFlag(const Arguments& arguments, const std::string& flag, std::uint32_t otherwise) {
   const auto text = arguments.value(flag);
   if (!text) return otherwise;
@@ -65,7 +65,7 @@ std::string warningAbout(const KnownNodes& nodes) {
          "), so the work ends while it is away; you can name them by --node";
 }
 
-// With the nodes and the files, `clusterkit` in the command asks as this process does.
+// With these nodes and credential files, a `clusterkit` inside the command connects as this process does.
 std::vector<std::string> variablesFor(const http::HttpClient& client, const std::string& group,
                                       const std::string& id, const std::vector<std::string>& nodes) {
   std::string list;
@@ -79,8 +79,8 @@ std::vector<std::string> variablesFor(const http::HttpClient& client, const std:
   return all;
 }
 
-// A command that cannot be started makes the worker leave; the error follows the leave.
-// `warning` waits for the join, because a worker that is refused has a worse problem.
+// If a command cannot be started, the worker leaves, and the error is thrown afterwards. `warning` is printed
+// only after the join, because a worker that is refused has a worse problem.
 void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const CommandParent& parent,
                    std::string warning) {
   std::exception_ptr failure;
@@ -114,7 +114,7 @@ void work(const Session& session, const Arguments& arguments) {
   const WorkerOptions options = parseWorkerOptions(arguments);
   const Duration stopTimeout = timeUpToADay(arguments, "--stop-timeout", kStopTimeout, 0s);
   const std::vector<std::string> command = arguments.values("--");
-  requireProgram(command[0]);  // before the join takes partitions from others
+  requireProgram(command[0]);  // This check comes before the join, which takes partitions from others.
   const KnownNodes nodes = nodesToWorkWith(session, arguments);
   const CommandParent parent;
   KeptWorker worker(nodes.addresses, group, options, session.client.access(), ClientOptions().timeout);

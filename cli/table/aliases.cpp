@@ -87,14 +87,14 @@ constexpr Alias kWithoutCommand[] = {
     {"defrag", kNeedsNoCare},
     {"ui", "every node serves the web UI at /ui/; clusterkit status prints the URL"}};
 
-// The first that fits, so longer names stand before shorter ones.
+// Returns the first match, so the tables list longer names before shorter ones.
 const Alias* findAlias(std::span<const Alias> aliases, const std::vector<std::string>& words) {
   for (const Alias& alias : aliases)
     if (wordsNaming(alias.typed, words) > 0) return &alias;
   return nullptr;
 }
 
-// Removes those of `flags` that stand behind the command's name and before "--". Whether there was one.
+// Removes those of `flags` that come before "--". Returns whether there was one.
 bool takeFlags(std::vector<std::string>& words, std::initializer_list<std::string_view> flags) {
   const auto end = std::ranges::find(words, "--");
   const auto rest = std::remove_if(words.begin(), end, [flags](const std::string& word) {
@@ -105,7 +105,7 @@ bool takeFlags(std::vector<std::string>& words, std::initializer_list<std::strin
   return found;
 }
 
-// One argument alone is a key, whatever it looks like.
+// A single argument is a key, whatever it looks like.
 void translateFlags(std::vector<std::string>& words) {
   const auto addFlag = [&words](const char* flag) { words.insert(std::ranges::find(words, "--"), flag); };
   if (wordsNaming("kv get", words) > 0 && words.size() > 3) {

@@ -1,4 +1,4 @@
-// What people type who know consul or etcdctl, or who guess. Pure.
+// Other names of commands: those of consul and etcdctl, and common guesses. Pure.
 #pragma once
 
 #include <span>
@@ -9,21 +9,22 @@
 namespace clusterkit::cli {
 
 struct Alias {
-  std::string_view typed;  // one word or more
-  std::string_view ours;   // the name of a command
+  std::string_view typed;  // One or more words.
+  std::string_view ours;   // The name of our command.
 };
 
-// These run our command.
+// Returns the aliases that run our command.
 std::span<const Alias> otherNames();
-// These are refused with the name of ours: it takes other arguments, or does something that has to be meant.
+// Returns the names that are refused with a pointer to our command, because it takes other arguments or must
+// be chosen deliberately.
 std::span<const Alias> relatedNames();
 
-// How many of the first words are `name`; 0: they are not.
+// Returns the number of words in `name` if `words` begins with them, and otherwise 0.
 std::size_t wordsNaming(std::string_view name, const std::vector<std::string>& words);
 
-// With our name for another one, and our flags for foreign ones. Words that name a command of ours as they are stay.
+// Replaces an alias by our command's name, and foreign flags by ours. Our own command names stay as they are.
 std::vector<std::string> inOurWords(std::vector<std::string> words);
-// For words that name no command: what to do instead. Empty: they are no known habit.
+// Returns advice for words that name no command, or "" if they are not a known name.
 std::string adviceFor(const std::vector<std::string>& words);
 
 }  // namespace clusterkit::cli

@@ -31,7 +31,7 @@ ExportedValue parseExportedValue(const JsonBody& entry, const std::string& prefi
 
 std::vector<JsonBody> parseEntries(std::string_view text, const std::string& name) try {
   const std::string utf8 = hasUtf16Mark(text) ? utf8From("UTF-16", text) : withoutUtf8Mark(std::string(text));
-  const JsonBody whole("{\"entries\":" + utf8 + "}");  // the reader takes only objects
+  const JsonBody whole("{\"entries\":" + utf8 + "}");  // JsonBody parses only objects.
   whole.allowOnly({"entries"});
   return whole.objects("entries");
 } catch (const JsonError&) {

@@ -19,7 +19,7 @@
 namespace clusterkit::cli {
 namespace {
 
-// A command of `clusterkit work` need name only its epoch.
+// The flag defaults to its variable, so a command under `clusterkit work` needs to name only its epoch.
 std::string fencePart(const Arguments& arguments, const std::string& flag, const char* variable) {
   std::string value = arguments.value(flag).value_or(variableOfProcess(variable));
   if (value.empty()) arguments.refuse("a write with --epoch needs " + flag + " or " + variable);
@@ -46,7 +46,7 @@ std::string valueTarget(const Arguments& arguments) {
   return "/v1/kv/" + http::percentEncode(arguments.word(0)) + query;
 }
 
-// More values than one step may delete go in several.
+// If one request cannot delete all keys, this sends several.
 void deletePrefix(const Session& session, const Arguments& arguments) {
   const std::string& prefix = arguments.word(0);
   for (const Arguments::Given& given : arguments.inOrder())
@@ -74,7 +74,7 @@ void deletePrefix(const Session& session, const Arguments& arguments) {
   printDone(session, json.text(), "deleted " + counted(deleted, "value"));
 }
 
-// A pipe gets the columns that scripts know, and the values behind them.
+// A pipe gets the columns that scripts rely on, followed by the values.
 Table tableOfKeys(const Session& session, const std::vector<JsonBody>& entries, bool withValues) {
   constexpr std::size_t kBesideKey = 21, kOfTtl = 8;
   const bool withTtl = session.forPeople() &&

@@ -17,7 +17,7 @@
 namespace clusterkit::cli {
 namespace {
 
-// Well below the limits of a transaction, also when JSON writes six bytes for each.
+// These are well below the limits of a transaction, even if JSON escapes each byte as six.
 constexpr std::size_t kValuesOfABatch = 128, kBytesOfABatch = 512 * 1024;
 
 using Values = std::span<const ExportedValue>;
@@ -31,7 +31,7 @@ Values firstBatchOf(Values values) {
   return values.first(count);
 }
 
-// False: the cluster has no transactions yet.
+// Returns false if the cluster does not support transactions yet.
 bool putTogether(http::HttpClient& client, Values batch) {
   JsonText json;
   json.beginObject().key("then").beginArray();
@@ -47,7 +47,7 @@ bool putTogether(http::HttpClient& client, Values batch) {
   return true;
 }
 
-// `done` also counts when it throws.
+// `done` is also up to date after an exception.
 void putAll(http::HttpClient& client, Values values, std::size_t& done) {
   Progress progress;
   for (bool inBatches = true; done < values.size();) {
@@ -69,13 +69,14 @@ void putAll(http::HttpClient& client, Values values, std::size_t& done) {
 
 }  // namespace
 
-// Page after page, so that the size of the export does not matter. One that was cut short is no JSON, and cannot be imported.
+// The export is streamed page by page, so its size does not matter. An export that was cut short is not valid
+// JSON, and cannot be imported.
 void kvExport(const Session& session, const Arguments& arguments) {
   const std::string target =
       "/v1/kv?limit=1000&values=true&prefix=" + http::percentEncode(arguments.word(0, ""));
   Progress progress;
   std::uint64_t count = 0;
-  std::string held;  // the last entry, until it is known whether a comma follows
+  std::string held;  // The last entry waits here until it is known whether a comma follows.
   for (std::string after;;) {
     const JsonBody page = answerIn(checked(session.client.get(target + after)));
     if (after.empty()) session.out.json("[");
@@ -95,7 +96,7 @@ void kvExport(const Session& session, const Arguments& arguments) {
 // The whole file is checked before the first value is written.
 void kvImport(const Session& session, const Arguments& arguments) {
   std::string file = arguments.word(0, "-");
-  if (file.starts_with('@')) file.erase(0, 1);  // as consul has it
+  if (file.starts_with('@')) file.erase(0, 1);  // consul writes a file as @FILE.
   const Export all =
       parseExport(readInput(session, file), nameOfInput(file), arguments.value("--prefix").value_or(""));
   if (all.withFlags > 0)

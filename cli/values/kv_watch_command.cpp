@@ -11,7 +11,7 @@
 namespace clusterkit::cli {
 namespace {
 
-// "set app/a 12 text", "deleted app/a 13", "synced"
+// Returns a line such as "set app/a 12 text", "deleted app/a 13" or "synced".
 Spans changeForPipe(const JsonBody& item) {
   Spans line{item.flag("expired") == true ? "expired" : cell(item, "change")};
   if (item.has("key")) line.emplace_back(" " + cell(item, "key") + " " + cell(item, "version"));
@@ -41,7 +41,7 @@ void printChange(const Session& session, const JsonBody& item) {
 
 }  // namespace
 
-// Follows until it is killed or refused. The cursor is good at every node, so no change is lost in an outage.
+// Runs until it is killed or refused. The cursor is valid on every node, so no change is lost in an outage.
 void kvWatch(const Session& session, const Arguments& arguments) {
   const bool ofPrefix = arguments.has("--prefix");
   if (!ofPrefix && arguments.words().empty()) arguments.refuse("KEY or --prefix is missing");

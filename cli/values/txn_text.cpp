@@ -17,7 +17,7 @@ namespace {
 constexpr const char* kConditionsAllowed =
     R"(allowed are mod("KEY") = "VERSION", create("KEY") = "0" for an absent value, and create("KEY") > "0")";
 
-// Takes "text" from the front of `rest`; it has the escapes of JSON.
+// Removes a quoted string with JSON's escapes from the front of `rest`, and returns its content.
 std::string takeQuoted(std::string_view& rest) {
   std::size_t end = 1;
   while (end < rest.size() && rest[end] != '"') end += rest[end] == '\\' ? 2U : 1U;
@@ -31,7 +31,7 @@ std::string takeQuoted(std::string_view& rest) {
   }
 }
 
-// `ends`: what ends a word besides blanks, and is left out.
+// Splits at spaces, tabs and the characters of `ends`, and drops these separators.
 std::vector<std::string> wordsOfLine(std::string_view rest, const std::string& ends = {}) {
   const std::string separators = " \t" + ends;
   std::vector<std::string> words;
@@ -47,7 +47,8 @@ std::vector<std::string> wordsOfLine(std::string_view rest, const std::string& e
   }
 }
 
-// A version here is what etcd calls the revision of the last change. Its other numbers can only say whether there is a value.
+// Our version is what etcd calls the revision of the last change. etcd's other numbers can only be used to
+// test whether a key exists.
 void addCondition(JsonText& json, std::string_view line) {
   const std::vector<std::string> words = wordsOfLine(line, "()");
   const auto number = words.size() == 4 ? http::parseDecimal(words[3]) : std::nullopt;

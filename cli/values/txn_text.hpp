@@ -1,6 +1,6 @@
-// A transaction as people write it for `etcdctl txn`. Pure.
+// Parses a transaction in the text format of `etcdctl txn`. Pure.
 //
-//   mod("a") = "12"        conditions; none is allowed
+//   mod("a") = "12"        conditions, which are optional
 //   create("b") = "0"
 //                          an empty line
 //   put a "two words"      operations
@@ -12,7 +12,8 @@
 
 namespace clusterkit::cli {
 
-// The body of POST /v1/kv. Text that begins with '{' is that already. Throws UsageError with `name` and the line.
+// Converts the text to the body of POST /v1/kv. Text that begins with '{' is taken to be such a body already.
+// Throws UsageError with `name` and the line number.
 std::string parseTransaction(std::string_view text, const std::string& name);
 
 }  // namespace clusterkit::cli

@@ -1,4 +1,4 @@
-// Values among other text.
+// Helpers for the commands of the key-value store.
 #pragma once
 
 #include <cstddef>
@@ -9,10 +9,11 @@
 
 namespace clusterkit::cli {
 
-// The value of an entry of the API. A pipe gets all of it; a terminal one line's worth, and of binary data only the size.
+// Formats the value of an entry of the API. A pipe gets all of it. A terminal gets what fits on the line
+// after `columnsBefore`, and only the size of binary data.
 Span valueSpan(const JsonBody& entry, const Terminal& terminal, std::size_t columnsBefore);
 
-// As checked(), and it tells a node without this route from other refusals.
+// Works like checked(), but reports a node without this route as one whose version lacks `feature`.
 std::string valuesResponse(const http::ClientAnswer& response, const std::string& feature);
 bool lacksRoute(const http::ClientAnswer& response);
 

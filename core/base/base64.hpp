@@ -6,7 +6,9 @@
 
 namespace clusterkit {
 
+// Encodes with the standard alphabet and padding, without line breaks.
 std::string toBase64(std::string_view bytes);
-std::optional<std::string> fromBase64(std::string_view text);  // nothing for what is none
+// Decodes the text. Returns nothing if it is not valid Base64.
+std::optional<std::string> fromBase64(std::string_view text);
 
 }  // namespace clusterkit

@@ -1,4 +1,5 @@
-// The variables of the command `clusterkit`. They begin like those that set a key of the configuration, and are none.
+// The environment variables of the CLI. They have the same prefix as the variables that set configuration
+// keys, but they are not such keys.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// Names with a point in time each, the earliest at hand.
+// A set of named deadlines, ordered by time.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -12,8 +12,10 @@
 
 namespace clusterkit {
 
+// Deadlines keeps one time for each name, and finds the earliest. It reads no clock and is not thread-safe.
 class Deadlines {
  public:
+  // Sets the name's deadline, in place of an earlier setting.
   void set(const std::string& name, MonotonicTime when) {
     erase(name);
     byName_.emplace(name, when);
@@ -34,9 +36,9 @@ class Deadlines {
     const auto known = byName_.find(name);
     return known != byName_.end() ? std::optional(known->second) : std::nullopt;
   }
-  // The end of time when there is none.
+  // Returns the earliest deadline, or MonotonicTime::max() if there is none.
   MonotonicTime next() const { return byTime_.empty() ? MonotonicTime::max() : byTime_.begin()->first; }
-  // Removes the earliest one whose time has come.
+  // Removes the earliest deadline and returns its name, if it is at or before `now`.
   std::optional<std::string> takeDue(MonotonicTime now) {
     if (next() > now || byTime_.empty()) return std::nullopt;
     std::string name = byTime_.begin()->second;

@@ -1,4 +1,4 @@
-// A file of the source tree that the build has put into the program (cmake/Embed.cmake).
+// A file of the source tree that the build has compiled into the program (cmake/Embed.cmake).
 #pragma once
 
 #include <span>
@@ -7,9 +7,9 @@
 namespace clusterkit {
 
 struct EmbeddedFile {
-  std::string_view name;  // its path below the folder that the build names
+  std::string_view name;  // The path below the directory that the build names.
   std::string_view bytes;
-  std::string_view etag;  // a hash of the bytes, in quotes
+  std::string_view etag;  // A hash of the bytes, in quotes.
 };
 
 }  // namespace clusterkit

@@ -10,13 +10,13 @@ struct GoUnit {
   std::string_view name;
   double nanoseconds;
 };
-// Longer names first: "ms" is no "m".
+// Longer names come first, so that "ms" is not read as "m".
 constexpr std::array<GoUnit, 8> kUnits = {
     {{"ns", 1}, {"us", 1e3}, {"µs", 1e3}, {"μs", 1e3}, {"ms", 1e6}, {"s", 1e9}, {"m", 60e9}, {"h", 3600e9}}};
 
 bool isGoDigit(char c) { return c >= '0' && c <= '9'; }
 
-// The number at the beginning of `text`, which leaves it.
+// Parses the number at the beginning of `text`, and removes it from `text`.
 std::optional<double> takeNumber(std::string_view& text) {
   double number = 0, place = 1;
   bool digits = false, fraction = false;

@@ -1,4 +1,4 @@
-// Times as Go programs write them: "15.0s", "1m30s", "9.998764991760254s". Pure.
+// Durations as Go programs write them: "15.0s", "1m30s", "9.998764991760254s". Pure.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -8,7 +8,8 @@
 
 namespace clusterkit {
 
-// Nothing for any other text, and for what is longer than 292 years. Parts of a nanosecond are cut off.
+// Parses a duration without a sign, and drops fractions of a nanosecond. Returns nothing for any other text,
+// and for a duration of more than about 292 years.
 std::optional<Duration> parseGoDuration(std::string_view text);
 
 }  // namespace clusterkit

@@ -5,7 +5,7 @@
 
 namespace clusterkit {
 
-// Why a node could not start or had to end; the codes are those of the daemon.
+// The reason why a node could not start or had to stop. `exitCode` is one of the daemon's, in exit_code.hpp.
 struct NodeFailure : std::runtime_error {
   NodeFailure(int code, const std::string& text) : std::runtime_error(text), exitCode(code) {}
   int exitCode;

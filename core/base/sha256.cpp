@@ -4,8 +4,8 @@
 
 namespace clusterkit {
 
-// A start hashes every plugin file. Not Poco::SHA2Engine, which is ten times slower than OpenSSL with the processor's
-// instructions for it; not EVP, which OpenSSL 3 prefers and which costs every node 2 MB of memory for its providers.
+// A node hashes every plugin file at its start. Poco::SHA2Engine is ten times slower than OpenSSL, which uses
+// the CPU's SHA instructions. OpenSSL 3 prefers EVP, but its providers would cost every node 2 MB of memory.
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 std::string sha256(std::string_view bytes) {

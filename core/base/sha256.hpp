@@ -1,4 +1,4 @@
-// SHA-256 of texts and files. [any]
+// SHA-256 and its HMAC. [any]
 #pragma once
 
 #include <string>
@@ -6,7 +6,8 @@
 
 namespace clusterkit {
 
-std::string sha256(std::string_view bytes);                // 32 bytes
-std::string hmac(std::string key, std::string_view text);  // with SHA-256 (RFC 2104); 32 bytes
+std::string sha256(std::string_view bytes);  // Returns the 32 raw bytes of the digest.
+// Returns the 32 raw bytes of HMAC-SHA-256 (RFC 2104).
+std::string hmac(std::string key, std::string_view text);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// The number of a leadership. Consensus calls it by this name, plugins say `epoch` (clusterkit/consensus.h). It is not the
+// The number of a leadership, as in Raft. Plugins call it `epoch` (clusterkit/consensus.h). It is not the
 // Epoch of the partition map, which fences owners.
 #pragma once
 

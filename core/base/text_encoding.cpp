@@ -12,7 +12,7 @@ namespace clusterkit {
 
 std::string utf8From(const std::string& encoding, std::string_view bytes) {
   const iconv_t opened = ::iconv_open("UTF-8", encoding.c_str());
-  // iconv_open answers (iconv_t)-1.
+  // On failure, iconv_open returns (iconv_t)-1.
   if (reinterpret_cast<std::intptr_t>(opened) == -1)
     throw EncodingError("is in the encoding " + inQuotes(encoding) + ", which this system cannot read", 1);
   const std::unique_ptr<void, int (*)(iconv_t)> converter(opened, &::iconv_close);
@@ -21,7 +21,7 @@ std::string utf8From(const std::string& encoding, std::string_view bytes) {
   char* from = const_cast<char*>(bytes.data());  // iconv only reads it
   std::size_t left = bytes.size();
   for (bool more = true; more;) {
-    more = left > 0;  // the last call, without input, gives what a converter has held back
+    more = left > 0;  // The last call has no input, and flushes what the converter has held back.
     char* to = part.data();
     std::size_t room = part.size();
     const std::size_t done = ::iconv(converter.get(), more ? &from : nullptr, &left, &to, &room);

@@ -1,4 +1,4 @@
-// Text that was saved in another encoding, as UTF-8. [any]
+// Converts text from other encodings to UTF-8. [any]
 #pragma once
 
 #include <stdexcept>
@@ -9,14 +9,14 @@ namespace clusterkit {
 
 struct EncodingError : std::invalid_argument {
   EncodingError(const std::string& what, std::size_t at) : std::invalid_argument(what), line(at) {}
-  std::size_t line;  // 1 is the first
+  std::size_t line;  // The line with the error, counted from 1.
 };
 
-// `encoding` is a name of iconv(1), such as "UTF-16" or "ISO-8859-1". Throws EncodingError: unknown
-// encoding, or bytes that are not in it.
+// Converts the bytes to UTF-8. `encoding` is a name of iconv(1), such as "UTF-16" or "ISO-8859-1". Throws
+// EncodingError if the encoding is unknown or the bytes are not valid in it.
 std::string utf8From(const std::string& encoding, std::string_view bytes);
 
-// Whether the bytes begin with the byte-order mark of UTF-16, as Windows writes it.
+// Returns whether the bytes begin with a byte-order mark of UTF-16, as Windows writes one.
 bool hasUtf16Mark(std::string_view bytes);
 
 bool hasUtf8Mark(std::string_view bytes);

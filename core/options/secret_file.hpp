@@ -1,4 +1,4 @@
-// The text of a file that holds a secret. [ctl]
+// Reads a file that holds a secret. [ctl]
 #pragma once
 
 #include <filesystem>
@@ -6,8 +6,9 @@
 
 namespace clusterkit {
 
-// As UTF-8 without a byte-order mark and without line breaks at its end. Throws std::invalid_argument with a text that
-// names neither the file nor what is in it.
+// Returns the text as UTF-8, without a byte-order mark and without trailing line breaks. Throws
+// std::invalid_argument if the file is not a readable regular file, is empty, exceeds 64 KiB or has a zero
+// byte. The message reveals neither the path nor the content.
 std::string readSecretFile(const std::filesystem::path& path);
 
 }  // namespace clusterkit

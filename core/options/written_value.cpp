@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Programs for texts turn plain quotes into the other ones, and pages have blanks that do not break lines.
+// Word processors turn plain quotes into curly ones, and web pages contain no-break spaces.
 constexpr std::pair<std::string_view, std::string_view> kQuotes[] = {
     {"\"", "\""}, {"'", "'"}, {"\u201C", "\u201D"}, {"\u2018", "\u2019"}};
 constexpr std::string_view kOtherBlank = "\u00A0";
@@ -23,7 +23,7 @@ bool opensQuote(std::string_view text) {
                      [&](const auto& quote) { return text.starts_with(quote.first); });
 }
 
-// The text itself where there are no quotes around all of it.
+// Returns the text unchanged unless quotes enclose all of it.
 std::string_view unquoted(std::string_view text) {
   for (const auto& [open, close] : kQuotes) {
     if (!text.starts_with(open)) continue;
@@ -57,7 +57,7 @@ std::string quoted(const std::string& text) {
   return quote + oneLine(text) + quote;
 }
 
-// " ; like this", not the " #2" of a name.
+// Returns true for " ; like this", and false for the " #2" of a name.
 bool isPlainComment(std::string_view comment) {
   comment = trimmed(comment);
   return comment.size() < 2 || comment[1] == ' ' || comment[1] == '\t';
@@ -70,7 +70,7 @@ std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
   const std::string meant(unquoted(bare));
   const bool quoteStaysOpen = meant == bare && opensQuote(bare);
   if (meant == value.text && !quoteStaysOpen) return meant;
-  // "/mnt/disk #2/data", where there is such a disk.
+  // A path such as "/mnt/disk #2/data" is taken whole if "/mnt/disk #2" exists.
   const std::size_t goesOn = value.text.find('/', value.text.size() - value.comment.size());
   if (goesOn != std::string::npos && isThere(baseFolder / value.text.substr(0, goesOn))) return value.text;
   if (isThere(baseFolder / value.text)) {

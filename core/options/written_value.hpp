@@ -1,10 +1,9 @@
-// What is meant by the text of a value: quotes around it and a comment behind it belong to it or not, depending
-// on the key. [ctl]
+// Decides whether quotes around a value, and a comment after it, are part of the value. [ctl]
 //
-// | key                                              | quotes around it | comment behind it                      |
-// | number, duration, choice, …, and withoutBlanks() | removed          | removed                                |
-// | path                                             | removed          | removed, or refused where in doubt     |
-// | secret, other strings and lists                  | part of the text | part of the text                       |
+// | key                                              | quotes            | comment                          |
+// | number, duration, choice, …, and withoutBlanks() | removed           | removed                          |
+// | path                                             | removed           | removed, or refused if ambiguous |
+// | secret, other strings and lists                  | part of the value | part of the value                |
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -17,23 +16,24 @@
 
 namespace clusterkit {
 
-// A string whose values never hold a blank, or a list of such, as names and addresses are. Rows of plugins cannot say
-// so: the flag is the host's own.
+// This flag marks a string whose values never contain a space, such as a name or an address, or a list of
+// such strings. It is private to the host; the options of plugins cannot have it.
 constexpr std::uint32_t kOptionWithoutBlanks = 1u << 31;
 constexpr ck_option withoutBlanks(ck_option row) {
   row.flags |= kOptionWithoutBlanks;
   return row;
 }
 
-// Throws std::invalid_argument with "what is wrong; allowed: what is allowed".
+// Returns the text that the user meant, according to the table above. For an ambiguous path, throws
+// std::invalid_argument with "what is wrong; allowed: what is allowed".
 std::string meantText(const ck_option& row, const ConfigValue& value,
                       const std::filesystem::path& baseFolder);
 
-// Of a path. Looks whether there is a file or folder with the text as it is written for its name: version 0.1.0
-// has made such data folders, and their data must be found again.
+// Works like meantText() for a path. If a file or directory exists under the text exactly as written, that
+// text is kept: version 0.1.0 created such data directories, and their data must be found again.
 std::string meantPath(const ConfigValue& value, const std::filesystem::path& baseFolder);
 
-// Whether quotes or a comment stay in a text that may not have been meant with them.
+// Returns whether quotes or a comment stay part of the value, although the user may not have meant them to.
 bool keepsDecoration(const ck_option& row, const ConfigValue& value);
 
 }  // namespace clusterkit

@@ -1,5 +1,6 @@
-// The clocks of Linux by their ids, and an alarm that poll can wait for. CLOCK_BOOTTIME goes on during a suspend; a timeout of poll
-// does not. Times of two clocks have the same type, and must not be compared.
+// Reads the clocks of Linux, and provides an alarm that poll can wait for. CLOCK_BOOTTIME continues during a
+// suspend, while a timeout of poll does not. Times of different clocks have the same type, but must not be
+// compared.
 #pragma once
 
 #include <sys/timerfd.h>
@@ -23,6 +24,7 @@ inline std::chrono::steady_clock::time_point timeOfClock(clockid_t clock) {
 
 inline std::chrono::steady_clock::time_point bootNow() { return timeOfClock(CLOCK_BOOTTIME); }
 
+// Alarm is a timerfd on the given clock. It is off until setTo() is called.
 class Alarm {
  public:
   // Throws std::system_error.
@@ -30,7 +32,7 @@ class Alarm {
     if (!timer_.open()) throw std::system_error(errno, std::generic_category(), "timerfd_create");
   }
 
-  // In place of the time before.
+  // Sets the alarm to a time of its clock, in place of the previous one.
   void setTo(std::chrono::steady_clock::time_point time) const {
     using namespace std::chrono;
     const nanoseconds since = std::max<nanoseconds>(time.time_since_epoch(), 1ns);  // 0 would switch it off
@@ -39,7 +41,7 @@ class Alarm {
     when.it_value.tv_nsec = (since % 1s).count();
     ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &when, nullptr);
   }
-  int descriptor() const { return timer_.get(); }  // readable from that time on
+  int descriptor() const { return timer_.get(); }  // It is readable from the set time on.
 
  private:
   OwnedDescriptor timer_;

@@ -8,16 +8,18 @@
 namespace clusterkit {
 
 struct ExitStatus {
-  enum class Kind { code, signal, unknown };  // unknown: somebody else in this process has waited for it
+  // With `unknown`, other code in this process has already waited for the child.
+  enum class Kind { code, signal, unknown };
   Kind kind = Kind::unknown;
+  // The exit code or the signal's number, depending on `kind`.
   int number = 0;
 };
 
-// Of what waitid has found.
+// Converts the result of waitid().
 inline ExitStatus statusOf(const siginfo_t& info) {
   return {info.si_code == CLD_EXITED ? ExitStatus::Kind::code : ExitStatus::Kind::signal, info.si_status};
 }
 
-std::string describe(const ExitStatus& status);  // "exit code 3", "killed by signal 9"
+std::string describe(const ExitStatus& status);  // Returns "exit code 3" or "killed by signal 9".
 
 }  // namespace clusterkit

@@ -5,11 +5,12 @@
 namespace clusterkit {
 namespace {
 
-// Guards read it, and fork() writes it. A fork that waits comes before new guards.
+// Each ForkGuard holds a read lock, and fork() takes the write lock. A waiting fork has priority over new
+// guards.
 constexpr pthread_rwlock_t kOpenForkGate = PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;
 pthread_rwlock_t forkGate = kOpenForkGate;
 thread_local unsigned forkGuardsOfThread = 0;
-std::atomic<std::uint64_t> forksAbove = 0;  // between the first process and this one
+std::atomic<std::uint64_t> forksAbove = 0;  // The number of forks from the first process to this one.
 
 // A signal handler may fork on a thread that has a guard.
 void beforeFork() {
@@ -20,14 +21,14 @@ void afterForkInParent() {
   if (forkGuardsOfThread == 0) ::pthread_rwlock_unlock(&forkGate);
 }
 
-// The lock knows its holder by a thread id, which is another one in the child.
+// The lock records its holder's thread ID, which is different in the child. So the child resets the lock.
 void afterForkInChild() {
   ++forksAbove;
   forkGate = kOpenForkGate;
   if (forkGuardsOfThread != 0) ::pthread_rwlock_rdlock(&forkGate);
 }
 
-// Unlike the guard of a static variable, pthread_once begins anew after a fork.
+// Unlike the guard of a static variable, an interrupted pthread_once starts again after a fork.
 void noticeForks() {
   static pthread_once_t once = PTHREAD_ONCE_INIT;
   ::pthread_once(&once, [] { ::pthread_atfork(beforeFork, afterForkInParent, afterForkInChild); });

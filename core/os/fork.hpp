@@ -1,5 +1,6 @@
-// What a library needs in a program that calls fork(). The child has copies of all objects, but no other thread, and it
-// shares their descriptors with the parent. So it must neither use nor destroy what has a thread, a mutex or a socket.
+// Tools for a library in a program that calls fork(). The child has copies of all objects but none of the
+// other threads, and it shares descriptors with the parent. So it must neither use nor destroy an object that
+// has a thread, a mutex or a socket.
 #pragma once
 
 #include <atomic>
@@ -10,18 +11,19 @@
 
 namespace clusterkit {
 
-// The process that made this object. [any]
+// OwningProcess remembers which process has created it. [any]
 class OwningProcess {
  public:
   OwningProcess();
-  bool isThis() const;  // no system call
+  bool isThis() const;  // Returns false in a forked child. It makes no system call.
 
  private:
   std::uint64_t forks_;
 };
 
-// While one exists, fork() waits: for short steps that lock a mutex of the whole process, such as one of OpenSSL. A thread
-// may have several. It must not wait for another thread meanwhile.
+// While a ForkGuard exists, fork() on other threads waits. Use it around short steps that lock a process-wide
+// mutex, such as one of OpenSSL. A thread may hold several guards, but must not wait for another thread
+// meanwhile.
 class ForkGuard {
  public:
   ForkGuard();
@@ -30,13 +32,14 @@ class ForkGuard {
   ForkGuard& operator=(const ForkGuard&) = delete;
 };
 
-// One T for each process. A child makes its own at the first use, and never destroys the one of its parent. [any]
+// PerProcess holds one T for each process. A child creates its own at the first use, and never destroys the
+// copy of its parent's. [any]
 template <class T>
 class PerProcess {
  public:
   using Make = std::function<std::unique_ptr<T>()>;
 
-  // Calls `make` now. What it throws comes from here, and in a child from get().
+  // Calls `make` at once, and passes on its exceptions. In a child, get() does the same.
   explicit PerProcess(Make make = [] { return std::make_unique<T>(); }) : make_(std::move(make)) { get(); }
   ~PerProcess() {
     if (const Slot* slot = slot_; slot->process.isThis()) delete slot;

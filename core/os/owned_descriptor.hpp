@@ -10,7 +10,7 @@ namespace clusterkit {
 class OwnedDescriptor {
  public:
   OwnedDescriptor() = default;
-  explicit OwnedDescriptor(int descriptor) : descriptor_(descriptor) {}  // negative: there is none
+  explicit OwnedDescriptor(int descriptor) : descriptor_(descriptor) {}  // A negative number means none.
   OwnedDescriptor(OwnedDescriptor&& other) noexcept : descriptor_(other.release()) {}
   OwnedDescriptor& operator=(OwnedDescriptor&& other) noexcept {
     const OwnedDescriptor before(std::exchange(descriptor_, other.release()));
@@ -20,8 +20,8 @@ class OwnedDescriptor {
 
   int get() const { return descriptor_; }
   bool open() const { return descriptor_ >= 0; }
-  int release() { return std::exchange(descriptor_, -1); }  // the caller closes it
-  // Not repeated after EINTR: on Linux the number is free by then and may be somebody else's.
+  int release() { return std::exchange(descriptor_, -1); }  // The caller must close the result.
+  // The call is not repeated after EINTR: on Linux, the number is free by then and may have been reused.
   void close() {
     if (open()) ::close(release());
   }

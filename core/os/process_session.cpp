@@ -23,8 +23,8 @@
 namespace clusterkit {
 namespace {
 
-// Reading /proc takes longer than a short script does. Its processes have the numbers that were given out since its start,
-// unless the numbers have come round, and that takes longer than this.
+// Reading /proc takes longer than a short script runs. The script's processes have the PIDs that were
+// assigned since its start, unless the PIDs have wrapped around, which takes longer than this.
 constexpr std::chrono::seconds kShortRun(1);
 constexpr pid_t kFewNumbers = 1000;
 
@@ -34,7 +34,7 @@ pid_t newestProcess() {
   return last;
 }
 
-// False after `unshare --pid` without a new mount: then /proc has the numbers of another namespace.
+// Returns false after `unshare --pid` without a new mount, when /proc shows the PIDs of another namespace.
 bool procIsOurs() {
   std::error_code missing;
   return std::filesystem::read_symlink("/proc/self", missing) == std::to_string(::getpid());
@@ -55,11 +55,12 @@ void serve(ScanRequest* requests) noexcept {
   while (requests != nullptr) {
     ScanRequest& request = *std::exchange(requests, requests->next);
     request.members = bySession[request.session];
-    request.served = true;  // it may be gone now
+    request.served = true;  // The request may be destroyed from here on.
   }
 }
 
-// Hundreds of scripts can time out together. Their threads share one pass over /proc, which begins after they have asked.
+// Hundreds of scripts can time out together. Their threads share one pass over /proc, which begins after
+// their requests.
 std::vector<pid_t> membersInProc(pid_t session) {
   // None of these has a destructor: a thread may be here while the process ends.
   static std::atomic<ScanRequest*> waiting{nullptr};
@@ -85,7 +86,7 @@ std::vector<pid_t> membersInProc(pid_t session) {
   return own.members;
 }
 
-// False for a zombie, and for the number of a thread.
+// Returns false for a zombie, and for the ID of a thread.
 bool stillRuns(pid_t process) {
   const OwnedDescriptor ended = openPidfd(process);
   if (!ended.open()) return errno != ESRCH && errno != EINVAL && errno != ENOENT;
@@ -105,7 +106,7 @@ std::vector<pid_t> ProcessSession::members() const {
   return found;
 }
 
-// By groups: a signal to a group also reaches a process that was forked just now.
+// Signals go to process groups, because such a signal also reaches a process that was forked just now.
 bool ProcessSession::signal(int number) const {
   if (leader_ <= 0) return false;
   std::set<pid_t> groups{leader_};

@@ -1,5 +1,6 @@
-// All processes of a program that SpawnPlan has started. It leads a session. Its children stay in that session also when they
-// make a process group, as timeout(1) does, and when their parent has ended. Only setsid() takes a process out.
+// Finds and signals all processes of a program that SpawnPlan has started. The program leads a session. Its
+// children stay in that session even if they create a process group, as timeout(1) does, or their parent
+// exits. Only setsid() takes a process out.
 #pragma once
 
 #include <sys/types.h>
@@ -9,16 +10,18 @@
 
 namespace clusterkit {
 
-// The number of a session is given to no other process while the session has a member, also one that is a zombie. Calls
-// read /proc and can block for some milliseconds, so they are not for a loop.
+// The session's ID is not reused while the session has a member, even a zombie. The calls read /proc and can
+// block for some milliseconds, so do not make them on an event loop.
 class ProcessSession {
  public:
-  explicit ProcessSession(pid_t leader = 0) : leader_(leader) {}  // right after its start
+  // Construct it right after the program's start. With a `leader` of 0, the calls do nothing.
+  explicit ProcessSession(pid_t leader = 0) : leader_(leader) {}
 
-  // Returns whether a process that has not ended was there. Signal 0 only asks that. Waits for ended members that have
-  // fallen to this process, but not for the leader.
+  // Sends the signal to all members, and returns whether any of them was still running. Signal 0 only checks
+  // that. It also reaps exited members that this process has adopted, but not the leader.
   bool signal(int number) const;
-  // Kills the processes that have left the session and still have a parent in it, as the command of `su -c` has.
+  // Kills the processes that have left the session but still descend from a member, such as the command of
+  // `su -c`.
   void killDeparted() const;
 
  private:

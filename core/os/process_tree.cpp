@@ -13,7 +13,8 @@
 namespace clusterkit {
 namespace {
 
-// The file has "PID (NAME) STATE PARENT …", and a name may hold anything. 0: the process is gone.
+// Returns 0 if the process is gone. The file has "PID (NAME) STATE PARENT …", and a name may contain
+// anything.
 pid_t parentOf(pid_t process) {
   std::ifstream file("/proc/" + std::to_string(process) + "/stat");
   std::string text;
@@ -24,7 +25,8 @@ pid_t parentOf(pid_t process) {
   return parent;
 }
 
-// Not every kernel does. Without the lists all processes must be read, which takes long when hundreds of supervisors do it.
+// Not every kernel lists children. Without the lists, all processes must be read, which is slow when hundreds
+// of supervisors do it.
 bool listsChildren() { return ::access("/proc/thread-self/children", R_OK) == 0; }
 
 void addListedChildren(pid_t parent, std::vector<pid_t>& found) {

@@ -1,4 +1,4 @@
-// The processes below this one, as /proc lists them.
+// Lists processes from /proc. The calls block.
 #pragma once
 
 #include <sys/types.h>
@@ -8,13 +8,14 @@
 
 namespace clusterkit {
 
-// None if /proc cannot be read.
+// Returns an empty list if /proc cannot be read.
 std::vector<pid_t> allProcesses();
 
-// The children of this process, also those that it has adopted; if `sessions` are given, only those in one of them.
+// Returns the children of this process, including adopted ones. If `sessions` is not empty, it returns only
+// those in one of these sessions.
 std::vector<pid_t> children(const std::set<pid_t>& sessions = {});
 
-// `roots` and all processes below them. Parents come before their children.
+// Returns `roots` and all their descendants. Parents come before their children.
 std::vector<pid_t> withDescendants(std::vector<pid_t> roots);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// A library that is loaded at run time, so that only those who use it pay for it. It is never unloaded.
+// Loads a library at run time, so that only programs that use it pay for it.
 #pragma once
 
 #include <dlfcn.h>
@@ -7,17 +7,19 @@
 
 namespace clusterkit {
 
-// Throws `Error`, made from a text, when the library or a function is missing.
+// SharedLibrary never unloads its library. It throws `Error`, constructed from a string, if the library or a
+// function is missing.
 template <class Error>
 class SharedLibrary {
  public:
-  // `need` begins the text for a missing library: who needs it, and which package has it.
+  // `need` begins the message for a missing library. It should say what needs the library, and which package
+  // has it.
   SharedLibrary(const char* soname, const std::string& need)
       : soname_(soname), handle_(::dlopen(soname, RTLD_NOW | RTLD_LOCAL)) {
     if (handle_ == nullptr) throw Error(need + ": " + ::dlerror());
   }
 
-  // Also finds the functions of the libraries that this library needs.
+  // Sets `function` to the named symbol, which may also come from a dependency of the library.
   template <class Function>
   void find(const char* name, Function& function) const {
     function = reinterpret_cast<Function>(::dlsym(handle_, name));

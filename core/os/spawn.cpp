@@ -29,7 +29,7 @@ SpawnPlan::SpawnPlan() {
   planned(::posix_spawnattr_init(&attributes_));
 }
 
-// Delegates, so that the destructor runs when a step throws.
+// This constructor delegates, so that the destructor runs if a step throws.
 SpawnPlan::SpawnPlan(Program program) : SpawnPlan() {
   program_ = std::move(program);
   program_.arguments.insert(program_.arguments.begin(), program_.path);
@@ -64,7 +64,7 @@ int SpawnPlan::spawn(pid_t& process) const {
                        environment_.data());
 }
 
-// By its number: the C library's own declaration lacks C linkage in glibc 2.36.
+// This uses the raw system call, because the declaration in glibc 2.36 lacks C linkage.
 OwnedDescriptor openPidfd(pid_t child) {
   return OwnedDescriptor(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
 }

@@ -12,41 +12,45 @@
 
 namespace clusterkit {
 
-// What posix_spawn is told.
+// SpawnPlan prepares the arguments of posix_spawn, so that spawn() needs no allocation.
 class SpawnPlan {
  public:
-  static constexpr int kNoInput = -1;  // in place of a descriptor: /dev/null
+  static constexpr int kNoInput = -1;  // In `descriptors`, this value means /dev/null.
 
   struct Program {
     std::string path;
-    std::vector<std::string> arguments;    // without the program itself
-    std::vector<std::string> environment;  // NAME=value; all of it
-    std::vector<int> descriptors;          // become 0, 1, 2 and so on; ends of makePipe() can go anywhere
-    std::string directory = {};            // empty: that of this process
+    std::vector<std::string> arguments;    // The arguments do not include the program's name.
+    std::vector<std::string> environment;  // The complete environment, as NAME=value.
+    // These become the program's descriptors 0, 1, 2 and so on. The ends of makePipe() are safe in any
+    // position.
+    std::vector<int> descriptors;
+    std::string directory = {};  // The working directory; empty means that of this process.
   };
 
-  explicit SpawnPlan(Program program);  // throws std::system_error
+  explicit SpawnPlan(Program program);  // Throws std::system_error.
   ~SpawnPlan();
   SpawnPlan(const SpawnPlan&) = delete;
   SpawnPlan& operator=(const SpawnPlan&) = delete;
 
-  // Returns an errno, or 0. Takes no memory and no lock, so a forked process may call it.
+  // Starts the program, and returns an errno or 0. It allocates no memory and takes no lock, so a forked
+  // child may call it. The caller must wait for `process`.
   int spawn(pid_t& process) const;
 
  private:
   SpawnPlan();
 
   Program program_;
-  std::vector<char*> arguments_, environment_;  // point into program_
+  std::vector<char*> arguments_, environment_;  // These point into `program_`.
   posix_spawn_file_actions_t actions_{};
   posix_spawnattr_t attributes_{};
 };
 
-// A descriptor that is readable once the child has ended. Not open: errno says why.
+// Returns a descriptor that becomes readable when the child exits. On failure it is not open, and errno has
+// the reason.
 OwnedDescriptor openPidfd(pid_t child);
 
-// To a started program and all its children, unless they have left its group. The number of the group is safe to
-// use until its leader has been waited for.
+// Sends the signal to a started program and all its children that have not left its process group. The
+// group's ID is safe to use until its leader has been waited for.
 void signalGroup(pid_t group, int signal);
 
 }  // namespace clusterkit

@@ -11,7 +11,8 @@
 
 namespace clusterkit {
 
-// A new descriptor gets the lowest free number. Open for the wrong direction, it refuses to be used.
+// A new descriptor gets the lowest free number. It is opened for the wrong direction, so every use of it
+// fails.
 void reserveStandardDescriptors() {
   for (const int number : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
     if (::fcntl(number, F_GETFD) < 0) ::open("/dev/null", number == STDIN_FILENO ? O_WRONLY : O_RDONLY);

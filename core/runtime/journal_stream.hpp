@@ -1,5 +1,5 @@
-// systemd's journal takes the priority of a line from its beginning, `<3>` for an error (sd-daemon(3)). Only for lines on a
-// descriptor that leads there: anybody else would read the mark as text.
+// systemd's journal takes a line's priority from a prefix, such as `<3>` for an error (sd-daemon(3)). Only
+// lines that go to the journal get the prefix, because any other reader would take it for text.
 #pragma once
 
 #include <string>
@@ -9,12 +9,13 @@
 
 namespace clusterkit {
 
-// Whether this descriptor is the stream that JOURNAL_STREAM names by device and inode.
+// Returns whether the descriptor is the stream that JOURNAL_STREAM names by device and inode.
 bool leadsToJournal(int descriptor);
 
+// Returns the prefix for the level, as a string literal.
 std::string_view journalPriority(LogLevel level);
 
-// What a line on standard error begins with: the priority, or nothing. A literal.
+// Returns the prefix if standard error goes to the journal, and otherwise "". The result is a string literal.
 std::string_view markOnStderr(LogLevel level);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// Where log lines go and how they are written: the open file, or standard error. One thread at a time.
+// The destination of log lines.
 #pragma once
 
 #include <string>
@@ -10,9 +10,10 @@ namespace clusterkit {
 
 enum class LogFormat { Text, Json };
 
+// LogOutput is an open log file or standard error, with its format. Only one thread may use it at a time.
 class LogOutput {
  public:
-  // `file`: opened for appending; empty: standard error. Throws std::system_error.
+  // Opens `file` for appending; an empty name means standard error. Throws std::system_error.
   LogOutput(LogFormat format, std::string file);
   ~LogOutput();
   LogOutput(LogOutput&& other) noexcept;
@@ -20,7 +21,8 @@ class LogOutput {
 
   LogFormat format() const { return format_; }
   const std::string& file() const { return file_; }
-  // One write(2), so that lines of several processes do not mix. False: it could not be written whole.
+  // Writes the line and a newline with one write(2), so that lines of several processes do not mix. It may
+  // block. Returns false if the line could not be written completely.
   bool write(LogLevel level, std::string_view line) const;
 
  private:
@@ -30,7 +32,8 @@ class LogOutput {
   bool toJournal_;
 };
 
-// Like the constructor, but throws std::system_error after 2 s if the file system hangs, or a FIFO has no reader.
+// Works like the constructor, but throws std::system_error after 2 s if the file system hangs or a FIFO has
+// no reader.
 LogOutput openLogInTime(LogFormat format, const std::string& file);
 
 }  // namespace clusterkit

@@ -27,9 +27,9 @@ class LogWriter::Queue : public std::enable_shared_from_this<Queue> {
   struct Line {
     std::shared_ptr<const LogOutput> output;
     LogLevel level = LogLevel::Info;
-    std::string text;          // empty: the entry only hands its output to the thread, which closes it
-    std::uint64_t counts = 1;  // the lines to report as dropped if it is not written
-    bool isReport = false;     // of dropped lines, which are counted already
+    std::string text;  // If it is empty, the entry only hands its output to the thread, which closes it.
+    std::uint64_t counts = 1;  // The number of lines to report as dropped if this one is not written.
+    bool isReport = false;     // It is true for a report of dropped lines, which are already counted.
   };
 
   void startThread();
@@ -47,10 +47,11 @@ class LogWriter::Queue : public std::enable_shared_from_this<Queue> {
   std::size_t bytes = 0;
   std::uint64_t pushed = 0, finished = 0;
   std::uint64_t dropped = 0, unreported = 0;
-  bool overflowed = false;  // lines are dropped until half of the queue is free, so that gaps are few
+  // After an overflow, lines are dropped until half of the queue is free, so that there are few gaps.
+  bool overflowed = false;
   std::optional<Clock::time_point> writingSince;
-  Clock::time_point waitsPaidAt;  // when the waits so far will have been earned
-  std::uint64_t generation = 0;   // a thread of an earlier generation ends
+  Clock::time_point waitsPaidAt;  // The time at which the waits so far will have been earned.
+  std::uint64_t generation = 0;   // A thread of an earlier generation exits.
   std::thread thread;
 
  private:
@@ -171,7 +172,7 @@ void LogWriter::write(LogLevel level, const Format& format) {
 void LogWriter::redirect(LogOutput output) {
   Queue& queue = *queue_;
   const Queue::Lock lock(queue.mutex);
-  // A file of the same name is most likely on the same hanging file system.
+  // A file with the same name is most likely on the same hanging file system.
   const bool escapes = queue.isBlocked() && output.file() != queue.output->file();
   queue.push({std::exchange(queue.output, std::make_shared<const LogOutput>(std::move(output))), {}, {}, 0});
   if (!escapes) return;

@@ -1,4 +1,5 @@
-// The end of a loop. A task may own objects whose destructors cancel timers, give up descriptors or add further tasks.
+// Cleans up a loop that has stopped. A task may own objects whose destructors cancel timers, stop watching
+// descriptors or add further tasks.
 #pragma once
 
 #include <vector>
@@ -8,7 +9,8 @@
 
 namespace clusterkit {
 
-// Destroys all that waits, without running it. Each task has left its container by then, so all three can be used meanwhile.
+// Destroys all waiting tasks without running them. Each task leaves its container first, so its destructor
+// may use all three containers.
 void dropWaitingTasks(std::vector<Task>& tasks, TimerQueue& timers, DescriptorPoll& descriptors);
 
 }  // namespace clusterkit

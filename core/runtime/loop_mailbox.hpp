@@ -1,4 +1,4 @@
-// The way back to an object on a loop, for a thread or a callback that may outlive both the object and the loop.
+// Lets a thread or a callback post to an object on a loop, even if it outlives both the object and the loop.
 #pragma once
 
 #include <memory>
@@ -9,17 +9,19 @@
 
 namespace clusterkit {
 
-// A member of the object. It is destroyed on the loop, or after the loop has stopped; the loop outlives it.
+// Make the LoopMailbox a member of the object, and give a Sender to the other thread. Destroy the mailbox on
+// the loop, or after the loop has stopped. The loop must outlive the mailbox.
 class LoopMailbox {
   struct Shared {
     std::mutex mutex;
-    EventLoop* loop = nullptr;  // written under the mutex, by the loop's thread; null: the mailbox is gone
+    // The loop's thread writes this under the mutex. It is null once the mailbox is destroyed.
+    EventLoop* loop = nullptr;
   };
 
  public:
   class Sender {
    public:
-    // The task runs on the loop, unless the mailbox is gone by then. [any]
+    // Runs the task on the loop, unless the mailbox has been destroyed by then. [any]
     void post(Task task) const {
       const std::lock_guard lock(shared_->mutex);
       if (shared_->loop == nullptr) return;

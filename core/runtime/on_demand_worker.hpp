@@ -1,5 +1,5 @@
-// One worker thread that exists only while it has work, so an idle node does not pay for it. Tasks run in the order
-// in which they were given. The queue has no limit: callers bound what they submit. Thread-safe.
+// One worker thread that exists only while it has work, so an idle node does not pay for it. Tasks run in the
+// order in which they were given. The queue has no limit: callers bound what they submit. Thread-safe.
 #pragma once
 
 #include <deque>
@@ -28,7 +28,7 @@ class OnDemandWorker final : public Workers {
   const char* const name_;
   std::mutex mutex_;
   std::deque<Task> queue_;
-  bool serving_ = false;  // the thread will look at the queue again
+  bool serving_ = false;  // It is true while the thread will look at the queue again.
   std::thread thread_;
 };
 

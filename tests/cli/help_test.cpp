@@ -14,7 +14,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// Empty: the words are a command to run.
+// Returns "" if the words are a command to run.
 std::string helpFor(const std::string& line, const Terminal& terminal = {}) {
   std::ostringstream text;
   Printer out(text, terminal);

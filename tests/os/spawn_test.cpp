@@ -20,7 +20,7 @@ class Spawned : public testing::Test {
     ASSERT_EQ(plan.spawn(process_), 0);
     output_.write.close();
   }
-  // Until `last` has come, or no process has the pipe any more.
+  // Reads until `last` has arrived, or no process has the pipe open any more.
   std::string readUntil(char last) const {
     std::string text;
     for (char c = 0; ::read(output_.read.get(), &c, 1) == 1 && c != last;) text += c;

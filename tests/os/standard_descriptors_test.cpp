@@ -7,7 +7,7 @@
 namespace clusterkit {
 namespace {
 
-// In a process of its own: the streams are this test program's, too.
+// The test runs in a process of its own, because this test program uses the streams too.
 TEST(StandardDescriptorsDeathTest, ThatWereClosedAreGivenToNoFile) {
   EXPECT_EXIT(
       {

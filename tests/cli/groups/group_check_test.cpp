@@ -15,7 +15,7 @@ using testing::IsEmpty;
 
 class GroupCheck : public test::GroupCommandTest {
  protected:
-  // Each of `meanwhile` happens before one more look.
+  // Each function of `meanwhile` runs before one further request.
   std::optional<diagnosis::GroupsReport> checked(std::vector<std::function<void()>> meanwhile = {}) const {
     http::HttpClient client(address_, {}, nullptr, std::make_shared<http::ClientAccess>(login_));
     std::size_t looks = 0;
@@ -61,7 +61,7 @@ TEST_F(GroupCheck, PassesWhilePartitionsAreHandedOver) {
   EXPECT_THAT(findings({[] {},
                         [this] {
                           give("bob", {3});
-                          leave("bob");  // partition-3 is free again, but not still
+                          leave("bob");  // partition-3 is free again, but it has been held in between.
                         }}),
               IsEmpty());
 }

@@ -46,7 +46,7 @@ class NewCertificates : public testing::Test {
     const std::unique_ptr<BIO, Freed<BIO_free_all>> in(BIO_new_mem_buf(pem.data(), -1));
     return Certificate(PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr));
   }
-  // As the strictest client checks it: "ok", or why not.
+  // Verifies as the strictest client does. Returns "ok", or the reason for a refusal.
   std::string verified(const std::string& file, int purpose) const {
     const Certificate authority = read("authority.pem"), leaf = read(file);
     const std::unique_ptr<X509_STORE, Freed<X509_STORE_free>> trusted(X509_STORE_new());

@@ -1,4 +1,5 @@
-// `clusterkit settings` and `clusterkit rebalance settings` ask a node for the cluster's settings, or change some of them.
+// `clusterkit settings` and `clusterkit rebalance settings` ask a node for the cluster's settings, or change
+// some of them.
 #include <gmock/gmock.h>
 
 #include "cli/command_fixture.hpp"

@@ -1,5 +1,6 @@
-/* A plugin that wraps the good plugin of the variable KIT_BASE, and adds the one fault that KIT_FAULT names. The source
- * of a kind includes this, defines the four functions below, and has KIND and FLAGS from the build. */
+/* A plugin that wraps the good plugin of the variable KIT_BASE, and adds the one fault that KIT_FAULT names.
+ * The source of a kind includes this, defines the four functions below, and has KIND and FLAGS from the
+ * build. */
 #ifndef CLUSTERKIT_TESTS_WRAPPER_H
 #define CLUSTERKIT_TESTS_WRAPPER_H
 
