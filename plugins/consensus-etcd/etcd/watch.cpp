@@ -43,9 +43,8 @@ void Watch::prepare() {
 }
 
 void Watch::open(std::size_t endpoint) {
-  timer_.startAt(host_.now() +
-                 // The deadline for creating the watch.
-                 3 * static_cast<std::uint64_t>(settings_.timeout.count()));
+  // The deadline for creating the watch.
+  timer_.startAt(host_.now() + 3 * static_cast<std::uint64_t>(settings_.timeout.count()));
   rpc_.openStream(
       {endpoint, kWatch, watchRequest(range_), client_.token()},
       [this, endpoint](const std::string& bytes) { received(endpoint, bytes); },
