@@ -1,4 +1,5 @@
-// The order in which a client gets instances. Most clients take the first one, so the order is what spreads the load.
+// The order in which a client gets instances. Most clients take the first one, so the order spreads the load.
+// The functions are pure.
 #pragma once
 
 #include <cstddef>
@@ -8,22 +9,26 @@
 
 namespace clusterkit::discovery {
 
+// Standing determines an instance's position in the order.
 struct Standing {
-  std::uint32_t rank = 0;    // a lower one always comes first
-  std::uint64_t weight = 1;  // its share of the first places in its rank; 0: the last places
+  std::uint32_t rank = 0;  // A lower rank always comes first.
+  // The chance of an early position within the rank is proportional to the weight. Weight 0 comes last.
+  std::uint64_t weight = 1;
 
   friend bool operator==(const Standing&, const Standing&) = default;
 };
 
-// The order without chance: by rank, then the heaviest first.
+// Compares for the deterministic order: by rank, then by descending weight.
 constexpr bool standsBefore(const Standing& a, const Standing& b) {
   return a.rank != b.rank ? a.rank < b.rank : a.weight > b.weight;
 }
 
-// So many places of a rank are drawn by weight, and the others evenly: the time grows in proportion to the instances.
+// This many positions of each rank are drawn by weight, and the rest uniformly. That keeps the time linear in
+// the number of instances.
 inline constexpr std::size_t kWeightedPlaces = 8;
 
-// Positions in `standings`, which must ascend by rank and have the weights 0 at the end of each rank.
+// Returns a random permutation of the indexes of `standings`, determined by `seed`. `standings` must be
+// sorted by rank, with the zero weights at the end of each rank.
 std::vector<std::uint32_t> drawOrder(std::span<const Standing> standings, std::uint64_t seed);
 
 }  // namespace clusterkit::discovery

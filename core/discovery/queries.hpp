@@ -1,4 +1,4 @@
-// Prepared queries: from a name to its query, and from a query to its instances.
+// Finds and executes prepared queries. The functions are pure.
 #pragma once
 
 #include <optional>
@@ -10,15 +10,17 @@
 
 namespace clusterkit::discovery {
 
-// By its id, else by its name, else the template with the longest name that `name` begins with, filled in. A template is
-// not found by its id. Throws what fillTemplate() throws.
+// Finds a query by its id, or else by its name. Failing that, fills in the template with the longest name
+// that is a prefix of `name`. A template is not found by its id. Returns nothing if no query matches. Throws
+// std::invalid_argument as fillTemplate() does.
 std::optional<PreparedQuery> findQuery(const ClusterState& state, std::string_view name);
 
 struct QueryResult {
-  ServiceView instance;  // its status is without the checks that the query ignores
+  ServiceView instance;  // Its status excludes the checks that the query ignores.
   Standing standing;
 };
-// Ordered by standsBefore(). `self`: the node that is asked, which "_agent" stands for.
+// Returns the matching instances, sorted by standsBefore(). `self` is the node that serves the request, which
+// "_agent" in the query's `near` refers to.
 std::vector<QueryResult> executeQuery(const ClusterState& state, const PreparedQuery& query,
                                       std::string_view self);
 

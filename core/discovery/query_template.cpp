@@ -22,7 +22,7 @@ std::vector<std::string> matchesOf(const std::string& regexp, std::string_view n
   }
 }
 
-// N of "match(N)".
+// Returns the N of "match(N)", or nothing for any other placeholder.
 std::optional<std::size_t> parseGroupNumber(std::string_view placeholder) {
   constexpr std::string_view kBefore = "match(";
   if (!placeholder.starts_with(kBefore) || !placeholder.ends_with(')')) return std::nullopt;

@@ -1,4 +1,5 @@
-// A template is a prepared query for all names that begin with its own. Its texts have placeholders for parts of the name.
+// A template is a prepared query that serves all names that begin with its own name. Its fields may contain
+// placeholders for parts of the requested name.
 #pragma once
 
 #include <string_view>
@@ -7,8 +8,9 @@
 
 namespace clusterkit::discovery {
 
-// The query that the template is for this name. Throws std::invalid_argument with one line when the regular expression or
-// a placeholder is wrong. That depends on the template alone, so a call with the template's own name checks it.
+// Returns the query with its placeholders filled in for `name`. Throws std::invalid_argument with a one-line
+// message if the regular expression or a placeholder is invalid. That depends only on the template, so a call
+// with the template's own name validates it.
 PreparedQuery fillTemplate(PreparedQuery query, std::string_view name);
 
 }  // namespace clusterkit::discovery

@@ -1,5 +1,4 @@
-// From the packet of a client to the packet for it: a kept reply or a new one, which may wait for the recursors. Each
-// packet gets an order of its own. One loop.
+// Turns a client's query packet into a response packet.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +10,14 @@
 
 namespace clusterkit::dns {
 
+// Answers serves a query from the cache or builds a new reply, which may have to wait for the recursors. Each
+// response gets its own order of records. Use and destroy it on the DNS loop, which must outlive it.
 class Answers {
  public:
   Answers(EventLoop& loop, const ServerOptions& options, Server::Ask ask, Server::ChangedAt changedAt);
 
-  // False: the packet is no question. Otherwise `send` is called once, now or later, unless this object ends before.
+  // Returns false if the packet is not a query. Otherwise calls `send` once, now or later, unless this object
+  // is destroyed first.
   bool answer(std::string_view packet, bool udp, const Send& send) { return answer(packet, udp, send, true); }
 
  private:

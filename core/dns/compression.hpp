@@ -1,5 +1,5 @@
-// The names that a packet has so far, so that later ones can point to them (RFC 1035, 4.1.4). Pure.
-// That of ldns takes longer than all else in an answer, and tells no size before the packet is whole.
+// Name compression (RFC 1035, 4.1.4). The compression of ldns takes longer than everything else in a
+// response, and gives no size until the packet is complete.
 #pragma once
 
 #include <map>
@@ -10,11 +10,14 @@ namespace clusterkit::dns {
 
 inline constexpr std::size_t kFarthestOffset = 0x3fff, kPointerMark = 0xc000;
 
-// Names are those of wireName().
+// Compression remembers the names in a packet, so that later names can point to them. All names are in the
+// format of wireName(). The class is pure.
 class Compression {
  public:
-  void note(std::string_view name, std::size_t offset);  // it stands there, whole
-  std::string shortened(std::string_view name) const;    // its longest known end is a pointer
+  // Records that the packet has `name`, uncompressed, at `offset`.
+  void note(std::string_view name, std::size_t offset);
+  // Returns `name` with its longest known suffix replaced by a pointer.
+  std::string shortened(std::string_view name) const;
 
  private:
   std::map<std::string, std::size_t, std::less<>> offsets_;

@@ -10,11 +10,11 @@ namespace clusterkit::dns {
 namespace {
 
 constexpr std::size_t kMaxChain = 8;
-constexpr std::size_t kMaxSteps = 16'384;  // names and endpoints behind the host names of one answer
-constexpr std::size_t kMaxPerHost = 64;    // addresses behind one host name of the zone
-constexpr std::uint64_t kShares = 720;     // of a weight, so that several addresses can divide it
+constexpr std::size_t kMaxSteps = 16'384;  // One response follows at most this many names and endpoints.
+constexpr std::size_t kMaxPerHost = 64;    // A host name of the zone gives at most this many addresses.
+constexpr std::uint64_t kShares = 720;     // Weights are scaled by this, so several addresses can share one.
 
-// Empty unless all endpoints have the same host name.
+// Returns the host name that all endpoints share, or an empty string.
 std::string commonHostName(const Endpoints& endpoints) {
   std::string common;
   for (const Endpoint& one : endpoints) {
@@ -25,7 +25,7 @@ std::string commonHostName(const Endpoints& endpoints) {
   return common;
 }
 
-// Each value once, with the weights of all that have it.
+// RecordSet keeps one record per value, and adds up the weights of duplicates within a rank.
 class RecordSet {
  public:
   void add(const std::string& value, Record record, discovery::Standing standing) {
@@ -47,7 +47,8 @@ std::vector<Record> withTtl(std::vector<Record> records, std::uint32_t ttl) {
   return records;
 }
 
-// One family, so that HAProxy gives no server of a pair with the same target the other one.
+// Keeps one address family. Otherwise HAProxy could give the other family to one of two servers with the same
+// target.
 std::vector<std::string> glueAmong(std::vector<std::string> addresses) {
   const auto isIpv6 = [](const std::string& address) { return address.size() == kIpv6Bytes; };
   if (!std::ranges::all_of(addresses, isIpv6)) std::erase_if(addresses, isIpv6);
@@ -60,7 +61,8 @@ EndpointRecords::EndpointRecords(const ClusterState& state, const Question& ques
                                  Find find)
     : state_(state), question_(question), soa_(soa), find_(std::move(find)) {}
 
-// A name with one host name is an alias of it, and the server follows aliases within its zone (RFC 1034, 4.3.2).
+// A name with a single host name is an alias of it. The server follows aliases within its zone (RFC 1034,
+// 4.3.2).
 Answer EndpointRecords::addresses(Found found) {
   Answer answer;
   Name owner = question_.name;
@@ -84,7 +86,8 @@ Answer EndpointRecords::addresses(Found found) {
   return answer;
 }
 
-// The addresses of all endpoints. If none is known in any family, the host names as alternative aliases.
+// Returns the addresses of all endpoints. If no address is known in any family, returns the host names as
+// alternative aliases.
 std::vector<Record> EndpointRecords::addressRecords(const Name& owner, const Found& found) {
   RecordSet set;
   std::uint32_t ttl = found.ttl;
@@ -120,7 +123,7 @@ Answer EndpointRecords::servers(Found found, const Name& suffix) {
       if (!one.ownHost) record.target = labelsOf(one.node) + Name{"node"} + suffix;
       if (one.ownHost || !isValid(record.target))
         record.target = Name{hexOfBytes(one.address), "addr"} + suffix;
-      // Also if another instance has the same: HAProxy uses up one for each server.
+      // The glue is repeated even if another instance has the same address: HAProxy uses one per server.
       record.glue = {one.address};
     }
     if (record.target.empty() || !isValid(record.target)) continue;
@@ -140,7 +143,8 @@ Found EndpointRecords::enter(const Name& name) {
   return found;
 }
 
-// A host name that leads back stands for the node: some services register their own name as their address.
+// A host name that forms a loop resolves to the instance's node, because some services register their own
+// name as their address.
 void EndpointRecords::enter(const Name& name, Found& found) {
   entered_.push_back(lowered(joined(name, 0, name.size())));
   const auto leadsBack = [this](const Endpoint& one) {

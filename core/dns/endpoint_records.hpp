@@ -1,5 +1,4 @@
-// Endpoints to the records for one question. Host names lead on: to other names of the zone, and to what the recursors have
-// said. Pure.
+// Turns endpoints into the records for one question.
 #pragma once
 
 #include <cstdint>
@@ -13,22 +12,26 @@
 
 namespace clusterkit::dns {
 
-// What a name of the zone stands for.
+// Found is the result of resolving a name of the zone.
 struct Found {
   Endpoints endpoints;
   std::uint32_t ttl = 0;
   Code code = Code::Fine;
 };
 
+// EndpointRecords follows the host names of endpoints, to other names of the zone and to the addresses that
+// the recursors have returned. An object serves one question, and does no I/O.
 class EndpointRecords {
  public:
   using Find = std::function<Found(const Name&)>;
 
-  // All outlive it. `soa`: that of the zone, which ends a chain of aliases without addresses.
+  // `state`, `question` and `soa` must outlive the object. `soa` is the zone's SOA record, which ends a chain
+  // of aliases that has no addresses. `find` resolves another name of the zone.
   EndpointRecords(const ClusterState& state, const Question& question, const Record& soa, Find find);
 
-  Answer addresses(Found found);                    // A, AAAA and CNAME
-  Answer servers(Found found, const Name& suffix);  // SRV; `suffix`: datacenter and domain
+  Answer addresses(Found found);  // Builds the A, AAAA and CNAME records.
+  // Builds the SRV records. `suffix` is the datacenter and the domain.
+  Answer servers(Found found, const Name& suffix);
 
  private:
   bool isInZone(const Name& name) const { return endsWith(name, soa_.name); }
@@ -42,7 +45,7 @@ class EndpointRecords {
   const Question& question_;
   const Record& soa_;
   const Find find_;
-  std::vector<std::string> entered_;  // the names that have led here, in lower case
+  std::vector<std::string> entered_;  // These names led to the current one. They are in lower case.
   std::map<std::string, HostAddresses> hosts_;
   std::size_t steps_ = 0;
 };

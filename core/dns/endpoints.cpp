@@ -17,7 +17,7 @@
 namespace clusterkit::dns {
 namespace {
 
-// Empty for what is no IP address.
+// Returns an empty string if `host` is not an IP address.
 std::string addressBytes(const std::string& host) {
   std::array<char, kIpv6Bytes> bytes{};
   if (::inet_pton(AF_INET, host.c_str(), bytes.data()) == 1) return {bytes.data(), kIpv4Bytes};
@@ -25,7 +25,7 @@ std::string addressBytes(const std::string& host) {
   return {};
 }
 
-// Each of the two stands for the address of its family.
+// The tags lan_ipv4 and lan_ipv6 each replace the address of their family.
 void takeTaggedAddresses(const ServiceRecord& record, Endpoint& endpoint) {
   for (const TaggedAddress& tagged : record.taggedAddresses) {
     const std::size_t bytes = tagged.tag == "lan_ipv4"   ? kIpv4Bytes
@@ -40,7 +40,7 @@ void takeTaggedAddresses(const ServiceRecord& record, Endpoint& endpoint) {
   }
 }
 
-// Instances of one node stand side by side, so its host is read once.
+// The instances of a node are adjacent, so the node's host is parsed only once.
 class InstanceEndpoints {
  public:
   explicit InstanceEndpoints(const ClusterState& state) : state_(state) {}
@@ -126,7 +126,8 @@ Endpoints endpointsOfQuery(const ClusterState& state, const PreparedQuery& query
   return found;
 }
 
-// All owners keep the order of the partition map. The replicas alone are equals, and share the load.
+// A list of all owners keeps the order of the partition map. In a list of only replicas, all have the same
+// rank and share the load.
 Endpoints endpointsOfOwners(const ClusterState& state, Name path, PartitionId partition) {
   const bool primaryOnly = !path.empty() && equalsIgnoreCase(path.back(), "primary");
   const bool replicasOnly = !path.empty() && equalsIgnoreCase(path.back(), "replica");

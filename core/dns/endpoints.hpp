@@ -1,4 +1,5 @@
-// Where clients connect to: nodes, instances, owners of partitions and workers, with hosts that DNS can tell. Pure.
+// Finds the hosts and ports that clients connect to: nodes, service instances, owners of partitions and
+// workers. The functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -13,28 +14,33 @@
 
 namespace clusterkit::dns {
 
-// It has an address or a host name; neither if what was registered is no host.
+// An Endpoint has either an IP address or a host name. It has neither if the registered address is not a
+// valid host.
 struct Endpoint {
-  std::string address = {};       // 4 or 16 bytes
-  std::string otherAddress = {};  // of the other family
+  std::string address = {};       // The IP address has 4 or 16 bytes, or is empty.
+  std::string otherAddress = {};  // This is an optional second address, in the other family.
   std::string hostName = {};
-  std::string_view node = {};  // a text of the state
-  bool ownHost = true;         // otherwise the host is that of its node
+  std::string_view node = {};  // The node's name points into the ClusterState.
+  bool ownHost = true;         // If this is false, the host is that of the endpoint's node.
   std::uint16_t port = 0, priority = 1;
   discovery::Standing standing = {};
 };
 using Endpoints = std::vector<Endpoint>;
 
-// Host and port of a text that somebody has registered as an address: also "host:80" and "https://user@host/path".
+// Parses a registered address into host and port. Also accepts "host:80" and "https://user@host/path".
 Endpoint endpointAt(std::string_view text);
-Endpoint endpointOfNode(const ClusterState& state, std::string_view node);  // without a port
+// Returns the node's host with port 0, or an empty endpoint if the node is unknown.
+Endpoint endpointOfNode(const ClusterState& state, std::string_view node);
 
-// The lists are ordered by discovery::standsBefore(), and are the same on every node.
+// The following lists are sorted by discovery::standsBefore(), and are the same on every node. This function
+// omits critical instances.
 Endpoints endpointsOfService(const ClusterState& state, std::string_view service,
                              std::optional<std::string_view> tag);
 Endpoints endpointsOfQuery(const ClusterState& state, const PreparedQuery& query, std::string_view self);
-// `path`: [service.][primary|replica]. Without a service they are the nodes themselves.
+// Returns the live owners of a partition. `path` has the form [service.][primary|replica]. With a service,
+// the result has its instances on those nodes, and otherwise the nodes themselves.
 Endpoints endpointsOfOwners(const ClusterState& state, Name path, PartitionId partition);
+// Returns those of workersCalled() that have a valid address.
 Endpoints endpointsOfWorkers(const ClusterState& state, const Name& path);
 
 }  // namespace clusterkit::dns

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kHashDigits = 8;
 
-// Resolvers change the case of letters, so of two tasks that differ only in it, either may be found.
+// Resolvers change the case of letters. If two tasks differ only in case, either may be found.
 const GroupPartition* taskCalled(const GroupState& state, const Group& group, const std::string& name) {
   const GroupPartition* found = state.findPartition(group.name, name);
   if (found == nullptr) found = state.findPartition(group.name, lowered(name));

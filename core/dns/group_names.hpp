@@ -1,4 +1,4 @@
-// What the names below `group` stand for. Pure.
+// Resolves the names below `group`. The functions are pure.
 #pragma once
 
 #include <vector>
@@ -8,9 +8,10 @@
 
 namespace clusterkit::dns {
 
-// `path` is without "group": GROUP, pN.partition.GROUP, HASH.key.GROUP or NAME.task.GROUP.
+// Returns the workers that `path` names, or none. `path` omits the label "group", and is GROUP,
+// pN.partition.GROUP, HASH.key.GROUP or NAME.task.GROUP. The pointers refer into `state`.
 std::vector<const WorkerRecord*> workersCalled(const GroupState& state, const Name& path);
-// Whether there may be names below it.
+// Returns true if names may exist below `path`.
 bool isAboveWorkers(const GroupState& state, const Name& path);
 
 }  // namespace clusterkit::dns

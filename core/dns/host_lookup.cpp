@@ -18,7 +18,7 @@ bool respondsTo(const ldns_pkt* packet, std::uint16_t id, const Name& host, Type
          equalsIgnoreCase(bytesOfField(l.ldns_rr_owner(question)), wireName(host));
 }
 
-// The recursor has followed the host's aliases. Their TTLs count, too.
+// The recursor has followed the host's aliases, whose TTLs also limit the result's TTL.
 std::size_t addAddresses(const ldns_pkt* packet, Type type, HostAddresses& found) {
   const Ldns& l = ldns();
   const std::size_t bytes = type == Type::A ? kIpv4Bytes : kIpv6Bytes;

@@ -1,5 +1,4 @@
-// Names in any case, and addresses, to the nodes that have them. Looked up for each question, and made anew when nodes
-// come and go. One thread.
+// An index from names and IP addresses to nodes, both members and external nodes.
 #pragma once
 
 #include <map>
@@ -11,16 +10,19 @@
 
 namespace clusterkit::dns {
 
+// KnownNames rebuilds its index when the state's nodes or services have changed. Results are valid until the
+// next call. Use it from one thread.
 class KnownNames {
  public:
+  // Returns the node's name in its registered spelling, or null. `name` matches case-insensitively.
   const std::string* nodeCalled(const ClusterState& state, std::string_view name);
-  const std::vector<std::string>& nodesAt(const ClusterState& state,
-                                          const std::string& address);  // 4 or 16 bytes
+  // Returns the nodes that have `address`, which has 4 or 16 bytes.
+  const std::vector<std::string>& nodesAt(const ClusterState& state, const std::string& address);
 
  private:
   void followNodes(const ClusterState& state);
 
-  // When what is kept was made.
+  // Moment identifies the state from which the index was built.
   struct Moment {
     ClusterId cluster;
     LogIndex services, nodes;

@@ -1,9 +1,8 @@
-// The library ldns, which parses packets. It is loaded when the DNS server starts: other nodes have neither its code
-// nor that of OpenSSL behind it.
-// A function that this folder needs is one more word in the list.
+// The library ldns, which parses packets. It is loaded when the DNS server starts, so other nodes map neither
+// ldns nor the OpenSSL that it depends on. To use another function of ldns, add it to the list below.
 #pragma once
 
-#define HAVE_STDBOOL_H  // or ldns defines "bool" and "true" as macros, for all that follows
+#define HAVE_STDBOOL_H  // Otherwise ldns defines "bool" and "true" as macros for all code that follows.
 #include <ldns/ldns.h>
 
 #include <memory>
@@ -27,7 +26,7 @@ struct Ldns {
 #undef CLUSTERKIT_LDNS_MEMBER
 };
 
-// Throws std::runtime_error when the machine has no such library. [any]
+// Loads the library on the first call. Throws std::runtime_error if it is not installed. [any]
 const Ldns& ldns();
 
 struct Release {
@@ -36,7 +35,7 @@ struct Release {
 template <class T>
 using Owned = std::unique_ptr<T, Release>;
 
-Owned<ldns_pkt> parsePacket(std::string_view bytes);  // null: it is malformed
-std::string bytesOfField(const ldns_rdf* field);      // empty for null
+Owned<ldns_pkt> parsePacket(std::string_view bytes);  // Returns null if the packet is malformed.
+std::string bytesOfField(const ldns_rdf* field);      // Returns an empty string for null.
 
 }  // namespace clusterkit::dns

@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t kMinRecord = 16;
 constexpr std::size_t kBytesWithoutEdns = 512, kMaxUdpBytes = 65'507, kMaxTcpBytes = 65'535;
 
-// False: it has not exactly one question.
+// Returns false unless the packet has exactly one question.
 bool readQuestion(const ldns_pkt* packet, Asked& asked) {
   const Ldns& l = ldns();
   if (l.ldns_pkt_qdcount(packet) != 1) return false;

@@ -1,4 +1,4 @@
-// Questions and answers as bytes. Pure, but for the library that is loaded.
+// Parses a query packet and builds its reply. It does no I/O, but needs ldns.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,9 @@
 
 namespace clusterkit::dns {
 
-// The reply to what a client has sent; nothing when it is no question, and must not be answered. `ask` says what is known.
+// Returns the reply to a client's packet, and calls `ask` for the records. A malformed or unsupported query
+// gets a reply with an error code. Returns nothing if the packet is a response or is shorter than a header;
+// such a packet must not be answered.
 std::optional<Reply> answerPacket(std::string_view packet, bool udp,
                                   const std::function<Answer(Question)>& ask);
 

@@ -6,7 +6,7 @@
 namespace clusterkit::dns {
 namespace {
 
-constexpr std::size_t kEntryBytes = 256;  // what the map needs beside the bytes of key and reply
+constexpr std::size_t kEntryBytes = 256;  // This is the map's overhead per entry, beyond key and reply.
 
 std::string cacheKey(std::string_view question, bool udp) {
   return std::string(question.substr(std::min(kIdBytes, question.size()))) + (udp ? 'u' : 't');

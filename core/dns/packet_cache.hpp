@@ -1,5 +1,5 @@
-// Replies that were made, for the next client with the same question. Most clients ask again and again, and the reply
-// for a large service takes far longer to make than to reorder and send. Pure; one thread.
+// Caches replies for the next client with the same query. Most clients repeat their queries, and building the
+// reply for a large service takes far longer than reordering and sending it.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -12,13 +12,17 @@
 
 namespace clusterkit::dns {
 
+// PacketCache reads no clock. Use it from one thread.
 class PacketCache {
  public:
-  static constexpr std::size_t kCapacity = std::size_t{4} * 1024 * 1024;  // then it begins anew
+  // The cache is emptied when it would exceed this many bytes.
+  static constexpr std::size_t kCapacity = std::size_t{4} * 1024 * 1024;
 
-  // Forgets all when the zone has changed. Call it before the zone is read for a reply that is to be kept.
+  // Empties the cache if the zone has changed. Call it before reading the zone for a reply that will be
+  // cached.
   void follow(LogIndex zoneChangedAt);
-  // For the same bytes, but for the id, by the same protocol. Null: there is none. Valid until the next change.
+  // Returns the reply for a query with the same bytes (except for the id) and the same protocol. Returns null
+  // if there is none, or it has expired. The pointer is valid until the next follow() or keep().
   const Reply* find(std::string_view question, bool udp, MonotonicTime now) const;
   void keep(std::string_view question, bool udp, Reply reply, MonotonicTime until);
 

@@ -11,8 +11,8 @@ namespace {
 constexpr unsigned kIsResponse = 0x8000, kOpcode = 0x7800, kAuthoritative = 0x0400, kTruncated = 0x0200,
                    kRecursionDesired = 0x0100, kCheckingDisabled = 0x0010, kDnssecOk = 0x8000;
 constexpr std::uint16_t kTypeOpt = 41;
-constexpr std::uint16_t kOwnUdpBytes = 4096;        // that we take, for EDNS
-constexpr std::uint16_t kUnfragmentedBytes = 1232;  // that we take from a recursor
+constexpr std::uint16_t kOwnUdpBytes = 4096;        // The server announces this UDP size to clients.
+constexpr std::uint16_t kUnfragmentedBytes = 1232;  // The server announces this UDP size to recursors.
 constexpr std::uint32_t kRefresh = 3600, kRetry = 600, kExpire = 86'400;
 
 std::string bigEndian(std::size_t number, int bytes) {
@@ -78,7 +78,8 @@ class Writer {
     ++authority_;
   }
 
-  // The name of glue points to the target of its SRV record, if a pointer reaches every place that the record can get.
+  // The owner name of a glue record points to the target of its SRV record, provided that a pointer can reach
+  // every position that the record may be moved to.
   void addGlue() {
     const bool inReach = reply_.bytes.size() <= kFarthestOffset;
     for (std::size_t number = 0; number < pieces_.size(); ++number) {
@@ -119,7 +120,7 @@ class Writer {
     return fits(at, bytes);
   }
 
-  // Its target stands whole, so that the records behind it can point there.
+  // The alias's target is not compressed, so that later records can point to it.
   bool addAlias(const Record& record) {
     const std::string target = wireName(record.target);
     const std::string bytes =
@@ -142,7 +143,7 @@ class Writer {
       case Type::A:
       case Type::Aaaa: return record.address;
       case Type::Txt: return bigEndian(record.text.size(), 1) + record.text;
-      case Type::Srv:  // the target is whole, by RFC 2782
+      case Type::Srv:  // RFC 2782 forbids compressing the target.
         return bigEndian(record.priority, 2) + bigEndian(record.weight, 2) + bigEndian(record.port, 2) +
                wireName(record.target);
       case Type::Soa:
@@ -164,7 +165,7 @@ class Writer {
   Reply reply_{std::string(kHeaderBytes, '\0')};
   std::span<const Record> pieces_;  // the records of reply_.pieces
   std::size_t answers_ = 0, authority_ = 0, additional_ = 0;
-  Compression names_;  // only those that keep their place
+  Compression names_;  // This knows only names whose position never changes.
 };
 
 }  // namespace

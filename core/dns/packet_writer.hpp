@@ -1,4 +1,4 @@
-// Packets as bytes, in one pass. Pure.
+// Encodes packets in one pass. The functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -12,20 +12,21 @@ namespace clusterkit::dns {
 inline constexpr std::size_t kHeaderBytes = 12;
 inline constexpr std::uint16_t kClassInternet = 1;
 
-// What a client has asked, and how.
+// Asked holds the parts of a query that its reply depends on.
 struct Asked {
-  std::uint16_t flags = 0;  // of the header
+  std::uint16_t flags = 0;  // These are the flags of the query's header.
   bool edns = false, wantsDnssec = false;
-  std::size_t most = 0;  // bytes of the answer
-  std::string owner;     // as it came; empty: no question could be read
+  std::size_t most = 0;  // The reply may have at most this many bytes.
+  std::string owner;  // This is the queried name in wire format. It is empty if no question could be parsed.
   std::uint16_t type = 0, recordClass = kClassInternet;
 };
 
-// With as many whole answers as fit, the first ones. Their glue gets the room that is left, and its lack cuts nothing
-// (RFC 2181, 9). EDNS comes last: some clients read nothing behind it.
+// Encodes as many of the leading answer records as fit, and sets the TC flag if some do not. Glue gets the
+// remaining space, and missing glue does not set TC (RFC 2181, 9). The EDNS record comes last, because some
+// clients read nothing after it.
 Reply writeReply(const Asked& asked, const Answer& answer);
 
-// A question for a recursor.
+// Encodes a query for a recursor.
 std::string writeQuestion(std::uint16_t id, const Name& name, Type type);
 
 }  // namespace clusterkit::dns

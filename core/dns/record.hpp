@@ -1,4 +1,4 @@
-// A question of DNS and its answer, as values. Numbers are those of the protocol.
+// A DNS question and its answer, as plain values. The enumerators have the numbers of the protocol.
 #pragma once
 
 #include <cstdint>
@@ -30,33 +30,34 @@ enum class Code : std::uint8_t {
   NoSuchName = 3,
   Unsupported = 4,
   Refused = 5,
-  BadVersion = 16  // of EDNS
+  BadVersion = 16  // The EDNS version is not supported.
 };
 
 inline constexpr std::size_t kIpv4Bytes = 4, kIpv6Bytes = 16;
 inline Type typeOf(const std::string& address) { return address.size() == kIpv4Bytes ? Type::A : Type::Aaaa; }
+// Returns true if a question of type `asked` matches a record of type `has`.
 inline bool wants(Type asked, Type has) { return asked == has || asked == Type::Any; }
 
-// What a recursor has said about a host name outside the domain.
+// HostAddresses is a recursor's result for a host name outside the domain.
 struct HostAddresses {
-  std::vector<std::string> addresses;  // 4 or 16 bytes each, ascending
+  std::vector<std::string> addresses;  // Each address has 4 or 16 bytes. The list is sorted.
   std::uint32_t ttl = 0;
 };
-// By the name in lower case. Null: nothing is known.
+// Looks up a host by its name in lower case. Returns null if nothing is known about it.
 using OutsideHosts = std::function<const HostAddresses*(const std::string& host)>;
 
 struct Question {
-  Name name;  // as it came
+  Name name;  // The name keeps the client's spelling.
   Type type = Type::A;
-  std::size_t enough = SIZE_MAX;  // so many answers overflow the packet: more need not be made
-  OutsideHosts outside = {};      // empty: there are no recursors
+  std::size_t enough = SIZE_MAX;  // This many records overflow the packet, so no more need to be built.
+  OutsideHosts outside = {};      // This is empty if no recursors are configured.
 };
 
 struct Record {
   Name name;
   Type type = Type::A;
   std::string address = {};                          // A, AAAA: 4 or 16 bytes
-  Name target = {};                                  // CNAME, NS, PTR, SRV; of SOA the zone itself
+  Name target = {};                                  // CNAME, NS, PTR, SRV; for SOA, the zone itself
   std::uint16_t priority = 0, weight = 0, port = 0;  // SRV
   std::string text = {};                             // TXT, up to 255 bytes
   std::uint32_t serial = 0;                          // SOA
@@ -67,8 +68,9 @@ struct Record {
   friend bool operator==(const Record&, const Record&) = default;
 };
 
-// `answers` has a chain of aliases first. The records behind it are in a stable order that discovery::drawOrder() takes.
-// Several aliases of one name are alternatives: each packet has one of them.
+// `answers` starts with the chain of aliases, if there is one. The other records are in a stable order that
+// is valid input for discovery::drawOrder(). Several aliases of one name are alternatives: each packet
+// contains one of them.
 struct Answer {
   Code code = Code::Fine;
   std::vector<Record> answers = {}, authority = {};

@@ -20,11 +20,11 @@ using namespace std::chrono_literals;
 constexpr std::size_t kMaxHosts = 16'384, kMaxPending = 4096, kMaxAttempts = 64, kMaxWaiters = 256;
 constexpr std::size_t kFewestAttempts = 2;  // a packet may get lost
 constexpr Duration kMinHold = 1s, kMaxHold = 5min, kRetryAfter = 5s;
-constexpr Duration kMaxOutage = 1h;  // for so long the last addresses are better than none (RFC 8767)
+constexpr Duration kMaxOutage = 1h;  // Stale addresses are served for this long (RFC 8767).
 
 std::string lastSystemError() { return std::generic_category().message(errno); }
 
-// The question for one family of addresses has failed: what was known of that family stays.
+// If the query for one address family has failed, the known addresses of that family are kept.
 HostAddresses withMissingFamily(HostAddresses found, const HostAddresses& known) {
   if (found.addresses.empty()) return found;
   const std::size_t answered = found.addresses.front().size();

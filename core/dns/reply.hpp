@@ -1,4 +1,5 @@
-// A response as bytes, and what it takes to send its records in another order each time. Pure.
+// An encoded response, with the data needed to send its records in a different order each time. The functions
+// are pure.
 #pragma once
 
 #include <cstdint>
@@ -16,25 +17,27 @@ inline constexpr std::size_t kIdBytes = 2;  // at the beginning of a packet
 using Send = std::function<void(std::string_view packet)>;
 
 struct Reply {
-  // A record that may change its place. All of them stand side by side.
+  // A Piece is the byte range of a record that may be moved. All pieces are adjacent.
   struct Piece {
     std::size_t at = 0, size = 0;
   };
-  // A compressed name behind the pieces that points into one of them.
+  // A Pointer is a compressed name at `at`, after the pieces, that refers to `offset` within a piece.
   struct Pointer {
     std::size_t at = 0, piece = 0, offset = 0;
   };
 
   std::string bytes;
   std::vector<Piece> pieces = {};
-  std::vector<discovery::Standing> standings = {};  // one for each piece
+  std::vector<discovery::Standing> standings = {};  // There is one for each piece.
   std::vector<Pointer> pointers = {};
-  bool alternatives = false;  // a packet has only one of the pieces
+  bool alternatives = false;  // If this is true, a packet contains only one of the pieces.
 };
 
+// Returns the approximate heap size of the reply, in bytes.
 std::size_t memoryOf(const Reply& reply);
 
-// The packet for `question`: with its id, and in the order that `seed` draws.
+// Returns the response packet with the id of the query packet `question`. `seed` determines the order of the
+// records.
 std::string drawPacket(const Reply& reply, std::string_view question, std::uint64_t seed);
 
 }  // namespace clusterkit::dns

@@ -14,10 +14,10 @@ namespace clusterkit::dns {
 namespace {
 
 constexpr int kBacklog = 64;
-constexpr int kQuestionsPerTurn = 64;  // of one socket, then others have their turn
+constexpr int kQuestionsPerTurn = 64;  // After this many, other sockets get their turn.
 constexpr std::size_t kMaxDatagramBytes = 4096;
 
-// The same address and port as that of TCP.
+// Opens a UDP socket with the address and port of the TCP socket.
 net::Socket udpBeside(const net::Socket& tcp) {
   sockaddr_storage bound{};
   socklen_t size = sizeof bound;
@@ -30,7 +30,7 @@ net::Socket udpBeside(const net::Socket& tcp) {
   const int only = wildcard6 ? 0 : 1;
   if (bound.ss_family == AF_INET6)
     ::setsockopt(socket.descriptor(), IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof only);
-  // An answer is to come from the address that was asked, of several.
+  // On a host with several addresses, the response must come from the address that the query was sent to.
   const int yes = 1;
   if (bound.ss_family == AF_INET6)
     ::setsockopt(socket.descriptor(), IPPROTO_IPV6, IPV6_RECVPKTINFO, &yes, sizeof yes);
@@ -41,11 +41,11 @@ net::Socket udpBeside(const net::Socket& tcp) {
   return socket;
 }
 
-// The way back to the sender of a packet.
+// UdpClient sends a response to the sender of a packet.
 struct UdpClient {
   int descriptor = -1;
   sockaddr_storage address{};
-  // The address that was asked. Sent back, it is that of the sender.
+  // This holds the query's destination address, which becomes the source address of the response.
   alignas(cmsghdr) std::array<char, 128> control{};
   socklen_t addressBytes = sizeof address;
   std::size_t controlBytes = sizeof control;
@@ -54,7 +54,7 @@ struct UdpClient {
     return {&address, addressBytes, &bytes, 1, control.data(), controlBytes, 0};
   }
 
-  // Lost like any packet when the kernel does not take it: the client asks again.
+  // A packet that the kernel does not accept is lost like any other, and the client retries.
   void operator()(std::string_view packet) {
     iovec bytes{const_cast<char*>(packet.data()), packet.size()};
     const msghdr message = messageOf(bytes);

@@ -1,5 +1,4 @@
-// The DNS server: UDP and TCP on one thread. No client can hold it up: an answer that the kernel does not take at once is
-// dropped, and a connection that is slow is closed.
+// The DNS server, for UDP and TCP.
 #pragma once
 
 #include <chrono>
@@ -20,22 +19,25 @@ class TcpClients;
 struct ServerOptions {
   Address listen;
   ZoneOptions zone = {};
-  std::vector<Address> recursors = {};  // IP addresses; they are asked for host names of services and nodes
-  // On the server's thread, when the recursors begin to fail for a host.
+  std::vector<Address> recursors = {};  // These IP addresses resolve the host names of services and nodes.
+  // This is called on the server's thread when the lookups of a host begin to fail. It may be empty.
   std::function<void(const std::string& host, const std::string& problem)> onLookupFailure = {};
-  // A question waits for three of them. glibc gives up after 5 s.
+  // This limits one attempt. A query waits for at most three timeouts, and glibc gives up after 5 s.
   Duration recursorTimeout = std::chrono::seconds(1);
 };
 
+// Server runs one thread that no client can block. It drops a response that the kernel does not accept at
+// once, and closes a slow connection. Create, start and destroy it from one other thread.
 class Server {
  public:
-  // Both on the server's thread.
+  // Both callbacks run on the server's thread.
   using Ask = std::function<Answer(Zone&, const Question&)>;
-  using ChangedAt = std::function<LogIndex()>;  // Zone::changedAt() of the present state
+  using ChangedAt = std::function<LogIndex()>;  // Returns Zone::changedAt() of the current state.
 
-  // Listens at once. Throws std::runtime_error: the library is missing, or std::system_error: the address.
+  // Binds the sockets; queries are served from start() on. Throws std::runtime_error if ldns is missing or
+  // the host cannot be resolved, and std::system_error if the address cannot be bound.
   Server(ServerOptions options, Ask ask, ChangedAt changedAt);
-  ~Server();  // ends the thread
+  ~Server();  // Stops and joins the thread.
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 

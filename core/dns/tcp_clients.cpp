@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kMaxClients = 256, kLengthBytes = 2, kMaxInput = 16 * 1024;
 constexpr Duration kIdle = 10s, kLook = 2s;
-constexpr int kSendBuffer = 256 * 1024;  // an answer fits into it as a whole
+constexpr int kSendBuffer = 256 * 1024;  // A whole response fits into the buffer.
 
 }  // namespace
 
@@ -29,13 +29,13 @@ TcpClients::~TcpClients() {
   for (const auto& [descriptor, client] : clients_) loop_.descriptors()->unwatch(descriptor);
 }
 
-// With too many, the one that has been silent for longest makes room.
 void TcpClients::accept(const net::Socket& listening) {
   auto socket = net::acceptFrom(listening);
   if (!socket) return;
   const std::size_t limit =
       mayKeepDescriptor(socket->descriptor(), DescriptorUse::Client) ? kMaxClients : kMinClientsPerListener;
-  if (clients_.size() > limit) return;  // replacing another client would move one more into the reserve
+  // Replacing a client here would use one more of the node's reserved descriptors.
+  if (clients_.size() > limit) return;
   if (clients_.size() == limit)
     close(std::min_element(clients_.begin(), clients_.end(), [](const auto& a, const auto& b) {
             return a.second.lastAnswer < b.second.lastAnswer;

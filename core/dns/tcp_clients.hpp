@@ -1,4 +1,4 @@
-// Clients of DNS over TCP: questions behind their lengths, answered in order unless one waits for a recursor. One loop.
+// The connections of DNS over TCP, on which each packet follows its length.
 #pragma once
 
 #include <functional>
@@ -13,9 +13,12 @@
 
 namespace clusterkit::dns {
 
+// TcpClients responds to queries in order, unless one waits for a recursor. It closes idle and slow
+// connections. Use and destroy it on one loop, which must outlive it and support descriptors.
 class TcpClients {
  public:
-  // False: the packet is no question. `send` may be called later, as long as this object lives.
+  // Handles one packet. Returns false if it is not a query, which closes the connection. `send` may be called
+  // later, as long as this object exists.
   using Answer = std::function<bool(std::string_view packet, const Send& send)>;
 
   TcpClients(EventLoop& loop, Answer answer);
@@ -23,6 +26,7 @@ class TcpClients {
   TcpClients(const TcpClients&) = delete;
   TcpClients& operator=(const TcpClients&) = delete;
 
+  // Accepts one connection, if one is waiting. At the limit, it closes the client that has been idle longest.
   void accept(const net::Socket& listening);
 
  private:
@@ -30,11 +34,11 @@ class TcpClients {
     net::Socket socket;
     std::string input;
     MonotonicTime lastAnswer;
-    std::uint64_t serial = 0;  // a later client may get the same descriptor
+    std::uint64_t serial = 0;  // This tells the client from a later one with the same descriptor.
     bool tooSlow = false;
   };
   void read(int descriptor);
-  bool serve(Client& client);  // false: it is to be closed
+  bool serve(Client& client);  // Returns false if the connection must be closed.
   void send(int descriptor, std::uint64_t serial, std::string_view packet);
   void close(int descriptor);
   void closeIdle();

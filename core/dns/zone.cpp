@@ -25,7 +25,8 @@ std::optional<std::uint32_t> parseUnsigned(std::string_view text, int base) {
                                                                                    : std::nullopt;
 }
 
-// "7.0.0.10.in-addr.arpa" is 10.0.0.7; of IPv6 each half byte is a label. Empty for any other name.
+// Returns the address of a reverse name: "7.0.0.10.in-addr.arpa" is 10.0.0.7. For IPv6, each label is half a
+// byte. Returns an empty string for any other name.
 std::string reversedAddress(const Name& name) {
   std::string digits, bytes;
   if (name.size() == kIpv4Bytes + 2 && endsWith(name, {"in-addr", "arpa"})) {
@@ -41,7 +42,7 @@ std::string reversedAddress(const Name& name) {
   return digits.size() == 2 * kIpv6Bytes ? bytesOfHex(lowered(digits)).value_or("") : std::string();
 }
 
-// Has no records, but names below it. NXDOMAIN would deny them all (RFC 8020).
+// An empty non-terminal has no records, but has names below it. NXDOMAIN would deny them all (RFC 8020).
 bool isEmptyNonTerminal(const ClusterState& state, const Name& path, std::string_view datacenter) {
   if (equalsIgnoreCase(path.back(), "group")) return isAboveWorkers(state, {path.begin(), path.end() - 1});
   if (path.size() == 2)
@@ -58,7 +59,8 @@ bool isProtocol(std::string_view label) {
 }
 
 Endpoints resolveService(const ClusterState& state, const Name& path, Type type) {
-  // RFC 2782 names: _web._tcp, where another word than tcp or udp is a tag. With SRV, "service" may be left out.
+  // RFC 2782 names look like _web._tcp. A word other than tcp or udp is a tag. An SRV question may omit
+  // "service".
   const bool named = equalsIgnoreCase(path.back(), "service");
   const std::size_t labels = path.size() - (named ? 1 : 0);
   if (labels == 2 && path[0].starts_with('_') && path[1].starts_with('_') && (named || type == Type::Srv)) {
@@ -67,7 +69,7 @@ Endpoints resolveService(const ClusterState& state, const Name& path, Type type)
     return endpointsOfService(state, service, isProtocol(path[1]) ? std::nullopt : std::optional(tag));
   }
   if (!named || labels == 0) return {};
-  // Tags and names may both have dots: the shortest name of a service counts.
+  // Both tags and service names may contain dots. The shortest service name that exists wins.
   std::size_t name = labels - 1;
   while (name > 0 && spellingsOf(state, joined(path, name, labels - name)).empty()) --name;
   const std::string tag = joined(path, 0, name);
@@ -183,7 +185,7 @@ Found Zone::resolveQuery(const ClusterState& state, const Name& path) const {
   try {
     query = discovery::findQuery(state,
                                  lowered(byRfc2782 ? path[0].substr(1) : joined(path, 0, path.size() - 1)));
-  } catch (const std::invalid_argument&) {  // a node with another version of RE2 has accepted the template
+  } catch (const std::invalid_argument&) {  // A node with another version of RE2 accepted the template.
     return {.endpoints = {}, .code = Code::Broken};
   }
   if (!query) return {};
@@ -208,7 +210,7 @@ Answer Zone::apex(const ClusterState& state, const Question& question) const {
   return answer;
 }
 
-// Outside the domain only the reverse names of nodes are ours. Each is a zone of its own.
+// Outside the domain, only the reverse names of nodes are served. Each is a zone of its own.
 Answer Zone::pointer(const ClusterState& state, const Question& question) {
   const std::string address = reversedAddress(question.name);
   if (address.empty()) return {Code::Refused};
@@ -228,7 +230,7 @@ Answer Zone::pointer(const ClusterState& state, const Question& question) {
   return answer;
 }
 
-// The record that tells resolvers who is to be believed, and for how long.
+// The SOA record names the zone's authoritative server.
 Record Zone::soaOf(const ClusterState& state, const Name& zone, const Name& domain) const {
   const auto serial = static_cast<std::uint32_t>(state.appliedIndex.value);
   return {.name = zone, .type = Type::Soa, .target = domain, .serial = serial, .ttl = options_.ttl};

@@ -1,4 +1,4 @@
-// What the names of a cluster stand for: a question and a state to an answer. Reads no clock and no socket. One thread.
+// Answers DNS questions from the cluster state.
 #pragma once
 
 #include <cstdint>
@@ -15,23 +15,26 @@ namespace clusterkit::dns {
 struct ZoneOptions {
   Name domain = {"consul"};
   std::string datacenter = "dc1";
-  NodeId self;            // the name server
-  std::uint32_t ttl = 0;  // seconds that others may keep an answer
+  NodeId self;            // This node is the zone's name server.
+  std::uint32_t ttl = 0;  // Resolvers may cache an answer for this many seconds.
 };
 
+// Zone reads no clock and no socket. It caches an index of the nodes, so use it from one thread.
 class Zone {
  public:
   explicit Zone(ZoneOptions options) : options_(std::move(options)) {}
 
-  // Instances come in a stable order, so that an answer that is cut has always the same ones.
+  // Returns the records and the response code. Instances come in a stable order, so a truncated response
+  // always contains the same ones.
   Answer answer(const ClusterState& state, const Question& question);
-  // No answer has changed since, but for the addresses of outside hosts. It only rises.
+  // Returns a log index after which no answer has changed, except for the addresses of external hosts. The
+  // index never decreases.
   static LogIndex changedAt(const ClusterState& state);
 
  private:
-  struct Place {  // of a name in the domain
-    Name path;    // without datacenter and domain
-    Name suffix;  // these two, as the name has them
+  struct Place {  // Place is a name of the domain, split in two.
+    Name path;    // These labels precede the datacenter and the domain.
+    Name suffix;  // These are the datacenter and the domain, as the name spells them.
   };
 
   Place placeOf(const Name& name) const;

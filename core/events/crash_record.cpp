@@ -20,12 +20,13 @@
 
 namespace clusterkit {
 
-// What the signal handler reads. Never freed; a later sink with the same names takes it again.
+// The signal handler reads this state, so it is never freed. A later sink with the same names reuses it.
 struct CrashWatch {
   const std::string folder, file, label, sha256;
   CrashWatch* next = nullptr;
   std::atomic<bool> active{true};
-  std::array<std::atomic<std::uint64_t>, 64> underWay{};  // more than the highest concurrency; 0: free
+  // There are more slots than the highest concurrency. A free slot holds 0.
+  std::array<std::atomic<std::uint64_t>, 64> underWay{};
   std::atomic<std::uint64_t> last{0};
 };
 
@@ -34,7 +35,7 @@ namespace {
 constinit std::atomic<CrashWatch*> allWatches{nullptr};
 constinit thread_local std::uint64_t deliveringSeq = 0;
 
-// Safe in a signal handler: no allocation, no lock.
+// CrashWords builds one line without an allocation or a lock, so a signal handler may use it.
 class CrashWords {
  public:
   void add(std::string_view word) {
@@ -58,7 +59,7 @@ class CrashWords {
 };
 
 void addEvents(CrashWords& words, const CrashWatch& watch, std::string_view function) {
-  // A reload makes the next instance while the present one delivers.
+  // A reload creates the next instance while the current one delivers, so those events are not to blame.
   if (function == "create" || function == "probe") return words.add("after");
   const auto isTaken = [](const auto& seq) { return seq != 0; };
   if (deliveringSeq != 0) {
@@ -86,7 +87,8 @@ void appendCrash(const CrashWatch& watch, std::string_view line) {
 
 void noteCrash(const CurrentPlugin& at, const char* how) {
   const std::string_view function = at.function != nullptr ? at.function : "";
-  if (at.plugin == nullptr || function == "destroy") return;  // after a reload, the watch is its successor's
+  // After a reload, the watch belongs to the successor of the instance that is being destroyed.
+  if (at.plugin == nullptr || function == "destroy") return;
   const CrashWatch* watch = allWatches;
   while (watch != nullptr && !(watch->active && watch->label == at.plugin)) watch = watch->next;
   if (watch == nullptr) return;

@@ -1,4 +1,4 @@
-// What a hook sink does about its crashes of the daemon (crash_history.hpp).
+// How a HookSink reacts to the crashes of the daemon that it has caused (see crash_history.hpp).
 #include <utility>
 
 #include "base/text.hpp"
@@ -7,7 +7,7 @@
 
 namespace clusterkit {
 
-// A sink that is made by a reload, or from another plugin file, begins without a past.
+// A sink that a reload creates, or that comes from another plugin file, starts with an empty history.
 void HookSink::watchCrashes() {
   if (!parts_.crashes) return;
   if (parts_.crashes->history().empty()) eraseCrashes();
@@ -43,7 +43,7 @@ void HookSink::tellGuilt(const CrashHistory::Verdict& verdict, const std::string
                                    {"remedy", remedy}});
 }
 
-// With what the event is about, once the node has read its log so far.
+// Adds the event's type and subject to the reason, once the node has applied its log up to that event.
 std::string HookSink::guiltText() const {
   const EventSeq seq = guilt_->seq;
   if (state_ == nullptr || seq < state_->oldestEvent() || seq >= state_->nextEvent) return guilt_->reason;
@@ -53,7 +53,7 @@ std::string HookSink::guiltText() const {
          (subject.empty() ? "" : " of " + inQuotes(subject));
 }
 
-// The record stays until the cursor is saved: after a restart in between, the sink is failed again.
+// The crash record stays until the cursor is saved. If the node restarts before that, the sink fails again.
 void HookSink::skip(Answered answered) {
   Result<SinkStatus> result = Failure{
       Status::Conflict, "no event that has crashed this node holds the sink up; replay moves its cursor"};

@@ -1,4 +1,4 @@
-// Dead letters for operators: read them, and take out those that were delivered after all.
+// The operator's access to dead letters: lists them, finds one, and removes those that were delivered later.
 #include <algorithm>
 #include <cerrno>
 #include <fstream>
@@ -18,12 +18,12 @@ using LetterPath = std::filesystem::path;
 
 constexpr std::string_view kEventField = ",\"event\":";
 
-// The older one first.
+// Returns the paths of the sink's two files, the older one first.
 std::vector<LetterPath> letterFilesOf(const LetterPath& folder, const std::string& sink) {
   return {folder / (sink + ".1.jsonl"), folder / (sink + ".jsonl")};
 }
 
-// Without a last line that a crash has torn. Throws std::system_error.
+// Calls `use` for each line, except a last line that a crash has torn. Throws std::system_error.
 template <class Use>
 void forEachLetter(const LetterPath& file, Use use) {
   if (!std::filesystem::exists(file)) return;
@@ -37,14 +37,14 @@ bool isLetterOf(const std::string& line, EventSeq seq) {
          std::string::npos;
 }
 
-// The same bytes that the sink got. The event is the last field.
+// Returns the same bytes that the sink received. The event is the last field of the line.
 std::string parseEvent(const std::string& line) {
   const std::size_t field = line.find(kEventField);
   if (field == std::string::npos) throw JsonError("event is missing");
   return line.substr(field + kEventField.size(), line.size() - field - kEventField.size() - 1);
 }
 
-// As the API shows it. A line that somebody has damaged is shown as such.
+// Returns the letter as the API shows it. A damaged line becomes an object that says why it is unreadable.
 std::string shownLetter(const std::string& line) try {
   const JsonBody letter(line, JsonBody::Names::InOrder);
   JsonText json;

@@ -1,4 +1,4 @@
-// The port of a sink plugin of either kind that runs in this process.
+// The port of a sink plugin that runs in this process, for both kinds of sink plugin.
 #pragma once
 
 #include <cstdint>
@@ -10,17 +10,23 @@
 
 namespace clusterkit {
 
+// Copies an event into plain values that do not refer to the cluster state.
 FlatEvent flatten(const OutgoingEvent& out);
 
+// PluginSink is the base of SimpleSink and AsyncSink. It follows the thread rules of SinkPort.
 class PluginSink : public SinkPort {
  public:
   void deliver(OutgoingEvent event, Answered answered) final { take(flatten(event), std::move(answered)); }
-  virtual void take(FlatEvent event, Answered answered) = 0;  // as deliver()
+  // Works like deliver(), for an event that is already flat. The process of an isolated sink calls this.
+  virtual void take(FlatEvent event, Answered answered) = 0;
 };
 
+// Returns true for the kind CK_SINK_SIMPLE_KIND, whose `deliver` blocks.
 bool isSimpleSink(const ck_component& component);
 
-// Creates the instance. `onFatal` runs on the loop, at most once. Throws PluginError.
+// Creates the plugin instance and its port. `onFatal` runs on the loop, at most once, if the plugin reports a
+// fatal error. `concurrency` applies only to a simple sink. `component`, `config` and everything in `parts`
+// must outlive the port. Throws PluginError if the instance cannot be created.
 std::unique_ptr<PluginSink> makePluginSink(const ck_component& component, const ck_config& config,
                                            HostParts parts, HostServices::FatalHandler onFatal,
                                            std::uint32_t concurrency);

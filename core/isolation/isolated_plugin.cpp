@@ -32,7 +32,7 @@ IsolatedPlugin::IsolatedPlugin(const ResolvedPlugin& found, ConfigSection sectio
     askForOptions();
     optionRows(standIn_);
   } catch (const isolation::ProcessEnded&) {
-    // The sink's own process will end in the same way, and then the reason is told.
+    // The sink's own process will end in the same way, and the reason is reported then.
   } catch (const std::exception& error) {
     refuse("plugin " + oneLine(found.file->path.string()) + " " + error.what());
   }

@@ -1,5 +1,4 @@
-// The plugin of a sink with isolation = process, as the node knows it without running any of its code: by its notes, and
-// by the table of options that a short run of its process has told. Constant, so for any thread.
+// The plugin of a sink with isolation = process, as the node knows it without running any of its code.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -13,19 +12,24 @@
 
 namespace clusterkit {
 
+// IsolatedPlugin combines the plugin's ELF notes with the table of options that a short run of its process
+// has reported. It is immutable after construction, so any thread may use it.
 class IsolatedPlugin {
  public:
-  // Blocks for up to 5 s. Throws PluginRefused for a file that cannot be loaded. A process that dies or hangs is no
-  // error: then the options are not known.
+  // Runs the process once to ask for the options, and blocks for up to 5 s. Throws PluginRefused if the file
+  // cannot be loaded. A process that dies or hangs is not an error; knowsOptions() is then false.
   IsolatedPlugin(const ResolvedPlugin& found, ConfigSection section, OptionRules rules, SinkLaunch launch);
   IsolatedPlugin(const IsolatedPlugin&) = delete;
   IsolatedPlugin& operator=(const IsolatedPlugin&) = delete;
 
-  const ck_component& standIn() const { return standIn_; }  // without functions
+  // Returns a component that describes the plugin, but has no functions to call.
+  const ck_component& standIn() const { return standIn_; }
   bool knowsOptions() const { return knowsOptions_; }
-  // Valid as long as this object. Throws ConfigError. Options that are not known are left to the process.
+  // Validates the sink's section, and throws ConfigError if it is wrong. The result is valid as long as this
+  // object. If the plugin's options are unknown, unknown keys are ignored here and left to the process.
   CheckedOptions checkOptions() const;
-  // How long the plugin says that it may go on behind a deadline: its option kill_after, if it has one.
+  // Returns how long a delivery may continue past its deadline. This is the plugin's option `kill_after`, or
+  // zero if it has none.
   Duration grace() const;
 
   const SinkLaunch& launch() const { return launch_; }
@@ -41,7 +45,7 @@ class IsolatedPlugin {
   const SinkLaunch launch_;
   bool knowsOptions_ = false;
   std::vector<isolation::Reply::Option> told_;
-  std::vector<ck_option> rows_;  // point into told_
+  std::vector<ck_option> rows_;  // The rows point into told_.
   ck_component standIn_{};
 };
 

@@ -1,6 +1,7 @@
-// What a node and the process of a sink tell each other, and the frames on their channel. Pure.
+// The messages between a node and the process of an isolated sink, and their framing. Everything is pure.
 //
-// A frame is a mark of three bytes, the kind of its message, its length in four bytes, and the message as protobuf.
+// A frame consists of a three-byte marker, one byte for the kind of message, a four-byte length, and the
+// message in protobuf encoding.
 #pragma once
 
 #include <cstddef>
@@ -16,17 +17,19 @@
 
 namespace clusterkit::isolation {
 
-// Rises with every change that the other side cannot pass over.
+// Increment the protocol version for every change that the other side cannot ignore.
 inline constexpr std::uint32_t kProtocol = 1;
 
-// The descriptors of the program, behind its standard streams.
+// The program inherits these descriptors, after its standard streams. It exchanges messages on the channel.
+// The lifeline connects the node with the guard process.
 inline constexpr int kChannel = 3, kLifeline = 4, kPluginFile = 5;
 
 struct Text {
   std::string text;
 };
 
-// ---- From the node. Each but Deliver gets one Reply, and the next one waits for it.
+// ---- Messages from the node. Each gets one Reply, which the node awaits before the next request. Deliver is
+// the exception: it gets an Answer, and several may be outstanding.
 
 struct Load {
   std::uint32_t protocol = kProtocol;
@@ -47,13 +50,13 @@ struct Probe {};
 struct Start {};
 struct Deliver : FlatEvent {
   std::uint64_t delivery = 0;
-  std::uint32_t logLevel = 0;  // a reload may have changed it
+  std::uint32_t logLevel = 0;  // Each event carries the log level, because a reload may change it.
 };
 struct Stop {
   MonotonicTime deadline{};
 };
 
-// ---- From the process
+// ---- Messages from the process
 
 struct Reply {
   struct Option {
@@ -62,13 +65,14 @@ struct Reply {
     bool hasFallback = false;
     std::int64_t min = 0, max = 0;
   };
-  std::int32_t status = 0;  // ck_status
+  std::int32_t status = 0;  // This is a ck_status.
   std::string text = {};
-  bool ofConfiguration = false;  // the text is that of a ConfigError
-  // To Load:
+  bool ofConfiguration = false;  // If this is true, `text` is the message of a ConfigError.
+  // Only the reply to Load sets the following fields.
   std::uint64_t pid = 0;
   std::vector<Option> options = {};
 };
+// Answer is the result of the Deliver that has the same `delivery` number.
 struct Answer {
   std::uint64_t delivery = 0;
   std::int32_t status = 0;
@@ -86,38 +90,43 @@ struct LogLine {
   std::string event;
   std::vector<Field> fields;
 };
+// Measure is one update of a metric.
 struct Measure {
   struct Label {
     std::string name, value;
   };
-  std::int32_t kind = 0;  // CK_METRIC_*
+  std::int32_t kind = 0;  // This is one of CK_METRIC_*.
   std::string name, help;
   std::vector<Label> labels;
-  std::uint64_t bits = 0;  // of a double
+  std::uint64_t bits = 0;  // These are the bits of the value, a double.
 };
+// Fatal says that the plugin has reported a fatal error.
 struct Fatal {
   std::string text;
 };
 
+// The index of an alternative is the kind in a frame, so the order is part of the protocol.
 using Message =
     std::variant<Load, Create, Probe, Start, Deliver, Stop, Reply, Answer, LogLine, Measure, Fatal>;
 
-// The process of a sink is of no more use. The text says why.
+// ProcessEnded means that the sink's process has died, hangs or has broken the protocol. what() says which.
 class ProcessEnded : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-[[noreturn]] void refuseGarbage();  // throws ProcessEnded
+[[noreturn]] void refuseGarbage();  // Throws ProcessEnded for a violation of the protocol.
 
 std::string frameOf(const Message& message);
 
+// FrameReader splits a byte stream into messages. `largest` is the size limit of one message, in bytes.
 class FrameReader {
  public:
   explicit FrameReader(std::size_t largest) : largest_(largest) {}
 
   void add(std::string_view bytes);
-  // Nothing while the next frame is not whole. Throws ProcessEnded for bytes that are no frame.
+  // Returns the next message, or nothing if its frame is incomplete. Throws ProcessEnded if the bytes are not
+  // a valid frame or exceed the limit.
   std::optional<Message> next();
 
  private:

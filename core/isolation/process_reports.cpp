@@ -75,7 +75,8 @@ void ProcessReports::take(const Measure& measure) {
   known->second(std::bit_cast<double>(measure.bits));
 }
 
-// Once for each series: for a name that it has with another type, the registry makes a new instrument each time.
+// This is called once per series. If the registry has the name with another type, it creates a new instrument
+// on every call.
 std::function<void(double)> ProcessReports::instrumentFor(const Measure& measure,
                                                           const MetricLabels& labels) {
   switch (measure.kind) {

@@ -12,7 +12,7 @@ constexpr Duration kMaxNodeDelay = std::chrono::seconds(5);
 constexpr Duration kLookForAStopEvery = std::chrono::milliseconds(100);
 constexpr Duration kTimeToEndUnstopped = std::chrono::seconds(1);
 
-// A PluginError of the process, whose text is whole already.
+// This is a PluginError from the process, whose message is already complete.
 class ToldPluginError final : public PluginError {
  public:
   ToldPluginError(const PluginName& plugin, Status status, const std::string& text)
@@ -39,9 +39,10 @@ ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules
       reports_(rules_.name, parts.log, parts.metrics),
       thread_([this] { run(); }) {
   std::unique_lock lock(mutex_);
+  // A plugin whose options are unknown has already delayed the node once, so the node does not wait again.
   if (use_ == SinkUse::Check)
     awaitNews(lock, created_);
-  else if (plugin_->knowsOptions())  // or it has had its time already
+  else if (plugin_->knowsOptions())
     news_.wait_for(lock, kMaxNodeDelay, [this] { return created_ || firstEnd_; });
   if (use_ == SinkUse::Run) awaited_ = false;
   if (created_ || !firstEnd_ || (use_ == SinkUse::Run && !firstEnd_->refusal)) return;
@@ -59,12 +60,12 @@ void ProcessSink::finish() {
   thread_.join();
 }
 
-// A node that stops waits for the worker that is here, and then drops what the worker has made.
+// A stopping node waits for the worker that blocks here, and then discards what the worker has created.
 void ProcessSink::awaitNews(std::unique_lock<std::mutex>& lock, const bool& wanted) {
   while (!wanted && !firstEnd_ && !nodeStops_) news_.wait_for(lock, kLookForAStopEvery);
 }
 
-// Without the lock: once it is set, firstEnd_ stays as it is.
+// This needs no lock, because firstEnd_ never changes once it is set.
 void ProcessSink::throwFirstEnd(const char* function) const {
   const End end = firstEnd_.value_or(End());
   const PluginName name{std::string(roleOfKind(plugin_->standIn().kind)), plugin_->standIn().id, rules_.name};
@@ -102,7 +103,7 @@ void ProcessSink::answer(Answered answered, SinkAnswer result) {
   });
 }
 
-// The thread may need longer, to kill a process that does not stop.
+// A timer keeps the deadline, because the thread may need longer to kill a process that does not stop.
 void ProcessSink::stop(MonotonicTime deadline, Task done) {
   const auto tell = [once = std::make_shared<Task>(std::move(done))] {
     if (Task task = std::exchange(*once, nullptr)) task();

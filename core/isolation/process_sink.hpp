@@ -1,5 +1,4 @@
-// The port of a sink with isolation = process. A thread of its own talks to the process and starts it again, so that
-// nothing that the process does reaches the node loop but as an answer.
+// The port of a sink with isolation = process.
 #pragma once
 
 #include <atomic>
@@ -25,14 +24,17 @@
 
 namespace clusterkit {
 
+// ProcessSink has a thread that talks to the sink's process and restarts it. The process therefore reaches
+// the node loop only through the results of deliveries and the `changed` callback. The functions follow the
+// thread rules of SinkPort. `nodeStops`, and the loop, log and metrics of `parts`, must outlive the object.
 class ProcessSink final : public SinkPort {
  public:
-  // Starts the process and has it create the instance. Throws PluginError or ConfigError when the plugin refuses, and for
-  // SinkUse::Check also when the process dies or hangs. For SinkUse::Run it waits for no more than 5 s. Once `nodeStops`,
-  // neither this nor probe() waits any longer.
+  // Starts the process, and has it create the plugin instance. Throws PluginError or ConfigError if the
+  // plugin refuses. With SinkUse::Check it also throws if the process dies or hangs. With SinkUse::Run it
+  // waits for at most 5 s. Once `nodeStops` is true, neither a check nor probe() waits any longer.
   ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use, HostParts parts,
               const std::atomic<bool>& nodeStops);
-  ~ProcessSink() override;  // blocks until the process has ended
+  ~ProcessSink() override;  // Blocks until the process has ended.
 
   void probe() override;
   void start() override;
@@ -51,10 +53,10 @@ class ProcessSink final : public SinkPort {
     MonotonicTime deadline;
     Answered answered;
   };
-  // Why a process is of no more use.
+  // End says why a process had to be given up.
   struct End {
     std::string reason;
-    std::optional<isolation::Reply> refusal = {};  // the plugin has said so itself
+    std::optional<isolation::Reply> refusal = {};  // This is set if the plugin itself refused a request.
   };
 
   template <class Change>
@@ -64,7 +66,7 @@ class ProcessSink final : public SinkPort {
   void finish();
   void answer(Answered answered, SinkAnswer result);
 
-  // The thread's own (process_sink_thread.cpp):
+  // Only the sink's thread calls these (see process_sink_thread.cpp).
   void run();
   std::optional<End> live();
   void serve(isolation::SinkProcess& process);
@@ -90,10 +92,12 @@ class ProcessSink final : public SinkPort {
   Counter& restarts_;
   WakeFlag wake_;
 
+  // The mutex guards the members from awaited_ to status_.
   mutable std::mutex mutex_;
   std::condition_variable news_;
-  bool awaited_ = true;  // the maker of this sink throws what goes wrong
+  bool awaited_ = true;  // The creator of the sink still waits, and gets a failure as an exception.
   bool created_ = false, probeWanted_ = false, probed_ = false, startWanted_ = false, ready_ = false;
+  // This records the end of the first process, and never changes once it is set.
   std::optional<End> firstEnd_;
   std::deque<Order> orders_;
   std::optional<MonotonicTime> stopAt_;
@@ -105,7 +109,7 @@ class ProcessSink final : public SinkPort {
   isolation::ProcessReports reports_;
   std::map<std::uint64_t, Sent> sent_;
   std::uint64_t lastDelivery_ = 0;
-  bool hasDelivered_ = false;  // this process
+  bool hasDelivered_ = false;  // The current process has delivered an event successfully.
 
   std::thread thread_;
 };

@@ -1,4 +1,4 @@
-// The thread of a ProcessSink: one process after the other, each from its start to its end.
+// The thread of a ProcessSink. It runs one process after another, each from its start to its end.
 #include <pthread.h>
 
 #include <algorithm>
@@ -19,10 +19,10 @@ using isolation::ProcessEnded;
 using isolation::Reply;
 using isolation::SinkProcess;
 
-// Behind the deadline of a delivery: a plugin that heeds the deadline needs a moment to say so.
+// A delivery hangs this long after its deadline. A plugin that keeps the deadline needs a moment to respond.
 constexpr Duration kHangsAfter = std::chrono::seconds(2);
 constexpr Duration kLastLook = std::chrono::milliseconds(100);
-// For each step of a start: the sink's timeout, within these bounds.
+// Each step of a start may take the sink's timeout, clamped to these bounds.
 constexpr Duration kMinStep = std::chrono::seconds(10), kMaxStep = std::chrono::seconds(60);
 constexpr Duration kTimeToDestroy = std::chrono::seconds(1);
 // After a process has run this long, the next pause is the shortest again.
@@ -57,7 +57,7 @@ void ProcessSink::run() {
   tellStopped();
 }
 
-// Nothing: it was stopped.
+// Runs one process, and returns why it ended. Returns nothing if the sink was stopped.
 std::optional<ProcessSink::End> ProcessSink::live() try {
   SinkProcess process(plugin_->launch(),
                       [this](std::string_view bytes) { reports_.printed(bytes, steadyNow()); });
@@ -107,7 +107,7 @@ MonotonicTime ProcessSink::hangsAt() const {
   return sent_.empty() ? MonotonicTime::max() : sent_.begin()->second.deadline + grace_ + kHangsAfter;
 }
 
-// When it is the node that has stood still, the answer waits in the channel.
+// If the node itself was paused, the response may be waiting in the channel.
 void ProcessSink::checkHang(SinkProcess& process) {
   for (const MonotonicTime end = steadyNow() + kLastLook; steadyNow() < end;) {
     if (hear(process, end)) isolation::refuseGarbage();
@@ -127,7 +127,8 @@ void ProcessSink::sendOrders(SinkProcess& process) {
   }
 }
 
-// Logs of the plugin's destroy still come after the reply. Its exit ends the wait, as ProcessEnded.
+// The plugin may still log from `destroy` after the reply. The exit of the process ends the wait by throwing
+// ProcessEnded.
 void ProcessSink::leave(SinkProcess& process, MonotonicTime deadline) {
   ask(process, isolation::Stop{deadline}, "stop");
   answerOpen({Status::Cancelled, "the sink has stopped", {}});
@@ -149,7 +150,7 @@ Reply ProcessSink::ask(SinkProcess& process, const isolation::Message& request, 
                      formatDuration(limit));
 }
 
-// Takes one message at most. The caller looks for orders before it calls again.
+// Handles at most one message, so that the caller can check for new orders in between.
 std::optional<Reply> ProcessSink::hear(SinkProcess& process, MonotonicTime until) {
   std::optional<isolation::Message> message = process.receive(until, wake_.descriptor());
   if (!message)
@@ -194,7 +195,7 @@ void ProcessSink::bury(const End& end, Duration pause) {
               sent_.size() == 1 ? SinkAnswer::Death::Alone : SinkAnswer::Death::Shared});
 }
 
-// `result` is for the events that the process has got. The others have not begun.
+// Completes the events that the process has received with `result`. Queued events get Status::Again.
 void ProcessSink::answerOpen(const SinkAnswer& result) {
   const std::lock_guard lock(mutex_);
   ready_ = false;

@@ -35,7 +35,7 @@ bool isOfTheNode(std::string_view variable) {
   return false;
 }
 
-// HOME and TMPDIR stand in many paths, and are no secret.
+// An existing path is not a secret: the values of HOME and TMPDIR occur in many options.
 bool isSecret(std::string_view value, const std::vector<std::string>& secrets) {
   const auto holdsIt = [value](const std::string& secret) { return secret.find(value) != std::string::npos; };
   std::error_code ignored;

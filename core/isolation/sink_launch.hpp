@@ -1,4 +1,4 @@
-// What the process of a sink is started with.
+// The program, environment and limits with which the process of a sink is started.
 #pragma once
 
 #include <cstdint>
@@ -13,24 +13,25 @@ namespace clusterkit {
 class PluginCatalog;
 
 struct SinkLimits {
-  std::uint64_t memory = 0;  // bytes; 0: no limit
-  std::uint64_t files = 0;   // 0: no limit
+  std::uint64_t memory = 0;  // This limits resident and swapped memory, in bytes. 0 means no limit.
+  std::uint64_t files = 0;   // This limits open descriptors. 0 means no limit.
 };
 
 struct SinkLaunch {
   std::filesystem::path program;
   std::vector<std::string> environment;
-  OwnedDescriptor plugin;  // the checked copy: every restart maps the same bytes
+  OwnedDescriptor plugin;  // This is the verified copy of the plugin, so every restart maps the same bytes.
   std::string sink;
   SinkLimits limits;
 };
 
-// clusterkit-sink beside the built-in folder of plugins, or else beside a folder of the catalog. Throws PluginRefused when
-// there is none, or when others could have changed it.
+// Looks for clusterkit-sink next to the built-in plugin directory, and then next to the directories of the
+// catalog. Throws PluginRefused if it is not found, or if another user could have changed it.
 std::filesystem::path findSinkProgram(const PluginCatalog& catalog);
 
-// This process's environment without the variables of ClusterKit and systemd, and without those whose value stands in
-// one of `secrets`.
+// Returns this process's environment without the variables of ClusterKit and systemd. Also omits a variable
+// whose value occurs in one of `secrets`, unless the value has fewer than six bytes or is an existing
+// absolute path.
 std::vector<std::string> sinkEnvironment(const std::vector<std::string>& secrets);
 
 }  // namespace clusterkit

@@ -21,9 +21,9 @@
 namespace clusterkit::isolation {
 namespace {
 
-constexpr std::size_t kLargestReport = 4 * 1024 * 1024;  // one frame from the process
+constexpr std::size_t kLargestReport = 4 * 1024 * 1024;  // This limits one frame from the process.
 constexpr Duration kGuardTimeout = std::chrono::seconds(1);
-constexpr int kLastReads = 64;  // of the output: more than a pipe holds
+constexpr int kLastReads = 64;  // This many reads take more output than a pipe holds.
 
 using Chunk = std::array<char, 16 * 1024>;
 
@@ -33,14 +33,16 @@ int millisecondsUntil(MonotonicTime until) { return pollTimeout(until - present(
 
 bool mustWait() { return errno == EAGAIN || errno == EINTR; }
 
-// A number that is none of the program's own, so that the descriptors can be moved there in any order.
+// Duplicates the descriptor to a number above those that the program inherits, so that they can be assigned
+// in any order.
 OwnedDescriptor outOfTheWay(const OwnedDescriptor& descriptor) {
   OwnedDescriptor moved(::fcntl(descriptor.get(), F_DUPFD_CLOEXEC, kPluginFile + 1));
   if (!moved.open()) throw std::system_error(errno, std::generic_category(), "fcntl F_DUPFD_CLOEXEC");
   return moved;
 }
 
-// Sockets, because a write to a pipe can raise SIGPIPE in an embedding program. Returns the program's end.
+// Returns the program's end of a new socket pair. A write to a pipe could raise SIGPIPE in an embedding
+// program.
 OwnedDescriptor connect(OwnedDescriptor& own) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
@@ -70,7 +72,8 @@ SinkProcess::SinkProcess(const SinkLaunch& launch, Printed printed)
                             oneLine(launch.program.string()) + " cannot be started");
 }
 
-// The guard ends all others when the lifeline ends. Only a guard that was stopped or killed leaves that to the node.
+// The guard kills all other processes when the lifeline closes. The node has to do that only if the guard
+// itself was stopped or killed.
 SinkProcess::~SinkProcess() {
   ::shutdown(lifeline_.get(), SHUT_WR);
   awaitReport(present() + kGuardTimeout);
@@ -93,13 +96,13 @@ std::optional<Message> SinkProcess::receive(MonotonicTime until, int wake) {
     ::poll(waits.data(), waits.size(), millisecondsUntil(until));
     const auto [channel, lifeline, output, woken] = waits;
     if (output.revents != 0) readOutput();
-    // What the process has said before its end still counts.
+    // Messages that the process sent before its end are still delivered.
     if ((channel.revents != 0 || lifeline.revents != 0) && !readSome() && lifeline.revents != 0) explainEnd();
     over = woken.revents != 0 || present() >= until;
   }
 }
 
-// That the other side has gone, reading finds out.
+// A failed write is not reported here. The next read detects that the other side has gone.
 void SinkProcess::writeSome() {
   if (unsent_.empty()) return;
   const ssize_t sent = ::send(channel_.get(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL);

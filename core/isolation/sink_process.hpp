@@ -1,5 +1,4 @@
-// One run of the program clusterkit-sink, as the node sees it. Whatever the program does, no call waits beyond its time
-// and memory stays bounded. For one thread at a time.
+// One run of the program clusterkit-sink, as the node sees it.
 #pragma once
 
 #include <sys/types.h>
@@ -14,18 +13,24 @@
 
 namespace clusterkit::isolation {
 
+// SinkProcess owns the process and the descriptors that lead to it. Whatever the program does, no call blocks
+// beyond its time limit, and memory stays bounded. Use it from one thread at a time.
 class SinkProcess {
  public:
-  using Printed = std::function<void(std::string_view bytes)>;  // of standard output and error
+  // This receives standard output and error, inside receive() or the destructor.
+  using Printed = std::function<void(std::string_view bytes)>;
 
-  SinkProcess(const SinkLaunch& launch, Printed printed);  // throws std::system_error
-  // Ends the process with all that it has started, and waits for that.
+  // Starts the program. Throws std::system_error if that fails.
+  SinkProcess(const SinkLaunch& launch, Printed printed);
+  // Ends the process and all its descendants, and waits for that.
   ~SinkProcess();
   SinkProcess(const SinkProcess&) = delete;
   SinkProcess& operator=(const SinkProcess&) = delete;
 
-  void send(const Message& message) { unsent_ += frameOf(message); }  // receive() writes it
-  // Nothing when `until` has passed, or the descriptor `wake` is readable. Throws ProcessEnded.
+  // Queues the message. receive() writes it.
+  void send(const Message& message) { unsent_ += frameOf(message); }
+  // Waits for the next message. Returns nothing if `until` has passed or the descriptor `wake` is readable.
+  // Throws ProcessEnded if the process has ended or has sent an invalid frame.
   std::optional<Message> receive(MonotonicTime until, int wake = -1);
 
  private:
@@ -40,7 +45,8 @@ class SinkProcess {
   pid_t guard_ = 0;
   FrameReader frames_;
   std::string unsent_;
-  std::optional<std::string> report_;  // the guard's last words; empty: it was killed itself
+  // This is the guard's reason for the end, unset until it arrives. Empty means that the guard was killed.
+  std::optional<std::string> report_;
 };
 
 }  // namespace clusterkit::isolation

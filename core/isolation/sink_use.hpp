@@ -1,4 +1,4 @@
-// What a sink is made for.
+// The purpose for which a sink is created.
 #pragma once
 
 #include <cstdint>
@@ -6,8 +6,8 @@
 namespace clusterkit {
 
 enum class SinkUse : std::uint8_t {
-  Run,   // the start of a node: a sink that dies does not keep the node from starting
-  Check  // --check-config and a reload: somebody wants to know whether the sink works
+  Run,   // The node is starting. A sink that dies does not prevent the start.
+  Check  // --check-config or a reload needs to know whether the sink works.
 };
 
 }  // namespace clusterkit

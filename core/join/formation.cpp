@@ -26,7 +26,7 @@ std::optional<std::string> whyNotFound(std::span<const SeedAnswer> answers, cons
   if (own == answers.end())
     return "no seed is part of a cluster yet, and this node does not bootstrap one: it is not among its "
            "seeds";
-  // A name of one address today may be one of many nodes tomorrow, and each would found a cluster.
+  // A name with one address today may resolve to many nodes later, and each would bootstrap a cluster.
   if (answers.size() == 1 && own->seed != self.address)
     return own->seed + " is this node itself; name the other nodes, too, or none to bootstrap a cluster";
   const auto first = std::find_if(answers.begin(), answers.end(),

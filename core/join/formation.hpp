@@ -1,6 +1,9 @@
-// Who founds a cluster whose nodes are told nothing but each other's addresses (cluster.seeds). It must be one of
-// them only, whoever starts first: the one whose address is the first among the seeds. It waits until a majority of
-// them answers, and none of those has data, so that a lost folder does not begin a second cluster. Pure.
+// Decides which node bootstraps a cluster whose nodes know only each other's addresses (cluster.seeds). The
+// functions are pure.
+//
+// Exactly one node may bootstrap, regardless of the start order: the one whose address sorts first among the
+// seeds. It waits until a majority of the seeds responds and none of those has data, so that a lost data
+// directory does not start a second cluster.
 #pragma once
 
 #include <optional>
@@ -12,15 +15,16 @@
 
 namespace clusterkit {
 
-// Empty without seeds.
+// Returns the seed that bootstraps the cluster, or an empty string if there are no seeds.
 std::string founderAmong(const std::vector<std::string>& seeds);
 
 struct SeedAnswer {
   std::string seed;
-  std::optional<ScannedPeer> seen;  // nothing: nobody is there
+  std::optional<ScannedPeer> seen;  // This is unset if no node responded there.
 };
 
-// What a node without data waits for before it founds a cluster, in one line; nothing: it founds one now.
+// Returns, in one line, why this node without data must not bootstrap a cluster yet. Returns nothing if it
+// must bootstrap now. `answers` has one entry for each seed.
 std::optional<std::string> whyNotFound(std::span<const SeedAnswer> answers, const Asker& self);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// How a node asks other nodes by HTTP, and how it lets them ask: both with the cluster's secrets. [any]
+// Both directions of HTTP between nodes, authenticated by the cluster's secrets.
 #pragma once
 
 #include <chrono>
@@ -12,7 +12,7 @@
 namespace clusterkit {
 
 struct PeerAccess {
-  // `log` outlives it.
+  // `log` must outlive the object. Any thread may use the members.
   PeerAccess(http::ClientAccess access, const http::ClusterSecrets& secrets, Log& log)
       : client(std::move(access), secrets),
         refused(log),
@@ -22,6 +22,7 @@ struct PeerAccess {
     filter.setSecrets(secrets);
   }
 
+  // Replaces the credentials for both directions. Only one thread at a time may call it.
   void change(http::ClientAccess access, const http::ClusterSecrets& secrets) {
     client.change(std::move(access), secrets);
     filter.setSecrets(secrets);

@@ -9,10 +9,10 @@
 namespace clusterkit::http {
 namespace {
 
-// What is proved never fits another purpose: each has keys of its own.
+// Requests and responses use different derived keys, so a proof for one is never valid for the other.
 constexpr std::string_view kQuestion = "clusterkit question", kAnswer = "clusterkit answer";
 
-// Each part with its length, so that no two lists of parts are the same text.
+// Each part is prefixed with its length, so different lists never give the same text.
 std::string joinedParts(std::initializer_list<std::string_view> parts) {
   std::string all;
   for (const std::string_view part : parts) all.append(std::to_string(part.size())).append(":").append(part);
@@ -40,7 +40,7 @@ std::string proofsOf(const ClusterSecrets& secrets, std::string_view purpose, co
   return proofs;
 }
 
-// Takes the same time wherever they differ.
+// Compares in constant time, wherever the texts differ.
 bool isSame(std::string_view a, std::string_view b) {
   unsigned difference = a.size() == b.size() ? 0 : 1;
   for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i)
@@ -77,7 +77,7 @@ bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const Memb
   return isProved(secrets, proofs, kAnswer, textOf(answer));
 }
 
-// "0000000000012ab4.…": when it was made in milliseconds, and that this process made it.
+// A challenge looks like "0000000000012ab4.…": its time in milliseconds, and an HMAC of that time.
 std::string Challenges::at(MonotonicTime now) const {
   const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch());
   const std::string time = hex64(static_cast<std::uint64_t>(age.count()));

@@ -1,10 +1,11 @@
-// How two nodes show each other that they know the cluster's secret, which itself is never sent. Pure.
+// The challenge-response protocol by which two nodes prove that they know the cluster's secret, without
+// sending it. Everything is pure.
 //
-//   asks                                  answers
+//   client                                server
 //   nonce                            ->
 //                                    <-   challenge
-//   question, challenge, proof       ->
-//                                    <-   answer, proof
+//   request, challenge, proof        ->
+//                                    <-   response, proof
 #pragma once
 
 #include <chrono>
@@ -18,42 +19,49 @@
 
 namespace clusterkit::http {
 
-inline constexpr const char* kNonceHeader = "X-ClusterKit-Nonce";          // of the one who asks
-inline constexpr const char* kChallengeHeader = "X-ClusterKit-Challenge";  // of the one who answers
-inline constexpr const char* kProofHeader = "X-ClusterKit-Proof";  // one for each secret that the sender has
+inline constexpr const char* kNonceHeader = "X-ClusterKit-Nonce";          // The client chooses the nonce.
+inline constexpr const char* kChallengeHeader = "X-ClusterKit-Challenge";  // The server issues the challenge.
+// This header has one proof for each of the sender's secrets.
+inline constexpr const char* kProofHeader = "X-ClusterKit-Proof";
 
-// The newest first. More than one while the cluster changes its secret; none: everybody is believed.
+// The newest secret comes first. There are several while the secret is being rotated. With none, nodes do not
+// authenticate.
 using ClusterSecrets = std::vector<std::string>;
 
+// MemberQuestion holds the parts of a request that a proof covers.
 struct MemberQuestion {
   Method method = Method::get;
-  std::string_view target = {};  // with its query
-  std::string_view asker = {};   // kAskerHeader
+  std::string_view target = {};  // The target includes the query string.
+  std::string_view asker = {};   // This is the value of kAskerHeader.
   std::string_view body = {};
   std::string_view nonce = {}, challenge = {};
 };
+// MemberAnswer holds the parts of a response that a proof covers.
 struct MemberAnswer {
-  std::string_view to;  // the proofs of its question, which no other question has
+  std::string_view to;  // These are the request's proofs, which tie the response to that one request.
   int status = 0;
   std::string_view body;
 };
 
-// Values of kProofHeader.
+// These return the value for kProofHeader.
 std::string proofsOf(const ClusterSecrets& secrets, const MemberQuestion& question);
 std::string proofsOf(const ClusterSecrets& secrets, const MemberAnswer& answer);
 
-// Whether one of the proofs was made with one of the secrets.
+// These return true if one of the proofs was made for this message with one of the secrets.
 bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberQuestion& question);
 bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberAnswer& answer);
 
-// Makes a proof worthless soon after it was sent. The challenges themselves say how old they are, so nobody has to
-// remember them. [any]
+// Challenges makes a proof expire soon after it was sent. A challenge contains its own signed time, so the
+// server need not store it. The class is immutable and thread-safe.
 class Challenges {
  public:
   static constexpr std::chrono::seconds kGoodFor{10};
 
-  explicit Challenges(std::string key) : key_(std::move(key)) {}  // random, and of this process only
+  // `key` must be random, and known only to this process.
+  explicit Challenges(std::string key) : key_(std::move(key)) {}
+  // Issues a challenge.
   std::string at(MonotonicTime now) const;
+  // Returns true if the challenge was issued with this key, at most kGoodFor ago.
   bool isGood(std::string_view challenge, MonotonicTime now) const;
 
  private:

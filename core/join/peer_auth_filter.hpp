@@ -1,5 +1,4 @@
-// What nodes ask each other, at a node that has the cluster's secret: it answers only who proves to know the secret, and
-// its answer proves as much.
+// The server's side of the authentication between nodes (see peer_auth.hpp).
 #pragma once
 
 #include <functional>
@@ -12,24 +11,27 @@
 
 namespace clusterkit::http {
 
-// Call::by of a GET that has proved the secret.
+// This is the Call::by of a GET request that has proved knowledge of the secret.
 inline constexpr std::string_view kByNode = "node";
 
+// If the node has a secret, PeerAuthFilter admits only requests that prove knowledge of it, and adds the
+// node's own proof to the response. Any thread may use it.
 class PeerAuthFilter {
  public:
-  // Who was turned away, and why. [any]
+  // This is called for a request with no secret or a wrong one, on the thread that calls admits().
   using Refused = std::function<void(const Request& request, const std::string& reason)>;
 
-  // `key`: random, for the challenges.
+  // `key` signs the challenges, and must be random.
   PeerAuthFilter(std::string key, Refused refused)
       : challenges_(std::move(key)), refused_(std::move(refused)) {}
 
-  // [any, one thread at a time] Counts from the next request on.
+  // Replaces the secrets, starting with the next request. Only one thread at a time may call it.
   void setSecrets(ClusterSecrets secrets);
 
-  // [any] False: the request is answered. True, also when there is no secret: its handler may go on.
+  // Returns true if the handler may proceed, which it always may if there is no secret. Returns false after
+  // responding with 401 and a new challenge.
   bool admits(const Request& request, Responder& responder) const;
-  bool hasSecret() const { return !secrets_.read()->empty(); }  // [any]
+  bool hasSecret() const { return !secrets_.read()->empty(); }
 
  private:
   Response challenge(std::string message) const;

@@ -19,10 +19,10 @@ constexpr http::ClientTimeouts kJoinTimeouts{.connect = 1s, .answer = 4s, .whole
 constexpr http::ClientTimeouts kLookTimeouts{.connect = 500ms, .answer = 1s, .whole = 2s};
 
 constexpr const char* kStatus = "/v1/status";
-constexpr const char* kUnnamed = "unnamed";  // an asker that the other node does not take note of
+constexpr const char* kUnnamed = "unnamed";  // The other node does not record an asker with this name.
 constexpr std::size_t kNonceBytes = 16;
 
-// The message of the API's error shape, or the body as it is.
+// Returns the message of the API's error object, or else the status and the start of the body.
 std::string parseRefusalReason(const http::ClientAnswer& answer) {
   if (const auto refusal = http::parseErrorResponse(answer)) return refusal->message;
   return "status " + std::to_string(answer.status) + ": " + answer.body.substr(0, 200);
@@ -40,7 +40,7 @@ http::ClientAnswer send(http::HttpClient& client, const Question& question,
                                                : client.get(question.target, headers);
 }
 
-// Asked as nobody: a node without a secret must not take in who will not believe its answer.
+// The request is anonymous, so that a node without a secret does not record a peer that will distrust it.
 std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
   const http::ClientAnswer answer =
       send(client, {.target = kStatus, .asker = kUnnamed}, {{http::kNonceHeader, nonce}});
@@ -50,7 +50,8 @@ std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
   throw Stranger(answer.status == 200 ? "another program responds there" : parseRefusalReason(answer));
 }
 
-// Throws Stranger for an answer that is not proved. `challenge`: of an earlier request; an empty one is fetched.
+// Throws Stranger if the response has no valid proof. `challenge` may come from an earlier request; if it is
+// empty, a new one is fetched.
 http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& secrets,
                        const Question& question, std::string& challenge) {
   if (secrets.empty()) return send(client, question);
@@ -125,7 +126,7 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
     return JoinRefusal{Kind::NoAnswer, error.what()};
   } catch (const Stranger& error) {
     return JoinRefusal{Kind::NoAnswer, error.what()};
-  } catch (const std::invalid_argument& error) {  // what a node advertises, or a seed, is no address
+  } catch (const std::invalid_argument& error) {  // An advertised address or a seed is malformed.
     return JoinRefusal{Kind::NoAnswer, error.what()};
   } catch (const JsonError& error) {
     return JoinRefusal{Kind::NoAnswer, std::string("the response cannot be read: ") + error.what()};
@@ -147,7 +148,7 @@ std::variant<ScannedPeer, NobodyThere> PeerClient::lookAt(
     return NobodyThere{error.what()};
   } catch (const Stranger& error) {
     return NobodyThere{error.what(), true};
-  } catch (const std::invalid_argument& error) {  // what a node advertises is no address
+  } catch (const std::invalid_argument& error) {  // An advertised address is malformed.
     return NobodyThere{error.what()};
   }
 }

@@ -1,5 +1,5 @@
-// What nodes ask each other by HTTP, before or beside the transport. With the cluster's secret a node proves that it
-// knows it, and believes only answers that prove the same. [any]
+// The HTTP requests that nodes send to each other, outside the transport. If the cluster has a secret, a node
+// proves that it knows the secret, and trusts only responses that prove the same.
 #pragma once
 
 #include <memory>
@@ -19,31 +19,34 @@ namespace clusterkit {
 struct JoinAcceptance {
   ClusterId cluster;
   std::uint32_t nodes = 0;
-  std::vector<Peer> members;  // whom to accept messages from
+  std::vector<Peer> members;  // The joining node must accept messages from these members.
 };
 struct JoinRefusal {
-  enum class Kind { NoAnswer, Refused, Removed };  // Removed: this member was taken out for good
+  enum class Kind { NoAnswer, Refused, Removed };  // Removed means that this member was removed permanently.
   Kind kind = Kind::NoAnswer;
   std::string reason;
 };
 
-// A node answers that does not belong to this one's cluster, or not yet.
+// Stranger is thrown if the other side responds, but does not prove that it knows this node's secret.
 struct Stranger : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// NobodyThere says why an address gave no trustworthy status.
 struct NobodyThere {
   std::string reason;
-  bool isStranger = false;  // a node answers, and one of the two lacks the other's secret
+  bool isStranger = false;  // Something responded, but the two sides do not share a secret.
 };
 
-// GETs to one node over one connection, within the ten seconds for which a challenge is good. One thread at a time.
+// PeerReader sends GET requests to one node over one connection. It reuses its first challenge, so it is
+// usable only for the ten seconds in which that is valid. Use it from one thread at a time.
 class PeerReader {
  public:
   PeerReader(std::unique_ptr<http::HttpClient> client, http::ClusterSecrets secrets)
       : client_(std::move(client)), secrets_(std::move(secrets)) {}
 
-  // Throws ClientError, and Stranger for a response that does not prove the secret.
+  // Blocks until the response arrives. Throws ClientError if the request fails, and Stranger if the response
+  // does not prove the secret.
   http::ClientAnswer get(const std::string& target, const http::ClientTimeouts& timeouts);
 
  private:
@@ -52,21 +55,22 @@ class PeerReader {
   std::string challenge_;
 };
 
+// PeerClient is thread-safe. Each request blocks for a few seconds at most, and ends early when its `abort`
+// switch is triggered.
 class PeerClient {
  public:
   PeerClient(http::ClientAccess access, http::ClusterSecrets secrets);
 
-  // [any, one thread at a time] Counts from the next question on.
+  // Replaces the credentials, starting with the next request. Only one thread at a time may call it.
   void change(http::ClientAccess access, http::ClusterSecrets secrets);
 
-  // Each call blocks for some seconds at most, less when `abort` is thrown.
-  // `body` is that of POST /join.
+  // Sends POST /join with `body`. Every failure is returned as a JoinRefusal.
   std::variant<JoinAcceptance, JoinRefusal> askToJoin(const std::string& address, const std::string& body,
                                                       std::shared_ptr<const http::AbortSwitch> abort) const;
-  // Who is there?
+  // Requests the status of the node at `address`, and identifies this node to it as `asker`.
   std::variant<ScannedPeer, NobodyThere> lookAt(const std::string& address, const Asker& asker,
                                                 std::shared_ptr<const http::AbortSwitch> abort) const;
-  // Does not block. Throws std::invalid_argument for what is no address.
+  // Creates a reader without connecting. Throws std::invalid_argument if `address` is malformed.
   PeerReader readerOf(const std::string& address, std::shared_ptr<const http::AbortSwitch> abort) const;
 
  private:

@@ -1,4 +1,4 @@
-// At which addresses a node looks for those that it does not hear. Pure.
+// Chooses the addresses that PeerScanner contacts in each round.
 #pragma once
 
 #include <string>
@@ -8,24 +8,27 @@
 
 namespace clusterkit {
 
+// PeerScanRound is pure, and not thread-safe.
 class PeerScanRound {
  public:
-  // Of one round, so that many dead addresses do not keep a worker.
+  // A round has at most this many targets, so that many dead addresses do not occupy a worker for long.
   static constexpr std::size_t kMaxAsked = 8;
-  enum class Whom { Everybody, TheSilent };  // the silent: those that the cluster does not hear
+  enum class Whom { Everybody, TheSilent };  // TheSilent selects the nodes that are down or suspect.
 
   struct Target {
     std::string address;
-    NodeId expected = {};  // empty: a seed
+    NodeId expected = {};  // The cluster has this node at the address. It is empty for a seed.
     friend bool operator==(const Target&, const Target&) = default;
   };
 
-  // `address`: of the node that looks. It does not look there, but where the cluster has it, if that is elsewhere.
+  // `address` is this node's own, and is never a target. If the cluster has another address for this node,
+  // that one is a target.
   PeerScanRound(MemberId self, std::string address, std::vector<std::string> seeds)
       : self_(self), address_(std::move(address)), seeds_(std::move(seeds)) {}
 
-  // At most kMaxAsked. Where there are more, each call goes on where the one before has ended, so that all have their
-  // turn. Seeds that are no node's address belong to everybody.
+  // Returns at most kMaxAsked targets. If there are more, each call continues where the previous one ended,
+  // so that all get their turn. Seeds that are not the address of a node are included only with
+  // Whom::Everybody.
   std::vector<Target> next(const ClusterState& state, Whom whom);
   void setSeeds(std::vector<std::string> seeds) { seeds_ = std::move(seeds); }
 

@@ -14,7 +14,7 @@ using Target = PeerScanRound::Target;
 using Whom = PeerScanRound::Whom;
 
 constexpr Duration kFirstScanPause = 200ms, kPause = 3s, kPauseSlack = 500ms;
-constexpr Duration kRemembered = 90s;  // of a caller who does not call again
+constexpr Duration kRemembered = 90s;  // A caller that does not call again is forgotten after this.
 constexpr std::size_t kMaxCallers = 8;
 constexpr unsigned kRoundsBetweenSeeds = 20;
 
@@ -50,14 +50,15 @@ void PeerScanner::stop() {
   later_.cancel();
 }
 
-// What was met at a seed that is none any more is nobody's concern; the rest is met again.
+// Findings at a former seed no longer matter, and the others will be found again.
 void PeerScanner::setSeeds(std::vector<std::string> seeds) {
   round_.setSeeds(std::move(seeds));
   strangers_.clear();
   misfits_.clear();
 }
 
-// At the first sight of the others, before an election among those left behind has ended.
+// The first scan starts as soon as the other nodes are known, before nodes that a recovery has left behind
+// can finish an election.
 void PeerScanner::onState(const ClusterState& state, Events) {
   if (state.exists() && !lookedAround_) lookedAround_ = look(round_.next(state, Whom::Everybody));
 }
@@ -114,7 +115,8 @@ void PeerScanner::seenBy(const Asker& asker) {
   lookLater();
 }
 
-// False when nobody is asked: there is nobody, or no worker is free.
+// Returns false if no scan starts: there is no target, a scan is running or was stopped, or no worker is
+// free.
 bool PeerScanner::look(std::vector<Target> targets) {
   if (looking_ || stopped_ || targets.empty()) return false;
   auto report = lifetime_.guard([this](const std::vector<Target>& asked, const Seen& seen) {
@@ -180,35 +182,35 @@ void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
   if (!misfit && !follow(seen))
     return meet(target.address, "the data directory of " + seen.node + " at " + target.address +
                                     " is an older copy: it has run elsewhere since; empty it");
-  // A node without a cluster is told when it asks to join.
+  // A node without a cluster learns of the mismatch when it asks to join.
   if (!misfit || !seen.cluster) return forget(target.address);
   misfits_[target.address] = target.expected;
   meet(target.address, seen.node + " at " + target.address + " cannot talk with this node: " + *misfit);
 }
 
-// It may lack the secret, or have another one, until somebody has changed its configuration, too.
+// The node may lack the secret or have another one. It is scanned until its configuration is changed too.
 void PeerScanner::judgeUnproved(const Target& target, const std::string& reason) {
   misfits_[target.address] = target.expected;
   const std::string who = target.expected.empty() ? "the node" : target.expected;
   meet(target.address, who + " at " + target.address + " is not trusted: " + reason);
 }
 
-// The same data folder, twice.
+// Handles a node that runs from the same data directory as this one, or from a copy of it.
 void PeerScanner::judgeTwin(const Target& target, const ScannedPeer& seen) {
-  if (seen.boot == self_.boot) return;  // itself by another name
+  if (seen.boot == self_.boot) return;  // It is this node, at another address.
   if (target.expected != coordinator_.current().nodeIdOf(self_.member)) {
     const auto caller = callers_.find(target.address);
-    if (caller != callers_.end())
-      caller->second.until = MonotonicTime::max();  // it has called once, and will not again
+    // The copy called once, and will not call again.
+    if (caller != callers_.end()) caller->second.until = MonotonicTime::max();
     return meet(target.address,
                 "a copy of this node's data directory runs at " + target.address + ": stop it");
   }
-  if (!seen.takesPart) return;  // its last moments, before this one takes over
+  if (!seen.takesPart) return;  // The other process is ending, and this one takes over.
   stop();
   findings_.isCopyOf(target.address);
 }
 
-// A node of another cluster looks for one of its own, or for a seed, here.
+// A node of another cluster expects one of its own nodes, or a seed, at this address.
 void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller) {
   const ClusterState& state = coordinator_.current();
   const std::string there = clusterOf(caller) + " at " + caller.address;
@@ -217,7 +219,7 @@ void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller)
   if (state.nodes.size() > 1 || !caller.hasLeader)
     return meet(caller.address, "another cluster, " + there + ", has a node " + expected +
                                     " at this address: remove it there");
-  // It lost its data, found no seeds in its configuration and began a cluster of its own.
+  // This node lost its data, had no seeds in its configuration, and bootstrapped a cluster of its own.
   meet(caller.address,
        "this node bootstrapped a cluster of its own, while the one that has it as " + expected + ", " +
            there +
@@ -226,7 +228,8 @@ void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller)
        true);
 }
 
-// Of a member that comes back elsewhere the configuration learns when there is a leader; there may be none without it.
+// Only a leader can record a member's new address, but without that member there may be no leader. So the
+// transport is told the address directly.
 bool PeerScanner::follow(const ScannedPeer& moved) {
   const MemberId member = moved.peer.member;
   if (moved.peer.endpoint.empty() || !moved.takesPart || transport_.isUp(member)) return true;
@@ -247,7 +250,8 @@ bool PeerScanner::follow(const ScannedPeer& moved) {
   if (record != nullptr && isOlderCopy(record->spec, spec, moved.previousBoot)) return false;
   if (std::exchange(followed_[member], moved.peer) != moved.peer)
     log_.info("member_moved", {{"member", member}, {"endpoint", moved.peer.endpoint}});
-  // As between members that have not moved: when all have, not every node connects to every other one.
+  // Learners stay passive, as they do without a move. So even if all members have moved, not every node
+  // connects to every other one.
   const std::vector<MemberId> learners = membership->all(MemberKind::Learner);
   const auto learns = [&](MemberId one) {
     return std::find(learners.begin(), learners.end(), one) != learners.end();

@@ -1,14 +1,10 @@
-// Finds out by HTTP what no message of the transport tells, for messages of strangers are dropped:
-//   - the cluster went on without this node: a survivor was made the whole cluster (`clusterkit recover`);
-//   - this node's data folder is a copy of another's that runs;
-//   - a member has moved to another address, while no leader could tell where;
-//   - another cluster is where a node of this one should be, or at a seed;
-//   - a node does not have the cluster's secret;
-//   - a member runs with another transport or consensus, or with the certificate of another name.
-// It looks at all others when it starts and while it reaches no leader, else at those that the cluster does not hear. Who
-// looks says who it is, so that the other side knows as much.
-//
-// Everything [loop] unless tagged.
+// Detects, over HTTP, problems that the transport cannot report because it drops messages from non-members:
+//   - The cluster continued without this node: `clusterkit recover` made a survivor the whole cluster.
+//   - This node's data directory is a copy of that of another running node.
+//   - A member has moved to another address while there was no leader to announce it.
+//   - Another cluster runs at the address of a node of this cluster, or at a seed.
+//   - A node does not have the cluster's secret.
+//   - A member runs another transport or consensus, or has a certificate with another name.
 #pragma once
 
 #include <functional>
@@ -28,18 +24,22 @@
 
 namespace clusterkit {
 
+// PeerScanner contacts all other nodes at the start, while it reaches no leader, and in every 20th round.
+// Otherwise it contacts only those that are down or suspect. Each request identifies this node, so the other
+// side learns the same facts. Use it on the node loop; the requests run on a worker.
 class PeerScanner final : public ClusterObserver {
  public:
   struct Findings {
-    // At most one of these two, once: it looks no longer then.
+    // At most one of the first two callbacks is called, and only once. The scanner has stopped by then.
     std::function<void(ClusterId by)> superseded;
-    std::function<void(const std::string& address)> isCopyOf;  // of the node there
-    // Each time that it has changed. `problem`: why this node should serve nobody; empty: it may.
+    std::function<void(const std::string& address)> isCopyOf;  // The original runs at `address`.
+    // This is called whenever the findings change. `problem` says why this node must not serve requests, and
+    // is empty if it may.
     std::function<void(std::string problem, std::vector<std::string> warnings)> met;
   };
 
-  // `self.expected` is not used. Registers itself with the coordinator; all outlive it, and `questions` the work of
-  // `workers`.
+  // Registers the scanner as an observer of the coordinator. `self.expected` is ignored. All references must
+  // outlive the scanner. `loop` and `questions` must also outlive the tasks that it gives to `workers`.
   PeerScanner(EventLoop& loop, Workers& workers, Coordinator& coordinator, TransportPort& transport,
               const PeerClient& questions, Log& log, Asker self, std::vector<std::string> seeds,
               Findings findings);
@@ -47,9 +47,9 @@ class PeerScanner final : public ClusterObserver {
   PeerScanner(const PeerScanner&) = delete;
   PeerScanner& operator=(const PeerScanner&) = delete;
 
-  void stop();  // looks and tells nothing any more
+  void stop();  // Aborts the scan. No further request is sent, and no callback is called.
   void setSeeds(std::vector<std::string> seeds);
-  // Another node has looked at this one.
+  // Reports that another node has requested this node's status. An unexpected asker is contacted in return.
   void seenBy(const Asker& asker);
 
   void onState(const ClusterState& state, Events events) override;
@@ -57,19 +57,19 @@ class PeerScanner final : public ClusterObserver {
   void onMembers(std::span<const Member>, LogIndex) override {}
 
  private:
-  // Who has looked at this node and should not have: it is looked at in turn.
+  // A Caller has contacted this node unexpectedly, and is scanned in return until `until`.
   struct Caller {
     NodeId expected;
     MonotonicTime until;
   };
   struct Stranger {
     std::string text;
-    bool isProblem = false;  // rather than a warning
+    bool isProblem = false;  // If this is false, the text is only a warning.
   };
   struct Seen {
     std::vector<ScannedPeer> nodes;
-    std::map<std::string, std::string>
-        unproved;  // by address: why a node there is not believed, or does not answer
+    // This says, by address, why the node there is not trusted or refuses this node.
+    std::map<std::string, std::string> unproved;
   };
 
   bool reachesLeader() const;
@@ -84,7 +84,7 @@ class PeerScanner final : public ClusterObserver {
   void judgeTwin(const PeerScanRound::Target& target, const ScannedPeer& seen);
   void judgeCaller(const NodeId& expected, const ScannedPeer& caller);
   void judgeMember(const PeerScanRound::Target& target, const ScannedPeer& seen);
-  bool follow(const ScannedPeer& moved);  // false: it is an older copy of the member
+  bool follow(const ScannedPeer& moved);  // Returns false if the peer is an older copy of the member.
   void meet(const std::string& address, std::string text, bool isProblem = false);
   void forget(const std::string& address);
   void tellMet();
@@ -100,8 +100,9 @@ class PeerScanner final : public ClusterObserver {
   Findings findings_;
   std::map<std::string, Stranger> strangers_;  // by address
   std::map<std::string, Caller> callers_;      // by address
-  std::map<std::string, NodeId> misfits_;      // by address: looked at again until their configuration fits
-  std::map<MemberId, Peer> followed_;          // as logged
+  // These addresses are scanned again until the configuration there matches.
+  std::map<std::string, NodeId> misfits_;
+  std::map<MemberId, Peer> followed_;  // These moves have been logged.
   std::string toldProblem_;
   std::vector<std::string> toldWarnings_;
   LoopTimer later_;

@@ -1,4 +1,5 @@
-// What a node says of itself when another one asks at its address (GET /v1/status), and who asks. Pure.
+// What a node reports about itself to another node (GET /v1/status), and how the asking node identifies
+// itself. The functions are pure.
 #pragma once
 
 #include <optional>
@@ -13,38 +14,39 @@
 namespace clusterkit {
 
 struct ScannedPeer {
-  std::string address;  // where it answered
+  std::string address;  // The node responded at this HTTP address.
   NodeId node;
-  Peer peer;  // without an endpoint when its version does not tell it
+  Peer peer;  // The endpoint is empty if the node's version does not report it.
   std::uint64_t boot = 0, previousBoot = 0;
-  ClusterId cluster;  // 0: none that it knows of
+  ClusterId cluster;  // This is 0 if the node knows of no cluster.
   std::string clusterName;
-  bool takesPart = false;  // its consensus runs
+  bool takesPart = false;  // The node's consensus is running.
   bool hasLeader = false;
-  // Of a node without a cluster and without data: which of its seeds is to found one.
+  // This is set only for a node without a cluster and without data. It is the seed that must bootstrap.
   std::optional<std::string> founder;
   PluginNames plugins = {};
 };
 
-// Nothing when another program answered.
+// Parses the body of GET /v1/status. Returns nothing if it is not the status of a node.
 std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::string_view status);
 
-// Told along with the question, in the header http::kAskerHeader.
+// Asker identifies the requesting node. It is sent in the header http::kAskerHeader.
 struct Asker {
   std::string address;
   MemberId member;
   std::uint64_t boot = 0;
-  ClusterId cluster;  // 0: none yet
-  NodeId expected =
-      {};  // which node of its cluster it looks for at the asked address; empty: whoever is there
-  PluginNames plugins = {};  // not in the header: the asker compares them with those in the status
+  ClusterId cluster;  // This is 0 if the node has no cluster yet.
+  // The asker expects this node of its cluster at the address. Empty means any node.
+  NodeId expected = {};
+  PluginNames plugins = {};  // These are not sent. The asker compares them with those in the status.
 
   friend bool operator==(const Asker&, const Asker&) = default;
 };
+// These convert to and from the header's value. parseAsker() returns nothing for a malformed one.
 std::string toText(const Asker& asker);
 std::optional<Asker> parseAsker(const std::string& text);
 
-// The latest generation among these that supersedes `own`; 0 when none does.
+// Returns the latest cluster generation in `seen` that supersedes `own`, or 0 if there is none.
 ClusterId successorOf(ClusterId own, std::span<const ScannedPeer> seen);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// The plugins that all nodes of a cluster must have alike, by their ids. Pure.
+// The ids of the plugins that must be the same on all nodes of a cluster. Everything is pure.
 #pragma once
 
 #include <optional>
@@ -7,15 +7,17 @@
 
 namespace clusterkit {
 
-// Empty: the node did not say. Such a name fits every other.
+// An empty id means that the node did not report it, and matches every other id.
 struct PluginNames {
   std::string transport = {}, consensus = {};
 
-  void note(std::string_view kind, const std::string& id);  // other kinds are ignored
+  // Sets the id for `kind`, and ignores other kinds.
+  void note(std::string_view kind, const std::string& id);
   friend bool operator==(const PluginNames&, const PluginNames&) = default;
 };
 
-// "plugins.transport: this node has 'tls', n1 has 'zmq'", for each that differs; nothing: the two nodes fit.
+// Describes each difference, such as "plugins.transport: this node has 'tls', n1 has 'zmq'". `one` and
+// `other` name the nodes in that text. Returns nothing if the plugins match.
 std::optional<std::string> pluginMismatch(const std::string& one, const PluginNames& ofOne,
                                           const std::string& other, const PluginNames& ofOther);
 

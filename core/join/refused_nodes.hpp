@@ -1,5 +1,4 @@
-// Nodes that ask without proving the cluster's secret, in the log: each of them once in ten minutes, however often it
-// asks, and not more than a few at a time. [any]
+// Logs nodes whose requests do not prove the cluster's secret.
 #pragma once
 
 #include <map>
@@ -11,6 +10,8 @@
 
 namespace clusterkit {
 
+// RefusedNodes logs each pair of address and reason once per kRemembered, and at most kMaxRefused pairs in
+// that time. It is thread-safe. The log must outlive it.
 class RefusedNodes {
  public:
   static constexpr std::size_t kMaxRefused = 64;

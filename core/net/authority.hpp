@@ -1,11 +1,12 @@
-// The part of an address that says where to connect. [any] pure
+// Extracts the host and port from an address. The function is pure.
 #pragma once
 
 #include <string_view>
 
 namespace clusterkit {
 
-// Of "http://user@host:80/path", or any part of it that has the host: "host:80".
+// Returns "host:80" for "http://user@host:80/path". Scheme, user, port and path are optional. The result
+// points into `text`, and is not validated.
 constexpr std::string_view parseAuthority(std::string_view text) {
   if (const std::size_t scheme = text.find("://"); scheme != std::string_view::npos)
     text.remove_prefix(scheme + 3);

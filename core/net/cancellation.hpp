@@ -1,4 +1,4 @@
-// How a blocking call is ended from outside.
+// Lets the caller of a blocking function end it early.
 #pragma once
 
 #include <chrono>
@@ -6,8 +6,8 @@
 
 namespace clusterkit::net {
 
-// Asked at least every kGlance while a call blocks. The call ends with what it throws: its time is up, or
-// nobody wants the result any more.
+// A blocking function calls this at least once per kGlance. To cancel, for example at a deadline, the
+// callback throws, and the blocking function passes the exception on.
 using Cancellation = std::function<void()>;
 inline constexpr std::chrono::milliseconds kGlance{20};
 

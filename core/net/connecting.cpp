@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kAttemptDelay{250};  // RFC 8305, section 5
 
-// What a socket that can be written says: 0 is connected.
+// Returns the result of the connect of a writable socket: 0, or an errno.
 int outcomeOf(const Socket& socket) {
   int error = 0;
   socklen_t size = sizeof error;
@@ -84,7 +84,7 @@ void Connecting::failed(const SocketAddress& to, int error) {
   beginAt_ = {};
 }
 
-// Until an attempt is decided, another one should begin, or cancellation wants to be asked.
+// Waits until an attempt ends, the next one is due, or the cancellation must be checked.
 void Connecting::await(Clock::time_point now) {
   std::vector<pollfd> writable;
   for (const Attempt& attempt : attempts_) writable.push_back({attempt.socket.descriptor(), POLLOUT, 0});

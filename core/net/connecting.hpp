@@ -1,5 +1,4 @@
-// Connects to a host that may have several addresses, some of them dead (Happy Eyeballs, RFC 8305): IPv6 and
-// IPv4 by turns; the next attempt begins when one fails or after 250 ms, and those before it go on.
+// Connects to a host that may have several addresses, some of them unreachable (Happy Eyeballs, RFC 8305).
 #pragma once
 
 #include <chrono>
@@ -13,26 +12,31 @@
 
 namespace clusterkit::net {
 
-// In the order of the attempts: the given one, but with the two families by turns. Pure.
+// Returns the addresses in the order of the attempts. The two families alternate, and each keeps its given
+// order.
 std::vector<SocketAddress> byTurns(const std::vector<SocketAddress>& preferred);
 
-// No address took a connection: nothing was sent.
+// ConnectError means that no address accepted a connection, so nothing was sent.
 class ConnectError : public std::runtime_error {
  public:
   ConnectError(int error, const std::string& message) : std::runtime_error(message), error_(error) {}
-  int error() const { return error_; }  // errno of the last address that failed; ETIMEDOUT: no answer in time
+  // Returns the errno of the last address that failed. ETIMEDOUT means that it did not respond in time.
+  int error() const { return error_; }
 
  private:
   int error_;
 };
 
+// Connecting tries IPv6 and IPv4 addresses alternately. It starts the next attempt when one fails or after
+// 250 ms, and earlier attempts continue. Use it from one thread.
 class Connecting {
  public:
-  // Each address has `timeout` to answer.
+  // `timeout` limits the attempt at each address.
   Connecting(const std::vector<SocketAddress>& addresses, std::chrono::milliseconds timeout);
 
-  // The first connection that comes about, as a blocking socket; called again, the next one: for those who
-  // find that the first is of no use. Throws ConnectError when no address is left, or what `cancellation` throws.
+  // Blocks until a connection is established, and returns it as a blocking socket. A caller that cannot use
+  // it may call again for the next one. Throws ConnectError if no address is left, or whatever `cancellation`
+  // throws.
   Socket next(const Cancellation& cancellation);
 
  private:
@@ -50,7 +54,7 @@ class Connecting {
   const std::chrono::milliseconds timeout_;
   std::deque<SocketAddress> left_;
   std::vector<Attempt> attempts_;
-  Clock::time_point beginAt_{};  // the next attempt
+  Clock::time_point beginAt_{};  // The next attempt starts at this time.
   int error_ = 0;
   std::string problem_;
 };

@@ -1,4 +1,5 @@
-// The addresses in a transport's options and of its peers. Errors are thrown as the plugin SDK's Error.
+// Parses the addresses in a transport's options and those of its peers. Errors are thrown as the plugin SDK's
+// Error. All functions but listenForPeers() are pure.
 #pragma once
 
 #include <cstdint>
@@ -10,17 +11,20 @@
 
 namespace clusterkit::net {
 
-// "host:port", "[v6]:port", ":port". An empty host becomes defaultHost; without a port, defaultPort counts.
-// Throws Error(CK_INVALID) that quotes the text. Pure.
+// Parses "host:port", "[v6]:port" or ":port". An empty host becomes `defaultHost`. A missing port becomes
+// `defaultPort`, and is an error in the overload without one. Throws Error(CK_INVALID), which quotes the
+// text.
 Address parseEndpoint(std::string_view text, std::string_view defaultHost);
 Address parseEndpoint(std::string_view text, std::string_view defaultHost, std::uint16_t defaultPort);
 
-// Throws Error(CK_INVALID) when other nodes could not dial a transport with these options. Pure.
+// Throws Error(CK_INVALID) if other nodes could not dial the transport, because `listen` is a wildcard and
+// `advertise` is empty.
 void requireDialable(const Address& listen, std::string_view advertise);
-// What other nodes dial: `advertise`, with the port of `bound` if it has none; `bound` if it is empty. Pure.
+// Returns the address that other nodes dial. This is `advertise`, with the port of `bound` if it has none, or
+// `bound` if `advertise` is empty. Throws Error(CK_INVALID) if `advertise` is malformed.
 std::string advertisedEndpoint(const Address& bound, std::string_view advertise);
 
-// listenOn(), with the errors that ck_transport_1.start promises.
+// Works like listenOn(), but throws the errors that ck_transport_1.start specifies.
 Listening listenForPeers(const Address& wanted, int backlog);
 
 }  // namespace clusterkit::net

@@ -5,7 +5,7 @@
 
 namespace clusterkit::net::keepalive {
 
-// These options fail only for a socket that is no TCP socket.
+// These options fail only if the socket is not a TCP socket.
 void enable(const Socket& socket) {
   const auto choose = [&](int level, int option, int value) {
     ::setsockopt(socket.descriptor(), level, option, &value, sizeof value);

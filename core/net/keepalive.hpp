@@ -1,4 +1,5 @@
-// How soon TCP itself notices that the other host is gone: for all connections between nodes alike.
+// The TCP keepalive settings of all connections between nodes. They determine how soon the kernel notices
+// that the other host is gone.
 #pragma once
 
 #include "net/socket.hpp"
@@ -7,7 +8,7 @@ namespace clusterkit::net::keepalive {
 
 inline constexpr int idleSeconds = 5, intervalSeconds = 2, probes = 3;
 
-// Also turns Nagle's algorithm off: a transport gathers its writes itself.
+// Enables keepalive. Also disables Nagle's algorithm, because a transport batches its writes itself.
 void enable(const Socket& socket);
 
 }  // namespace clusterkit::net::keepalive

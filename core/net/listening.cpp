@@ -24,7 +24,7 @@ void set(const Socket& socket, int level, int option, int value) {
 
 Socket listenAt(const SocketAddress& address, int backlog) {
   Socket socket(address.family());
-  // Reuse after a restart. Without SO_REUSEPORT no port is shared with a process that runs.
+  // This allows reuse after a restart. Without SO_REUSEPORT, a running process cannot share the port.
   set(socket, SOL_SOCKET, SO_REUSEADDR, 1);
   if (address.family() == AF_INET6) set(socket, IPPROTO_IPV6, IPV6_V6ONLY, address.host() == "::" ? 0 : 1);
   check(::bind(socket.descriptor(), address.data(), address.size()));

@@ -11,16 +11,17 @@
 namespace clusterkit::net {
 
 struct Listening {
-  std::vector<Socket> sockets;  // not blocking; at least one
-  std::uint16_t port = 0;       // of all of them
+  std::vector<Socket> sockets;  // There is at least one socket. All are non-blocking.
+  std::uint16_t port = 0;       // All sockets have this port.
 };
 
-// Port 0 takes a free one. "::" takes clients over IPv4, too. An address of a name that this machine does not
-// have is passed over when it has another one: "localhost" is often ::1 where there is no IPv6. Blocks while
-// a name is looked up. Throws LookupError, or std::system_error with an errno.
+// Listens on each address of the host. Port 0 picks a free port. "::" also accepts IPv4 clients. An address
+// that this machine lacks is skipped if another one works: "localhost" often includes ::1 on machines without
+// IPv6. Blocks while a name is resolved. Throws LookupError, or std::system_error with an errno.
 Listening listenOn(const Address& address, int backlog);
 
-// The next connection that waits there, not blocking. Nothing: errno says why, EAGAIN when there is none.
+// Accepts the next pending connection as a non-blocking socket. Returns nothing and sets errno on failure;
+// EAGAIN means that no connection is pending.
 std::optional<Socket> acceptFrom(const Socket& listening);
 
 }  // namespace clusterkit::net

@@ -1,4 +1,4 @@
-// The IP addresses behind a host, by the system: /etc/hosts, DNS.
+// Resolves a host to its IP addresses with the system's resolver (/etc/hosts, DNS).
 #pragma once
 
 #include <stdexcept>
@@ -14,11 +14,11 @@ class LookupError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Each address once, the preferred one first (RFC 6724); at least one. Blocks for a name, for as long as the
-// name service takes. Throws LookupError. [any]
+// Returns at least one address, without duplicates, the preferred one first (RFC 6724). For a name, it blocks
+// as long as the name service takes. Throws LookupError if there is no address. [any]
 std::vector<SocketAddress> lookUp(const Address& address);
 
-// Whether `host` is an IP address itself, which needs no name service.
+// Returns true if `host` is an IP address, which needs no name service.
 bool isIpAddress(const std::string& host);
 
 }  // namespace clusterkit::net

@@ -1,4 +1,4 @@
-// What a transport counts of one peer, for ck_transport_1.stats.
+// A transport's statistics for one peer, for ck_transport_1.stats.
 #pragma once
 
 #include <clusterkit/transport.h>
@@ -8,7 +8,7 @@
 
 namespace clusterkit::net {
 
-// [any]
+// Any thread may read and update the counters. add() and addTo() leave `up` alone.
 struct PeerCounters {
   std::atomic<bool> up{false};
   std::atomic<std::uint64_t> sent{0}, received{0}, dropped{0}, sentBytes{0}, receivedBytes{0}, connects{0};

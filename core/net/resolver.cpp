@@ -33,7 +33,8 @@ struct Resolver::Question {
 
 Resolver& Resolver::system() {
   const ForkGuard whileMade;
-  // Never destroyed: a lookup may be under way when the process ends. One that is under way at a fork never ends there.
+  // The resolver is never destroyed, because a lookup may be running when the process exits. A forked child
+  // gets its own, because a lookup that was running at the fork never ends there.
   static const auto& one = *new PerProcess<Resolver>;
   return one.get();
 }

@@ -1,6 +1,4 @@
-// Looks names up so that whoever waits can leave: the system's lookup cannot be interrupted, so it runs on a
-// thread of its own, one at a time for each name. A lookup that hangs ends by the system's own timeout. It
-// holds nothing but its own state and may outlive the resolver.
+// Name resolution that the caller can cancel.
 #pragma once
 
 #include <functional>
@@ -15,16 +13,19 @@
 
 namespace clusterkit::net {
 
+// The system's lookup cannot be interrupted, so Resolver runs it on a separate thread, at most one per name
+// at a time. A lookup that hangs ends with the system's own timeout. Its thread holds only its own state, and
+// may outlive the resolver. The class is thread-safe.
 class Resolver {
  public:
   using Lookup = std::function<std::vector<SocketAddress>(const Address&)>;
 
   explicit Resolver(Lookup lookup = lookUp) : lookup_(std::move(lookup)) {}
-  // The one of this process.
+  // Returns the resolver that the whole process shares.
   static Resolver& system();
 
-  // At least one, looked up anew. An IP address is its own answer. Throws LookupError, or what `cancellation`
-  // throws. [any]
+  // Returns at least one address. Nothing is cached, and an IP address is returned without a lookup. Throws
+  // LookupError, or whatever `cancellation` throws.
   std::vector<SocketAddress> resolve(const Address& address, const Cancellation& cancellation);
 
  private:
@@ -33,7 +34,7 @@ class Resolver {
 
   const Lookup lookup_;
   std::mutex mutex_;
-  std::map<std::string, std::weak_ptr<Question>> asked_;  // by host; guarded by mutex_
+  std::map<std::string, std::weak_ptr<Question>> asked_;  // The key is the host. mutex_ guards the map.
 };
 
 }  // namespace clusterkit::net

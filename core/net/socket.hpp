@@ -1,4 +1,4 @@
-// IP addresses as the kernel takes them, and the sockets that use them.
+// IP addresses in the kernel's format, and an owning handle for sockets.
 #pragma once
 
 #include <sys/socket.h>
@@ -13,7 +13,7 @@
 
 namespace clusterkit::net {
 
-// An IP address with a port.
+// SocketAddress is an IP address with a port.
 class SocketAddress {
  public:
   SocketAddress(const sockaddr* address, socklen_t size);
@@ -36,15 +36,16 @@ class SocketAddress {
 
 std::string toString(const SocketAddress& address);  // "127.0.0.1:8080", "[::1]:8080"
 
-// An owned stream socket, close-on-exec.
+// Socket owns the descriptor of a socket, and closes it on destruction.
 class Socket {
  public:
-  explicit Socket(int family);  // not blocking; throws std::system_error
-  // Owns a socket that somebody else has opened.
+  // Opens a non-blocking, close-on-exec stream socket. Throws std::system_error.
+  explicit Socket(int family);
+  // Takes ownership of a socket that is already open.
   static Socket owning(int descriptor) { return Socket(OwnedDescriptor(descriptor)); }
 
   int descriptor() const { return descriptor_.get(); }
-  int release() { return descriptor_.release(); }  // the caller closes the descriptor
+  int release() { return descriptor_.release(); }  // The caller must close the descriptor.
 
  private:
   explicit Socket(OwnedDescriptor opened) : descriptor_(std::move(opened)) {}

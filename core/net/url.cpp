@@ -8,7 +8,7 @@ namespace {
 
 std::uint16_t portOfScheme(bool secure) { return secure ? 443 : 80; }
 
-// Takes the front of `text` away, up to one of `ends`.
+// Removes and returns the front of `text`, up to the first of the characters `ends`.
 std::string_view takeUntil(std::string_view& text, std::string_view ends) {
   const std::string_view front = text.substr(0, text.find_first_of(ends));
   text.remove_prefix(front.size());
@@ -86,7 +86,7 @@ std::optional<Url> urlOf(const UrlParts& parts) {
   const bool secure = isScheme(parts.scheme, "https");
   if ((!secure && !isScheme(parts.scheme, "http")) || parts.authority.empty()) return std::nullopt;
   const auto server = parts.server(portOfScheme(secure));
-  // Brackets stand around an IPv6 address, and nowhere else.
+  // Brackets are allowed only around an IPv6 address.
   if (!server || server->host.find_first_of("[]") != std::string::npos ||
       !parts.authority.starts_with(hostOf(*server)))
     return std::nullopt;

@@ -1,4 +1,4 @@
-// URLs of HTTP. Nothing is decoded: a server gets the path as it was written. [any] pure
+// HTTP URLs. Nothing is percent-decoded, so a server gets the path as it was written. Everything is pure.
 #pragma once
 
 #include <cstdint>
@@ -10,17 +10,19 @@
 
 namespace clusterkit {
 
-// Any text, cut where RFC 3986 cuts a URL. The parts point into the text and are not checked.
+// UrlParts splits any text at the delimiters of RFC 3986. The parts point into the text, and are not
+// validated.
 struct UrlParts {
   explicit UrlParts(std::string_view text);
 
-  // Any host, also an empty one. Nothing for a port that is no number from 1 to 65535.
+  // Returns the host, which may be empty or invalid, and the port. Returns nothing if the port is not a
+  // number from 1 to 65535.
   std::optional<Address> server(std::uint16_t defaultPort) const;
 
-  std::string_view scheme;  // empty: the text begins with its authority
+  std::string_view scheme;  // This is empty if the text begins with its authority.
   std::string_view authority;
   std::string_view target;    // path and query
-  std::string_view fragment;  // with its '#'
+  std::string_view fragment;  // The fragment includes its '#'.
 };
 
 struct Url {
@@ -29,18 +31,20 @@ struct Url {
   std::string target = "/";  // path and query
 
   bool sameServer(const Url& other) const { return secure == other.secure && server == other.server; }
-  std::string authority() const;  // for the Host header: without the scheme's own port
+  // Returns the value of the Host header, which omits the scheme's default port.
+  std::string authority() const;
 };
 
-// Whether the text has no blank, no control character and only ASCII.
+// Returns true if the text is ASCII, and has no space and no control character.
 bool isVisibleAscii(std::string_view text);
 
-// Nothing for anything but http://host[:port][/path] and https://…
+// Returns nothing unless the parts have the form http[s]://host[:port][/path].
 std::optional<Url> urlOf(const UrlParts& parts);
-// The same, of visible ASCII and with a host that parseAddress takes.
+// Works like urlOf(), but also requires visible ASCII and a host that parseAddress() accepts.
 std::optional<Url> parseUrl(std::string_view text);
 
-// Where a redirect leads that `from` has answered with; nothing for what is no http URL.
+// Resolves the Location header of a response from `from`. Returns nothing if the result is not an HTTP or
+// HTTPS URL.
 std::optional<Url> redirected(const Url& from, std::string_view location);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// The protocol that a client offers in its handshake (RFC 7301). Unless it is told otherwise, that is HTTP/1.1.
+// Sets the protocol that a client offers in its handshake (RFC 7301). The default is HTTP/1.1.
 #pragma once
 
 #include <string_view>
@@ -7,7 +7,8 @@
 
 namespace clusterkit::tls {
 
-// Before the handshake. `protocol` has up to 255 bytes, such as "h2"; empty: the client offers none.
+// Call this before the handshake. `protocol` has up to 255 bytes, such as "h2". If it is empty, the client
+// offers none.
 void offerProtocol(Stream& stream, std::string_view protocol);
 
 }  // namespace clusterkit::tls

@@ -18,7 +18,8 @@ std::string_view bytesOf(const ASN1_STRING* text) {
           static_cast<std::size_t>(ssl.ASN1_STRING_length(text))};
 }
 
-// As UTF-8, each once. One that cannot be decoded is there as a control character, which no name may have.
+// Returns the distinct common names as UTF-8. One that cannot be decoded becomes a control character, which
+// no valid name contains.
 std::vector<std::string> commonNamesIn(const X509_NAME* name) {
   const OpenSsl& ssl = openssl();
   std::vector<std::string> names;
@@ -36,7 +37,7 @@ std::vector<std::string> commonNamesIn(const X509_NAME* name) {
   return names;
 }
 
-// For messages; empty when there is none.
+// Returns the last common name for messages, or an empty string.
 std::string commonNameIn(const X509_NAME* name) {
   const std::vector<std::string> names = commonNamesIn(name);
   return names.empty() ? "" : names.back();
@@ -58,7 +59,7 @@ void eachName(const X509* certificate, Visit visit) {
     visit(*static_cast<const GENERAL_NAME*>(ssl.OPENSSL_sk_value(list, i)));
 }
 
-// Without control characters: U+0000 to U+001F, U+007F to U+009F.
+// Accepts a name of 1 to 256 bytes without control characters (U+0000 to U+001F, U+007F to U+009F).
 bool isPlain(std::string_view name) {
   unsigned char before = 0;
   for (const char c : name) {

@@ -1,4 +1,4 @@
-// What is said in a certificate.
+// Reads the fields of a certificate.
 #pragma once
 
 #include <optional>
@@ -10,17 +10,20 @@
 
 namespace clusterkit::tls {
 
-// Whom it names: the common name, or the first DNS name, e-mail address or URI. Nothing when there is none, when it
-// is ambiguous, and for names that are too long, have control characters or cannot be decoded.
+// Returns the holder's name: the common name, or else the first DNS name, e-mail address or URI. Returns
+// nothing if there is no name or several common names, or if the name is too long, has control characters or
+// cannot be decoded.
 std::optional<std::string> holderOf(const X509* certificate);
-// Empty, or that it has several common names. Authorities write them in either order, so none of them is the holder's.
+// Returns a message if the certificate has several common names, and otherwise an empty string. CAs write
+// them in either order, so none of them identifies the holder.
 std::string whyAmbiguous(const X509* certificate);
 Period periodOf(const X509* certificate);
-// The time in which all of `chain` are valid, with the name in the first.
+// Returns the period in which all certificates of `chain` are valid, with the holder of the first.
 Period periodOf(const STACK_OF(X509) * chain);
-// The hosts that it is for: names and IP addresses.
+// Returns the DNS names and IP addresses that the certificate is valid for.
 std::vector<std::string> hostsOf(const X509* certificate);
+// Returns the issuer's common name for messages, or a placeholder if it has none.
 std::string issuerOf(const X509* certificate);
-std::string toText(const ASN1_TIME* time);  // "2026-12-21"
+std::string toText(const ASN1_TIME* time);  // Formats the date, such as "2026-12-21".
 
 }  // namespace clusterkit::tls

@@ -22,7 +22,8 @@ struct Entry {
 std::shared_ptr<const Context> clientContext(const Files& files) {
   const ForkGuard whileLocked;
   static std::mutex mutex;
-  // Guarded by mutex; the newest first. Never destroyed: OpenSSL has cleaned up by then.
+  // `mutex` guards the entries, and the newest is first. They are never destroyed, because OpenSSL has
+  // cleaned up by then.
   static auto& entries = *new std::deque<Entry>;
   const FileStamps stamps(files);
   const std::lock_guard lock(mutex);

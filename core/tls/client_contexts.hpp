@@ -1,12 +1,12 @@
-// The contexts of this process's clients. Each connection asks for its own, and gets the one that others with the same
-// files have, as long as the files are unchanged. [any]
+// A process-wide cache of the TLS contexts of clients.
 #pragma once
 
 #include "tls/context.hpp"
 
 namespace clusterkit::tls {
 
-// Throws SetupError.
+// Returns the context for `files`. Connections with the same files share one, as long as the files are
+// unchanged, so call this for each connection. Throws SetupError. [any]
 std::shared_ptr<const Context> clientContext(const Files& files);
 
 }  // namespace clusterkit::tls

@@ -7,9 +7,9 @@
 namespace clusterkit::tls {
 
 struct ClientIdentity {
-  std::string name;   // empty: it showed no certificate, or one that names nobody
-  std::string fault;  // why its certificate names nobody
-  // When the certificate or one above it ends.
+  std::string name;   // This is empty if the client showed no certificate, or one without a usable name.
+  std::string fault;  // This says why the certificate has no usable name.
+  // The first certificate of the chain expires at this time. It is max() without a certificate.
   std::chrono::sys_seconds ends = std::chrono::sys_seconds::max();
 
   bool endsWithin(std::chrono::milliseconds time) const {

@@ -30,7 +30,7 @@ int chooseProtocol(SSL*, const unsigned char** chosen, unsigned char* chosenSize
   return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
-// Of the certificate's own days.
+// Returns a warning if the certificate itself has expired or is not valid yet.
 std::string warningAbout(const std::string& file, const X509* certificate) {
   const OpenSsl& ssl = openssl();
   const ASN1_TIME* end = ssl.X509_get0_notAfter(certificate);
@@ -80,7 +80,7 @@ Context::Context(const Files& files, Side side)
   ssl.SSL_CTX_set_options(raw(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   // An idle connection needs no buffers.
   ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_MODE, SSL_MODE_RELEASE_BUFFERS, nullptr);
-  // A session is in its client's ticket; nothing is kept here.
+  // A session is stored in the client's ticket, and not on the server.
   ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF, nullptr);
   ssl.X509_STORE_set_flags(ssl.SSL_CTX_get_cert_store(raw()), X509_V_FLAG_PARTIAL_CHAIN);
   using Of = FileError::Of;
@@ -97,7 +97,7 @@ std::shared_ptr<const Context> Context::forServer(const Files& files, ClientCert
   constexpr std::string_view kSessions = "clusterkit";
   ssl.SSL_CTX_set_session_id_context(out->raw(), bytes(kSessions), kSessions.size());
   if (clients == ClientCertificates::None) {
-    // The node trusts them when it asks other nodes, and that client reports what is wrong with the file.
+    // The node's HTTP client also uses these CAs, and reports what is wrong with the file.
     try {
       if (!files.authorities.empty()) out->trust(files.authorities, false);
     } catch (const FileError&) {
@@ -118,7 +118,7 @@ std::shared_ptr<const Context> Context::forClient(const Files& files) {
   ssl.SSL_CTX_set_alpn_protos(out->raw(), bytes(kHttp11), kHttp11.size());
   if (files.lenient) ssl.SSL_CTX_clear_options(out->raw(), SSL_OP_NO_RENEGOTIATION);
   if (files.anyServer) return out;
-  std::error_code unreadable;  // trust() tells it
+  std::error_code unreadable;  // trust() reports an unreadable path.
   if (files.authorities.empty())
     ssl.SSL_CTX_set_default_verify_paths(out->raw());
   else if (files.lenient && std::filesystem::is_directory(files.authorities, unreadable))
@@ -137,7 +137,7 @@ std::shared_ptr<const Context> Context::forPeers(const Files& files) {
   // No session is resumed: each connection shows its certificate.
   ssl.SSL_CTX_set_options(out->raw(), SSL_OP_NO_TICKET);
   ssl.SSL_CTX_set_num_tickets(out->raw(), 0);
-  // Else OpenSSL verifies the own certificate in each handshake, to send its authority along.
+  // Otherwise OpenSSL verifies the own certificate in each handshake, in order to send its CA along.
   ssl.SSL_CTX_ctrl(out->raw(), SSL_CTRL_MODE, SSL_MODE_NO_AUTO_CHAIN, nullptr);
   out->trust(files.authorities, false);
   ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, judgePeer);
@@ -174,7 +174,7 @@ void Context::trust(const std::string& file, bool tellClients) {
   const OpenSsl& ssl = openssl();
   const std::vector<Owned<X509>> all = readCertificates(FileError::Of::Authorities, file);
   for (const Owned<X509>& authority : all) {
-    // A server that asks for no certificate verifies none, and only watches their ends.
+    // A server that asks for no certificate verifies none, and only watches when the CAs expire.
     if (tellClients || !ofServer())
       ssl.X509_STORE_add_cert(ssl.SSL_CTX_get_cert_store(raw()), authority.get());
     if (tellClients) ssl.SSL_CTX_add_client_CA(raw(), authority.get());

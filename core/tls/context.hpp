@@ -1,5 +1,4 @@
-// What the TLS connections of a server or a client share: certificate, key, authorities, and the rules of this
-// project: TLS 1.2 and newer, no renegotiation, HTTP/1.1 or the nodes' own protocol. [any]
+// The settings that the TLS connections of a server or a client share.
 #pragma once
 
 #include <cstdint>
@@ -15,32 +14,33 @@ struct ssl_ctx_st;
 
 namespace clusterkit::tls {
 
-// No connection can be made, whoever is on the other side.
+// SetupError means that no connection can be made, whoever the other side is.
 class SetupError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-// The machine has no OpenSSL.
+// LoadError means that OpenSSL cannot be loaded.
 class LoadError : public SetupError {
  public:
   using SetupError::SetupError;
 };
 
-// Paths of PEM files.
+// Files holds the paths of PEM files, and a client's options for verification.
 struct Files {
-  std::string certificate = {},
-              key = {};  // both or none; the certificate first, then those between it and its authority
+  // Set both or neither. The certificate file has the own certificate first, then the intermediate CAs.
+  std::string certificate = {}, key = {};
   std::string authorities = {};
-  bool anyServer = false;  // a client believes whoever answers
-  // For a client of other people's servers. A server may renegotiate, to ask for a certificate; its certificate may
-  // have its IP address as a name; `authorities` may be a folder as `openssl rehash` leaves it.
+  bool anyServer = false;  // A client does not verify the server's certificate.
+  // This relaxes the rules for a client of third-party servers. A server may renegotiate to ask for a
+  // certificate. Its certificate may have its IP address as a DNS name. `authorities` may be a directory
+  // prepared by `openssl rehash`.
   bool lenient = false;
 
   friend auto operator<=>(const Files&, const Files&) = default;
 };
 
-// A file that cannot be used; what() is "FILE: why".
+// FileError means that a file cannot be used. what() is "FILE: reason".
 class FileError : public SetupError {
  public:
   enum class Of : std::uint8_t { Certificate, Key, Authorities };
@@ -54,27 +54,33 @@ class FileError : public SetupError {
   std::string reason_;
 };
 
-// Whether a server asks its clients for a certificate, which one of its authorities has signed.
+// This says whether a server asks clients for a certificate signed by one of its CAs.
 enum class ClientCertificates : std::uint8_t { None, Optional, Required };
 
+// Context holds a certificate, its key and the trusted CAs. It enforces TLS 1.2 or newer, no renegotiation,
+// and HTTP/1.1 or the nodes' own protocol. It is immutable, so any thread may use it.
 class Context {
  public:
-  // Each throws SetupError.
+  // The three factories read the files, and throw SetupError if that fails.
   static std::shared_ptr<const Context> forServer(const Files& files, ClientCertificates clients);
-  // Without authorities it trusts those of the system.
+  // Without `authorities`, the client trusts the system's CAs.
   static std::shared_ptr<const Context> forClient(const Files& files);
-  // For both ends of a connection between nodes. Each end shows a certificate of one of the authorities that is good
-  // for servers and clients. The caller compares the name in it (peer.hpp); no host is compared.
+  // Creates the context for both ends of a connection between nodes. Each end must show a certificate from
+  // one of the CAs that is valid for both servers and clients. The host is not verified: the caller compares
+  // the name in the certificate (see peer.hpp).
   static std::shared_ptr<const Context> forPeers(const Files& files);
 
   bool ofServer() const { return side_ == Side::Server; }
   bool ofPeers() const { return side_ == Side::Both; }
-  const std::string& authorities() const { return authorities_; }  // the file; empty: the system's
-  // What will keep others from accepting the certificate, in one line; empty: nothing.
+  // Returns the path of the CA file. Empty means the system's CAs.
+  const std::string& authorities() const { return authorities_; }
+  // Returns, in one line, why others will reject the own certificate, or an empty string.
   const std::string& warning() const { return warning_; }
-  const std::optional<Period>& own() const { return own_; }  // nothing without a certificate
-  // The authority that ends first, of those in the certificate's file and in that of the authorities. One that was
-  // renewed under its name does not count. One that has ended counts if it has signed our chain, or all have ended.
+  // Returns the validity of the own certificate, if there is one.
+  const std::optional<Period>& own() const { return own_; }
+  // Returns the CA that expires first, among those in the certificate file and the CA file. A CA that has
+  // been renewed under the same name is ignored. An expired CA is considered only if it signed the own chain,
+  // or if all have expired.
   std::optional<Period> nextAuthority(std::chrono::sys_seconds now) const;
   ssl_ctx_st* raw() const { return raw_.get(); }
 
@@ -82,7 +88,7 @@ class Context {
   enum class Side : std::uint8_t { Server, Client, Both };
   struct Authority {
     Period period;
-    bool ours = false;  // above our own certificate
+    bool ours = false;  // The CA is in the chain of the own certificate.
   };
 
   Context(const Files& files, Side side);

@@ -7,7 +7,7 @@ namespace {
 
 using What = Failure::What;
 
-// What the other side has told with its alert; empty for other errors.
+// Describes the alert that the other side has sent. Returns an empty string for other errors.
 std::string refusalIn(int reason) {
   switch (reason) {
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:

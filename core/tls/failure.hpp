@@ -1,4 +1,4 @@
-// Why a TLS connection did not come about, for people who can do something about it.
+// Why a TLS connection failed, in words that an operator can act on.
 #pragma once
 
 #include <cstdint>
@@ -9,16 +9,16 @@ namespace clusterkit::tls {
 struct Failure {
   enum class What : std::uint8_t {
     None,
-    NoTls,    // the other side answered in another protocol
-    Refused,  // the other side does not want this one: its certificate, or the lack of one, or its version
+    NoTls,    // The other side responded in another protocol.
+    Refused,  // The other side rejected this side's certificate, the lack of one, or its TLS version.
     Other
   };
   What what = What::None;
-  std::string text;  // "its certificate is for node1.example, and not for localhost"
+  std::string text;  // An example is "its certificate is for node1.example, and not for localhost".
 };
 
-// Of the last operation, which failed; takes OpenSSL's errors of this thread. `objection` is what this side has against
-// the other's certificate, or empty.
+// Describes the OpenSSL operation that has just failed, and clears this thread's error queue. `objection` is
+// why this side rejected the other side's certificate, or empty.
 Failure failureOf(const std::string& objection);
 
 }  // namespace clusterkit::tls

@@ -1,5 +1,5 @@
-// OpenSSL, loaded on the first use of TLS: a node without TLS has neither its code nor its 3 MB.
-// A function that this folder needs is one more word in the list.
+// OpenSSL is loaded on the first use of TLS, so a node without TLS saves its 3 MB. To use another function of
+// OpenSSL, add it to the list below.
 #pragma once
 
 #include <openssl/err.h>
@@ -46,7 +46,7 @@ struct OpenSsl {
 #undef CLUSTERKIT_OPENSSL_MEMBER
 };
 
-// Throws LoadError (context.hpp) when the machine has no such library. [any]
+// Loads the library on the first call. Throws LoadError (context.hpp) if it is not installed. [any]
 const OpenSsl& openssl();
 
 struct Release {

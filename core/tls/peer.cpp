@@ -12,7 +12,7 @@ using Certificates = STACK_OF(X509);
 
 struct Verified {
   Identity identity;
-  std::string objection;  // empty: the authorities vouch for it
+  std::string objection;  // This is empty if the certificate is accepted.
 };
 
 Verified verify(const Context& context, X509* certificate, Certificates* between, unsigned long flags) {

@@ -1,4 +1,4 @@
-// The certificates of nodes, whose connections have a Context::forPeers. [any]
+// Inspects the certificates of nodes, on connections that use Context::forPeers(). [any]
 #pragma once
 
 #include <string>
@@ -9,20 +9,22 @@
 
 namespace clusterkit::tls {
 
-// The holder's name, and the time in which the certificate and all above it are valid.
+// An Identity is the holder's name, and the period in which the whole chain is valid.
 using Identity = Period;
 
 struct OwnIdentity {
   Identity identity;
-  std::string outOfTime;  // why other nodes refuse the certificate at present; empty: they do not
+  // This says why other nodes reject the certificate at this time. It is empty if they accept it.
+  std::string outOfTime;
 };
-// Of the context that was made of `files`. Throws FileError when a node with the same authorities would refuse the
-// certificate at any time.
+// Verifies the own certificate of `context`, which was created from `files`. Throws FileError if a node with
+// the same CAs would reject the certificate regardless of the time.
 OwnIdentity ownIdentity(const Context& context, const Files& files);
 
-// Of the other end of an established stream.
+// Returns the identity of the other end. The stream must be established.
 Identity peerIdentity(const Stream& stream);
-// Why `context` would refuse the certificate that the other end has shown; empty: it would not.
+// Returns why `context` would reject the certificate that the other end has shown, or an empty string if it
+// would accept it.
 std::string distrustOf(const Stream& stream, const Context& context);
 
 }  // namespace clusterkit::tls

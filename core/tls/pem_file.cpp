@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kLargestFile = 16 * 1024 * 1024;
 
-// A passphrase would be asked for at the terminal; there is none.
+// OpenSSL's default would ask for the passphrase at the terminal, and a daemon has none.
 int noPassphrase(char*, int, int, void* asked) {
   *static_cast<bool*>(asked) = true;
   return -1;

@@ -1,4 +1,4 @@
-// Certificates and keys out of PEM files. Each function throws FileError.
+// Reads certificates and keys from PEM files. Each function throws FileError if the file cannot be used.
 #pragma once
 
 #include <string>
@@ -9,8 +9,9 @@
 
 namespace clusterkit::tls {
 
-// In the order of the file; at least one.
+// Returns at least one certificate, in the order of the file. `of` is the role that an error reports.
 std::vector<Owned<X509>> readCertificates(FileError::Of of, const std::string& file);
+// Reads a private key, which must not be encrypted.
 Owned<EVP_PKEY> readKey(const std::string& file);
 
 }  // namespace clusterkit::tls

@@ -7,7 +7,7 @@
 namespace clusterkit::tls {
 
 struct Period {
-  std::string name;  // in the certificate; may be empty
+  std::string name;  // This is the certificate's holder. It may be empty.
   std::chrono::sys_seconds begins, ends;
 };
 

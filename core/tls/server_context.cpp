@@ -9,7 +9,7 @@ constexpr std::chrono::seconds kBetweenLooks{1};
 
 }  // namespace
 
-// The stamps come first: a change while the files are read is found at the next look.
+// The stamps are taken first, so that the next check finds a change made while the files were being read.
 ServerContext::ServerContext(Files files, ClientCertificates clients, Tell tell)
     : files_(std::move(files)),
       clients_(clients),

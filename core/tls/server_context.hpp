@@ -1,5 +1,4 @@
-// The context of a server, made anew when its files have changed: new connections get the new one, present ones keep
-// theirs. Files that cannot be used leave the last good ones in force. [any]
+// The TLS context of a server, reloaded when its files change.
 #pragma once
 
 #include <chrono>
@@ -12,27 +11,30 @@
 
 namespace clusterkit::tls {
 
+// After a reload, new connections get the new context, and existing ones keep theirs. If the new files cannot
+// be used, the last good context stays in use. The class is thread-safe.
 class ServerContext {
  public:
   struct News {
-    enum class What : std::uint8_t { Taken, Refused };  // the files that are there now
+    enum class What : std::uint8_t { Taken, Refused };  // This says what happened to the changed files.
     What what;
-    std::string text;  // why they were refused; of taken ones a warning, or empty
+    std::string text;  // This is the reason for Refused. For Taken, it is a warning or empty.
   };
   using Tell = std::function<void(const News&)>;
   using Time = std::chrono::steady_clock::time_point;
 
-  // Throws SetupError. `tell` is called for changes only, on the thread that found them.
+  // Throws SetupError if the files cannot be used. `tell` is called only for later changes, inside at() and
+  // with the lock held.
   ServerContext(Files files, ClientCertificates clients, Tell tell);
 
-  // Looks at the files when the last look is a second ago.
+  // Returns the current context. Checks the files first, at most once per second.
   std::shared_ptr<const Context> at(Time now);
 
  private:
   const Files files_;
   const ClientCertificates clients_;
   const Tell tell_;
-  std::mutex mutex_;  // guards what follows
+  std::mutex mutex_;  // This guards the members below.
   FileStamps stamps_;
   std::shared_ptr<const Context> present_;
   Time lookedAt_{};

@@ -16,9 +16,10 @@
 namespace clusterkit::tls {
 namespace {
 
-constexpr std::size_t kRecord = 16 * 1024;  // the most that TLS seals in one piece
+constexpr std::size_t kRecord = 16 * 1024;  // This is the largest plaintext of one TLS record.
 constexpr std::size_t kMaxUnsent = 16 * kRecord;
-constexpr std::size_t kReceive = 32 * 1024;  // with a record that was begun before, less than kRoom
+// Together with a partial earlier record, this stays below kRoom.
+constexpr std::size_t kReceive = 32 * 1024;
 
 Stream& streamOf(BIO* bio) { return *static_cast<Stream*>(openssl().BIO_get_data(bio)); }
 
@@ -50,15 +51,15 @@ BIO_METHOD* method() {
   return made;
 }
 
-// SSL_get_error() takes whatever is in the thread's queue for the call's own error, and the program around may
-// have left some there. Looking costs less than emptying.
+// SSL_get_error() attributes any error in the thread's queue to the last call, and an embedding program may
+// have left some there. Checking the queue is cheaper than clearing it.
 const OpenSsl& withoutErrors() {
   const OpenSsl& ssl = openssl();
   if (ssl.ERR_peek_error() != 0) ssl.ERR_clear_error();
   return ssl;
 }
 
-// Of this thread: connections that wait have no buffers of their own.
+// The buffers belong to the thread, so idle connections need none.
 std::string& received() {
   thread_local std::string buffer(kReceive, '\0');
   return buffer;
@@ -68,7 +69,7 @@ std::string& sealed() {
   return buffer;
 }
 
-// One piece as it is, or several small ones together.
+// Returns the data for one record: a single piece without a copy, or several small pieces joined.
 std::string_view gathered(std::span<const iovec> pieces) {
   thread_local std::string buffer;
   const std::string_view first(static_cast<const char*>(pieces[0].iov_base), pieces[0].iov_len);
@@ -114,7 +115,7 @@ Stream::Stream(std::shared_ptr<const Context> context, int descriptor, Host host
   if (ssl.X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) == 1) return;
   ssl.ERR_clear_error();
   ssl.X509_VERIFY_PARAM_set1_host(wanted, name.data(), name.size());
-  // An address is no server name (RFC 6066, section 3).
+  // An IP address is not sent as a server name (RFC 6066, section 3).
   ssl.SSL_ctrl(ssl_, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
                const_cast<char*>(name.c_str()));
 }
@@ -149,7 +150,7 @@ Stream::Moved Stream::read(char* into, std::size_t size) {
   keepRest();
   if (!established_) established_ = ssl.SSL_is_init_finished(ssl_) == 1;
   if (moved.bytes > 0) moved.state = State::Ready;  // an end or a failure shows again at the next call
-  // Whoever asks for ever more alerts and takes none is cut off.
+  // A peer that keeps provoking alerts without reading them is disconnected.
   if (!flush() && pending_.size() > kMaxUnsent) return {State::Failed};
   return moved;
 }
@@ -167,7 +168,7 @@ Stream::Moved Stream::write(std::span<const iovec> pieces) {
   }
   (void)flush();
   if (broken_ != 0) return {State::Failed};
-  // What is no longer among the bytes that wait has surely left.
+  // Any plaintext beyond the size of the pending bytes has certainly been sent.
   const std::size_t left = std::min(promised_, pending_.size());
   const std::size_t sent = std::exchange(promised_, left) - left;
   return {unsent() ? State::Blocked : State::Ready, sent};
@@ -196,7 +197,7 @@ bool Stream::flush() {
   return pending_.empty();
 }
 
-// What the other side has said counts for more than that it has left.
+// An alert from the other side takes precedence over the socket's error.
 Failure Stream::failure() const {
   return failed() || broken_ == 0 ? failure_
                                   : Failure{Failure::What::Other, std::generic_category().message(broken_)};
@@ -236,7 +237,7 @@ std::size_t Stream::take(char* into, std::size_t size) {
   return taken;
 }
 
-// Once in each operation.
+// Reads from the socket at most once per operation.
 bool Stream::receive() {
   if (!std::exchange(mayReceive_, false) || ended_) return false;
   std::string& buffer = received();

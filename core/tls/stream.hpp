@@ -1,5 +1,4 @@
-// One TLS connection over a connected socket. It never waits: whoever calls it polls the socket for reading, and for
-// writing while unsent(). A write to a connection that has ended raises no SIGPIPE. One thread at a time.
+// One TLS connection over a connected socket.
 #pragma once
 
 #include <sys/uio.h>
@@ -18,13 +17,16 @@ struct ssl_st;
 
 namespace clusterkit::tls {
 
+// Stream never blocks. The caller polls the socket for reading, and also for writing while unsent() is true.
+// A write to a closed connection raises no SIGPIPE. The descriptor must outlive the stream. Use it from one
+// thread at a time.
 class Stream {
  public:
-  // A server's end. `descriptor` outlives it; `received` has come from there already.
+  // Creates a server's end. `received` holds bytes that were already read from the socket.
   Stream(std::shared_ptr<const Context> context, int descriptor, std::string_view received);
-  // A client's end, which talks to nobody but this host.
+  // Host is the server that a client's end expects. The certificate is verified against it.
   struct Host {
-    std::string name;  // or IP address; empty with Context::forPeers
+    std::string name;  // This is a host name or an IP address. It is empty with Context::forPeers().
   };
   Stream(std::shared_ptr<const Context> context, int descriptor, Host host);
   ~Stream();
@@ -33,39 +35,43 @@ class Stream {
 
   enum class State : std::uint8_t {
     Ready,
-    Blocked,  // until the socket can be read, or written while unsent()
-    Ended,    // by the other side: with a word if goodbye()
-    Failed    // for good: see failure()
+    Blocked,  // Call again when the socket is readable, or writable if unsent() is true.
+    Ended,    // The other side has closed the connection, with close_notify if goodbye() is true.
+    Failed    // The connection has failed permanently; see failure().
   };
   struct Moved {
     State state;
     std::size_t bytes = 0;
   };
 
-  // read() does it by the way. write() receives nothing, so whoever writes first calls this until established().
+  // Advances the handshake, which read() also does implicitly. write() never receives, so a side that writes
+  // first must call this until established() is true.
   State shakeHands();
   bool established() const { return established_; }
 
-  // With room for 64 KiB it takes all that has come in one system call, so that the socket tells of the rest.
+  // With a buffer of kRoom bytes, read() returns everything that one system call has received. No data then
+  // stays inside the stream, so polling the socket is enough.
   static constexpr std::size_t kRoom = 64 * 1024;
   Moved read(char* into, std::size_t size);
-  // How many bytes have left, also when it is Blocked then; the rest has to come again.
+  // Returns how many bytes were sent, even if the state is Blocked. The caller must pass the rest again.
   Moved write(std::span<const iovec> pieces);
 
-  // What has to be sent beside that: false while the socket does not take it.
+  // Sends buffered records. Returns false if the socket did not accept all of them.
   bool flush();
   bool unsent() const { return !pending_.empty(); }
-  // Says that nothing more comes; flush() tells whether that is out.
+  // Sends close_notify. flush() tells whether it has been sent completely.
   void end();
 
+  // Returns true if the other side has sent close_notify.
   bool goodbye() const { return goodbye_; }
   Failure failure() const;
-  ClientIdentity client() const;  // at a server's end, once established()
+  // Returns the client's identity. Call it on a server's end, once established() is true.
+  ClientIdentity client() const;
 
-  // For OpenSSL's side.
+  // The remaining functions are for OpenSSL's callbacks and the rest of this directory.
   std::size_t take(char* into, std::size_t size);
   void queue(std::string_view sealed);
-  void object(std::string reason);  // to the other side's certificate
+  void object(std::string reason);  // Records the first reason to reject the other side's certificate.
   const std::string& host() const { return host_.name; }
   const Context& context() const { return *context_; }
   const ssl_st* raw() const { return ssl_; }
@@ -81,14 +87,14 @@ class Stream {
   const int descriptor_;
   const Host host_;
   ssl_st* ssl_ = nullptr;
-  std::string_view input_;  // received, in the operation under way
-  std::string kept_;        // received, for the next one
+  std::string_view input_;  // These received bytes remain for the current operation.
+  std::string kept_;        // These received bytes remain for the next operation.
   bool mayReceive_ = false;
-  std::string pending_;       // sealed, not taken by the socket yet
-  std::size_t promised_ = 0;  // bytes in there that write() has not yet told of
+  std::string pending_;       // The socket has not accepted these encrypted bytes yet.
+  std::size_t promised_ = 0;  // write() has encrypted this many bytes, but not yet reported them as sent.
   bool established_ = false, ended_ = false, goodbye_ = false;
-  bool heard_ = false, foreign_ = false;  // the first byte has come; it is of another protocol
-  int broken_ = 0;                        // errno of the socket, which takes nothing more
+  bool heard_ = false, foreign_ = false;  // The first byte has arrived; that byte was not TLS.
+  int broken_ = 0;                        // This is the errno of a failed send, or 0.
   std::string objection_;
   Failure failure_;
 };

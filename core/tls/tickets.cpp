@@ -28,8 +28,9 @@ SSL_TICKET_RETURN judgeTicket(SSL*, SSL_SESSION* session, const unsigned char*, 
                               SSL_TICKET_STATUS status, void*) {
   if (status != SSL_TICKET_SUCCESS && status != SSL_TICKET_SUCCESS_RENEW)
     return SSL_TICKET_RETURN_IGNORE_RENEW;
+  // A full handshake follows, with the client's current certificate.
   if (endInTicket(session) <= std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now()))
-    return SSL_TICKET_RETURN_IGNORE_RENEW;  // a full handshake follows, with whatever certificate it has now
+    return SSL_TICKET_RETURN_IGNORE_RENEW;
   return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;
 }
 

@@ -1,5 +1,6 @@
-// A session that is resumed shows no certificate, and each resumption gives a new ticket. So a server writes the end
-// of the client's certificate into the ticket, and takes no ticket after it (RFC 8446, section 4.6.1).
+// A resumed session shows no certificate, and each resumption issues a new ticket. So a server writes the
+// expiry of the client's certificate into the ticket, and rejects the ticket after that time (RFC 8446,
+// section 4.6.1).
 #pragma once
 
 #include <chrono>
@@ -9,7 +10,7 @@
 namespace clusterkit::tls {
 
 void limitTicketsByCertificate(SSL_CTX* server);
-// When the client's certificate, or one above it, ends; max() without a certificate.
+// Returns when the first certificate of the client's chain expires, or max() if it showed none.
 std::chrono::sys_seconds endOfClient(const SSL* connection);
 
 }  // namespace clusterkit::tls

@@ -50,7 +50,7 @@ std::string objectionTo(X509_STORE_CTX* chain, const std::string& authorities, c
   }
 }
 
-// A client's certificate of the same authority is no node's, even when it has the same name.
+// A client certificate from the same CA must not pass as a node's, even if it has the same name.
 std::string whyOfNoNode(X509* certificate) {
   const auto isFor = [&](int purpose) { return openssl().X509_check_purpose(certificate, purpose, 0) == 1; };
   if (!isFor(X509_PURPOSE_SSL_SERVER) || !isFor(X509_PURPOSE_SSL_CLIENT))
@@ -75,8 +75,8 @@ int judgeServerLeniently(int valid, X509_STORE_CTX* chain) {
   return addressIsName ? 1 : judgeServer(valid, chain);
 }
 
-// The name in a client's certificate is an identity: without one that can be written down it is of no use.
-// An ambiguous one opens the connection, so that its holder can send a token, or is told what is wrong.
+// The name in a client's certificate is its identity, so a certificate without a usable name is rejected. One
+// with several names is accepted, so that its holder can send a token or be told what is wrong.
 int judgeClient(int valid, X509_STORE_CTX* chain) {
   const OpenSsl& ssl = openssl();
   const X509* shown = ssl.X509_STORE_CTX_get_current_cert(chain);

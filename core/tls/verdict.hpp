@@ -1,4 +1,4 @@
-// What an end says of the other's certificate, for OpenSSL while it checks the chain.
+// The verification of the other side's certificate, called by OpenSSL while it checks the chain.
 #pragma once
 
 #include <string>
@@ -7,15 +7,16 @@
 
 namespace clusterkit::tls {
 
-// Callbacks of SSL_CTX_set_verify: of a client, and of a server.
+// These are callbacks for SSL_CTX_set_verify, each named after the side that it verifies.
 int judgeServer(int valid, X509_STORE_CTX* chain);
 int judgeServerLeniently(int valid, X509_STORE_CTX* chain);  // see Files::lenient
 int judgeClient(int valid, X509_STORE_CTX* chain);
-int judgePeer(int valid, X509_STORE_CTX* chain);  // of both ends between nodes
+int judgePeer(int valid, X509_STORE_CTX* chain);  // Both ends of a connection between nodes use this.
 
-// Why `chain` has failed its check. `authorities` is their file, `host` the one that was wanted.
+// Returns why `chain` failed verification. `authorities` is the path of the CA file, and `host` is the
+// expected host.
 std::string objectionTo(X509_STORE_CTX* chain, const std::string& authorities, const std::string& host);
-// Why no node can have this certificate, whoever has signed it; empty: one can.
+// Returns why a node cannot use this certificate, whoever signed it, or an empty string if it can.
 std::string whyOfNoNode(X509* certificate);
 
 }  // namespace clusterkit::tls

@@ -11,7 +11,7 @@ namespace {
 
 constexpr int kMaxNoteMs = 1000;
 
-// Not by getpid(): the daemon's own one does not notice vfork().
+// This avoids getpid(), because the daemon's replacement of that function does not notice vfork().
 const long firstProcess = ::syscall(SYS_getpid);
 
 constinit std::atomic<SuddenEndListener> endListener{nullptr};

@@ -1,20 +1,23 @@
-// The process ends by a crash or by a call of exit(), and not by the return of main(). One listener learns which plugin
-// the ending thread was in.
+// Reports that the process is ending by a crash or a call of exit(), and not by returning from main(). One
+// listener learns which plugin the ending thread was running.
 #pragma once
 
 #include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
 
-// May run in a signal handler. `how` is one word: "SIGSEGV", "exit()".
+// The listener may run in a signal handler, so it must be async-signal-safe. `how` is one word, such as
+// "SIGSEGV" or "exit()".
 using SuddenEndListener = void (*)(const CurrentPlugin& at, const char* how);
 
+// Sets the only listener of the process, and replaces an earlier one. [any]
 void listenForSuddenEnd(SuddenEndListener listener);
 
-// Tells the listener of the first end only: later crashes may be its effects. Other threads wait until the listener has
-// returned. True for the first call. Does nothing in a forked child. Async-signal-safe.
+// Calls the listener and returns true, but only for the first call in the process: later crashes may be
+// effects of the first. Later calls wait up to one second for the listener to return, and return false. In a
+// forked child it does nothing and returns false. It is async-signal-safe.
 bool noteSuddenEnd(const CurrentPlugin& at, const char* how);
 
-bool isForkedChild();  // async-signal-safe
+bool isForkedChild();  // Returns true in a child that fork() or vfork() created. It is async-signal-safe.
 
 }  // namespace clusterkit

@@ -39,14 +39,15 @@ bool isTrusted(const fs::path& folder, const PluginTrust& trust) {
 }
 
 int openMemory(const std::string& name) {
-  // Newer than the headers: no system call may run the file as a program. Mapping its code is allowed.
+  // MFD_NOEXEC_SEAL is newer than the headers. It forbids running the file as a program, but allows mapping
+  // its code.
   constexpr unsigned noexecSeal = 8;
   const int fd = ::memfd_create(name.c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING | noexecSeal);
   return fd < 0 && errno == EINVAL ? ::memfd_create(name.c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING) : fd;
 }
 
-// The descriptor stays open: the loader knows the library by this path, and would take another file behind the same
-// number for this one.
+// The descriptor stays open. The dynamic loader identifies the library by this path, and would mistake
+// another file with the same descriptor number for it.
 fs::path inMemory(const PluginFile& file, Bytes bytes) {
   const int fd = openMemory(file.path.filename().string());
   if (fd < 0) refuseMemory();
@@ -64,7 +65,7 @@ fs::path inMemory(const PluginFile& file, Bytes bytes) {
 }
 
 void writeFile(const fs::path& path, Bytes bytes) {
-  // Written beside and renamed, so that a copy with its final name is always whole.
+  // The file is written under another name and renamed, so a copy with its final name is always complete.
   const fs::path temporary = path.string() + "." + std::to_string(::getpid());
   std::ofstream out(temporary, std::ios::binary | std::ios::trunc);
   out.write(reinterpret_cast<const char*>(bytes.data()), static_cast<std::streamsize>(bytes.size()));
@@ -84,7 +85,8 @@ bool holds(const fs::path& path, const std::string& sha256, const PluginTrust& t
   try {
     return sha256Of(readPluginFile(path, trust)) == sha256;
   } catch (const PluginRefused&) {
-    return false;  // missing, or not as this process writes it: written anew
+    // The copy is missing, or differs from what this process writes. The caller writes it again.
+    return false;
   }
 }
 

@@ -1,5 +1,5 @@
-// A copy of a plugin for the loader, which nobody else can change: overwriting the installed file touches no
-// running node. [ctl]
+// Gives the dynamic loader a copy of a plugin that no other user can change, so that overwriting the
+// installed file does not affect a running node. These functions block on the disk. [ctl]
 #pragma once
 
 #include <cstdint>
@@ -11,16 +11,20 @@
 
 namespace clusterkit {
 
-// Makes <folder>/<sha256>/<name>.so, or finds it there. Where the folder's volume is mounted noexec, or others can
-// write to it, the copy is in memory: the loadable part of the file, for as long as the process runs.
-// `bytes` are those of `file`. Throws PluginRefused with a text that does not name the file.
+// Creates <folder>/<sha256>/<name>.so, or reuses it if its content matches, and returns the path. `bytes`
+// must be the content of `file`. If the parent of `folder` is mounted noexec or is writable by others, the
+// loadable part of the file is copied into memory instead, and stays there until the process ends. Throws
+// PluginRefused with a message that does not name the file.
 std::filesystem::path privateCopy(const std::filesystem::path& folder, const PluginFile& file,
                                   std::span<const std::uint8_t> bytes, const PluginTrust& trust);
 
-// The installed file itself, for tools that end soon; a copy in memory where it is on a volume mounted noexec.
+// Returns the path of the installed file itself, for short-lived tools. If its volume is mounted noexec,
+// returns the path of a copy in memory. Throws PluginRefused if that copy cannot be made.
 std::filesystem::path installedFile(const PluginFile& file, std::span<const std::uint8_t> bytes);
 
-// Of a path that these two have returned, and that this process does not map. A copy in memory ends with the descriptor.
+// Opens a path that privateCopy() or installedFile() has returned, and that this process does not map. For a
+// copy in memory, the result takes over the only descriptor, so closing it frees the copy. Throws
+// PluginRefused if the file cannot be opened.
 OwnedDescriptor openCopy(const std::filesystem::path& copy);
 
 }  // namespace clusterkit

@@ -33,7 +33,8 @@ bool isPrivateGroup(gid_t group, uid_t user) {
     onlyTrusted = next->pw_uid == 0 || next->pw_uid == user;
   }
   ::endpwent();
-  return hasMembers && onlyTrusted && named.empty();  // a name without an account may be anybody
+  // A member name without an account could belong to anyone.
+  return hasMembers && onlyTrusted && named.empty();
 }
 
 }  // namespace clusterkit

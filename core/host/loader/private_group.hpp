@@ -1,11 +1,14 @@
-// The groups that many systems make for each user alone, so that umask 002 lets nobody else write. [ctl]
+// Recognizes user private groups. Many systems create one for each user, so that umask 002 lets no other user
+// write. [ctl]
 #pragma once
 
 #include <sys/types.h>
 
 namespace clusterkit {
 
-// Whether the group has members, and all of them are root or `user`. Asks the system's lists of accounts.
+// Returns true if the group has members, and each of them is root or `user`. Returns false if the group
+// cannot be looked up. It iterates over the system's account database, so it may block and is not
+// thread-safe.
 bool isPrivateGroup(gid_t group, uid_t user);
 
 }  // namespace clusterkit

@@ -24,7 +24,7 @@ EnginePort::EnginePort(PluginInstance& instance, const HostParts& parts, const c
   const SharedEngineStatus first = ask();
   if (!first)
     throw PluginError(instance.name(), "status", Status::Internal, "it tells nothing of its engine");
-  // The plugin has not tried its engine yet.
+  // The plugin has not contacted its engine yet, so a problem that it reports means nothing.
   EngineStatus facts = *first;
   facts.problem = EngineProblem::None;
   facts.warning = false;

@@ -18,7 +18,7 @@ constexpr std::array<std::string_view, 12> kProblemWords = {"none",    "other", 
 static_assert(kProblemWords.size() == CK_PROBLEM_DUPLICATE + 1 &&
               static_cast<std::uint32_t>(EngineProblem::Duplicate) == CK_PROBLEM_DUPLICATE);
 
-// Deadlines are computed from it.
+// The failover time is capped because deadlines are computed from it.
 constexpr Duration kMaxFailover = std::chrono::hours(1);
 
 std::string lineIn(const char* field, std::size_t capacity) {

@@ -31,7 +31,7 @@ std::string procFile(pid_t process, const char* name) {
   return "/proc/" + std::to_string(process) + "/" + name;
 }
 
-// Without mapped files, which the system can drop, and without address space that is only reserved.
+// The result excludes mapped files, which the kernel can drop, and address space that is only reserved.
 std::uint64_t memoryOf(pid_t process) {
   std::ifstream status(procFile(process, "status"));
   std::uint64_t kib = 0;
@@ -58,7 +58,7 @@ std::optional<std::string> passedLimit(pid_t worker, const SinkLimits& limits) {
   return std::nullopt;
 }
 
-// Also waits for the orphans that this process has adopted.
+// Returns how the worker ended, or nothing if it still runs. Also reaps adopted orphans.
 std::optional<std::string> endOf(pid_t worker) {
   for (;;) {
     siginfo_t info{};
@@ -72,7 +72,7 @@ std::optional<std::string> endOf(pid_t worker) {
 }
 
 std::string awaitEnd(pid_t node, pid_t worker, const SinkLimits& limits) {
-  const OwnedDescriptor ended = openPidfd(worker);  // without it, the next look finds the end
+  const OwnedDescriptor ended = openPidfd(worker);  // Without a pidfd, the next periodic check finds the end.
   for (;;) {
     std::array<pollfd, 2> waits{{{kLifeline, POLLIN, 0}, {ended.get(), POLLIN, 0}}};
     ::poll(waits.data(), waits.size(), kLookEveryMs);
@@ -86,7 +86,7 @@ std::string awaitEnd(pid_t node, pid_t worker, const SinkLimits& limits) {
   }
 }
 
-// The children of each one that ends become children of this process.
+// When a process ends, this process adopts its children. So the loop runs until no child is left.
 void endAll() {
   ::alarm(kSecondsToEndAll);
   for (pid_t ended = 0; (ended = ::waitpid(-1, nullptr, WNOHANG)) >= 0;) {
@@ -103,12 +103,12 @@ std::uint64_t allowFilesAbove(std::uint64_t files) {
 }
 
 void runGuard(pid_t node, pid_t worker, const SinkLimits& limits) {
-  std::ofstream(procFile(worker, "oom_score_adj"))
-      << 1000;  // without memory, the system kills the sink first
+  // When memory runs out, the kernel kills the sink first.
+  std::ofstream(procFile(worker, "oom_score_adj")) << 1000;
   const std::string reason = awaitEnd(node, worker, limits);
   endAll();
-  [[maybe_unused]] const auto written =
-      ::write(kLifeline, reason.data(), reason.size());  // the node may be gone
+  // The node may be gone, so a failed write is ignored.
+  [[maybe_unused]] const auto written = ::write(kLifeline, reason.data(), reason.size());
 }
 
 }  // namespace clusterkit::isolation

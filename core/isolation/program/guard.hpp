@@ -1,4 +1,5 @@
-// The process between the node and the worker. It runs no code of the plugin, so nothing keeps it from its work.
+// The guard is the process between the node and the worker. It runs no plugin code, so a plugin cannot block
+// it.
 #pragma once
 
 #include <sys/types.h>
@@ -9,12 +10,13 @@
 
 namespace clusterkit::isolation {
 
-// Raises the system's limit of descriptors, so that a leak meets the guard first. Returns the limit that the guard can
-// keep: `files`, or less.
+// Raises the process's limit of open files above `files`, so that the guard notices a leak before the
+// kernel's limit is reached. Returns the limit that the guard can enforce, which is at most `files`.
 std::uint64_t allowFilesAbove(std::uint64_t files);
 
-// Waits until the worker ends or passes a limit, or the node ends or closes the lifeline. Then kills all processes below
-// this one, waits for them, and writes the reason to the lifeline. The caller is a subreaper.
+// Waits until the worker ends or exceeds a limit, or until the node ends or closes the lifeline. Then kills
+// all descendants of this process, waits for them, and writes the reason to the lifeline. The calling process
+// must be a subreaper.
 void runGuard(pid_t node, pid_t worker, const SinkLimits& limits);
 
 }  // namespace clusterkit::isolation

@@ -24,7 +24,7 @@ bool isSocket(int descriptor) {
   return ::fstat(descriptor, &status) == 0 && S_ISSOCK(status.st_mode);
 }
 
-// systemd sends SIGTERM to all processes of a service. The node ends its sinks itself, in good order.
+// systemd sends SIGTERM to all processes of a service, but the node must stop its sinks itself, in order.
 void leaveSignalsToTheNode() {
   sigset_t signals;
   sigemptyset(&signals);

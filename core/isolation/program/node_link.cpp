@@ -18,7 +18,8 @@ constexpr std::size_t kMaxText = 32 * 1024;  // so that a line of the log fits i
 
 std::string cut(std::string_view text) { return std::string(text.substr(0, kMaxText)); }
 
-// The node cannot see that the plugin has closed the channel while a read of this process still waits on it.
+// The process must exit: while one of its reads still waits on the channel, the node cannot see that the
+// plugin has closed it.
 [[noreturn]] void endWithoutChannel() {
   std::perror("clusterkit-sink: the channel to the node, descriptor 3");
   ::_exit(kExitPlugin);

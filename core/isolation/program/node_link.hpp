@@ -1,4 +1,4 @@
-// The worker's end of the channel. It is the plugin's log and metrics, too: these go to the node.
+// The worker's end of the channel to the node.
 #pragma once
 
 #include <atomic>
@@ -15,13 +15,18 @@
 
 namespace clusterkit::isolation {
 
+// NodeLink also serves as the plugin's log and metrics, which it forwards to the node. Any thread may call
+// any function except receive().
 class NodeLink final : public Log, public MetricsSink {
  public:
   NodeLink();
   ~NodeLink() override;
 
-  std::optional<Message> receive();   // blocks; nothing: the node has gone. For one thread.
-  void send(const Message& message);  // blocks until the node takes it [any]
+  // Blocks until a message arrives, and returns nothing if the node has gone. Throws ProcessEnded for an
+  // invalid frame. Only one thread may call it.
+  std::optional<Message> receive();
+  // Blocks until the message is written. Exits the process if the channel is broken.
+  void send(const Message& message);
   void setLogLevel(std::uint32_t level) { logLevel_ = level; }
 
   bool enabled(LogLevel level) const override { return static_cast<std::uint32_t>(level) >= logLevel_; }

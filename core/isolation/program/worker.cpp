@@ -29,7 +29,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// By the file's name where it has one, so that a debugger finds it.
+// Maps the plugin by its file name if it has one, so that a debugger can find it.
 std::unique_ptr<PluginLibrary> mapGivenPlugin() {
   const fs::path given = "/proc/self/fd/" + std::to_string(kPluginFile);
   std::vector<std::uint8_t> bytes(fs::file_size(given));

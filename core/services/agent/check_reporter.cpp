@@ -11,12 +11,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kGather = 10ms;  // several services that change together are looked at together
+constexpr Duration kGather = 10ms;  // Changes within this time are handled together.
 constexpr Duration kRetry = 500ms;
-constexpr Duration kChangeLimit = 10s;  // of a change of the cluster
+constexpr Duration kChangeLimit = 10s;  // This is the timeout of a proposal.
 constexpr Duration kSaveReports = 1s;
 constexpr std::size_t kLoggedOutput = 200;
-constexpr std::size_t kMaxAtOnce = 200;  // with 4 KiB each
+constexpr std::size_t kMaxAtOnce = 200;  // One proposal has this many changes, of up to 4 KiB each.
 
 std::string problemOf(const facade::Answer<Outcome>& answer) {
   return answer ? answer.value().message : answer.failure().message;
@@ -75,13 +75,13 @@ void CheckReporter::follow() {
   const bool present = node != nullptr && node->spec.boot == self_.boot;
   const bool begins = present && !std::exchange(begun_, true);
   const LogIndex beganAt = self_.beganAt.value_or(state->topologyIndex);
-  // Below feature level 2 the last run may have been of an older version, which saves no reports. Nor can an operator
-  // switch redirects off there.
+  // Below feature level 2, the previous run may have been an older version, which saves no reports. An
+  // operator also cannot disable redirects there.
   const bool resumes = begins && state->level >= 2;
   runner_.keepToServers(state->level < 2);
   bool ttlsChanged = false;
   std::vector<ChangedService> changes = serviceChanges(services_, state->services, self_.node);
-  // A check may have moved to another service: first those that are gone.
+  // Removals come first, because a check may have moved to another service.
   for (const auto& [before, after] : changes) {
     if (!before) continue;
     for (const ServiceCheck& check : before->checks)
@@ -104,7 +104,8 @@ void CheckReporter::follow() {
   registerConfigured(*state);
 }
 
-// Once this run of the node is known: then the services of its configuration are, and only their checks are missing.
+// When the cluster knows this run of the node, it also has the configured services. Only their checks are
+// missing.
 void CheckReporter::registerConfigured(const ClusterState& state) {
   if (std::exchange(registeredAt_, state.level) == state.level) return;
   for (const ServiceRecord& service : configured_.services) {
@@ -123,7 +124,7 @@ void CheckReporter::registerConfigured(const ClusterState& state) {
   }
 }
 
-// A check that is defined anew keeps its status until it has a result.
+// A redefined check keeps its status until it has a result.
 void CheckReporter::registerOne(ServiceRecord service) {
   for (ServiceCheck& check : service.checks)
     check.status = runner_.schedule().statusOf(check.spec.id).value_or(CheckStatus::Critical);
@@ -194,7 +195,7 @@ void CheckReporter::removeExpired() {
               if (answer && answer.value().applied())
                 log_.warn("service_removed",
                           {{"service", service}, {"reason", "critical for longer than deregister_after"}});
-              else  // the schedule names the service again
+              else  // The schedule will report the service again.
                 log_.debug("checks_not_told", {{"reason", problemOf(answer)}});
             });
   }

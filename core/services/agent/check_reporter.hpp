@@ -1,5 +1,4 @@
-// The checks of this node's services and what follows from them: the cluster is told of changes only, and services that were
-// critical for too long are removed. Everything on one loop, which is not the node's.
+// Connects the checks of this node's services with the cluster.
 #pragma once
 
 #include <filesystem>
@@ -19,20 +18,28 @@
 
 namespace clusterkit {
 
+// CheckReporter runs the checks, and replicates only changes of their status. It also registers the services
+// of the configuration, and deregisters services that have been critical for too long. Create, use and
+// destroy it on the loop of the checks, which is not the node loop.
 class CheckReporter {
  public:
   struct Self {
     NodeId node;
     std::uint64_t boot = 0;
     std::filesystem::path reportsFile;
-    std::optional<LogIndex> beganAt;  // this run of the node; nothing: the cluster does not know of it yet
+    // The cluster learned of this run of the node at this index. It is unset if that has not happened yet.
+    std::optional<LogIndex> beganAt;
   };
-  // What is given outlives it.
+  // All references must outlive the object.
   CheckReporter(EventLoop& loop, const Coordinator& coordinator, const facade::Cluster& api, Log& log,
                 Self self, ConfiguredServices configured);
 
+  // Applies a reloaded configuration, and registers its services again where they differ.
   void configure(ConfiguredServices configured);
-  void changed();  // the cluster has other services than before
+  void changed();  // Reports that the cluster's services have changed. The checks follow shortly afterwards.
+  // Takes a service's report for a TTL check. If the status changes, `done` is called when the cluster has
+  // applied the change or the proposal has failed, and otherwise at once. Fails with NotFound if this node
+  // has no such TTL check.
   void report(const SetCheckStatuses::Change& report, MonotonicTime deadline,
               facade::Callback<CheckStatus> done);
 
@@ -61,12 +68,13 @@ class CheckReporter {
   ConfiguredServices configured_;
   CheckRunner runner_;
   SavedReports reports_;
-  PersistentMap<ServicePointer> services_;  // of all nodes, as the checks know them
-  bool behind_ = false;                     // the cluster has others
-  bool begun_ = false;                      // a state with this run of the node was seen
-  // The configured services are on their way, as far as this level allows.
+  PersistentMap<ServicePointer> services_;  // The checks reflect this version of all nodes' services.
+  bool behind_ = false;                     // The cluster has a newer version.
+  bool begun_ = false;                      // A state has included this run of the node.
+  // The configured services have been proposed, as far as this feature level allows. Unset means that they
+  // must be proposed.
   std::optional<FeatureLevel> registeredAt_;
-  std::vector<SetCheckStatuses::Change> telling_;  // on their way to the cluster
+  std::vector<SetCheckStatuses::Change> telling_;  // This is the one proposal in flight, or empty.
   std::vector<Waiting> waiting_;
   LoopTimer retry_;
   LoopMailbox mailbox_;

@@ -1,4 +1,5 @@
-// The services of this node's configuration, and what of them a cluster can take. Pure.
+// The services of this node's configuration, and what the cluster's feature level allows of them. The
+// functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +12,18 @@
 namespace clusterkit {
 
 struct ConfiguredServices {
-  std::vector<ServiceRecord> services;  // with their checks
+  std::vector<ServiceRecord> services;  // The records include their checks.
   CheckRules rules;
-  std::uint64_t otherFiles = 0;  // descriptors that the node needs beside those of checks
+  std::uint64_t otherFiles = 0;  // The rest of the node needs this many descriptors.
 };
 
-// Nodes below feature level 2 would show the password in a check's URL. Empty: there is no such reason.
+// Returns a refusal if a check's URL has credentials and the feature level is below 2, where nodes would show
+// the password. Otherwise returns an empty string.
 std::string whyNoLoginYet(const ClusterState& state, const ServiceRecord& service);
-// Why the feature level does not allow the service with its checks; empty: it does.
+// Returns why the feature level does not allow the service with its checks, or an empty string if it does.
 std::string whyNotYet(const ClusterState& state, const ServiceRecord& service);
-// In place of each check one that is critical and says why, so that the service does not pass unchecked.
+// Replaces each check by one that stays critical with `reason` as its output, so that the unchecked service
+// does not count as healthy.
 ServiceRecord withStandIns(ServiceRecord service, const std::string& reason);
 
 }  // namespace clusterkit

@@ -18,7 +18,7 @@ namespace {
 using Millis = std::chrono::milliseconds;
 
 constexpr Duration kSaveAgain = std::chrono::seconds(1);
-constexpr std::int64_t kLatestEnd = 8'000'000'000'000;  // as nanoseconds it still fits
+constexpr std::int64_t kLatestEnd = 8'000'000'000'000;  // This still fits as nanoseconds.
 
 }  // namespace
 
@@ -35,7 +35,7 @@ SavedReports::~SavedReports() {
   if (changed) write(text());
 }
 
-// A line that is torn or damaged is skipped, and its check then says that it has had no report.
+// A torn or damaged line is skipped. Its check then says that it has had no report.
 void SavedReports::read() {
   std::ifstream file(file_);
   for (std::string line; std::getline(file, line) && !file.eof();) {
@@ -70,7 +70,8 @@ void SavedReports::save() {
   } catch (const std::system_error&) {  // the system has no thread left
     return write(text());
   }
-  // Each save lists all checks. This pause, about 0.3 s for 30,000 of them, keeps the loop free when many change.
+  // Each save lists all checks. This pause, about 0.3 s for 30,000 checks, keeps the loop free when many of
+  // them change.
   constexpr Duration kPausePerByte = std::chrono::nanoseconds(250);
   std::string all = text();
   notBefore_ = loop_.now() + kPausePerByte * std::ssize(all);

@@ -38,7 +38,7 @@ void ServiceAgent::configure(ConfiguredServices configured) {
 std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
   const auto configured = configured_.read();
   CheckRules rules = configured->rules;
-  // Another node says in the status of a check what it does not allow.
+  // For a service of another node, that node reports a forbidden script in the check's status.
   if (service.node != self_.node) rules.scripts = rules.registeredScripts = true;
   for (const ServiceCheck& check : service.checks)
     if (std::string refusal = clusterkit::refusalOf(check.spec, service.configures(check), rules);
@@ -107,7 +107,7 @@ bool ServiceAgent::hasConfiguredChecks() const {
                              [](const ServiceRecord& service) { return !service.checks.empty(); });
 }
 
-// Somebody has deregistered one, and a reload brings it back.
+// Returns true if a configured service has been deregistered. A reload registers it again.
 bool ServiceAgent::lacksConfigured(const ClusterState& state) const {
   const auto configured = configured_.read();
   return state.level > 0 && std::ranges::any_of(configured->services, [&state](const ServiceRecord& service) {
@@ -118,7 +118,7 @@ bool ServiceAgent::lacksConfigured(const ClusterState& state) const {
 void ServiceAgent::begin() {
   thread_ = std::make_unique<RunningLoop>(ThreadLoopOptions{.name = "ck-checks"});
   const CheckReporter::Self self{self_.node, self_.boot, self_.dataFolder / "check-reports", beganAt_};
-  // Within a turn of the node's loop nobody may wait for another one.
+  // The reporter is created by a posted task, because the node loop must not wait for another loop.
   thread_->loop().post([this, &loop = thread_->loop(), self, configured = *configured_.read()] {
     checks_ = std::make_unique<CheckReporter>(loop, coordinator_, api_, log_, self, configured);
   });

@@ -1,4 +1,4 @@
-// The services of this node: starts their checks on a thread of their own once there are some, and hands reports to them.
+// The node loop's and the API's side of this node's services.
 #pragma once
 
 #include <filesystem>
@@ -13,6 +13,9 @@
 
 namespace clusterkit {
 
+// ServiceAgent starts the thread of the checks once this node has a check, and forwards changes and reports
+// to it. The functions of facade::ServiceApi may be called from any thread, and the others on the node loop
+// unless noted.
 class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
  public:
   struct Self {
@@ -21,13 +24,13 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
     std::uint64_t boot = 0;
     std::filesystem::path dataFolder;
   };
-  // Registers itself with the coordinator; everything given outlives this object. [loop]
+  // Registers the agent as an observer of the coordinator. All references must outlive the agent.
   ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log, Self self,
                ConfiguredServices configured);
   ~ServiceAgent() override;
 
-  void configure(ConfiguredServices configured);  // after a reload [loop]
-  void stop();                                    // ends the checks and their thread [ctl]
+  void configure(ConfiguredServices configured);  // Applies a reloaded configuration.
+  void stop();                                    // Ends the checks, and joins their thread. [ctl]
 
   std::string refusalOf(const ServiceRecord& service) const override;
   void reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
@@ -51,13 +54,14 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   const Self self_;
   Published<ConfiguredServices> configured_;
   mutable std::mutex reportsMutex_;
-  std::map<std::string, SetCheckStatuses::Change> reports_;  // guarded by reportsMutex_; by check
-  LogIndex seen_;                                            // of the services
-  PersistentMap<ServicePointer> services_;                   // of all nodes, as follow() saw them last
+  // This has the last report of each check. reportsMutex_ guards it.
+  std::map<std::string, SetCheckStatuses::Change> reports_;
+  LogIndex seen_;                           // The services or their checks last changed at this index.
+  PersistentMap<ServicePointer> services_;  // follow() last saw this version of all nodes' services.
   FeatureLevel level_ = 0;
-  std::optional<LogIndex> beganAt_;  // when the cluster has learnt that this run of the node has begun
+  std::optional<LogIndex> beganAt_;  // The cluster learned of this run of the node at this index.
   std::unique_ptr<RunningLoop> thread_;
-  std::unique_ptr<CheckReporter> checks_;  // used on that thread
+  std::unique_ptr<CheckReporter> checks_;  // Only thread_ uses it.
   Lifetime lifetime_;
 };
 

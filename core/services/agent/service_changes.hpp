@@ -1,5 +1,5 @@
-// Finds the services of one node that differ between two versions of the catalog. The cost follows the number of
-// changes, and not the number of services. The function is pure.
+// Finds the services of one node that differ between two versions of the catalog. The cost is proportional to
+// the number of changes, and not to the number of services. The function is pure.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 namespace clusterkit {
 
 struct ChangedService {
-  ServicePointer before, after;  // null: the service was added, or removed
+  ServicePointer before, after;  // `before` is null for an added service, and `after` for a removed one.
 };
 
 inline std::vector<ChangedService> serviceChanges(const PersistentMap<ServicePointer>& before,

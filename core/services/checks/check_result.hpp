@@ -1,4 +1,4 @@
-// What one run of a check has found out.
+// The result of one run of a check.
 #pragma once
 
 #include <string>
@@ -10,14 +10,17 @@ namespace clusterkit {
 
 struct CheckResult {
   CheckStatus status = CheckStatus::Critical;
-  std::string output = {};  // valid UTF-8, at most kMaxCheckOutput bytes
-  bool missed = false;      // the node could not make the run: `output` says why, and `status` means nothing
+  std::string output = {};  // The output is valid UTF-8 of at most kMaxCheckOutput bytes.
+  // If this is true, the node could not run the check. `output` says why, and `status` is meaningless.
+  bool missed = false;
 };
 
-// The beginning of `said` as it may stand in a result. Bytes that are no UTF-8 become U+FFFD.
+// Truncates `said` to a valid output. Bytes that are not UTF-8 become U+FFFD.
 std::string checkOutput(std::string_view said);
 
+// Returns a critical result.
 CheckResult failedRun(std::string_view problem);
+// Returns the result of a run that the node lacked the resources for.
 CheckResult missedRun(std::string_view shortage);
 
 }  // namespace clusterkit

@@ -8,10 +8,11 @@
 namespace clusterkit {
 namespace {
 
-constexpr Duration kPrecision =
-    std::chrono::milliseconds(5);           // checks that are due together are started together
-constexpr std::size_t kStartsInATurn = 16;  // then the responses to other checks are read
-constexpr std::size_t kMaxLookups = 1024;   // each has a thread
+// Checks that are due within this time start together.
+constexpr Duration kPrecision = std::chrono::milliseconds(5);
+// After this many starts, the loop reads the responses to other checks.
+constexpr std::size_t kStartsInATurn = 16;
+constexpr std::size_t kMaxLookups = 1024;  // Each lookup has a thread.
 constexpr std::chrono::minutes kWarnAgain(1);
 
 }  // namespace
@@ -48,7 +49,7 @@ bool CheckRunner::report(const std::string& check, CheckResult result) {
   return known;
 }
 
-// Once at the end of a turn, whatever has happened in it.
+// Schedules one pass at the end of the turn, however often it is called.
 void CheckRunner::look() {
   if (std::exchange(looking_, true)) return;
   loop_.atTurnEnd(lifetime_.guard([this] {
@@ -79,7 +80,8 @@ void CheckRunner::start(const CheckSchedule::Run& run) {
     return schedule_.finish(run, missedRun(kShortage), loop_.now());
   }
   const auto done = [this, run](CheckResult result) {
-    ended_.push_back(std::move(probes_.extract(run.check).mapped()));  // it is the probe that calls
+    // The probe is the caller, so it cannot be destroyed yet.
+    ended_.push_back(std::move(probes_.extract(run.check).mapped()));
     if (result.missed) warnOfDelay("check " + run.check + ": " + result.output);
     schedule_.finish(run, std::move(result), loop_.now());
     look();

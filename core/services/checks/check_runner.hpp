@@ -1,4 +1,4 @@
-// Runs the checks of this node at their time. [loop]
+// Runs the checks of this node when they are due.
 #pragma once
 
 #include <cstdint>
@@ -18,19 +18,24 @@
 
 namespace clusterkit {
 
+// CheckRunner starts the probes that its CheckSchedule asks for. Use and destroy it on one loop.
 class CheckRunner {
  public:
-  // `news`: schedule() has changes or expired services. Loop and log outlive it, and the loop waits for descriptors.
+  // `news` is called at the end of a turn in which schedule() may have got changes or expired services.
+  // `loop` and `log` must outlive the runner, and the loop must support descriptors.
   CheckRunner(EventLoop& loop, Log& log, std::function<void()> news);
   CheckRunner(const CheckRunner&) = delete;
   CheckRunner& operator=(const CheckRunner&) = delete;
 
-  // For runs that begin from now on. Checks leave `otherFiles` descriptors to the rest of the process, but at most half of
-  // the process's limit.
+  // Sets the rules and limits for runs that start from now on. Checks leave `otherFiles` descriptors to the
+  // rest of the process, but at most half of the process's limit.
   void limit(const CheckRules& rules, std::uint64_t otherFiles);
-  void keepToServers(bool keep) { keepsToServers_ = keep; }  // redirects to other servers are critical then
+  // If `keep` is true, a redirect to another server makes an HTTP check critical.
+  void keepToServers(bool keep) { keepsToServers_ = keep; }
+  // Adds or updates a check. If its definition has changed, a run in progress is cancelled.
   void put(const CheckSchedule::Known& check);
   void remove(const std::string& check);
+  // Records a report for a TTL check. Returns false if there is no such TTL check.
   bool report(const std::string& check, CheckResult result);
   CheckSchedule& schedule() { return schedule_; }
 
@@ -47,10 +52,10 @@ class CheckRunner {
   HostLookup names_;
   ScriptRuns scripts_;
   std::shared_ptr<const TargetRules> targets_ = std::make_shared<const TargetRules>();
-  std::size_t descriptors_ = 0;  // for checks
+  std::size_t descriptors_ = 0;  // The checks may use this many descriptors.
   CheckSchedule schedule_;
   std::map<std::string, std::unique_ptr<CheckProbe>> probes_;  // by check
-  std::vector<std::unique_ptr<CheckProbe>> ended_;             // until the end of the turn
+  std::vector<std::unique_ptr<CheckProbe>> ended_;  // Finished probes are kept until the end of the turn.
   LoopTimer timer_;
   std::optional<MonotonicTime> warnedAt_;
   bool looking_ = false, keepsToServers_ = false;

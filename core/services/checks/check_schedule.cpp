@@ -12,13 +12,13 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kFirstRun = 1s;
-constexpr Duration kNameAgain = 5s;  // a service that should be gone by now
+constexpr Duration kNameAgain = 5s;  // An expired service that still exists is reported again after this.
 constexpr Duration kSlowRun = 1s;
 constexpr Duration kMissedAgain = 1s;
 constexpr CheckPace kPaces[] = {CheckPace::Quick, CheckPace::Untried, CheckPace::Slow};
 constexpr const char* kTtlExpired = "TTL expired";
-constexpr std::size_t kUntoldOutput =
-    256;  // kept of a result that the cluster need not be told: no quota counts it
+// A result that need not be replicated keeps only this many bytes of output, because no quota covers it.
+constexpr std::size_t kUntoldOutput = 256;
 
 std::size_t descriptorsOf(const CheckSpec& check) { return check.kind == CheckKind::Script ? 3 : 1; }
 
@@ -45,7 +45,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   const auto present = checks_.find(name);
   if (present != checks_.end() && present->second.known.spec == known.spec) {
     present->second.known = known;
-    // The cluster has forgotten the status that these failures were counted against.
+    // The cluster no longer has the status that these failures were counted against.
     if (Check& check = present->second;
         known.status == CheckStatus::Critical && check.failures > 0 && check.found)
       check.found->status = CheckStatus::Critical;
@@ -69,7 +69,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
 
 void CheckSchedule::startTtl(const std::string& name, Check& check, MonotonicTime now) {
   const std::optional<TtlReport>& resumed = check.known.resumed;
-  // A service that has just registered runs. Another one may still be starting.
+  // A service that has just registered itself is running. A configured or resumed one may still be starting.
   check.hadItsChance = !check.known.configured && !resumed;
   if (check.known.spec.interval == Duration{}) return;
   const MonotonicTime whole = now + check.known.spec.interval;
@@ -225,7 +225,7 @@ std::optional<MonotonicTime> CheckSchedule::nextWake() const {
   };
   consider(ttls_);
   consider(ends_);
-  // A run that waits for another one to end is started when that one does.
+  // A run that waits for descriptors needs no timer: it starts when another run ends.
   for (const CheckPace pace : kPaces)
     if (hasRoom(pace)) consider(runsOf(pace));
   return next;

@@ -1,7 +1,4 @@
-// When the checks of one node run, and what follows from what they find out. Pure: time and randomness are given.
-//
-// A new check runs within a second, and from then on once in each interval. The second run comes at a random moment of the
-// interval, so that checks that were defined together do not stay together. One run at a time for each check.
+// Decides when the checks of one node run, and what follows from their results.
 #pragma once
 
 #include <array>
@@ -20,27 +17,32 @@
 
 namespace clusterkit {
 
+// A new check runs within a second, and then once per interval. The second run comes at a random point of the
+// interval, so that checks that were defined together spread out. Each check has at most one run in progress.
+// The class is pure: the caller provides time and randomness.
 class CheckSchedule {
  public:
-  // For all runs together: a script takes three, another check one. Runs that find no room wait.
+  // Limits the descriptors of all runs together. A script needs three, and any other check one. Runs wait
+  // while the limit is reached.
   void limitDescriptors(std::size_t most) { room_ = most; }
 
-  // What a check with a time to live was last told, and when that ends.
+  // TtlReport is the last report of a TTL check, and the time at which it expires.
   struct TtlReport {
     CheckResult last;
     MonotonicTime endsAt;
   };
-  // A check as the cluster knows it, with its status there.
+  // Known is a check with its status in the replicated state.
   struct Known {
-    std::string service;  // the id of the service that has it
+    std::string service;  // This is the id of the check's service. It is empty for a check of the node.
     CheckSpec spec;
     CheckStatus status = CheckStatus::Critical;
-    bool configured = false;  // by this node's own configuration
-    bool explained = true;    // the cluster has what the check has said
-    std::optional<TtlReport> resumed =
-        {};  // from an earlier run of the node; counts unless a report has come
+    bool configured = false;  // The check comes from this node's configuration.
+    bool explained = true;    // The replicated state has an output of the check.
+    // This report is from an earlier run of the node. It applies unless a newer one has arrived.
+    std::optional<TtlReport> resumed = {};
   };
-  // True: the check is new or is defined in another way than before, and begins anew.
+  // Adds or updates a check. Returns true if the check is new or its definition has changed; its schedule
+  // then starts again.
   bool put(const Known& check, MonotonicTime now, std::uint64_t random);
   void remove(const std::string& check);
 
@@ -51,46 +53,50 @@ class CheckSchedule {
     bool configured = false;
     CheckPace pace = CheckPace::Untried;
   };
-  // What is to be started now; at most `most` runs of each pace.
+  // Returns the runs to start now, at most `most` of each pace. Also expires the TTLs that are due.
   std::vector<Run> start(MonotonicTime now, std::size_t most = std::numeric_limits<std::size_t>::max());
-  bool lacksRoom(MonotonicTime now) const;  // a run is due, and waits for descriptors
-  // A run that a later definition has made pointless is passed over. A missed run is repeated within a second.
+  bool lacksRoom(MonotonicTime now) const;  // Returns true if a run is due, but waits for descriptors.
+  // Records the result of a run, unless its check has been removed or redefined since. A missed run is
+  // repeated within a second.
   void finish(const Run& run, CheckResult result, MonotonicTime now);
-  // What a service says of itself. False: there is no such check with a time to live.
+  // Records a service's report for a TTL check. Returns false if there is no such TTL check, or if it is a
+  // maintenance check.
   bool report(const std::string& check, CheckResult result, MonotonicTime now);
-  // The times to live that have not ended, by check; without outputs.
+  // Returns the TTLs that have not expired, by check id and without outputs.
   std::map<std::string, TtlReport> ttlReports() const;
 
   struct Change {
     std::string check;
     CheckResult result;
   };
-  // Where the cluster has another status than was found here, or does not know why one fails; `most` of them.
+  // Returns up to `most` checks whose replicated status differs from the local one, or that are not passing
+  // and have no replicated output yet.
   std::vector<Change> changes(std::size_t most) const;
   bool isChanged(const std::string& check) const { return changed_.contains(check); }
   std::optional<CheckStatus> statusOf(const std::string& check) const;
-  // Services that were critical for too long. Each is named again after a while, until its checks are removed.
+  // Returns the services that have been critical for longer than `deregister_after`. Each is returned again
+  // every 5 s until its checks are removed.
   std::vector<std::string> expired(MonotonicTime now);
 
-  // When start() or expired() has something to do again; nothing: not before another call changes that.
+  // Returns when start() or expired() next has work. Returns nothing if only another call can create work.
   std::optional<MonotonicTime> nextWake() const;
   std::size_t size() const { return checks_.size(); }
 
  private:
   struct Check {
-    // What was found here counts; before there is something, what the cluster has.
+    // Returns the local result's status, or the replicated status until there is a local result.
     CheckStatus status() const { return found ? found->status : known.status; }
 
     Known known;
     std::optional<CheckResult> found;
-    bool hadItsChance = false;                  // from then on `deregister_after` counts
-    std::uint64_t successes = 0, failures = 0;  // in a row
+    bool hadItsChance = false;                  // `deregister_after` applies only once this is true.
+    std::uint64_t successes = 0, failures = 0;  // These count consecutive results.
     CheckPace pace = CheckPace::Untried;
-    std::optional<MonotonicTime> nextAt;        // the next run; of a TTL its end
-    std::optional<MonotonicTime> deregisterAt;  // while it is critical
-    std::uint64_t run = 0;                      // the one under way; 0: none
+    std::optional<MonotonicTime> nextAt;        // This is the time of the next run, or the expiry of a TTL.
+    std::optional<MonotonicTime> deregisterAt;  // This is set only while the check is critical.
+    std::uint64_t run = 0;                      // This is the number of the run in progress, or 0.
     MonotonicTime startedAt{};
-    Duration secondRun{};  // after the first one, while that has not ended
+    Duration secondRun{};  // This is the delay of the second run. It is zero once the first has ended.
   };
   using Queue = std::set<std::pair<MonotonicTime, std::string>>;
 
@@ -111,7 +117,7 @@ class CheckSchedule {
   std::array<Queue, 3> runs_;      // by pace, then by nextAt
   Queue ttls_;                     // by nextAt: checks with a time to live
   Queue ends_;                     // by deregisterAt
-  std::set<std::string> changed_;  // found is another status than the cluster has
+  std::set<std::string> changed_;  // changes() returns these checks.
 };
 
 }  // namespace clusterkit

@@ -93,7 +93,7 @@ class GrpcDialog final : public CheckDialog {
     session_.reset(session);
   }
 
-  // False: the session is broken.
+  // Returns false if the session is broken.
   bool gatherFrames() {
     for (const std::uint8_t* bytes = nullptr;;) {
       const auto size = library_.nghttp2_session_mem_send(session_.get(), &bytes);

@@ -8,7 +8,7 @@
 
 namespace clusterkit {
 
-// Throws std::runtime_error when nghttp2 cannot be loaded.
+// Creates the dialog. Throws std::runtime_error if nghttp2 cannot be loaded or refuses the request.
 std::unique_ptr<CheckDialog> grpcDialog(const CheckSpec& check, const GrpcTarget& target);
 
 }  // namespace clusterkit

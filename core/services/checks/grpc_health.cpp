@@ -37,7 +37,8 @@ std::optional<std::uint64_t> takeVarint(std::string_view& bytes) {
   return std::nullopt;
 }
 
-// Field 1 of the one message in the body. Other fields are skipped, as Protocol Buffers want it.
+// Returns field 1 of the only message in the body, or nothing if the body is malformed. Other fields are
+// skipped, as Protocol Buffers require.
 std::optional<std::uint64_t> parseServingStatus(std::string_view body) {
   enum : std::uint64_t { kVarint = 0, kFixed64 = 1, kBytes = 2, kFixed32 = 5, kStatusTag = 1 << 3 | kVarint };
   if (body.size() < kGrpcPrefixBytes || !body.starts_with(grpcPrefixFor(body.size() - kGrpcPrefixBytes)))
@@ -48,7 +49,7 @@ std::optional<std::uint64_t> parseServingStatus(std::string_view body) {
     const auto tag = takeVarint(body);
     if (!tag) return std::nullopt;
     const std::uint64_t type = *tag & 7;
-    std::optional<std::uint64_t> number;  // of a varint its value, else a length
+    std::optional<std::uint64_t> number;  // This is the value of a varint, and otherwise a length.
     if (type == kVarint || type == kBytes) number = takeVarint(body);
     if (type == kFixed64 || type == kFixed32) number = type == kFixed64 ? 8 : 4;
     if (!number || (type != kVarint && *number > body.size())) return std::nullopt;
@@ -65,7 +66,7 @@ std::string grpcErrorIn(const GrpcResponse& response) {
   if (response.message.empty()) return name;
   try {
     return name + ": " + http::percentDecode(response.message, http::PlusSign::Literal, "grpc-message");
-  } catch (const http::RequestError&) {  // gRPC wants a message that is badly encoded to be shown as it is
+  } catch (const http::RequestError&) {  // gRPC requires that a badly encoded message is shown unchanged.
     return name + ": " + response.message;
   }
 }

@@ -8,15 +8,16 @@
 
 namespace clusterkit {
 
-// A HealthCheckRequest with gRPC's five bytes in front.
+// Encodes a HealthCheckRequest, with gRPC's five-byte prefix. An empty `service` asks about the whole server.
 std::string healthRequest(std::string_view service);
 
-// What a call has brought. A text is empty when its header has not come.
+// GrpcResponse is what a call has received. A field is empty if its header did not arrive.
 struct GrpcResponse {
   std::string httpStatus = {};
   std::string status = {}, message = {};  // grpc-status, grpc-message
   std::string body = {};
 };
+// Returns a passing result for SERVING, and a critical one for anything else.
 CheckResult judgeHealth(const GrpcResponse& response);
 
 }  // namespace clusterkit

@@ -12,7 +12,7 @@ HostLookup::Found foundBy(const HostLookup::Lookup& lookup, const Address& serve
   try {
     return {lookup(server)};
   } catch (const std::exception& error) {
-    // Without a descriptor the C library says that there is no such name.
+    // When it cannot open a descriptor, the C library reports that the name does not exist.
     if (lacksDescriptors()) return {{}, "no descriptor is left to look up " + server.host, true};
     return {{}, error.what()};
   }
@@ -23,7 +23,7 @@ HostLookup::Found foundBy(const HostLookup::Lookup& lookup, const Address& serve
 void HostLookup::find(Request request) {
   const Address server = request.server;
   if (net::isIpAddress(server.host)) return request.done(foundBy(net::lookUp, server));
-  if (server.host == "localhost") {  // RFC 6761, section 6.3: no question for the name service
+  if (server.host == "localhost") {  // The name service is not asked (RFC 6761, section 6.3).
     Found both = foundBy(net::lookUp, {"127.0.0.1", server.port});
     for (const net::SocketAddress& address : foundBy(net::lookUp, {"::1", server.port}).addresses)
       both.addresses.push_back(address);

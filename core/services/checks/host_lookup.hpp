@@ -1,5 +1,4 @@
-// The addresses of hosts, for a loop that must not block. Each name is looked up on a thread of its own, so a name that hangs
-// keeps no other name waiting. Requests for one name share a lookup. [loop]
+// Resolves host names for a loop that must not block.
 #pragma once
 
 #include <cstddef>
@@ -16,25 +15,30 @@
 
 namespace clusterkit {
 
+// HostLookup resolves each name on a separate thread, so a lookup that hangs delays no other name. Requests
+// for the same name share a lookup. Use and destroy it on the loop.
 class HostLookup {
  public:
   using Lookup = std::function<std::vector<net::SocketAddress>(const Address&)>;
-  // The loop outlives it. `lookup` blocks, and may still run when this object is gone.
+  // The loop must outlive the object. `lookup` may block, and may still be running after the object is
+  // destroyed.
   explicit HostLookup(EventLoop& loop, Lookup lookup = net::lookUp)
       : lookup_(std::move(lookup)), mailbox_(loop) {}
 
-  void limit(std::size_t names) { room_ = names; }  // that are looked up at a time
+  void limit(std::size_t names) { room_ = names; }  // Limits the number of concurrent lookups.
 
   struct Found {
-    std::vector<net::SocketAddress> addresses = {};  // at least one
-    std::string problem = {};                        // or why there is none
-    bool shortage = false;                           // the problem is this node's
+    // There is at least one address, unless `problem` is set.
+    std::vector<net::SocketAddress> addresses = {};
+    std::string problem = {};  // This says why there is no address.
+    bool shortage = false;     // The problem is a lack of resources on this node.
   };
   struct Request {
     Address server;
     CheckPace pace;
     Lifetime::Watch asker;
-    std::function<void(Found)> done;  // runs on the loop while `asker` lives, perhaps before find() returns
+    // This runs on the loop, possibly before find() returns. It is dropped if `asker` expires first.
+    std::function<void(Found)> done;
   };
   void find(Request request);
 
@@ -43,7 +47,7 @@ class HostLookup {
 
   const Lookup lookup_;
   std::size_t room_ = 1024;
-  std::map<std::string, std::vector<Request>> waiting_;  // by host; each entry has a thread
+  std::map<std::string, std::vector<Request>> waiting_;  // The key is the host. Each entry has a thread.
   LoopMailbox mailbox_;
 };
 

@@ -123,7 +123,7 @@ CheckResult HttpDialog::judge() const {
                               : head.status == kTooManyRequests ? CheckStatus::Warning
                                                                 : CheckStatus::Critical;
   std::string said = head.reason.empty() ? "" : " " + head.reason;
-  // More than is kept, so that a secret at the end is hidden whole.
+  // This takes more than the output keeps, so that a secret at the cut is still masked completely.
   if (!response_->body().empty()) said += ": " + response_->body().substr(0, 2 * kMaxCheckOutput);
   for (const std::string& secret : secrets_) hideAll(said, secret);
   return {meaning, checkOutput("HTTP " + std::to_string(head.status) + said)};

@@ -15,6 +15,7 @@ namespace clusterkit {
 
 class HttpDialog final : public CheckDialog {
  public:
+  // If `keepsToServer` is true, a redirect to another server makes the check critical.
   HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToServer = false);
 
   CheckPeer peer() const override { return {url_.server, url_.secure, check_.serverName, "http/1.1"}; }
@@ -28,10 +29,11 @@ class HttpDialog final : public CheckDialog {
   Step follow(const std::string& location);
   CheckResult judge() const;
 
-  CheckSpec check_;  // method, headers, body and server name are those of the present request
+  CheckSpec check_;  // Method, headers, body and server name are those of the current request.
   Url url_;
   const bool keepsToServer_;
-  std::vector<std::string> secrets_;  // a server may repeat them, and no output may
+  // A server may echo these credentials, so they are masked in the output.
+  std::vector<std::string> secrets_;
   std::string request_;
   std::unique_ptr<http::ResponseParser> response_;
   int redirects_ = 0;

@@ -1,5 +1,5 @@
-// The library nghttp2, which speaks HTTP/2 for gRPC checks. The first such check loads it.
-// A function that this folder needs is one more word in the list.
+// The library nghttp2, which speaks HTTP/2 for gRPC checks. The first such check loads it. To use another
+// function of nghttp2, add it to the list below.
 #pragma once
 
 #include <nghttp2/nghttp2.h>
@@ -21,7 +21,7 @@ struct Nghttp2 {
 #undef CLUSTERKIT_NGHTTP2_MEMBER
 };
 
-// Throws std::runtime_error when the machine has no such library. [any]
+// Loads the library on the first call. Throws std::runtime_error if it is not installed. [any]
 const Nghttp2& nghttp2();
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// One run of a check, from its start to its result. [loop]
+// A probe is one run of a check, from its start to its result.
 #pragma once
 
 #include <chrono>
@@ -14,29 +14,31 @@
 
 namespace clusterkit {
 
+// Start and destroy a CheckProbe on the loop of its ProbeTools. Destroying it cancels the run.
 class CheckProbe {
  public:
-  // Called once, never inside of the call that starts the probe. The probe may be destroyed before that, but not in it.
+  // This is called at most once, and never inside the call that starts the probe. It must not destroy the
+  // probe.
   using Done = std::function<void(CheckResult)>;
   virtual ~CheckProbe() = default;
 };
 
-// What the probes of a node use. What is referred to outlives them.
+// ProbeTools holds what a probe needs. The referenced objects must outlive the probe.
 struct ProbeTools {
   EventLoop& loop;
   DescriptorWatch& descriptors;
   HostLookup& names;
   ScriptRuns& scripts;
   std::shared_ptr<const TargetRules> targets;
-  std::string authorities;  // PEM file, of servers that speak TLS; empty: those of the system
-  CheckPace pace;           // of this check
-  bool keepsToServer;       // no redirect leads to another one
+  std::string authorities;  // This PEM file has the CAs for servers with TLS. Empty means the system's CAs.
+  CheckPace pace;           // This is the pace of the check that is run.
+  bool keepsToServer;       // If this is true, a redirect to another server is refused.
 };
 
-// For the kinds Tcp, Http and Grpc.
+// Starts a run of a check of the kind Tcp, Http or Grpc.
 std::unique_ptr<CheckProbe> startSocketProbe(const ProbeTools& tools, const CheckSpec& check,
                                              CheckProbe::Done done);
-// For the kind Script.
+// Starts a run of a check of the kind Script.
 std::unique_ptr<CheckProbe> startScriptProbe(const ProbeTools& tools, const CheckSpec& check,
                                              CheckProbe::Done done);
 

@@ -1,4 +1,5 @@
-// Checks that run a program. The loop only keeps the time: the result comes at the timeout, whatever the program does.
+// Checks that run a program. The loop enforces the timeout, so a result arrives by then whatever the program
+// does.
 #include <system_error>
 #include <utility>
 

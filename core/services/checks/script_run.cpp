@@ -63,7 +63,8 @@ void ScriptRun::execute(const CheckSpec& check, Task hasResult) {
   killAll(!found);
 }
 
-// Nothing: the run was cancelled. The program stays a zombie, so that the number of its session stays its own.
+// Returns nothing if the run was cancelled. The program is left as a zombie, so that its session id is not
+// reused.
 std::optional<CheckResult> ScriptRun::runToItsEnd(const CheckSpec& check) {
   Pipe output = makePipe();
   setNonBlocking(output.read);
@@ -89,7 +90,7 @@ std::optional<CheckResult> ScriptRun::runToItsEnd(const CheckSpec& check) {
   return resultOfExit(known ? statusOf(info) : ExitStatus{}, said());
 }
 
-// What is more than a result can hold is read and dropped, so that the program can go on.
+// Output beyond what a result can hold is read and dropped, so that the program does not block.
 void ScriptRun::read(OwnedDescriptor& output) {
   if (!output.open()) return;
   char bytes[kMaxCheckOutput];
@@ -100,8 +101,8 @@ void ScriptRun::read(OwnedDescriptor& output) {
   said_.append(bytes, std::min(static_cast<std::size_t>(size), kMaxCheckOutput - said_.size()));
 }
 
-// A process of another user, or one that waits for a dead disk, cannot be killed. With `outwait` the run lasts as long as
-// that process, so that such processes do not pile up.
+// A process of another user, or one that waits for a dead disk, cannot be killed. With `outwait`, the run
+// lasts as long as that process, so that such processes do not pile up.
 void ScriptRun::killAll(bool outwait) {
   session_.killDeparted();
   bool left = session_.signal(SIGKILL);

@@ -1,5 +1,5 @@
-// The runs of script checks, each on a thread of its own: without a shell, in a session of its own, with nothing inherited.
-// What is left of a program's processes when it ends or is cancelled is killed.
+// Runs the programs of script checks. Each run has its own thread and its own session, uses no shell, and
+// inherits nothing. When the program ends or is cancelled, its remaining processes are killed.
 #pragma once
 
 #include <sys/types.h>
@@ -20,18 +20,21 @@
 
 namespace clusterkit {
 
-// [any], but for execute()
+// ScriptRun is one run of a program. The run's own thread calls execute(), and any thread may call the rest.
 class ScriptRun {
  public:
-  // Returns when no process of the run is left. Calls `hasResult` before that, unless the run was cancelled.
+  // Runs the program, and returns when its processes are gone. Calls `hasResult` before that, unless the run
+  // was cancelled. After a result, it waits only about a second for processes that cannot be killed.
   void execute(const CheckSpec& check, Task hasResult);
   void cancel() { cancelled_.raise(); }
-  // After cancel(). If the thread has not sent SIGKILL by then, the caller sends it to the program's group.
+  // Call this after cancel(). It waits until the run's thread has sent SIGKILL. If that has not happened by
+  // `until`, it sends SIGKILL to the program's process group itself.
   void awaitKill(MonotonicTime until) const;
 
+  // Returns nothing until the program has ended, or has failed to start.
   std::optional<CheckResult> result() const;
-  std::string said() const;                   // so far
-  pid_t process() const { return process_; }  // 0: it has not started
+  std::string said() const;                   // Returns the output so far.
+  pid_t process() const { return process_; }  // Returns 0 until the program has started.
 
  private:
   std::optional<CheckResult> runToItsEnd(const CheckSpec& check);
@@ -43,22 +46,24 @@ class ScriptRun {
   ProcessSession session_;
   std::promise<void> signal_;
   const std::future<void> signalled_ = signal_.get_future();
-  mutable std::mutex mutex_;  // for the two below
+  mutable std::mutex mutex_;  // This guards said_ and result_.
   std::string said_;
   std::optional<CheckResult> result_;
 };
 
-// [loop]
+// ScriptRuns starts runs, and tracks those that still have a process. Use and destroy it on the loop, which
+// must outlive it.
 class ScriptRuns {
  public:
   explicit ScriptRuns(EventLoop& loop) : mailbox_(loop) {}
-  ~ScriptRuns();  // waits up to a second until the processes of all runs have got SIGKILL
+  ~ScriptRuns();  // Waits up to a second until the processes of all runs have been sent SIGKILL.
   ScriptRuns(const ScriptRuns&) = delete;
   ScriptRuns& operator=(const ScriptRuns&) = delete;
 
-  // An earlier run of this check and command that still has a process; null: there is none.
+  // Returns an earlier run of the same check and command that still has a process, or null.
   std::shared_ptr<const ScriptRun> unfinished(const CheckSpec& check) const;
-  // `hasResult` runs on the loop. Throws std::system_error for want of a descriptor or a thread.
+  // Starts a run on a new thread. `hasResult` runs on the loop. Throws std::system_error if no descriptor or
+  // thread is available.
   std::shared_ptr<ScriptRun> start(const CheckSpec& check, Task hasResult);
 
  private:

@@ -1,4 +1,5 @@
-// Checks that connect to a service: a TCP check is content with that, the others have a dialog. Nothing here waits.
+// Checks that connect to a service. A TCP check passes once it is connected; HTTP and gRPC checks then run a
+// CheckDialog. Nothing here blocks.
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -21,11 +22,12 @@ namespace clusterkit {
 namespace {
 
 constexpr Duration kWaitForOutput = std::chrono::milliseconds(500);
-constexpr Duration kStoodStill = std::chrono::milliseconds(50);  // a timer that is so late
+// A timer that fires this late means that the node was paused.
+constexpr Duration kStoodStill = std::chrono::milliseconds(50);
 
 std::string textOf(int error) { return std::generic_category().message(error); }
 
-// Null for a TCP check. Throws std::runtime_error.
+// Returns null for a TCP check. Throws std::runtime_error if the dialog cannot be created.
 std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check, bool keepsToServer) {
   if (check.kind == CheckKind::Tcp) return nullptr;
   if (check.kind == CheckKind::Http) {
@@ -48,7 +50,7 @@ class SocketProbe final : public CheckProbe {
         addressTimer_(tools.loop, [this] { connectNext(where_ + "no response"); }),
         outputTimer_(tools.loop, [this] { fail("the output has no end"); }) {
     timer_.startAt(deadline_);
-    // Whoever starts a probe has to know it before it ends.
+    // The work starts in a later task, because the caller must hold the probe before it can end.
     tools_.loop.post(lifetime_.guard([this] {
       if (done_) begin();
     }));
@@ -59,7 +61,7 @@ class SocketProbe final : public CheckProbe {
   using For = DescriptorWatch::For;
   using State = tls::Stream::State;
 
-  // If the node itself has stood still, the service gets some of that time back, once.
+  // If the node itself was paused, the service gets some extra time, once.
   void atDeadline() {
     const Duration late = tools_.loop.now() - deadline_;
     if (late >= kStoodStill && !std::exchange(extended_, true))
@@ -95,7 +97,7 @@ class SocketProbe final : public CheckProbe {
     tools_.names.find({peer_.server, tools_.pace, lifetime_.watch(), found});
   }
 
-  // The next address when the one before has refused.
+  // Tries the next address. If none is left, the check fails with `problem`.
   void connectNext(const std::string& problem) {
     close();
     if (addresses_.empty()) return fail(problem);
@@ -144,7 +146,7 @@ class SocketProbe final : public CheckProbe {
 
   bool inHandshake() const { return tls_ && !tls_->established(); }
 
-  // Sends and receives what the socket takes and has.
+  // Sends and receives as much as is possible without blocking.
   void exchange() {
     if (inHandshake() && !shakeHands()) return;
     if (!inHandshake()) {
@@ -159,7 +161,7 @@ class SocketProbe final : public CheckProbe {
     await(writes ? For::Writing : For::Reading, [this] { exchange(); });
   }
 
-  // In place of the wait before. False, here and below: this connection is over.
+  // Replaces the previous wait. This function and the next ones return false if the connection has ended.
   bool await(For what, Task ready) {
     tools_.descriptors.unwatch(socket_->descriptor());
     if (tools_.descriptors.watchFor(what, socket_->descriptor(), std::move(ready))) return true;
@@ -173,7 +175,8 @@ class SocketProbe final : public CheckProbe {
     return false;
   }
 
-  // A server may respond and close before it has read all (RFC 9112, section 9.5). So receive() judges a failure.
+  // A server may respond and close before it has read everything (RFC 9112, section 9.5). So a failed send is
+  // ignored, and receive() decides.
   void send() {
     if (tls_) {
       const iovec rest{unsent_.data(), unsent_.size()};
@@ -221,7 +224,7 @@ class SocketProbe final : public CheckProbe {
     end(lacksDescriptors() ? missedRun(error.what()) : failedRun(error.what()));
   }
 
-  // A status that is certain counts for more than the problem.
+  // A status that is already certain takes precedence over the problem.
   void fail(const std::string& problem) {
     end((dialog_ ? dialog_->resultSoFar() : std::nullopt).value_or(failedRun(problem)));
   }
@@ -234,7 +237,7 @@ class SocketProbe final : public CheckProbe {
 
   const ProbeTools tools_;
   const CheckSpec check_;
-  Done done_;  // empty: the probe has ended
+  Done done_;  // This is empty once the probe has ended.
   const MonotonicTime deadline_;
   LoopTimer timer_;         // It limits the whole probe.
   LoopTimer addressTimer_;  // It limits the connect to one address, if another address is left.
@@ -246,7 +249,7 @@ class SocketProbe final : public CheckProbe {
   std::deque<net::SocketAddress> addresses_;  // still to be tried
   std::string where_;                         // the beginning of a message about the present address
   std::unique_ptr<net::Socket> socket_;
-  std::unique_ptr<tls::Stream> tls_;  // over it
+  std::unique_ptr<tls::Stream> tls_;  // The stream runs over socket_.
   std::string unsent_;
   Lifetime lifetime_;
 };

@@ -1,4 +1,4 @@
-// What a node lets the checks of its services do. Pure.
+// What a node's configuration allows the checks of its services to do. Everything is pure.
 #pragma once
 
 #include <string>
@@ -9,13 +9,15 @@
 namespace clusterkit {
 
 struct CheckRules {
-  bool scripts = false;                   // of its own configuration
-  bool registeredScripts = false;         // also those that somebody has registered at run time
-  std::vector<std::string> targets = {};  // see TargetRules
-  std::string authorities = {};           // PEM file, of servers that speak TLS; empty: those of the system
+  bool scripts = false;                   // Script checks from the node's configuration may run.
+  bool registeredScripts = false;         // With `scripts`, those registered at run time may run too.
+  std::vector<std::string> targets = {};  // Checks may connect to these (see TargetRules).
+  // This PEM file has the CAs for servers with TLS. Empty means the system's CAs.
+  std::string authorities = {};
 };
 
-// Why a check cannot run here: its target is malformed, or its kind is not allowed; empty: it can.
+// Returns why the check cannot run on this node (its target is malformed, or its kind is not allowed), or an
+// empty string if it can. `configured` means that the check comes from the node's configuration.
 std::string refusalOf(const CheckSpec& check, bool configured, const CheckRules& rules);
 
 }  // namespace clusterkit

@@ -8,7 +8,7 @@
 namespace clusterkit {
 namespace {
 
-// Nothing for a '%' without two hexadecimal digits. The result need not be UTF-8.
+// Returns nothing if a '%' is not followed by two hexadecimal digits. The result need not be UTF-8.
 std::optional<std::string> decodedUserInfo(std::string_view text) {
   std::string bytes;
   for (std::size_t i = 0; i < text.size(); ++i) {

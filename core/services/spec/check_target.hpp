@@ -10,25 +10,28 @@
 
 namespace clusterkit {
 
-// http[s]://[user[:password]@]host[:port][/path]
+// HttpTarget is the parsed form of http[s]://[user[:password]@]host[:port][/path].
 struct HttpTarget {
   Url url;
   struct Login {
-    std::string user, password;  // decoded
+    std::string user, password;  // Both are percent-decoded.
   };
   std::optional<Login> login = {};
 };
+// Returns nothing if the text is malformed.
 std::optional<HttpTarget> parseHttpTarget(std::string_view text);
 
-// host:port[/service]
+// GrpcTarget is the parsed form of host:port[/service].
 struct GrpcTarget {
   Address server;
-  std::string service;  // empty: the server as a whole
+  std::string service;  // Empty means the server as a whole.
 };
+// Returns nothing if the address is malformed, is a wildcard, or has port 0.
 std::optional<GrpcTarget> parseGrpcTarget(std::string_view text);
 
+// Returns true for an HTTP check whose URL contains a user.
 bool hasLogin(const CheckSpec& check);
-// For responses and messages: without user and password.
+// Returns the target with user and password hidden, for responses and messages.
 std::string shownTarget(const CheckSpec& check);
 
 }  // namespace clusterkit

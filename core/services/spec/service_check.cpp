@@ -38,7 +38,7 @@ std::string faultOfTimes(const CheckSpec& spec) {
   return {};
 }
 
-// Apply uses this, and must decide as below feature level 2 for every check without these fields.
+// `apply` calls this. For a check without these fields, it must decide as nodes below feature level 2 do.
 std::string faultOfOptions(const CheckSpec& spec) {
   if (spec.tls && spec.kind != CheckKind::Tcp && spec.kind != CheckKind::Grpc)
     return "tls is for tcp and grpc; an http check uses TLS with https://";

@@ -12,7 +12,8 @@
 namespace clusterkit {
 namespace {
 
-// 4 or 16 bytes, highest first; empty: no address. IPv4 inside of IPv6 is IPv4.
+// Returns 4 or 16 bytes in network order, or an empty string if the text is not an IP address. An IPv4-mapped
+// IPv6 address counts as IPv4.
 std::string bytesOf(const std::string& address) {
   char bytes[sizeof(in6_addr)];
   if (::inet_pton(AF_INET, address.c_str(), bytes) == 1) return {bytes, sizeof(in_addr)};

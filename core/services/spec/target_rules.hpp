@@ -1,4 +1,5 @@
-// Which machines checks may ask. A check makes its node connect to where somebody else says. Pure.
+// Restricts the hosts that checks may connect to. Without it, whoever registers a check could make the node
+// connect anywhere. The class is pure.
 #pragma once
 
 #include <optional>
@@ -12,16 +13,18 @@ namespace clusterkit {
 
 class TargetRules {
  public:
-  // Each is a host name, an IP address, or a network such as 10.0.0.0/8; none: all but link-local addresses, under which
-  // clouds answer with credentials. Throws std::invalid_argument for what is none of these.
+  // Each entry is a host name, an IP address, or a network such as 10.0.0.0/8. An empty list allows
+  // everything except link-local addresses, where cloud metadata services return credentials. Throws
+  // std::invalid_argument for any other entry.
   explicit TargetRules(const std::vector<std::string>& allowed = {});
 
-  // `host` as the check names it, and one of its addresses.
+  // Returns true if a check may connect to `address`. `host` is the name in the check's target, and `address`
+  // is one of its addresses.
   bool allow(std::string_view host, const net::SocketAddress& address) const;
 
  private:
   struct Network {
-    std::string bytes;  // 4 or 16
+    std::string bytes;  // The network's address has 4 or 16 bytes.
     unsigned prefix = 0;
     bool has(std::string_view address) const;
   };
