@@ -13,16 +13,16 @@ namespace clusterkit {
 
 class IsolatedPlugin;
 
-// A component with its checked options.
+// ChosenPlugin is a loaded component with its checked options. The plugin's library must outlive it.
 struct ChosenPlugin {
   const ck_component& component;
   CheckedOptions options;
   std::string file;
   std::string version;
-  // Of a sink:
+  // This is the hash of the plugin's file. It is set only for a sink.
   std::string sha256 = {};
-  std::shared_ptr<const IsolatedPlugin> isolated =
-      {};  // with isolation = process; `component` is its stand-in
+  // This is set only for a sink with isolation = process. `component` is then a stand-in for the plugin.
+  std::shared_ptr<const IsolatedPlugin> isolated = {};
 };
 
 struct ChosenSink {
@@ -34,8 +34,11 @@ struct ChosenPlugins {
   ChosenPlugin store;
   ChosenPlugin transport;
   ChosenPlugin consensus;
-  std::vector<ChosenPlugin> sinks;              // in the order of Settings::sinks
-  std::unique_ptr<PreparedFolder> folder = {};  // kept once all instances are made; null: nothing is started
+  // sinks[i] is the plugin of Settings::sinks[i].
+  std::vector<ChosenPlugin> sinks;
+  // The node keeps the prepared data directory once all instances are created. Null means that no node will
+  // be started.
+  std::unique_ptr<PreparedFolder> folder = {};
 };
 
 }  // namespace clusterkit

@@ -27,7 +27,7 @@ constexpr std::size_t kLargestFile = 1024 * 1024;
 
 std::string errnoText() { return std::generic_category().message(errno); }
 
-// At most one byte more than is allowed, so that a file that grows without end is no trouble.
+// Reads at most one byte beyond the limit, so that a file that keeps growing does no harm.
 std::string readOpen(int fd, const std::string& file) {
   std::string text(kLargestFile + 1, '\0');
   std::size_t size = 0;
@@ -64,8 +64,8 @@ void checkText(std::string_view text, const std::string& file) {
   }
 }
 
-// What `<?xml … encoding="…"?>` says; empty without it. The bytes before it are ASCII in every encoding that can
-// be read byte by byte.
+// Returns the encoding in `<?xml … encoding="…"?>`, or an empty string. The declaration is ASCII in every
+// encoding that can be read byte by byte.
 std::string declaredEncoding(std::string_view bytes) {
   if (!bytes.starts_with("<?xml")) return {};
   const std::string_view declaration = bytes.substr(0, bytes.find("?>"));
@@ -76,7 +76,7 @@ std::string declaredEncoding(std::string_view bytes) {
   return std::string(declaration.substr(open + 1, close - open - 1));
 }
 
-// Lower-case.
+// Returns the name of the encoding in lower case.
 std::string encodingOf(std::string_view bytes, ConfigFormat format) {
   if (hasUtf16Mark(bytes)) return "utf-16";
   if (format == ConfigFormat::Ini || hasUtf8Mark(bytes)) return "utf-8";
@@ -108,7 +108,7 @@ std::string configText(const std::string& bytes, ConfigFormat format, const std:
   } catch (const EncodingError& error) {
     fail(file + ":" + std::to_string(error.line), error.what());
   }
-  // Only a carriage return at the ends of lines, as some spreadsheets and old systems write it.
+  // Some spreadsheets and old systems end lines with only a carriage return.
   if (text.find('\n') == std::string::npos) std::replace(text.begin(), text.end(), '\r', '\n');
   checkText(text, file);
   return text;

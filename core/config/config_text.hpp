@@ -1,4 +1,4 @@
-// The bytes of a configuration file as text in UTF-8, whatever editor has saved them. [ctl]
+// Reads a configuration file and converts it to UTF-8, whichever editor has saved it.
 #pragma once
 
 #include <filesystem>
@@ -8,11 +8,12 @@ namespace clusterkit {
 
 enum class ConfigFormat { Ini, Xml };
 
-// At most 1 MiB. Throws ConfigError with `file`, the name for messages.
+// Reads a regular file of at most 1 MiB, and blocks meanwhile. Throws ConfigError, whose message names the
+// file as `file`.
 std::string readConfigBytes(const std::filesystem::path& path, const std::string& file);
 
-// A byte-order mark decides (UTF-8, UTF-16), then the encoding that XML declares, else it is UTF-8. Throws
-// ConfigError: what is no text, with its line.
+// Decodes `bytes`. A byte-order mark (UTF-8 or UTF-16) decides the encoding, then the declaration of an XML
+// file; the default is UTF-8. Throws ConfigError if the result is empty or is not text, and names the line.
 std::string configText(const std::string& bytes, ConfigFormat format, const std::string& file);
 
 }  // namespace clusterkit

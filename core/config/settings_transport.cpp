@@ -1,4 +1,4 @@
-// What the core's own sections say about the transport.
+// Derives the defaults of [transport] from the host's own sections.
 #include <algorithm>
 #include <clusterkit/plugin.hpp>
 
@@ -20,7 +20,7 @@ class TransportSection {
   bool knows(std::string_view key) const {
     return std::any_of(rows_.begin(), rows_.end(), [&](const ck_option& row) { return key == row.name; });
   }
-  // What an earlier call has set may be of another data folder.
+  // A default that an earlier call has set is ignored, because it may refer to another data directory.
   bool sets(const std::string& key) const {
     const auto given = section_.values.find(key);
     return given != section_.values.end() && given->second.origin != kFromSecret;
@@ -31,7 +31,7 @@ class TransportSection {
       return key == row.name && (row.flags & CK_OPTION_REQUIRED) != 0;
     });
   }
-  // Optional ones do not count: a node that runs without them today must go on so.
+  // Optional certificates are ignored, because a node that runs without them must continue to do so.
   bool hasCertificates() const { return demands("certificate") && demands("key") && demands("authorities"); }
 
  private:
@@ -45,21 +45,22 @@ ConfigError secretFault(const Settings& settings, const std::string& what) {
   return ConfigError("[cluster] secret_file " + what);
 }
 
-// With a secret each node has a key pair of its own, which it makes itself.
+// With a cluster secret, each node generates its own key pair.
 void addKeys(Settings& settings, const TransportSection& given) {
   if (settings.cluster.secrets.empty() || given.sets("secret_key") || given.sets("secret_key_file")) return;
-  if (given.hasCertificates()) return;  // the secret guards the joins, the certificates the traffic
+  // The secret then protects joins, and the certificates protect the traffic.
+  if (given.hasCertificates()) return;
   if (!given.knows("key_file") || !given.knows("plain_peers"))
     throw secretFault(settings, "needs a transport that makes its own keys, and " +
                                     inQuotes(settings.plugins.transport) +
                                     " does not; allowed: transport = zmq or tls");
   const std::string file = (settings.node.dataDir / "transport.key").string();
   if (given.lacks("key_file")) settings.transport.values["key_file"] = {file, kFromSecret};
-  // Until the last node has the secret, too.
+  // Unencrypted peers are accepted until the last node has the secret, too.
   if (given.lacks("plain_peers")) settings.transport.values["plain_peers"] = {"true", kFromSecret};
 }
 
-// All three files or none: a node that names one of them means other files than those of its API.
+// Inherits all three files or none. A transport that sets one of them is not meant to use the API's files.
 void addCertificates(Settings& settings, const TransportSection& given) {
   if (!given.hasCertificates() || given.sets("certificate") || given.sets("key") || given.sets("authorities"))
     return;
@@ -86,7 +87,7 @@ void addListen(Settings& settings) {
 
 void addTransportDefaults(Settings& settings, const ck_component& transport) {
   const TransportSection given(settings.transport, transport);
-  // Both are addresses, whatever the transport's rows can say of them.
+  // Both keys are treated as addresses, however the transport declares them.
   constexpr ck_option address = withoutBlanks(option("address", CK_TYPE_STRING, nullptr, ""));
   for (const char* key : {"listen", "advertise"}) {
     const auto written = settings.transport.values.find(key);

@@ -30,7 +30,7 @@ void stepAsideIfFirstProcess() {
   sigemptyset(&signals);
   for (const int number : {SIGCHLD, SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGQUIT, SIGABRT})
     sigaddset(&signals, number);
-  ::signal(SIGCHLD, SIG_DFL);  // inherited as ignored, it would lose the exit code
+  ::signal(SIGCHLD, SIG_DFL);  // An inherited SIG_IGN would discard the child's exit code.
   ::sigprocmask(SIG_BLOCK, &signals, &before);
   const pid_t node = ::fork();
   if (node < 0) throw std::system_error(errno, std::generic_category(), "fork");

@@ -1,10 +1,11 @@
-// The daemon as process 1 of a container, to which the kernel gives all orphans.
+// Lets the daemon run as process 1 of a container, which inherits all orphaned processes.
 #pragma once
 
 namespace clusterkit {
 
-// Does nothing in another process. Process 1 forks, and the call returns in the child. The parent passes signals on, waits for
-// every process that ends, and ends as the child does. Before there is a thread. Throws std::system_error.
+// Does nothing unless this is process 1. Process 1 forks, and the call returns only in the child. The parent
+// forwards signals, reaps all processes that end, and exits with the child's status. Call it before any
+// thread is started. Throws std::system_error if the fork fails.
 void stepAsideIfFirstProcess();
 
 }  // namespace clusterkit

@@ -1,5 +1,5 @@
-// Functions of the C library that the daemon stands in for, to learn which plugin ends the process
-// (host/instance/sudden_end.hpp). Plugins are linked against these when they are loaded.
+// The daemon interposes these functions of the C library to learn which plugin ends the process
+// (host/instance/sudden_end.hpp). Plugins bind to these definitions when they are loaded.
 #include <dlfcn.h>
 #include <pthread.h>
 #include <sys/syscall.h>
@@ -22,7 +22,7 @@ Function* ofLibrary(const char* name) {
   return reinterpret_cast<Function*>(::dlsym(RTLD_NEXT, name));
 }
 
-// With the plugin's own exit code, a supervisor might take the end for a wanted one.
+// Replaces a plugin's exit code, because a supervisor might take that code for an intended exit.
 [[noreturn]] void endAtOnce(int code) {
   const CurrentPlugin at = currentPlugin();
   if (at.plugin != nullptr && !isForkedChild()) {
@@ -56,7 +56,7 @@ extern "C" {
 [[gnu::visibility("default")]] void _Exit(int code) noexcept { clusterkit::endAtOnce(code); }
 [[gnu::visibility("default")]] void quick_exit(int code) noexcept { clusterkit::endAtOnce(code); }
 
-// Before the destructors of statics run: these may make other threads crash.
+// The exit is noted before static destructors run, because these may crash other threads.
 [[gnu::visibility("default")]] void exit(int code) noexcept {
   clusterkit::noteSuddenEnd(clusterkit::currentPlugin(), "exit()");
   clusterkit::ofLibrary<void(int)>("exit")(code);

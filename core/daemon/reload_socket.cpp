@@ -24,7 +24,7 @@ constexpr int kExitNotReloaded = 1;
 constexpr timeval kMaxReload{60, 0};
 constexpr std::size_t kMaxResponse = 16 * 1024;
 
-// `call` is bind or connect. False with errno.
+// `call` is bind or connect. Returns false, and sets errno, if it fails.
 bool withAddress(int (*call)(int, const sockaddr*, socklen_t), const OwnedDescriptor& socket,
                  const std::string& path) {
   sockaddr_un address{};
@@ -42,7 +42,8 @@ OwnedDescriptor unixSocket(int type, int flags) {
   return OwnedDescriptor(::socket(AF_UNIX, type | SOCK_CLOEXEC | flags, 0));
 }
 
-// A datagram finds out whether the socket is in use, and is no request: a listener of the other type refuses it.
+// Probes with a datagram socket, so that the probe is no request: a live listener rejects that type with
+// another error than ECONNREFUSED.
 bool isLeftOver(const std::string& path) {
   struct stat file {};
   return ::lstat(path.c_str(), &file) == 0 && S_ISSOCK(file.st_mode) &&
@@ -69,10 +70,10 @@ void takeReloads(EventLoop& loop, int listener, const ReloadSocket::Reload& relo
     if (client->open()) {
       reload([client](const facade::Answer<facade::ReloadView>& answer) {
         const std::string response = responseTo(answer).substr(0, kMaxResponse);
-        // For a client that has left, the log has it.
+        // If the client has disconnected, the result is still in the log.
         (void)::send(client->get(), response.data(), response.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
       });
-    } else if (errno != EAGAIN) {  // without a free descriptor the loop would spin
+    } else if (errno != EAGAIN) {  // Without a free descriptor, the loop would spin.
       later();
       loop.descriptors()->unwatch(listener);
     }

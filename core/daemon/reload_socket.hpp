@@ -1,5 +1,6 @@
-// A reload that can be waited for without address, certificate or token: ExecReload of a service. A connection to
-// the Unix socket is the request. The response is one digit, the exit code, and then the reason.
+// A reload that a service manager's ExecReload can wait for, without an address, a certificate or a token. A
+// connection to the Unix socket is the request. The response is one digit, the exit code, followed by the
+// reason.
 #pragma once
 
 #include <functional>
@@ -11,18 +12,21 @@
 
 namespace clusterkit {
 
+// ReloadSocket is the daemon's end of the socket. Use it on the main thread.
 class ReloadSocket {
  public:
   using Reload = std::function<void(facade::Callback<facade::ReloadView>)>;
 
-  // Listens where CLUSTERKITD_RELOAD_SOCKET says, for this user only, and takes the variable out of the environment.
-  // Without it, it does nothing. Before other threads use the environment. Throws ConfigError.
+  // Listens at the path in CLUSTERKITD_RELOAD_SOCKET, for this user only, and removes the variable from the
+  // environment. Does nothing if the variable is unset. Construct it before other threads use the
+  // environment. Throws ConfigError if it cannot listen.
   ReloadSocket();
   ~ReloadSocket();
   ReloadSocket(const ReloadSocket&) = delete;
   ReloadSocket& operator=(const ReloadSocket&) = delete;
 
-  // Requests wait until this is called. The loop stops before this object ends.
+  // Begins to call `reload` on `loop` for each request. Earlier requests wait until then. The loop must stop
+  // before this object is destroyed.
   void serve(EventLoop& loop, Reload reload);
 
  private:
@@ -30,7 +34,8 @@ class ReloadSocket {
   OwnedDescriptor listener_;
 };
 
-// Returns when the node at `path` has taken all of its configuration. Throws NodeFailure.
+// Asks the node at `path` to reload, and waits up to a minute. Throws NodeFailure with the exit code if no
+// node responds, or if the reload was refused or is incomplete.
 void reloadNodeAt(const std::string& path);
 
 }  // namespace clusterkit

@@ -28,7 +28,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// `key`: as errors name it.
+// `key` is the key's name in error messages.
 void checkWritable(const std::string& key, const fs::path& file) {
   std::error_code ignored;
   const bool there = fs::exists(file, ignored);
@@ -64,13 +64,13 @@ std::vector<std::string> checkAddresses(const Settings& settings) {
   checkListen("http.listen", settings.http.listen, taken);
   const auto listen = settings.transport.values.find("listen");
   if (listen == settings.transport.values.end()) return taken;
-  // Only an address is one: other transports listen elsewhere.
+  // Other transports may listen on something that is not a network address.
   if (const auto address = parseAddress(listen->second.text))
     checkListen("transport.listen", *address, taken);
   return taken;
 }
 
-// Of a key that the start would make.
+// Checks that the start could create the transport's key file, if it has to.
 void checkNewKey(const Settings& settings, const CheckedOptions& transport) {
   const auto isKeyFile = [](const ck_option& row) { return std::string_view(row.name) == "key_file"; };
   if (std::ranges::none_of(transport.rows(), isKeyFile) || !transport.has("key_file")) return;
@@ -80,21 +80,22 @@ void checkNewKey(const Settings& settings, const CheckedOptions& transport) {
     checkWritable("[transport] key_file", file);
 }
 
-// The plugins of the settings, on a copy. Both functions throw std::filesystem::filesystem_error when they cannot copy.
+// TrialStart runs the configured plugins on a copy of the data. create() and start() throw
+// std::filesystem::filesystem_error if they cannot make the copy.
 class TrialStart {
  public:
-  // All outlive it.
+  // All arguments must outlive the object.
   TrialStart(const Settings& settings, const ChosenPlugins& chosen, const PluginCatalog& catalog,
              PluginLibraries& libraries)
       : settings_(settings), chosen_(chosen), catalog_(catalog), libraries_(libraries) {}
 
-  // Only when it is created does a plugin say what is wrong with its options together.
+  // Creates the instances, because only then does a plugin check its options in combination.
   void create() {
     DataCopy copy(settings_.node.dataDir, placeForCopy());
     onCopy(copy, DataCopy::Paths::Inputs, DataFolder::LeaveAlone, [](RunningNode&) {});
   }
 
-  // True: the folder has lost its log, and the start joins again.
+  // Returns true if the directory has lost its log, so that the real start will join again.
   bool start(const KnownFolder& known) {
     DataCopy copy(settings_.node.dataDir, placeForCopy());
     copy.fill();
@@ -150,10 +151,10 @@ class TrialStart {
   } catch (const PluginError& error) {
     throw NodeFailure(kExitPlugin, copy.ofOriginal(error.what()));
   } catch (const NodeFailure& failure) {
-    // The start itself has the room of the copy, too.
+    // A full disk proves nothing here, because the real start also has the space that the copy takes.
     if (const auto* change = dynamic_cast<const StoreNotChanged*>(&failure); change && change->diskIsFull)
       throw fs::filesystem_error(failure.what(), std::make_error_code(std::errc::no_space_on_device));
-    // What is wrong with a store, it says of a folder; here the reader looks for a key.
+    // A store's errors name a directory, but the reader of a check looks for a key.
     const std::string key = failure.exitCode == kExitStore ? "node.data_dir: " : "";
     throw NodeFailure(failure.exitCode, key + copy.ofOriginal(failure.what()));
   }
@@ -164,7 +165,8 @@ class TrialStart {
   PluginLibraries& libraries_;
 };
 
-// An option that may name a place of which no copy can be made, such as a server or a device. Empty: none.
+// Returns an option that may name something that cannot be copied, such as a server or a device. Returns an
+// empty string if there is none.
 std::string optionThatLeadsOutside(const CheckedOptions& options) {
   for (const ck_option& row : options.rows()) {
     const std::string& text = options.text(row.name);

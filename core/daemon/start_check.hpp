@@ -1,5 +1,5 @@
-// Whatever would stop a start: the machine's part of it (data folder, log file, addresses), then the start itself,
-// rehearsed on a copy of the data. [ctl]
+// Implements --check-config. It checks the data directory, the log file and the addresses, and then makes a
+// trial start on a copy of the data.
 #pragma once
 
 #include <string>
@@ -11,10 +11,12 @@
 
 namespace clusterkit {
 
-// Throws what the start would for the first thing that would stop it, with one line that names the key. Leaves no trace:
-// plugins see only a copy of the data folder and of the paths in their options.
-// Returns a line for a changed or lost store, and for each thing that it could not judge, as an address that another program
-// has now: that may be free when the node starts. Beside a running node of this data folder it does not open the store.
+// Throws the first error that would stop a real start, with one line that names the key. It blocks, and
+// leaves no trace: plugins see only copies of the data directory and of the paths in their options. If a node
+// is running in the directory, the store is not opened.
+//
+// Returns notes: one for a store that would be changed or is lost, and one for each thing that could not be
+// judged. An example is an address that is in use now, but may be free when the node starts.
 std::vector<std::string> checkStart(Settings settings, const PluginCatalog& catalog,
                                     PluginLibraries& libraries);
 

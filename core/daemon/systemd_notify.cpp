@@ -25,7 +25,7 @@ std::string takeVariable(const char* name) {
   return taken;
 }
 
-// 0: none, or no number.
+// Returns 0 if the text is empty or not a number.
 std::int64_t parseNumberOrZero(const std::string& text) {
   std::int64_t number = 0;
   const char* end = text.data() + text.size();
@@ -37,13 +37,13 @@ std::string microsecondsOf(Duration duration) {
   return std::to_string(std::chrono::duration_cast<microseconds>(duration).count());
 }
 
-// -1 with errno.
+// Returns -1, and sets errno, if it fails.
 int connectTo(const std::string& name) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (name.size() >= sizeof address.sun_path) return errno = ENAMETOOLONG, -1;
   std::memcpy(address.sun_path, name.data(), name.size());
-  if (name.front() == '@') address.sun_path[0] = '\0';  // a socket without a file
+  if (name.front() == '@') address.sun_path[0] = '\0';  // It is an abstract socket.
   const int socket = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.size());
   if (socket < 0 || ::connect(socket, reinterpret_cast<const sockaddr*>(&address), length) == 0)
@@ -63,7 +63,8 @@ SystemdNotifier::SystemdNotifier(Log& log) : log_(log) {
   socket_ = connectTo(name);
   if (socket_ < 0)
     log_.warn("service_manager_unreachable", {{"notify_socket", name}, {"reason", std::strerror(errno)}});
-  // Set for another process, it was only inherited. Process 1 may be ck-init, which the daemon has left behind.
+  // A watchdog that is set for another process was only inherited. Process 1 may be ck-init, the daemon's own
+  // parent.
   else if (limit > 0 &&
            (process.empty() || parseNumberOrZero(process) == getpid() || (process == "1" && getppid() == 1)))
     watchdog_ = microseconds(limit);
@@ -85,7 +86,8 @@ void SystemdNotifier::stopping(Duration longest) {
 }
 
 void SystemdNotifier::alive(std::string status) {
-  std::replace(status.begin(), status.end(), '\n', ' ');  // the next line would be a message of its own
+  // A second line would be a separate message.
+  std::replace(status.begin(), status.end(), '\n', ' ');
   send("WATCHDOG=1\nSTATUS=" + status, MSG_DONTWAIT);
 }
 

@@ -1,5 +1,5 @@
-// What the program that started this process as a service is told: systemd, for a unit with Type=notify. Each
-// message is a datagram to the socket that NOTIFY_SOCKET names; sd_notify(3) lists what it may say.
+// Notifies systemd, for a unit with Type=notify. Each message is a datagram to the socket that NOTIFY_SOCKET
+// names; sd_notify(3) lists the messages.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -10,24 +10,30 @@
 
 namespace clusterkit {
 
+// SystemdNotifier sends these messages from any thread, and logs those that cannot be delivered.
 class SystemdNotifier {
  public:
-  // Takes the variables out of the environment, so that no child speaks for this process. Before other threads
-  // use the environment. Without them every message is dropped.
+  // Removes systemd's variables from the environment, so that no child process notifies in this one's name.
+  // Construct it before other threads use the environment. Without the variables, all messages are dropped.
+  // `log` must outlive the object.
   explicit SystemdNotifier(Log& log);
   ~SystemdNotifier();
   SystemdNotifier(const SystemdNotifier&) = delete;
   SystemdNotifier& operator=(const SystemdNotifier&) = delete;
 
+  // Returns true if a service manager receives the messages.
   bool listens() const { return socket_ >= 0; }
-  // So long after the last alive() it takes the process for hung, and ends it.
+  // Returns how long after the last alive() systemd considers the process hung and kills it. Returns nothing
+  // if there is no watchdog.
   std::optional<Duration> watchdog() const { return watchdog_; }
 
-  // What cannot be delivered is logged. [any]
   void ready();
-  void reloading();  // until ready()
+  // Reports a reload, which lasts until the next ready().
+  void reloading();
+  // Reports a stop, and asks systemd to allow `longest` for it.
   void stopping(Duration longest);
-  void alive(std::string status);  // a line for people: systemctl status. Never waits
+  // Resets the watchdog, and sets the line that `systemctl status` shows. It never blocks.
+  void alive(std::string status);
 
  private:
   void send(const std::string& message, int flags = 0);

@@ -18,7 +18,7 @@ class SystemdStatus {
   SystemdStatus(EventLoop& loop, SystemdNotifier& manager, std::function<std::string()> status)
       : loop_(loop), manager_(manager), status_(std::move(status)) {}
 
-  // A status that has not changed is repeated four times in the watchdog's time.
+  // An unchanged status is repeated four times per watchdog interval.
   void tell() {
     std::string status = status_();
     const MonotonicTime now = loop_.now();

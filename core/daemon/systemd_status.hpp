@@ -1,4 +1,4 @@
-// What a service manager hears from a node that runs: that it is alive, and what it waits for.
+// Tells a service manager that a running node is alive, and what it waits for.
 #pragma once
 
 #include <functional>
@@ -10,11 +10,12 @@
 
 namespace clusterkit {
 
-// "ready", or what the node waits for as /ready says it, and what it warns of.
+// Returns "ready", or the reason why not as /ready gives it, followed by the node's warnings.
 std::string readinessOf(const facade::Cluster& api);
 
-// Until the loop ends, which `manager` and what `status` uses outlive. Told from the loop itself, so that one
-// which hangs falls silent and the manager's watchdog acts.
+// Polls `status` on `loop` until the loop ends, and reports changes and watchdog resets to `manager`. Because
+// this runs on the loop, a loop that hangs triggers the watchdog. `manager` and what `status` uses must
+// outlive the loop's run.
 void reportFrom(EventLoop& loop, SystemdNotifier& manager, std::function<std::string()> status);
 
 }  // namespace clusterkit

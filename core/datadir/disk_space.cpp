@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kSpaceInterval{750}, kSpaceSlack{500};
 
-// The storage plugin may have a volume of its own at <data_dir>/store. After a change of the plugin, the lock in that
-// directory is itself a directory, and the volume is no longer in use.
+// The storage plugin may have a volume of its own at <data_dir>/store. After a change of the plugin, the lock
+// in that directory is itself a directory, and the volume is no longer in use.
 std::optional<std::filesystem::space_info> measureSpace(const std::filesystem::path& dataDir) {
   std::error_code error;
   if (!std::filesystem::is_directory(storeLockOf(dataDir), error)) {

@@ -16,7 +16,7 @@ http::ErrorResponse told(const http::ClientAnswer& answer) {
           .version = {}};
 }
 
-// Every node knows the same tokens. One that has not joined yet has no index either.
+// Every node knows the same tokens. A node that has not joined yet sends no index with this refusal.
 bool isAccessRefused(const http::ClientAnswer& answer) {
   return (answer.status == 401 || answer.status == 403) && http::parseErrorResponse(answer);
 }
@@ -26,8 +26,10 @@ bool isAccessRefused(const http::ClientAnswer& answer) {
 bool isFinal(const http::ClientAnswer& answer) {
   if (answer.status >= 500 || answer.status == 408 || answer.status == 429) return false;
   if (isAccessRefused(answer)) return true;
-  if (answer.headers.find(http::kIndexHeader) == nullptr) return false;  // no node
-  return answer.status != 410 || told(answer).code != "gone";            // the node was removed
+  // The server is not a node.
+  if (answer.headers.find(http::kIndexHeader) == nullptr) return false;
+  // "gone" means that the node was removed.
+  return answer.status != 410 || told(answer).code != "gone";
 }
 
 Duration pauseAfter(const http::ClientAnswer& answer) {
@@ -59,7 +61,8 @@ bool Attempts::decided(const http::ClientAnswer& answer) {
 
 ClientError Attempts::refused(const http::ClientAnswer& answer) const {
   const http::ErrorResponse refusal = told(answer);
-  // Of these the log has decided, under the request's key and so for all attempts. Others may come from one node alone.
+  // A 404 or 409 is decided in the log under the request's idempotency key, and so holds for all attempts.
+  // Other errors may come from one node alone.
   const bool forAll = answer.status == 404 || answer.status == 409;
   const bool unknown = changes_ && (refusal.outcome == "unknown" || (maybeApplied_ && !forAll));
   return {refusal.code, refusal.message, unknown ? Applied::Unknown : Applied::No, refusal.condition};

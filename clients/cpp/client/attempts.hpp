@@ -1,5 +1,5 @@
-// What the attempts of one request have come to. A change carries an Idempotency-Key, so every request may be sent again,
-// whatever became of it. Pure. One thread.
+// Decides when a request is retried, and what its error says. A change carries an Idempotency-Key, so any
+// request may be sent again, whatever became of the earlier attempts.
 #pragma once
 
 #include <clusterkit/client.hpp>
@@ -9,35 +9,43 @@
 
 namespace clusterkit {
 
-// Whether another node would say the same. Not when this one is away from the cluster, or no node at all.
+// Returns true if every other node would give the same response. That is not so for a 5xx, 408 or 429, for a
+// removed node, or for a server that is not a node.
 bool isFinal(const http::ClientAnswer& answer);
 
-// How long nobody should ask again: the node limits what this client may do.
+// Returns the pause that a 429 asks for in Retry-After, and zero for any other status.
 Duration pauseAfter(const http::ClientAnswer& answer);
 
-// The time was over, and no node had decided. A later request may succeed.
+// OutageError means that the timeout passed before any node gave a final response. A later request may
+// succeed.
 class OutageError : public ClientError {
  public:
   using ClientError::ClientError;
 };
 
+// Attempts accumulates the results of the attempts of one request. It does no I/O, and one thread uses it.
 class Attempts {
  public:
+  // `changes` is true if the request may change the cluster's state.
   explicit Attempts(bool changes) : changes_(changes) {}
 
+  // Records an attempt that got no response.
   void silent(const http::ClientError& error);
-  // Likewise, but the request's own time ran out. That says less than what the attempts before it were told.
+  // Records an attempt that the request's own deadline has ended. If the attempt before it got a response,
+  // that response's error is kept, because it says more.
   void cutShort(const http::ClientError& error);
-  // True: the cluster has decided, and this is its answer. False: the request is to be sent again.
+  // Returns true if `answer` is final. Otherwise records it, and the caller sends the request again.
   bool decided(const http::ClientAnswer& answer);
 
-  // A refusal that decided(), with what the attempts before it may have done.
+  // Turns a final error response into a ClientError, whose applied() also covers the earlier attempts.
   ClientError refused(const http::ClientAnswer& answer) const;
-  OutageError givenUp() const;  // the time is over
+  // Returns the error for a request whose time is over.
+  OutageError givenUp() const;
 
  private:
   const bool changes_;
-  bool maybeApplied_ = false, answered_ = false;  // the latter: the last attempt
+  // maybeApplied_ covers all attempts. answered_ says whether the last attempt got a response.
+  bool maybeApplied_ = false, answered_ = false;
   std::string code_ = "unreachable", message_ = "no node was asked";
 };
 

@@ -1,4 +1,4 @@
-// The library's Client: the HTTP API as C++.
+// Implements the public Client on the HTTP API.
 #include <clusterkit/client.hpp>
 
 #include <functional>
@@ -16,7 +16,7 @@
 namespace clusterkit {
 namespace {
 
-// Without a key the path would be another one.
+// An empty key would address another route.
 std::string valueTarget(const std::string& key) {
   if (key.empty()) throw ClientError("invalid", "a key must have 1 to 512 bytes, this one has 0");
   return "/v1/kv/" + http::percentEncode(key);
@@ -83,7 +83,7 @@ struct Client::Parts {
     if (refusal && refusal->code == "version_conflict") return {false, refusal->version.value_or(0)};
     throw Attempts(true).refused(answer);
   }
-  // Page after page.
+  // Calls `each` for every entry, and requests one page after the other.
   void list(const std::string& query, const std::function<void(const JsonBody&)>& each) {
     const std::string target = "/v1/kv?limit=1000&" + query;
     for (std::string after;;) {

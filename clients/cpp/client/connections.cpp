@@ -15,7 +15,8 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-// A node closes a connection after a minute without a request, and a change that meets this has an unknown outcome.
+// A node closes a connection after a minute without a request. A change that is sent at that moment has an
+// unknown outcome, so connections are dropped earlier.
 constexpr auto kIdle = 30s;
 constexpr auto kConnect = 1000ms;
 
@@ -116,7 +117,8 @@ void Connections::resume() {
   if (!aborted()) return;
   pool_->abort = std::make_shared<http::AbortSwitch>();
   aborted_ = false;
-  for (std::vector<Idle>& idle : pool_->idle) idle.clear();  // they have the old switch
+  // These clients still use the old switch.
+  for (std::vector<Idle>& idle : pool_->idle) idle.clear();
 }
 
 void Connections::pause(Duration time) const {

@@ -1,5 +1,4 @@
-// Connections to the nodes that a client knows. Any thread; each request has a connection to itself while it is under way.
-// The child of a fork makes its own.
+// A client's pool of connections to the nodes.
 #pragma once
 
 #include <atomic>
@@ -16,32 +15,43 @@
 namespace clusterkit {
 
 struct NodeRequest {
-  http::Method method = http::Method::get;  // get, put, post or del
+  // The method is get, put, post or del.
+  http::Method method = http::Method::get;
   std::string target;
   std::string body = {};
   std::vector<http::Header> headers = {};
-  Duration silence = std::chrono::seconds(3);  // how long a node may take to begin its answer
+  // A node may take this long to begin its response.
+  Duration silence = std::chrono::seconds(3);
 };
 
 using Access = std::shared_ptr<const http::ClientAccess>;
-// Once for a client: a token may come out of a pipe. Throws ClientError for files that cannot be used.
+// Validates the credentials in `options`. Call it once per client, because a token may come from a pipe.
+// Throws ClientError if they cannot be used.
 Access accessOf(const ClientOptions& options, const std::vector<std::string>& addresses);
 
+// Connections keeps connections to the given nodes alive, and chooses the node for each request. Any thread
+// may use it; a request has a connection to itself while it runs. The child of a fork gets a new pool.
 class Connections {
  public:
-  // Throws ClientError for what is no address.
+  // Throws ClientError if `addresses` is empty or an address is malformed.
   Connections(const std::vector<std::string>& addresses, Access access);
 
   std::size_t nodes() const { return addresses_.size(); }
-  // Asks the node whose turn it is, once; the next request goes to another one if it fails. Throws http::ClientError.
+  // Sends the request once to the current node, and waits at most `limit`. After a failure or a response that
+  // is not final, the next request goes to another node. Throws http::ClientError if there is no response.
   http::ClientAnswer askOne(const NodeRequest& request, Duration limit);
-  std::string current();            // the address of the node whose turn it is
-  void moveOn();                    // to the next node, though this one answers
-  void pause(Duration time) const;  // ends early by abort()
+  // Returns the address of the node that gets the next request.
+  std::string current();
+  // Switches to the next node although the current one responds.
+  void moveOn();
+  // Sleeps for `time`, or until abort().
+  void pause(Duration time) const;
 
-  void abort();  // ends what is under way and all that comes
+  // Ends the running requests and pauses, and makes all later ones fail until resume().
+  void abort();
   bool aborted() const { return aborted_; }
-  // Requests work again after abort(). No other thread may use the object meanwhile. Throws std::system_error.
+  // Undoes abort(). No other thread may use the object meanwhile. Throws std::system_error if no file
+  // descriptor is free.
   void resume();
 
  private:
@@ -53,8 +63,10 @@ class Connections {
     explicit Pool(std::size_t nodes) : idle(nodes), rotation(nodes) {}
 
     std::shared_ptr<http::AbortSwitch> abort = std::make_shared<http::AbortSwitch>();
-    std::mutex mutex;                     // guards what follows
-    std::vector<std::vector<Idle>> idle;  // by node
+    // The mutex guards the members below.
+    std::mutex mutex;
+    // idle[i] holds the unused connections to node i.
+    std::vector<std::vector<Idle>> idle;
     Rotation rotation;
   };
   std::unique_ptr<Pool> newPool() const;

@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr Duration kAnswer = 3s;  // for a node to answer once its wait is over
+constexpr Duration kAnswer = 3s;  // A node has this long to respond after its wait is over.
 
 std::string eventsTarget(const std::vector<std::string>& types) {
   std::string list;

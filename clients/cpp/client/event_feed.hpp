@@ -1,4 +1,4 @@
-// Follows the events by long polls, page by page, at whichever node answers. One thread, but for connections().abort().
+// Long polls, and the feed of events that is built on them.
 #pragma once
 
 #include <initializer_list>
@@ -11,30 +11,35 @@
 
 namespace clusterkit {
 
-// When to give a wait up. Takes any wait, however long.
+// Returns the deadline of a wait that begins now. The wait is clamped to between 0 and one year.
 MonotonicTime endOf(Duration wait);
 
-// One response to a GET that waits at the node until `until`, and for EventFeed::kTurn at most. `target` has a query. Throws
-// as ask().
+// Sends a GET that waits at the node until `until`, and for at most EventFeed::kTurn. `target` must already
+// have a query. It fails like ask().
 http::ClientAnswer longPoll(Connections& connections, const std::string& target, MonotonicTime until,
                             std::initializer_list<int> also = {});
 
+// EventFeed reads events page by page from whichever node responds. One thread uses it, but any thread may
+// call connections().abort().
 class EventFeed {
  public:
-  // Of one long poll. Then another node is asked: this one may be cut off from the cluster, and would hear of nothing.
+  // One long poll lasts at most this long. Then another node is asked, because a node that is partitioned
+  // from the cluster would never report anything.
   static constexpr Duration kTurn = std::chrono::seconds(5);
 
-  // `types`: none for all.
+  // An empty `types` selects all types.
   EventFeed(const std::vector<std::string>& addresses, const std::vector<std::string>& types, Access access);
 
   void beginAfter(EventSeq seq) { last_ = seq; }
-  // Behind the newest event. Returns how far the log was there. Throws ClientError.
+  // Positions the feed after the newest event, and returns the responding node's applied index. Throws
+  // ClientError.
   LogIndex beginNow(MonotonicTime until);
 
-  // The next events, or an empty page when nothing has come for a while, at `until` at the latest. Throws ClientError when
-  // no node has answered until then.
+  // Returns the next events. The result is empty if none has come within kTurn or by `until`. Throws
+  // ClientError if no node has responded by then.
   std::vector<NodeEvent> next(MonotonicTime until);
-  EventSeq last() const { return last_; }  // of what next() has looked at
+  // Returns the sequence number after which next() continues.
+  EventSeq last() const { return last_; }
 
   Connections& connections() { return connections_; }
 

@@ -8,7 +8,7 @@
 namespace clusterkit {
 namespace {
 
-// RFC 3339 as nodes write it: in UTC, with nanoseconds.
+// Parses RFC 3339 as nodes write it: in UTC, with nanoseconds.
 WallTime parseTime(const std::string& text) {
   using namespace std::chrono;
   int year = 0;
@@ -33,7 +33,7 @@ NodeEvent parseEvent(std::string_view text) {
   return event;
 }
 
-// The elements of the only array of objects in a page, as they were written. The page is valid JSON.
+// Returns the original text of each element of the page's only array of objects. The page is valid JSON.
 std::vector<std::string_view> elementsOf(std::string_view page) {
   std::vector<std::string_view> all;
   std::size_t depth = 0, begin = 0;
@@ -52,7 +52,7 @@ std::vector<std::string_view> elementsOf(std::string_view page) {
   return all;
 }
 
-// As hook sinks are told of one: it has the number of the last event that it stands for.
+// Builds a gap event as hook sinks get it. It has the number of the last event that it stands for.
 NodeEvent gapBehind(EventSeq since, const http::ClientAnswer& answer) {
   const std::uint64_t oldest = answer.number(http::kOldestSeqHeader).value_or(0);
   if (oldest <= since.value + 1) throw JsonError("the node does not say which event is the oldest");

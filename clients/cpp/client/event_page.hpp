@@ -1,4 +1,4 @@
-// What one answer to GET /v1/events tells. Pure.
+// Parses a response to GET /v1/events.
 #pragma once
 
 #include <clusterkit/hooks.hpp>
@@ -11,11 +11,12 @@ namespace clusterkit {
 
 struct EventPage {
   std::vector<NodeEvent> events;
-  EventSeq last;  // where to go on: no later event was looked at
+  // The next request continues after this event. The node has looked at no later one.
+  EventSeq last;
 };
 
-// `since` is what was asked for. An answer 410 is a page with one event, a gap up to the oldest one that is kept. Throws
-// http::RequestError when it is no such answer.
+// Parses the response to a request for the events after `since`. A 410 becomes a page with one "gap" event,
+// which reaches up to the oldest retained event. Throws JsonError if the response is malformed.
 EventPage parsePage(const http::ClientAnswer& answer, EventSeq since);
 
 }  // namespace clusterkit

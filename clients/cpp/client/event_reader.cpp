@@ -1,4 +1,4 @@
-// The library's EventReader: an EventFeed, told one event at a time.
+// Implements the public EventReader, which returns the events of an EventFeed one at a time.
 #include <clusterkit/client.hpp>
 
 #include <chrono>
@@ -13,7 +13,8 @@ namespace clusterkit {
 struct EventReader::Parts {
   EventFeed feed;
   std::deque<NodeEvent> untold;
-  EventSeq behindUntold = {};  // changes together with it, so that the child of a fork misses nothing
+  // This position changes together with `untold`, so that the child of a fork misses nothing.
+  EventSeq behindUntold = {};
 };
 
 EventReader::EventReader(std::vector<std::string> addresses, EventOptions options, ClientOptions client)

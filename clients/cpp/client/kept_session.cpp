@@ -18,12 +18,14 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr Duration kMaxSleep = 500ms;  // the clock of a sleep stands still during a suspend
+// Sleeps are short, because their clock does not advance during a suspend.
+constexpr Duration kMaxSleep = 500ms;
 
 std::string bodyFor(const LockOptions& options) {
   const std::string ttl = formatDuration(options.ttl);
   JsonText json;
-  // Whoever ends the session by hand leaves its holder the time that a lost connection would.
+  // With this lock delay, a holder whose session is deleted manually has as long to stop as after a lost
+  // connection.
   json.beginObject().field("name", options.name).field("ttl", ttl).field("lock_delay", ttl).endObject();
   return json.take();
 }
@@ -58,7 +60,7 @@ KeptSession::~KeptSession() {
     ask(last, {.method = http::Method::del, .target = "/v1/sessions/" + id_, .silence = kGoodbye},
         endOf(kGoodbye), {404});
   } catch (const ClientError&) {
-    // It ends when its time is over.
+    // The session expires by itself.
   }
 }
 
@@ -94,7 +96,8 @@ MonotonicTime KeptSession::livesUntil() const {
   return now + (renewedAt_ + options_.ttl - bootNow());
 }
 
-// Renewed after a third of its time. After two thirds it is given up, so that its holder has the last one to stop.
+// The session is renewed after a third of its TTL. It is given up after two thirds, so that its holder has
+// the last third to stop.
 void KeptSession::keep() {
   std::unique_lock guard(mutex_);
   while (!ending_) {

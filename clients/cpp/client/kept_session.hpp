@@ -1,4 +1,4 @@
-// A session at the cluster, renewed on a thread of its own, with the lock that it may hold. Any thread.
+// The session behind a Lock.
 #pragma once
 
 #include <clusterkit/lock.hpp>
@@ -13,22 +13,32 @@
 
 namespace clusterkit {
 
-inline constexpr Duration kGoodbye = std::chrono::seconds(1);  // for what would end by itself
+// This is the timeout for ending something that would expire anyway.
+inline constexpr Duration kGoodbye = std::chrono::seconds(1);
 
+// KeptSession creates a session in the cluster, and renews it on a thread of its own. It also checks that the
+// session still holds its lock. Any thread may use it.
 class KeptSession {
  public:
-  // Creates it. Throws ClientError. `options.onLost` is called while a lock is held.
+  // Creates the session within `timeout`, or throws ClientError. If the session is lost while it holds a
+  // lock, `options.onLost` is called on the renewing thread.
   KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
               Duration timeout);
-  ~KeptSession();  // ends it at the cluster, if a node answers soon
+  // Deletes the session in the cluster, if a node responds within kGoodbye.
+  ~KeptSession();
   KeptSession(const KeptSession&) = delete;
   KeptSession& operator=(const KeptSession&) = delete;
 
   const std::string& id() const { return id_; }
-  bool hold(LogIndex lock);  // from now on; false: the session was lost before
+  // Records that the session has acquired the lock with this index. Returns false if the session is already
+  // lost.
+  bool hold(LogIndex lock);
+  // Returns true once hold() has been called.
   bool holds() const;
-  bool lost() const;                 // it has ended, or cannot be renewed in time, or has lost its lock
-  MonotonicTime livesUntil() const;  // by the steady clock
+  // Returns true if the session has expired, could not be renewed in time, or has lost its lock.
+  bool lost() const;
+  // Returns the time on the steady clock at which the TTL ends unless the session is renewed.
+  MonotonicTime livesUntil() const;
 
  private:
   void create(MonotonicTime until);
@@ -38,11 +48,14 @@ class KeptSession {
   const std::vector<std::string> addresses_;
   const LockOptions options_;
   const Access access_;
-  Connections renewals_;  // until the session is to end
+  // The destructor aborts these connections.
+  Connections renewals_;
   std::string id_;
-  mutable std::mutex mutex_;  // guards what follows
+  // The mutex guards the members below.
+  mutable std::mutex mutex_;
   std::condition_variable changed_;
-  MonotonicTime renewedAt_{};  // when the last request that renewed it was begun, by CLOCK_BOOTTIME
+  // The last successful renewal was begun at this time, on CLOCK_BOOTTIME.
+  MonotonicTime renewedAt_{};
   LogIndex lock_;
   bool lost_ = false, ending_ = false;
   std::thread thread_;

@@ -1,4 +1,4 @@
-// The library's Lock: a session that is kept, and the key that it holds.
+// Implements the public Lock as a KeptSession and the key that it holds.
 #include <clusterkit/lock.hpp>
 
 #include <algorithm>
@@ -23,11 +23,12 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr Duration kLastRequest = 3s;  // for the request that begins when the wait is over
+// A request that begins at the end of the wait has this long.
+constexpr Duration kLastRequest = 3s;
 constexpr Duration kOutagePause = 500ms;
 
 bool tellsOfRelease(const NodeEvent& event, const std::string& key) {
-  if (event.type == "gap") return true;  // it may be among the lost ones
+  if (event.type == "gap") return true;  // The release may be among the lost events.
   const JsonBody told(event.json);
   return told.text("change") == "released" && told.text("key") == key && !told.has("space");
 }
@@ -47,7 +48,7 @@ struct Lock::Parts {
     if (key.empty()) throw ClientError("invalid", "a key must have 1 to 512 bytes, this one has 0");
   }
 
-  // Of one request of acquire().
+  // Returns the timeout for one request of acquire().
   Duration limit() const {
     return std::min(client.timeout, std::max<Duration>(last - Clock::now(), kGoodbye));
   }
@@ -57,13 +58,13 @@ struct Lock::Parts {
     const std::lock_guard guard(own->mutex);
     own->session = std::move(begun);
   }
-  // From now on nothing is held. The session ends when the caller lets go of it.
+  // Gives up the lock locally. The session ends when the caller destroys it.
   std::unique_ptr<KeptSession> takeSession() {
     const std::lock_guard guard(own->mutex);
     return std::move(own->session);
   }
 
-  // `what`: "acquire" or "release". The value stays as it is.
+  // `what` is "acquire" or "release". The key's value stays as it is.
   http::ClientAnswer put(const std::string& what, const std::string& id, Duration limit) {
     const NodeRequest request{.method = http::Method::put,
                               .target = "/v1/kv/" + http::percentEncode(key) + "?" + what + "=" + id,
@@ -87,7 +88,7 @@ struct Lock::Parts {
     return Attempt::Refused;
   }
 
-  // Until another attempt is worth it, or it is `until`.
+  // Waits until another attempt may succeed, or until `until`.
   void wait(EventFeed& feed, MonotonicTime until) const {
     const MonotonicTime end = std::min(until, delayed.value_or(until));
     const auto isFree = [this](const NodeEvent& event) { return tellsOfRelease(event, key); };
@@ -97,13 +98,14 @@ struct Lock::Parts {
     }
   }
 
-  // Events are asked for only when the lock is not free, and then before the next attempt, so that no release is missed.
+  // Events are requested only if the lock is taken. The feed then begins before the next attempt, so that no
+  // release is missed.
   bool contend(MonotonicTime until) {
     std::optional<EventFeed> feed;
     for (;;) {
       if (!own->session || own->session->lost()) {
         takeSession();
-        feed.reset();  // a cluster that was founded anew numbers its events anew
+        feed.reset();  // A cluster that was bootstrapped again numbers its events from the start.
         begin();
       }
       const Attempt made = attempt();
@@ -136,9 +138,9 @@ struct Lock::Parts {
     }
   }
 
-  // What the child of a fork does not inherit.
+  // The child of a fork does not inherit this part.
   struct Own {
-    std::mutex mutex;  // guards the session, which only the caller's thread changes
+    std::mutex mutex;  // The mutex guards the session, which only the caller's thread replaces.
     std::unique_ptr<KeptSession> session;
   };
 
@@ -148,8 +150,8 @@ struct Lock::Parts {
   const ClientOptions client;
   const Access access;
   Connections connections;
-  std::optional<MonotonicTime> delayed;  // nobody gets the lock before
-  MonotonicTime last;                    // no request of acquire() goes on much longer
+  std::optional<MonotonicTime> delayed;  // Nobody can acquire the lock before this time.
+  MonotonicTime last;                    // No request of acquire() runs much beyond this time.
   std::atomic<LogIndex> index = LogIndex();
   PerProcess<Own> own;
 };
@@ -162,7 +164,7 @@ Lock::~Lock() {
   try {
     release();
   } catch (const ClientError&) {
-    // Others can have it when its time is over.
+    // Others can acquire the lock once the session has expired.
   }
 }
 

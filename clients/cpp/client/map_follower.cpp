@@ -7,13 +7,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kTry = 3s;     // until whoever waits for a map is told why there is none
-constexpr auto kPause = 100ms;    // after it
-constexpr auto kLagPause = 20ms;  // until a node that lags behind is asked again
+// After this long, a failure is recorded for the callers that wait for a map.
+constexpr Duration kTry = 3s;
+constexpr auto kPause = 100ms;    // This pause follows a failure.
+constexpr auto kLagPause = 20ms;  // This pause follows an outdated map.
 
 }  // namespace
 
-// Whatever changes the map, and not the values, which may change all the time.
+// Follows the events that change the map, but not those of keys, which may change all the time.
 MapFollower::MapFollower(const std::vector<std::string>& addresses, Access access)
     : feed_(addresses,
             {"node_join", "node_rejoin", "node_leave", "partition_change", "partition_released",
@@ -47,7 +48,8 @@ void MapFollower::follow() {
   while (!feed_.connections().aborted()) {
     try {
       LogIndex least = feed_.beginNow(endOf(kTry));
-      // After each page, also an empty one: some changes, such as the start of a drain, have no event.
+      // The map is refreshed after each page, even an empty one, because some changes have no event, such as
+      // the start of a drain.
       while (refresh(least)) {
         const std::vector<NodeEvent> events = feed_.next(endOf(EventFeed::kTurn));
         least = events.empty() ? LogIndex() : events.back().index;
@@ -60,8 +62,8 @@ void MapFollower::follow() {
   }
 }
 
-// Until the map is at least as new as `least`: the node that is asked may lag behind the one that told of an event. False:
-// another cluster answers at these addresses, with other events.
+// Requests the map until it is at least as new as `least`, because the node may lag behind the one that
+// reported the event. Returns false if another cluster, with other events, now responds at these addresses.
 bool MapFollower::refresh(LogIndex least) {
   const auto askFor = [this](const std::string& target, const std::vector<http::Header>& headers = {}) {
     return ask(feed_.connections(), {.target = target, .headers = headers}, endOf(kTry), {304});

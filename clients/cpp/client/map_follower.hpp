@@ -1,4 +1,4 @@
-// The map of the cluster, kept fresh by the events. Any thread.
+// A client's copy of the cluster map.
 #pragma once
 
 #include <clusterkit/client.hpp>
@@ -16,6 +16,8 @@
 
 namespace clusterkit {
 
+// MapFollower keeps the map current by following the cluster's events on a thread of its own, which starts on
+// first use. Any thread may use it.
 class MapFollower {
  public:
   MapFollower(const std::vector<std::string>& addresses, Access access);
@@ -23,10 +25,11 @@ class MapFollower {
   MapFollower(const MapFollower&) = delete;
   MapFollower& operator=(const MapFollower&) = delete;
 
-  // The newest map that is known. Waits for the first one only, and throws ClientError when no node has told it in time.
+  // Returns the newest known map. It waits only for the first map, and throws ClientError if none arrives
+  // within `limit`.
   std::shared_ptr<const Topology> map(Duration limit);
-  // The first map that is `wanted`; null when there was none in time.
   using Wanted = std::function<bool(const Topology&)>;
+  // Waits for a map that satisfies `wanted`. Returns null if there is none within `limit`.
   std::shared_ptr<const Topology> mapThat(const Wanted& wanted, Duration limit);
 
  private:
@@ -34,13 +37,16 @@ class MapFollower {
   bool refresh(LogIndex least);
   void publish(Topology map);
 
-  EventFeed feed_;    // of the thread
-  std::string etag_;  // of map_; of the thread
-  std::mutex mutex_;  // guards what follows
+  // Only the thread uses feed_ and etag_, which is the ETag of map_. The destructor aborts the feed.
+  EventFeed feed_;
+  std::string etag_;
+  // The mutex guards the members below.
+  std::mutex mutex_;
   std::condition_variable changed_;
   std::shared_ptr<const Topology> map_;
-  ClientError problem_;  // why there is no map yet
-  std::thread thread_;   // begins with the first question
+  // This is the last failure, which map() throws while there is no map.
+  ClientError problem_;
+  std::thread thread_;
 };
 
 }  // namespace clusterkit

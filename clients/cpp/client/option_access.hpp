@@ -1,4 +1,4 @@
-// The options of the library's classes have the same names for a token and for TLS.
+// Extracts the token and the TLS files from the options of a public class. All of them use the same names.
 #pragma once
 
 #include "http/client/checked_access.hpp"

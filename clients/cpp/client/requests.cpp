@@ -10,7 +10,8 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr auto kRoundPause = 50ms;  // after all nodes were asked in vain; an election takes longer
+// This pause follows a round in which all nodes failed. An election takes longer.
+constexpr auto kRoundPause = 50ms;
 
 }  // namespace
 

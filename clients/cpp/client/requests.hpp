@@ -1,4 +1,4 @@
-// Asks one node after the other until the cluster has decided.
+// Sends a request to one node after the other until a response is final.
 #pragma once
 
 #include <clusterkit/client.hpp>
@@ -11,19 +11,20 @@
 
 namespace clusterkit {
 
-// The answer: a success, or one of the statuses in `also`. Throws ClientError for any other, and when `until` is over.
+// Returns a response with a 2xx status or one of the statuses in `also`. Throws ClientError for any other
+// final response, and OutageError if there is none by `until` or the connections are aborted.
 http::ClientAnswer ask(Connections& connections, const NodeRequest& request, MonotonicTime until,
                        std::initializer_list<int> also = {});
-// The same for a request that is made anew for each attempt.
+// Works like ask(), but builds the request again for each attempt.
 http::ClientAnswer askAnew(Connections& connections, const std::function<NodeRequest()>& request,
                            MonotonicTime until, std::initializer_list<int> also = {});
 
-// How far the node that answered had applied the log.
+// Returns the applied index of the node that responded, or 0 if the response has none.
 inline LogIndex indexOf(const http::ClientAnswer& answer) {
   return LogIndex(answer.number(http::kIndexHeader).value_or(0));
 }
 
-// What `parse` finds in an answer of a node. Throws ClientError when another program has answered.
+// Returns parse(), and turns a JsonError into the ClientError "bad_answer" with the outcome `applied`.
 template <class Parse>
 auto read(const Parse& parse, Applied applied = Applied::No) {
   try {

@@ -18,7 +18,7 @@ void Rotation::silent(std::size_t node, MonotonicTime now) {
   moveOn(node);
 }
 
-// Of several threads that met the same failure, one moves on.
+// If several threads meet the same failure, only the first one moves on.
 void Rotation::moveOn(std::size_t node) {
   if (current_ == node) current_ = (node + 1) % restsUntil_.size();
 }

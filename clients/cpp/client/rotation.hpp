@@ -1,4 +1,4 @@
-// Which of several nodes a client asks: always the same one, and the next one when it fails. Pure. One thread.
+// Chooses the node that a client asks.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -6,16 +6,20 @@
 
 namespace clusterkit {
 
+// Rotation stays with one node until that fails, and then takes the next one. It is not thread-safe.
 class Rotation {
  public:
-  // A node that did not answer is asked again after this time, or when no other one is left.
+  // A node that did not respond is skipped for this long, unless no other node is left.
   static constexpr Duration kRest = std::chrono::seconds(5);
 
-  explicit Rotation(std::size_t nodes) : restsUntil_(nodes) {}  // at least one
+  // `nodes` must be at least 1.
+  explicit Rotation(std::size_t nodes) : restsUntil_(nodes) {}
 
   std::size_t choose(MonotonicTime now);
-  void silent(std::size_t node, MonotonicTime now);  // it did not answer
-  void moveOn(std::size_t node);                     // it answers, but another one may know more
+  // Records that `node` did not respond, and moves on.
+  void silent(std::size_t node, MonotonicTime now);
+  // Moves on if `node` is the current one, but does not skip it in the next round.
+  void moveOn(std::size_t node);
 
  private:
   std::size_t current_ = 0;

@@ -1,4 +1,4 @@
-// The library's Services: registration and lookup of services as C++.
+// Implements the public Services, which registers and looks up services.
 #include <clusterkit/services.hpp>
 
 #include "base/json_body.hpp"
@@ -17,7 +17,7 @@ std::string targetOf(const std::string& name, const std::string& id) {
   return "/v1/services/" + http::percentEncode(name) + "/" + http::percentEncode(id.empty() ? name : id);
 }
 
-// Only those that are set: an older node refuses the fields.
+// Writes only the options that are set, because an older node rejects these fields.
 void writeOptions(JsonText& json, const NewCheck& check) {
   if (check.tls) json.flag("tls", true);
   if (!check.serverName.empty()) json.field("server_name", check.serverName);
@@ -32,7 +32,7 @@ void writeOptions(JsonText& json, const NewCheck& check) {
   number("output_bytes", check.outputBytes);
 }
 
-// What is wrong with it, the node says.
+// The node validates the check.
 void write(JsonText& json, const NewCheck& check) {
   json.beginObject();
   if (!check.http.empty()) json.field("http", check.http);
@@ -101,7 +101,7 @@ struct Services::Parts {
   }
 
   const ClientOptions options;
-  Connections home;  // the node that has this program's services
+  Connections home;  // This node holds the program's services.
   Connections all;
 };
 

@@ -1,4 +1,4 @@
-// A thread of the library. Signals are for the threads of the program.
+// Starts a thread of the library with all signals blocked, so that signals reach the program's own threads.
 #pragma once
 
 #include <signal.h>

@@ -1,4 +1,4 @@
-// Who owns what, as an answer to GET /cluster tells it. Pure.
+// The nodes and the owners of partitions, parsed from a response to GET /cluster.
 #pragma once
 
 #include <clusterkit/answers.hpp>
@@ -16,22 +16,26 @@ namespace clusterkit {
 
 struct Topology {
   ClusterId cluster;
-  LogIndex index;  // of the state that it was read from
+  // This is the applied index of the state from which the map was read.
+  LogIndex index;
   std::vector<Partition> partitions;
-  std::map<std::string, ClusterNode> nodes;  // by id
+  // The keys are node ids.
+  std::map<std::string, ClusterNode> nodes;
 
   const Partition& partitionOf(std::string_view key) const;
 };
 
-// Whether it takes the place of the other one: a node may lag behind, or be left behind by a recovery of the cluster.
+// Returns true if `told` should replace `known`. It should not if its node lags, or was left behind by a
+// recovery of the cluster.
 bool isNewer(const Topology& told, const Topology& known);
 
-// Asks the same node for something else.
+// Sends another GET request to the cluster.
 using AskNode = std::function<http::ClientAnswer(const std::string& target)>;
 
-// Throw http::RequestError when it is no such answer. `ask`: for the addresses, where the answer has only their ports
-// (http.ip_format).
+// Parses the response. If it has only the ports of nodes (http.ip_format), `ask` fetches the addresses.
+// Throws JsonError if the response is no cluster map.
 Topology parseTopology(const http::ClientAnswer& answer, const AskNode& ask);
-JsonBody parsePartitions(const JsonBody& answer);  // by id, with what Topology leaves out
+// Returns the JSON object of partitions by id, including the fields that Topology omits. Throws JsonError.
+JsonBody parsePartitions(const JsonBody& answer);
 
 }  // namespace clusterkit

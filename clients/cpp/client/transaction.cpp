@@ -1,4 +1,4 @@
-// The library's Transaction: the body of POST /v1/kv. Pure.
+// Implements the public Transaction, which builds the body of POST /v1/kv.
 #include <clusterkit/transaction.hpp>
 
 #include <clusterkit/client.hpp>
@@ -9,7 +9,8 @@
 namespace clusterkit {
 namespace {
 
-// An object that begins with this field. JSON would turn bytes that are not UTF-8 into those of another key.
+// Begins an object with this field. The key must be UTF-8, because JSON would turn other bytes into a
+// different key.
 JsonText objectWith(std::string_view field, const std::string& key) {
   if (!isUtf8(key)) throw ClientError("invalid", "a key in a transaction must be UTF-8");
   JsonText json;

@@ -1,4 +1,4 @@
-// Values in the JSON of the API: "value" for UTF-8, else "value_base64". Pure.
+// The bytes of a value in the API's JSON: the field is "value" for UTF-8, and "value_base64" otherwise.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ inline JsonText& writeValueBytes(JsonText& json, std::string_view bytes) {
   return isUtf8(bytes) ? json.field("value", bytes) : json.field("value_base64", toBase64(bytes));
 }
 
-// Nothing: the object has no value. Throws JsonError.
+// Returns nothing if the object has no value. Throws JsonError if the value is malformed.
 inline std::optional<std::string> parseValueBytes(const JsonBody& json) {
   const auto encoded = json.text("value_base64");
   if (!encoded) return json.text("value");

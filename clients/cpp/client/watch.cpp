@@ -1,4 +1,4 @@
-// The library's Watch: long polls of GET /v1/watch, told one change at a time.
+// Implements the public Watch, which long-polls GET /v1/watch and returns one change at a time.
 #include <clusterkit/watch.hpp>
 
 #include <algorithm>
@@ -63,12 +63,12 @@ struct Watch::Parts {
 
   void poll(MonotonicTime until) {
     take(longPoll(connections, target + "&cursor=" + http::percentEncode(cursor), until));
-    if (untold.empty()) connections.moveOn();  // a node that is cut off has no news either
+    if (untold.empty()) connections.moveOn();  // A partitioned node would have no news either.
   }
 
   Connections connections;
   const std::string target;
-  std::string cursor;  // behind `untold`
+  std::string cursor;  // The cursor points past the changes in `untold`.
   std::deque<WatchedChange> untold;
 };
 

@@ -9,7 +9,8 @@ bool WorkerState::isReleased(const Grant& grant) const {
   return (grant.release || leaving_) && !work_.contains(grant.partition);
 }
 
-// Two waits pass from one request to the response of the next. Half the lease is then left for another node to be asked.
+// Two waits can pass between one request and the response to the next. Half the lease is then left for asking
+// another node.
 WorkerState::Request WorkerState::request(MonotonicTime now) {
   Request request{++lastRequest_, now, version_, {}, leaving_};
   told_.clear();
@@ -47,7 +48,8 @@ void WorkerState::ended(const Request& request) {
   if (request.number > lastIgnored_) lapse();
 }
 
-// The version is forgotten, because a cluster that was founded anew has lower ones. Earlier requests must not profit.
+// The version is forgotten, because a cluster that was bootstrapped again has lower ones. Responses to
+// earlier requests must not pass the version check for that reason, so they are ignored.
 void WorkerState::lapse() {
   hasLease_ = false;
   grants_.clear();

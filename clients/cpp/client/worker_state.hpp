@@ -1,5 +1,4 @@
-// What a worker of a group may work on, and what it has to tell the cluster. It keeps the worker's four rules
-// (groups/README.md). Pure; one thread. Its clock must go on during a suspend.
+// The rules of a worker in a group.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +10,9 @@
 
 namespace clusterkit {
 
+// WorkerState decides what a worker may work on, and what it must report to the cluster. It implements the
+// worker's four rules (core/groups/README.md). It does no I/O, and is not thread-safe. The caller passes
+// times from a clock that advances during a suspend.
 class WorkerState {
  public:
   struct Grant {
@@ -24,7 +26,8 @@ class WorkerState {
     std::uint64_t version = 0;
     std::vector<Grant> released;
     bool leaving = false;
-    Duration wait{};  // how long the cluster may hold the response back
+    // The cluster may delay the response this long.
+    Duration wait{};
   };
   struct Response {
     std::uint64_t version = 0;
@@ -38,28 +41,31 @@ class WorkerState {
     std::uint64_t epoch = 0;
   };
 
-  // Work is told to stop so long before the lease ends.
+  // Work is told to stop `stopTime` before the lease expires.
   explicit WorkerState(Duration stopTime) : stopTime_(stopTime) {}
 
-  // Requests may overlap: a release must not wait behind a request that waits.
+  // Builds the next request. Requests may overlap, because a release must not wait behind a long poll.
   Request request(MonotonicTime now);
-  // Whether a request would tell something that the last one did not.
+  // Returns true if a request would report a release or a leave that the last one did not.
   bool hasNews() const;
-  // False: it is ignored.
+  // Applies a response. Returns false if it is ignored, because it is too late or older than one already
+  // applied.
   bool heard(const Request& request, const Response& response, MonotonicTime now);
-  // The cluster has said that it renews the lease no more.
+  // Drops the lease, because the cluster has refused to renew it in response to `request`.
   void ended(const Request& request);
 
-  // What to begin now, and what to end. stopped() follows each Stop when that work has ended.
+  // Returns the work to start and to stop now. After each Stop, the caller calls stopped() once that work has
+  // ended.
   std::vector<Step> advance(MonotonicTime now);
   void stopped(const std::string& partition) { work_.erase(partition); }
-  // Everything is stopped, and nothing is begun any more.
+  // Makes advance() stop all work, and start no more.
   void leave() { leaving_ = true; }
 
   bool isIdle() const { return work_.empty(); }
-  // When advance() stops all work unless a response comes. The end of time without a lease.
+  // Returns the time at which advance() stops all work unless a response arrives. It is MonotonicTime::max()
+  // without a lease.
   MonotonicTime stopsAt() const { return hasLease_ ? leaseEnd_ - stopTime_ : MonotonicTime::max(); }
-  // No work may run beyond it.
+  // Returns the time beyond which no work may run.
   MonotonicTime leaseEnd() const { return leaseEnd_; }
 
  private:
@@ -72,11 +78,14 @@ class WorkerState {
   void lapse();
 
   const Duration stopTime_;
-  std::map<std::string, Grant> grants_;  // as last heard
+  // These are the grants of the last applied response.
+  std::map<std::string, Grant> grants_;
   std::map<std::string, Work> work_;
   std::uint64_t version_ = 0;
+  // Responses to the requests up to number lastIgnored_ are ignored.
   std::uint64_t lastRequest_ = 0, lastIgnored_ = 0;
-  std::map<std::string, std::uint64_t> told_;  // the releases of the last request
+  // The last request reported these releases, as epochs by partition.
+  std::map<std::string, std::uint64_t> told_;
   MonotonicTime leaseEnd_{};
   Duration lease_{};
   bool hasLease_ = false, leaving_ = false, toldLeaving_ = false;

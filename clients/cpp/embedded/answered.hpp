@@ -1,4 +1,4 @@
-// Waiting for the one answer of a call to the node's API. [any thread but the node loop]
+// Turns an asynchronous call to the node's API into a blocking one.
 #pragma once
 
 #include <clusterkit/node.hpp>
@@ -10,25 +10,26 @@
 
 namespace clusterkit {
 
-// The node loop always answers within the call's own deadline.
+// Answered waits for the single result of one call. Use it on any thread except the node loop. It needs no
+// timeout, because the loop always responds within the call's own deadline.
 template <class T>
 class Answered {
  public:
-  // Only the callback holds the promise: when it is dropped unanswered, because the node stops, wait() ends
-  // too.
+  // Returns the callback to pass to the API. Only the callback holds the promise, so wait() also ends if a
+  // stopping node drops the callback.
   facade::Callback<T> callback() {
     auto promise = std::make_shared<std::promise<facade::Answer<T>>>();
     future_ = promise->get_future();
     return
         [promise = std::move(promise)](facade::Answer<T> answer) { promise->set_value(std::move(answer)); };
   }
-  // Throws NodeError for a failure.
+  // Blocks until the result arrives, and throws NodeError if it is a failure.
   T wait() {
     facade::Answer<T> answer = facade::Failure{facade::FailureKind::Unknown, "the node stopped"};
     try {
       answer = future_.get();
     } catch (const std::future_error&) {
-      // dropped: what was asked may have been done
+      // The callback was dropped, so the outcome is unknown.
     }
     if (!answer) {
       const bool unknown = answer.failure().kind == facade::FailureKind::Unknown;

@@ -1,4 +1,4 @@
-// The replicated values of the library's Node.
+// The key-value store of the public Node.
 #include "clients/cpp/embedded/answered.hpp"
 #include "clients/cpp/embedded/node_parts.hpp"
 
@@ -10,7 +10,7 @@ std::optional<DataValue> valueIn(const ClusterState& state, const std::string& k
   return value != nullptr ? std::optional(DataValue{*value->bytes, value->version}) : std::nullopt;
 }
 
-// Of a change that was tied to a version.
+// Converts the outcome of a change that was conditional on a version.
 DataChange changeOf(const Outcome& outcome) {
   const bool otherVersion =
       outcome.code == OutcomeCode::VersionConflict || outcome.code == OutcomeCode::NotFound;

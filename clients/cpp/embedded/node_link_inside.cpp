@@ -12,11 +12,12 @@ using namespace std::chrono_literals;
 
 constexpr Duration kProposalLimit = 10s;
 
-// Lives as long as the node, for nobody can leave its observers; passes on what it hears while there is a store.
+// Relay forwards the node's states to a store until end(). It lives as long as the node, because an observer
+// cannot be removed.
 class Relay final : public ClusterObserver {
  public:
   explicit Relay(NodeLink::News news) : news_(std::move(news)) {}
-  // Afterwards nothing of the store is called any more.
+  // After this call, no callback of the store runs.
   void end() {
     const std::lock_guard lock(mutex_);
     news_ = nullptr;
@@ -28,7 +29,8 @@ class Relay final : public ClusterObserver {
   void onRole(Role, Term, MemberId) override {}
   void onMembers(std::span<const Member>, LogIndex) override {}
 
-  // The answer to a call. The node's own news may come later than that, so the state goes first.
+  // Completes a call. The current state is forwarded first, because the node's own notification may come
+  // later.
   void answer(const NodeLink::Told& told, RunningNode& node, bool done, const std::string& reason) {
     const std::lock_guard lock(mutex_);
     if (!news_) return;

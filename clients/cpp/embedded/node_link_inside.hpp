@@ -1,4 +1,4 @@
-// The node in the same process, as a store sees it.
+// A store's link to a node in the same process.
 #pragma once
 
 #include <memory>
@@ -8,6 +8,7 @@
 namespace clusterkit {
 
 class RunningNode;
+// `node` must have started, and must outlive the link.
 std::unique_ptr<NodeLink> linkInside(RunningNode& node);
 
 }  // namespace clusterkit

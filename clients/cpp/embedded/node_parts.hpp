@@ -1,4 +1,4 @@
-// What is behind the library's Node: the daemon's parts, and how far its life has come.
+// The implementation of the public Node.
 #pragma once
 
 #include <clusterkit/node.hpp>
@@ -10,16 +10,21 @@
 
 namespace clusterkit {
 
+// Parts holds the same components as the daemon, and the node's phase.
 struct Node::Parts {
-  enum class Phase { Created, Running, Stopped };  // after a failed start: Stopped
+  // A failed start leads to Stopped.
+  enum class Phase { Created, Running, Stopped };
 
   explicit Parts(const NodeOptions& options);
 
-  // Of a write or a linearizable read that begins now.
+  // Returns the deadline of a write or a linearizable read that begins now.
   MonotonicTime deadline() { return node.loop().now() + std::chrono::seconds(10); }
-  std::string whyNotRunning();  // empty while the node runs
-  void requireRunning();        // throws NodeError
-  // Waits for the outcome. Throws NodeError when there is none, or the node does not run.
+  // Returns an empty string while the node runs.
+  std::string whyNotRunning();
+  // Throws NodeError unless the node runs.
+  void requireRunning();
+  // Proposes a command and waits for its outcome. Throws NodeError if there is none, or if the node is not
+  // running.
   Outcome propose(CommandBody change);
   void enter(Phase next) {
     const std::lock_guard lock(mutex);
@@ -30,10 +35,12 @@ struct Node::Parts {
   LineLog log;
   PluginCatalog catalog;
   PluginLibraries libraries;
+  // The mutex guards the next three members.
   std::mutex mutex;
-  std::string failure;           // guarded by mutex; empty: none
-  int failureExit = 0;           // guarded by mutex
-  Phase phase = Phase::Created;  // guarded by mutex
+  // This is empty unless the node has failed.
+  std::string failure;
+  int failureExit = 0;
+  Phase phase = Phase::Created;
   RunningNode node;
 };
 

@@ -1,4 +1,4 @@
-// What the library shows of the replicated state.
+// Converts records of the replicated state to the library's public types.
 #pragma once
 
 #include <clusterkit/node.hpp>

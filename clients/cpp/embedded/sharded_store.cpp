@@ -1,5 +1,5 @@
-// The library's ShardedStore: StoreRules on a thread of their own, between the application's functions, the other
-// stores and the node.
+// Implements the public ShardedStore. It runs StoreRules on a thread of its own, and connects them to the
+// application's functions, the other stores and the node.
 #include <clusterkit/sharded_store.hpp>
 
 #include <future>
@@ -19,7 +19,7 @@ namespace clusterkit {
 
 namespace {
 
-// A call that is dropped unanswered ends, too: the store is being destroyed.
+// The wait also ends if the call is dropped because the store is being destroyed.
 template <class T>
 T waitFor(std::future<T>& answer) {
   try {
@@ -52,7 +52,8 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
         rules(loop.loop(), home->self(), loop.loop().random64() | 1, *this, *this) {
     home->follow([this](const OwnershipMap& map) { loop.loop().post([this, map] { rules.follow(map); }); });
   }
-  ~Parts() override { loop.stop(); }  // before anything that the rules use
+  // The loop stops before anything that the rules use is destroyed.
+  ~Parts() override { loop.stop(); }
 
   void refuseAfterFork() const {
     if (!process.isThis())
@@ -143,7 +144,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   void start(StoreClaim claim, Duration limit) {
     auto promise = std::make_shared<std::optional<std::promise<void>>>(std::in_place);
     auto end = (*promise)->get_future();
-    // After a refusal it is called again, when the cluster has adopted the data.
+    // After a refusal, this callback runs again once the cluster has adopted the data.
     const auto started = [this, promise](const std::optional<std::string>& refusal) {
       auto waiting = std::exchange(*promise, std::nullopt);
       try {
@@ -163,12 +164,12 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
                      0);
   }
 
-  RunningLoop loop;  // outlives all that posts to it
+  RunningLoop loop;  // The loop outlives everything that posts to it.
   const std::unique_ptr<NodeLink> home;
   const StoreFunctions functions;
   const StoreOptions options;
   const std::unique_ptr<Log> callbackLog = options.log ? std::make_unique<CallbackLog>(options.log) : nullptr;
-  std::string lastRefusal;  // by the cluster; [loop]
+  std::string lastRefusal;  // This is the cluster's last refusal. Only the loop uses it.
   StoreRequests requests;
   ThreadWorkers copies{{.threads = 4, .queued = kMaxPartitionCount}};
   StoreRules rules;
@@ -182,7 +183,8 @@ ShardedStore::ShardedStore(const std::string& nodeAddress, StoreFunctions functi
     : parts_(std::make_unique<Parts>(linkBeside(nodeAddress, options), std::move(functions), options)) {}
 
 ShardedStore::~ShardedStore() {
-  if (!parts_->process.isThis()) std::ignore = parts_.release();  // its threads are the parent's
+  // The threads exist only in the parent.
+  if (!parts_->process.isThis()) std::ignore = parts_.release();
 }
 
 void ShardedStore::start(StoreHistory history, Duration limit) {

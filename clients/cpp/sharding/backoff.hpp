@@ -1,4 +1,4 @@
-// How long a store that has failed stays out. Each return costs a copy, and each further failure holds writes up.
+// The pause for which a failed store stays out of sync.
 #pragma once
 
 #include <chrono>
@@ -8,6 +8,8 @@
 
 namespace clusterkit {
 
+// Backoff doubles the pause with each failure, from 500 ms to 30 s. The pause grows because each return of a
+// store costs a copy, and each further failure delays writes.
 class Backoff {
  public:
   void failed(MonotonicTime now) {
@@ -19,8 +21,8 @@ class Backoff {
 
  private:
   static constexpr Duration kFirst = std::chrono::milliseconds(500), kMaxPause = std::chrono::seconds(30);
-  static constexpr Duration kCalm =
-      std::chrono::minutes(1);  // without a failure: the next one is a first one
+  // After this long without a failure, the next pause is the shortest one again.
+  static constexpr Duration kCalm = std::chrono::minutes(1);
 
   Duration pause_{};
   MonotonicTime until_{};

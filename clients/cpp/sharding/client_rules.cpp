@@ -5,7 +5,7 @@
 namespace clusterkit {
 namespace {
 
-// All owners have answered in one epoch.
+// Returns true if all owners have accepted the request, and so its epoch.
 bool allDone(const std::vector<std::optional<StoreReply>>& replies) {
   return std::all_of(replies.begin(), replies.end(), [](const std::optional<StoreReply>& reply) {
     return reply && reply->code == StoreReply::Code::Done;
@@ -43,11 +43,12 @@ void ClientRules::found(const Shared& call, const OwnersOfKey& owners, const Ans
   if (!call->writes) {
     const bool same = std::all_of(replies.begin(), replies.end(),
                                   [&newest](const auto& reply) { return reply->value == newest; });
-    // Owners that differ have a write under way: it is brought to its end first, so that no later read is older.
+    // If the owners differ, a write is in progress. It is completed first, so that no later read returns an
+    // older value.
     return same ? call->done({true, newest}) : keep(call, owners, *newest);
   }
-  // The version is chosen once. When the owners change on the way, the same value goes to the new ones: another
-  // version could put it over a later write.
+  // The version is chosen once. If the owners change meanwhile, the same version goes to the new ones,
+  // because a higher version could overwrite a later write.
   if (!call->value) {
     const std::uint64_t last = newest ? newest->version.number : 0;
     call->value = VersionedValue{{owners.epoch.value, last + 1, name_ + "-" + std::to_string(++writes_)},

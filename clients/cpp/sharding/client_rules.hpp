@@ -1,5 +1,4 @@
-// The rules for clients that read and write at all owners of a key themselves (clients/cpp/sharding/protocol.md). They do no I/O:
-// ClientPorts reaches the cluster and the stores. One thread.
+// The rules for clients that read and write at all owners of a key themselves (see protocol.md).
 #pragma once
 
 #include <memory>
@@ -12,38 +11,46 @@
 
 namespace clusterkit {
 
-// The owners of one partition, whole and filling, as a node knows them.
+// OwnersOfKey lists the owners of one partition, in sync or catching up, as a node knows them.
 struct OwnersOfKey {
   PartitionId partition;
   Epoch epoch;
   std::vector<std::string> nodes;
 };
 
-// Each answer comes once.
+// ClientPorts does the I/O for ClientRules. Each callback must be called exactly once.
 class ClientPorts {
  public:
-  using Owners = UniqueFunction<void(std::optional<OwnersOfKey>)>;  // nothing: no node says it
+  // The argument is empty if no node has named the owners.
+  using Owners = UniqueFunction<void(std::optional<OwnersOfKey>)>;
   using Replies = UniqueFunction<void(std::vector<std::optional<StoreReply>>)>;
 
   virtual ~ClientPorts() = default;
   virtual void ownersOf(const std::string& key, Owners told) = 0;
-  // Sends it to all at once; the answers in their order, nothing for who did not answer.
+  // Sends `request` to all `nodes` concurrently. The replies are in the order of `nodes`, and empty for a
+  // store that did not respond.
   virtual void ask(const std::vector<std::string>& nodes, const StoreRequest& request, Replies replied) = 0;
-  // Runs `again` a moment later; false: the time for this call is over.
+  // Calls `again` after a short pause, with false if the call's time is over.
   virtual void retry(UniqueFunction<void(bool)> again) = 0;
 };
 
+// ClientRules runs reads and writes through ClientPorts, and retries them until their time is over. It is not
+// thread-safe.
 class ClientRules {
  public:
   struct Result {
-    bool done = false;                         // false: the time was over
-    std::optional<VersionedValue> value = {};  // not done: of a write that may take effect later
+    // This is false if the time ran out.
+    bool done = false;
+    // If `done` is false, a value here belongs to a write that may still take effect.
+    std::optional<VersionedValue> value = {};
   };
   using Done = UniqueFunction<void(Result)>;
 
-  // This and the ports outlive the calls. No other client has this name, not even an earlier run.
+  // The object and `ports` must outlive all calls. `name` must be unique among all clients, including earlier
+  // runs of this one.
   ClientRules(ClientPorts& ports, std::string name) : ports_(ports), name_(std::move(name)) {}
 
+  // Writes `bytes` to all owners. Without bytes, it deletes the key.
   void write(std::string key, std::optional<std::string> bytes, Done done);
   void read(std::string key, Done done);
 
@@ -53,7 +60,7 @@ class ClientRules {
     bool writes = false;
     std::optional<std::string> bytes;
     Done done;
-    std::optional<VersionedValue> value = {};  // of a write, once its version is chosen
+    std::optional<VersionedValue> value = {};  // A write sets this once its version is chosen.
   };
   using Shared = std::shared_ptr<Call>;
   using Answers = std::vector<std::optional<StoreReply>>;

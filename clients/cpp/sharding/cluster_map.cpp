@@ -10,7 +10,7 @@
 namespace clusterkit {
 namespace {
 
-// A state of a later version counts as one in which the cluster does not know the store.
+// An unknown state, from a later version, is treated as if the cluster did not know the store.
 StoreStanding parseStanding(const JsonBody& json) {
   return {parseStoreState(json.requiredText("state")).value_or(StoreState::Awaited),
           parseHex64(json.text("run").value_or("")).value_or(0), LogIndex(json.number("start").value_or(0)),

@@ -1,4 +1,4 @@
-// Who owns what, as GET /cluster of any node tells it: for stores and clients that are not in a node's process.
+// The ownership of partitions as GET /cluster reports it, for stores and clients outside a node's process.
 #pragma once
 
 #include <clusterkit/answers.hpp>
@@ -18,12 +18,13 @@ struct ClusterMap {
   std::map<MemberId, ClusterNode> nodes;
 };
 
-// Over HTTP nodes have names. Each gets a number here, the same in every map of this object.
+// ClusterMapReader parses cluster maps. HTTP identifies nodes by id, so the reader assigns each one a
+// MemberId of its own, which is the same in all maps that it returns. It is not thread-safe.
 class ClusterMapReader {
  public:
   MemberId memberOf(const std::string& nodeId);
-  // Of an answer to GET /cluster of this client's node. Throws std::runtime_error for what is none, or when the cluster
-  // has another `handoff` than safe.
+  // Parses a response to GET /cluster. `client` is the connection that got it, and fetches addresses that the
+  // response lacks. Throws std::runtime_error if the body is no cluster map, or if handoff is not safe.
   ClusterMap read(const http::ClientAnswer& answer, http::HttpClient& client);
 
  private:

@@ -1,18 +1,19 @@
-// StoreOptions::historyFile: it exists while the data beside it has every write that the store has taken. Blocking.
-// All throw StoreError with the path and the system's reason.
+// The file that StoreOptions::historyFile names.
 #pragma once
 
 #include <filesystem>
 
 namespace clusterkit {
 
+// HistoryFile is a marker that exists as long as the data beside it has every write that the store has
+// accepted. Its functions block, and throw StoreError with the path and the system's reason.
 class HistoryFile {
  public:
   explicit HistoryFile(std::filesystem::path path);
 
-  // Also throws when the file is something else, or could not be written later.
+  // Also throws if the file is not such a marker, or if its directory is not writable.
   bool exists() const;
-  // On disk when these return.
+  // Both functions return when the change is durable.
   void create() const;
   void remove() const;
 

@@ -1,6 +1,4 @@
-// A primary's eye on the other owners, as a Kafka leader has on its in-sync replicas: an owner that holds writes up is
-// reported, and so is one that answers again. It counts ticks, not time: a store that stood still itself has yet to read
-// the replies. [loop]
+// A primary's tracking of which other owners are in sync.
 #pragma once
 
 #include <map>
@@ -13,23 +11,30 @@
 
 namespace clusterkit {
 
+// InSyncWatch works like a Kafka leader's tracking of in-sync replicas. It reports an owner that delays
+// writes as out of sync, and reports it as in sync when it responds again. It counts ticks instead of time,
+// because a store that was paused itself has yet to read the replies. Use it on the store's loop.
 class InSyncWatch {
  public:
   using Ticks = std::map<MemberId, int>;
 
-  // All outlive this object.
+  // All references must outlive this object.
   InSyncWatch(EventLoop& loop, StorePorts& ports, const OwnershipMap& map, MemberId self)
       : loop_(loop), ports_(ports), map_(map), self_(self) {}
 
+  // Records that `owner` has responded to a write.
   void answered(MemberId owner) { owners_[owner].silentTicks = 0; }
-  // `waits`: for each owner that holds a write up, the longest that one has waited for it.
+  // Call this once per tick. `waits` has, for each owner that delays a write, the longest wait in ticks.
   void tick(const Ticks& waits);
 
  private:
   struct Owner {
-    int silentTicks = 0;  // in which writes waited for it, since its last answer
-    int idleTicks = 0;    // since a write has waited for it
-    bool busy = false;    // a report or a probe is under way
+    // Writes have waited for the owner in this many ticks since its last response.
+    int silentTicks = 0;
+    // This many ticks have passed since a write last waited for the owner.
+    int idleTicks = 0;
+    // A report or a probe is in progress.
+    bool busy = false;
     Backoff backoff;
   };
 

@@ -1,4 +1,4 @@
-// The node that a store stands beside: in the same process, or reached by HTTP.
+// A store's connection to its node, which is in the same process or reached by HTTP.
 #pragma once
 
 #include <clusterkit/sharded_store.hpp>
@@ -15,38 +15,43 @@
 
 namespace clusterkit {
 
-// Any thread may call, and answers come on any thread. An answer comes once, unless this object ends before.
+// NodeLink may be called from any thread, and its callbacks run on any thread, possibly inside the call. Each
+// Told is called once, unless the link is destroyed first.
 class NodeLink {
  public:
   using News = std::function<void(const OwnershipMap&)>;
-  // `reason` says why not.
+  // If `done` is false, `reason` says why.
   using Told = std::function<void(bool done, const std::string& reason)>;
 
   virtual ~NodeLink() = default;
   virtual MemberId self() const = 0;
-  // From now on `news` gets every map that is newer than the last, first the present one. Once.
+  // Passes the current map to `news`, and then each newer one. Call it once, before the requests below.
   virtual void follow(News news) = 0;
   virtual std::optional<ClusterNode> nodeOf(MemberId member) const = 0;
 
-  // Before each of these answers with `done`, `news` has had a map with everything that it was about.
+  // These three work like their namesakes in StorePorts. Before one of them reports `done`, `news` has
+  // received a map that includes its result.
   virtual void report(StoreReport report, Told told) = 0;
   virtual void refresh(Told told) = 0;
   virtual void catchUp(Duration limit, Told told) = 0;
 
   virtual void heartbeat(std::uint64_t run) = 0;
-  virtual Log& log() = 0;  // the node's, or standard error
+  // Returns the node's log, or for a node in another process a log on standard error.
+  virtual Log& log() = 0;
 };
 
-// The Idempotency-Key of a start below feature level 2. Tried again, it is the same start, or all copies would begin
-// anew. Its outcome is remembered with the key, so the start after that has another one. [any]
+// StartKey supplies the Idempotency-Key of a store's start below feature level 2. A retry must count as the
+// same start, or all copies would begin again. The cluster remembers the outcome under the key, so the start
+// after that needs a new key. Any thread may use it.
 class StartKey {
  public:
-  // Empty for all other reports.
+  // Returns the key for such a start, and an empty string for all other reports.
   std::string of(const StoreReport& report) const {
     const auto* start = std::get_if<StartStore>(&report);
     if (start == nullptr || start->run != 0) return {};
     return "store-start/" + hex64(store_) + "/" + std::to_string(outcomes_);
   }
+  // Records that the cluster has decided on the start, and so switches to a new key.
   void decided() { ++outcomes_; }
 
  private:
@@ -54,7 +59,8 @@ class StartKey {
   std::atomic<unsigned> outcomes_{0};
 };
 
-// "127.0.0.1:8080". Throws StoreError when nothing answers there, or not to these options.
+// Connects to the node at `address`, such as "127.0.0.1:8080". Throws StoreError if no node responds there,
+// or if it rejects the credentials in `options`.
 std::unique_ptr<NodeLink> linkBeside(const std::string& address, const StoreOptions& options);
 
 }  // namespace clusterkit

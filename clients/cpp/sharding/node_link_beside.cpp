@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kNodeAway = 200ms;  // after a node that did not answer
+constexpr auto kNodeAway = 200ms;  // This pause follows a failed poll.
 constexpr http::ClientTimeouts kPollTimeouts{.connect = 1000ms, .answer = 35'000ms, .whole = 40'000ms};
 constexpr http::ClientTimeouts kRequest{.connect = 1000ms, .answer = 12'000ms, .whole = 15'000ms};
 constexpr http::ClientTimeouts kHeartbeat{.connect = 1000ms, .answer = 1000ms, .whole = 1500ms};
@@ -84,7 +84,8 @@ class LinkBeside final : public NodeLink {
     run([this, told = std::move(told)](http::HttpClient& client) { tell(told, [&] { readMap(client); }); });
   }
 
-  // On a thread of their own, for other requests may wait long. A node that is away says so at those.
+  // Heartbeats have their own thread, because other requests may wait long. Those other requests also report
+  // a node that is down.
   void heartbeat(std::uint64_t storeRun) override {
     heart_.tryRun([this, storeRun] {
       try {
@@ -101,7 +102,7 @@ class LinkBeside final : public NodeLink {
   }
   Log& log() override { return log_; }
 
-  // Those who wait when a worker begins share its answer.
+  // All callers that are waiting when a worker begins share its result.
   void catchUp(Duration, Told told) override {
     {
       const std::lock_guard lock(mutex_);
@@ -117,7 +118,8 @@ class LinkBeside final : public NodeLink {
       bool done = false;
       std::string reason;
       try {
-        const http::ClientAnswer answer = client.get("/v1/kv?limit=1");  // linearizable
+        // This read is linearizable.
+        const http::ClientAnswer answer = client.get("/v1/kv?limit=1");
         done = answer.status == 200;
         done ? readMap(client) : void(reason = answer.body);
       } catch (const std::exception& error) {
@@ -137,7 +139,7 @@ class LinkBeside final : public NodeLink {
         client = std::make_unique<http::HttpClient>(address_, kRequest, abort_, access_);
       work(*client);
     };
-    while (!workers_.tryRun(task)) std::this_thread::yield();  // 65,536 wait already
+    while (!workers_.tryRun(task)) std::this_thread::yield();  // The queue is full.
   }
 
   static void tell(const Told& told, const std::function<void()>& work) {
@@ -167,7 +169,7 @@ class LinkBeside final : public NodeLink {
   }
 
   void readMap(http::HttpClient& client) {
-    const std::lock_guard order(refreshing_);  // maps are told in their order
+    const std::lock_guard order(refreshing_);  // Maps are delivered in order.
     std::vector<http::Header> known;
     if (!etag_.empty()) known.push_back({"If-None-Match", etag_});
     const http::ClientAnswer answer = client.get("/cluster", known);
@@ -182,7 +184,7 @@ class LinkBeside final : public NodeLink {
     news_(map.ownership);
   }
 
-  // Each change of owners has its event.
+  // Follows the events, because each change of owners has one.
   void watch() {
     http::HttpClient client(address_, kPollTimeouts, abort_, access_);
     std::string since;
@@ -191,15 +193,15 @@ class LinkBeside final : public NodeLink {
         const http::ClientAnswer events =
             client.get("/v1/events?types=partition_change&limit=1000&wait=30s" + since);
         if (events.status == 410) {
-          since.clear();  // the history is cut: begin anew
+          since.clear();  // Events were lost, so begin again.
           continue;
         }
         if (events.status == 200)
           since = "&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
         readMap(client);
-        if (events.status == 200) continue;  // a stalled node is asked again after the pause
+        if (events.status == 200) continue;  // A stalled node is asked again after the pause.
       } catch (const std::exception&) {
-        // the node is away, or not part of a cluster: the store's own calls say so
+        // The node is down or in no cluster. The store's own calls report that.
       }
       std::unique_lock lock(mutex_);
       changed_.wait_for(lock, kNodeAway, [this] { return ends_; });
@@ -222,8 +224,9 @@ class LinkBeside final : public NodeLink {
   std::map<MemberId, ClusterNode> nodes_;  // guarded by mutex_
   std::vector<Told> behind_;               // guarded by mutex_
   LineLog log_{{}};
-  http::HttpClient heartClient_{address_, kHeartbeat, abort_, access_};  // on heart_
-  std::string lastBeat_;                                                 // likewise
+  // Only the thread of heart_ uses heartClient_ and lastBeat_.
+  http::HttpClient heartClient_{address_, kHeartbeat, abort_, access_};
+  std::string lastBeat_;
   std::atomic<bool> mapIsOld_{false};
   ThreadWorkers heart_{{.threads = 1, .queued = 1}};
   ThreadWorkers workers_{{.threads = 4, .queued = 65'536}};

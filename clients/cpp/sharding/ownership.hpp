@@ -1,4 +1,4 @@
-// Who has what of every partition, as one node knows it: all that a store goes by.
+// The ownership of all partitions as one node knows it. A store bases all its decisions on this.
 #pragma once
 
 #include <map>
@@ -12,20 +12,27 @@ namespace clusterkit {
 
 struct PartitionOwnership {
   Epoch epoch;
-  MemberId primary;  // whole and up; 0: nobody is
-  Owners owners;     // also those that are down
+  // The primary is in sync and up. 0 means that no owner is.
+  MemberId primary;
+  // This list includes owners that are down.
+  Owners owners;
+  // These owners have all data of the partition.
   Owners whole;
+  // These owners are catching up by a copy, and get new writes meanwhile.
   std::vector<FillingOwner> filling;
   Owners outOfSync = {};
-  Owners mergeFrom = {};              // while nobody is whole: what the filling owner copies
-  std::vector<NodeId> waitsFor = {};  // without a primary
+  // While no owner is in sync, the owner that catches up merges the data of these nodes.
+  Owners mergeFrom = {};
+  // A partition without a primary waits for the stores of these nodes.
+  std::vector<NodeId> waitsFor = {};
 
   bool isWhole(MemberId member) const;
   bool isOwner(MemberId member) const;
-  LogIndex orderFor(MemberId member) const;  // to copy; 0: it has none
+  // Returns the log index that ordered `member` to copy the partition, or 0 if it has no such order.
+  LogIndex orderFor(MemberId member) const;
 };
 
-// What the cluster knows of a store.
+// StoreStanding is what the cluster knows about a store.
 struct StoreStanding {
   StoreState state = StoreState::Running;
   std::uint64_t run = 0;
@@ -34,20 +41,26 @@ struct StoreStanding {
 };
 
 struct OwnershipMap {
-  Epoch epoch;  // rises with every change of any partition
+  // The epoch rises with every change of any partition.
+  Epoch epoch;
   std::vector<PartitionOwnership> partitions;
   ClusterId cluster = {};
-  LogIndex index = {};  // of the state
+  // This is the applied index of the state that the map was taken from.
+  LogIndex index = {};
   std::map<MemberId, NodeId> nodes = {};
-  bool tracksStores = false;  // the cluster has feature level 2
+  // The cluster has feature level 2 or higher.
+  bool tracksStores = false;
   std::map<MemberId, StoreStanding> stores = {};
 
-  // A map of another cluster counts as newer: the node has begun a new life.
+  // A map of another cluster counts as newer, because the node now belongs to that cluster.
   bool isNewerThan(const OwnershipMap& other) const;
+  // Returns an empty id for an unknown member.
   NodeId idOf(MemberId member) const;
-  const StoreStanding* storeOf(MemberId member) const;  // null: the cluster knows of none
+  // Returns null if the cluster knows no store of this member.
+  const StoreStanding* storeOf(MemberId member) const;
 };
 
+// Extracts the map from the state of an existing cluster.
 OwnershipMap ownershipOf(const ClusterState& state);
 
 }  // namespace clusterkit

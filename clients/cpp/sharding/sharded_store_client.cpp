@@ -1,4 +1,5 @@
-// The library's ShardedStoreClient: ClientRules, the map of GET /cluster, and HTTP to the stores.
+// Implements the public ShardedStoreClient with ClientRules, the map of GET /cluster, and HTTP requests to
+// the stores.
 #include <clusterkit/sharded_store_client.hpp>
 
 #include <future>
@@ -18,10 +19,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kPause = 50ms;  // between two attempts
+constexpr auto kPause = 50ms;  // This pause lies between two attempts.
 constexpr http::ClientTimeouts kAsk{.connect = 1000ms, .answer = 2000ms, .whole = 3000ms};
 
-// The client in one process. It writes under a name of its own.
+// OwnersClient is the client of one process. It writes under a random name of its own.
 struct OwnersClient final : ClientPorts {
   OwnersClient(const std::vector<std::string>& addresses, ShardedStoreClientOptions chosen,
                const std::shared_ptr<const http::ClientAccess>& access)
@@ -42,7 +43,7 @@ struct OwnersClient final : ClientPorts {
     }
   }
 
-  // The map is asked for again only after something went wrong.
+  // The map is requested again only after a failure.
   void ownersOf(const std::string& key, Owners told) override {
     const auto& partitions = map.ownership.partitions;
     for (std::size_t i = 0; i < nodes.size() && partitions.empty(); ++i) {
@@ -83,7 +84,7 @@ struct OwnersClient final : ClientPorts {
 
   void retry(UniqueFunction<void(bool)> again) override { nextAttempt = std::move(again); }
 
-  // Every port above answers before it returns, so that an attempt is over when the rules return.
+  // Every port above completes before it returns, so an attempt is over when the rules return.
   template <class Ask>
   std::optional<std::string> call(Ask ask) {
     const MonotonicTime until = std::chrono::steady_clock::now() + options.timeout;
@@ -104,11 +105,12 @@ struct OwnersClient final : ClientPorts {
 
   const ShardedStoreClientOptions options;
   std::vector<std::unique_ptr<http::HttpClient>> nodes;
-  std::size_t next = 0;  // the one to ask
+  std::size_t next = 0;  // This node is asked next.
   ClusterMapReader reader;
-  ClusterMap map;  // empty: to be asked for
+  ClusterMap map;  // An empty map has to be requested.
   std::string lastProblem;
-  UniqueFunction<void(bool)> nextAttempt;  // of the call; empty: it has ended
+  // This continues the current call, and is empty once the call has ended.
+  UniqueFunction<void(bool)> nextAttempt;
   StoreRequests requests;
   ClientRules rules;
 };

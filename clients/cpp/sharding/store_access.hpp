@@ -1,4 +1,4 @@
-// What stores and their clients show to the nodes.
+// The credentials that stores and their clients present to the nodes.
 #pragma once
 
 #include <clusterkit/sharded_store.hpp>
@@ -10,7 +10,7 @@
 
 namespace clusterkit {
 
-// Throws StoreError for files that cannot be used.
+// Works like http::checkedAccess(), but throws StoreError.
 template <class Options>
 std::shared_ptr<const http::ClientAccess> storeAccessOf(const Options& options,
                                                         const std::vector<std::string>& addresses) {

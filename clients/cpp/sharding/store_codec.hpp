@@ -1,4 +1,4 @@
-// Requests between stores as bytes: proto/store.proto is their schema.
+// Encodes and decodes the messages between stores. proto/store.proto is their schema.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@ namespace clusterkit {
 
 std::string encode(const StoreRequest& request);
 std::string encode(const StoreReply& reply);
-// Nothing for what is no such message.
+// Both functions return nothing if the bytes are not such a message.
 std::optional<StoreRequest> decodeStoreRequest(std::string_view bytes);
 std::optional<StoreReply> decodeStoreReply(std::string_view bytes);
 

@@ -1,4 +1,4 @@
-// What a store does with whole partitions: it copies, merges, marks and drops them.
+// A store's work on entire partitions: it copies, merges, marks and drops them.
 #include <algorithm>
 
 #include "clients/cpp/sharding/store_rules.hpp"
@@ -11,14 +11,14 @@ bool StoreRules::copies(const Copy& copy) const {
   return started_ && copy.cluster == map_.cluster && shards_[copy.partition.value].order == copy.order;
 }
 
-// It begins with a mark, which takes the time of the application's disk.
+// The copy is queued as a chore, because it begins with a mark, which waits for the application's disk.
 void StoreRules::queueCopy(Copy copy) {
   const PartitionId partition = copy.partition;
   shards_[partition.value].due = std::move(copy);
   addChore(partition);
 }
 
-// From one whole owner, or in a merge from everybody who has offered data.
+// Copies from one in-sync owner, or in a merge from every node that has offered data.
 void StoreRules::beginCopy(Copy copy) {
   const PartitionOwnership& now = at(copy.partition);
   const Owners& whole = now.whole;  // rule CopyFromWholeOwner
@@ -36,7 +36,7 @@ void StoreRules::copyAgain(Copy copy) {
   }));
 }
 
-// `then` gets the source's `run`. In a merge nobody is whole.
+// `then` gets the source's `run`. In a merge, no source is in sync.
 void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind,
                            std::function<void(std::uint64_t)> then) {
   send(copy.sources.back(), {kind, copy.partition, at(copy.partition).epoch},
@@ -49,7 +49,8 @@ void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind,
        });
 }
 
-// The source knows of this copy: what it does not have by then comes here as a new write.
+// The source's response shows that it knows about this copy. Whatever it does not have by then arrives here
+// as a new write.
 void StoreRules::copyFromNext(Copy copy) {
   if (copy.sources.empty()) return reportCopy(copy);
   askSource(copy, StoreRequest::Kind::BeginCopy, [this, copy](std::uint64_t run) {
@@ -62,7 +63,7 @@ void StoreRules::copyFromNext(Copy copy) {
   });
 }
 
-// A source that has started anew, or was not whole all the time, may have lost what was still to come.
+// A source that has restarted, or was not in sync throughout, may have lost data that was still to be copied.
 void StoreRules::endCopy(const Copy& copy, std::uint64_t run) {
   askSource(copy, StoreRequest::Kind::EndCopy, [this, rest = copy, run](std::uint64_t runNow) mutable {
     if (runNow != run) return copyAgain(std::move(rest));
@@ -85,10 +86,10 @@ bool StoreRules::tryToMark(PartitionId partition) try {
   marks_.mark(partition);
   return true;
 } catch (const std::exception&) {
-  return false;  // it is logged
+  return false;  // The error is already logged.
 }
 
-// One in each turn of the loop, so that thousands hold up neither writes nor heartbeats.
+// One chore runs per turn of the loop, so that thousands of them delay neither writes nor heartbeats.
 void StoreRules::addChore(PartitionId partition) {
   chores_.insert(partition);
   if (!std::exchange(doesChores_, true)) doNextChore();
@@ -121,7 +122,7 @@ void StoreRules::dropIfOthersHaveIt(PartitionId partition) {
     data_.drop(partition);
     if (mark != nullptr) marks_.mark(partition, Holding::Dropped);
   } catch (const std::exception&) {
-    // It is logged. Data that is too much does no harm.
+    // The error is already logged. Surplus data does no harm.
   }
 }
 

@@ -100,7 +100,7 @@ bool StoreMarks::seesAgain() try {
   if (blind_) data_.unwatched().read(PartitionId(0), markKey(PartitionId(0)));
   return blind_;
 } catch (const std::exception&) {
-  return false;  // as before, when it was logged
+  return false;  // The failure is the same as before, and was logged then.
 }
 
 MarkList StoreMarks::list() const {
@@ -168,7 +168,7 @@ void StoreMarks::renewOne() {
   if (found != marks_.end() && accepted_) write(StoredMark(**found));
 }
 
-// The version only makes `keep` take it.
+// The mark's version only has to be high enough for `keep` to accept it.
 void StoreMarks::write(const StoredMark& stored) {
   const PartitionId partition = stored.mark.partition;
   const std::string key = markKey(partition);

@@ -1,5 +1,6 @@
-// The marks of a store (PartitionMark): one deleted key in each partition, written by the application's own `keep`. So
-// they are on the disk that has the data, and are gone when it is wiped. clients/cpp/sharding/protocol.md has the format. [loop]
+// A store's marks (PartitionMark) record which data it holds. A mark is one deleted key in each partition,
+// written through the application's own `keep`. Marks are therefore on the same disk as the data, and vanish
+// when it is wiped. protocol.md has the format.
 #pragma once
 
 #include <optional>
@@ -11,9 +12,11 @@
 
 namespace clusterkit {
 
+// Returns the key under which the partition's mark is stored.
 std::string markKey(PartitionId partition);
 
-// A mark as it is stored. Copies bring the marks of their sources along, so it names its author.
+// StoredMark is a mark as it is stored. It names its author, because a copy of a partition brings the
+// source's mark along.
 struct StoredMark {
   PartitionMark mark;
   std::uint32_t partitionCount = 0;
@@ -22,33 +25,41 @@ struct StoredMark {
   friend bool operator==(const StoredMark&, const StoredMark&) = default;
 };
 std::string markText(const StoredMark& stored);
-// Nothing for a text that is no mark.
+// Returns nothing if the text is not a mark.
 std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text);
 
-// An application whose functions refuse the keys of marks works without them. Once it has kept one, all functions here
-// throw what it throws.
+// StoreMarks reads, caches and writes the marks. An application that rejects the keys of marks works without
+// them. Once it is known to have stored one, the functions here throw whatever the application throws. Use
+// the object on the store's loop.
 class StoreMarks {
  public:
-  // All outlive this object.
+  // `data` and `map` must outlive this object.
   StoreMarks(WatchedData& data, const OwnershipMap& map, MemberId self)
       : data_(data), map_(map), self_(self) {}
 
+  // Reads the marks of all partitions. Call it before the functions below.
   void readAll();
-  // readAll() has failed, and the application may refuse the keys or have been out of order.
+  // Returns true if readAll() could not read marks. The application may reject the keys, or may have been
+  // failing temporarily.
   bool isBlind() const { return blind_; }
-  // It was out of order: what the store has reported is wrong.
+  // Returns true if isBlind() holds but marks can be read now. The failure was then temporary, and what the
+  // store has reported is wrong.
   bool seesAgain();
   MarkList list() const;
-  bool hasOwn() const;  // one that this node's store has written
+  // Returns true if this node's store has written at least one of the marks.
+  bool hasOwn() const;
+  // Returns null if the partition has no mark.
   const PartitionMark* find(PartitionId partition) const;
-  // It names the cluster and the owners as they are now.
+  // Returns true if the mark is Complete, and names the current cluster and owners.
   bool isCurrent(PartitionId partition) const;
 
-  // Before the store acts on the partition in its present epoch.
+  // Writes the mark for the partition's current epoch, unless it exists. Call it before the store acts on the
+  // partition in that epoch.
   void mark(PartitionId partition, Holding holding = Holding::Complete);
-  // A copy may have replaced the mark.
+  // Treats the cached mark as Partial, because a copy may have replaced the stored one.
   void doubt(PartitionId partition);
-  // The store lacks writes that it has taken. Marks that cannot be read now follow when readAll() can.
+  // Records that the store lacks writes that it has accepted. Marks that cannot be read now are changed by
+  // the next readAll() that can read them.
   void markAllPartial();
   // Writes one mark again, to see whether the store can write.
   void renewOne();
@@ -60,8 +71,10 @@ class StoreMarks {
   WatchedData& data_;
   const OwnershipMap& map_;
   const MemberId self_;
-  std::vector<std::optional<StoredMark>> marks_;  // by partition
-  bool accepted_ = false;                         // the application has been seen to keep a mark
+  // The index is the partition's number.
+  std::vector<std::optional<StoredMark>> marks_;
+  // The application has been seen to store a mark.
+  bool accepted_ = false;
   bool blind_ = false;
   bool partialIsDue_ = false;
 };

@@ -1,4 +1,4 @@
-// What the stores of a partition's owners say to each other.
+// The messages between the stores of a partition's owners.
 #pragma once
 
 #include <cstdint>
@@ -11,35 +11,39 @@
 
 namespace clusterkit {
 
-// `epoch` is the partition's as the sender knows it: an older one is refused, a newer one is caught up with first.
+// `epoch` is the partition's epoch as the sender knows it. The receiver refuses an older epoch, and catches
+// up with a newer one first.
 struct StoreRequest {
   enum class Kind : std::uint8_t {
-    Keep = 1,       // this value, if its version is higher
-    Read = 2,       // for clients that read at all owners
-    BeginCopy = 3,  // may I copy from you?
-    EndCopy = 4,    // have you been whole all the time?
-    Finish = 5,     // to the primary: this write had begun when you took over, see to it that it is done
+    Keep = 1,       // Stores the value if its version is higher.
+    Read = 2,       // Reads a key, for a client that reads at all owners.
+    BeginCopy = 3,  // Asks whether the sender may copy the partition.
+    EndCopy = 4,    // Asks whether the receiver was in sync throughout the copy.
+    Finish = 5,     // Asks the primary to complete a write that began before it took over.
   };
   Kind kind = Kind::Keep;
   PartitionId partition;
   Epoch epoch;
   std::string key = {};
   VersionedValue value = {};
-  ClusterId cluster = {};  // the sender's, for epochs of two clusters may be equal; 0: it does not say
+  // This is the sender's cluster, because two clusters may have equal epochs. 0 means unspecified.
+  ClusterId cluster = {};
 };
 
 struct StoreReply {
   enum class Code : std::uint8_t {
     Done = 1,
-    OldEpoch = 2,  // `epoch` is newer than the request's
-    NotReady = 3,  // it starts, or has not heard of the request's epoch yet: ask again
-    NotWhole = 4,  // nobody can copy from it
-    Replaced = 5,  // there is a later write already; whether the one to finish came before it, nobody knows
+    OldEpoch = 2,  // `epoch` is newer than the request's.
+    NotReady = 3,  // The store is starting, or does not know the request's epoch yet. Ask again.
+    NotWhole = 4,  // The store is not in sync, and is no source for a copy.
+    Replaced = 5,  // A later write exists. The write to finish may or may not have preceded it.
   };
   Code code = Code::Done;
   Epoch epoch;
-  std::uint64_t run = 0;                     // another one after each start, and each break in being whole
-  std::optional<VersionedValue> value = {};  // of a Read
+  // The run changes with each start of the store, and whenever the store ceases to be in sync.
+  std::uint64_t run = 0;
+  // This is the result of a Read.
+  std::optional<VersionedValue> value = {};
 };
 
 }  // namespace clusterkit

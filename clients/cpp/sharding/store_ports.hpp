@@ -1,4 +1,5 @@
-// All that the rules of a store ask of the world: the application's data, the other stores, the node and a log.
+// The interfaces through which a store's rules reach the application's data, the other stores, the node and
+// the log.
 #pragma once
 
 #include <optional>
@@ -12,23 +13,25 @@
 
 namespace clusterkit {
 
-// Of a request that nobody answered, or that came too early.
+// A request that got no response, or came too early, is retried after this long.
 inline constexpr Duration kStoreRetry = std::chrono::milliseconds(100);
 
-// What these throw ends a write or read of this store. Another store is told to ask again.
+// StoreData is the application's storage. An exception from it ends a write or read of this store. If the
+// request came from another store, that store is told to ask again.
 class StoreData {
  public:
   virtual ~StoreData() = default;
-  // Keeps the value if its version is higher than that of the one that is there.
+  // Stores the value if its version is higher than that of the existing one.
   virtual void keep(PartitionId partition, const std::string& key, const VersionedValue& value) = 0;
   virtual std::optional<VersionedValue> read(PartitionId partition, const std::string& key) = 0;
   virtual void drop(PartitionId partition) = 0;
 };
 
-// What a store tells the cluster.
+// A StoreReport is a command that a store sends to the cluster.
 using StoreReport = std::variant<StartStore, ReportPartitionReady, ReportStoreFailure, ReportOwnerSync>;
 
-// Each answer comes once and never inside the call; what is lost on the way is answered with nothing or false.
+// StorePorts does a store's I/O. Each callback runs once, on the store's loop, and never inside the call. A
+// request that is lost completes with nothing or false.
 class StorePorts {
  public:
   using Replied = UniqueFunction<void(std::optional<StoreReply>)>;
@@ -36,13 +39,15 @@ class StorePorts {
 
   virtual ~StorePorts() = default;
   virtual void send(MemberId to, const StoreRequest& request, Replied replied) = 0;
-  // Brings everything that this node's store has of the partition, each by StoreData::keep.
+  // Fetches all data that the store of `from` has of the partition, and stores each value with
+  // StoreData::keep.
   virtual void copy(PartitionId partition, MemberId from, Told told) = 0;
-  // True: it is in the log, and StoreRules::follow has been called with what came of it.
+  // Proposes the report. True means that it is in the log, and that StoreRules::follow() has received the
+  // result.
   virtual void report(StoreReport report, Told told) = 0;
-  // True: follow has been called with what the node knows.
+  // True means that StoreRules::follow() has received what the node knows now.
   virtual void refresh(Told told) = 0;
-  // True: follow has been called with everything that was committed before the call.
+  // True means that StoreRules::follow() has received everything that was committed before the call.
   virtual void catchUp(Told told) = 0;
   virtual void heartbeat(std::uint64_t run) = 0;
   virtual Log& log() = 0;

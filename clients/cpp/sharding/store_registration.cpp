@@ -16,7 +16,7 @@ bool isKnown(const StoreStanding* store) {
   return hasFailed(store) || (store != nullptr && store->state == StoreState::Running);
 }
 
-// oneLine() makes up to four bytes of one.
+// oneLine() may expand one byte to four.
 std::string asProblem(const std::string& text) { return oneLine(text.substr(0, kMaxStoreProblemBytes / 4)); }
 
 }  // namespace
@@ -33,7 +33,8 @@ StoreRegistration::StoreRegistration(const Parts& parts, MemberId self, std::uin
       serves_(std::move(serves)) {}
 
 void StoreRegistration::start(StoreClaim claim, Started started) {
-  if (servesIn_) return started(std::nullopt);  // the caller has given up waiting, and tries again
+  // The caller has timed out before, and is trying again.
+  if (servesIn_) return started(std::nullopt);
   if (!wasAccepted_) claim_ = claim;
   started_ = std::move(started);
   refusedIn_.reset();
@@ -60,7 +61,8 @@ void StoreRegistration::offer() {
 
 void StoreRegistration::onMap() {
   if (!std::exchange(failed_, hasFailed(own())) && failed_) backoff_.failed(loop_.now());
-  const bool lacksRun = servesIn_ && own() != nullptr && own()->run == 0;  // it started below feature level 2
+  // A run of 0 means that the store started below feature level 2.
+  const bool lacksRun = servesIn_ && own() != nullptr && own()->run == 0;
   const bool staysRefused = refusedIn_ == map_.cluster && (!map_.tracksStores || isRefused());
   if (lacksRun || (wanted_ && !staysRefused)) attempt();
 }
@@ -85,7 +87,7 @@ bool StoreRegistration::canWrite() try {
   marks_.renewOne();
   return true;
 } catch (const std::exception&) {
-  return false;  // it is logged
+  return false;  // The error is already logged.
 }
 
 void StoreRegistration::reportFailure(const std::string& problem) {
@@ -100,7 +102,7 @@ void StoreRegistration::attempt() {
   wanted_ = true;
   if (std::exchange(busy_, true)) return;
   ports_.refresh(lifetime_.guard([this](bool known) {
-    // A node that joins has the state before it is in it, and marks are known by the node's id.
+    // A joining node has the state before it appears in it, and marks need the node's id.
     known && !map_.idOf(self_).empty() ? announce() : attemptLater();
   }));
 }
@@ -113,7 +115,7 @@ void StoreRegistration::attemptLater() {
 }
 
 void StoreRegistration::announce() {
-  // An attempt whose answer was lost must not count twice, or all copies would begin anew.
+  // An attempt whose response was lost must not count twice, or all copies would begin again.
   if (sentAfter_ && own() != nullptr && own()->run == run_ && (isRefused() || own()->start != *sentAfter_))
     return answered();
   std::optional<StartStore> start = describe();
@@ -127,7 +129,7 @@ void StoreRegistration::announce() {
   }));
 }
 
-// Nothing: the application throws, which is logged.
+// Returns nothing if the application throws. The error is already logged.
 std::optional<StartStore> StoreRegistration::describe() try {
   marks_.readAll();
   if (claim_ == StoreClaim::CompleteUnlessWiped)
@@ -155,7 +157,7 @@ void StoreRegistration::answered() {
   sentAfter_.reset();
   if (isRefused()) return refuse(own()->problem);
   if (map_.cluster != sentIn_ || (map_.tracksStores && !isKnown(own())))
-    return attemptLater();  // forgotten again
+    return attemptLater();  // The cluster has forgotten the store again.
   wanted_ = busy_ = false;
   wasAccepted_ = true;
   claim_ = StoreClaim::Complete;

@@ -1,5 +1,4 @@
-// A store's standing with the cluster: it reports its start with its marks, sends heartbeats, and says when it cannot
-// write. It reports again whenever the cluster has forgotten it or counts it as failed. [loop]
+// A store's registration with the cluster.
 #pragma once
 
 #include <exception>
@@ -12,16 +11,20 @@
 
 namespace clusterkit {
 
-// Has the store every write that it ever took?
+// StoreClaim says whether the store still has every write that it ever accepted.
 enum class StoreClaim : std::uint8_t {
   Complete,
   Incomplete,
-  CompleteUnlessWiped,  // its marks tell
+  CompleteUnlessWiped,  // The store is complete if it has a mark of its own.
 };
 
+// StoreRegistration reports the store's start with its marks, sends heartbeats, and reports when the store
+// cannot write. It reports the start again whenever the cluster has forgotten the store or considers it
+// failed. Use it on the store's loop.
 class StoreRegistration {
  public:
-  // Gets the reason when the store's data is of another cluster, and nothing when the start is accepted.
+  // The argument is the reason if the store's data belongs to another cluster, and empty if the start is
+  // accepted.
   using Started = std::function<void(const std::optional<std::string>& refusal)>;
   struct Parts {
     EventLoop& loop;
@@ -31,19 +34,24 @@ class StoreRegistration {
     WatchedData& data;
   };
 
-  // `serves` hears when the store may begin to act, and when it must stop. All parts outlive this object.
+  // `serves` is called with true when the store may begin to serve, and with false when it must stop. All
+  // parts must outlive this object.
   StoreRegistration(const Parts& parts, MemberId self, std::uint64_t run, std::function<void(bool)> serves);
 
-  // Tries until it is accepted; after a refusal again when the cluster has adopted the data.
+  // Reports the start until it is accepted or refused. After a refusal, it tries again once the cluster has
+  // adopted the data, and calls `started` again.
   void start(StoreClaim claim, Started started);
-  // The cluster of this map does not know the store's start.
+  // Returns true if the store serves, but the cluster of `map` does not know its start.
   bool isForgottenIn(const OwnershipMap& map) const;
+  // Stops serving until the start has been reported and accepted again.
   void stopServing();
-  // The store has data that a partition without a whole owner may need.
+  // Reports the marks again, because the store has data that a partition without an in-sync owner may need.
   void offer();
+  // Call this after each change of the map.
   void onMap();
+  // Sends a heartbeat, and checks the store's health. Call it every kStoreTick.
   void tick();
-  // Others are to go on without this store for a while.
+  // Tells the cluster to continue without this store for a while. Does nothing below feature level 2.
   void reportFailure(const std::string& problem);
 
  private:
@@ -68,9 +76,11 @@ class StoreRegistration {
   const std::function<void(bool)> serves_;
   StoreClaim claim_ = StoreClaim::Incomplete;
   Started started_;
-  bool wanted_ = false, busy_ = false;  // a start is to be reported; an attempt is under way
+  // wanted_ means that a start has to be reported, and busy_ that an attempt is in progress.
+  bool wanted_ = false, busy_ = false;
   bool reporting_ = false, failed_ = false, wasAccepted_ = false;
-  std::optional<LogIndex> sentAfter_;  // the start that the cluster knew when this one was sent
+  // This is the latest start that the cluster knew when the pending one was sent.
+  std::optional<LogIndex> sentAfter_;
   ClusterId sentIn_;
   std::optional<ClusterId> servesIn_, refusedIn_;
   Backoff backoff_;

@@ -1,4 +1,4 @@
-// What a store tells the cluster, as a POST to its node.
+// Turns a store's reports and heartbeats into POST requests to its node.
 #pragma once
 
 #include <functional>
@@ -11,6 +11,7 @@ namespace clusterkit {
 struct StoreReportRequest {
   std::string target, body;
 };
+// `idOf` translates the members in the report to node ids.
 StoreReportRequest requestFor(const StoreReport& report, const std::function<NodeId(MemberId)>& idOf);
 StoreReportRequest heartbeatRequest(const NodeId& node, std::uint64_t run);
 

@@ -5,10 +5,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// An owner that answers later than this is asked again; the cluster decides whether it is still there.
+// An owner that takes longer than this is asked again. The cluster decides whether it is still up.
 constexpr http::ClientTimeouts kTimeouts{.connect = 1000ms, .answer = 3000ms, .whole = 5000ms};
 
-// The token is for the nodes. A service may belong to anybody.
+// The token is not sent, because it is meant for the nodes, and a service may belong to anybody.
 std::shared_ptr<const http::ClientAccess> accessToStores(const StoreOptions& options) {
   if (!options.https) return nullptr;
   return std::make_shared<const http::ClientAccess>(http::ClientAccess{.scheme = http::Scheme::Tls,
@@ -48,7 +48,7 @@ std::optional<std::string> StoreRequests::ask(Lane& lane, const ClusterNode& to,
     const auto service = to.services.find(options_.service);
     if (service != to.services.end()) return post(lane, service->second, request);
   } catch (const std::exception&) {
-    // nobody answered, or the service's address is none: the caller is told, and asks again
+    // The store did not respond, or its address is malformed. The caller gets no reply, and asks again.
   }
   return std::nullopt;
 }

@@ -1,5 +1,4 @@
-// Requests to the stores beside other nodes: over HTTP, or as the application sends them. A node that does not answer
-// holds up only what goes to it.
+// Sends requests to the stores of other nodes.
 #pragma once
 
 #include <clusterkit/sharded_store.hpp>
@@ -12,6 +11,8 @@
 
 namespace clusterkit {
 
+// StoreRequests uses HTTP, or the application's StoreOptions::send. Each target node has its own threads, so
+// a node that does not respond delays only its own requests. Any thread may use the object.
 class StoreRequests {
  public:
   using Replied = std::function<void(std::optional<std::string>)>;
@@ -19,11 +20,12 @@ class StoreRequests {
   explicit StoreRequests(const StoreOptions& options);
   ~StoreRequests();
 
-  // The answer comes once, on another thread, unless this object is destroyed before. [any]
+  // Calls `replied` once on another thread, with nothing if the request failed, unless this object is
+  // destroyed first. If the node's queue is full, `replied` runs inside this call.
   void send(const ClusterNode& to, std::string request, Replied replied);
 
  private:
-  // To one node: a few threads, each with a connection while it is in use.
+  // A Lane serves one node with a few threads, each of which takes a connection while it sends.
   struct Lane {
     std::mutex mutex;
     std::vector<std::unique_ptr<http::HttpClient>> idle;  // guarded by mutex
@@ -34,10 +36,12 @@ class StoreRequests {
   std::optional<std::string> post(Lane& lane, const std::string& address, const std::string& request) const;
 
   const StoreOptions options_;
-  const std::shared_ptr<const http::ClientAccess> access_;  // null: the stores speak no TLS
+  // This is null if the stores do not use TLS.
+  const std::shared_ptr<const http::ClientAccess> access_;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   std::mutex mutex_;
-  std::map<std::string, std::unique_ptr<Lane>> lanes_;  // by node id; guarded by mutex_
+  // The keys are node ids. mutex_ guards the map.
+  std::map<std::string, std::unique_ptr<Lane>> lanes_;
 };
 
 }  // namespace clusterkit

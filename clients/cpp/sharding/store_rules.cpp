@@ -10,8 +10,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kCatchUpLimit = 2s;       // how long a request waits for this node to hear of its epoch
-constexpr std::size_t kMaxWaiting = 10'000;  // of these
+// A request waits this long for this node to learn its epoch.
+constexpr Duration kCatchUpLimit = 2s;
+constexpr std::size_t kMaxWaiting = 10'000;  // At most this many requests wait so.
 
 }  // namespace
 
@@ -45,7 +46,8 @@ void StoreRules::beginToServe() {
   shards_.assign(map_.partitions.size(), Shard());
   for (std::uint32_t p = 0; p < shards_.size(); ++p) {
     const PartitionMark* mark = marks_.find(PartitionId(p));
-    shards_[p].mayHaveData = mark != nullptr ? mark->hasData() : !marks_.isBlind();  // to drop
+    // Such data may have to be dropped.
+    shards_[p].mayHaveData = mark != nullptr ? mark->hasData() : !marks_.isBlind();
     shards_[p].generation = ++lastGeneration_;
     followOne(PartitionId(p));
   }
@@ -59,7 +61,8 @@ void StoreRules::stopServing() {
 }
 
 void StoreRules::follow(OwnershipMap map) {
-  if (map.partitions.empty() || !map.isNewerThan(map_)) return;       // told twice, or too late
+  // The map is a repetition, or outdated.
+  if (map.partitions.empty() || !map.isNewerThan(map_)) return;
   if (registration_.isForgottenIn(map)) registration_.stopServing();  // rule ReportAgainWhenForgotten
   map_ = std::move(map);
   behindFor_.reset();
@@ -70,8 +73,8 @@ void StoreRules::follow(OwnershipMap map) {
   answerWaiting();
 }
 
-// What the newest map says about a partition. What came between this one and the last one known needs no
-// attention: who was away meanwhile copies by a new order.
+// Applies the newest map to a partition. Skipped maps need no attention, because a store that was out in
+// between gets a new order to copy.
 void StoreRules::followOne(PartitionId partition) {
   Shard& shard = shards_[partition.value];
   shard.epoch = at(partition).epoch;
@@ -94,7 +97,7 @@ void StoreRules::followOne(PartitionId partition) {
   shard.order = order;
   if (isNew) queueCopy({map_.cluster, partition, order});
 
-  // Writes under way begin again under the new epoch, or at the new primary.
+  // Writes in progress begin again under the new epoch, or at the new primary.
   std::vector<WriteId> begun, queued;
   for (const auto& [key, line] : shard.lines) {
     begun.push_back(line.front());
@@ -138,7 +141,7 @@ void StoreRules::read(std::string key, MonotonicTime deadline, Done done) {
       }));
 }
 
-// What is older than this primary's time in office may not have reached every owner.
+// A value from before this store became the primary may not have reached every owner.
 void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done done) {
   if (!started_) return done({StoreResult::Code::NotPrimary});
   const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
@@ -232,10 +235,10 @@ StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) 
       return {Code::Done, epoch, run_, data_.read(partition, request.key)};
     case StoreRequest::Kind::BeginCopy:
     case StoreRequest::Kind::EndCopy:
-      if (shard.whole || !at(partition).mergeFrom.empty())
-        tryToMark(partition);  // a full disk must not keep the last copy from getting away
+      // A failure is ignored, because a full disk must not keep the last copy from being rescued.
+      if (shard.whole || !at(partition).mergeFrom.empty()) tryToMark(partition);
       return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.generation};
-    case StoreRequest::Kind::Finish: break;  // above
+    case StoreRequest::Kind::Finish: break;  // answerTo() has handled it.
   }
   return {Code::NotReady, epoch};
 }

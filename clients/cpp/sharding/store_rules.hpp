@@ -1,5 +1,4 @@
-// The rules that a store beside a node keeps so that nothing is lost (clients/cpp/sharding/protocol.md): for all its partitions, as
-// primary, as another owner, and while it copies. They do no I/O (store_ports.hpp). Everything [loop].
+// The rules by which a store beside a node loses no acknowledged write (see protocol.md).
 #pragma once
 
 #include <deque>
@@ -19,39 +18,46 @@ namespace clusterkit {
 struct StoreResult {
   enum class Code : std::uint8_t {
     Done,
-    NotPrimary,  // `primary` is; nothing was written
-    Unknown,     // the write may take effect, or may have; `value` is a later one
-    Refused,     // nothing was written
+    NotPrimary,  // Nothing was written. `primary` names the primary, if it is known.
+    Unknown,     // The write may have taken effect, or may still. `value`, if set, is a later write.
+    Refused,     // Nothing was written.
   };
   Code code = Code::Done;
-  MemberId primary = {};  // 0: nobody is
+  // 0 means that there is no known primary.
+  MemberId primary = {};
   std::optional<VersionedValue> value = {};
-  std::exception_ptr thrown = {};  // by the application's data
-  std::string reason = {};         // for people: which store it is about
+  // This is the exception that the application's storage has thrown, if any.
+  std::exception_ptr thrown = {};
+  // This explains the result to people, and names the store concerned.
+  std::string reason = {};
 };
 
+// StoreRules runs one store for all its partitions: as the primary, as another owner, and while it copies. It
+// does no I/O of its own (see store_ports.hpp). Use it on the store's loop.
 class StoreRules {
  public:
   using Done = UniqueFunction<void(StoreResult)>;
   using Reply = UniqueFunction<void(StoreReply)>;
 
-  // `run` differs after each start. All outlive this object.
+  // `run` must differ after each start. All references must outlive this object.
   StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreData& data, StorePorts& ports);
 
-  // First of all.
+  // Registers the store, which serves nothing before that. See StoreRegistration::start().
   void start(StoreClaim claim, StoreRegistration::Started started);
-  // The newest that this node knows, as often as it likes.
+  // Applies the node's newest map. A map that is not newer than the last one is ignored.
   void follow(OwnershipMap map);
-  MemberId primaryOf(const std::string& key) const;  // 0: nobody is
+  // Returns 0 if the key's partition has no primary.
+  MemberId primaryOf(const std::string& key) const;
 
-  // As the primary. The answer comes once every owner has the write, or at the deadline.
+  // Writes as the primary; without bytes, it deletes the key. `done` is called once every owner has the
+  // write, on a failure, or at the deadline.
   void write(std::string key, std::optional<std::string> bytes, MonotonicTime deadline, Done done);
-  // As the primary. Linearizable.
+  // Reads as the primary. The read is linearizable.
   void read(std::string key, MonotonicTime deadline, Done done);
-  // Of another store or a client.
+  // Handles a request of another store or of a client.
   void receive(StoreRequest request, Reply reply);
 
-  // What the application's `copy` has thrown.
+  // Logs what the application's `copy` has thrown.
   void copyFailed(PartitionId partition, std::string_view what) { data_.logThrown("copy", partition, what); }
 
  private:
@@ -61,13 +67,16 @@ class StoreRules {
     std::optional<std::string> bytes;
     MonotonicTime deadline;
     Done done;
-    bool again = false;  // a value from before this primary's time
-    // The version that it had when another primary took over.
+    // The write repeats, for a read, a value from before this store became the primary.
+    bool again = false;
+    // This is the version that the write had when another primary took over.
     std::optional<WriteVersion> earlier = {};
     VersionedValue value = {};
     Epoch epoch = {};
-    std::set<MemberId> missing = {};  // owners that have not stored it
-    InSyncWatch::Ticks waited = {};   // for each of them
+    // These owners have not stored the write yet.
+    std::set<MemberId> missing = {};
+    // The write has waited this many ticks for each missing owner.
+    InSyncWatch::Ticks waited = {};
   };
   using WriteId = std::uint64_t;
 
@@ -76,17 +85,23 @@ class StoreRules {
     PartitionId partition;
     LogIndex order;
     std::size_t attempt = 0;
-    Owners sources = {};  // still to copy from, the last one first
+    // These sources remain to be copied, beginning with the last.
+    Owners sources = {};
   };
   struct Shard {
-    Epoch epoch;  // known last; 0: none yet
+    Epoch epoch;  // This is the last known epoch, or 0.
     bool whole = false, mayHaveData = true;
-    std::uint64_t generation = 0;  // another one when it ceases to be whole, and at a drop
-    Epoch office;                  // since which this store is primary without a break; 0: it is not
-    LogIndex order;                // to copy; 0: none
-    std::optional<Copy> due;       // begins with the partition's next chore
+    // The generation changes when the store ceases to be in sync, and when it drops the partition.
+    std::uint64_t generation = 0;
+    // This store has been the primary without interruption since this epoch. 0 means that it is not the
+    // primary.
+    Epoch office;
+    LogIndex order;  // This is the current order to copy, or 0.
+    // This copy begins with the partition's next chore.
+    std::optional<Copy> due;
     std::uint64_t lastNumber = 0;
-    std::map<std::string, std::deque<WriteId>> lines;  // by key; the first of each is under way
+    // Each key has a queue of writes, of which the first is in progress.
+    std::map<std::string, std::deque<WriteId>> lines;
   };
   struct Waiting {
     StoreRequest request;
@@ -146,13 +161,16 @@ class StoreRules {
   StoreRegistration registration_;
   InSyncWatch inSync_;
   bool ticks_ = false, started_ = false, doesChores_ = false;
-  std::optional<int> behindFor_;  // ticks since another store has shown a newer epoch than the node's
+  // This counts the ticks since another store showed a newer epoch than the node's. A new map resets it.
+  std::optional<int> behindFor_;
   std::uint64_t lastGeneration_ = 0;
-  std::set<PartitionId> chores_;  // to copy, to mark or to drop
+  // These partitions have to be copied, marked or dropped.
+  std::set<PartitionId> chores_;
   std::vector<Shard> shards_;
   std::map<WriteId, Write> writes_;
   WriteId lastWrite_ = 0;
-  std::deque<Waiting> waiting_;  // requests of an epoch that has not been heard of
+  // These requests have an epoch that this store does not know yet.
+  std::deque<Waiting> waiting_;
   Lifetime lifetime_;
 };
 

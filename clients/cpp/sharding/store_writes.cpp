@@ -1,4 +1,5 @@
-// Writes of a primary: to all owners, one after the other for each key, and what becomes of them when owners change.
+// The writes of a primary. Each goes to all owners, writes of one key run in order, and a change of owners
+// restarts them or hands them over.
 #include <algorithm>
 #include <charconv>
 #include <utility>
@@ -13,7 +14,7 @@ std::uint64_t numberOf(const std::optional<VersionedValue>& value) {
   return value ? value->version.number : 0;
 }
 
-// What is written a second time names the version that it had.
+// A value that is written a second time carries its former version as the writer's name.
 std::string nameOf(const WriteVersion& version) {
   return "@" + std::to_string(version.epoch) + "." + std::to_string(version.number) + "." + version.writer;
 }
@@ -23,18 +24,19 @@ WriteVersion before(const WriteVersion& version) {
   WriteVersion named;
   const char *at = version.writer.data(), *const end = at + version.writer.size();
   for (std::uint64_t* number : {&named.epoch, &named.number})
-    if (at != end) at = std::from_chars(at + 1, end, *number).ptr;  // behind the @ or the point
+    if (at != end) at = std::from_chars(at + 1, end, *number).ptr;  // This skips the @ or the dot.
   if (at != end) named.writer.assign(at + 1, end);
   return named;
 }
 
-// Without the repetitions for reads, which have the number 0: they do not make a value newer.
+// Returns the version, ignoring repetitions for reads. These have the number 0, and do not make a value
+// newer.
 WriteVersion writtenAs(const std::optional<VersionedValue>& value) {
   if (!value) return {};
   return value->version.number == 0 ? before(value->version) : value->version;
 }
 
-// Data without marks has come into a new cluster: `keep` would ignore the write.
+// Data without marks has been brought into a new cluster, so `keep` would ignore the write.
 StoreResult foreignValue(const VersionedValue& sent, const VersionedValue& present) {
   return {.code = sent.version.epoch == 0 ? StoreResult::Code::Refused : StoreResult::Code::Unknown,
           .reason = "the key has a value of epoch " + std::to_string(present.version.epoch) +
@@ -53,7 +55,7 @@ void StoreRules::write(std::string key, std::optional<std::string> bytes, Monoto
   enqueue({partition, std::move(key), std::move(bytes), deadline, std::move(done)});
 }
 
-// Writes of one key go one after the other.
+// Writes of one key run one after the other.
 void StoreRules::enqueue(Write write) {
   const WriteId id = ++lastWrite_;
   auto& line = shards_[write.partition.value].lines[write.key];
@@ -64,7 +66,7 @@ void StoreRules::enqueue(Write write) {
   if (first) begin(id);
 }
 
-// To all owners, whole and filling; the primary itself has it last.
+// Sends the write to all owners, in sync or catching up. The primary stores it last.
 void StoreRules::begin(WriteId id) {
   Write& write = writes_.at(id);
   Shard& shard = shards_[write.partition.value];
@@ -80,11 +82,12 @@ void StoreRules::begin(WriteId id) {
     return finish(id, foreignValue(write.value, *present));
   const WriteVersion written = writtenAs(present);
   const bool isPresent = write.earlier && before(written) == *write.earlier;
-  // It may have been replaced, and does not come back. Or it began after the other was done, and is in no store.
+  // Either the write was overwritten, and must not come back, or it began after the other one was done, and
+  // is in no store.
   if (write.earlier && !isPresent && written > *write.earlier)
     return finish(id, {StoreResult::Code::Unknown, self_, present});
   if (write.again || isPresent) {
-    // The write before in this line has settled it.
+    // The previous write of this key has already settled the value.
     if (!present || present->version.epoch >= shard.office.value) return finish(id, {.value = present});
     write.value = {{shard.epoch.value, 0, nameOf(written)}, present->bytes};
   } else {
@@ -107,7 +110,8 @@ bool StoreRules::isAt(WriteId id, Epoch epoch) const {
   return found != writes_.end() && found->second.epoch == epoch;
 }
 
-// Some owners may have this write already. The new primary sees to it that all have it; told twice, it does it once.
+// Some owners may already have this write. The new primary ensures that all have it, and ignores a repeated
+// request.
 void StoreRules::handOver(WriteId id) {
   Write& write = writes_.at(id);
   const PartitionOwnership& now = at(write.partition);
@@ -115,12 +119,13 @@ void StoreRules::handOver(WriteId id) {
   if (!write.earlier) write.earlier = write.value.version;
   write.epoch = now.epoch;
   write.missing.clear();
-  if (!now.primary) return;  // there will be one in another epoch
+  if (!now.primary) return;  // A later epoch will have a primary.
   send(now.primary,
        {StoreRequest::Kind::Finish, write.partition, write.epoch, write.key, {*write.earlier, write.bytes}},
        [this, id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
          if (!isAt(id, epoch)) return;
-         // Not the version of a later attempt, which the new primary may never have seen.
+         // The result has the first version, because the new primary may never have seen that of a later
+         // attempt.
          const VersionedValue value{*writes_.at(id).earlier, writes_.at(id).bytes};
          if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
          if (reply && reply->code == StoreReply::Code::Replaced)
@@ -139,7 +144,7 @@ void StoreRules::sendTo(WriteId id, MemberId owner) {
        });
 }
 
-// Who does not answer holds the write up until the cluster takes it out: then the epoch is another one.
+// An owner that does not respond delays the write until the cluster removes it, which changes the epoch.
 void StoreRules::onReply(WriteId id, Epoch epoch, MemberId owner, const std::optional<StoreReply>& reply) {
   const bool answers = reply && reply->code != StoreReply::Code::NotReady;
   if (answers) inSync_.answered(owner);
@@ -196,7 +201,7 @@ void StoreRules::expire(WriteId id) {
   const auto found = writes_.find(id);
   if (found == writes_.end()) return;
   const bool begun = found->second.epoch != Epoch();
-  // Whoever is sent to a primary asks it at once, and this one has its hands full.
+  // The result names no primary, because the caller would retry there at once, and this store is overloaded.
   StoreResult result{begun ? StoreResult::Code::Unknown : StoreResult::Code::NotPrimary};
   const Write& first = writes_.at(shards_[found->second.partition.value].lines.at(found->second.key).front());
   std::vector<NodeId> silent;

@@ -7,7 +7,7 @@ namespace clusterkit {
 namespace {
 
 constexpr Duration kLogPause = std::chrono::seconds(5);
-constexpr int kFaultTicks = 3;  // a fault that is over within a second costs no copy
+constexpr int kFaultTicks = 3;  // A fault that ends within a second causes no copy.
 
 }  // namespace
 

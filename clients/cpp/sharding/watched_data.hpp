@@ -1,5 +1,4 @@
-// The application's data, with an eye on what its functions throw: that is logged, and a fault that lasts is noticed.
-// [loop]
+// Watches the application's storage for failures.
 #pragma once
 
 #include <map>
@@ -9,35 +8,41 @@
 
 namespace clusterkit {
 
+// WatchedData passes calls on to the application's StoreData, logs their exceptions, and detects a lasting
+// fault. Use it on the store's loop.
 class WatchedData final : public StoreData {
  public:
   enum class Verdict : std::uint8_t {
     Well,
-    Doubtful,  // one fault a while ago, and no success since
-    Broken,    // several
+    Doubtful,  // One call failed some ticks ago, and none has succeeded since.
+    Broken,    // Several calls have failed like that.
   };
 
-  // All outlive this object.
+  // All references must outlive this object.
   WatchedData(EventLoop& loop, StoreData& data, Log& log) : loop_(loop), data_(data), log_(log) {}
 
   // These throw what the application throws.
   void keep(PartitionId partition, const std::string& key, const VersionedValue& value) override;
   std::optional<VersionedValue> read(PartitionId partition, const std::string& key) override;
   void drop(PartitionId partition) override;
-  // A success here does not end a fault: a full disk may still take a value in the place of another.
+  // Returns the storage itself, for calls whose success must not end a fault. A full disk may still accept a
+  // value that replaces another.
   StoreData& unwatched() { return data_; }
 
-  // One line for each function every few seconds, however often it is tried again.
+  // Logs at most one line per function every 5 seconds, however often it fails.
   void logThrown(std::string_view function, PartitionId partition, std::string_view what);
+  // Records a failed `keep` that was called through unwatched().
   void keepFailed(PartitionId partition, std::string_view what) { failed("keep", keeps_, partition, what); }
-  // Each tick. Doubtful comes once for a fault.
+  // Returns the verdict. Call it once per tick. It returns Doubtful only once for a fault.
   Verdict judge();
   const std::string& lastProblem() const { return problem_; }
+  // Forgets all faults.
   void forgive() { keeps_ = reads_ = {}; }
 
  private:
   struct Faults {
-    int count = 0, ticks = 0;  // since the last success; since the first of them
+    // `count` is the failures since the last success, and `ticks` the ticks since the first of them.
+    int count = 0, ticks = 0;
   };
   struct Said {
     MonotonicTime until{};
@@ -51,7 +56,8 @@ class WatchedData final : public StoreData {
   Log& log_;
   Faults keeps_, reads_;
   std::string problem_;
-  std::map<std::string, Said, std::less<>> said_;  // by function
+  // The keys are function names.
+  std::map<std::string, Said, std::less<>> said_;
 };
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// The file of cluster.secret_file: one secret a line, the newest first. [ctl]
+// Reads the file of cluster.secret_file, which has one secret per line, the newest first.
 #pragma once
 
 #include <filesystem>
@@ -9,10 +9,12 @@ namespace clusterkit {
 
 inline constexpr std::size_t kMaxSecrets = 4;
 
-// Throws std::invalid_argument with what is wrong, and never with a part of a secret.
+// Reads and parses the file, which other users must not be able to access. Throws std::invalid_argument,
+// whose message never contains a part of a secret.
 std::vector<std::string> readClusterSecrets(const std::filesystem::path& file);
 
-// Of the file's text. Empty lines and those that begin with # are none.
+// Parses the file's text, skipping empty lines and lines that begin with #. Throws std::invalid_argument
+// unless there are 1 to kMaxSecrets secrets, each of at least 32 characters that are not all the same.
 std::vector<std::string> parseClusterSecrets(std::string_view text);
 
 }  // namespace clusterkit

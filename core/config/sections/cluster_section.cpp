@@ -30,7 +30,7 @@ constexpr SectionKey<ClusterSettings> kClusterKeys[] = {
                           0, 8760 * kHour))),
 };
 
-// Options of a running cluster that stand in this section of the configuration: "events.retain" in [events].
+// Adds the cluster-wide options that belong to this section, such as "events.retain" to [events].
 SectionSchema withClusterOptions(SectionSchema schema) {
   for (ck_option row : clusterOptions()) {
     const std::string_view name = row.name;

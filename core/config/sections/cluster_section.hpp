@@ -1,4 +1,4 @@
-// [cluster] and [events]
+// The sections [cluster] and [events].
 #pragma once
 
 #include <cstdint>
@@ -12,10 +12,13 @@ namespace clusterkit {
 
 struct ClusterSettings {
   std::string name;
-  std::vector<Address> seeds;        // empty: start a new cluster
-  std::vector<std::string> secrets;  // those in secret_file, the newest first; empty: none is set
+  // Without seeds, a new node bootstraps a cluster.
+  std::vector<Address> seeds;
+  // These are the secrets of secret_file, the newest first. The list is empty if the key is not set.
+  std::vector<std::string> secrets;
   std::uint32_t partitionCount = 0, replicationFactor = 0, maxVoters = 0;
-  std::uint64_t valueQuota = 0;  // bytes, keys and values together
+  // The quota is in bytes, for keys and values together.
+  std::uint64_t valueQuota = 0;
   std::uint64_t serviceQuota = 0;
   std::uint32_t idempotencyRetain = 0;
   Duration finishUpgradeAfter{};

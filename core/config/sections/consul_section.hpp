@@ -1,4 +1,4 @@
-// [consul]
+// The section [consul].
 #pragma once
 
 #include <optional>
@@ -10,7 +10,8 @@
 namespace clusterkit {
 
 struct ConsulSettings {
-  std::optional<Address> listen;  // not given: there is no such port
+  // Without an address, Consul's API is off.
+  std::optional<Address> listen;
   std::string datacenter;
   bool tls = false;
 };

@@ -1,4 +1,4 @@
-// [dns]
+// The section [dns].
 #pragma once
 
 #include <optional>
@@ -11,7 +11,8 @@
 namespace clusterkit {
 
 struct DnsSettings {
-  std::optional<Address> listen;  // not given: there is no such port
+  // Without an address, DNS is off.
+  std::optional<Address> listen;
   std::string domain;
   Duration ttl{};
   std::vector<Address> recursors;

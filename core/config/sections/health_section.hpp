@@ -1,4 +1,4 @@
-// [health]
+// The section [health].
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// [http]
+// The section [http].
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,20 @@ namespace clusterkit {
 
 struct HttpSettings {
   Address listen;
-  std::optional<Address> advertise;  // not given: what listen was bound to
+  // If this is unset, the node advertises the address that `listen` was bound to.
+  std::optional<Address> advertise;
   http::IpFormat ipFormat = http::IpFormat::Address;
   std::vector<std::string> allowedHosts;
-  tls::Files tls;  // without a certificate there is no TLS
+  // TLS is off if there is no certificate.
+  tls::Files tls;
   tls::ClientCertificates tlsClients = tls::ClientCertificates::None;
   bool alsoPlain = false;
   std::uint64_t maxTargetSize = 0, maxHeaderSize = 0, maxHeaders = 0, maxBodySize = 0;
   std::uint64_t threads = 1;
   std::uint64_t maxConnections = 0, maxConnectionsPerSource = 0;
   std::uint64_t maxBodyMemory = 0, maxResponseMemory = 0, maxStreamBacklog = 0;
-  std::uint64_t maxWritesPerSecond = 0;  // per client address; 0: no limit
+  // The limit applies to each client address. 0 means no limit.
+  std::uint64_t maxWritesPerSecond = 0;
   Duration requestTimeout{}, answerTimeout{}, writeTimeout{}, idleTimeout{};
 };
 

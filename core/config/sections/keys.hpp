@@ -1,4 +1,5 @@
-// What the files of the sections are written with: a table of keys, in which a row names the member that gets its value.
+// Helpers for declaring a section as a table of keys, in which each row names the member that receives its
+// value.
 #pragma once
 
 #include <clusterkit/plugin.hpp>
@@ -21,16 +22,18 @@ inline constexpr std::int64_t kKiB = 1024;
 inline constexpr std::int64_t kMiB = 1024 * kKiB;
 inline constexpr std::int64_t kGiB = 1024 * kMiB;
 
-// The part of the node that has this key takes a change while it runs, in its reconfigure().
+// Marks a key that a reload can change. The part of the node that uses the key must apply the new value in
+// its reconfigure().
 constexpr ck_option reloadable(ck_option row) {
   row.flags |= CK_OPTION_RELOADABLE;
   return row;
 }
 
+// SectionKey is one row of a section's table.
 template <class Section>
 struct SectionKey {
   using Read = void (*)(Section&, const CheckedOptions&, const char* name);
-  // Without `reader`, the function that reads the section sees to the key itself.
+  // If `reader` is null, the function that reads the section must read the key itself.
   constexpr SectionKey(ck_option option, Read reader = nullptr) : row(option), read(reader) {}
 
   ck_option row;
@@ -42,7 +45,7 @@ void readValue(Value& value, const CheckedOptions& options, const char* name) {
   if constexpr (std::is_same_v<Value, bool>)
     value = options.flag(name);
   else if constexpr (std::is_integral_v<Value>)
-    value = static_cast<Value>(options.number(name));  // the row's range fits
+    value = static_cast<Value>(options.number(name));  // The row's range fits the type.
   else if constexpr (std::is_same_v<Value, Duration>)
     value = options.duration(name);
   else if constexpr (std::is_same_v<Value, std::vector<std::string>>)
@@ -54,7 +57,7 @@ void readValue(Value& value, const CheckedOptions& options, const char* name) {
 template <class Section, class Value>
 Section sectionOf(Value Section::*);
 
-// A key whose value goes to `member`, or with `inner` to a member of that.
+// Returns a key whose value is stored in `member`. With `inner`, it is stored in that member of `member`.
 template <auto member, auto... inner>
 constexpr auto into(ck_option row) {
   using Section = decltype(sectionOf(member));
@@ -71,6 +74,7 @@ OptionRows rowsOf(const SectionKey<Section> (&keys)[count]) {
   return optionRows(rows.data(), sizeof(ck_option));
 }
 
+// Returns a Section with the values of all keys that have a reader.
 template <class Section, std::size_t count>
 Section readKeys(const SectionKey<Section> (&keys)[count], const CheckedOptions& options) {
   Section section;
@@ -79,11 +83,14 @@ Section readKeys(const SectionKey<Section> (&keys)[count], const CheckedOptions&
   return section;
 }
 
-// Checks that several sections have. Those that take options throw ConfigError.
+// Several sections share the following checks. Those that take options throw ConfigError.
 inline constexpr std::size_t kMaxName = 128;
+// Returns true if `name` has 1 to 32 lower-case letters, digits or hyphens.
 bool isInstanceName(std::string_view name);
+// Rejects a value that is longer than kMaxName bytes.
 void checkName(const CheckedOptions& options, const char* key);
 Address readAddress(const CheckedOptions& options, const char* key);
-Address readReachable(const CheckedOptions& options, const char* key);  // an address that others connect to
+// Works like readAddress(), but rejects a wildcard host and port 0, to which others cannot connect.
+Address readReachable(const CheckedOptions& options, const char* key);
 
 }  // namespace clusterkit

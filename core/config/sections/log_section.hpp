@@ -1,4 +1,4 @@
-// [log]
+// The section [log].
 #pragma once
 
 #include <filesystem>
@@ -13,7 +13,8 @@ namespace clusterkit {
 struct LogSettings {
   LogLevel level = LogLevel::Info;
   LogFormat format = LogFormat::Text;
-  std::optional<std::filesystem::path> file;  // not given: standard error
+  // If this is unset, the log goes to standard error.
+  std::optional<std::filesystem::path> file;
 };
 
 SectionSchema logSection();

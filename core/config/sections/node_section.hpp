@@ -1,4 +1,4 @@
-// [node]
+// The section [node].
 #pragma once
 
 #include <cstdint>
@@ -11,10 +11,13 @@ namespace clusterkit {
 
 struct NodeSettings {
   std::string id;
-  std::string name;               // the id if not given
-  std::filesystem::path dataDir;  // absolute
+  // The default is the id.
+  std::string name;
+  // The path is absolute.
+  std::filesystem::path dataDir;
   std::string zone;
-  std::uint32_t weight = 1;  // 0: owns nothing
+  // A node with weight 0 owns no partitions.
+  std::uint32_t weight = 1;
   bool leaveOnStop = false;
   Duration leaveTimeout{};
 };

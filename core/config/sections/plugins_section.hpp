@@ -1,4 +1,4 @@
-// [plugins]
+// The section [plugins].
 #pragma once
 
 #include <filesystem>
@@ -10,9 +10,12 @@
 namespace clusterkit {
 
 struct PluginSettings {
-  std::vector<std::filesystem::path> path;  // absolute
-  std::string consensus, transport, store;  // ids
-  std::vector<std::string> allow;           // "sha256:<64 hex digits>"
+  // Plugins are searched in these absolute paths.
+  std::vector<std::filesystem::path> path;
+  // These are plugin ids.
+  std::string consensus, transport, store;
+  // Each entry has the form "sha256:<64 hex digits>".
+  std::vector<std::string> allow;
 };
 
 SectionSchema pluginsSection();

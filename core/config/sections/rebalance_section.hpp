@@ -1,4 +1,4 @@
-// [rebalance]
+// The section [rebalance].
 #pragma once
 
 #include <string>
@@ -9,9 +9,12 @@
 namespace clusterkit {
 
 struct RebalanceSettings {
-  std::string strategy;    // a name of placement/placement_strategy.hpp
-  RebalancePolicy policy;  // what this node proposes as a leader while the cluster has none
-  PolicyKeys given;        // which of it the configuration names
+  // This is one of the names in placement/placement_strategy.hpp.
+  std::string strategy;
+  // As the leader, this node proposes this policy if the cluster has none yet.
+  RebalancePolicy policy;
+  // These fields of `policy` are set explicitly in the configuration.
+  PolicyKeys given;
 };
 
 SectionSchema rebalanceSection();

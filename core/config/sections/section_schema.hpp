@@ -1,5 +1,5 @@
-// A section of the configuration and its keys: name, type, default, range, help. These rows are behind checks, error texts and
-// samples.
+// The schema of a configuration section. Its rows give each key's name, type, default, range and help.
+// Checks, error messages and the sample files are derived from them.
 #pragma once
 
 #include <cstdint>
@@ -10,33 +10,39 @@
 
 namespace clusterkit {
 
+// SectionOwner says who declares the keys of a section.
 enum class SectionOwner {
-  Core,        // all keys are in the table
-  Plugin,      // keys are those of the chosen plugin
-  CorePlugin,  // both: [sink.NAME]
+  Core,        // The schema has all keys.
+  Plugin,      // The chosen plugin declares the keys.
+  CorePlugin,  // Both declare keys, as in [sink.NAME].
 };
 
-// What has to happen before a changed value of a key counts.
+// TakenBy says what has to happen before a changed value takes effect.
 enum class TakenBy : std::uint8_t {
-  Reload,   // `clusterkit reload` or SIGHUP
-  Restart,  // of this node
-  Cluster,  // nothing on this node: the cluster has its own value
+  Reload,   // `clusterkit reload` or SIGHUP applies it.
+  Restart,  // This node has to restart.
+  Cluster,  // A change on this node has no effect, because the cluster has its own value.
 };
 
 struct SectionSchema {
   std::string kind;
-  bool named;  // [sink.audit]
+  // The section has instance names, as in [sink.audit].
+  bool named;
   SectionOwner owner;
-  std::string about;  // one line for people
+  // This is a one-line description for people.
+  std::string about;
   OptionRows rows;
 
   TakenBy takenBy(const ck_option& row) const;
 };
 
 struct SettingsFolders {
-  std::filesystem::path base;     // of the config file: relative paths start here
-  std::filesystem::path working;  // the default data folder is clusterkit-data/<id> in here
-  std::string origin;             // where a missing section would have been: the config file's name
+  // Relative paths begin in this directory, which holds the configuration file.
+  std::filesystem::path base;
+  // The default data directory is clusterkit-data/<id> in this directory.
+  std::filesystem::path working;
+  // Errors about a missing section cite this name of the configuration file.
+  std::string origin;
 };
 
 }  // namespace clusterkit

@@ -88,7 +88,8 @@ void readCheckTarget(CheckSpec& check, const CheckedOptions& options, const Addr
   }
 }
 
-// A default stays 0 in the check, which then needs no feature level 2. Returns a key that has another value; null: none has.
+// An option with its default value stays 0 in the check, so that the check does not need feature level 2.
+// Returns a key that has another value, or null if there is none.
 const char* readCheckOptions(CheckSpec& check, const CheckedOptions& options) {
   const char* changed = nullptr;
   const auto number = [&](const char* key, std::int64_t fallback) {

@@ -1,4 +1,4 @@
-// [service.NAME], and [checks]: what their checks may do.
+// The sections [service.NAME], and [checks], which limits what the checks of services may do.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,8 @@
 namespace clusterkit {
 
 struct ServiceSettings {
-  std::string name;  // "orders" of [service.orders]
+  // For [service.orders], the name is "orders".
+  std::string name;
   Address address;
   std::vector<std::string> tags;
   std::optional<CheckSpec> check;

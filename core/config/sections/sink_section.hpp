@@ -1,4 +1,4 @@
-// [sink.NAME]: the keys of the host, beside those of the plugin.
+// The host's keys in a section [sink.NAME]. The section also holds the keys of the sink's plugin.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,14 @@ namespace clusterkit {
 enum class SinkIsolation { Inline, Process };
 
 struct SinkSettings {
-  std::string plugin;  // id
+  // This is the plugin's id.
+  std::string plugin;
   SinkRules rules;
   SinkIsolation isolation = SinkIsolation::Inline;
-  std::uint64_t isolationMemory = 0, isolationFiles = 0;  // limits of its process; 0: none
-  ConfigSection section;                                  // raw, for the plugin's own options
+  // These limit the process of an isolated sink. 0 means no limit.
+  std::uint64_t isolationMemory = 0, isolationFiles = 0;
+  // The plugin's own options are read from this raw section.
+  ConfigSection section;
 };
 
 SectionSchema sinkSection();

@@ -1,5 +1,4 @@
-// Bounds the bytes of large writes that a node handles at one time. Writes are admitted in the order of arrival.
-// All functions may be called from any thread. The window must be owned by a shared_ptr, and its slots keep it alive.
+// Bounds the bytes of large writes that a node handles at one time.
 #pragma once
 
 #include <cstddef>
@@ -10,11 +9,13 @@
 
 namespace clusterkit::http {
 
+// WriteWindow admits writes in the order of arrival. All functions may be called from any thread. The window
+// must be owned by a shared_ptr, and its slots keep it alive.
 class WriteWindow : public std::enable_shared_from_this<WriteWindow> {
  public:
   static constexpr std::size_t kDefaultBytes = 2 * 1024 * 1024;
 
-  // The share of one write in the window, or its position in the queue.
+  // A Slot is the share of one write in the window, or its position in the queue.
   class Slot {
    public:
     Slot(std::shared_ptr<WriteWindow> window, std::size_t bytes)
@@ -45,16 +46,18 @@ class WriteWindow : public std::enable_shared_from_this<WriteWindow> {
 
   explicit WriteWindow(std::size_t bytes = kDefaultBytes) : capacity_(bytes) {}
 
-  // A write is admitted while the window is not full, whatever its size, so the last one may exceed the capacity.
-  // If the write has to wait, `onAdmitted` is called once when its turn comes, on the thread that released a slot and
-  // with no lock held. That call can race with the release of this slot.
+  // Admits or queues a write. A write is admitted while the window is not full, whatever its size, so the
+  // last one may exceed the capacity. If the write has to wait, `onAdmitted` is called once when its turn
+  // comes, on the thread that released a slot and with no lock held. That call can race with the release of
+  // this slot.
   Entry enter(std::size_t bytes, std::function<void()> onAdmitted);
 
  private:
   const std::size_t capacity_;
   std::mutex mutex_;
-  std::size_t used_ = 0;    // guarded by mutex_; at least capacity_ while a write is queued
-  std::list<Slot*> queue_;  // guarded by mutex_
+  // mutex_ guards used_ and queue_. While a write is queued, used_ >= capacity_.
+  std::size_t used_ = 0;
+  std::list<Slot*> queue_;
 };
 
 }  // namespace clusterkit::http

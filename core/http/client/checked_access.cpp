@@ -59,7 +59,7 @@ std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
   }
   if (!given.tokenFile.empty()) {
     const std::string token = readToken(given.tokenFile);
-    if (!isFile(given.tokenFile)) {  // a pipe can be read once
+    if (!isFile(given.tokenFile)) {  // A pipe can be read only once.
       given.token = token;
       given.tokenFile.clear();
     }

@@ -1,4 +1,4 @@
-// What people give to be let in, checked before it is used: so that a wrong file is named at the start.
+// Validates a client's credentials before they are used, so that a wrong file is reported at the start.
 #pragma once
 
 #include <memory>
@@ -11,13 +11,17 @@
 
 namespace clusterkit::http {
 
-// The token in a text, without a UTF-8 byte order mark and white space around it. Nothing: it is none.
+// Returns the token in `text`, without a UTF-8 byte order mark and surrounding white space. Returns nothing
+// unless that is one word of at most 4096 visible ASCII characters.
 std::optional<std::string> parseToken(std::string_view text);
-// The same of a file. Throws std::runtime_error with the file's name, never with what is in it.
+// Reads a token from a file. Throws std::runtime_error, whose message has the file's name but never its
+// contents.
 std::string readToken(const std::string& file);
 
-// Whoever names an authority or a certificate, or one address with https://, wants TLS also where an address does not say
-// it. Null: nothing was given. Throws std::runtime_error for files that cannot be read, and for half a pair.
+// Validates `given`, and returns it in normalized form, or null if it has no token and nothing asks for TLS.
+// A CA, a certificate, or one address with https:// selects TLS for all addresses without a scheme. Throws
+// std::runtime_error for an unreadable file, a malformed token, both a token and a token file, or a
+// certificate without its key or the reverse.
 std::shared_ptr<const ClientAccess> checkedAccess(ClientAccess given,
                                                   const std::vector<std::string>& addresses);
 

@@ -1,4 +1,4 @@
-// What a client shows to a server, and what it wants to see of one.
+// A client's credentials, and the CAs by which it verifies servers.
 #pragma once
 
 #include <cstdint>
@@ -6,19 +6,24 @@
 
 namespace clusterkit::http {
 
-// Of an address without a scheme; "http://…" and "https://…" say it themselves.
+// Scheme selects the protocol for an address that begins with neither "http://" nor "https://".
 enum class Scheme : std::uint8_t {
   Plain,
   Tls,
-  TlsOrPlain,  // plain when the server speaks no TLS: while a cluster takes it up
+  // Falls back to plain HTTP if the server has no TLS. This is for a cluster that is enabling TLS.
+  TlsOrPlain,
 };
 
 struct ClientAccess {
-  std::string token = {};      // sent as "Authorization: Bearer"
-  std::string tokenFile = {};  // in place of `token`: read for each request, so that it may change
+  // The token is sent as "Authorization: Bearer".
+  std::string token = {};
+  // This file replaces `token`. It is read for each request, so it may change.
+  std::string tokenFile = {};
   Scheme scheme = Scheme::Plain;
-  std::string authorities = {};            // PEM file, of servers; empty: those of the system
-  std::string certificate = {}, key = {};  // PEM files, of the client; both or none
+  // This PEM file has the CAs of servers. If it is empty, the system's CAs are used.
+  std::string authorities = {};
+  // These are the client's PEM files. Set both or neither.
+  std::string certificate = {}, key = {};
 };
 
 }  // namespace clusterkit::http

@@ -18,10 +18,11 @@ using TlsState = tls::Stream::State;
 
 void switchOn(const net::Socket& socket, int tcpOption) {
   const int yes = 1;
-  ::setsockopt(socket.descriptor(), IPPROTO_TCP, tcpOption, &yes, sizeof yes);  // only slower if it fails
+  // A failure only costs speed.
+  ::setsockopt(socket.descriptor(), IPPROTO_TCP, tcpOption, &yes, sizeof yes);
 }
 
-// OpenSSL has mutexes of the whole process, which the child of a fork must find unlocked.
+// OpenSSL has process-wide mutexes, which the child of a fork must find unlocked.
 template <class Step>
 auto inOpenSsl(const Step& step) {
   const ForkGuard guard;
@@ -86,8 +87,8 @@ bool ClientConnection::idle() const {
   return keepsAlive() && response_->progress() == Progress::Whole && ::poll(&readable, 1, 0) == 0;
 }
 
-// A failure is only noted. A server that refuses a request early closes before it has read all of it, and its
-// response or its TLS alert may be here.
+// A failure is only recorded. A server that refuses a request early closes the connection before it has read
+// everything, and its response or TLS alert may still be readable.
 void ClientConnection::send(std::string_view bytes, const WaitLimits& limits) {
   while (!bytes.empty() && sendError_.empty()) {
     limits.await(socket_.descriptor(), POLLOUT);

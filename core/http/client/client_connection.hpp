@@ -1,5 +1,4 @@
-// One blocking connection to a server, plain or with TLS, for one request after another. It repeats nothing and does
-// not connect again. Calls that take WaitLimits throw ExchangeError. Any thread, one at a time.
+// One blocking HTTP connection to a server.
 #pragma once
 
 #include <functional>
@@ -14,22 +13,25 @@
 
 namespace clusterkit::http {
 
+// ClientConnection sends one request after another, with or without TLS. It neither retries nor reconnects.
+// Functions that take WaitLimits throw ExchangeError. Any thread may use it, but only one at a time.
 class ClientConnection {
  public:
   explicit ClientConnection(net::Socket connected, const ResponseParser::Options& options = {});
   ~ClientConnection();
 
-  // The TLS handshake, before the first request. `host` is a name or an IP address.
+  // Performs the TLS handshake. Call it before the first request. `host` is a name or an IP address.
   void secure(std::shared_ptr<const tls::Context> context, const std::string& host, const WaitLimits& limits);
 
   // Sends the bytes of a request and reads the head of the response, which is valid until the next request.
   const ResponseHead& request(std::string_view bytes, const WaitLimits& limits);
-  // Gives the body to `into`, piece by piece.
+  // Reads the body of the last response, and passes it to `into` piece by piece.
   void readBody(const std::function<void(std::string_view)>& into, const WaitLimits& limits);
 
-  // Whether another request may follow once the body is read.
+  // Returns true if another request may follow once the body has been read.
   bool keepsAlive() const;
-  // The last response is whole and nothing has come since, not even the end: another request can be tried.
+  // Returns true if another request can be tried now: the last response is complete, and the server has since
+  // neither sent anything nor closed the connection.
   bool idle() const;
 
  private:
@@ -45,10 +47,13 @@ class ClientConnection {
 
   const net::Socket socket_;
   const ResponseParser::Options options_;
-  const std::unique_ptr<char[]> received_;  // tls::Stream::kRoom bytes
+  // The buffer has tls::Stream::kRoom bytes.
+  const std::unique_ptr<char[]> received_;
   std::unique_ptr<tls::Stream> tls_;
-  std::unique_ptr<ResponseParser> response_;  // to the last request
-  std::string sendError_;                     // why the last request has not left whole
+  // This is the response to the last request, or null before the first one.
+  std::unique_ptr<ResponseParser> response_;
+  // This says why a request was not sent completely, and is empty otherwise.
+  std::string sendError_;
 };
 
 }  // namespace clusterkit::http

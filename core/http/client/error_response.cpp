@@ -11,7 +11,7 @@ std::optional<ErrorResponse> parseErrorResponse(const ClientAnswer& answer) {
                            error->requiredText("outcome"), error->number("version"),
                            error->number("condition")};
   } catch (const JsonError&) {
-    // no JSON, or another program's
+    // The body is not JSON, or comes from another program.
   }
   return std::nullopt;
 }

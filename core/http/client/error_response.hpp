@@ -1,4 +1,4 @@
-// An error of the API (errors.hpp) as the one who asked reads it.
+// An error of the API (errors.hpp) as a client reads it.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,13 @@ namespace clusterkit::http {
 
 struct ErrorResponse {
   std::string code, message, outcome;
-  std::optional<std::uint64_t> version;         // the present one, when the request named another
-  std::optional<std::uint64_t> condition = {};  // of a transaction: the place of the one that has failed
+  // This is the current version, if the request expected another one.
+  std::optional<std::uint64_t> version;
+  // For a transaction, this is the position of the condition that failed.
+  std::optional<std::uint64_t> condition = {};
 };
 
-// Nothing: it is none of a node, but of a proxy or another program.
+// Parses the body of an error response. Returns nothing if it is not a node's error, for example a proxy's.
 std::optional<ErrorResponse> parseErrorResponse(const ClientAnswer& answer);
 
 }  // namespace clusterkit::http

@@ -1,4 +1,4 @@
-// Where a client finds the API of a node. [any] pure
+// Parses the address of a node's API. The functions may be called on any thread.
 #pragma once
 
 #include <optional>
@@ -11,21 +11,23 @@
 namespace clusterkit::http {
 
 struct NodeUrl {
-  std::optional<Scheme> scheme;  // Plain or Tls; nothing: the text names none
+  // The scheme is Plain or Tls, or unset if the text names none.
+  std::optional<Scheme> scheme;
   Address server;
-  std::string path;  // goes before each route: empty, or "/a/b" without a '/' at its end
+  // This prefix goes before each route. It is empty, or like "/a/b" without a trailing slash.
+  std::string path;
 
   std::string withoutScheme() const { return toString(server) + path; }
 };
 
-// "host:port", or "http://host[:port][/path]" and the same with https. The scheme may have capitals, and stands for
-// port 80 or 443. Throws std::invalid_argument with one line that says what is wrong, and shows no password.
+// Parses "host:port" or "http[s]://host[:port][/path]". The scheme is case-insensitive, and implies port 80
+// or 443. Throws std::invalid_argument with one line that says what is wrong and shows no password.
 NodeUrl parseNodeUrl(std::string_view text);
 
-// Whether the text begins with https://, in any case.
+// Returns true if the text begins with https://, in upper or lower case.
 bool namesTls(std::string_view text);
 
-// What one node may tell another as its address: it has a port and no path.
+// Returns true if a node may advertise this address to other nodes: it is valid, and has a port but no path.
 bool isPeerAddress(std::string_view text);
 
 }  // namespace clusterkit::http

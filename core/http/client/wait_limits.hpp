@@ -1,5 +1,5 @@
-// What ends the waits of a blocking request. A timeout between two bytes is not enough: a server that drips could
-// hold a thread for ever.
+// Limits on the waits of a blocking request. A timeout between two bytes is not enough, because a server that
+// sends very slowly could hold a thread forever.
 #pragma once
 
 #include <atomic>
@@ -13,16 +13,16 @@
 
 namespace clusterkit::http {
 
-// A request has got no whole response. Its connection is of no more use.
+// ExchangeError means that a request got no complete response. Its connection cannot be used again.
 class ExchangeError : public std::runtime_error {
  public:
   enum class Cause : std::uint8_t {
     Aborted,
     TimedOut,
-    NoTls,        // the server speaks another protocol; it has acted on nothing
-    TlsRefused,   // one end does not want the other; the server has acted on nothing
-    NoResponse,   // the connection has ended before the first byte of a response
-    BadResponse,  // no HTTP, or only a part of a response
+    NoTls,        // The server does not speak TLS, and has not acted on the request.
+    TlsRefused,   // One side has rejected the other, and the server has not acted on the request.
+    NoResponse,   // The connection ended before the first byte of a response.
+    BadResponse,  // The response is not HTTP, or is incomplete.
   };
   ExchangeError(Cause cause, const std::string& message) : std::runtime_error(message), cause_(cause) {}
   Cause cause() const { return cause_; }
@@ -31,8 +31,8 @@ class ExchangeError : public std::runtime_error {
   Cause cause_;
 };
 
-// Ends, from any thread, the requests that wait and all later ones, at once. Throws std::system_error when the
-// process has no descriptor left to make it.
+// AbortSwitch lets any thread abort, at once, the waiting requests that use it and all later ones. Its
+// constructor throws std::system_error if the process has no free file descriptor.
 class AbortSwitch {
  public:
   void abort() noexcept {
@@ -40,27 +40,33 @@ class AbortSwitch {
     flag_.raise();
   }
   bool aborted() const noexcept { return aborted_; }
-  int descriptor() const { return flag_.descriptor(); }  // can be read from abort() on
+  // Returns a descriptor that is readable once abort() has been called.
+  int descriptor() const { return flag_.descriptor(); }
 
  private:
   std::atomic<bool> aborted_{false};
   WakeFlag flag_;
 };
 
+// WaitLimits says when the waits of one request end.
 struct WaitLimits {
   using Clock = std::chrono::steady_clock;
 
   Clock::time_point deadline;
-  const char* tooLate;  // the error's text at the deadline
+  // This is the error message when the deadline passes.
+  const char* tooLate;
+  // The switch is optional, and must outlive the waits.
   const AbortSwitch* abort = nullptr;
-  std::optional<std::chrono::milliseconds> silence = {};  // of one wait
+  // If this is set, a single wait may take at most this long.
+  std::optional<std::chrono::milliseconds> silence = {};
 
-  // For one step of a request: it ends after `time` at the latest.
+  // Returns the limits for one step of a request, which ends after `time` at the latest.
   WaitLimits within(Clock::duration time, const char* stepTooLate) const;
 
-  // Both throw ExchangeError: Aborted or TimedOut.
+  // Throws ExchangeError (Aborted or TimedOut) if the switch is set or the deadline has passed.
   void check() const;
-  void await(int descriptor, short events) const;  // events of poll(2)
+  // Waits until `descriptor` has one of the poll(2) `events` or an error. Throws like check().
+  void await(int descriptor, short events) const;
 };
 
 }  // namespace clusterkit::http

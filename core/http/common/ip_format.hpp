@@ -1,4 +1,4 @@
-// How GET /cluster writes the `ip` of a node.
+// The formats in which GET /cluster writes the `ip` of a node.
 #pragma once
 
 namespace clusterkit::http {

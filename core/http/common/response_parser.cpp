@@ -1,6 +1,6 @@
-// Beast reads the status line, decides where the body ends, and decodes chunks. Of the headers it gets only those that
-// frame the body: it refuses heads that small servers write and other clients take, with bare line feeds, blanks in a
-// name, or both a length and chunks.
+// Beast reads the status line, decides where the body ends, and decodes chunks. It gets only the headers that
+// frame the body, because it rejects heads that small servers write and other clients accept: bare line
+// feeds, blanks in a name, or both a length and chunks.
 #include "http/common/response_parser.hpp"
 
 #define BOOST_DISABLE_ASSERTS  // see http/parser/request_parser.cpp
@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t kMaxFieldName = 256;
 constexpr std::size_t kBeastWindow = 32 * 1024;  // a chunk's line and the trailer must fit into it
 
-// The end of a head, with what `headers` say about the body and the connection.
+// Builds the end of a head for Beast, with only the fields about the body and the connection.
 std::string framingFields(const Headers& headers) {
   std::string connection, length;
   bool chunked = false;
@@ -43,11 +43,13 @@ void padWithZeros(std::string& bytes, std::size_t from) {
   const std::size_t end = bytes.find_first_not_of(" \t", blanks);
   if (end == std::string::npos || blanks == digits) return;
   const std::string size = std::string(end - blanks, '0') + bytes.substr(digits, blanks - digits);
-  size.copy(&bytes[digits], size.size());  // in place: the caller has a view of the bytes
+  // The change is in place, because the caller has a view of the bytes.
+  size.copy(&bytes[digits], size.size());
 }
 
-// Where the header field at the front ends: a line that begins with a blank continues it (RFC 9112, section 5.2). So the
-// first byte of the next line must have come. `end`: of the first line.
+// Returns where the first header field ends, or npos if that is not known yet. A line that begins with a
+// blank continues the field (RFC 9112, section 5.2), so the first byte of the next line must have arrived.
+// `end` is the end of the first line.
 std::size_t endOfField(std::string_view input, std::size_t end) {
   for (; end != input.npos && end + 1 < input.size(); end = input.find('\n', end + 1))
     if (input[end + 1] != ' ' && input[end + 1] != '\t') return end;
@@ -68,12 +70,13 @@ class ResponseParser::Beast final : public boost::beast::http::basic_parser<fals
   explicit Beast(ResponseParser& owner) : owner_(owner) {
     skip(!owner.options_.hasBody);
     header_limit(std::numeric_limits<std::uint32_t>::max());
-    body_limit(std::numeric_limits<std::uint64_t>::max());  // without one 1.74 takes any length for too long
+    // Without an explicit limit, Boost 1.74 rejects every length as too long.
+    body_limit(std::numeric_limits<std::uint64_t>::max());
   }
 
   bool awaitsChunkSize() const { return chunked() && chunkLeft_ == 0; }
 
-  // How many bytes it has used; nothing when they are malformed.
+  // Returns the number of bytes consumed, or nothing if they are malformed.
   std::optional<std::size_t> feed(std::string_view bytes) {
     Code error;
     const std::size_t used = put(boost::asio::const_buffer(bytes.data(), bytes.size()), error);
@@ -125,7 +128,7 @@ ResponseParser::Progress ResponseParser::take(std::string_view bytes) {
 ResponseParser::Progress ResponseParser::end() {
   if (progress_ != Progress::Incomplete) return progress_;
   if (hasHead_ && beast_->need_eof()) return progress_ = Progress::Whole;
-  // After the last chunk all of the body is here, also when the empty line behind it is missing.
+  // The body is complete after the last chunk, even if the final empty line is missing.
   if (hasHead_ && beast_->chunked() && take("\r\n") == Progress::Whole) return progress_;
   fail("closed the connection " + std::string(position()));
   return progress_;
@@ -164,21 +167,23 @@ void ResponseParser::takeHead(std::string_view& input) {
 void ResponseParser::takeStatusLine(std::string_view line) {
   head_ = {};
   beast_ = std::make_unique<Beast>(*this);
-  // Beast wants the blank behind the status also when there is no reason.
+  // Beast requires the blank after the status even if there is no reason phrase.
   if (!beast_->feed(std::string(line) + " \r\n") || head_.status < 100)
     fail("responded with something that is not HTTP/1");
 }
 
 void ResponseParser::takeField(std::string_view line) {
   const std::size_t colon = line.find(':');
-  if (colon == std::string_view::npos) return;  // small servers write such lines, and other clients take them
+  // Small servers write lines without a colon, and other clients accept them.
+  if (colon == std::string_view::npos) return;
   if (colon > kMaxFieldName) return fail("responded with malformed headers");
   head_.headers.add(line.substr(0, colon), unfolded(line.substr(colon + 1)));
 }
 
 void ResponseParser::endHead() {
   headBytes_ = 0;
-  hasHead_ = head_.status >= 200 || head_.status == 101;  // 101 is the last HTTP on its connection
+  // 101 is final, because no HTTP follows it on the connection.
+  hasHead_ = head_.status >= 200 || head_.status == 101;
   if (hasHead_ && (!beast_->feed(framingFields(head_.headers)) || !beast_->is_header_done()))
     fail("responded with a malformed length");
 }

@@ -1,4 +1,4 @@
-// Bytes to one HTTP/1 response, for all clients and for checks. Interim responses (1xx) are skipped. Pure.
+// Parses HTTP/1 responses, for all clients and for checks.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,15 @@ struct ResponseHead {
   Headers headers;
 };
 
+// ResponseParser parses one response incrementally, and skips interim responses (1xx). It does no I/O. Only
+// one thread at a time may use it.
 class ResponseParser {
  public:
   struct Options {
+    // A head of this many bytes or more makes the response Broken.
     std::size_t longestHead = 1024 * 1024;
-    bool hasBody = true;  // false for the response to HEAD
+    // Set this to false for the response to a HEAD request.
+    bool hasBody = true;
   };
   enum class Progress : std::uint8_t { Incomplete, Whole, Broken };
 
@@ -28,22 +32,28 @@ class ResponseParser {
   explicit ResponseParser(const Options& options);
   ~ResponseParser();
 
+  // Parses the next bytes from the server.
   Progress take(std::string_view bytes);
-  Progress end();  // the server has closed the connection
+  // Reports that the server has closed the connection. The result is Whole or Broken.
+  Progress end();
   Progress progress() const { return progress_; }
 
+  // Returns true once any byte has arrived.
   bool began() const { return began_; }
-  bool hasHead() const { return hasHead_; }  // a body that is broken does not take the head back
+  // Returns true once head() is complete. It stays true if the body is broken.
+  bool hasHead() const { return hasHead_; }
   const ResponseHead& head() const { return head_; }
-  // What has come of the body. A caller that wants it piece by piece clears it.
+  // Returns the body so far. A caller that streams the body clears the string after each piece.
   std::string& body() { return body_; }
   const std::string& body() const { return body_; }
-  // The body ends before the connection does, the server allows another request, and has sent nothing more.
+  // Returns true if the connection can be reused: the body is not delimited by the connection's end, the
+  // server allows another request, and it has sent nothing after the response.
   bool keepsAlive() const;
 
-  // What a broken response has done wrong, in words that repeat nothing of it: "answered with malformed headers".
+  // Describes why the response is Broken, without quoting it: "responded with malformed headers".
   const std::string& problem() const { return problem_; }
-  std::string_view position() const;  // where an incomplete response stands: "within the head of its answer"
+  // Describes how far an incomplete response has come: "within the head of its response".
+  std::string_view position() const;
 
  private:
   class Beast;
@@ -58,7 +68,8 @@ class ResponseParser {
   std::unique_ptr<Beast> beast_;
   Progress progress_ = Progress::Incomplete;
   bool began_ = false, hasHead_ = false;
-  std::size_t headBytes_ = 0;  // of the present head
+  // This counts the parsed bytes of the current head, and is 0 between heads.
+  std::size_t headBytes_ = 0;
   ResponseHead head_;
   std::string unparsed_, body_, problem_;
 };

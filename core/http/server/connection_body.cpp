@@ -1,5 +1,6 @@
-// Back-pressure on large request bodies. A body first waits in its socket, while other bodies are queued or memory is
-// short. When it has been read, it waits for the write window. Either wait ends with 503 after the request timeout.
+// Back-pressure on large request bodies. A body first waits in its socket, while other bodies are queued or
+// memory is short. When it has been read, it waits for the write window. Either wait ends with 503 after the
+// request timeout.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -62,7 +63,8 @@ bool Connection::tryReadBody(MonotonicTime now) {
   return true;
 }
 
-// The responder holds the slot, so a write keeps its share until it has ended, even if its client has disconnected.
+// The responder holds the slot, so a write keeps its share until it has ended, even if its client has
+// disconnected.
 void Connection::enterWriteWindow(MonotonicTime now) {
   const Continuation handle = [this](Responder& responder) {
     setBodyWait(BodyWait::none);

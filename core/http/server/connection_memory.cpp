@@ -1,4 +1,4 @@
-// What a connection's client has not read yet takes memory, of which a server has only so much.
+// Charges a connection's unsent output against the server's limited memory for responses.
 #include <chrono>
 #include <string>
 #include <utility>
@@ -8,12 +8,12 @@
 namespace clusterkit::http {
 namespace {
 
-// Who takes no byte for so long loses its response when others find no room for theirs.
+// A client that reads nothing for this long loses its response if others find no memory for theirs.
 constexpr std::chrono::seconds kStall{2};
 
 }  // namespace
 
-// The request has been carried out by now.
+// Returns `response`, or an error if there is no memory for it. The request has already been carried out.
 Response Connection::admitted(Response response, MonotonicTime now) {
   const std::size_t bytes = response.body.view().size();
   if (bytes < kLargeResponse) return response;
@@ -29,7 +29,8 @@ Response Connection::admitted(Response response, MonotonicTime now) {
   return refusal;
 }
 
-// What the socket has not taken of a stream's piece. Without room the stream ends, and its client resumes.
+// Claims memory for the unsent part of a stream's piece. Without memory, the stream ends, and its client
+// resumes.
 void Connection::claimPiece(MonotonicTime now) {
   if (output_.size() < kLargeResponse || finished()) return;
   for (const Bytes& part : output_.unsent()) {
@@ -48,7 +49,7 @@ bool Connection::claim(const Bytes& bytes, MonotonicTime now) {
   return claims_.add(bytes, source_, environment_.options.responseBytes, now);
 }
 
-// The socket is asked, because a slow reader makes room in it long before the loop is told.
+// Tries to send first, because a slow reader frees space in the socket long before the loop is notified.
 void Connection::yieldIfStalled(MonotonicTime now) {
   const bool wanted = environment_.load.responses.wantedAt() >= stalledAt_ - kStall;
   stalledAt_ = now + kStall;

@@ -18,7 +18,7 @@ using State = ConnectionSocket::State;
 // Below this, copying a body behind its head costs less than a segment of its own.
 constexpr std::size_t kCopyBelow = 16 * 1024;
 constexpr std::size_t kGathered = 64;  // segments in one system call
-// What an emptied queue keeps for the next answer; thousands of idle connections must not keep more.
+// An emptied queue keeps capacity for this many segments. Thousands of idle connections must not keep more.
 constexpr std::size_t kKeptSegments = 4;
 
 State stateOf(int error) { return error == EAGAIN || error == EWOULDBLOCK ? State::Blocked : State::Failed; }
@@ -34,7 +34,7 @@ ConnectionSocket::Moved ConnectionSocket::readPlain(char* into, std::size_t size
   return {received == 0 ? State::Ended : State::Ready, static_cast<std::size_t>(received)};
 }
 
-// Not Poco's sendBytes: it takes one piece at a time.
+// Poco's sendBytes is not used, because it takes one piece at a time.
 ConnectionSocket::Moved ConnectionSocket::writePlain(std::span<const iovec> pieces) {
   msghdr message{};
   message.msg_iov = const_cast<iovec*>(pieces.data());
@@ -113,7 +113,7 @@ ConnectionSocket::Moved OutputQueue::sendNext(ConnectionSocket& socket, const Sh
         pages != nullptr && segment.shared && !socket.secured() ? pages->fileOf(segment.shared) : -1;
     if (file >= 0 && count > 0) break;
     if (file >= 0) {
-      // After a failure the usual way tells whether the client is gone or the system refuses sendfile().
+      // After a failure, a normal write shows whether the client is gone or the system refuses sendfile().
       const ConnectionSocket::Moved moved = socket.writeFile(file, segment.offset, rest.size());
       if (moved.state != State::Failed) return moved;
     }
@@ -127,7 +127,7 @@ OutputQueue::Flush OutputQueue::flush(ConnectionSocket& socket, const SharedPage
     const ConnectionSocket::Moved moved = sendNext(socket, pages);
     sentSome(moved.bytes);
     if (moved.state == ConnectionSocket::State::Blocked) return Flush::blocked;
-    // Reset or closed by the client: nobody is there to answer to.
+    // The client has reset or closed the connection.
     if (moved.state != ConnectionSocket::State::Ready) return Flush::failed;
   }
   return Flush::done;

@@ -4,7 +4,7 @@
 
 namespace clusterkit::http {
 
-// Without an id, so that the browser keeps the one it has.
+// The event has no id, so that the browser keeps its last one.
 Response endedStream(std::string_view reason) {
   JsonText json;
   json.beginObject().field("reason", reason).endObject();

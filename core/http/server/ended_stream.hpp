@@ -1,4 +1,4 @@
-// What a browser is told that cannot have its event stream now.
+// The response for a browser whose event stream cannot be served now.
 #pragma once
 
 #include <string_view>
@@ -7,8 +7,9 @@
 
 namespace clusterkit::http {
 
-// A stream that ends at once: an EventSource comes back after it, with the Last-Event-ID that it had, and never
-// after a status other than 200 (WHATWG HTML, "Server-sent events", processing model).
+// Returns an event stream that ends at once with `reason`. An EventSource reconnects after it with its
+// Last-Event-ID, but never after a status other than 200 (WHATWG HTML, "Server-sent events", processing
+// model).
 Response endedStream(std::string_view reason);
 
 }  // namespace clusterkit::http

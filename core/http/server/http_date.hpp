@@ -6,10 +6,11 @@
 
 namespace clusterkit::http {
 
-// Written anew once a second, for thousands of answers. One thread.
+// HttpDate caches the text, so that it is formatted at most once per second. Only one thread may use it.
 class HttpDate {
  public:
-  const std::string& at(std::time_t now);  // "Tue, 14 Nov 2023 22:13:20 GMT"
+  // Returns a text like "Tue, 14 Nov 2023 22:13:20 GMT". The next call may change it.
+  const std::string& at(std::time_t now);
 
  private:
   std::time_t second_ = -1;

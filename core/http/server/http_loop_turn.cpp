@@ -12,17 +12,19 @@ namespace {
 
 using TurnClock = std::chrono::steady_clock;
 
-// Deadlines and waiters that are looked after before sockets have their turn again.
+// At most this many deadlines and waiters are handled before the sockets get their turn again.
 constexpr std::size_t kPerTurn = 256;
-constexpr std::chrono::milliseconds kSlice{2};  // for each of the two: a waiter may write a list
-// For each step that handles requests: ready sockets, deliveries, and pipelined requests.
+// Deadlines and waiters each get this much time, because a waiter may write a long list.
+constexpr std::chrono::milliseconds kSlice{2};
+// Each step that handles requests gets this much time: ready sockets, deliveries, and pipelined requests.
 constexpr std::chrono::milliseconds kRequestSlice{8};
 constexpr std::size_t kLargeBytesPerTurn = 2 * 1024 * 1024;
 constexpr std::size_t kBodyBytesPerTurn = 512 * 1024;
 
 }  // namespace
 
-// A socket that is not served stays ready. After such a turn, the connections that were served longest ago go first.
+// A socket that is not served stays ready. After such a turn, the connections that were served longest ago go
+// first.
 void HttpLoop::serve(const Ready& ready, MonotonicTime now) {
   const bool wasOverloaded = std::exchange(overloaded_, false);
   const MonotonicTime until = TurnClock::now() + kRequestSlice;
@@ -48,7 +50,7 @@ void HttpLoop::serve(const Ready& ready, MonotonicTime now) {
   for (const auto& next : order) serveOne(*next.second);
 }
 
-// An earlier event of this turn may have closed it, and a new connection may have its number already.
+// An earlier event of this turn may have closed the socket, and a new connection may have its descriptor.
 Connection* HttpLoop::connectionOf(const Poco::Net::Socket& socket) const {
   const auto slot = static_cast<std::size_t>(socket.impl()->sockfd());
   Connection* connection = slot < byDescriptor_.size() ? byDescriptor_[slot] : nullptr;
@@ -60,7 +62,7 @@ void HttpLoop::serveOwn(const Poco::Net::Socket& socket, MonotonicTime now) {
   const int fd = socket.impl()->sockfd();
   if (fd == waker_.impl()->sockfd()) {
     std::uint64_t count = 0;
-    // Emptied before the deliveries are taken, so that no wake-up is lost between the two.
+    // The waker is emptied before the deliveries are taken, so that no wake-up is lost in between.
     while (::read(fd, &count, sizeof count) < 0 && errno == EINTR) {
     }
     deliver(environment_.mailbox->takeRemote(), now);
@@ -83,7 +85,7 @@ void HttpLoop::serveClient(Connection& connection, int mode, MonotonicTime now) 
   settle(connection);
 }
 
-// First in the turn, so that a new large response cannot pass those that wait.
+// This runs first in the turn, so that a new large response cannot pass those that wait.
 void HttpLoop::sendHeldBack(MonotonicTime now) {
   environment_.largeBytesLeft = kLargeBytesPerTurn;
   while (!heldBack_.empty() && environment_.largeBytesLeft > 0) {

@@ -1,4 +1,5 @@
-// The memory of large responses that their clients have not read yet. Bytes that several clients get count once.
+// Accounts for the memory of large responses that their clients have not read yet. A body that several
+// clients get is charged once.
 #pragma once
 
 #include <atomic>
@@ -15,24 +16,26 @@
 
 namespace clusterkit::http {
 
-// A smaller one is never refused: the number of connections bounds those.
+// A smaller response is never refused. The connection limit bounds the memory of those.
 inline constexpr std::size_t kLargeResponse = 64 * 1024;
 
-// Of one server. [any]
+// ResponseMemory is the account of one server. It may be used from any thread.
 class ResponseMemory {
  public:
-  // One client address gets half of `most`. No body counts more than a quarter, so that there is room for one of any
-  // size, and for others beside it. Returns the bytes that it adds; none: there is no room.
+  // Charges `body` to the client address `source`. `most` is the server's limit, and one address may use 50 %
+  // of it. A body is charged at most 25 %, so that a body of any size fits, with others beside it. Returns
+  // the body's size, 0 if the body is already held, or nothing if it does not fit.
   std::optional<std::size_t> take(const Bytes& body, const std::string& source, std::size_t most);
-  // Returns what is free again.
+  // Undoes one successful take(). Returns the body's size if this was its last holder, and 0 otherwise.
   std::size_t giveBack(const Bytes& body);
-  // When there was no room the last time.
+  // wantedAt() is the last time that a response did not fit. wanted() records that time.
   MonotonicTime wantedAt() const { return wantedAt_.load(std::memory_order_relaxed); }
   void wanted(MonotonicTime now) { wantedAt_.store(now, std::memory_order_relaxed); }
 
  private:
   struct Held {
-    std::string source;  // that had it first
+    // The body is charged to the address that took it first.
+    std::string source;
     std::size_t counted = 0, holders = 0;
   };
   std::mutex mutex_;
@@ -42,7 +45,8 @@ class ResponseMemory {
   std::atomic<MonotonicTime> wantedAt_{MonotonicTime::min()};
 };
 
-// What one connection has taken of it. HTTP loop only.
+// ResponseClaims tracks what one connection holds of a ResponseMemory, and gives it back on destruction. Use
+// it on the connection's HTTP loop. `memory` and `stats` must outlive it.
 class ResponseClaims {
  public:
   ResponseClaims(ResponseMemory& memory, HttpStats& stats) : memory_(memory), stats_(stats) {}
@@ -50,10 +54,11 @@ class ResponseClaims {
   ResponseClaims(const ResponseClaims&) = delete;
   ResponseClaims& operator=(const ResponseClaims&) = delete;
 
-  // False: there is no room.
+  // Claims memory for `body`. Returns false if it does not fit.
   bool add(Bytes body, const std::string& source, std::size_t most, MonotonicTime now);
-  // Those that were added last are out when the connection has sent so much.
+  // Notes that the claims added since the last call end once the connection has sent `sent` bytes in total.
   void endAt(std::uint64_t sent);
+  // Gives back the claims that end within the first `sent` bytes.
   void release(std::uint64_t sent);
   bool empty() const { return claims_.empty(); }
 
@@ -64,7 +69,8 @@ class ResponseClaims {
   };
   ResponseMemory& memory_;
   HttpStats& stats_;
-  std::vector<Claim> claims_;  // in the order of sending
+  // The claims are in the order of sending.
+  std::vector<Claim> claims_;
 };
 
 }  // namespace clusterkit::http

@@ -9,7 +9,7 @@
 namespace clusterkit::http {
 namespace {
 
-// Not open without a free descriptor or memory. The body is then sent as any other.
+// The result is closed if descriptors or memory are short. The body is then sent like any other.
 OwnedDescriptor memoryFileWith(const std::string& bytes) {
   OwnedDescriptor file(::memfd_create("clusterkit-response", MFD_CLOEXEC));
   if (file.open() && ::write(file.get(), bytes.data(), bytes.size()) != std::ssize(bytes)) file.close();

@@ -1,5 +1,4 @@
-// Large bodies that several clients get, as files in memory. Sockets refer to the pages of a file, while send() would
-// copy the body into the kernel for each client. HTTP loop only.
+// Sends large bodies that several clients get from files in memory.
 #pragma once
 
 #include <array>
@@ -12,14 +11,18 @@
 
 namespace clusterkit::http {
 
+// SharedPages keeps up to four such files. With sendfile(), sockets refer to a file's pages, whereas send()
+// would copy the body into the kernel for each client. Use it only on its HTTP loop.
 class SharedPages {
  public:
   static constexpr std::size_t kMinBytes = 128 * 1024, kMaxBytes = 16 * 1024 * 1024;
   static bool suits(std::size_t bytes) { return bytes >= kMinBytes && bytes <= kMaxBytes; }
 
-  // A response with this body has begun. The second one makes the file, if the system allows that.
+  // Records that a response with this body has begun. The second such response creates the file, if the
+  // system allows it.
   void note(const Bytes& body);
-  // Negative: the body has no file. Valid until the next call of another function.
+  // Returns the descriptor of the body's file, or -1 if it has none. It is valid until the next note() or
+  // tidy().
   int fileOf(const Bytes& body) const;
   // Closes the files of bodies that are gone.
   void tidy();

@@ -49,7 +49,8 @@ void CallbackThreads::awaitIdle() {
 
 bool CallbackThreads::isCurrent() const { return servedCallbacks == this; }
 
-// Until nothing is ready. Each thread summons the next one before it may block, so quick calls share a few threads.
+// Runs calls until none is ready. Each thread summons the next one before it may block, so quick calls share
+// a few threads.
 void CallbackThreads::serve(std::unique_lock<std::mutex>& guard) {
   servedCallbacks = this;
   while (!ready_.empty()) {
@@ -88,7 +89,7 @@ void CallbackThreads::summon() {
     });
     ++free_;
   } catch (const std::system_error&) {
-    helpers_.erase(self);  // the call waits for one of the threads that there are
+    helpers_.erase(self);  // The call waits for an existing thread.
   }
 }
 

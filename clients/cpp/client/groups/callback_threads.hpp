@@ -1,5 +1,4 @@
-// Runs calls that may block. Those with one key run in order; no call waits for one with another key, unless the system has
-// no thread left. One thread stays, and the others end when nothing waits. Any thread.
+// The threads that run a worker's callbacks.
 #pragma once
 
 #include <condition_variable>
@@ -14,33 +13,44 @@
 
 namespace clusterkit {
 
+// CallbackThreads runs calls that may block. Calls with the same key run in order. A call never waits for one
+// with another key, unless the system cannot start a thread. One thread is permanent, and the others end when
+// they have nothing to run. Any thread may use the object.
 class CallbackThreads {
  public:
-  using Call = std::function<void()>;  // does not throw
+  // A call must not throw.
+  using Call = std::function<void()>;
 
   CallbackThreads();
-  ~CallbackThreads();  // runs what is left
+  // Waits until all posted calls have run.
+  ~CallbackThreads();
   CallbackThreads(const CallbackThreads&) = delete;
   CallbackThreads& operator=(const CallbackThreads&) = delete;
 
-  // False: too many calls with this key wait.
+  // Queues `call`. Returns false, and drops it, if 256 calls with this key are unfinished.
   bool post(const std::string& key, Call call);
+  // Waits until all calls have run. It must not be called from one of them.
   void awaitIdle();
-  bool isCurrent() const;  // the caller is one of the calls
+  // Returns true if the caller runs inside one of the calls.
+  bool isCurrent() const;
 
  private:
   using Threads = std::list<std::thread>;
   void serve(std::unique_lock<std::mutex>& guard);
   void summon();
 
-  std::mutex mutex_;  // guards what follows
+  // The mutex guards the members below.
+  std::mutex mutex_;
   std::condition_variable changed_;
-  std::map<std::string, std::deque<Call>> calls_;  // the first one of a key runs, or its key is in ready_
+  // For each key, either its first call is running, or the key is in ready_.
+  std::map<std::string, std::deque<Call>> calls_;
   std::deque<std::string> ready_;
-  std::size_t free_ = 1;  // threads that will look at ready_ before they run a call
+  // This many threads run no call now, and will look at ready_.
+  std::size_t free_ = 1;
   bool ending_ = false;
   Threads helpers_;
-  std::thread ended_;  // the last helper that has ended; the next one joins it
+  // This is the last helper that has ended. The next one to end joins it.
+  std::thread ended_;
   std::thread first_;
 };
 

@@ -1,4 +1,4 @@
-// Until when one grant may be worked on, by CLOCK_BOOTTIME. Any thread.
+// The lease of one grant.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -9,13 +9,17 @@
 
 namespace clusterkit {
 
+// GrantLease says until when a grant may be worked on. Work must be told to stop at `stopsAt`, and have ended
+// at `endsAt`. Both are on CLOCK_BOOTTIME. Any thread may use it.
 class GrantLease {
  public:
   GrantLease(MonotonicTime stopsAt, MonotonicTime endsAt) : stopsAt_(stopsAt), endsAt_(endsAt) {}
 
-  bool isInherited() const { return !process_.isThis(); }  // then nothing else may be called
+  // Returns true in the child of a fork, where no other function may be called.
+  bool isInherited() const { return !process_.isThis(); }
 
-  // Once false, it stays false: the caller has ended its work.
+  // Returns true while work may continue. Once false, it stays false, because the caller may have ended its
+  // work.
   bool held() {
     const std::lock_guard guard(mutex_);
     over_ = over_ || bootNow() >= stopsAt_;
@@ -26,7 +30,7 @@ class GrantLease {
     return endsAt_;
   }
 
-  // False: it is over, and only its end is later now.
+  // Sets new times. Returns false if the grant was already over; then it stays over, and only endsAt() moves.
   bool renew(MonotonicTime stopsAt, MonotonicTime endsAt) {
     const std::lock_guard guard(mutex_);
     stopsAt_ = stopsAt;
@@ -40,7 +44,8 @@ class GrantLease {
 
  private:
   const OwningProcess process_;
-  mutable std::mutex mutex_;  // guards what follows
+  // The mutex guards the members below.
+  mutable std::mutex mutex_;
   MonotonicTime stopsAt_, endsAt_;
   bool over_ = false;
 };

@@ -1,4 +1,4 @@
-// Who holds what in a group, as a response to GET /v1/groups/{group} tells it. Pure.
+// The owners of a group's partitions, parsed from a response to GET /v1/groups/{group}.
 #pragma once
 
 #include <clusterkit/group_router.hpp>
@@ -17,16 +17,20 @@ struct GroupMap {
   ClusterId cluster;
   std::uint64_t version = 0;
   std::string etag;
-  std::uint32_t numbered = 0;                                            // partitions; 0 in a group of tasks
-  std::map<std::string, std::optional<GroupOwner>, std::less<>> owners;  // of all partitions
+  // This is the number of partitions, or 0 in a group of tasks.
+  std::uint32_t numbered = 0;
+  // Every partition has an entry. It is empty while no worker holds the partition.
+  std::map<std::string, std::optional<GroupOwner>, std::less<>> owners;
 
+  // Returns the partition of `key`. In a group of tasks the key is the task's name, and may be unknown.
   std::optional<std::string> partitionOf(std::string_view key) const;
   std::optional<GroupOwner> owner(std::string_view key) const;
-  // A node may lag behind, or be left behind by a recovery of the cluster.
+  // Returns true if this map comes from a node that lags, or that was left behind by a recovery of the
+  // cluster.
   bool isOlderThan(const GroupMap& known) const;
 };
 
-// Throws JsonError when it is no such response.
+// Throws JsonError if the response is no group map.
 GroupMap parseGroupMap(const http::ClientAnswer& answer);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// The library's GroupRouter: the map of a group, kept fresh by long polls.
+// Implements the public GroupRouter, which keeps a group's map current by long polls.
 #include <clusterkit/group_router.hpp>
 
 #include <condition_variable>
@@ -21,15 +21,15 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kMapWait = 3s, kMapTimeout = 2s;
-constexpr Duration kMapPause = 250ms;     // after an older map, and while there is no group
-constexpr Duration kMapFailedPause = 1s;  // after a refusal
+constexpr Duration kMapPause = 250ms;     // This pause follows an outdated map or a missing group.
+constexpr Duration kMapFailedPause = 1s;  // This pause follows an error.
 
-// The map, and the thread that follows it.
+// FollowedGroup holds the map and the thread that updates it.
 struct FollowedGroup {
   FollowedGroup(const std::vector<std::string>& addresses, const std::string& group, Access access,
                 Duration timeout)
       : path("/v1/groups/" + http::percentEncode(group)), connections(addresses, std::move(access)) {
-    // Without a name the path would be another one.
+    // An empty name would address another route.
     if (group.empty()) throw ClientError("invalid", "a group's name must not be empty");
     refresh(endOf(timeout));
     thread = threadWithoutSignals([this] { follow(); });
@@ -51,7 +51,8 @@ struct FollowedGroup {
     }
   }
 
-  // False: the next request would not wait at the node. Only the caller changes the map, so it reads without the mutex.
+  // Returns false if the next request would not wait at the node. Only the calling thread changes the map, so
+  // it reads the map without the mutex.
   bool refresh(MonotonicTime until) {
     NodeRequest request{.target = path, .silence = kMapTimeout};
     if (!map.etag.empty()) {
@@ -74,7 +75,7 @@ struct FollowedGroup {
     return true;
   }
 
-  // The old map is freed after the mutex.
+  // The old map is freed after the mutex is released.
   void publish(std::optional<GroupMap> newer, std::optional<ClientError> error) {
     const std::lock_guard guard(mutex);
     if (newer) std::swap(map, *newer);

@@ -20,10 +20,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kOutageWorthTelling = 2s;  // an election is shorter
+constexpr Duration kOutageWorthTelling = 2s;  // An election takes less time.
 constexpr Duration kMaxRetryAfter = 10s;
-constexpr std::size_t kMaxProblems = 16;   // that nobody has taken
-constexpr const char* kOutage = "outage";  // one cause, whatever each node says
+constexpr std::size_t kMaxProblems = 16;   // At most this many problems wait for next().
+constexpr const char* kOutage = "outage";  // An outage is one cause, whatever each node says.
 constexpr const char* kNoResponse = "no node has responded in time";
 
 // Containers on one machine may have the same host name and process id.
@@ -54,7 +54,7 @@ KeptWorker::KeptWorker(const std::vector<std::string>& addresses, std::string gr
       state_(options.ttl / 5),
       requests_(group_, withId(options, id_), hex64(random64()) + hex64(random64())),
       lastFailure_("unreachable", kNoResponse) {
-  // Without a name the path would be another one.
+  // An empty name would address another route.
   if (group_.empty()) throw ClientError("invalid", "a group's name must not be empty");
   thread_ = threadWithoutSignals([this] { keep(); });
 }
@@ -130,7 +130,7 @@ void KeptWorker::keep() {
     try {
       goesOn = renew();
       if (!goesOn) sayGoodbye();
-    } catch (const std::system_error& error) {  // the process has no descriptor left
+    } catch (const std::system_error& error) {  // The process has no free file descriptor.
       std::unique_lock guard(mutex_);
       fail(Refusal::Outage, {"unreachable", error.what()});
       guard.unlock();
@@ -142,7 +142,7 @@ void KeptWorker::keep() {
   wake_.raise();
 }
 
-// One request, and the pause after it. False: none is needed any more.
+// Sends one request, and pauses after it. Returns false if no more requests are needed.
 bool KeptWorker::renew() {
   std::unique_lock guard(mutex_);
   waits_ = false;
@@ -181,7 +181,8 @@ void KeptWorker::sayGoodbye() {
   const NodeRequest request = requests_.leave();
   guard.unlock();
   try {
-    ask(connections_, request, endOf(worthIt), {404, 409});  // the run is gone already
+    // With these statuses, the run is already gone.
+    ask(connections_, request, endOf(worthIt), {404, 409});
   } catch (const ClientError& error) {
     guard.lock();
     tell("leave",

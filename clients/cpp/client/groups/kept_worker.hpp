@@ -1,5 +1,4 @@
-// One run of a worker, kept in its group by a thread of its own. It tells its user what to start and what to stop. Times are
-// those of CLOCK_BOOTTIME. Any thread, but one at a time calls next().
+// Keeps one run of a worker in its group.
 #pragma once
 
 #include <clusterkit/worker.hpp>
@@ -21,35 +20,45 @@
 
 namespace clusterkit {
 
+// KeptWorker renews the lease on a thread of its own, and tells its user which work to start and to stop.
+// Times are on CLOCK_BOOTTIME. Any thread may use it, but only one at a time may call next().
 class KeptWorker {
  public:
   struct Step {
-    bool starts = false;  // otherwise stopped() must follow when the work has ended
+    // If this is false, the work must stop, and the user calls stopped() once it has.
+    bool starts = false;
     Grant grant;
   };
   struct News {
     std::vector<Step> steps;
-    std::vector<ClientError> problems;  // each cause once, until a request succeeds
-    bool left = false;                  // nothing follows
+    // A cause is not repeated until another one occurs or a request succeeds.
+    std::vector<ClientError> problems;
+    // The run has ended, and no further news follows.
+    bool left = false;
   };
 
-  // Begins to ask. The callbacks of `options` are not used. `timeout`: of the last request of a leave. Throws ClientError.
+  // Starts the thread, which joins the group. The callbacks of `options` are not used. `timeout` limits the
+  // request that confirms a leave. Throws ClientError for an empty group name or a bad address.
   KeptWorker(const std::vector<std::string>& addresses, std::string group, const WorkerOptions& options,
              Access access, Duration timeout);
-  ~KeptWorker();  // without a leave before it, the lease runs out
+  // Stops the thread. Unless a leave has completed, the partitions stay assigned until the lease expires.
+  ~KeptWorker();
   KeptWorker(const KeptWorker&) = delete;
   KeptWorker& operator=(const KeptWorker&) = delete;
 
-  // False: the cluster has not responded within `wait`. Throws ClientError when its first response was a refusal that
-  // waiting cannot mend; nothing is asked after it.
+  // Waits for the cluster's first final response, and returns false if there is none within `wait`. Throws
+  // ClientError if it is a refusal that retrying cannot fix; then no further request is sent.
   bool awaitStart(Duration wait);
   ClientError lastFailure() const;
-  std::string lastNode() const;  // the address that renewed the lease last; empty before the join
+  // Returns the address of the node that renewed the lease last. It is empty before the join.
+  std::string lastNode() const;
 
-  // Waits for news or a renewal, until `until`, or until the descriptor `other` can be read. Work ends in time only while
-  // somebody calls it.
+  // Waits for news or a renewal, until `until`, or until the descriptor `other` is readable. Work is stopped
+  // in time only while some thread is calling next().
   News next(MonotonicTime until = MonotonicTime::max(), int other = -1);
+  // Reports that the work on `partition` has ended, so that the partition can be released.
   void stopped(const std::string& partition);
+  // Begins to stop all work and to leave the group. News::left reports the end.
   void leave();
 
   const std::string& id() const { return id_; }
@@ -64,12 +73,12 @@ class KeptWorker {
     bool stopping = false;
   };
 
-  // [the thread]
+  // These functions run on the object's own thread.
   void keep();
   bool renew();
   void sayGoodbye();
 
-  // With mutex_ held. A Duration is the pause before the next request.
+  // These functions require mutex_. A returned Duration is the pause before the next request.
   Duration hear(const WorkerState::Request& request, const http::ClientAnswer& answer);
   bool accept(const WorkerState::Request& request, const WorkerState::Response& response);
   Duration fail(Refusal refusal, const ClientError& error);
@@ -82,17 +91,21 @@ class KeptWorker {
   const Duration timeout_;
   WakeFlag wake_;
   const Alarm alarm_{CLOCK_BOOTTIME};
-  Connections connections_;   // abort() and resume() with mutex_ held
-  mutable std::mutex mutex_;  // guards what follows
+  // abort() and resume() are called only with mutex_ held.
+  Connections connections_;
+  // The mutex guards the members below.
+  mutable std::mutex mutex_;
   std::condition_variable started_;
   WorkerState state_;
   WorkerRequests requests_;
   std::map<std::string, Work> work_;
   News news_;
   Start start_ = Start::Asking;
-  bool waits_ = false;  // the thread does, at a node or in a pause, and may be interrupted
+  // The thread is in a long poll or a pause, and may be interrupted.
+  bool waits_ = false;
   bool leaving_ = false, closing_ = false;
-  std::size_t failures_ = 0;  // in a row
+  // This counts consecutive failures.
+  std::size_t failures_ = 0;
   MonotonicTime failsSince_{};
   ClientError lastFailure_;
   std::string toldCause_, lastNode_;

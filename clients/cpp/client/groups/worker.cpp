@@ -1,4 +1,4 @@
-// The library's Worker: a run that is kept, and the callbacks that its steps call.
+// Implements the public Worker, which runs callbacks for the steps of a KeptWorker.
 #include <clusterkit/worker.hpp>
 
 #include <condition_variable>
@@ -25,7 +25,7 @@ using namespace std::chrono_literals;
 constexpr Duration kFirstGainPause = 100ms, kMaxGainPause = 30s;
 constexpr double kHighestWorkerLoad = 1e18;
 
-// What the exception says, if there is one.
+// Runs the callback, and returns the message of its exception, if it throws.
 template <class Callback, class Argument>
 std::optional<std::string> failureOf(const Callback& callback, const Argument& argument) {
   try {
@@ -68,7 +68,7 @@ struct Worker::Parts {
     if (!kept.awaitStart(client.timeout)) throw kept.lastFailure();
   }
 
-  // A partition has two calls at most: its next Start follows stopped().
+  // At most two calls are queued for a partition, because its next Start follows stopped().
   void dispatch() {
     for (bool left = false; !left;) {
       const KeptWorker::News news = kept.next();
@@ -82,7 +82,7 @@ struct Worker::Parts {
     }
   }
 
-  // A grant that is over before its turn has no callback at all.
+  // No callback runs for a grant that has ended before its turn.
   void gain(const Grant& grant) {
     std::unique_lock guard(mutex);
     for (Duration pause = kFirstGainPause; grant.held();
@@ -112,7 +112,7 @@ struct Worker::Parts {
     return !failure;
   }
 
-  // No partition has the empty name.
+  // Errors use the empty key, which is the name of no partition.
   void report(const ClientError& problem) {
     const bool posted = callbacks.post("", [this, problem] {
       if (!options.onError || failureOf(options.onError, problem)) print(problem);
@@ -131,7 +131,7 @@ struct Worker::Parts {
   KeptWorker kept;
   std::mutex mutex;  // guards begun
   std::condition_variable stepped;
-  std::set<std::string> begun;  // gained was called, and lost not yet
+  std::set<std::string> begun;  // For these partitions, `gained` was called and `lost` not yet.
   CallbackThreads callbacks;
   std::mutex leaving;  // guards dispatcher
   std::thread dispatcher;
@@ -146,7 +146,8 @@ Worker::Worker(std::vector<std::string> addresses, std::string group, WorkerOpti
 
 Worker::~Worker() {
   leave();
-  if (!parts_->process.isThis()) std::ignore = parts_.release();  // its threads are the parent's
+  // The threads exist only in the parent.
+  if (!parts_->process.isThis()) std::ignore = parts_.release();
 }
 
 void Worker::leave() {

@@ -16,7 +16,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kMaxWorkerWait = 30s;
-constexpr Duration kMaxWaitWithLoads = 5s;  // the leader keeps the mean of about 30 s
+constexpr Duration kMaxWaitWithLoads = 5s;  // The leader averages loads over about 30 s.
 constexpr Duration kFirstWorkerPause = 50ms;
 
 }  // namespace
@@ -27,12 +27,13 @@ WorkerRequests::WorkerRequests(const std::string& group, const WorkerOptions& op
       options_{options.partitions, options.id, options.ttl, options.weight, options.address, options.zone},
       namesPartitions_(options.partitions != 0) {}
 
-// How long a node may take beside the wait. A leader whose log takes nothing responds to a release after 500 ms.
+// Returns how long a node may take in addition to the wait. A leader whose log makes no progress responds to
+// a release after 500 ms.
 Duration WorkerRequests::responseTimeout() const {
   return std::clamp<Duration>(options_.ttl / 10, std::clamp<Duration>(options_.ttl / 4, 250ms, 750ms), 10s);
 }
 
-// Each one has all that a join needs: the cluster may have forgotten the run.
+// Each renewal has everything that a join needs, because the cluster may have forgotten the run.
 NodeRequest WorkerRequests::renewal(const WorkerState::Request& request) {
   JsonText json;
   json.beginObject().field("run", run_).field("version", request.version);

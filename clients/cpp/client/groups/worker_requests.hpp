@@ -1,4 +1,4 @@
-// The requests of one run of a worker, and what their responses mean. Pure. One thread at a time.
+// The HTTP requests of a worker.
 #pragma once
 
 #include <clusterkit/worker.hpp>
@@ -13,35 +13,41 @@
 
 namespace clusterkit {
 
+// WorkerRequests builds the requests of one run of a worker, and interprets their responses. It does no I/O,
+// and is not thread-safe.
 class WorkerRequests {
  public:
-  // Of releases, and of loads, in one request. With the longest names both fit into a body of 3 MiB.
+  // One request has at most this many releases, and this many loads. Even with the longest names, both fit
+  // into a body of 3 MiB.
   static constexpr std::size_t kMaxList = 4096;
 
   enum class Refusal : std::uint8_t {
-    Outage,   // another node, or a later request, may succeed; the lease goes on
-    Ended,    // this run has no lease; it may join later
-    NoGroup,  // likewise, if the worker names partitions
-    Lasting,  // somebody has to mend it
+    Outage,   // Another node or a later request may succeed. The lease continues.
+    Ended,    // This run has no lease, but may join later.
+    NoGroup,  // The group is missing. The run may join later if it names a partition count.
+    Lasting,  // An operator has to fix the cause.
   };
 
-  // `options.id` is not empty. The callbacks are not used.
+  // `options.id` must not be empty. The callbacks are not used.
   WorkerRequests(const std::string& group, const WorkerOptions& options, std::string run);
 
   NodeRequest renewal(const WorkerState::Request& request);
   NodeRequest leave() const;
-  // Throws ClientError for a body that is none of a node.
+  // Throws ClientError if the body is not a node's response.
   static WorkerState::Response parseResponse(const http::ClientAnswer& answer);
   static Refusal refusalOf(const http::ClientAnswer& answer, const ClientError& error);
 
-  // A group can be resized while its workers run, so they name partitions only while the group may be missing.
+  // Stops naming the partition count in requests. A group can be resized while its workers run, so they name
+  // the count only while the group may be missing.
   void groupExists() { namesPartitions_ = false; }
-  bool groupIsMissing();  // true: the next request makes it, and the last one did not try
+  // Names the partition count again. Returns true if the next request will therefore create the group, and
+  // the last one did not try to.
+  bool groupIsMissing();
 
   void setLoad(const std::string& partition, double load) { loads_[partition] = load; }
   void forgetLoad(const std::string& partition) { loads_.erase(partition); }
 
-  // After `failures` in a row, of which the last one was this.
+  // Returns the pause after `failures` consecutive failures, of which `refusal` was the last.
   Duration pauseAfter(Refusal refusal, std::size_t failures, std::size_t nodes) const;
 
  private:
@@ -52,7 +58,8 @@ class WorkerRequests {
   const WorkerOptions options_;
   bool namesPartitions_;
   std::map<std::string, double> loads_;
-  std::string lastLoad_;  // the next request goes on behind this partition
+  // The loads of the next request begin after this partition.
+  std::string lastLoad_;
 };
 
 }  // namespace clusterkit
