@@ -79,14 +79,14 @@ void writeMemberStatistics(JsonText& json, const ClusterState& state) {
 // Every value at the top is an object: clients decode a map of maps.
 std::string selfJson(const ClusterState& state, const facade::NodeView& view, std::string_view leader,
                      const Options& options) {
-  constexpr std::uint64_t kMinTtl = 10'000'000'000;
+  constexpr std::uint64_t kSessionTtlMin = 10'000'000'000;
   const CatalogNode node = findCatalogNode(state, view.id).value_or(CatalogNode{"", view.id, "", {}});
   const std::string revision = revisionOf(options.version);
   JsonText json;
   json.beginObject().key("Config").beginObject();
   json.field("Datacenter", options.datacenter).field("NodeName", node.name).field("NodeID", node.id);
   json.flag("Server", true).field("Version", kSpokenVersion).field("Revision", revision);
-  json.field("SessionTTLMin", kMinTtl).endObject().key("Coord").beginObject().endObject();
+  json.field("SessionTTLMin", kSessionTtlMin).endObject().key("Coord").beginObject().endObject();
   json.key("DebugConfig").beginObject().flag("ConnectEnabled", false).key("GRPCPort").integer(-1).endObject();
   writeMember(json.key("Member"), node, MemberStatus::Alive, options.version, options.datacenter);
   json.key("Meta").beginObject();
