@@ -1,6 +1,7 @@
 #include "consul/transaction_handler.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
 #include "consul/wire/errors.hpp"
 #include "consul/wire/parameters.hpp"
@@ -39,7 +40,7 @@ struct TransactionHandler::Transaction {
 
 void TransactionHandler::addTo(http::Router& router) {
   router.add({http::Method::put, "/v1/txn", http::RequiredAccess::write(AccessArea::Values),
-              kTransactionBytes, [this](http::Call& call) { run(call); }});
+              kTransactionBytes, http::offloadLargeBodies(api_, [this](http::Call& call) { run(call); })});
 }
 
 void TransactionHandler::run(http::Call& call) const {

@@ -35,6 +35,17 @@ bool ThreadWorkers::tryRun(Task work) {
   return true;
 }
 
+bool ThreadWorkers::tryRunUrgent(Task work) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (stopping_ || queue_.size() >= limits_.queued) return false;
+    queue_.insert(queue_.begin() + urgent_, std::move(work));
+    ++urgent_;
+  }
+  wake_.notify_one();
+  return true;
+}
+
 void ThreadWorkers::serve() {
   std::unique_lock lock(mutex_);
   for (;;) {
@@ -42,6 +53,7 @@ void ThreadWorkers::serve() {
     if (stopping_) return;
     Task work = std::move(queue_.front());
     queue_.pop_front();
+    if (urgent_ > 0) --urgent_;
     lock.unlock();
     work();
     work.reset();

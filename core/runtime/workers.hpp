@@ -23,6 +23,8 @@ class ThreadWorkers final : public Workers {
   explicit ThreadWorkers(Limits limits);
   ~ThreadWorkers() override;
   bool tryRun(Task work) override;
+  // Like tryRun(), but `work` passes the queued work of tryRun(). Urgent work keeps its own order.
+  bool tryRunUrgent(Task work);
   // Finishes what has begun and drops what has not; takes nothing any more. Called by the owner before what
   // the work uses ends; destruction calls it too. [ctl]
   void finish();
@@ -34,6 +36,7 @@ class ThreadWorkers final : public Workers {
   std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<Task> queue_;
+  std::ptrdiff_t urgent_ = 0;  // the number of urgent tasks, which are at the front of queue_
   bool stopping_ = false;
   std::vector<std::thread> threads_;
 };

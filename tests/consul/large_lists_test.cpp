@@ -1,6 +1,7 @@
 // Large lists are written on the render thread, and blocking queries on them behave like those on small lists.
 #include <algorithm>
 
+#include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
 #include "consul_fixture.hpp"
 #include "http/support/render_thread.hpp"
@@ -34,6 +35,14 @@ TEST_F(ConsulLargeLists, OnlyALargeTreeIsWrittenOnTheRenderThread) {
   const RawResponse all = get("kv/big/?recurse");
   EXPECT_EQ(objectsIn(all), kMany);
   EXPECT_EQ(indexOf(all), cluster_.state()->appliedIndex.value - 1);
+  EXPECT_TRUE(hasRenderThread());
+}
+
+TEST_F(ConsulLargeLists, OnlyALargeTransactionIsParsedOnTheRenderThread) {
+  const std::string transaction = R"([{"KV":{"Verb":"set","Key":"a","Value":"eA=="}}])";
+  EXPECT_EQ(put("txn", transaction).status, 200);
+  EXPECT_FALSE(hasRenderThread());
+  EXPECT_EQ(put("txn", transaction + std::string(http::kMaxInlineBody, ' ')).status, 200);
   EXPECT_TRUE(hasRenderThread());
 }
 

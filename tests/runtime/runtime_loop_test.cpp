@@ -221,6 +221,27 @@ TEST(ThreadLoop, RandomFillsEveryByteNowAndThen) {
   for (const std::uint8_t byte : ever) EXPECT_EQ(byte, 0xFF);
 }
 
+TEST(ThreadWorkers, RunsUrgentWorkFirstAndInItsOrder) {
+  std::promise<void> gate, begun, last;
+  std::vector<int> order;
+  ThreadWorkers workers({.threads = 1, .queued = 3});
+  ASSERT_TRUE(workers.tryRunUrgent([&] {
+    begun.set_value();
+    gate.get_future().wait();
+  }));
+  begun.get_future().wait();
+  EXPECT_TRUE(workers.tryRun([&] {
+    order.push_back(3);
+    last.set_value();
+  }));
+  EXPECT_TRUE(workers.tryRunUrgent([&] { order.push_back(1); }));
+  EXPECT_TRUE(workers.tryRunUrgent([&] { order.push_back(2); }));
+  EXPECT_FALSE(workers.tryRunUrgent([] {}));
+  gate.set_value();
+  last.get_future().wait();
+  EXPECT_THAT(order, ElementsAre(1, 2, 3));
+}
+
 TEST(ThreadWorkers, RefusesWorkWhenTheQueueIsFull) {
   std::promise<void> gate, begun;
   std::atomic<int> ran{0};

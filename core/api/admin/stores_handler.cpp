@@ -3,6 +3,7 @@
 
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/common/topology_view.hpp"
 #include "base/json_body.hpp"
 #include "base/text.hpp"
@@ -118,7 +119,7 @@ void StoresHandler::addTo(Router& router) {
               [this](Call& call) { adopt(call); }});
   router.add({Method::get, "/v1/nodes/{id}/partitions", reads, 0, [this](Call& call) { partitions(call); }});
   router.add({Method::post, "/v1/nodes/{id}/store", ofStore, kMaxStoreStartBody,
-              [this](Call& call) { start(call); }});
+              offloadLargeBodies(api_, [this](Call& call) { start(call); })});
   router.add({Method::post, "/v1/nodes/{id}/store/heartbeat", ofStore.withoutRateLimit(), kMaxStoreReportBody,
               [this](Call& call) { heartbeat(call); }});
   router.add({Method::post, "/v1/nodes/{id}/store/failure", ofStore, kMaxStoreReportBody,

@@ -20,6 +20,11 @@ struct KeptCall {
   std::optional<AccessRule> rule;
 };
 
+std::shared_ptr<const KeptCall> keepCall(const Endpoint& endpoint, const Call& call) {
+  return std::make_shared<const KeptCall>(
+      KeptCall{endpoint, call.request, call.path, std::string(call.by), call.rule});
+}
+
 bool mayDependOnState(const Call& call, const Error& refusal) {
   const bool writes = call.rule && call.rule->right == AccessRight::Write;
   return writes && refusal.applied == Applied::no &&
@@ -32,8 +37,7 @@ void callAfterBarrier(const Cluster& api, const Endpoint& endpoint, Call& call, 
     call.stateIsCurrent = true;
     return endpoint(call);
   }
-  const auto kept = std::make_shared<const KeptCall>(
-      KeptCall{endpoint, call.request, call.path, std::string(call.by), call.rule});
+  const auto kept = keepCall(endpoint, call);
   const auto callAgain = [kept](Responder& resumed) {
     Call again{kept->request, kept->path, resumed, kept->by, kept->rule, true};
     kept->endpoint(again);
@@ -58,6 +62,16 @@ void callEndpoint(const Cluster& api, const Endpoint& endpoint, Call& call, Mono
 
 void requireCurrentState(const Call& call) {
   if (!call.stateIsCurrent) throw StateMayBeStale();
+}
+
+Endpoint offloadLargeBodies(const Cluster& api, Endpoint endpoint, std::size_t maxInline) {
+  return [&api, inner = std::move(endpoint), maxInline](Call& call) {
+    if (call.request.body.size() <= maxInline) return inner(call);
+    call.responder.offload([&api, kept = keepCall(inner, call)](Responder& to) {
+      Call offloaded{kept->request, kept->path, to, kept->by, kept->rule};
+      callEndpoint(api, kept->endpoint, offloaded, clusterDeadline());
+    });
+  };
 }
 
 }  // namespace clusterkit::http

@@ -6,6 +6,8 @@
 // therefore have no effects before it throws.
 #pragma once
 
+#include <cstddef>
+
 #include "api/common/backends.hpp"
 #include "api/common/router.hpp"
 
@@ -20,5 +22,13 @@ void callEndpoint(const Cluster& api, const Endpoint& endpoint, Call& call, Mono
 // Makes sure that this node's state is current before an endpoint draws any other conclusion from what the
 // state lacks. In the first call it throws, which causes the second call. In the second call it returns.
 void requireCurrentState(const Call& call);
+
+// Parsing a JSON body of this size takes a few milliseconds, and under 30 ms if it has nothing but tiny objects.
+inline constexpr std::size_t kMaxInlineBody = 64 * 1024;
+
+// Wraps an endpoint that parses a body which may be large. A request with more than `maxInline` bytes is handled on the
+// render thread, with a copy of the request, so that parsing does not delay the other clients of the HTTP loop.
+// `endpoint` must therefore be thread-safe. `api` must live as long as the server.
+Endpoint offloadLargeBodies(const Cluster& api, Endpoint endpoint, std::size_t maxInline = kMaxInlineBody);
 
 }  // namespace clusterkit::http

@@ -174,7 +174,8 @@ void GroupsHandler::addTo(Router& router) {
   router.add(
       {Method::get, "/v1/groups", RequiredAccess::readGroups(), 0, [this](Call& call) { list(call); }});
   router.add({Method::get, group, reads, 0, [this](Call& call) { show(call); }});
-  router.add({Method::put, group, writes, kMaxGroupBody, [this](Call& call) { set(call); }});
+  router.add({Method::put, group, writes, kMaxGroupBody,
+              offloadLargeBodies(api_, [this](Call& call) { set(call); })});
   router.add({Method::del, group, writes, 0, [this](Call& call) { remove(call); }});
   router.add({Method::get, group + "/load", reads, 0, [this](Call& call) { showLoads(call); }});
   router.add({Method::post, group + "/resume", writes, 0,

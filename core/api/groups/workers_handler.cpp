@@ -2,6 +2,7 @@
 #include <charconv>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
@@ -14,6 +15,8 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::size_t kMaxReportBody = 3 * 1024 * 1024;  // a load for every partition that a group may have
+// This is above kMaxInlineBody, because on the render thread a renewal may have to wait for one list.
+constexpr std::size_t kMaxInlineReport = 256 * 1024;
 constexpr double kHighestLoad = 1e18;
 
 void limitEntries(std::string_view field, std::size_t entries) {
@@ -119,8 +122,9 @@ class WorkersHandler {
 void WorkersHandler::addTo(Router& router) {
   const RequiredAccess writes = RequiredAccess::writeGroup();
   const std::string worker = "/v1/groups/{group}/workers/{worker}";
-  router.addUrgent(
-      {Method::post, worker, writes.withoutRateLimit(), kMaxReportBody, [this](Call& call) { renew(call); }});
+  const Endpoint renewal = [this](Call& call) { renew(call); };
+  router.addUrgent({Method::post, worker, writes.withoutRateLimit(), kMaxReportBody,
+                    offloadLargeBodies(api_, renewal, kMaxInlineReport)});
   router.add({Method::del, worker, writes, 0, [this](Call& call) { leave(call); }});
   using Action = ControlWorker::Action;
   for (const Action action : {Action::Drain, Action::Undrain, Action::Evict})

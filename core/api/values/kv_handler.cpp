@@ -1,5 +1,6 @@
 // GET, PUT, DELETE /v1/kv/{key}; GET, POST, DELETE /v1/kv.
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/common/stream_authorization.hpp"
@@ -188,7 +189,7 @@ class KvHandler {
 void KvHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/kv", RequiredAccess::readKeys(), 0, [this](Call& call) { list(call); }});
   router.add({Method::post, "/v1/kv", RequiredAccess::transaction(), kMaxTransactionBody,
-              [this](Call& call) { transact(call); }});
+              offloadLargeBodies(api_, [this](Call& call) { transact(call); })});
   router.add(
       {Method::del, "/v1/kv", RequiredAccess::writeKeys(), 0, [this](Call& call) { removePrefix(call); }});
   router.add(

@@ -89,7 +89,7 @@ void Connection::offload(Continuation work, MonotonicTime now) {
           std::make_unique<ThreadWorkers>(ThreadWorkers::Limits{.threads = 1, .queued = kMaxOffloaded});
       renderer->tryRun([] { ::pthread_setname_np(::pthread_self(), "ck-render"); });
     }
-    if (renderer->tryRun(std::move(task))) return;
+    if (urgent_ ? renderer->tryRunUrgent(std::move(task)) : renderer->tryRun(std::move(task))) return;
   } catch (const std::system_error& error) {
     problem = std::string("cannot start the thread that writes large responses: ") + error.what();
   }
