@@ -35,7 +35,7 @@ bool asksForText(const http::Request& request) {
          (accepted != nullptr && accepted->starts_with("text/plain"));
 }
 
-// As load balancers ask for it: the status code says how the service is.
+// Load balancers read the service's health from the status code.
 http::Response healthAs(bool asText, CheckStatus status, bool maintenance, std::string json) {
   http::Response response =
       http::jsonResponse(asText ? std::string(aggregatedStatus(status, maintenance)) : std::move(json));
@@ -118,7 +118,7 @@ void AgentHandler::listServices(http::Call& call) const {
   });
 }
 
-// With the present hash it is a blocking query on this node's own state.
+// A request with the current hash is a blocking query on this node's own state.
 void AgentHandler::showService(http::Call& call) const {
   const Parameters parameters(call.request.query);
   const auto find = [node = api_.local.node().id, id = call.path[0]](const ClusterState& state) {

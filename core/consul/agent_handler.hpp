@@ -1,4 +1,4 @@
-// /v1/agent, reading: the node that is asked, its services, and the checks that it runs.
+// The reads of /v1/agent: this node, its services, and the checks that it runs.
 #pragma once
 
 #include <string>
@@ -10,6 +10,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` and `services` must outlive it.
 class AgentHandler {
  public:
   AgentHandler(const facade::Cluster& api, facade::ServiceApi& services, Options options)

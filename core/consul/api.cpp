@@ -29,7 +29,7 @@ http::Response noSuchMethod(http::Method method, const std::string& allow) {
   return errorResponse({http::ErrorCode::methodNotAllowed, text}).with("Allow", allow);
 }
 
-// All names are in one space here. What is meant for another one would meet the keys and services of everybody else.
+// There is only one namespace. A request for another one would touch the keys and services of everybody else.
 void requireOwnTenant(const http::Request& request) {
   const auto require = [](const std::string& name, const std::string& value, const char* what) {
     if (!value.empty() && value != "default")
@@ -55,7 +55,7 @@ Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options o
       cluster_(cluster),
       allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
       gate_(cluster.reader, std::move(access)) {
-  // First: the agent's service/{id...} matches its paths, too.
+  // This comes first, because the agent's service/{id...} matches its paths, too.
   router_.mount<RegistrationHandler>(cluster, services, options);
   router_.mount<AgentHandler>(cluster, services, options);
   router_.mount<CatalogHandler>(cluster, datacenter_);
@@ -83,7 +83,7 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
     refuseWithoutName(head.path);
   if (const auto* other = std::get_if<http::Router::NoMethod>(&found))
     return noSuchMethod(head.method, other->allow);
-  // Not 404, which clients take for "nothing there".
+  // This is not 404, which clients interpret as an empty result.
   if (route == nullptr)
     throw http::RequestError(http::ErrorCode::notImplemented, "ClusterKit does not serve " + head.path);
   const http::Request shown = withToken(head, cluster_.reader.state()->accessClosed);
@@ -91,7 +91,7 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
     gate_.check(**route, shown);
   } catch (const http::RequestError& refusal) {
     if (refusal.error().code != http::ErrorCode::unauthorized || !shown.headers.find("Authorization")) throw;
-    // By these words clients know that they need another token, not another rule.
+    // These words tell clients that they need another token, not another permission.
     throw http::RequestError(http::ErrorCode::unauthorized, "ACL not found: " + refusal.error().message);
   }
   return http::BodyLimit{(*route)->bodyLimit, (*route)->urgent};
@@ -99,7 +99,7 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
 
 void Api::handle(const http::Request& request, http::Responder& responder) {
   const http::Route& route = *std::get<const http::Route*>(router_.match(request.method, request.path));
-  // An answer that leaves a filter out would send clients to the wrong places.
+  // A response that ignored a filter would send clients to the wrong instances.
   if (!takesFilter(request.path) && !http::parameterIn(request.query, "filter").value_or("").empty())
     http::refuseRequest("only lists of nodes, services and checks take a filter");
   if (const auto other = http::parameterIn(request.query, "dc")) requireDatacenter(*other, datacenter_);

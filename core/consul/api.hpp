@@ -1,4 +1,5 @@
-// The HTTP API that Consul's clients speak, on a port of its own: every resource's handler on one router.
+// The Consul-compatible HTTP API, which has a port of its own. It puts the handlers of all resources on one
+// router.
 #pragma once
 
 #include <memory>
@@ -13,16 +14,18 @@
 
 namespace clusterkit::consul {
 
+// The server calls it on its HTTP loop.
 class Api final : public http::RequestHandler {
  public:
-  // What is given outlives it, and it outlives every callback given to `cluster`. `allowedHosts`: as of http::Api.
+  // `cluster` and `services` must outlive this object, which must outlive every callback that it passes to
+  // `cluster`. `allowedHosts` has the same meaning as in http::Api.
   Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options options,
       std::shared_ptr<http::AccessControl> access, std::vector<std::string> allowedHosts = {});
 
-  // [any, one thread at a time] Counts from the next request on.
+  // Replaces the allowed hosts from the next request on. Any thread may call it, but only one at a time.
   void allowHosts(std::vector<std::string> names);
   const http::Router& router() const { return router_; }
-  // Before the server starts: changes of the cluster wake those who wait there.
+  // Makes changes of the cluster wake the blocking queries of `server`. Call it before the server starts.
   void attach(const http::HttpServer& server) { cluster_.reader.onChanges(server.signaller()); }
 
   std::variant<http::BodyLimit, http::Response> admit(const http::Request& head) override;

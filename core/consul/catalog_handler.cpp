@@ -29,7 +29,8 @@ std::string parseNear(const Parameters& parameters, const facade::Cluster& api) 
   return node == "_agent" ? api.local.node().id : node;
 }
 
-// Requests with the same key get the same body from one state. A parameter counts, unless it is known not to.
+// Returns the cache key: requests with the same key get the same body from one state. It includes every
+// parameter that is not known to be irrelevant.
 std::string answerKeyOf(const http::Request& request) {
   std::string key = request.path + "?";
   for (const auto& [name, value] : http::parametersIn(request.query))

@@ -1,4 +1,4 @@
-// /v1/catalog and /v1/health: which nodes and services there are, and how they are.
+// /v1/catalog and /v1/health: the nodes and services, and their health.
 #pragma once
 
 #include <functional>
@@ -15,16 +15,18 @@
 
 namespace clusterkit::consul {
 
-// What a list is asked for: the last part of the path, and the parameters that select.
+// The selection of a list request: the last part of the path, and the query parameters.
 struct Wanted {
   std::string name;
   NodeMeta nodeMeta;
-  std::string near;  // this node comes first
+  std::string near;  // the node whose entries come first; empty for none
   std::vector<std::string> tags;
   bool passing = false;
-  std::string filter;  // as text: compiled, it could hold megabytes while the client waits
+  // This stays text, because a compiled filter could hold megabytes while the client waits.
+  std::string filter;
 };
 
+// Its routes run on the HTTP loop, and write large lists on the render thread. `api` must outlive it.
 class CatalogHandler {
  public:
   CatalogHandler(const facade::Cluster& api, std::string datacenter)
@@ -37,8 +39,8 @@ class CatalogHandler {
   struct List {
     const filter::Field& fields;
     Write write;
-    Index index;              // that clients wait behind
-    Index changedAt = index;  // of all that `write` reads of services
+    Index index;              // the index for blocking queries
+    Index changedAt = index;  // the last change of any service that `write` reads
   };
   void addRead(http::Router& router, const char* pattern, List list);
   void read(http::Call& call, const List& list);

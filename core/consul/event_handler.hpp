@@ -1,4 +1,4 @@
-// /v1/event: messages of clients to the programs that watch at other nodes.
+// /v1/event: user events, which clients send to programs that watch on other nodes.
 #pragma once
 
 #include "api/common/router.hpp"
@@ -7,6 +7,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` must outlive it.
 class EventHandler {
  public:
   explicit EventHandler(const facade::Cluster& api) : api_(api) {}

@@ -11,7 +11,7 @@
 namespace clusterkit::consul {
 namespace {
 
-// Names and tags match in any case.
+// Names and tags match case-insensitively.
 Pattern eventFilter(const char* kind, const std::string& expression) {
   try {
     return Pattern(expression, Pattern::Case::Any);
@@ -20,7 +20,7 @@ Pattern eventFilter(const char* kind, const std::string& expression) {
   }
 }
 
-// A service counts by its name or its id, if the node had it when the event was fired.
+// A service matches by its name or its id, if the node had it when the event was fired.
 bool isEventFor(const ClusterState& state, std::string_view node, const UserEvent& event) {
   if (!event.nodeFilter.empty() && !eventFilter("node", event.nodeFilter).foundIn(node)) return false;
   if (event.serviceFilter.empty()) return true;

@@ -1,5 +1,4 @@
-// The user events that are for one node. Each is judged once, so that it neither comes nor goes with later changes of the
-// node's services: a watcher would run its handler again. [any]
+// Selects the user events that are addressed to one node.
 #pragma once
 
 #include <cstdint>
@@ -14,19 +13,22 @@
 
 namespace clusterkit::consul {
 
-// Throws RequestError.
+// Throws RequestError if a filter of the event is not a valid pattern.
 void requireValidFilters(const UserEvent& event);
 
+// Each event is matched only once, so that later changes of the node's services neither add nor remove it: a
+// watcher would run its handler again. The class is thread-safe.
 class EventInbox {
  public:
   using Events = std::vector<UserEvent>;  // the oldest first
 
+  // Returns the events of `state` that are addressed to `node`. Every call must name the same node.
   std::shared_ptr<const Events> eventsIn(const ClusterState& state, std::string_view node);
 
  private:
   std::mutex mutex_;
-  std::uint64_t hash_ = 0;                    // of the events that were judged
-  std::set<std::string> taken_, passedOver_;  // their ids
+  std::uint64_t hash_ = 0;                    // the hash of the events that were matched last
+  std::set<std::string> taken_, passedOver_;  // the ids of those events, by result
   std::shared_ptr<const Events> events_ = std::make_shared<const Events>();
 };
 

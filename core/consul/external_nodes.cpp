@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t kCatalogBytes = 128 * 1024;
 
-// The token of the request counts, not one in its body.
+// The token of the request applies; one in the body is ignored.
 constexpr const char* kCatalogFields = "Node Address Datacenter Token WriteRequest ";
 
 bool isNodeUuid(std::string text) {
@@ -36,14 +36,14 @@ void requireOwnUuid(const ClusterState& state, const ServiceRecord& node) {
       http::refuseRequest("Bad node ID: node " + at->value->node + " has it; deregister that node first");
 }
 
-// None: it is a member of the cluster, which describes itself.
+// Returns nothing for a member of the cluster, which describes itself.
 std::optional<ServiceRecord> parseExternalNode(const RequestFields& fields, const ClusterState& state,
                                                const std::string& name, IgnoredFields& ignored) {
   if (state.findNode(name) != nullptr) return std::nullopt;
   const ServiceRecord* present = findService(state, name, "");
   if (present != nullptr && fields.flag("SkipNodeUpdate")) {
     ServiceRecord node = *present;
-    node.checks.clear();  // apply adds them as they are by then
+    node.checks.clear();  // apply adds the checks that the node has by then
     return node;
   }
   ServiceRecord node;
@@ -64,7 +64,8 @@ std::optional<ServiceRecord> parseExternalNode(const RequestFields& fields, cons
   return node;
 }
 
-// For a request that has only checks. Apply adds the attached checks as they are by then.
+// Returns the registered service for a request that has only checks. Apply adds the checks that it has by
+// then.
 ServiceRecord presentService(const ClusterState& state, const std::string& node, const std::string& id) {
   const ServiceRecord* present = findService(state, node, id);
   if (present == nullptr)
@@ -80,15 +81,16 @@ ServiceRecord parseCatalogService(const RequestFields& fields, const ClusterStat
   if (!service.checks.empty())
     http::refuseRequest(
         "Service has checks; allowed are Check and Checks beside it, or /v1/agent/service/register");
-  if (!fields.isSet("Weights"))
-    service.passingWeight = service.warningWeight = 1;  // Go writes zeros for none
+  // Go clients send zeros for unset weights.
+  if (!fields.isSet("Weights")) service.passingWeight = service.warningWeight = 1;
   service.external = state.findNode(node) == nullptr;
   if (findService(state, node, service.spec.id) != nullptr)
     service.checks = presentService(state, node, service.spec.id).checks;
   return service;
 }
 
-// Below feature level 2 older nodes take the name as it is, and a write must not depend on the node that is asked.
+// Below feature level 2, older nodes take the name literally, and a write must not depend on the node that
+// receives it.
 std::string parseNodeName(const RequestFields& fields, const ClusterState& state) {
   return state.level >= 2 ? spellingOfNode(state, fields.text("Node")) : fields.text("Node");
 }
@@ -104,7 +106,7 @@ RegisterService parseCommand(const RequestFields& fields, const ClusterState& st
   std::vector<RequestFields> checks = fields.objects("Checks");
   if (auto one = fields.object("Check")) checks.push_back(*std::move(one));
   for (const RequestFields& check : checks) {
-    // A member runs its checks itself, and would not take over the status that is told here.
+    // A member runs its checks itself, and would not adopt the status in this request.
     if (!node) http::refuseRequest("node " + name + " is a member of the cluster; register its checks there");
     if (const std::string on = check.text("Node"); !on.empty() && !equalsIgnoreCase(on, name))
       ignored.refuse("Check.Node", "check node \"" + on + "\" does not match node \"" + name + '"');
@@ -140,7 +142,7 @@ void ExternalNodes::add(http::Call& call) const {
   try {
     command = parseCommand(fields, *state, ignored);
   } catch (const http::RequestError&) {
-    http::requireCurrentState(call);  // also a 400 may be about what is registered
+    http::requireCurrentState(call);  // even a 400 may depend on what is registered
     throw;
   }
   log_.tell("node " + inQuotes(command.service.node), ignored);
@@ -152,7 +154,7 @@ void ExternalNodes::add(http::Call& call) const {
 
 void ExternalNodes::remove(http::Call& call) const {
   const RequestFields fields(call.request.body);
-  // With a misspelled ServiceID the whole node would go.
+  // A misspelled ServiceID would deregister the whole node.
   fields.allowOnly(std::string(kCatalogFields) + "ServiceID CheckID");
   requireDatacenter(fields.text("Datacenter"), datacenter_);
   const auto state = api_.reader.state();
@@ -163,7 +165,8 @@ void ExternalNodes::remove(http::Call& call) const {
     if (!outcome.applied() && outcome.code != OutcomeCode::NotFound) fail(outcome.message);
     return sayTrue();
   };
-  if (!check.empty()) http::requireCurrentState(call);  // an unknown check is a success that proposes nothing
+  // Deregistering an unknown check succeeds without a proposal.
+  if (!check.empty()) http::requireCurrentState(call);
   const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(node, check));
   if (!service.empty() && owner != nullptr && *owner != service)
     http::refuseRequest("check " + check + " is not of service " + service +

@@ -1,4 +1,5 @@
-// /v1/catalog/register and deregister: nodes without a daemon. Whoever registers them keeps them true.
+// /v1/catalog/register and /v1/catalog/deregister: external nodes, which run no daemon. The client that
+// registers such a node keeps its record up to date.
 #pragma once
 
 #include <string>
@@ -10,6 +11,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` must outlive it.
 class ExternalNodes {
  public:
   ExternalNodes(const facade::Cluster& api, const Options& options)

@@ -24,13 +24,14 @@ http::Response raftServers(const facade::Cluster& api) {
     if (node == nullptr) continue;
     json.beginObject().field("ID", hex64(member.peer.member.value)).field("Node", node->spec.id);
     json.field("Address", node->spec.httpAddress).flag("Leader", member.peer.member == membership->leader);
-    json.field("ProtocolVersion", "3");  // without it, Consul's command takes the server for a very old one
+    // Without this field, Consul's CLI takes the server for a very old one.
+    json.field("ProtocolVersion", "3");
     json.flag("Voter", membership->quorumOutside || member.kind == MemberKind::Voter).endObject();
   }
   return http::jsonResponse(json.endArray().field("Index", std::uint64_t{1}).endObject().take());
 }
 
-// Without coordinates, as of a cluster that has just begun.
+// The list of coordinates is empty, as in a Consul cluster that has just started.
 std::string coordinates(const std::string& datacenter) {
   JsonText json;
   json.beginArray().beginObject().field("Datacenter", datacenter).field("AreaID", "wan");
@@ -57,7 +58,7 @@ void addFixedAnswers(http::Router& router, const facade::Cluster& api, const Opt
                   call.responder.respond(redirectToWebUi(api.local.node().httpAddress, usesTls && usesTls()));
                 }});
   const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Nodes);
-  // Some look at it to see whether somebody is there.
+  // Some clients request this path to see whether the agent is up.
   router.add({Method::get, "/", http::RequiredAccess::nothing(), 0, [](http::Call& call) {
                 http::Response response;
                 response.contentType = http::kPlainText;

@@ -1,4 +1,4 @@
-// What clients ask for and this cluster does not have, with the answer that lets them go on.
+// Fixed responses for features of Consul that ClusterKit lacks, so that clients can continue.
 #pragma once
 
 #include "api/common/router.hpp"

@@ -37,7 +37,7 @@ http::Response entryResponse(const ClusterState& state, const std::string& key) 
   return http::jsonResponse(json.endArray().take());
 }
 
-// Somebody else's bytes: a browser is to show them as text, if at all.
+// The bytes are untrusted, so a browser must show them as text, if at all.
 http::Response rawResponse(const ClusterState& state, const std::string& key) {
   const ConsulValue* value = state.consulValues.find(key);
   if (value == nullptr) return absent();
@@ -48,7 +48,7 @@ http::Response rawResponse(const ClusterState& state, const std::string& key) {
   return response;
 }
 
-// Without any, clients want 404; but a list of all keys may be empty.
+// Clients expect 404 for an empty list, except for the list of all keys.
 http::Response listResponse(std::string list, bool mayBeEmpty) {
   return list == "[]" && !mayBeEmpty ? absent() : http::jsonResponse(std::move(list));
 }
@@ -80,7 +80,7 @@ Respond answerFor(std::string session) {
 void KvHandler::addTo(http::Router& router) {
   using http::Method;
   using http::RequiredAccess;
-  // A value comes as it is, in a transaction in base64.
+  // A body is the raw value. Only transactions use base64.
   const auto get = [this](http::Call& call) { this->get(call); };
   const auto put = [this](http::Call& call) { this->put(call); };
   const auto remove = [this](http::Call& call) { this->remove(call); };
@@ -98,7 +98,7 @@ void KvHandler::get(http::Call& call) const {
   const Parameters parameters(call.request.query);
   const std::string key = keyOf(call);
   if (parameters.has("keys")) {
-    // Consul takes the misspelled name, too, and old clients send it.
+    // Consul also accepts the misspelled name, and old clients send it.
     const std::string separator = parameters.text(parameters.has("separator") ? "separator" : "seperator");
     const auto list = [key, separator](const ClusterState& state) {
       return listResponse(keysBelow(state, key, separator), key.empty());

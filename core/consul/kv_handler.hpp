@@ -6,6 +6,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` must outlive it.
 class KvHandler {
  public:
   explicit KvHandler(const facade::Cluster& api) : api_(api) {}

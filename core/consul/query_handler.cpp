@@ -37,7 +37,7 @@ void requireUsable(const PreparedQuery& query) {
   }
 }
 
-// In the words that Consul's clients know.
+// Throws with the messages that Consul's clients know.
 void requireQueryChanged(const Outcome& outcome, const PreparedQuery& query) {
   if (outcome.code == OutcomeCode::NotFound)
     fail("Cannot modify non-existent prepared query: " + inQuotes(query.id));
@@ -58,7 +58,7 @@ std::optional<PreparedQuery> queryCalled(const ClusterState& state, const std::s
   }
 }
 
-// `id` empty: all.
+// An empty `id` lists all queries.
 http::Response listQueries(const ClusterState& state, const std::string& id) {
   const QueryPointer* one = state.queries.find(lowered(id));
   if (!id.empty() && one == nullptr) return noSuchQuery();
@@ -79,7 +79,7 @@ http::Response explainQuery(const ClusterState& state, const std::string& name) 
   return http::jsonResponse(json.endObject().take());
 }
 
-// `limit` 0: all.
+// A `limit` of 0 means no limit.
 std::vector<ServicePointer> drawInstances(const std::vector<discovery::QueryResult>& results,
                                           std::size_t limit) {
   std::vector<discovery::Standing> standings;

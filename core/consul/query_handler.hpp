@@ -1,4 +1,4 @@
-// /v1/query: prepared queries are stored, explained and executed.
+// /v1/query: stores, explains and executes prepared queries.
 #pragma once
 
 #include <string>
@@ -9,6 +9,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` must outlive it.
 class QueryHandler {
  public:
   QueryHandler(const facade::Cluster& api, std::string datacenter)

@@ -55,7 +55,8 @@ class BlockingQuery final : public http::LongPoll {
   }
 
  private:
-  // On the render thread. If only the index was slow and nothing has changed, the wait continues on the loop.
+  // Runs on the render thread. If only the index was slow and nothing has changed, the wait continues on the
+  // loop.
   void finishSlowly(http::Responder& responder, bool last) const {
     const auto state = api_.reader.state();
     if (!last) requirePermit(*state);
@@ -71,7 +72,7 @@ class BlockingQuery final : public http::LongPoll {
                                "Permission denied: the token has ended, or access was closed");
   }
 
-  // A client that knows more than this node began with another one, or before a recovery.
+  // A client with a higher index than this node's got it from another node, or before a recovery.
   bool isNews(const ClusterState& state, LogIndex index) const {
     return index > behind_ || behind_ > state.appliedIndex;
   }
@@ -97,7 +98,7 @@ class BlockingQuery final : public http::LongPoll {
   const LogIndex behind_;
   const MonotonicTime end_;
   const Subject subject_;
-  const std::optional<http::StreamAuthorization> permit_;  // none: everybody may read it
+  const std::optional<http::StreamAuthorization> permit_;  // unset if everybody may read it
   bool postponed_ = false;                                 // look() has left a step to the render thread
 };
 

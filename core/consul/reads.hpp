@@ -1,5 +1,5 @@
-// GETs: the headers that clients follow, and blocking queries, which wait until there is something new. One that waits costs
-// a connection, not a thread.
+// Serves GETs with Consul's response headers and blocking queries, which wait for a change. A waiting query
+// costs a connection, not a thread.
 #pragma once
 
 #include <functional>
@@ -11,22 +11,26 @@
 
 namespace clusterkit::consul {
 
-// What a GET reads. The functions are called on the HTTP loop or its render thread, one at a time and possibly many times,
-// and outlive the call.
+// Describes what a GET reads. The functions are called on the HTTP loop or its render thread, one at a time
+// and possibly many times. They outlive the handler's call.
 struct Subject {
-  // Of its last change. Cheap: asked for every waiting client after each change of the cluster.
+  // Returns the index of the last change. It must be cheap, because it is called for every waiting client
+  // after each change of the cluster.
   std::function<LogIndex(const ClusterState&)> index;
   std::function<http::Response(const ClusterState&)> answer;
-  // The rest is optional, and only for lists. If either returns true, that step is left to the render thread.
+  // The remaining members are optional, and only for lists. If one of these two returns true, that step runs
+  // on the render thread.
   std::function<bool(const ClusterState&)> answerIsSlow = {};
   std::function<bool(const ClusterState&)> indexIsSlow = {};
-  // Returns the response if it has been written before. It is asked first.
+  // Returns the response if it has been written before. It is called before `answer`.
   std::function<std::optional<http::Response>(const ClusterState&)> cached = {};
 };
 
+// Responds with `subject` at the consistency that `parameters` request, and waits first if they make it a
+// blocking query.
 void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters, Subject subject);
 
-// For what is no part of the replicated state.
+// A Subject::index for data that is not part of the replicated state.
 inline LogIndex lastChange(const ClusterState& state) { return state.appliedIndex; }
 
 }  // namespace clusterkit::consul

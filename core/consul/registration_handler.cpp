@@ -16,7 +16,8 @@ namespace {
 
 constexpr std::size_t kAgentBytes = 128 * 1024;
 
-// Old clients change things by GET, which a page of any site can make a browser send. Programs send none of these.
+// Old clients write with GET, which a page of any site can make a browser send. Only browsers send these
+// headers.
 void requireProgram(const http::Request& request) {
   if (request.method != http::Method::get) return;
   for (const char* header : {"Origin", "Referer", "Sec-Fetch-Site"})
@@ -24,7 +25,7 @@ void requireProgram(const http::Request& request) {
       throw http::RequestError(http::ErrorCode::forbidden, "a browser may change nothing by GET; use PUT");
 }
 
-// By PUT, and by GET for old clients.
+// Adds the route for PUT, and for GET, which old clients use.
 void addChange(http::Router& router, const std::string& path, const http::Endpoint& change) {
   const auto run = [change](http::Call& call) {
     requireProgram(call.request);
@@ -52,7 +53,8 @@ http::Response doneOrError(const Outcome& outcome) {
   throw http::RequestError(http::ErrorCode::notFound, "Unknown " + what + " ID \"" + id + "\"");
 }
 
-// Clients register again when they read one of these two: the first is of newer versions of Consul.
+// Clients register again when they read one of these two messages. The first is that of newer versions of
+// Consul.
 std::string withoutTtl(const ClusterState& state, const NodeId& node, const std::string& check) {
   const std::string gone =
       findCheck(state, node, check) == nullptr ? "Unknown check ID \"" + check + "\": " : "";
@@ -79,7 +81,7 @@ void RegistrationHandler::addTo(http::Router& router) {
   addChange(router, "check/fail/{id...}", reports(CheckStatus::Critical));
 }
 
-// Clients expect 500 where scripts are off.
+// Clients expect 500 if script checks are disabled.
 void RegistrationHandler::requireRunnable(const ServiceRecord& service) const {
   const std::string refusal = services_.refusalOf(service);
   if (refusal.empty()) return;
@@ -158,7 +160,7 @@ void RegistrationHandler::report(http::Call& call, CheckStatus status, std::stri
                         whenNotFound(std::move(respond), words));
 }
 
-// A check that fails until somebody removes it.
+// Maintenance mode is a check that fails until it is removed.
 void RegistrationHandler::setMaintenance(http::Call& call, const std::string& service) const {
   const Parameters parameters(call.request.query);
   if (parameters.text("enable").empty()) http::refuseRequest("Missing value for enable: true or false");

@@ -1,4 +1,5 @@
-// /v1/agent, changing: services and checks come and go at the node that is asked, report, and go into maintenance.
+// The writes of /v1/agent: registration of services and checks on this node, status reports, and maintenance
+// mode.
 #pragma once
 
 #include <functional>
@@ -12,6 +13,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` and `services` must outlive it.
 class RegistrationHandler {
  public:
   RegistrationHandler(const facade::Cluster& api, facade::ServiceApi& services, const Options& options)
@@ -28,7 +30,8 @@ class RegistrationHandler {
   void setMaintenance(http::Call& call, const std::string& service) const;
   void requireRunnable(const ServiceRecord& service) const;
 
-  // Changes the record as it is now, and again if another change came between. `service` empty: the node's own record.
+  // edit() applies `change` to the current record, and retries if another write came in between. An empty
+  // `service` selects the node's own record.
   using Edit = std::function<void(ServiceRecord&)>;
   void edit(http::Responder& responder, const facade::WriteOptions& options, const std::string& service,
             const Edit& change) const;

@@ -32,7 +32,7 @@ bool Selection::takes(const std::function<void(JsonText&)>& write) {
   try {
     return filter_->accepts(entry.text());
   } catch (const filter::FilterError& error) {
-    http::refuseRequest(error.what());  // not 500, which clients would repeat
+    http::refuseRequest(error.what());  // not 500, which clients would retry
   }
 }
 

@@ -1,4 +1,5 @@
-// Which entries of a list a request wants by its `?filter=`. Every fault of the filter is a RequestError.
+// Selects the entries of a list by the request's `?filter=`. Every error of the filter is thrown as
+// RequestError.
 #pragma once
 
 #include <functional>
@@ -13,17 +14,19 @@
 
 namespace clusterkit::consul {
 
-// Empty: the request has none.
+// Returns the filter's text, which is empty if the request has none.
 std::string parseFilter(const Parameters& parameters);
+// Tells whether the route with this path supports a filter.
 bool takesFilter(std::string_view path);
 
-// For one pass over one list, because the filter's budget of work is that of the pass.
+// Use one object for one pass over one list, because it holds the filter's work budget. It is not
+// thread-safe.
 class Selection {
  public:
-  // An empty expression takes every entry.
+  // An empty expression selects every entry.
   Selection(std::string_view expression, const filter::Field& fields);
 
-  // `write` writes the entry. It is called only if there is a filter.
+  // Tells whether the entry is selected. `write` writes the entry, and is only called if there is a filter.
   bool takes(const std::function<void(JsonText&)>& write);
   bool takes(const ServiceRecord& service);
   bool takes(const CheckView& check);

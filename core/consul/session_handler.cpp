@@ -21,9 +21,9 @@ using namespace std::chrono_literals;
 
 constexpr std::size_t kSessionBytes = 16 * 1024;
 constexpr Duration kLockDelay = 15s, kMaxConsulLockDelay = 60s, kMinTtl = 10s, kMaxTtl = 24h;
-constexpr Duration kFirstNanoseconds{1000};  // a lower number is one of seconds
+constexpr Duration kFirstNanoseconds{1000};  // a lower number means seconds
 
-// The session lives twice as long, for clients halve what they need.
+// The session lives for twice its TTL, because clients request half of what they need.
 void readTtl(const RequestFields& fields, SessionSpec& spec) {
   const std::string text = fields.text("TTL");
   if (text.empty()) return;
@@ -43,7 +43,7 @@ Duration parseLockDelay(const RequestFields& fields) {
   return std::min(inSeconds ? std::chrono::seconds(delay.count()) : delay, kMaxConsulLockDelay);
 }
 
-// Checks of services come on top of the node's health, unless the checks of the node are named.
+// Service checks are added to the node's health check, unless the request lists the node's checks.
 std::vector<std::string> parseChecks(const RequestFields& fields) {
   std::vector<std::string> checks;
   if (!fields.has("Checks") && !fields.has("NodeChecks")) checks.emplace_back(kNodeCheck);
@@ -71,7 +71,7 @@ SessionSpec parseSpec(const RequestFields& fields, const ClusterState& state, co
   return spec;
 }
 
-// Throws in Consul's words if the node or a check is why there is no session.
+// Throws with Consul's message if the node or a check prevents the session.
 void requireHealthy(const ClusterState& state, const SessionSpec& spec) {
   const NodeRecord* node = state.findNode(spec.node);
   if (node == nullptr) fail("Missing node registration: " + spec.node + " is no member of the cluster");
@@ -87,7 +87,7 @@ void writeSession(JsonText& json, const ClusterState& state, const std::string& 
   const SessionSpec& spec = session.spec;
   json.beginObject().field("ID", id).field("Name", spec.name).field("Node", spec.node);
   json.key("LockDelay").integer(spec.lockDelay.count()).field("Behavior", toString(spec.behavior));
-  // Sessions of our own API live as long as they say.
+  // A session that was created through ClusterKit's own API shows its real TTL.
   const bool expires = spec.ttl > Duration{};
   json.field("TTL", !spec.consulTtl.empty() ? spec.consulTtl : expires ? formatDuration(spec.ttl) : "");
   std::vector<std::string> ofServices;
@@ -117,7 +117,7 @@ http::Response oneSession(const ClusterState& state, const std::string& id) {
   return http::jsonResponse(json.endArray().take());
 }
 
-// `node` empty: of all nodes.
+// An empty `node` lists the sessions of all nodes.
 http::Response listSessions(const ClusterState& state, const std::string& node) {
   JsonText json;
   json.beginArray();

@@ -8,6 +8,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` must outlive it.
 class SessionHandler {
  public:
   explicit SessionHandler(const facade::Cluster& api) : api_(api) {}

@@ -25,7 +25,7 @@ std::string leaderAddress(const facade::Cluster& api, const ClusterState& state)
   return addressOf(state, api.reader.membership()->leader);
 }
 
-// Asked of a node that has lost the others, too: so its own view answers.
+// Clients also query a node that has lost the others, so these routes use the node's own view.
 void StatusHandler::addTo(http::Router& router) {
   const auto add = [&router](const char* path, auto answer) {
     router.add({http::Method::get, path, http::RequiredAccess::token(), 0,

@@ -1,4 +1,4 @@
-// /v1/status: who leads, and who votes.
+// /v1/status: the leader and the voters.
 #pragma once
 
 #include "api/common/router.hpp"
@@ -7,6 +7,7 @@
 
 namespace clusterkit::consul {
 
+// Its routes run on the HTTP loop. `api` must outlive it.
 class StatusHandler {
  public:
   explicit StatusHandler(const facade::Cluster& api) : api_(api) {}
@@ -16,7 +17,7 @@ class StatusHandler {
   const facade::Cluster& api_;
 };
 
-// "10.0.0.1:8080"; empty without a leader.
+// Returns an address such as "10.0.0.1:8080", or an empty string if there is no leader.
 std::string leaderAddress(const facade::Cluster& api, const ClusterState& state);
 
 }  // namespace clusterkit::consul

@@ -72,7 +72,7 @@ void TransactionHandler::attempt(http::Responder& responder,
 
   const auto finish = [this, transaction, plan](http::Responder& kept, const Outcome& outcome) {
     if (outcome.applied()) return answerResults(api_, kept, plan, outcome.index);
-    // The next rehearsal shows whether a condition of the client has failed, or one that guards a read.
+    // The next plan shows whether a condition of the client has failed, or one that guards a read.
     if (outcome.code == OutcomeCode::VersionConflict) return begin(kept, transaction);
     if (outcome.code == OutcomeCode::UpgradeNeeded) fail(outcome.message);
     const ConsulChange& refused = plan->command.changes.at(outcome.version);

@@ -1,4 +1,5 @@
-// /v1/txn: rehearses a transaction, proposes it, and begins again when another write came between.
+// /v1/txn: plans a transaction on a copy of the state, proposes it, and retries if another write came in
+// between.
 #pragma once
 
 #include <memory>
@@ -8,6 +9,7 @@
 
 namespace clusterkit::consul {
 
+// Its route runs on the HTTP loop, or on the render thread for a large body. `api` must outlive it.
 class TransactionHandler {
  public:
   explicit TransactionHandler(const facade::Cluster& api) : api_(api) {}

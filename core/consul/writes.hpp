@@ -1,4 +1,4 @@
-// What a change of the cluster answers to Consul's clients.
+// Proposes the writes of Consul's clients, and converts the outcomes to responses.
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,8 @@
 
 namespace clusterkit::consul {
 
-// Clients wait a little longer, and some of them take no answer for a broken node.
+// The timeout of a write. Clients wait slightly longer, and some treat a node that does not respond as
+// broken.
 inline constexpr std::chrono::seconds kAnswerTime{3};
 
 inline MonotonicTime answerDeadline() { return std::chrono::steady_clock::now() + kAnswerTime; }
@@ -18,12 +19,14 @@ facade::WriteOptions optionsFor(const http::Call& call);
 
 using Respond = std::function<http::Response(const Outcome&)>;
 
-// `respond` gets every outcome, refused ones too, and may throw RequestError.
+// Proposes `command`. `respond` gets every outcome, including refusals, on any thread, and may throw
+// RequestError.
 void propose(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond);
-// For commands that take locks.
+// Acts as propose(), for a command that acquires locks.
 void proposeLocks(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond);
 
-// As `done`, but a failure NotFound has the text that `words` makes: clients compare it.
+// Wraps `done`, and replaces the message of a NotFound failure with the result of `words`, because clients
+// compare it.
 template <class T>
 facade::Callback<T> whenNotFound(facade::Callback<T> done, std::function<std::string()> words) {
   return [done = std::move(done), words = std::move(words)](facade::Answer<T> answer) {
@@ -32,10 +35,12 @@ facade::Callback<T> whenNotFound(facade::Callback<T> done, std::function<std::st
   };
 }
 
-// "true" for what was done, "false" when another change or another holder was faster. Everything else is an error.
+// Returns "true" for an applied change, and "false" if it lost to another write or lock holder. Throws
+// RequestError for any other outcome.
 http::Response trueOrFalse(const Outcome& outcome);
 http::Response sayTrue();
-// Throws: 400 for bad input, which clients do not send again, and 500 for every other refusal.
+// Throws RequestError unless the command was applied: 400 for invalid input, which clients do not retry, and
+// 500 for every other refusal.
 void requireApplied(const Outcome& outcome);
 
 }  // namespace clusterkit::consul

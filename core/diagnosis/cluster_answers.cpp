@@ -17,15 +17,15 @@ using std::chrono::milliseconds;
 
 constexpr std::size_t kAtOnce = 128;
 
-// Empty where the node does not have it: an older version, or one without a cluster.
+// Returns an empty object if the node lacks the resource, because it is an older version or has no cluster.
 JsonBody askIfThere(Source& client, const std::string& target) {
   const http::ClientAnswer answer = client.get(target);
-  if (answer.status == 401 || answer.status == 403)
-    checked(answer);  // throws: it is there, but not for this token
+  // checked() throws here: the resource exists, but this token may not read it.
+  if (answer.status == 401 || answer.status == 403) checked(answer);
   return client.parse(answer.status == 200 ? answer.body : "{}");
 }
 
-// How far a clock is ahead of ours, when it said `time` between these two moments.
+// Returns how far a clock is ahead of ours, given that it showed `time` between `before` and `after`.
 std::optional<milliseconds> aheadOfUs(const std::string& time, WallTime before, WallTime after) {
   Poco::DateTime parsed;
   int zone = 0;
@@ -109,7 +109,8 @@ void askAll(std::vector<NodeAnswer>& nodes, const std::function<void(NodeAnswer&
   }
 }
 
-// While clients write, each node has told its hash at another index. A node keeps its last few, so most have the middle one.
+// While clients write, each node reports its hash at a different index. A node keeps its last few hashes, so
+// most nodes have the one at the median index.
 void askForCommonHash(std::vector<NodeAnswer>& nodes, const Connect& connect) {
   std::vector<std::uint64_t> indexes;
   for (const NodeAnswer& node : nodes)
@@ -178,7 +179,7 @@ void readVersions(Source& client, ClusterAnswer& cluster) {
     if (node.requiredNumber("level") < cluster.newestLevel) cluster.notUpgraded.push_back(textIn(node, "id"));
 }
 
-// What all nodes agree on, from one of them.
+// Reads the replicated data from one node.
 void readCluster(Source& client, ClusterAnswer& cluster) {
   readConsensus(parseResponse(checked(client.get("/v1/status"))), cluster);
   readPartitions(client, cluster);
@@ -196,7 +197,7 @@ void askLeaderForEvenness(NodeAnswer& leader, const Connect& connect, ClusterAns
   }
 }
 
-// False when there is no good answer; askAll() will say so.
+// Returns false if the node gives no valid response; askAll() reports that later.
 bool tryCluster(const NodeAnswer& node, const Connect& connect, ClusterAnswer& cluster) {
   ClusterAnswer told = cluster;
   try {
@@ -225,7 +226,8 @@ ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topolo
     alone.address = client.address();
   }
   readConsensus(status, cluster);
-  // The leader knows best, and its index comes before those of the others: who has less is behind.
+  // The leader has the newest data. Its index is read before those of the others, so a node with a lower one
+  // lags.
   const auto leader = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
                                    [&](const NodeAnswer& node) { return node.id == cluster.leader; });
   const auto leaderAt = static_cast<std::size_t>(leader - cluster.nodes.begin());

@@ -1,4 +1,4 @@
-// Asks the nodes of a cluster what `clusterkit check` looks at.
+// Collects from the nodes of a cluster what `clusterkit check` examines.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +10,16 @@
 
 namespace clusterkit::diagnosis {
 
-// To a node of the list, by its id or its address. [any]
+// Returns a source for a listed node, found by its id or its address. Several threads call it at once.
 using Connect = std::function<std::unique_ptr<Source>(const NodeAnswer& node)>;
 
-// Who is asked for what all nodes agree on. With OfFirstNode the others get only /v1/status and /v1/sinks.
+// Selects the node that provides the replicated data. With OfFirstNode, the other nodes only get requests for
+// /v1/status and /v1/sinks.
 enum class Topology : std::uint8_t { OfLeader, OfFirstNode };
 
-// `client`: of any node. The others are asked at their addresses in its list, several at a time; those that do not
-// answer are in the result with the reason. Throws what the client throws when this one does not answer.
+// Queries the cluster, and blocks until it is done. `client` is connected to any node. The others are queried
+// at the addresses in that node's list, several at a time; those that do not respond appear in the result
+// with the reason. Throws what `client` throws if its node does not respond.
 ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topology = Topology::OfLeader);
 
 }  // namespace clusterkit::diagnosis

@@ -15,16 +15,16 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::uint64_t kFarBehind = 1000;  // entries of the log, or events of a sink
-constexpr std::uint64_t kManyAttempts = 5;  // at one event; a short outage of a receiver takes fewer
+constexpr std::uint64_t kManyAttempts = 5;  // for one event; a short outage of a receiver takes fewer
 constexpr std::uint64_t kLittleRoom = std::uint64_t{1} << 30;
-constexpr std::uint64_t kAlmostUsedPercent = 80;  // of a quota, as for the alerts
+constexpr std::uint64_t kAlmostUsedPercent = 80;  // the alerts use the same share of a quota
 constexpr milliseconds kClockDrift{1000};
 
 std::string count(std::size_t number, const std::string& what) {
   return std::to_string(number) + " " + what + (number == 1 ? "" : "s");
 }
 
-// "41 GiB": rounded down.
+// Formats a size such as "41 GiB", rounded down.
 std::string roundSize(std::uint64_t bytes) {
   constexpr std::array kUnits = {"bytes", "KiB", "MiB", "GiB", "TiB"};
   std::size_t unit = 0;
@@ -51,7 +51,8 @@ std::size_t withStatus(const ClusterAnswer& cluster, const std::string& status) 
                     [&status](const NodeAnswer& node) { return node.status == status; }));
 }
 
-// Nodes of one cluster have the same state at the same index. The first index at which they do not is told.
+// Nodes of one cluster have the same state at the same index. This reports the first index at which they do
+// not.
 std::optional<std::string> splitOf(const ClusterAnswer& cluster) {
   using NodesByHash = std::map<std::string, std::set<std::string>>;
   std::map<std::pair<std::string, std::uint64_t>, NodesByHash> states;

@@ -1,4 +1,4 @@
-// What the nodes of a cluster tell about themselves -> what an operator should know and do. Pure.
+// Turns what the nodes report about themselves into findings and advice for an operator. The code is pure.
 #pragma once
 
 #include <chrono>
@@ -15,15 +15,15 @@ namespace clusterkit::diagnosis {
 
 struct DiskAnswer {
   std::uint64_t free = 0, size = 0;  // bytes
-  bool full = false;                 // writes wait for room
+  bool full = false;                 // writes wait for free space
 };
 struct SinkAnswer {
   std::string name, state, lastError;
   std::uint64_t lag = 0;        // events
-  std::uint64_t restarts = 0;   // of its process
-  std::uint64_t crashedAt = 0;  // the event at which it has crashed its node; 0: none
-  std::uint64_t delivered = 0;  // all events up to this one are done with
-  std::uint64_t attempts = 0;   // at the next event
+  std::uint64_t restarts = 0;   // restarts of its process
+  std::uint64_t crashedAt = 0;  // the event at which it crashed its node; 0 if it has not
+  std::uint64_t delivered = 0;  // all events up to this one are finished
+  std::uint64_t attempts = 0;   // attempts to deliver the next event
 };
 
 struct ExpiryAnswer {
@@ -32,13 +32,14 @@ struct ExpiryAnswer {
   bool soon = false;
 };
 
-// The outside engine of the consensus, as one node sees it.
+// The external consensus engine, as one node sees it.
 struct EngineAnswer {
   std::string name;
   bool quorumOutside = true;
-  bool up = true;                          // false: the problem stops this node's writes
-  std::string problem = {}, message = {};  // the stable word, and the line with the remedy; empty: none
-  std::uint64_t disksPerWrite = 0, usedBytes = 0, quotaBytes = 0;  // 0: not known
+  bool up = true;  // false if the problem stops this node's writes
+  // A stable code, and a message with the remedy. Both are empty if there is no problem.
+  std::string problem = {}, message = {};
+  std::uint64_t disksPerWrite = 0, usedBytes = 0, quotaBytes = 0;  // 0 if unknown
 };
 
 // Whether the requests of a node complete, as it reports itself. Older versions do not report it.
@@ -48,19 +49,19 @@ struct ServingAnswer {
   std::chrono::milliseconds diskDelay{};  // zero unless its disk is slow or hangs
 };
 
-// One node: as the cluster lists it, and what it says itself.
+// One node, as the cluster lists it and as it reports itself.
 struct NodeAnswer {
   std::string id, address;
-  std::string status;   // "active", "down", ...; empty: it belongs to no cluster yet
-  std::string silence;  // why it gave no answer; the rest is empty then
-  std::string problem;  // what the node says is wrong with it
+  std::string status;   // "active", "down", ...; empty if it is not in a cluster yet
+  std::string silence;  // why it did not respond; the fields below are then empty
+  std::string problem;  // the problem that the node reports; empty if none
   std::vector<std::string> warnings;
   std::uint64_t appliedIndex = 0;
-  std::optional<DiskAnswer> disk;                  // older versions tell neither
-  std::optional<std::chrono::milliseconds> clock;  // how far it is ahead of the asker's
-  std::chrono::milliseconds answerTime{};          // the clock is known no better than this
+  std::optional<DiskAnswer> disk;                  // older versions report neither this nor `clock`
+  std::optional<std::chrono::milliseconds> clock;  // its offset ahead of the caller's clock
+  std::chrono::milliseconds answerTime{};          // the round trip, which limits the precision of `clock`
   std::vector<SinkAnswer> sinks;
-  bool sinksKnown = true;  // an older version does not tell them to another node
+  bool sinksKnown = true;  // false if an older version hides them from other nodes
   std::optional<EngineAnswer> engine;
   std::string clusterId;
   std::map<std::uint64_t, std::string> stateHashes;  // by log index
@@ -69,39 +70,43 @@ struct NodeAnswer {
 };
 
 struct QuotaAnswer {
-  std::string of, setting;  // "services", and what raises it; empty: nothing does
+  // The resource, such as "services", and the setting that raises its quota. `setting` is empty if there is
+  // none.
+  std::string of, setting;
   std::uint64_t usedBytes = 0, quotaBytes = 0;
 };
 
 struct ClusterAnswer {
-  std::string leader;  // empty: none is known
+  std::string leader;  // empty if none is known
   std::uint64_t term = 0;
-  std::uint64_t commitIndex = 0;  // the leader's, before the nodes were asked
+  std::uint64_t commitIndex = 0;  // the leader's, read before the nodes were queried
   std::vector<std::string> voters;
   std::optional<EngineAnswer> engine;
   std::vector<NodeAnswer> nodes;
   std::size_t partitions = 0, offline = 0, withFewCopies = 0;
   std::set<std::set<std::string>> owners;  // each distinct set of nodes that owns a partition
   std::set<std::string> awaited;           // nodes without which some partitions have no primary
-  std::vector<std::string> storeProblems;  // of the applications' stores, each with what helps
+  std::vector<std::string> storeProblems;  // problems of application stores, each with its remedy
   std::size_t withoutWhole = 0;            // offline partitions that these problems explain
-  std::uint64_t replicationFactor = 0;     // 0: not known
+  std::uint64_t replicationFactor = 0;     // 0 if unknown
   std::string rebalance;                   // "idle", "running", "paused"
   EvennessAnswer evenness;
   std::string followed;             // the service of rebalance.follow
-  std::set<std::string> failingAt;  // nodes at which it is critical
+  std::set<std::string> failingAt;  // the nodes on which that service is critical
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
   std::vector<QuotaAnswer> quotas;
 };
 
+// One line of `clusterkit check`. It is healthy if there are no findings.
 struct Subject {
   std::string name, summary;
-  std::vector<std::string> findings;  // each one sentence: what is wrong, and which command or page helps
+  // Each finding is one sentence: what is wrong, and which command or page helps.
+  std::vector<std::string> findings;
 };
 
-// Always the same subjects in the same order. "engine" is there for a consensus that has one, "voters" where nodes vote,
-// "quotas" while one is almost used up, "expiry" where something ends.
+// Returns the subjects in a fixed order. "engine" appears only if the consensus has one, "voters" if nodes
+// vote, "quotas" while a quota is almost used up, and "expiry" if something expires.
 std::vector<Subject> diagnose(const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::diagnosis

@@ -11,7 +11,8 @@ using Shares = std::map<std::string, EvennessAnswer::Share>;
 
 constexpr std::size_t kMaxNamed = 5;  // nodes or pins in one finding
 
-// Empty where the node does not have it: an older version, or a leader that was just elected.
+// Returns an empty object if the node lacks the resource, because it is an older version or a leader that was
+// just elected.
 JsonBody optionalAnswer(Source& client, const std::string& target) {
   const http::ClientAnswer answer = client.get(target);
   return client.parse(answer.status == 200 ? answer.body : "{}");
@@ -37,7 +38,8 @@ std::string firstOf(const std::vector<std::string>& parts) {
                                   : text;
 }
 
-// "node-1 has 64 instead of 22, ...", the largest difference first. Empty: each node has its share.
+// Returns "node-1 has 64 instead of 22, ...", with the largest difference first. The result is empty if each
+// node has its share.
 std::string differencesIn(const Shares& shares) {
   std::vector<std::pair<std::string, EvennessAnswer::Share>> nodes(shares.begin(), shares.end());
   std::ranges::stable_sort(nodes, {},

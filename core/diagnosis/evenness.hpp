@@ -1,5 +1,5 @@
-// Whether each node has its share of the partitions, for `check`. The leader's plan is the measure, so weights, zones, pins and
-// failing nodes count as they do for a rebalance.
+// Checks whether each node has its share of the partitions. The leader's plan is the reference, so weights,
+// zones, pins and failing nodes have the same effect as in a rebalance.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +20,16 @@ struct EvennessAnswer {
   };
   std::map<std::string, Share> primaries, copies;  // by node
   std::vector<MissedPin> missedPins;
-  std::string evenAfter;   // the setting; empty: primaries do not go back by themselves
-  bool cancelled = false;  // the last rebalance
+  // The setting rebalance.even_after. It is empty if primaries do not move back automatically.
+  std::string evenAfter;
+  bool cancelled = false;  // the last rebalance was cancelled
 };
 
-// Empty while a rebalance is under way, and when the map changes between the requests. Throws what the client throws.
+// Compares the map with the plan. The result is empty during a rebalance, and if the map changes between the
+// requests. Throws what the client throws.
 EvennessAnswer askEvenness(Source& client);
 
-// Each one sentence: what is uneven, and what helps. Pure.
+// Returns one sentence for each finding: what is uneven, and what helps. The function is pure.
 std::vector<std::string> findingsOn(const EvennessAnswer& map);
 
 }  // namespace clusterkit::diagnosis

@@ -19,9 +19,9 @@ std::string whenText(std::uint64_t seconds) {
   return " expires in " + std::to_string(seconds / kDay) + " days";
 }
 
-// What several nodes tell alike.
+// An expiry that several nodes report.
 struct SharedExpiry {
-  ExpiryAnswer first;  // to end
+  ExpiryAnswer first;  // the earliest
   std::vector<std::string> nodes;
 
   std::string text() const {

@@ -1,4 +1,4 @@
-// Certificates and the last administrator's token end by themselves. Pure.
+// Reports the expiry of certificates and of the last administrator's token. The function is pure.
 #pragma once
 
 #include <optional>
@@ -7,7 +7,7 @@
 
 namespace clusterkit::diagnosis {
 
-// Nothing when no node knows of such an end.
+// Returns nothing if no node reports an expiry.
 std::optional<Subject> expiryOf(const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::diagnosis

@@ -23,10 +23,10 @@ using FreePartition = std::pair<std::string, std::uint64_t>;
 // A group with partitions that are neither granted nor reserved.
 struct IdleGroup {
   std::uint64_t count = 0;
-  std::vector<FreePartition> partitions = {};  // empty where only the count is known
+  std::vector<FreePartition> partitions = {};  // empty if only the count is known
   std::string unit = "partition";
   std::string reason = {};  // with the remedy
-  bool mayPass = false;     // by itself, in a moment
+  bool mayPass = false;     // the problem may resolve itself shortly
 };
 
 struct GroupsLook {
@@ -132,7 +132,7 @@ GroupsLook lookAtMetrics(Source& client) {
   return look;
 }
 
-// Leaves in `later` what had no worker all the time.
+// Keeps in `later` only the partitions that had no worker the whole time.
 void keepLasting(const GroupsLook& earlier, GroupsLook& later) {
   for (auto at = later.idle.begin(); at != later.idle.end();) {
     IdleGroup& idle = at->second;

@@ -15,12 +15,12 @@ struct GroupsReport {
   std::vector<std::string> findings;
 };
 
-// Waits before the next look. False: there is no next one.
+// Waits until the groups should be read again. Returns false if they should not.
 using NextLook = std::function<bool()>;
-NextLook forAHandOver();  // two seconds in all
+NextLook forAHandOver();  // allows two seconds in total for a handover
 
-// From the state of the asked node. Nothing: the cluster has no group, or the node's version knows none.
-// Throws what the client throws.
+// Checks the groups in the state of the client's node. Returns nothing if the cluster has no group, or if the
+// node's version does not support groups. Throws what the client throws.
 std::optional<GroupsReport> checkGroups(Source& client, const NextLook& nextLook = forAHandOver());
 
 }  // namespace clusterkit::diagnosis

@@ -9,9 +9,9 @@
 namespace clusterkit::diagnosis {
 
 bool isWell(const std::vector<Subject>& subjects);
-// The fields `well` and `subjects`, into an open object.
+// Writes the fields `well` and `subjects` into an open object.
 void writeSubjects(JsonText& json, const std::vector<Subject>& subjects);
-// The field `nodes`, likewise.
+// Writes the field `nodes` into an open object.
 void writeNodeAnswers(JsonText& json, const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::diagnosis

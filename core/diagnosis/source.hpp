@@ -1,4 +1,5 @@
-// Where the diagnosis reads a node's API. The command asks over HTTP with its user's token. A node asks as itself.
+// The interface through which the diagnosis reads a node's API. The CLI uses HTTP with its user's token. A
+// node sends requests with its own identity.
 #pragma once
 
 #include <string>
@@ -11,16 +12,16 @@ namespace clusterkit::diagnosis {
 class Source {
  public:
   virtual ~Source() = default;
-  // Blocks for a bounded time. Throws when there is no response.
+  // Sends a GET, and blocks for a bounded time. Throws if there is no response.
   virtual http::ClientAnswer get(const std::string& target) = 0;
   virtual std::string address() const = 0;
-  // Throws JsonError. A source that is asked again and again may keep what it has parsed.
+  // Parses a response body, or throws JsonError. A long-lived source may cache the result.
   virtual JsonBody parse(const std::string& body);
 };
 
-// The body of a 2xx response. Anything else is thrown as std::runtime_error, with the API's own message.
+// Returns the body of a 2xx response. Otherwise it throws std::runtime_error with the API's own message.
 std::string checked(const http::ClientAnswer& answer);
 JsonBody parseResponse(const std::string& body);               // throws JsonError
-std::string textIn(const JsonBody& object, const char* name);  // empty when it is absent
+std::string textIn(const JsonBody& object, const char* name);  // empty if the field is absent
 
 }  // namespace clusterkit::diagnosis

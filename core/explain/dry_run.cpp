@@ -14,12 +14,12 @@ namespace clusterkit::explain {
 namespace {
 
 constexpr Duration kYear = std::chrono::hours(24 * 365);
-// Longer than any setting. The feature level rises only behind it.
+// The horizon is longer than any setting. The feature level would rise only after it.
 constexpr MonotonicTime kBeginning{kYear}, kHorizon{50 * kYear};
 // The limit changes when moves run, not which.
 constexpr std::uint32_t kAllMovesAtOnce = std::numeric_limits<std::uint32_t>::max();
 
-// How long the leader has counted the grace time of the node that went away last.
+// Returns how much of its grace period the most recently lost node has used.
 Duration shortestAbsence(const Situation& situation) {
   std::optional<Duration> shortest;
   for (const auto& entry : situation.state.nodes) {
@@ -76,7 +76,7 @@ Outcome DryRun::commit(CommandBody command) {
   return result.outcome;
 }
 
-// False: the controller has asked for nothing.
+// Returns false if the controller has requested nothing.
 bool DryRun::turn() {
   if (turnsLeft_ == 0 || !goesOn_()) {
     turnsLeft_ = 0;
@@ -145,7 +145,8 @@ std::string DryRun::whyNotRemove(MemberId member, RemoveNode::Consent consent) c
   return controller_->whyNotRemove(member, consent);
 }
 
-// All reports in one step: a command for each would count the health of the whole map thousands of times.
+// Applies all reports in one step. A command for each would recount the health of the whole map thousands of
+// times.
 bool DryRun::finishCopies() {
   const ClusterState before = state_;
   std::vector<EventBody> untold;

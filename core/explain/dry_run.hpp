@@ -1,5 +1,6 @@
-// A cluster that exists only in memory: the real controller decides, the real apply changes a copy of the state, and the
-// clock jumps to whatever the controller waits for. The consensus commits at once, and every copy of data succeeds.
+// A cluster that exists only in memory. The real controller decides, the real apply changes a copy of the
+// state, and the clock jumps to whatever the controller waits for. The consensus commits at once, and every
+// copy of data succeeds.
 #pragma once
 
 #include <functional>
@@ -12,23 +13,26 @@
 
 namespace clusterkit::explain {
 
+// It runs on the caller's thread, and is not thread-safe.
 class DryRun {
  public:
-  // `dead`: live nodes that answer no more. `goesOn` is asked now and then; after false all calls return early.
+  // `dead` has the live nodes that stop responding. `goesOn` is polled; once it returns false, all calls
+  // return early.
   DryRun(const Situation& situation, std::set<MemberId> dead, std::function<bool()> goesOn);
 
   const ClusterState& state() const { return state_; }
   const ConsensusView& consensus() const { return consensus_; }
   bool isAlive(MemberId member) const { return state_.isLiveMember(member) && !dead_.contains(member); }
-  // False: no majority of the voters lives. Then nothing else may be called.
+  // Returns false if no majority of the voters is up. None of the functions below may be called then.
   bool hasLeader() const { return controller_.has_value(); }
 
-  // No copy moves during these three.
+  // These three functions move no copies. whyNotRemove() returns an empty string if the removal is allowed.
   void noticeDeaths();
   Outcome apply(CommandBody command);
   std::string whyNotRemove(MemberId member, RemoveNode::Consent consent) const;
 
-  // Until the controller has nothing left to do, also after all grace times. False: it did not come to an end.
+  // Runs until the controller has nothing left to do, even after all grace periods. Returns false if it did
+  // not get there.
   bool runToRest();
 
  private:

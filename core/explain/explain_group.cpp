@@ -175,7 +175,7 @@ class GrantExplainer {
   const ClusterState& state_;
   const Group& group_;
   const GroupPartition& partition_;
-  const WorkerRecord* const worker_;  // null while it is free
+  const WorkerRecord* const worker_;  // null while the partition is free
   Explanation out_;
 };
 

@@ -13,7 +13,7 @@ namespace {
 struct NodeGains {
   std::size_t gets = 0, gives = 0, leads = 0, yields = 0;
 
-  // False: the move does not concern the node.
+  // Returns false if the move does not concern the node.
   bool count(MemberId member, std::span<const MemberId> from, const Owners& to) {
     const bool had = std::ranges::count(from, member) > 0, has = std::ranges::count(to, member) > 0;
     const bool led = !from.empty() && from.front() == member, willLead = to.front() == member;

@@ -85,7 +85,7 @@ class PartitionExplainer {
       return change.owners.empty() ? NodeId() : change.owners.front();
     };
     const NodeId primary = primaryIn(changes.front());
-    std::size_t first = 0;  // the oldest change of this primary's time
+    std::size_t first = 0;  // the oldest change since which this node has been the primary
     while (before(first) != nullptr && primaryIn(*before(first)) == primary) ++first;
     if (first + 1 == kKeptOwnerChanges)
       out_.reasons.push_back(primary + " has been its primary through the last 16 changes of its owners.");

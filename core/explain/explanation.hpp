@@ -1,4 +1,5 @@
-// Why something is as it is, and what it waits for. Every text is for people, and a whole sentence unless said otherwise.
+// Explains the state of a partition or a node, and what it waits for. Every text is meant for people, and is
+// a whole sentence unless noted otherwise. The functions are pure.
 #pragma once
 
 #include <optional>
@@ -11,9 +12,9 @@
 
 namespace clusterkit::explain {
 
-// What any node knows.
+// The input of an explanation. Every node has it, even without a leader.
 struct Situation {
-  ClusterState state;  // of a cluster that exists
+  ClusterState state;  // the cluster must exist
   Membership membership;
   NodeConditions news;
   WallTime now;
@@ -21,19 +22,19 @@ struct Situation {
 
 struct Wait {
   std::string what;
-  std::optional<WallTime> since = {};  // none: not known
-  std::string remedy = {};             // empty: it passes by itself
+  std::optional<WallTime> since = {};  // unset if unknown
+  std::string remedy = {};             // empty if the wait ends by itself
 };
 
 struct Explanation {
-  std::string subject;  // a name
+  std::string subject;  // a name, not a sentence
   std::string summary;
-  std::optional<WallTime> since = {};  // when the summary became true; none: not known
+  std::optional<WallTime> since = {};  // when the summary became true; unset if unknown
   std::vector<std::string> reasons = {};
   std::vector<Wait> waiting = {};
 };
 
-// The first two plan a rebalance, which takes up to 0.1 s.
+// The first two functions plan a rebalance, which takes up to 0.1 s.
 Explanation explainPartition(const Situation& situation, PartitionId partition);
 Explanation explainNode(const Situation& situation, const NodeRecord& node);
 Explanation explainGroupPartition(const Situation& situation, const Group& group,

@@ -43,7 +43,8 @@ WallTime countedFrom(const ClusterState& state, WallTime since) {
   return state.leader ? std::max(since, state.leader->electedAt) : since;
 }
 
-// The nodes as the leader's rebalancer sees them, with the stamps of the state in the place of its clock.
+// Builds the nodes as the leader's rebalancer sees them, with the state's timestamps in place of the leader's
+// clock.
 Forecast::Forecast(const Situation& situation)
     : situation_(situation),
       state_(situation.state),
@@ -167,7 +168,7 @@ Wait Forecast::waitForPlan(const Move& move, const std::string& what) const {
           std::nullopt, "clusterkit rebalance plan shows all its moves."};
 }
 
-// As PrimaryReturn::dueAt().
+// This mirrors PrimaryReturn::dueAt().
 Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
   const NodeRecord& heir = *state_.findNode(move.to.front());
   const std::string now = "clusterkit rebalance does it now.";
@@ -194,7 +195,7 @@ Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
           since, now};
 }
 
-// As Rebalancer::movesToBegin().
+// This mirrors Rebalancer::movesToBegin().
 Wait Forecast::waitForTurn(const OwnerChange& move, const std::string& what) const {
   const Rebalance& rebalance = *state_.rebalance;
   if (rebalance.phase == RebalancePhase::Paused)

@@ -1,4 +1,5 @@
-// What the leader will do next, and what holds it up: the part that the explanations of partitions and nodes share.
+// Predicts what the leader will do next, and what delays it. The explanations of partitions and of nodes
+// share this.
 #pragma once
 
 #include <optional>
@@ -10,29 +11,30 @@
 
 namespace clusterkit::explain {
 
-// Nothing while a leader is known.
+// Returns the wait for a leader, or nothing if a leader is known.
 std::optional<Wait> waitForLeader(const Situation& situation);
-// A new leader counts all times anew.
+// Returns the later of `since` and the last election, because a new leader restarts all timers.
 WallTime countedFrom(const ClusterState& state, WallTime since);
 
 class Forecast {
  public:
-  // `situation` outlives it.
+  // Plans the next rebalance on the caller's thread. `situation` must outlive this object.
   explicit Forecast(const Situation& situation);
 
-  // Below feature level 1 these are the defaults, and the leader goes by its own file.
+  // Returns the cluster's policy. Below feature level 1 this has the defaults, while the leader uses its own
+  // configuration file.
   const RebalancePolicy& policy() const { return policy_; }
-  // The next rebalance; empty while one is under way.
+  // Returns the next rebalance, which is empty while one is in progress.
   const RebalancePlan& plan() const { return plan_; }
   std::size_t nodesThatMayOwn() const;
   std::size_t zonesThatMayOwn() const;
-  std::string shareOf(const NodeRecord& node) const;  // what decides how much it gets
+  std::string shareOf(const NodeRecord& node) const;  // explains the size of the node's share
 
-  // What the node itself waits for, or whoever needs it; none: it is active and well.
+  // Returns what the node, or anything that needs it, waits for. Returns nothing if it is active and healthy.
   std::optional<Wait> troubleOf(const NodeRecord& node) const;
-  // Why a move of plan() has not begun. `what` says the move.
+  // Explains why a move of plan() has not begun. `what` describes the move.
   Wait waitForPlan(const Move& move, const std::string& what) const;
-  // Why a pending move of the rebalance under way has not begun.
+  // Explains why a pending move of the rebalance in progress has not begun.
   Wait waitForTurn(const OwnerChange& move, const std::string& what) const;
 
  private:

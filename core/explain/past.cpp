@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::size_t kMaxEventsRead = 2000;
 
-// `decide`: true for the wanted event, false to go on, none to give up.
+// Searches from the newest event back. `decide` returns true for the wanted event, false to continue, and
+// nothing to give up.
 template <class Event>
 std::optional<WallTime> timeOfNewest(const ClusterState& state, const auto& decide) {
   const std::size_t type = EventBody(Event{}).index();
@@ -70,7 +71,7 @@ std::optional<WallTime> timeOfLastGrantChange(const ClusterState& state, const G
     if (event.grants.size() < event.grantsChanged) return std::nullopt;  // it may be among those not listed
     const auto isIt = [&](const GroupChange::Grant& grant) { return grant.partition == partition.name; };
     if (std::ranges::any_of(event.grants, isIt)) return true;
-    // Never granted: it is free since the last change that could have made it.
+    // A partition that was never granted has been free since the last change that could have created it.
     return !partition.epoch &&
            (event.kind == GroupChange::Kind::Created || event.kind == GroupChange::Kind::Changed);
   });

@@ -117,14 +117,14 @@ class Simulator {
     nodes_[node.id] = {node.id, node.zone, node.weight, "added"};
   }
 
-  // Empty, or why it is refused.
+  // Returns why the removal is refused, or an empty string if the node was removed.
   std::string tryToRemove(MemberId member, RemoveNode::Consent consent) {
     if (std::string why = dryRun_.whyNotRemove(member, consent); !why.empty()) return why;
     const Outcome outcome = dryRun_.apply(RemoveNode{member, LeaveReason::RemovedByAdmin, consent});
     return outcome.applied() ? "" : outcome.message;
   }
 
-  // Where the removal is refused for last copies, this does what the operator would have to do.
+  // If the removal is refused because of last copies, this does what the operator would have to do.
   void remove(const NodeRecord& node) {
     using Consent = RemoveNode::Consent;
     const MemberId member = node.spec.member;
@@ -270,7 +270,7 @@ class Simulator {
   const std::set<MemberId> failing_;
   DryRun dryRun_;
   std::map<NodeId, Simulation::Node> nodes_;
-  std::vector<PartitionId> ownerless_;  // among the offline ones
+  std::vector<PartitionId> ownerless_;  // the offline partitions that have no owner left
   std::uint64_t lastMember_ = 0;
   Simulation out_;
 };

@@ -1,4 +1,4 @@
-// What would happen if nodes failed, came or were removed.
+// Predicts what would happen if nodes failed, joined or were removed.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +11,10 @@
 
 namespace clusterkit::explain {
 
-inline constexpr std::size_t kMaxChangedNodes = 200;  // that are added or removed
+inline constexpr std::size_t kMaxChangedNodes = 200;  // the limit for nodes that are added or removed
 
-// The failures come first, all at once. Then nodes are added, then removed, and only then copies move.
+// The changes to simulate. The failures happen first, all at once. Then nodes are added, then removed, and
+// only then do copies move.
 struct WhatIf {
   struct NewNode {
     NodeId id;
@@ -44,16 +45,18 @@ struct Simulation {
 
   std::string summary;
   std::vector<std::string> findings;
-  // From the live map to the map when all has come to rest.
+  // These compare the current map with the map after all moves have finished.
   std::size_t copiesMoved = 0;
   std::vector<Move> moves;
-  std::vector<Node> nodes;  // by id
-  // Right after the changes, before anything is copied: no live copy; only one, where the cluster wants more.
+  std::vector<Node> nodes;  // sorted by id
+  // The partitions at risk right after the changes, before anything is copied. `offline` ones have no live
+  // copy. `lastCopies` have only one, although the cluster wants more.
   std::vector<PartitionId> offline, lastCopies;
 };
 
-// Throws std::invalid_argument with a line for people. It takes seconds with thousands of partitions; once `goesOn` says
-// false, it ends soon with an incomplete result.
+// Runs the simulation on the caller's thread, which takes seconds with thousands of partitions. Once `goesOn`
+// returns false, it soon ends with an incomplete result. Throws std::invalid_argument with a message for
+// people if the changes are invalid.
 Simulation simulate(
     const Situation& situation, const WhatIf& changes,
     const std::function<bool()>& goesOn = [] { return true; });

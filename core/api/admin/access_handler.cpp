@@ -1,4 +1,5 @@
-// /v1/access and /v1/tokens: who may do what. A token's secret is in one answer only: that which makes the token.
+// /v1/access and /v1/tokens: authentication and permissions. A token's secret appears only in the response
+// that creates the token.
 #include <stdexcept>
 
 #include "api/admin/expiries.hpp"

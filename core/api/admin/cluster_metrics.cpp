@@ -113,7 +113,7 @@ void addEngine(Gauges& gauges, const EngineStatus& engine) {
     add("clusterkit_engine_quota_bytes", "Storage quota of the engine.", engine.quotaBytes);
 }
 
-// Partitions that wait for an owner to copy their data.
+// Counts the partitions that wait for an owner to copy their data.
 std::size_t partitionsCopying(const ClusterState& state) {
   if (!isSafe(state)) return state.handoffs.size();
   std::size_t count = 0;

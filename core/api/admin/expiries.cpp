@@ -11,7 +11,8 @@ std::chrono::seconds timeLeft(const facade::CertificateEnd& certificate, WallTim
   return certificate.ends - std::chrono::floor<std::chrono::seconds>(now);
 }
 
-// Nothing while access is open, or a token never ends. 0: none is left.
+// Returns the time until the last administrator's token expires, or 0 if none is left. Returns nothing while
+// authentication is disabled, or if such a token never expires.
 std::optional<std::chrono::seconds> administrationLeft(const ClusterState& state, WallTime now) {
   if (!state.accessClosed) return std::nullopt;
   const WallTime until = administeredUntil(state.tokens, now).value_or(now);

@@ -1,4 +1,4 @@
-// GET /v1/load: writes, latency and lag of this node in its last minutes.
+// GET /v1/load: this node's writes, latency and lag during the last minutes.
 #include "api/admin/routes.hpp"
 #include "base/json_text.hpp"
 #include "cluster/codec/event_json.hpp"

@@ -1,4 +1,4 @@
-// GET /openapi.yaml, /v1/openapi.yaml: docs/openapi.yaml as it was at the build.
+// GET /openapi.yaml, /v1/openapi.yaml: the copy of docs/openapi.yaml that the build has embedded.
 #include "api/admin/routes.hpp"
 #include "base/embedded_file.hpp"
 #include "http/common/query.hpp"
@@ -12,7 +12,7 @@ namespace {
 
 void serveDescription(Call& call) {
   const Query none(call.request.query, {});
-  // One copy for all responses, from the first request on.
+  // All responses share one copy, which the first request makes.
   static const CachedBody body{std::make_shared<const std::string>(openApiFiles().front().bytes),
                                std::string(openApiFiles().front().etag)};
   Response response = cachedResponse(body, call.request);

@@ -1,4 +1,5 @@
-// GET /livez, /readyz: about this node alone. They are served without TLS and token, so they tell nothing else.
+// GET /livez, /readyz: the health of this node alone. They are served without TLS and without a token, so
+// they reveal nothing else.
 #include <algorithm>
 
 #include "api/admin/routes.hpp"
@@ -10,7 +11,8 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::seconds kSilenceUntilDead{30};  // WatchdogSec of the Debian package
-constexpr int kTimesLongerAtWork = 4;  // for a loop that computes, with a large state for example
+// A loop that is using the CPU, for example on a large state, gets this many times longer.
+constexpr int kTimesLongerAtWork = 4;
 
 void answerProbe(Call& call, const char* field, const std::string& problem) {
   JsonText json;

@@ -1,4 +1,4 @@
-// POST /v1/node/reload: this node takes its configuration as it is now.
+// POST /v1/node/reload: this node reloads its configuration.
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/json_text.hpp"

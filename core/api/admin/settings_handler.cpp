@@ -19,7 +19,8 @@ bool hasEffect(std::string_view name, const Membership& membership) {
   return !membership.quorumOutside || name != "max_voters";
 }
 
-// The number of the option with this name.
+// Returns the index of the option with this name in `group`. Throws RequestError if no such option has an
+// effect.
 std::size_t optionNamed(const SettingsGroup& group, const Membership& membership, const std::string& name,
                         const std::string& value) {
   std::vector<std::string> names;
@@ -52,7 +53,8 @@ SettingsGroup::Values parseValues(const SettingsGroup& group, const Membership& 
   return values;
 }
 
-// A program may write back all that it has read, also a setting that the feature level does not allow yet.
+// A client may write back everything that it has read, including a setting that the feature level does not
+// allow yet.
 void dropUnchangedNewSettings(const SettingsGroup& group, const ClusterState& state,
                               SettingsGroup::Values& values) {
   if (values.size() < 2 || !state.exists() || group.whyNone(state)) return;

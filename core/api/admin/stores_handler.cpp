@@ -1,4 +1,5 @@
-// The applications' stores: /v1/stores; /v1/nodes/{id}/store, where one starts and reports; /v1/nodes/{id}/partitions.
+// Application stores: /v1/stores, /v1/nodes/{id}/partitions, and /v1/nodes/{id}/store, where a store starts
+// and reports.
 #include <algorithm>
 
 #include "api/admin/routes.hpp"
@@ -14,7 +15,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kMaxStoreStartBody = std::size_t{1} << 20;  // a mark for each partition
+constexpr std::size_t kMaxStoreStartBody = std::size_t{1} << 20;  // fits a mark for each partition
 constexpr std::size_t kMaxStoreReportBody = 4096;
 
 std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
@@ -62,7 +63,8 @@ void readStart(const JsonBody& body, StartStore& start) {
   std::ranges::sort(marks.entries, {}, &MarkList::Entry::partition);
 }
 
-// What the node's store has to copy and may serve: for its start, and for whoever has missed events.
+// Lists what the node's store has to copy and may serve. A store reads this when it starts or has missed
+// events.
 Response partitionsOf(const ClusterState& state, const NodeId& id) {
   const MemberId member = requireNode(state, id).spec.member;
   JsonText json;
@@ -162,7 +164,7 @@ void StoresHandler::start(Call& call) const {
   });
 }
 
-// The store reads the owners anew when the response differs from the last one.
+// The store reads the owners again when the response differs from the previous one.
 void StoresHandler::heartbeat(Call& call) const {
   const Query none(call.request.query, {});
   const JsonBody body(jsonIn(call.request));

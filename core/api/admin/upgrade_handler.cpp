@@ -1,5 +1,5 @@
-// GET /v1/upgrade: which nodes have to be upgraded before the cluster uses what is new; POST
-// /v1/upgrade/finish.
+// GET /v1/upgrade lists the nodes that have to be upgraded before the cluster uses new features. POST
+// /v1/upgrade/finish activates those features.
 #include <algorithm>
 
 #include "api/admin/routes.hpp"
@@ -52,7 +52,7 @@ void UpgradeHandler::show(Call& call) const {
   call.responder.respond(std::move(response));
 }
 
-// Asked with a state that is as new as the leader's, or a node that was upgraded just now would be refused.
+// The state must be as new as the leader's. Otherwise a node that was just upgraded would cause a refusal.
 void UpgradeHandler::finish(Call& call) const {
   const Query none(call.request.query, {});
   const auto ask = [this, options = withoutKey(call)](Responder& responder, LogIndex) {

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kAuthorization = "Authorization", kBearer = "Bearer ";
 
-// Null: the request shows no token. Other schemes are for a proxy on the way.
+// Returns the Authorization header, or null if it has no bearer token. Other schemes are meant for a proxy.
 const std::string* credentialsIn(const Request& head) {
   const std::string* value = head.headers.find(kAuthorization);
   if (value == nullptr || !equalsIgnoreCase(std::string_view(*value).substr(0, kBearer.size()), kBearer))
@@ -26,7 +26,8 @@ std::string_view textIn(const std::string& credentials) {
   throw RequestError(code, std::move(message), Applied::no);
 }
 
-// Otherwise all certificates may do the same, so one that names nobody escapes no rules.
+// Tells whether permissions depend on a certificate's name. If they do not, all certificates have the same
+// permissions, so a certificate without a name bypasses nothing.
 bool namesMatter(const ClusterState& state) {
   const auto first = state.tokens.from(kCertificateToken);
   return state.accessClosed || (first && first->key.starts_with(kCertificateToken));
@@ -35,8 +36,9 @@ bool namesMatter(const ClusterState& state) {
 }  // namespace
 
 struct AccessGate::Caller {
-  std::string name;                                // "token 'deploy'"; empty: nobody who is known
-  const std::vector<AccessRule>* rules = nullptr;  // of the state; null: those of everybody
+  std::string name;  // such as "token 'deploy'"; empty for an unauthenticated client
+  // Points into the state. It is null if the caller has no permissions of its own.
+  const std::vector<AccessRule>* rules = nullptr;
 };
 
 void AccessGate::check(const Route& route, const Request& head) const {

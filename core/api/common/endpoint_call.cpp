@@ -33,7 +33,7 @@ bool mayDependOnState(const Call& call, const Error& refusal) {
 }
 
 void callAfterBarrier(const Cluster& api, const Endpoint& endpoint, Call& call, MonotonicTime deadline) {
-  if (!api.reader.state()->exists()) {  // it has no cluster to ask
+  if (!api.reader.state()->exists()) {  // without a cluster, there is no barrier
     call.stateIsCurrent = true;
     return endpoint(call);
   }
@@ -55,7 +55,7 @@ void callEndpoint(const Cluster& api, const Endpoint& endpoint, Call& call, Mono
   } catch (const RequestError& refused) {
     if (!call.responder.pending() || !mayDependOnState(call, refused.error())) throw;
   } catch (const StateMayBeStale&) {
-    // Goes on below, like a refusal.
+    // This is handled below, like a refusal.
   }
   callAfterBarrier(api, endpoint, call, deadline);
 }

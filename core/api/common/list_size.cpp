@@ -10,7 +10,8 @@ bool isLargeCatalog(const ClusterState& state) {
   return isLargeMap(state.services) || isLargeMap(state.nodes);
 }
 
-// A name without records may be the built-in service, of which every node is an instance. Several spellings are rare.
+// A name without records may be the built-in service, of which every node is an instance. A name with several
+// spellings is rare, and counts as large.
 bool isLargeService(const ClusterState& state, std::string_view name) {
   if (!isLargeCatalog(state)) return false;
   const auto bytesOf = [&state](const auto& instance) {

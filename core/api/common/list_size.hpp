@@ -1,6 +1,6 @@
 // Estimates whether a list is too large to write on the HTTP loop. Large lists go to the render thread
-// (Responder::offload), and small ones do not wait behind them. An estimate looks at a bounded number of entries.
-// The functions are pure.
+// (Responder::offload), and small ones do not wait behind them. An estimate looks at a bounded number of
+// entries. The functions are pure.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,8 @@ namespace clusterkit::http {
 // Writing a list up to these sizes takes about a millisecond.
 inline constexpr std::size_t kMaxInlineEntries = 256, kMaxInlineBytes = 256 * 1024;
 
-// Looks at up to `limit` entries from `at` on whose keys start with `prefix`. `bytesOf` gives the size of an entry.
+// Looks at up to `limit` entries from `at` on whose keys start with `prefix`. `bytesOf` returns the size of
+// an entry.
 template <class Cursor, class BytesOf>
 bool isLargeRange(Cursor at, std::string_view prefix, std::uint64_t limit, BytesOf bytesOf) {
   std::size_t entries = 0, bytes = 0;

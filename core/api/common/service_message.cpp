@@ -35,7 +35,7 @@ CheckStatus parseStatus(const JsonBody& body) {
   refuseRequest("field checks[].status: '" + text + "'; expected passing, warning or critical");
 }
 
-// A check is of the kind that it names a target for.
+// The field that holds a check's target determines its kind.
 CheckKind parseKind(const JsonBody& body) {
   std::optional<CheckKind> found;
   for (const CheckKind kind :
@@ -81,7 +81,7 @@ void allowFieldsOf(CheckKind kind, const JsonBody& body) {
   }
 }
 
-// Those of another kind are not in the body.
+// allowFieldsOf() has already refused the options of other kinds of checks.
 void takeOptions(CheckSpec& spec, const JsonBody& body) {
   spec.method = body.text("method").value_or("");
   if (const auto headers = body.object("headers")) spec.headers = headers->textMap();
@@ -148,7 +148,7 @@ void writeCheck(JsonText& json, const ServiceCheck& check) {
 
 std::string firstLine(const std::string& text) { return text.substr(0, text.find('\n')); }
 
-// The first line of what the worst check has said.
+// Returns the first line of the worst check's output.
 std::string problemOfChecks(const ServiceRecord& service) {
   const auto check = std::ranges::max_element(service.checks, {}, &ServiceCheck::status);
   if (check == service.checks.end() || check->status == CheckStatus::Passing) return {};

@@ -24,7 +24,8 @@ void listFromState(const Cluster& api, Call& call, const Query& query,
                    std::function<bool(const ClusterState&)> isLarge,
                    std::function<Response(const ClusterState&)> answer);
 
-// Responds with what `answer` makes of this node's newest state: at once, or from the render thread if `large`.
+// Responds with what `answer` makes of this node's newest state: at once, or from the render thread if
+// `large`.
 void respondWithList(const Cluster& api, Responder& responder, bool large,
                      std::function<Response(const ClusterState&)> answer);
 

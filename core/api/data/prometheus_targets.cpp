@@ -5,7 +5,7 @@
 namespace clusterkit::http {
 namespace {
 
-// What the name of a label may have.
+// Returns the label for a key of meta. Characters that Prometheus does not allow become '_'.
 std::string labelName(std::string_view text) {
   std::string name = "__meta_clusterkit_meta_";
   for (const char c : text) {
@@ -15,7 +15,7 @@ std::string labelName(std::string_view text) {
   return name;
 }
 
-// With a comma on both sides of each, so that a pattern finds one without its neighbours.
+// Each tag has a comma on both sides, so that a pattern can match it regardless of its neighbours.
 std::string joinedTags(const ServiceSpec& spec) {
   std::string all = spec.tags.empty() ? "" : ",";
   for (const std::string& tag : spec.tags) all += tag + ",";
@@ -27,7 +27,7 @@ std::string joinedTags(const ServiceSpec& spec) {
 void writePrometheusTarget(JsonText& json, const ClusterState& state, const ServiceView& instance) {
   const ServiceRecord& service = *instance.service;
   json.beginObject().key("targets").beginArray().string(addressOf(state, service)).endArray();
-  std::map<std::string, std::string> labels;  // two entries of meta may have the same name here
+  std::map<std::string, std::string> labels;  // two entries of meta may map to the same label
   for (const auto& [name, value] : service.spec.meta) labels.emplace(labelName(name), value);
   json.key("labels").beginObject();
   json.field("__meta_clusterkit_service", service.spec.service)

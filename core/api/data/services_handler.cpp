@@ -1,5 +1,5 @@
-// The services that applications find by name. GET /v1/services, GET /v1/services/{name}, PUT and DELETE
-// /v1/services/{name}/{id}, POST …/{id}/pass, warn and fail; GET /v1/prometheus-targets.
+// Service discovery: GET /v1/services and /v1/services/{name}; PUT and DELETE /v1/services/{name}/{id}; POST
+// …/{id}/pass, warn and fail; GET /v1/prometheus-targets.
 #include <algorithm>
 #include <functional>
 
@@ -29,7 +29,7 @@ ServiceQuery queryOf(const Query& query) {
 
 std::string instanceJson(const ClusterState& state, const NodeId& node, const std::string& id) {
   const ServicePointer* service = state.services.find(keyOnNode(node, id));
-  if (service == nullptr)  // somebody else was faster
+  if (service == nullptr)  // another request has removed it already
     throw RequestError(ErrorCode::notFound, "service " + id + " was removed at once from node " + node);
   const CheckStatus status = worst(conditionOf(state, node), checkedStatus(**service));
   JsonText json;
@@ -37,7 +37,7 @@ std::string instanceJson(const ClusterState& state, const NodeId& node, const st
   return json.take();
 }
 
-// The instance that a request is about. Elsewhere there may be another one with this id.
+// Returns the instance on `node`, or throws RequestError. Another node may have an instance with the same id.
 const ServiceRecord& require(const ClusterState& state, const NodeId& node, const std::string& name,
                              const std::string& id) {
   const ServiceRecord* service = findService(state, node, id);
@@ -53,7 +53,7 @@ const ServiceRecord& require(const ClusterState& state, const NodeId& node, cons
   throw RequestError(ErrorCode::notFound, message, Applied::no);
 }
 
-// The check that a report without a name means.
+// Returns the check to which a report without a check's id applies.
 std::string onlyTtlOf(const ServiceRecord& service) {
   std::string found;
   for (const ServiceCheck& check : service.checks) {
@@ -75,7 +75,7 @@ void writeServiceSummary(JsonText& json, const ServiceSummary& service) {
   json.endArray().endObject();
 }
 
-// The summaries count only the instances on this node, which follow them in full.
+// The summaries count only the instances on this node. The full instances follow the summaries.
 std::string servicesOfNodeJson(const ClusterState& state, const NodeId& node) {
   JsonText json;
   std::vector<ServiceView> instances;
@@ -109,7 +109,7 @@ class ServicesHandler {
   void report(Call& call, CheckStatus status) const;
   void prometheusTargets(Call& call) const;
   NodeId nodeIn(const std::optional<std::string>& asked) const;
-  // Clients that watch the events ask all at once after a change.
+  // Uses the cache, because clients that watch the events all send this request at once after a change.
   // `service` is the one that the list shows, or empty for all. `write` may run later, on the render thread.
   void answerShared(Call& call, const std::string& service,
                     std::function<std::string(const ClusterState&)> write) const;
@@ -137,7 +137,7 @@ void ServicesHandler::addTo(Router& router) {
       {Method::get, "/v1/prometheus-targets", read, 0, [this](Call& call) { prometheusTargets(call); }});
 }
 
-// Unless a node is named, it is this one.
+// Returns the node that the request names, and by default this node.
 NodeId ServicesHandler::nodeIn(const std::optional<std::string>& asked) const {
   return asked ? *asked : cluster_.local.node().id;
 }
@@ -219,7 +219,7 @@ void ServicesHandler::remove(Call& call) const {
   const std::string &name = call.path[0], &id = call.path[1];
   const NodeId node = nodeIn(query.text("node"));
   const auto state = cluster_.reader.state();
-  // With an Idempotency-Key it may be gone because of this request.
+  // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
   if (call.request.headers.find("Idempotency-Key") == nullptr || findService(*state, node, id) != nullptr) {
     requireServices(*state);
     require(*state, node, name, id);

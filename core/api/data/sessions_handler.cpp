@@ -1,4 +1,5 @@
-// POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; GET /v1/locks; POST /v1/locks/resume.
+// POST, GET /v1/sessions; GET, DELETE /v1/sessions/{id}; POST /v1/sessions/{id}/renew; GET /v1/locks; POST
+// /v1/locks/resume.
 #include "api/common/api_answers.hpp"
 #include "api/common/list_size.hpp"
 #include "api/common/request_fields.hpp"
@@ -30,7 +31,7 @@ SessionSpec parseSpec(const JsonBody& body) {
   refuseRequest("behavior must be release or delete, it is '" + behavior + "'");
 }
 
-// All but the end of the object.
+// Leaves the object open.
 void writeSession(JsonText& json, const std::string& id, const Session& session) {
   const SessionSpec& spec = session.spec;
   json.beginObject().field("id", id).field("name", spec.name).field("node", spec.node);
@@ -141,7 +142,7 @@ void SessionsHandler::addTo(Router& router) {
               [this](Call& call) { resumeLocks(call); }});
 }
 
-// A repeated request is answered like the first one, also when the session has ended meanwhile.
+// A retry gets the same response as the first request, even if the session has ended since.
 void SessionsHandler::create(Call& call) const {
   const Query query(call.request.query, {});
   const SessionSpec spec = parseSpec(JsonBody(jsonIn(call.request)));

@@ -9,7 +9,7 @@
 namespace clusterkit::http {
 namespace {
 
-// What the caller may read beside the nodes.
+// The caller's read permissions other than that for nodes.
 struct CheckRights {
   bool sinkErrors = false, groups = false;
 };

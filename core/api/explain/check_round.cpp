@@ -15,7 +15,7 @@ namespace {
 using RoundClock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kPeerTimeout{750};  // for all requests to one node
-// A partition that a worker could take is looked at again, so that a hand-over is no finding.
+// A partition that a worker could take is checked again, so that a handover is not reported as a problem.
 constexpr std::chrono::milliseconds kBetweenGroupLooks{150}, kLastGroupLook{900};
 
 class PeerSource final : public diagnosis::Source {
@@ -23,7 +23,8 @@ class PeerSource final : public diagnosis::Source {
   PeerSource(PeerReader reader, std::string address)
       : reader_(std::move(reader)), address_(std::move(address)) {}
 
-  // A node that has told its status is there. What else it does not tell, as older versions do not, is not known.
+  // A node that responds to /v1/status is up. If another request fails, as it does with older versions, that
+  // information is merely unknown.
   ClientAnswer get(const std::string& target) override {
     const auto left = std::max(std::chrono::ceil<std::chrono::milliseconds>(deadline_ - RoundClock::now()),
                                std::chrono::milliseconds(1));

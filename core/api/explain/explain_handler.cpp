@@ -1,4 +1,5 @@
-// GET /v1/explain: why a partition, a node or a partition of a group is as it is. GET /v1/partitions/{id}/owners.
+// GET /v1/explain explains the state of a partition, a node or a group's partition. GET
+// /v1/partitions/{id}/owners has the history of a partition's owners.
 #include <algorithm>
 #include <optional>
 
@@ -18,7 +19,7 @@ namespace {
   throw RequestError(ErrorCode::notFound, std::move(message), Applied::no);
 }
 
-// "partition-7" or "7".
+// Accepts "partition-7" and "7".
 PartitionId namedPartition(const ClusterState& state, const std::string& text) {
   const auto partition = parsePartitionId(parseDecimal(text) ? "partition-" + text : text);
   if (!partition && !parseDecimal(text))

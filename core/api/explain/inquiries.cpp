@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::size_t kMaxCheckWaiters = 4096;
 constexpr ThreadWorkers::Limits kChecker{.threads = 1, .queued = 1}, kExplainers{.threads = 2, .queued = 16};
-// A round serves for four times what it took, within these limits: a cheap check is new, and a costly one is rare.
+// A round is reused for four times its duration, within these limits. So a cheap check is fresh, and an
+// expensive one runs rarely.
 constexpr Duration kMinRoundReuse = std::chrono::milliseconds(200), kMaxRoundReuse = std::chrono::seconds(1);
 constexpr int kServesPerCost = 4;
 
@@ -30,7 +31,7 @@ void respondOrFail(Responder& responder, const std::function<Response()>& respon
   }
 }
 
-// A request that is dropped from the queue tells its client to ask another node.
+// A request that is dropped from the queue gets 503, so that its client tries another node.
 struct QueuedInquiry {
   explicit QueuedInquiry(Responder& taken) : responder(std::move(taken)) {}
   ~QueuedInquiry() { responder.fail(busyError("this node is busy with such requests, or is stopping")); }
@@ -100,7 +101,7 @@ void Inquiries::runRound() {
   }
 }
 
-// The waiters go first: the round that is cut short would tell them that no node answers.
+// The waiters fail first, because the aborted round would tell them that no node responds.
 void Inquiries::stop() {
   std::vector<Waiter> waiters;
   {

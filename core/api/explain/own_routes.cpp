@@ -11,7 +11,7 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::milliseconds kOwnTimeout{400};
-// The plan is made on the leader's loop, and takes it up to 0.1 s.
+// A plan costs the leader up to 0.1 s of CPU time, so its response is cached.
 constexpr std::string_view kPlanTarget = "/v1/rebalance?dry_run=true";
 constexpr std::chrono::seconds kPlanIsGoodFor{5};
 constexpr std::size_t kWorthKeeping = 16 * 1024, kMaxBodiesKept = 3;
@@ -40,8 +40,9 @@ class OwnExchange {
       for (Delivery& delivery : mailbox_->takeRemote()) {
         if (auto* whole = std::get_if<WholeAnswer>(&delivery.what)) return std::move(whole->response);
         if (const auto* resumption = std::get_if<Resumption>(&delivery.what)) run(resumption->work);
+        // A poll responds at once, without waiting for a change.
         if (const auto* begin = std::get_if<PollBegin>(&delivery.what))
-          run([begin](Responder& next) { next.respond(begin->poll->giveUp()); });  // as it is now
+          run([begin](Responder& next) { next.respond(begin->poll->giveUp()); });
       }
       limits.await(woken_.descriptor(), POLLIN);
     }

@@ -1,4 +1,4 @@
-// POST /v1/simulate: what would happen if nodes failed, came or were removed. It changes nothing.
+// POST /v1/simulate: what would happen if nodes failed, joined or were removed. It changes nothing.
 #include <stdexcept>
 
 #include "api/common/request_fields.hpp"
@@ -59,7 +59,7 @@ std::string simulationJson(const explain::Simulation& simulation) {
   return json.endObject().take();
 }
 
-// Within the time after which the server would give the request up.
+// The simulation stops before the server's timeout for the request.
 Response simulationResponse(const Cluster& cluster, const explain::WhatIf& changes,
                             const AbortSwitch& abort) try {
   const explain::Situation situation = situationOf(cluster);

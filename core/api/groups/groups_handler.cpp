@@ -1,4 +1,4 @@
-// GET /v1/groups; GET, PUT, DELETE /v1/groups/{group}; its loads, its pins, and the end of its wait.
+// GET /v1/groups; GET, PUT, DELETE /v1/groups/{group}; a group's loads and pins; POST …/resume.
 #include <map>
 #include <mutex>
 
@@ -16,8 +16,8 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kMaxGroupBody =
-    3 * 1024 * 1024;  // all tasks that a group may have, with their longest names
+// This fits the maximum number of tasks with the longest names.
+constexpr std::size_t kMaxGroupBody = 3 * 1024 * 1024;
 constexpr std::size_t kMaxPinBody = 4096;
 
 SetGroup parseGroupSettings(const JsonBody& body, const std::string& group) {
@@ -60,10 +60,10 @@ Response groupsPage(const ClusterState& state, const std::string& prefix, const 
   return response;
 }
 
-// The maps of groups, each written once for all routers of one HTTP thread. Its render thread uses them, too.
+// Caches the maps of groups for all clients of one HTTP loop. The loop's render thread uses the cache, too.
 class GroupMaps {
  public:
-  // The same on every node. The cluster's id tells generations apart.
+  // The ETag is the same on every node. The cluster's id distinguishes generations.
   static std::string etagOf(const ClusterState& state, const Group& group) {
     return "\"" + hex64(state.facts->id.value) + "-" + std::to_string(group.version.value) + "\"";
   }
@@ -89,7 +89,7 @@ class GroupMaps {
   std::map<std::string, CachedBody> maps_;
 };
 
-// Waits until the map is another one than the client has.
+// Waits until the map differs from the client's.
 class MapPoll final : public LongPoll {
  public:
   MapPoll(const Cluster& api, GroupMaps& maps, std::string group, std::string known, bool waits,
@@ -196,7 +196,7 @@ void GroupsHandler::list(Call& call) const {
        limit](const ClusterState& state) { return groupsPage(state, prefix, after, limit); });
 }
 
-// Always as a poll: a large map is not written on the node loop.
+// This always uses a poll, so that a large map is not written on the node loop.
 void GroupsHandler::show(Call& call) {
   const Query query(call.request.query, {"wait", "consistency"});
   const Duration wait = waitIn(query, Duration{});
@@ -253,7 +253,7 @@ void GroupsHandler::remove(Call& call) const {
 }
 
 void GroupsHandler::pin(Call& call) const {
-  const Query query(call.request.query, {});  // as at every route, before the body
+  const Query query(call.request.query, {});  // as on every route, this is checked before the body
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"worker"});
   change(call, PinPartition{call.path[0], call.path[1], body.requiredText("worker")});

@@ -14,7 +14,7 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kMaxReportBody = 3 * 1024 * 1024;  // a load for every partition that a group may have
+constexpr std::size_t kMaxReportBody = 3 * 1024 * 1024;  // fits a load for every partition of a group
 // This is above kMaxInlineBody, because on the render thread a renewal may have to wait for one list.
 constexpr std::size_t kMaxInlineReport = 256 * 1024;
 constexpr double kHighestLoad = 1e18;
@@ -56,7 +56,7 @@ std::vector<PartitionLoad> parseLoads(const JsonBody& body) {
   return loads;
 }
 
-// Waits until the grants of a run are other ones than it has seen.
+// Waits until the grants of a run differ from those that the worker has seen.
 class GrantsPoll final : public LongPoll {
  public:
   GrantsPoll(const Cluster& api, ReportWorker run, LogIndex version, StreamAuthorization permit)
@@ -145,7 +145,7 @@ void WorkersHandler::renew(Call& call) const {
                                                                             const Outcome& outcome) {
     if (!outcome.applied()) throw RequestError(errorOf(outcome));
     const auto state = api_.reader.state();
-    // An older state may have grants that are over.
+    // An older state may have grants that have been revoked.
     requireRenewalApplied(*state, outcome.index);
     const WorkerRecord* worker = findRun(*state, run);
     const Duration longest = worker != nullptr ? worker->ttl / 3 : Duration{};
@@ -155,7 +155,8 @@ void WorkersHandler::renew(Call& call) const {
   facade::renewWorker(api_, std::move(duty), clusterDeadline(), std::move(done));
 }
 
-// Without its run, the request may come from anybody while the worker still works.
+// A request without `run` may come from anybody while the worker is still working, so it only evicts the
+// worker.
 void WorkersHandler::leave(Call& call) const {
   const Query query(call.request.query, {"run"});
   const std::string &group = call.path[0], &id = call.path[1];

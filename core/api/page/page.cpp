@@ -21,7 +21,7 @@ constexpr const char* kPagePolicy =
     "'none'; "
     "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
-// Null: the page has no such file.
+// Returns null if the web UI has no such file.
 const EmbeddedFile* pageFileAt(std::string_view path) {
   if (!path.starts_with(kPageFolder)) return nullptr;
   const std::string_view name = path == kPageFolder ? "index.html" : path.substr(kPageFolder.size());
@@ -53,7 +53,7 @@ Response pageResponseTo(const Request& request) {
                       .headers = {},
                       .body = "The web UI is at ui/\n",
                       .position = {}};
-    return redirect.with("Location", "ui/");  // relative: a proxy may have a path before it
+    return redirect.with("Location", "ui/");  // relative, because a proxy may add a path prefix
   }
   Response response =
       cachedResponse({std::make_shared<const std::string>(file->bytes), std::string(file->etag)}, request);

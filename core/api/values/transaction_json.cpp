@@ -43,7 +43,7 @@ ValueOperation parseOperation(const JsonBody& body) {
   refuseRequest("expected put, delete, delete_prefix and get");
 }
 
-// Errors name the place of the entry.
+// An error message names the index of the entry.
 template <class Entry>
 std::vector<Entry> parseEntries(const std::vector<JsonBody>& list, const std::string& what,
                                 Entry (*read)(const JsonBody&)) {

@@ -23,7 +23,7 @@ std::string parseValueBytes(const JsonBody& body) {
   const std::optional<std::string> encoded = body.text("value_base64");
   if (text.has_value() == encoded.has_value()) refuseRequest("a put has either value or value_base64");
   if (text) return *std::move(text);
-  // The decoder passes over white space, and over a last group that is cut short.
+  // The decoder ignores white space, and an incomplete last group.
   std::optional<std::string> bytes = fromBase64(*encoded);
   if (!bytes || (bytes->size() + 2) / 3 * 4 != encoded->size())
     refuseRequest("value_base64 must be base64 with padding and without white space, it is " +

@@ -14,7 +14,8 @@ JsonText itemOf(std::string_view change) {
   return json;
 }
 
-// False when nobody has them any more.
+// Fills in the bytes of `change` from the state if the history has lost them. Returns false if the state no
+// longer has that version.
 bool completeBytes(ValueChange& change, const ClusterState& state) {
   if (change.kind == ValueChange::Kind::Deleted || change.bytes) return true;
   const StoredValue* present = state.findValue(change.key);
@@ -60,21 +61,22 @@ ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t byte
     cursor_ = {state.facts->id, turn.newest(), false, {}};
     turn.give("reset", itemOf("reset").endObject().take());
   }
-  // Otherwise this node is behind the cursor, or its history gets the newest changes in a moment.
+  // If the cursor is not at the newest event, this node lags behind it, or its history is about to get the
+  // newest changes.
   if (!cursor_.synced && cursor_.last == turn.newest()) givePresent(turn);
   return turn.room == 0 ? Stop::Midway : Stop::AtEnd;
 }
 
-// False when one of them cannot be told.
+// Returns false if a change is no longer available.
 bool ValueWatch::giveChanges(Turn& turn) {
   if (!cursor_.synced && cursor_.given.empty()) cursor_.last = std::max(cursor_.last, turn.newest());
   while (turn.room > 0 && cursor_.last < turn.newest()) {
     ValueHistory::Reading reading = history_.read(*interest_, turn.state, cursor_.last, turn.room);
     if (reading.lost) return false;
     const bool reachedEnd = reading.changes.empty();
-    if (!cursor_.synced)  // these come as present values
+    if (!cursor_.synced)  // later keys are sent as present values
       std::erase_if(reading.changes, [this](const auto& kept) { return kept.change.key > cursor_.given; });
-    // Before any is given, so that nobody gets half a transaction.
+    // All bytes are found before any change is sent, so that no watcher gets half a transaction.
     for (auto& kept : reading.changes)
       if (!completeBytes(kept.change, turn.state)) return false;
     for (auto& [seq, change] : reading.changes) {

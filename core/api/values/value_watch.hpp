@@ -28,7 +28,7 @@ class ValueWatch {
   // Receives one item; `change` names its kind. During the call, cursor() is the position after the item.
   using Take = std::function<void(std::string_view change, Body json)>;
   // Passes about `bytes` of items to `take`, in order. The changes of one command are never split. Returns
-  // Midway if it stopped before it had reached `state`.
+  // Midway if `bytes` are used up, in which case more items may be ready.
   Stop advance(const ClusterState& state, std::size_t bytes, const Take& take);
 
   std::string cursor() const { return textOf(cursor_, keys_); }

@@ -10,14 +10,14 @@
 namespace clusterkit::http {
 namespace {
 
-// It only notices a client's mistake: access is checked by the keys of the request.
+// The mark only detects a client's mistake. Access is checked against the keys of the request.
 std::string markOf(const WatchedKeys& keys) {
   return hex64(sipHash(HashSeed{keys.isPrefix ? 1U : 0U}, keys.text)).substr(0, 8);
 }
 
 }  // namespace
 
-// cluster.event.mark, and until `synced` also .p and the last key.
+// The format is CLUSTER.EVENT.MARK. Until `synced`, ".p" and the last key in hex follow.
 std::string textOf(const WatchCursor& cursor, const WatchedKeys& keys) {
   std::string text =
       hex64(cursor.cluster.value) + "." + std::to_string(cursor.last.value) + "." + markOf(keys);

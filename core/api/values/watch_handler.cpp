@@ -1,4 +1,4 @@
-// GET /v1/watch: long poll, or server-sent events for those who accept them.
+// GET /v1/watch: a long poll, or server-sent events for clients that accept them.
 #include <memory>
 #include <utility>
 
@@ -53,7 +53,7 @@ class WatchPoll final : public LongPoll {
   const StreamAuthorization permit_;
 };
 
-// Each item has the cursor as its id, so a browser goes on by itself.
+// Each item has the cursor as its id, so a browser resumes by itself.
 class WatchStream final : public StreamSource {
  public:
   WatchStream(const Cluster& api, ValueWatch watch, StreamAuthorization permit)
@@ -126,14 +126,15 @@ void WatchHandler::watch(Call& call) {
                        StreamAuthorization(call, *state),
                        std::chrono::steady_clock::now() + waitIn(query, kWatchWait),
                        asksFor(call.request, kEventStream)};
-  // A browser comes back to the address that it began with, and tells in a header where it was.
+  // A browser reconnects to its original URL, and sends its position in a header.
   const std::string* resumed = request.streams ? call.request.headers.find("Last-Event-ID") : nullptr;
   const std::string cursor = resumed != nullptr ? *resumed : query.text("cursor").value_or("");
   if (!cursor.empty()) request.cursor = parseWatchCursor(cursor, request.keys);
   if (request.streams && !state->exists()) return call.responder.respond(endedStream("starting"));
   requireCluster(*state);
   if (request.cursor.cluster == state->facts->id) return begin(call.responder, request);
-  // It begins with `reset`, and this node may be behind, or left over from before a restore.
+  // This watch begins with `reset`. It needs a barrier, because this node may lag, or be left over from
+  // before a restore.
   auto responder = std::make_shared<Responder>(std::move(call.responder));
   api_.proposer.readBarrier(clusterDeadline(), [this, responder, request](Answer<LogIndex> point) {
     if (point) return responder->resume([this, request](Responder& to) { begin(to, request); });
@@ -151,7 +152,7 @@ void WatchHandler::begin(Responder& responder, const WatchRequest& request) {
   head.contentType = kEventStream;
   head.body = Body("retry: 1000\n\n");
   head.with("Vary", "Accept");
-  head.with("X-Accel-Buffering", "no");  // nginx would collect items before it passes them on
+  head.with("X-Accel-Buffering", "no");  // otherwise nginx buffers the items
   responder.stream(std::move(head), std::make_unique<WatchStream>(api_, std::move(watch), request.permit));
 }
 

@@ -15,14 +15,15 @@
 namespace clusterkit::consul::filter {
 
 inline constexpr std::size_t kMaxExpressionBytes = 8 * 1024;
-inline constexpr std::size_t kMaxDepth = 32;  // parentheses and `not` within each other
+inline constexpr std::size_t kMaxDepth = 32;  // the nesting of parentheses and `not`
 
 enum class Operator : std::uint8_t { Equal, Contains, IsEmpty, Matches };  // `in` is Contains
 
 struct Condition {
   std::vector<std::string> selector;
   Operator op = Operator::Equal;
-  // Not the same as `not` in front: a selector that passes a list asks whether any element meets the condition.
+  // This differs from a leading `not`: a selector that passes through a list tests whether any element meets
+  // the condition.
   bool negated = false;
   std::string value = {};
 };
@@ -30,7 +31,7 @@ struct Condition {
 struct Formula {
   enum class Kind : std::uint8_t { Leaf, Not, And, Or };
   Kind kind = Kind::Leaf;
-  std::size_t condition = 0;  // a leaf's place in Expression::conditions
+  std::size_t condition = 0;  // a leaf's index in Expression::conditions
   std::vector<Formula> operands = {};
 };
 
@@ -39,7 +40,7 @@ struct Expression {
   std::vector<Condition> conditions;
 };
 
-// Throws FilterError.
+// Throws FilterError if the text is malformed or exceeds a limit.
 Expression parseExpression(std::string_view text);
 
 }  // namespace clusterkit::consul::filter

@@ -21,7 +21,7 @@ std::string citedSelector(const Condition& condition, std::size_t parts = std::s
   return cited(dotted);
 }
 
-// The field that this part of the selector names.
+// Returns the field that this part of the selector names.
 const Field& partOf(const Field& parent, const Condition& condition, std::size_t part) {
   if (parent.type == Type::Map) return parent.parts.front();
   for (const Field& field : parent.parts)

@@ -1,4 +1,4 @@
-// Judges the entries of one list by an expression. One thread.
+// Evaluates a filter expression on the entries of one list.
 #pragma once
 
 #include <cstdint>
@@ -15,26 +15,30 @@
 namespace clusterkit::consul::filter {
 
 inline constexpr std::size_t kMaxPatterns = 16;
-// The work that a list may take, so that no filter costs more than a small multiple of writing the list. A step is a
-// value that is passed, or a byte of a text for each instruction of a regular expression.
+// The work budget of one list, so that no filter costs more than a small multiple of writing the list. A step
+// is one visited value, or one byte of text for each instruction of a regular expression.
 inline constexpr std::uint64_t kFreeSteps = 4'000'000, kStepsPerByte = 8;
 
+// One object serves one pass over a list. It is not thread-safe.
 class Filter {
  public:
-  // Throws FilterError.
+  // Compiles `expression` for entries with the fields of `entry`. Throws FilterError if it is malformed, does
+  // not fit those fields, or exceeds a limit.
   Filter(std::string_view expression, const Field& entry);
 
-  // `json` is one entry as JsonText writes it. Throws FilterError when the entries so far have taken too much work.
+  // Tells whether an entry matches. `json` is the entry as JsonText writes it. Throws FilterError when the
+  // entries so far have used up the work budget.
   bool accepts(std::string_view json);
 
  private:
   using Value = JsonIndex::Value;
-  // From a record or a map to its value of this name, or from a list to each element.
+  // One step of a selector: from a record or a map to its value with this name, or from a list to each
+  // element.
   struct Step {
     Field::Type from;
     std::string name;
   };
-  // A condition that fits the fields.
+  // A condition that has been checked against the fields.
   struct Test {
     std::vector<Step> path;
     Field::Type type;  // at the end of the path

@@ -1,4 +1,4 @@
-// A filter is malformed, does not fit its list, or exceeds a limit.
+// The error for a filter that is malformed, does not fit its list, or exceeds a limit.
 #pragma once
 
 #include <stdexcept>
@@ -16,7 +16,7 @@ class FilterError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// The beginning of a client's text in double quotes, as Consul's messages have them.
+// Returns the first 80 bytes of a client's text in double quotes, as in Consul's messages.
 inline std::string cited(std::string_view text) { return '"' + oneLine(cutUtf8(text, 80)) + '"'; }
 
 }  // namespace clusterkit::consul::filter

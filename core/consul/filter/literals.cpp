@@ -21,7 +21,7 @@ bool appendCodePoint(std::string& out, std::uint32_t point) {
   return true;
 }
 
-// `rest` begins behind a backslash, and loses the escape.
+// Decodes the escape at the start of `rest`, which follows a backslash, and removes it from `rest`.
 bool takeEscape(std::string_view& rest, std::string& out) {
   if (rest.empty()) return false;
   constexpr std::string_view kLetters = "abfnrtv\\\"", kMeanings = "\a\b\f\n\r\t\v\\\"";
@@ -42,7 +42,7 @@ bool takeEscape(std::string_view& rest, std::string& out) {
   return *value <= 0xff;
 }
 
-// Takes a prefix with a letter away.
+// Returns the base of an integer, and removes a prefix such as 0x from `text`.
 int takeBase(std::string_view& text) {
   if (text.size() < 2 || text.front() != '0') return 10;
   const std::size_t letter = std::string_view("bBoOxX").find(text[1]);

@@ -1,4 +1,4 @@
-// Values in Go's syntax. Each function returns nothing for a malformed text.
+// Parses literals in Go's syntax. Each function returns nothing for malformed text.
 #pragma once
 
 #include <cstdint>
@@ -8,11 +8,11 @@
 
 namespace clusterkit::consul::filter {
 
-// The length of the string in double quotes with which `text` begins, both quotes included.
+// Returns the length of the double-quoted string at the start of `text`, including both quotes.
 std::optional<std::size_t> quotedLength(std::string_view text);
-// `text` is what stands between double quotes.
+// Decodes the escapes of `text`, which is the content between double quotes.
 std::optional<std::string> unescaped(std::string_view text);
-// With a sign, the prefixes 0b, 0o, 0 and 0x, and underscores between digits.
+// Accepts a sign, the prefixes 0b, 0o, 0 and 0x, and underscores between digits.
 std::optional<std::int64_t> integerOf(std::string_view text);
 std::optional<bool> booleanOf(std::string_view text);
 

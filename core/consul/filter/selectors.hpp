@@ -1,4 +1,4 @@
-// What a filter may select in the entries of each list.
+// The fields that a filter may select in the entries of each list. The functions return static objects.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ struct Field {
   enum class Type : std::uint8_t { Text, Integer, Boolean, Record, Map, List };
   std::string_view name;
   Type type = Type::Text;
-  std::vector<Field> parts = {};  // a record's fields; the one kind of element of a map or a list
+  std::vector<Field> parts = {};  // a record's fields, or the element type of a map or a list
 };
 
 const Field& nodeFields();      // /v1/catalog/nodes

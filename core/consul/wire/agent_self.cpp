@@ -6,7 +6,7 @@
 namespace clusterkit::consul {
 namespace {
 
-// Clients choose by this version what they ask for. Nomad places a service only beside 1.8.0 or later.
+// Clients choose their requests by this version. Nomad places a service only next to 1.8.0 or later.
 constexpr std::string_view kSpokenVersion = "1.8.0";
 
 enum class MemberStatus : std::uint8_t { Alive = 1, Left = 3, Failed = 4 };
@@ -76,7 +76,7 @@ void writeMemberStatistics(JsonText& json, const ClusterState& state) {
 
 }  // namespace
 
-// Every value at the top is an object: clients decode a map of maps.
+// Every top-level value is an object, because clients decode a map of maps.
 std::string selfJson(const ClusterState& state, const facade::NodeView& view, std::string_view leader,
                      const Options& options) {
   constexpr std::uint64_t kSessionTtlMin = 10'000'000'000;

@@ -1,4 +1,5 @@
-// What a node says of itself and of the other members, as Consul's command and schedulers such as Nomad read it. Pure.
+// Describes this node and the other members for Consul's CLI and for schedulers such as Nomad. The functions
+// are pure.
 #pragma once
 
 #include <string>
@@ -10,10 +11,10 @@
 
 namespace clusterkit::consul {
 
-// `leader`: its address; empty without one.
+// Returns the body of /v1/agent/self. `leader` is the leader's address, or empty if there is none.
 std::string selfJson(const ClusterState& state, const facade::NodeView& view, std::string_view leader,
                      const Options& options);
-// `wide`: each name ends with the datacenter.
+// Returns the body of /v1/agent/members. With `wide`, each name ends with the datacenter.
 std::string membersJson(const ClusterState& state, const Options& options, bool wide);
 
 }  // namespace clusterkit::consul

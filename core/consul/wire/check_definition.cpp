@@ -3,7 +3,7 @@
 namespace clusterkit::consul {
 namespace {
 
-// `unit`: a power of ten.
+// `unit` must be a power of ten.
 std::string withFraction(Duration::rep count, Duration::rep unit) {
   std::string fraction = std::to_string(unit + count % unit).substr(1);
   fraction.erase(fraction.find_last_not_of('0') + 1);

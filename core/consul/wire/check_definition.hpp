@@ -1,4 +1,4 @@
-// How an external check is run, as the catalog tells it to the monitor that runs it. Pure.
+// Writes the definition of an external check for the monitor that runs it. The functions are pure.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace clusterkit::consul {
 
-// The field Definition.
+// Writes the field Definition.
 void writeDefinition(JsonText& json, const CheckSpec& spec);
 
-// As Go writes a time: "1h0m0s", "1.5s", "250ms".
+// Formats a duration as Go does: "1h0m0s", "1.5s", "250ms".
 std::string formatGoDuration(Duration time);
 
 }  // namespace clusterkit::consul

@@ -15,13 +15,14 @@ using namespace std::chrono_literals;
 
 constexpr Duration kMinRemoval = 1min, kMinInterval = 10ms;
 
-// How a check is run. As in Consul, a field of another kind of check has no effect, such as Method beside TCP.
+// The fields that define a probe. As in Consul, a field of another kind of check has no effect, such as
+// Method next to TCP.
 constexpr const char* kProbeFields =
     "TTL HTTP TCP GRPC Args ScriptArgs Script Interval Timeout Method Header Body TLSSkipVerify "
     "TLSServerName "
     "TCPUseTLS GRPCUseTLS DisableRedirects SuccessBeforePassing FailuresBeforeWarning FailuresBeforeCritical "
     "OutputMaxSize DeregisterCriticalServiceAfter Shell H2PingUseTLS";
-// Programs send back what they have read; the catalog derives these by itself.
+// The catalog derives these fields itself, but clients send back what they have read.
 constexpr const char* kDerivedFields =
     " ServiceName ServiceTags Type Interval Timeout CreateIndex ModifyIndex";
 
@@ -53,7 +54,7 @@ void readHttp(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignor
   }
 }
 
-// `name`: TCP or GRPC.
+// `name` is "TCP" or "GRPC".
 void readConnection(const RequestFields& fields, const std::string& name, CheckSpec& spec,
                     IgnoredFields& ignored) {
   spec.target = fields.text(name);
@@ -61,7 +62,7 @@ void readConnection(const RequestFields& fields, const std::string& name, CheckS
   if (spec.tls) readCertificate(fields, spec);
 }
 
-// Empty: the check runs none.
+// Returns the program and its arguments, or an empty list if the check runs none.
 std::vector<std::string> parseProgram(const RequestFields& fields) {
   std::vector<std::string> words = fields.texts("Args");
   if (words.empty()) words = fields.texts("ScriptArgs");
@@ -70,14 +71,14 @@ std::vector<std::string> parseProgram(const RequestFields& fields) {
 }
 
 void takeProgram(std::vector<std::string> words, CheckSpec& spec) {
-  if (words.front().find('/') == std::string::npos)
-    words.insert(words.begin(), "/usr/bin/env");  // found by its name
+  // env searches the PATH for the program.
+  if (words.front().find('/') == std::string::npos) words.insert(words.begin(), "/usr/bin/env");
   spec.kind = CheckKind::Script;
   spec.target = words.front();
   spec.arguments.assign(words.begin() + 1, words.end());
 }
 
-// False: it names nothing to probe.
+// Returns false if the check names nothing to probe.
 bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
   for (const char* kind : {"UDP", "DockerContainerID", "AliasNode", "AliasService", "H2PING", "OSService"})
     if (fields.isSet(kind))
@@ -100,7 +101,7 @@ bool readTarget(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ign
   return targets == 1;
 }
 
-// A report changes the status at once, as in Consul: only probes are counted.
+// The thresholds apply only to probes. A report changes the status at once, as in Consul.
 void readCounts(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
   spec.successesBeforePassing = parseCount(fields, "SuccessBeforePassing", ignored);
   spec.failuresBeforeWarning = parseCount(fields, "FailuresBeforeWarning", ignored);
@@ -109,13 +110,13 @@ void readCounts(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ign
     refuseCheck("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
 }
 
-// Clients write zero for a time that they do not give.
+// Clients send zero for an unset duration.
 Duration timeOr(const RequestFields& fields, std::string_view name, Duration fallback, Duration least) {
   const Duration time = fields.time(name);
   return time == Duration{} ? fallback : std::max(time, least);
 }
 
-// Without a target and without TTL, the interval stays zero. So it does for a probe without Interval.
+// The interval stays zero for a check without a target and without TTL, and for a probe without Interval.
 void readProbe(const RequestFields& fields, CheckSpec& spec, IgnoredFields& ignored) {
   spec.interval = timeOr(fields, "TTL", {}, kMinInterval);
   if (readTarget(fields, spec, ignored)) {
@@ -171,7 +172,7 @@ ServiceCheck parseReportedCheck(const RequestFields& fields, IgnoredFields& igno
   CheckSpec& spec = check.spec;
   if (const auto definition =
           ignored.takes(fields, "Definition") ? fields.object("Definition") : std::nullopt) {
-    // Older clients in Go write each time twice.
+    // Older Go clients send each duration in two fields.
     definition->refuseMeaningful(std::string(kProbeFields) +
                                  " IntervalDuration TimeoutDuration DeregisterCriticalServiceAfterDuration");
     readProbe(*definition, spec, ignored);

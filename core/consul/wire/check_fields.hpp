@@ -1,4 +1,5 @@
-// Checks as Consul's clients describe them. Pure. What is wrong is a RequestError or a JsonError.
+// Parses checks in Consul's format. The functions are pure, and throw RequestError or JsonError for invalid
+// input.
 #pragma once
 
 #include <optional>
@@ -10,10 +11,11 @@
 
 namespace clusterkit::consul {
 
-// A check that a member runs; `defaultId` when it has none. ServiceID is for the caller to read.
+// Parses a check that a member runs. It gets `defaultId` if it has no id. The caller reads ServiceID.
 ServiceCheck parseAgentCheck(const RequestFields& fields, const std::string& defaultId,
                              IgnoredFields& ignored);
-// A check that somebody else runs, with its status and its Definition. Node and ServiceID are for the caller to read.
+// Parses a check that an external monitor runs, with its status and Definition. The caller reads Node and
+// ServiceID.
 ServiceCheck parseReportedCheck(const RequestFields& fields, IgnoredFields& ignored);
 std::optional<CheckStatus> parseStatus(const RequestFields& fields);
 

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kNodeHealth = "serfHealth";
 
-// Whoever registers an external check may say how it is run.
+// The definition of an external check is optional.
 bool isDefined(const CheckSpec& spec) { return spec.interval != Duration{}; }
 
 std::string_view typeOf(const ServiceRecord& service, const CheckSpec& spec) {

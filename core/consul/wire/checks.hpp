@@ -1,4 +1,5 @@
-// Checks as Consul's clients know them. Every node has one called serfHealth, which is our failure detector. Pure.
+// Checks in Consul's format. Every node has a check named serfHealth, which stands for ClusterKit's failure
+// detector. The functions are pure.
 #pragma once
 
 #include <functional>
@@ -10,27 +11,28 @@
 
 namespace clusterkit::consul {
 
-// "serfHealth" <-> kNodeCheck; all others have the same id here and there.
+// These translate between "serfHealth" and kNodeCheck. All other ids are the same in both APIs.
 std::string ownCheckId(std::string_view id);
 std::string_view consulCheckId(std::string_view id);
 
+// A check for output. It refers to the state, which must outlive it.
 struct CheckView {
   std::string_view node;
   std::string_view id, name, notes, output, type;
   CheckStatus status = CheckStatus::Critical;
-  const ServiceRecord* service = nullptr;  // null: of the node
+  const ServiceRecord* service = nullptr;  // null for a check of the node
   LogIndex createdAt, changedAt;
-  const CheckSpec* definition = nullptr;  // of an external check, for the program that runs it
+  const CheckSpec* definition = nullptr;  // set for an external check, for the monitor that runs it
 };
 void writeCheck(JsonText& json, const CheckView& check);
 
 using UseCheck = std::function<void(const CheckView&)>;
-void forChecksOfNode(const ClusterState& state, std::string_view node,
-                     const UseCheck& use);  // not of its services
+// Visits the checks of the node itself, without those of its services.
+void forChecksOfNode(const ClusterState& state, std::string_view node, const UseCheck& use);
 void forChecksOf(const ServiceRecord& service, const UseCheck& use);
 void forAllChecks(const ClusterState& state, const UseCheck& use);
 
-// An entry of /v1/health/service: the node, the service, and the checks of both.
+// Writes an entry of /v1/health/service: the node, the service, and the checks of both.
 void writeWithChecks(JsonText& json, const ClusterState& state, const ServiceRecord& service,
                      std::string_view datacenter);
 

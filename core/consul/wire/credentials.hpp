@@ -1,12 +1,13 @@
-// The token of a request: Consul's clients have three places for it.
+// Finds the token of a request, which Consul's clients may send in three places.
 #pragma once
 
 #include "http/common/message.hpp"
 
 namespace clusterkit::consul {
 
-// The head as http::AccessGate reads it: with the token in Authorization, and without one that is none of ours while
-// access is open. Many clients send whatever somebody once wrote into their configuration.
+// Returns a copy of `head` for http::AccessGate, with the token in the Authorization header. While
+// authentication is disabled, a token that does not have ClusterKit's format is dropped, because many clients
+// send a stale one from their configuration.
 http::Request withToken(const http::Request& head, bool accessClosed);
 
 }  // namespace clusterkit::consul

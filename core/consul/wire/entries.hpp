@@ -1,4 +1,4 @@
-// Keys with their values, as Consul's clients read them. Pure.
+// Keys and values in Consul's format. The functions are pure.
 #pragma once
 
 #include <string>
@@ -9,15 +9,16 @@
 
 namespace clusterkit::consul {
 
-// The session that holds the key; empty: none does.
+// Returns the session that holds the key's lock, or an empty string.
 std::string_view holderOf(const ClusterState& state, std::string_view key);
 
 // {"Key":…,"Value":…,"Flags":…,"Session"?:…,"LockIndex":…,"CreateIndex":…,"ModifyIndex":…}
 void writeEntry(JsonText& json, std::string_view key, const ConsulValue& value, std::string_view holder);
 
-// Arrays; empty ones are for the caller to answer.
+// Returns a JSON array of the entries below `prefix`. The caller decides how to respond if it is empty.
 std::string entriesBelow(const ClusterState& state, std::string_view prefix);
-// Only names. Those that go on behind `separator` are cut there, and named once.
+// Returns a JSON array of the keys below `prefix`. Keys that continue after `separator` are cut there, and
+// listed once.
 std::string keysBelow(const ClusterState& state, std::string_view prefix, std::string_view separator);
 
 }  // namespace clusterkit::consul

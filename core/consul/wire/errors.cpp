@@ -8,12 +8,12 @@ namespace {
 
 int statusHere(http::ErrorCode code) {
   const int status = http::statusOf(code);
-  if (status == 401) return 403;  // to Consul's clients, 401 says that there are no tokens at all
+  if (status == 401) return 403;  // to Consul's clients, 401 means that ACLs are disabled
   const bool passes = status == 409 || status == 429 || status > 501;
   return passes ? 500 : status;
 }
 
-// Clients look for these words, to try again or to give up.
+// Clients look for these words to decide whether to retry.
 std::string textHere(const http::Error& error) {
   switch (error.code) {
     case http::ErrorCode::noLeader: return "No cluster leader: " + error.message;
@@ -26,7 +26,7 @@ std::string textHere(const http::Error& error) {
   return error.message;
 }
 
-// By a part of the path; the first that fits.
+// The first entry whose text is part of the path applies.
 constexpr std::pair<std::string_view, std::string_view> kMissingNames[] = {
     {"/node/", "node name"},       {"/session/", "session"},           {"/state/", "check state"},
     {"/agent/check/", "check ID"}, {"/service/name/", "service name"}, {"/agent/", "service ID"},

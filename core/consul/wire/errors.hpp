@@ -1,4 +1,4 @@
-// Errors as Consul's clients understand them: a status and one line of plain text. Pure.
+// Errors in Consul's format: a status and one line of plain text. The functions are pure.
 #pragma once
 
 #include <string>
@@ -7,16 +7,16 @@
 
 namespace clusterkit::consul {
 
-// What passes by itself is a 500: at a 503 some clients give up, and at a 429 others fail.
+// Converts an error. A transient one becomes 500, because some clients give up at 503 and others fail at 429.
 http::Response errorResponse(const http::Error& error);
 
-// Another one than our own, `here`, cannot be reached. Empty: any.
+// Throws RequestError unless `asked` is empty or the local datacenter `here`. No other one can be reached.
 void requireDatacenter(const std::string& asked, const std::string& here);
 
-// 400 for a path that ends where the name of a service, a node or the like belongs.
+// Throws RequestError 400 for a path that lacks the name of a service, a node or the like at its end.
 [[noreturn]] void refuseWithoutName(const std::string& path);
 
-// 500 with exactly this text, which clients compare.
+// Throws RequestError 500 with exactly this text, which clients compare.
 [[noreturn]] void fail(std::string text);
 
 }  // namespace clusterkit::consul

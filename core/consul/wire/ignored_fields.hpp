@@ -1,6 +1,7 @@
-// What a registration asks for and cannot get. From feature level 2 on, it is refused. Below that level the older nodes
-// of the cluster take the registration and ignore the field. A program that starts in the middle of an upgrade must not
-// fail for being beside a newer node. So this node ignores the field, too, and tells its operator.
+// Handles fields of a registration that cannot take effect. From feature level 2 on, they are refused. Below
+// that level, the older nodes of the cluster accept the registration and ignore the field. A program that
+// starts during an upgrade must not fail because its node is a newer one. So this node ignores the field,
+// too, and logs that.
 #pragma once
 
 #include <functional>
@@ -16,18 +17,21 @@
 
 namespace clusterkit::consul {
 
-// For one request.
+// Collects the ignored fields of one request. It is not thread-safe.
 class IgnoredFields {
  public:
   explicit IgnoredFields(FeatureLevel level) : upgraded_(level >= 2) {}
 
-  // No version serves the field: 400 with `refusal`.
+  // Handles a field that no version supports. From feature level 2 on, it throws RequestError 400 with
+  // `refusal`.
   void refuse(const std::string& field, const std::string& refusal);
-  // Likewise for those that are set, not in `known`, and meaningful. The other unknown ones are always only told of.
+  // Handles the fields that are set and not in `known`. From feature level 2 on, it throws JsonError for
+  // those that RequestFields::refuseMeaningful() refuses. The others are only recorded.
   void refuseOthers(const RequestFields& fields, std::string_view known);
-  // For a field that takes effect from feature level 2 on: it is set, and is to be read.
+  // Tells whether to read a field that takes effect from feature level 2 on. Below that level, a field that
+  // is set is recorded as ignored.
   bool takes(const RequestFields& fields, std::string_view name);
-  // Older nodes refuse `what`, too: 500 below feature level 2.
+  // Throws RequestError 500 below feature level 2, because older nodes refuse `what`, too.
   void requireUpgrade(const std::string& what) const;
 
   const std::vector<std::string>& names() const { return names_; }
@@ -36,10 +40,11 @@ class IgnoredFields {
   void add(std::string_view name);
 
   const bool upgraded_;
-  std::vector<std::string> names_;  // the first few
+  std::vector<std::string> names_;  // only the first few
 };
 
-// Tells of each registration once: programs repeat theirs. [any thread]
+// Logs the ignored fields of each registration once, because programs repeat their registrations. It is
+// thread-safe.
 class IgnoredFieldsLog {
  public:
   using Write = std::function<void(const std::string& registration, const std::string& fields)>;

@@ -12,7 +12,8 @@ std::string spellingOfNode(const ClusterState& state, std::string_view name) {
   if (state.findNode(name) != nullptr || findService(state, name, "") != nullptr) return std::string(name);
   for (const auto& member : state.nodes)
     if (equalsIgnoreCase(member.key, name)) return member.key;
-  // External nodes may be many. Only those spellings are followed with which the key of a service begins.
+  // There may be many external nodes. So the search extends only spellings that are a prefix of a service's
+  // key.
   std::vector<std::string> beginnings = {""};
   for (const char letter : keyOnNode(lowered(name), "")) {
     std::string cases(1, letter);

@@ -1,4 +1,4 @@
-// Consul's clients name a node in any case. Pure.
+// Resolves node names, which are case-insensitive for Consul's clients. The function is pure.
 #pragma once
 
 #include <string>
@@ -8,7 +8,8 @@
 
 namespace clusterkit::consul {
 
-// As the member or the external node spells its name. `name` itself if a node has exactly that one, or no node has it.
+// Returns the name as the member or external node spells it. Returns `name` itself if a node has exactly that
+// name, or if no node matches.
 std::string spellingOfNode(const ClusterState& state, std::string_view name);
 
 }  // namespace clusterkit::consul

@@ -1,4 +1,4 @@
-// What the port for Consul's clients says of this cluster.
+// The settings of the Consul-compatible API.
 #pragma once
 
 #include <functional>
@@ -8,10 +8,12 @@ namespace clusterkit::consul {
 
 struct Options {
   std::string datacenter = "dc1";
-  std::string version = {};  // of this node
-  // Below feature level 2: see IgnoredFields. [any thread]
+  std::string version = {};  // this node's version
+  // Receives the ignored fields of a registration (see IgnoredFields). It may be empty, and is called on any
+  // thread.
   std::function<void(const std::string& registration, const std::string& fields)> onIgnoredFields = {};
-  // Whether the node's own HTTP port, which serves the web UI, uses TLS now. Empty means no. [any thread]
+  // Tells whether the node's own HTTP port, which serves the web UI, currently uses TLS. An empty function
+  // means no. It is called on any thread.
   std::function<bool()> webUiUsesTls = {};
 };
 

@@ -1,5 +1,5 @@
-// Query parameters as Consul reads them: a flag counts by being there, and what is unknown is passed over. Everything else
-// that is wrong is a RequestError. Pure.
+// Parses query parameters as Consul does: a flag is set by being present, and unknown parameters are ignored.
+// Any other invalid input throws RequestError.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -17,18 +17,20 @@ class Parameters {
   explicit Parameters(std::string_view encoded);
 
   bool has(std::string_view name) const { return find(name) != nullptr; }
-  std::string text(std::string_view name) const;  // empty when it is not there
+  std::string text(std::string_view name) const;  // empty if it is absent
   std::vector<std::string> all(std::string_view name) const;
   std::optional<std::uint64_t> number(std::string_view name) const;
-  // Also true without a value; "false" and "0" switch it off.
+  // Returns true if the parameter is present, even without a value, unless it is "false" or "0".
   bool flag(std::string_view name) const;
 
-  // Whose state answers. Local: this node's own, which may be behind.
+  // Local reads use this node's own state, which may lag.
   enum class Consistency : std::uint8_t { Linearizable, Local };
-  // `age`: of this node's state, for max_stale; none: not known.
+  // Returns the requested consistency. `age` is the age of this node's state, if known, and is compared with
+  // max_stale.
   Consistency consistency(std::optional<Duration> age = {}) const;
-  // A blocking query: the answer waits until the index of what it reads is higher than this one. 0: no wait.
+  // Returns the index of a blocking query, which waits until its data has a higher one. 0 means no wait.
   LogIndex waitBehind() const;
+  // Returns the timeout of a blocking query, with Consul's default and maximum.
   Duration wait() const;
 
  private:

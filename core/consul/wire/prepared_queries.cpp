@@ -93,7 +93,7 @@ void writeTextsOrNull(JsonText& json, const std::map<std::string, std::string>& 
 
 PreparedQuery parsePreparedQuery(std::string_view text) {
   const JsonBody body(text, JsonBody::Names::AnyCase);
-  // The indexes come back from clients that change what they have read.
+  // Clients that modify a query that they have read send its indexes back.
   allowQueryFields(
       body, {"ID", "Name", "Session", "Template", "Service", "DNS", "CreateIndex", "ModifyIndex"}, {"Token"});
   PreparedQuery query;

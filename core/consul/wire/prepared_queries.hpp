@@ -1,4 +1,4 @@
-// Prepared queries as Consul's clients write and read them. Pure.
+// Prepared queries in Consul's format. The functions are pure.
 #pragma once
 
 #include <string_view>
@@ -8,9 +8,10 @@
 
 namespace clusterkit::consul {
 
-// Throws RequestError or JsonError, also for a field that is unknown or could have no effect. The placeholders of a
-// template are not checked.
+// Parses a query. Throws RequestError or JsonError for invalid input, including a field that is unknown or
+// could have no effect. The placeholders of a template are not checked.
 PreparedQuery parsePreparedQuery(std::string_view body);
+// Throws RequestError for "_ip", which is not supported.
 void requireKnownNear(std::string_view near);
 
 void writePreparedQuery(JsonText& json, const PreparedQuery& query);

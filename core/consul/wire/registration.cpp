@@ -11,7 +11,8 @@
 namespace clusterkit::consul {
 namespace {
 
-// Token is for an agent's own writes, of which there are none. The last four come back from programs that have read them.
+// Token is for an agent's own writes, which do not exist here. Clients send the last four fields back after
+// reading them.
 constexpr const char* kServiceFields =
     "Name Service ID Address Port TaggedAddresses Tags Meta EnableTagOverride Weights Check Checks Kind "
     "Proxy "
@@ -87,7 +88,7 @@ ServiceRecord parseAgentService(const RequestFields& fields, const NodeId& node,
   service.node = node;
   ServiceSpec& spec = service.spec;
   spec.service = fields.text("Name");
-  if (spec.service.empty()) spec.service = fields.text("Service");  // as the catalog calls it
+  if (spec.service.empty()) spec.service = fields.text("Service");  // the field's name in the catalog
   if (spec.service.empty()) http::refuseRequest("Missing service name");
   http::checkRegistration(spec);  // before the address, which is free text here
   spec.id = fields.text("ID");

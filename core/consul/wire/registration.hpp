@@ -1,4 +1,5 @@
-// Services as Consul's clients register them. Pure. What is wrong is a RequestError or a JsonError.
+// Parses service registrations in Consul's format. The functions are pure, and throw RequestError or
+// JsonError.
 #pragma once
 
 #include <string>
@@ -10,9 +11,9 @@
 
 namespace clusterkit::consul {
 
-// With the checks that are inside it.
+// Parses a service together with its checks.
 ServiceRecord parseAgentService(const RequestFields& fields, const NodeId& node, IgnoredFields& ignored);
-// Throws when the check stands in the configuration of its node.
+// Throws RequestError if the check is defined in the configuration file of its node.
 void requireChangeable(const ServiceRecord& service, std::string_view check);
 
 }  // namespace clusterkit::consul

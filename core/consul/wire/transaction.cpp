@@ -18,7 +18,7 @@ using Gives = Operation::Gives;
 using Kind = ConsulChange::Kind;
 
 constexpr std::uint64_t kMaxResultBytes = 64 * 1024 * 1024;
-// Apply walks the trees on the node's loop, which must not miss a heartbeat for it.
+// Apply walks the trees on the node loop, which must not miss a heartbeat because of that.
 constexpr std::size_t kMaxTreeKeys = 10'000;
 // Stands for the index of the command, which has none yet.
 constexpr LogIndex kOwnIndex(std::numeric_limits<std::uint64_t>::max());
@@ -54,7 +54,7 @@ Operation parseOperation(const RequestFields& fields) {
   if (!kv || fields.isSet("Node") || fields.isSet("Service") || fields.isSet("Check"))
     http::refuseRequest("only operations on keys (KV) are supported in a transaction");
   fields.allowOnly("KV");
-  // The last three come back from programs that have read an entry.
+  // Clients that have read an entry send the last three fields back.
   kv->refuseMeaningful("Verb Key Value Flags Index Session LockIndex CreateIndex ModifyIndex");
   const std::string name = kv->text("Verb");
   const auto* verb =
@@ -65,7 +65,7 @@ Operation parseOperation(const RequestFields& fields) {
     http::refuseRequest("Must provide key");
   const auto value = fromBase64(kv->text("Value"));
   if (!value) throw JsonError("the value of " + change.key + " is no base64");
-  // By "too large" OpenTofu knows that it must write its state in pieces.
+  // The words "too large" tell OpenTofu to write its state in pieces.
   if (value->size() > kMaxConsulValueBytes)
     refuseAsTooLarge("Value for key \"" + change.key + "\" is too large (" + std::to_string(value->size()) +
                      " > 524288 bytes)");
@@ -101,7 +101,7 @@ void requireSmallTrees(const std::vector<Operation>& operations, const ClusterSt
   }
 }
 
-// Each read becomes a condition: what it reads is still as in `state`.
+// Each read becomes the condition that its data is still as in `state`.
 void addCommand(TransactionPlan& plan, std::span<const Operation> operations, const ClusterState& state) {
   std::vector<ConsulChange>& changes = plan.command.changes;
   for (std::size_t i = 0; i < operations.size(); ++i) {
@@ -141,7 +141,7 @@ std::string reasonOfCheck(const ConsulChange& change, const ClusterState& state)
 
 class Results {
  public:
-  // False: the operation needs a key that is not there.
+  // Returns false if the operation needs a key that does not exist.
   bool addOf(const Operation& operation, const ClusterState& state) {
     const std::string& key = operation.change.key;
     if (operation.gives == Gives::Nothing) return true;
@@ -237,8 +237,8 @@ std::string resultsJson(const TransactionPlan& plan, LogIndex appliedAt, const C
     ConsulValue value = result.value;
     if (value.createdAt == kOwnIndex) value.createdAt = appliedAt;
     if (value.changedAt == kOwnIndex) value.changedAt = appliedAt;
-    // The same value keeps its index, and another client may have written since the rehearsal. So only the state
-    // knows whether the write has changed the key.
+    // A write of the same value keeps the key's index, and another client may have written since the plan. So
+    // only the state knows whether the write has changed the key.
     const ConsulValue* now = result.asWritten ? state.consulValues.find(result.key) : nullptr;
     if (now != nullptr && now->changedAt <= appliedAt && appliedAt <= state.appliedIndex) {
       value.createdAt = now->createdAt;

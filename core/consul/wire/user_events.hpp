@@ -1,4 +1,4 @@
-// User events as Consul's clients read them. Pure.
+// User events in Consul's format. The functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -9,11 +9,11 @@
 
 namespace clusterkit::consul {
 
-// 32 hex digits in five groups.
+// Returns a UUID: 32 hex digits in five groups.
 std::string uuidOfHalves(std::uint64_t upper, std::uint64_t lower);
 
-// Clients take the two halves of an event's ID, joined by exclusive or, for its index, and find their place in a list by
-// it. The ID that they get is made so that this is the event's place in the log: unlike a hash, it only rises.
+// Clients compute an event's index as the XOR of the two halves of its ID, and use it to find their position
+// in a list. The ID is chosen so that this is the event's log index, which, unlike a hash, only increases.
 void writeUserEvent(JsonText& json, const UserEvent& event);
 
 }  // namespace clusterkit::consul
