@@ -1,5 +1,4 @@
-// How a node answers its front ends. A callback comes exactly once, on any thread, possibly before the call returns. It must be
-// quick: it only hands the answer on.
+// The types in which a node responds to its front ends.
 #pragma once
 
 #include <cstdint>
@@ -12,38 +11,43 @@
 
 namespace clusterkit::facade {
 
-// Why a request did not get an answer of its own. All but Unknown mean: definitely not applied.
+// FailureKind says why a request produced no result. Every kind but Unknown guarantees that the request was
+// not applied.
 enum class FailureKind : std::uint8_t {
-  NoLeader,     // no leader was found in time, or no quorum answered a read
-  NotLeader,    // leadership moved while the request was under way, before it was logged
-  NotReady,     // this node is not yet part of a cluster
-  Unavailable,  // stopping, a queue is full
-  NoSpace,      // disk or memory is full
-  Refused,      // by the present state; the message says what would break
-  Removed,      // a member that was removed for good
+  NoLeader,     // No leader was found in time, or no quorum confirmed a read.
+  NotLeader,    // Leadership moved before the request was written to the log.
+  NotReady,     // This node is not yet part of a cluster.
+  Unavailable,  // The node is stopping, or a queue is full.
+  NoSpace,      // The disk or the memory is full.
+  Refused,      // The current state forbids the request. The message says what would break.
+  Removed,      // The member was removed permanently.
   NotFound,
   Invalid,
   TooLarge,
-  Unsupported,  // the plugin in use cannot do it
-  TimedOut,     // a read or a preparation was not ready in time
-  Unknown,      // a write: possibly applied
+  Unsupported,  // The plugin in use does not support the request.
+  TimedOut,     // A read or a preparation did not finish in time.
+  Unknown,      // The write may or may not have been applied.
   Internal,
 };
 
 struct Failure {
   FailureKind kind = FailureKind::Internal;
-  std::string message;  // one line for people
+  std::string message;  // The message is one human-readable line.
 };
 
+// An Answer is the value that a request produced, or its Failure.
 template <class T>
 using Answer = Result<T, Failure>;
+// A Callback is called exactly once, on any thread, possibly before the call that takes it returns. It must
+// be quick, and should only pass the Answer on. A node that is being destroyed may drop it without a call.
 template <class T>
 using Callback = std::function<void(Answer<T>)>;
 
 struct WriteOptions {
-  MonotonicTime deadline;                  // after it the outcome may be reported Unknown
-  std::optional<Idempotency> idempotency;  // passed on into the command
-  std::string by = {};                     // Call::by, for events and the audit
+  MonotonicTime deadline;  // After the deadline, the write may fail with FailureKind::Unknown.
+  // The idempotency key is copied into the command. If it is unset, a retry is applied again.
+  std::optional<Idempotency> idempotency;
+  std::string by = {};  // `by` names the requester (Call::by) in events and in the audit.
 };
 
 }  // namespace clusterkit::facade

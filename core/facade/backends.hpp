@@ -1,4 +1,4 @@
-// What the routes of a node are answered from. All of it outlives them.
+// Backends bundles the interfaces that the HTTP routes of a node call. All of them must outlive the routes.
 #pragma once
 
 #include "facade/cluster.hpp"

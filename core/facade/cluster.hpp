@@ -1,5 +1,5 @@
-// All that a front end (the HTTP API, Consul's, the library) may ask of the node that it runs in. `node/` implements the
-// interfaces; tests use fakes.
+// The interfaces through which a front end (the HTTP API, Consul's API, the embedded library) uses the node
+// that it runs in. `node/` implements them, and tests use fakes.
 #pragma once
 
 #include "controller/leader_requests.hpp"
@@ -9,15 +9,17 @@
 
 namespace clusterkit::facade {
 
-// What only the leader can do; leader_calls.hpp has a function for each kind. [any], and no call blocks.
+// LeaderRequests runs operations that only the leader can perform. leader_calls.hpp has a function for each
+// kind. Any thread may call it, and no call blocks.
 class LeaderRequests {
  public:
   virtual ~LeaderRequests() = default;
-  // The callback comes when this node has applied what the leader did, or the time is over.
+  // Sends `duty` to the leader. `done` is called once this node has applied what the leader did, or at the
+  // deadline.
   virtual void ask(Duty duty, MonotonicTime deadline, Callback<DutyResult> done) = 0;
 };
 
-// Front ends keep a reference to it.
+// Cluster bundles the four interfaces. Front ends keep a reference to it, so it must outlive them.
 struct Cluster {
   StateReader& reader;
   Proposer& proposer;

@@ -28,7 +28,7 @@ std::string clockText(const std::string& whose, Duration ahead) {
          (ahead > Duration() ? "ahead of" : "behind") + " the others; synchronize it with NTP";
 }
 
-// What the leader says of the other nodes, and what this node has found out about its own clock.
+// Describes the conditions that the leader reports for the nodes, and the offset of this node's own clock.
 std::vector<std::string> newsOf(const ClusterState& state, const NodeView& node) {
   std::vector<std::string> reasons;
   const auto nameOf = [&state](MemberId member) { return "node " + std::string(state.nodeIdOf(member)); };
@@ -109,7 +109,8 @@ std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t 
     return "the disk of this node is full; it receives no new writes";
   if (node.isStalled()) return stallText(state, membership, node);
   if (!node.caughtUp) return "this node is catching up with the cluster";
-  // Until then the state shows it as it was before it stopped, also as the primary of what others serve by now.
+  // Until the cluster learns of the restart, the state shows this node as it was before it stopped, even as
+  // the primary of partitions that other nodes serve by now.
   const NodeRecord* record = state.findNode(node.member);
   if (record != nullptr && record->spec.boot < node.boot)
     return "the cluster does not know yet that this node has started again";
@@ -118,7 +119,7 @@ std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t 
   return std::nullopt;
 }
 
-// Whose return partitions wait for: nobody else is whole.
+// Returns the nodes whose return some partition waits for, because no other owner is in sync.
 std::set<std::string> awaitedOwners(const ClusterState& state) {
   std::set<std::string> ids;
   for (const auto& entry : state.copies) {

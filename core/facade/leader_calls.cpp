@@ -9,7 +9,7 @@
 namespace clusterkit::facade {
 namespace {
 
-// Passes a failure on, and else what `convert` makes of the result.
+// Returns a callback that passes a failure to `done` unchanged, and a result through `convert`.
 template <class T, class Convert>
 Callback<DutyResult> converted(Callback<T> done, Convert convert) {
   return [done = std::move(done), convert = std::move(convert)](Answer<DutyResult> answer) {
@@ -18,7 +18,7 @@ Callback<DutyResult> converted(Callback<T> done, Convert convert) {
   };
 }
 
-// Of the command by which the leader has carried a request out.
+// Returns the outcome of the command that the leader committed for a request.
 Answer<Outcome> outcomeOf(const DutyResult& result) {
   const auto code = static_cast<OutcomeCode>(std::min(result.outcomeCode, 255u));
   if (toString(code).empty())
@@ -55,7 +55,7 @@ void renewSession(const Cluster& cluster, std::string session, MonotonicTime dea
                      converted(std::move(done), [](const DutyResult& result) { return result.index; }));
 }
 
-// An older leader would not know the request.
+// Below the feature level of groups the request is not sent, because an older leader would not know it.
 void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime deadline,
                  Callback<Outcome> done) {
   if (!notYet(*cluster.reader.state(), ReportWorker()))
@@ -80,7 +80,7 @@ void join(const Cluster& cluster, JoinRequest request, MonotonicTime deadline, C
     return JoinAccepted{id, result.cluster, nodes, result.index};
   };
   Command command;
-  command.origin = {cluster.local.node().member, 0, 1};  // the leader proposes it as its own
+  command.origin = {cluster.local.node().member, 0, 1};  // The leader proposes it as its own.
   command.body = AddNode{std::move(request.node), {}};
   cluster.leader.ask(JoinDuty{std::move(request.claims), encodeCommand(command), std::move(request.by)},
                      deadline, converted(std::move(done), accepted));
@@ -91,7 +91,7 @@ void removeNode(const Cluster& cluster, NodeId node, RemoveNode::Consent consent
   askForOutcome(cluster, RemoveDuty{std::move(node), consent, {}, {}}, std::move(options), std::move(done));
 }
 
-// No command makes a node the leader, so a command after it says that somebody wanted it.
+// A transfer does not go through the log, so a command is proposed afterwards to record who requested it.
 void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteOptions options,
                         Callback<MemberId> done) {
   const MonotonicTime deadline = options.deadline;
@@ -100,7 +100,7 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
     if (!answer) return done(answer.failure());
     const MemberId leader = answer.value().leader;
     if (cluster.reader.state()->level < TransferLeadership::since) return done(leader);
-    // Leadership was handed over, whether the events tell of it or not.
+    // The transfer has succeeded even if this command, and with it the event, is lost.
     cluster.proposer.propose(TransferLeadership{leader}, options,
                              [leader, done](const Answer<Outcome>&) { done(leader); });
   };

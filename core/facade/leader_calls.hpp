@@ -1,4 +1,5 @@
-// Leader requests in the terms of their callers. `cluster` outlives the callbacks. [any]
+// One function for each kind of leader request. Any thread may call them, and none blocks. `cluster` must
+// outlive the callbacks.
 #pragma once
 
 #include <optional>
@@ -10,46 +11,55 @@
 
 namespace clusterkit::facade {
 
-// A node asks to become a member. `node.member` 0: a client of the original library, which has none.
+// JoinRequest is a node's request to become a member. `node.member` is 0 for a client of the original
+// library, which has no member id.
 struct JoinRequest {
   NodeSpec node;
   JoinClaims claims;
-  std::string by = {};  // see WriteOptions
+  std::string by = {};  // See WriteOptions::by.
 };
 
 struct JoinAccepted {
   NodeId node;
   ClusterId cluster;
-  std::uint32_t nodeCount = 0;  // with the new one
-  LogIndex index;               // of the command that added it
+  std::uint32_t nodeCount = 0;  // The count includes the new node.
+  LogIndex index;               // This is the index of the command that added the node.
 };
 
-// As Proposer::propose(), for a command that takes locks. While nobody gets one of them yet, the outcome is LockDelayed.
+// Works like Proposer::propose(), for a command that acquires locks. The outcome is LockDelayed while a lock
+// delay keeps one of the locks from being acquired.
 void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options, Callback<Outcome> done);
-// It has its whole time again. NotFound: it has ended. The callback comes when this node knows the session.
+// Restarts the TTL of a session. `done` is called once this node's state has the session. Fails with NotFound
+// if the session has ended.
 void renewSession(const Cluster& cluster, std::string session, MonotonicTime deadline,
                   Callback<LogIndex> done);
 
-// Joins or reports if need be, and renews the lease. Outcome.index: the grants of a state from there on are the worker's.
+// Renews a worker's lease, and first commits its join or report if that changes anything. The grants in any
+// state from Outcome::index on are valid for the worker.
 void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime deadline,
                  Callback<Outcome> done);
-// Smoothed, of the partitions that have one.
+// Fetches the smoothed load of each partition of the group that has a load.
 void groupLoads(const Cluster& cluster, std::string group, MonotonicTime deadline,
                 Callback<std::vector<PartitionLoad>> done);
 
-// Checked, committed and known to this node when the callback comes.
+// Adds a node to the cluster. When `done` gets a value, the leader has checked and committed the join, and
+// this node has applied it.
 void join(const Cluster& cluster, JoinRequest request, MonotonicTime deadline, Callback<JoinAccepted> done);
-// Out of consensus and out of the state; Refused below quorum, or for the last live copy without `consent`.
+// Removes a node from the consensus and from the state. The request is refused if that would lose the quorum
+// or, without `consent`, the last live copy of a partition.
 void removeNode(const Cluster& cluster, NodeId node, RemoveNode::Consent consent, WriteOptions options,
                 Callback<Outcome> done);
-// To this node, or to the best one when absent. Answers with the new leader.
+// Transfers leadership to the node `to`, or to the best candidate if `to` is unset. `done` gets the new
+// leader.
 void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteOptions options,
                         Callback<MemberId> done);
-// The cluster uses what its newest members know; refused while others are older.
+// Raises the feature level to that of the newest members. The request is refused while any member is older.
 void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done);
-// What a rebalance would do now; empty when all is as it should be. Nothing is changed.
+// Computes the moves that a rebalance would make now, and changes nothing. The plan is empty if the cluster
+// is balanced.
 void previewRebalance(const Cluster& cluster, MonotonicTime deadline, Callback<RebalancePlan> done);
-// Plans and commits one by hand. Outcome.index names the plan; Refused when there is nothing to move.
+// Plans and commits a manual rebalance. Outcome::index identifies the plan. The request is refused if there
+// is nothing to move.
 void startRebalance(const Cluster& cluster, WriteOptions options, Callback<Outcome> done);
 
 }  // namespace clusterkit::facade

@@ -1,4 +1,4 @@
-// The node that is asked: what it says of itself, and what others tell it. [any]
+// The node that a front end runs in: its status, and the reports that it receives from others.
 #pragma once
 
 #include <algorithm>
@@ -21,106 +21,133 @@ namespace clusterkit::facade {
 
 enum class ConsensusRole : std::uint8_t { Follower, Candidate, Leader, Learner, Removed, NotStarted };
 
+// NodeView is a copy of this node's status at one moment.
 struct NodeView {
   NodeId id;
   std::string name;
   MemberId member;
-  std::string httpAddress;  // advertised
+  std::string httpAddress;  // This is the advertised address.
   ConsensusRole role = ConsensusRole::NotStarted;
   Term term;
-  Term lastTerm;  // of the last log entry
+  Term lastTerm;  // This is the term of the last log entry.
   LogIndex firstIndex, lastIndex, durableIndex, commitIndex, appliedIndex, snapshotIndex;
   std::chrono::milliseconds uptime{};
-  bool caughtUp = false;       // since it last lost the leader, its state has been as new as that one's
-  bool storeFull = false;      // the disk has no room: writes wait for some, reads go on
-  std::optional<Stall> stall;  // its writes or linearizable reads do not complete
-  Duration diskDelay{};        // see ServingStatus
-  std::string problem;         // why nobody should ask it and what to do about it; empty: nothing is wrong
-  std::vector<std::string> warnings;  // of others that it has met and that should not be there
-  std::string exposure;  // what strangers on the network can do with it, and what to set; empty: nothing
-  // Where other nodes find it, and which run of its data folder this is.
+  // `caughtUp` is true if the node's state has reached the leader's since the node last lost its leader.
+  bool caughtUp = false;
+  // `storeFull` is true while the disk is full. Writes then wait for space, and reads continue.
+  bool storeFull = false;
+  // `stall` is set while writes or linearizable reads do not complete.
+  std::optional<Stall> stall;
+  Duration diskDelay{};  // See ServingStatus::diskDelay.
+  // `problem` says why clients should not use this node, and how to fix that. It is empty if nothing is
+  // wrong.
+  std::string problem;
+  // `warnings` describe lesser problems, such as nodes that this node has met and that should not exist.
+  std::vector<std::string> warnings;
+  // `exposure` says what unauthenticated clients on the network can do with this node, and which settings
+  // prevent it. It is empty if they can do nothing.
+  std::string exposure;
+  // Other nodes reach this node with this transport address and key.
   std::string transportAddress, transportKey;
+  // `boot` and `previousBoot` identify this run of the data directory and the run before it.
   std::uint64_t boot = 0, previousBoot = 0;
-  // Without a cluster and without data: which seed is to found one, and what it waits for.
+  // While the node has neither a cluster nor data, `founder` names the seed that is to bootstrap the cluster,
+  // and `waitsFor` says what the node waits for.
   std::optional<std::string> founder;
   std::string waitsFor;
-  // When this node last heard the leader, or as the leader a majority; what it has applied may lag behind. Before that
-  // in this run, the time of the last change that it has. None: it has nothing of any cluster.
+  // `lastSync` is when this node last heard from the leader or, as the leader, from a majority. Its applied
+  // state may be older. Until the first contact of this run, it is the time of the last change in the state.
+  // It is unset if the node has no state of any cluster.
   std::optional<WallTime> lastSync;
-  WallTime wallTime{};    // by this node's clock
-  Duration clockAhead{};  // of the middle of the members' clocks; negative: behind
+  WallTime wallTime{};  // This is the time by this node's clock.
+  // `clockAhead` is how far this node's clock is ahead of the median of all members. Negative means behind.
+  Duration clockAhead{};
+  // `news` holds the conditions of all nodes, as the leader last reported them.
   NodeConditions news;
-  SharedEngineStatus engine;  // a problem that lets writes go on is among the warnings, too
+  // `engine` is the status of an outside consensus engine. A problem of the engine that does not stop writes
+  // is also listed in `warnings`.
+  SharedEngineStatus engine;
 
   bool isStalled() const { return stall && stall->stopsServing(); }
   bool engineStopsWrites() const { return engine && engine->stopsWrites(); }
-  // Of what this node shows of the others.
+  // Returns how old this node's view of the other nodes may be, or nullopt if `lastSync` is unset.
   std::optional<std::chrono::milliseconds> age() const {
     if (!lastSync) return std::nullopt;
     return std::chrono::duration_cast<std::chrono::milliseconds>(std::max(Duration(), wallTime - *lastSync));
   }
 };
 
-// Of the file system that has the node's data.
+// DiskRoom describes the file system that holds the node's data directory.
 struct DiskRoom {
-  std::uint64_t free = 0, size = 0;  // bytes
+  std::uint64_t free = 0, size = 0;  // Both are in bytes.
 };
 
 struct PluginView {
-  std::string kind;      // "consensus", "transport", "store", "sink"
-  std::string instance;  // of a sink: the section's name; otherwise empty
-  std::string id;        // "raft"
+  std::string kind;      // The kind is "consensus", "transport", "store" or "sink".
+  std::string instance;  // For a sink, this is the name of its section. Otherwise it is empty.
+  std::string id;        // An example is "raft".
   std::string version;
-  std::string file;     // where it was loaded from
-  std::string state;    // "running", "paused", "failed"
-  std::string message;  // the reason of a failure; empty when all is well
+  std::string file;     // The plugin was loaded from this file.
+  std::string state;    // The state is "running", "paused" or "failed".
+  std::string message;  // The message explains a failure. It is empty for a healthy plugin.
 };
 
-// What happened at this node since the sample before.
+// LoadSample describes what this node did since the previous sample.
 struct LoadSample {
   struct Calls {
     std::uint64_t count = 0;
-    Duration time{};  // of all together
+    Duration time{};  // This is the total time of all calls.
   };
   WallTime at{};
   Duration length{};
-  std::uint64_t entries = 0;      // of the log that it has applied: the writes of the whole cluster
-  Calls writes = {}, reads = {};  // that it has answered; linearizable reads only
-  Calls commits = {};             // as the leader
-  std::uint64_t applyLag = 0;     // entries in its log that it has not applied, at the end
-  std::uint64_t sinkLag = 0;      // events that its slowest sink is behind, at the end
+  // `entries` counts the log entries that the node applied, which are the writes of the whole cluster.
+  std::uint64_t entries = 0;
+  // `writes` and `reads` are the requests that the node responded to. Only linearizable reads count.
+  Calls writes = {}, reads = {};
+  // `commits` are the commits that the node made as the leader.
+  Calls commits = {};
+  // `applyLag` counts the entries in the log that were not yet applied at the end of the sample.
+  std::uint64_t applyLag = 0;
+  // `sinkLag` counts the events that the slowest sink was behind at the end of the sample.
+  std::uint64_t sinkLag = 0;
 };
 
-// When a certificate that this node uses ends; of several authorities, the first to end.
+// CertificateEnd gives the validity period of a certificate that this node uses. Among several CA
+// certificates, it describes the one that expires first.
 struct CertificateEnd {
-  std::string port;  // "http", "transport"
-  std::string kind;  // "certificate", "authority"
-  std::string name;  // in the certificate; may be empty
+  std::string port;  // The port is "http" or "transport".
+  std::string kind;  // The kind is "certificate" or "authority".
+  std::string name;  // This is the name in the certificate, and may be empty.
   std::chrono::sys_seconds begins, ends;
 };
 
+// LoopPulse shows whether the node loop is responsive.
 struct LoopPulse {
-  Duration silence{};     // how long the node loop has not taken a turn that was due
-  bool computes = false;  // it has used the processor for most of that time
+  Duration silence{};     // The node loop has been late for a turn for this long.
+  bool computes = false;  // The loop has used the CPU for most of that time.
 };
 
+// LocalNode reports the status of this node. Any thread may call it.
 class LocalNode {
  public:
   virtual ~LocalNode() = default;
 
   virtual NodeView node() const = 0;
-  // The same as node().isStalled(), but cheap enough for every watcher at every change.
+  // Returns node().isStalled(), but is cheap enough to call for every watcher at every change.
   virtual bool isStalled() const { return node().isStalled(); }
-  virtual std::optional<DiskRoom> disk() const = 0;  // none: not known
+  // Returns nullopt if the size of the disk is not known.
+  virtual std::optional<DiskRoom> disk() const = 0;
   virtual std::vector<PluginView> plugins() const = 0;
   virtual std::vector<MetricFamily> metrics() const = 0;
-  virtual std::vector<LoadSample> recentLoad() const = 0;  // of the last minutes, the oldest first
+  // Returns the samples of the last minutes, oldest first.
+  virtual std::vector<LoadSample> recentLoad() const = 0;
   virtual std::vector<CertificateEnd> certificates() const { return {}; }
   virtual LoopPulse pulse() const { return {}; }
 
-  // Another node has asked for this one's status, and says who it is (kAskerHeader).
+  // Records that another node has requested this node's status. `asker` is its header kAskerHeader.
   virtual void seenBy(const std::string& asker) = 0;
-  // The application's store beside this node lives.
+  // Records a heartbeat of the application store that runs next to this node. `run` identifies the store's
+  // start.
   virtual void storeHeartbeat(std::uint64_t run) = 0;
 };
 

@@ -1,4 +1,4 @@
-// Writes, and the point from which a read is linearizable. [any], and no call blocks.
+// Writes and linearizable reads.
 #pragma once
 
 #include "cluster/model/outcome.hpp"
@@ -6,14 +6,17 @@
 
 namespace clusterkit::facade {
 
+// Proposer submits commands and read barriers. Any thread may call it, and no call blocks.
 class Proposer {
  public:
   virtual ~Proposer() = default;
 
-  // Proposes at the leader, wherever it is. The callback comes after this node has published a state that
-  // contains the command, so that the client's next read here sees its own write.
+  // Proposes a command at the leader, whichever node that is. `done` gets the outcome after this node has
+  // published a state that contains the command, so the client's next read here sees its own write. The
+  // exception is a node with a full disk, which learns the outcome from the leader.
   virtual void propose(CommandBody body, WriteOptions options, Callback<Outcome> done) = 0;
-  // A linearizable read point: when it comes, state() contains every write acknowledged before the call.
+  // Waits for a linearizable read point. When `done` gets an index, StateReader::state() contains every write
+  // that was acknowledged before the call.
   virtual void readBarrier(MonotonicTime deadline, Callback<LogIndex> done) = 0;
 };
 

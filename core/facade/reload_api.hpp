@@ -1,4 +1,4 @@
-// A node takes its configuration as it is now: what front ends ask of it, and what they are told.
+// The interface through which front ends make a node read its configuration again.
 #pragma once
 
 #include <optional>
@@ -9,27 +9,34 @@
 
 namespace clusterkit::facade {
 
+// ReloadView reports what a reload changed.
 struct ReloadView {
   struct Key {
-    std::string key;  // "http.max_connections"
-    std::optional<std::string> before,
-        after;  // as written, or the default; nothing: it is not set, or secret
+    std::string key;  // An example is "http.max_connections".
+    // Each value is the text in the configuration, or the default. It is unset if the key has no value or is
+    // secret.
+    std::optional<std::string> before, after;
     bool secret = false;
   };
+  // ClusterKey is a key whose configured value differs from the cluster's.
   struct ClusterKey {
-    std::string key, configured, cluster;  // the cluster's value counts
+    std::string key, configured, cluster;  // The cluster's value applies.
     std::string reason;
   };
-  std::vector<Key> taken, restart;  // restart: `before` counts until the node is started again
+  // The keys in `taken` have their new values. Those in `restart` keep `before` until the node restarts.
+  std::vector<Key> taken, restart;
   std::vector<ClusterKey> cluster;
-  std::vector<std::string> problems;  // sinks whose plugin did not start; all else is taken
+  // `problems` describes the sinks whose plugin did not start. All other changes have taken effect.
+  std::vector<std::string> problems;
 };
 
-// What the handler needs of the node. Called on the threads of the HTTP server, answers on any thread, exactly once.
+// ReloadApi is called on the threads of the HTTP server. It calls each callback exactly once, on any thread.
 class ReloadApi {
  public:
   virtual ~ReloadApi() = default;
-  // `by`: who asks (Call::by). All or nothing. Invalid for a configuration that is wrong, Unsupported for a node that has none to read again.
+  // Reads the configuration again, and applies all of it or nothing. `by` names the requester (Call::by).
+  // Fails with Invalid if the configuration is wrong, and with Unsupported if the node has no configuration
+  // to read again.
   virtual void reload(std::string by, Callback<ReloadView> done) = 0;
 };
 

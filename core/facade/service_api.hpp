@@ -1,5 +1,4 @@
-// What the HTTP API needs of the part of a node that runs the checks of its services. Called on the threads of the HTTP
-// server, answers on any thread, exactly once.
+// The interface from the HTTP API to the part of a node that runs the checks of its services.
 #pragma once
 
 #include <optional>
@@ -10,17 +9,20 @@
 
 namespace clusterkit::facade {
 
+// ServiceApi is called on the threads of the HTTP server. It calls each callback exactly once, on any thread.
 class ServiceApi {
  public:
   virtual ~ServiceApi() = default;
-  // Why the checks of such a service could not run, as far as this node knows; empty: they can.
+  // Returns why the checks of `service` could not run, as far as this node knows, or an empty string if they
+  // can.
   virtual std::string refusalOf(const ServiceRecord& service) const = 0;
-  // What a service says of itself by a check with a time to live. Another status than before is known to the cluster when it
-  // answers. NotFound: this node has no such check.
+  // Records the status that a service reports for its TTL check. If the status differs from the previous one,
+  // `done` is called only after the cluster has committed it. Fails with NotFound if this node has no such
+  // check.
   virtual void reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
                            Callback<CheckStatus> done) = 0;
-  // The last report of this check, of which the cluster is told only with another status. None: no report
-  // has come.
+  // Returns the last report for a check, or nullopt if there was none. It may be newer than the replicated
+  // state, which changes only with the status.
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;
 };
 

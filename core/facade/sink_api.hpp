@@ -1,4 +1,4 @@
-// What front ends ask about the hook sinks of a node.
+// The interface through which front ends inspect and control the hook sinks of a node.
 #pragma once
 
 #include <string>
@@ -9,52 +9,61 @@
 
 namespace clusterkit::facade {
 
+// SinkView is a copy of one sink's status.
 struct SinkView {
   std::string name, plugin;
-  std::string scope;  // "every", "leader"
+  std::string scope;  // The scope is "every" or "leader".
   std::string
-      state;  // "running", "paused", "stuck", "standby", "starting", "restarting", "failed", "stopped"
-  EventSeq delivered;  // every event up to here is done with
-  EventSeq newest;     // the last event there is
+      // The state is "running", "paused", "stuck", "standby", "starting", "restarting", "failed" or
+      // "stopped".
+      state;
+  EventSeq delivered;  // The sink has finished with every event up to this one.
+  EventSeq newest;     // This is the last event that exists.
   std::uint64_t underWay = 0, attempts = 0;
   std::uint64_t deliveredTotal = 0, retriesTotal = 0, deadLettersTotal = 0;
   std::string lastError;
-  std::string version = {}, file = {};  // of the plugin
-  EventSeq crashedAt = {};              // the event at which it has crashed the node twice; 0: none
-  bool isolated = false;                // it has a process of its own, and the rest is about that
+  std::string version = {}, file = {};  // Both describe the plugin.
+  // `crashedAt` is the event at which the sink has crashed the node twice, or 0 if there is none.
+  EventSeq crashedAt = {};
+  // `isolated` is true if the sink runs in its own process. The remaining fields describe that process.
+  bool isolated = false;
   std::uint64_t pid = 0, restartsTotal = 0;
   std::string lastExit = {};
 };
 
 struct PauseSink {};
 struct ResumeSink {};
+// ReplaySink delivers the events after `after` again.
 struct ReplaySink {
   EventSeq after;
 };
-struct ReloadSink {};  // anew from the configuration as it is now
-struct SkipEvent {};   // the one at which the sink has crashed the node
-struct SendLetter {    // one dead letter, once; the sink keeps its place
+// ReloadSink creates the sink again from the current configuration.
+struct ReloadSink {};
+// SkipEvent skips the event at which the sink has crashed the node.
+struct SkipEvent {};
+// SendLetter delivers one dead letter once. The sink's cursor does not move.
+struct SendLetter {
   EventSeq seq;
 };
 using SinkControl = std::variant<PauseSink, ResumeSink, ReplaySink, ReloadSink, SkipEvent, SendLetter>;
 
 struct DeadLetterPage {
   std::uint64_t total = 0;
-  std::vector<std::string> letters;  // JSON objects, the newest first
+  std::vector<std::string> letters;  // Each is a JSON object. The newest comes first.
 };
 
-// What the handler needs of the node. Called on the threads of the HTTP server,
-// answers on any thread, exactly once.
+// SinkApi is called on the threads of the HTTP server. It calls each callback exactly once, on any thread.
 class SinkApi {
  public:
   virtual ~SinkApi() = default;
   virtual void listSinks(Callback<std::vector<SinkView>> done) = 0;
-  // In force when it answers. NotFound for an unknown name, Refused for a sink that cannot do it now, Invalid
-  // for a configuration that is wrong, Unsupported for a node without a configuration to read again.
-  // `by`: who asks (Call::by).
+  // Applies `control` to a sink, and calls `done` once it has taken effect. `by` names the requester
+  // (Call::by). Fails with NotFound for an unknown name, Refused if the sink cannot do this now, Invalid if
+  // the configuration is wrong, and Unsupported if the node has no configuration to read again.
   virtual void controlSink(std::string name, SinkControl control, std::string by,
                            Callback<SinkView> done) = 0;
-  // Up to `limit` letters behind the newest `offset`. NotFound for an unknown name.
+  // Lists up to `limit` dead letters, after skipping the newest `offset`. Fails with NotFound for an unknown
+  // name.
   virtual void listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
                                Callback<DeadLetterPage> done) = 0;
 };

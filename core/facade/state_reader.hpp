@@ -1,4 +1,4 @@
-// The replicated state as this node has it. [any], and no call blocks.
+// Read access to this node's copy of the replicated state.
 #pragma once
 
 #include <cstdint>
@@ -17,24 +17,26 @@ class ValueHistory;
 
 namespace clusterkit::facade {
 
+// StateReader may be called on any thread, and no call blocks.
 class StateReader {
  public:
   virtual ~StateReader() = default;
 
-  // The newest published state; held only while one request is looked at.
+  // Returns the newest published state. Hold the result only while handling one request.
   virtual Published<ClusterState>::Reading state() const = 0;
-  virtual std::shared_ptr<const Membership> membership() const = 0;  // never null
-  // stateHash() of the state right after this index; nothing when it is not kept (any more).
+  virtual std::shared_ptr<const Membership> membership() const = 0;  // The result is never null.
+  // Returns stateHash() of the state right after `index`, or nullopt if the node does not keep that hash.
   virtual std::optional<std::uint64_t> stateHashAt(LogIndex index) const = 0;
 
-  // Events as lines of JSON, each written once for all who send it.
+  // Returns the cache of events as JSON lines, in which each event is encoded once for all senders.
   virtual EventLines& eventLines() = 0;
-  // The latest changes of values. It has those of a publication before onEvents() tells of them.
+  // Returns the latest changes of values. The changes of a publication are in it before the listener of
+  // onEvents() is called.
   virtual ValueHistory& valueHistory() = 0;
-  // `notice` is called, on any thread, after every publication that brought events, and when the node stalls. Replaces
-  // the one before; publications before this call may go unnoticed.
+  // Sets the listener that is called, on any thread, after every publication with events and when the node
+  // stalls. It replaces the previous listener, and may miss publications from before this call.
   virtual void onEvents(std::function<void()> notice) = 0;
-  // Likewise after every publication.
+  // Works like onEvents(), but the listener is called after every publication.
   virtual void onChanges(std::function<void()> notice) = 0;
 };
 

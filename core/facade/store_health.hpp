@@ -1,4 +1,4 @@
-// What is wrong with the applications' stores, and with the partitions that wait for them. Pure.
+// Pure functions that describe problems of the application stores, and of the partitions that wait for them.
 #pragma once
 
 #include <string>
@@ -8,9 +8,10 @@
 
 namespace clusterkit::facade {
 
-// The stores that do not work although their nodes live and could own partitions.
+// Returns the stores that have failed although their nodes are up and could own partitions. The pointers are
+// valid as long as `state`.
 std::vector<const StoreRecord*> failedStores(const ClusterState& state);
-// A line each, with what helps; empty: all is well.
+// Returns one line for each problem, with advice on how to fix it. The list is empty if there is none.
 std::vector<std::string> storeProblems(const ClusterState& state);
 
 }  // namespace clusterkit::facade

@@ -1,5 +1,5 @@
-// Tokens are made and revoked, and access is closed and opened. While it is closed, no command takes the last token away
-// that could open it again.
+// Creates and revokes tokens, and enables and disables authentication. While it is enabled, no command
+// removes the last token that could disable it.
 #include <algorithm>
 
 #include "base/text.hpp"

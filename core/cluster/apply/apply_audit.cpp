@@ -1,4 +1,4 @@
-// What an operator has changed is told, also where nothing else follows from it (audit_view.hpp).
+// Reports every change by an operator as an event, even if the change has no other event (audit_view.hpp).
 #include <algorithm>
 #include <iterator>
 
@@ -13,7 +13,7 @@ using Facts = decltype(AuditView::facts);
 
 std::string yesOrNo(bool value) { return value ? "yes" : "no"; }
 
-// Of a node that is not known the command will be refused.
+// The view of an unknown node is empty, because the command will be refused.
 AuditView nodeView(const ClusterState& state, MemberId member, const auto& facts) {
   const NodeRecord* node = state.findNode(member);
   return node != nullptr ? AuditView{node->spec.id, facts(*node)} : AuditView{};
@@ -44,7 +44,7 @@ std::optional<AuditView> auditOf(const ClusterState& state, const UpdateNode& co
   });
 }
 
-// The leader cancels too, and the end of a rebalance has an event of its own.
+// A cancellation is not audited: the leader also cancels, and the end of a rebalance has its own event.
 std::optional<AuditView> auditOf(const ClusterState& state, const ControlRebalance& command) {
   if (command.action == ControlRebalance::Action::Cancel) return std::nullopt;
   return AuditView{{}, {{"state", std::string(state.rebalance ? toString(state.rebalance->phase) : "idle")}}};
@@ -54,7 +54,7 @@ std::optional<AuditView> auditOf(const ClusterState& state, const GiveUpWaiting&
   if (command.all || !state.partitions->contains(command.partition)) return AuditView{};
   const MemberId primary = state.partitions->primaryOf(command.partition);
   AuditView view{toString(command.partition), {{"primary", std::string(state.nodeIdOf(primary))}}};
-  if (tracksStores(state))  // the primary may stay the same
+  if (tracksStores(state))  // The primary may stay the same.
     view.facts.emplace_back("epoch", std::to_string(state.partitions->epochOf(command.partition).value));
   return view;
 }
@@ -74,12 +74,12 @@ AuditView settingsView(const ClusterState& state, const SettingsGroup& group) {
 std::optional<AuditView> auditOf(const ClusterState& state, const SetClusterSettings&) {
   return settingsView(state, clusterSettings());
 }
-// The first policy is what the leader's own configuration says.
+// The first policy is not audited, because it comes from the leader's configuration.
 std::optional<AuditView> auditOf(const ClusterState& state, const SetRebalancePolicy&) {
   return state.rebalancePolicy ? std::optional(settingsView(state, rebalanceSettings())) : std::nullopt;
 }
 
-// One that replaces another has at least a new secret.
+// The view includes the creation time, so that replacing a token shows even if only its secret changes.
 AuditView tokenView(const ClusterState& state, const std::string& name) {
   const AccessToken* token = state.tokens.find(name);
   if (token == nullptr) return {name};
@@ -149,11 +149,11 @@ void tellAdminAction(ApplyStep& step, const CommandBody& command, const AuditVie
   AdminAction action{std::string(commandName(command)), before.subject,
                      difference(before.facts, after.facts)};
   const bool comparable = !before.facts.empty() || !after.facts.empty();
-  if (comparable && action.changed.empty()) return;  // it was so already
+  if (comparable && action.changed.empty()) return;  // The command changed nothing.
   step.events.insert(step.events.begin(), std::move(action));
 }
 
-// The consensus has done it, and tells of the new leader.
+// The consensus has already made the transfer, and reports the new leader itself.
 Outcome applyBody(ApplyStep&, const TransferLeadership&) { return {}; }
 
 }  // namespace clusterkit

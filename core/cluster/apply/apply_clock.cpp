@@ -1,4 +1,5 @@
-// The clocks of the cluster were stepped: timestamps follow them, and dates in the state are corrected.
+// Applies a step of the cluster's clocks: timestamps follow the clocks, and the dates in the state are
+// corrected.
 #include <algorithm>
 
 #include "cluster/apply/apply_step.hpp"
@@ -9,10 +10,10 @@ namespace {
 
 // Successive leaders stamp their commands with clocks that differ by less than this.
 constexpr Duration kMaxStampSkew = std::chrono::seconds(2);
-constexpr WallTime kFirstDate{Duration(1)};  // an expiry of 0 would mean "never"
+constexpr WallTime kFirstDate{Duration(1)};  // An expiry of 0 would mean "never".
 
-// A token keeps the time that it had left, and one that had expired stays expired. Tokens from before the old clocks went
-// wrong have the right dates already.
+// A token keeps the time that it had left, and one that had expired stays expired. Tokens from before the old
+// clocks went wrong have the right dates already.
 void setTokensBack(ApplyStep& step, const AdjustClock& command) {
   const AccessTokens before = step.state.tokens;
   for (const auto& entry : before) {
@@ -100,7 +101,7 @@ Outcome applyBody(ApplyStep& step, const AdjustClock& command) {
   ClusterState& state = step.state;
   state.lastStamp = step.now = step.stamp;
   setTokensBack(step, command);
-  limitDates(step.now, state.restoredAt);  // new groups wait for a time after it
+  limitDates(step.now, state.restoredAt);  // New groups wait for some time after this date.
   if (state.rebalance) limitDates(step.now, state.rebalance->startedAt);
   // A time before the cluster's creation is probably the wrong one, and would erase every date for good.
   if (step.now >= state.facts->createdAt) limitShownDates(step);

@@ -1,4 +1,5 @@
-// Copies with `handoff = safe`: nodes go and come back, stores start and report, partitions move.
+// Maintains the copies of partitions with `handoff = safe`, as nodes leave and return, stores start and
+// report, and partitions move.
 #include "cluster/apply/apply_copies.hpp"
 
 #include <algorithm>
@@ -24,7 +25,7 @@ void CopyChanges::commit() {
     owners.push_back({partition, change.copies.owners()});
   }
   setOwners(step_, std::move(owners), reason_, EpochRise::Always);  // rule EveryChangeRaisesEpoch
-  step_.nodesChanged = true;                                        // health counts whole owners
+  step_.nodesChanged = true;                                        // The health counts in-sync owners.
   for (const auto& [partition, change] : changes_) tell(partition, change);
   completeIfDone(step_);
 }
@@ -38,8 +39,9 @@ bool CopyChanges::giveUp(Change& change) {
   return static_cast<bool>(heir);
 }
 
-// A partition without owners has lost its last one with the operator's consent. A store that only fails is waited for,
-// and so is the first store after a restore, and a merge that can go on.
+// Returns whether the partition stops waiting without an operator's command. One without owners does, because
+// it lost its last owner with the operator's consent. It keeps waiting for a store that is only failing, for
+// the first store after a restore, and for a merge that can continue.
 bool CopyChanges::givesUpByItself(const Change& change) const {
   const ClusterState& state = step_.state;
   const auto lives = [&state](MemberId member) { return state.isLiveMember(member); };
@@ -66,7 +68,7 @@ void CopyChanges::settle(PartitionId partition, Change& change) {
   save(partition, change);
 }
 
-// A node that is held back gets no new order to copy, whatever has caused the order. Where no owner is whole the
+// A node that is held back gets no new order to copy, whatever caused the order. If no owner is in sync, the
 // partition is offline, and its merge does not wait.
 void CopyChanges::withdrawOrdersOfHeldNodes(PartitionCopies& copies) const {
   if (copies.whole().empty()) return;
@@ -93,7 +95,7 @@ void CopyChanges::save(PartitionId partition, const Change& change) {
     state.unproven.erase(BigEndianKey(partition));
 }
 
-// As soon as enough of those that stay are whole and up, the others are released.
+// Releases the old owners as soon as enough of the target owners are in sync and up.
 void CopyChanges::endHandoff(PartitionId partition, Change& change) {
   ClusterState& state = step_.state;
   const Handoff* found = state.findHandoff(partition);
@@ -113,7 +115,8 @@ void CopyChanges::endHandoff(PartitionId partition, Change& change) {
   ++state.rebalance->partitionsMoved;
 }
 
-// A partition_change for each partition, so that whoever follows them knows its owners and its epoch.
+// Emits at least one partition_change for each partition, so that consumers always know its owners and its
+// epoch.
 void CopyChanges::tell(PartitionId partition, const Change& change) {
   const ClusterState& state = step_.state;
   const Epoch epoch = state.partitions->epochOf(partition);
@@ -161,7 +164,7 @@ void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id) {
     PartitionCopies& copies = changes.of(partition);
     const bool wasAwaited = copies.whole() == Owners{member} || copies.awaitedHeir() == member;
     copies.remove({member}, step.index);
-    // The operator has given its last copy up.
+    // The operator has given up the partition's last copy.
     if (wasAwaited && copies.whole().empty() && !copies.awaitedHeir()) changes.giveUp(partition);
   }
   changes.commit();
@@ -188,13 +191,14 @@ void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
   changes.commit();
 }
 
-// Nobody knows who has what. The primary has served, so what it has counts, and the others copy it.
+// After a change of mode, nothing is known about the copies. The primary has been serving, so its data is
+// authoritative, and the others copy it.
 void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   ClusterState& state = step.state;
   state.copies = PersistentMap<CopiesRecord>(step.seed());
   state.gatherings = PersistentMap<GatheringRecord>(step.seed());
   state.stores = PersistentMap<StoreRecord>(step.seed());
-  if (state.level >= 2) step.nodesChanged = true;  // every live owner counts again
+  if (state.level >= 2) step.nodesChanged = true;  // Every live owner counts for the health again.
   if (after != HandoffMode::Safe) return;
   CopyChanges changes(step, ChangeReason::HandoffMode);
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
@@ -211,7 +215,7 @@ void promoteWhatWaits(ApplyStep& step) {
     const Owners& whole = entry.value.whole;
     const bool waits =
         std::none_of(whole.begin(), whole.end(), [&](MemberId m) { return step.state.isLiveMember(m); });
-    if (waits) changes.of(entry.value.partition);  // commit() does the rest
+    if (waits) changes.of(entry.value.partition);  // commit() does the rest.
   }
   changes.commit();
 }

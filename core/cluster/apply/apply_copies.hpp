@@ -1,4 +1,4 @@
-// How one command changes who has the data of partitions, with `handoff = safe`. Internal to apply.
+// How one command changes the copies of partitions, with `handoff = safe`. Only apply uses this header.
 #pragma once
 
 #include <map>
@@ -9,21 +9,26 @@
 
 namespace clusterkit {
 
-// What happens is told to each partition concerned; commit() draws the conclusions for all of them at once: states,
-// primaries, hand-overs that end with it, epochs, events. Each of these partitions gets a new epoch, whatever changed.
+// CopyChanges collects what one command does to the copies of partitions. commit() then derives, for all of
+// them at once, the owners' statuses, the primaries, the handoffs that finish, the epochs and the events.
+// Every partition that was touched gets a new epoch, whatever changed. `step` must outlive this object.
 class CopyChanges {
  public:
   CopyChanges(ApplyStep& step, ChangeReason reason) : step_(step), reason_(reason) {}
 
+  // These return a partition's working copies, and mark the partition as touched.
   PartitionCopies& of(PartitionId partition) { return changeOf(partition).copies; }
   Gathering& gatheringOf(PartitionId partition) { return changeOf(partition).gathering; }
+  // Makes `primary` the primary at commit(), if it is in sync and up.
   void prefer(PartitionId partition, MemberId primary) { changeOf(partition).preferred = primary; }
+  // Makes commit() emit partition_ready for `member`.
   void reported(PartitionId partition, MemberId member) { changeOf(partition).ready = member; }
-  // The partition goes on without the writes that only missing owners have. False: it has a primary, or nobody could
-  // become it.
+  // Lets the partition continue without the writes that only missing owners have. Returns false if it has a
+  // primary, or if no owner could become one.
   bool giveUp(PartitionId partition) { return giveUp(changeOf(partition)); }
-  // The node of a member that is in no map any more.
+  // Supplies the node id that events use for a member that is no longer in the state.
   void name(MemberId member, NodeId id) { gone_ = {member, std::move(id)}; }
+  // Writes all changes to the state, and emits their events. Without this call nothing changes.
   void commit();
 
  private:
@@ -33,10 +38,10 @@ class CopyChanges {
     Change& operator=(const Change&) = delete;
 
     PartitionCopies copies;
-    Gathering gathering;  // of `copies`
+    Gathering gathering;  // It refers to `copies`.
     MemberId oldPrimary;
     MemberId preferred = {};
-    MemberId ready = {};  // has reported its copy whole
+    MemberId ready = {};  // This member has reported that its copy is complete.
     Owners released = {};
   };
 
@@ -59,36 +64,45 @@ class CopyChanges {
   std::pair<MemberId, NodeId> gone_;
 };
 
-// --- What happens to the copies of a node ---
+// --- Changes of a node's status ---
 
+// Records that a node is down. The first owner of each of `promotions` is the preferred new primary.
 void nodeWentAway(ApplyStep& step, MemberId member, const std::vector<OwnerChange>& promotions);
 void nodeCameBack(ApplyStep& step, MemberId member);
+// Orders a node that was held back to copy the partitions whose writes it does not receive.
 void nodeIsReadmitted(ApplyStep& step, MemberId member);
+// Takes a removed node out of the owners of all partitions.
 void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id);
-// Each names the primary that it would like; who is not whole or not up becomes none.
+// Makes the first owner of each change the primary. An owner that is not in sync or not up is skipped.
 void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& changes);
 
 // --- Moves ---
 
+// Marks the reporting owner as in sync. Refuses with NotWaiting unless the report names its current order to
+// copy.
 Outcome reportCopy(ApplyStep& step, const ReportPartitionReady& report);
 
+// Starts a handoff for each move, in which the new owners copy the partition.
 void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);
 
-// --- Stores (apply_stores.cpp), where tracksStores() ---
+// --- Stores (apply_stores.cpp). These functions require tracksStores(). ---
 
-// The cluster begins to track them: their records, and which partitions are unwritten.
+// Creates the records of the stores that have started, and marks the partitions that are unwritten.
 void beginToTrackStores(ApplyStep& step);
-// A node has a new data folder under this member id. The store beside it may still have all its data.
+// Records that a node has a new data directory, and so a new member id. Its store may still have all its
+// data.
 void storeChangesMember(ApplyStep& step, MemberId old, const NodeSpec& node);
-// Before a node is removed for good.
+// Records which last copies are given up with a node. Call it before the node is removed permanently.
 void storeIsRemoved(ApplyStep& step, const NodeRecord& node);
-// A node has joined under an id that had departed.
+// Handles a node that has joined under the id of a departed one, which owned `owned`. It becomes an owner of
+// those partitions whose gathering is open.
 void storeMayReturn(ApplyStep& step, const NodeSpec& node, const std::vector<PartitionId>& owned);
-// At a recovery: nobody is known to be whole, and all stores are awaited. `survivor`: the only node that will stay, or 0.
+// Handles a recovery: no owner is known to be in sync, and all stores are awaited. `survivor` is the only
+// node that will remain, or 0.
 void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor);
-// Every node whose store has not reported may have adopted data.
+// Awaits the stores that have not reported, because any of them may have adopted data.
 void awaitAdoptedStores(ApplyStep& step);
-// The store counts only where it is the last whole owner.
+// Records a store's failure. It stays in sync only for the partitions whose last in-sync owner it is.
 void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& store);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// The services of the nodes' configurations: they come and go with the records of the nodes.
+// Maintains the services from the nodes' configurations, which are added and removed with the node records.
 #include <algorithm>
 
 #include "cluster/apply/apply_old_results.hpp"
@@ -16,7 +16,7 @@ std::optional<ServiceChange::Kind> difference(const ServiceInstance& before, con
   return after.passing == Passing::Yes ? ServiceChange::Kind::Passing : ServiceChange::Kind::Failing;
 }
 
-// Below feature level 1 no services are stored, but events tell of them.
+// Below feature level 1, services are not stored, but events still report their changes.
 void tellOfChanges(ApplyStep& step, const Instances& before, const Instances& after) {
   for (const auto& [key, instance] : before)
     if (!after.contains(key)) step.emit(ServiceChange{instance, ServiceChange::Kind::Deregistered});
@@ -51,7 +51,7 @@ void storeFixed(ApplyStep& step, const NodeId& node, const ServiceSpec& spec) {
 void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeRecord& node) {
   if (step.state.level == 0) return tellOfChanges(step, instancesOf(before), instancesOf(&node));
   if (before != nullptr) {
-    // One that somebody has removed comes back with the next run of the node.
+    // A service that was deregistered returns with the next run of the node.
     if (before->spec.boot == node.spec.boot && before->spec.services == node.spec.services) return;
     for (const ServiceSpec& spec : before->spec.services) {
       if (offers(node, idOnNode(spec))) continue;

@@ -42,7 +42,8 @@ bool Gathering::has(Worth worth) const {
   return std::ranges::count(record_.offers, worth, &Offer::worth) > 0;
 }
 
-// An owner does not drop its data. A merge that is under way lacks this offer, and begins again.
+// The store becomes an owner, so that it does not drop its data. A running merge lacks this offer, and starts
+// again.
 void Gathering::put(const Offer& offer) {
   copies_.add({offer.member}, order_);  // rule OfferingStoreIsOwner
   if (Offer* known = find(offer.member))
@@ -112,19 +113,20 @@ void Gathering::replace(MemberId old, MemberId member) {
   if (Offer* offer = find(old)) offer->member = member;
 }
 
-// --- The stores have reported ---
+// --- Judging the offers ---
 
 bool Gathering::isIntact(const Offer& offer) const {
   return offer.complete && offer.cluster == record_.newest.cluster &&
          isWitness(state_.nodeIdOf(offer.member));
 }
 
-// Where an owner of the newest mark has lost its data, a newer mark may have gone with it: then every store is heard.
+// If an owner in the newest mark has lost its data, a newer mark may have been lost with it. Then every store
+// must report first.
 void Gathering::judge() {
   const std::vector<NodeId> witnesses = record_.newest.witnesses();  // rule WaitForOwnersOfNewestMark
   const auto reported = [this](const NodeId& node) { return hasReported(state_, node); };
   std::size_t intact = 0;
-  std::optional<Epoch> latest;  // of the intact whole owners' own marks
+  std::optional<Epoch> latest;  // This is the newest epoch in the marks of the intact in-sync owners.
   for (const Offer& offer : record_.offers) {
     intact += isIntact(offer) ? 1 : 0;
     if (isIntact(offer) && wasWhole(offer.member)) latest = std::max(latest.value_or(Epoch()), offer.epoch);
@@ -140,7 +142,7 @@ void Gathering::judge() {
   }
   if (!hasWhole) record_.newest = {record_.newest.partition, {}, {}};
   record_.phase = Phase::Merging;
-  if (state_.findHandoff(record_.newest.partition) != nullptr) return;  // that decides who stays
+  if (state_.findHandoff(record_.newest.partition) != nullptr) return;  // The handoff decides who stays.
   for (const MemberId owner : copies_.owners())
     if (find(owner) == nullptr && hasReported(state_, state_.nodeIdOf(owner))) dismissed_.push_back(owner);
   copies_.remove(dismissed_, order_);
@@ -148,7 +150,7 @@ void Gathering::judge() {
 
 // --- Merging ---
 
-// Of those that can, the one that has least to copy.
+// Returns the owner that has the least to copy, among those that can merge.
 MemberId Gathering::merger() const {
   const auto rank = [this](const Offer& offer) {
     return std::tuple(offer.worth != Worth::Spare && canMerge(state_, offer.member),
@@ -161,7 +163,7 @@ MemberId Gathering::merger() const {
 void Gathering::merge() {
   const Owners all = sources();
   if (all.empty() || (!record_.givenUp && !has(Worth::Base))) {
-    record_.phase = Phase::Settled;  // only the operator can go on
+    record_.phase = Phase::Settled;  // Only the operator can resolve this.
     record_.newest = {record_.newest.partition, {}, {}};
     record_.givenUp = false;
     return copies_.orderMerge({}, order_);
@@ -187,7 +189,8 @@ void Gathering::settle() {
       return o.worth == Worth::Spare && copies_.isWhole(o.member);
     };
     std::erase_if(record_.offers, isSpareAndWhole);
-    if (record_.phase == Phase::Merging) return finish(Owners(copies_.whole()));  // the merge was reported
+    // The merge was reported as done.
+    if (record_.phase == Phase::Merging) return finish(Owners(copies_.whole()));
     if (!has(Worth::Extra)) {
       if (isServed()) record_.offers.clear();
       return;
@@ -203,7 +206,7 @@ void Gathering::settle() {
 
 // --- Giving up ---
 
-// Where nobody can merge: the owner that is known to miss least.
+// Returns the owner that is known to lack the fewest writes, for the case that nobody can merge.
 MemberId Gathering::heir() const {
   const auto works = [this](MemberId member) { return storeWorks(state_, member); };
   if (const MemberId best = copies_.bestHeir(works)) return best;

@@ -1,8 +1,9 @@
-// How one partition gets a whole owner again from what stores offer: after a restore, a recovery, an adoption, or when
-// the operator gives up waiting. Internal to apply.
+// How a partition gets an in-sync owner again from the data that stores offer: after a restore, a recovery or
+// an adoption, or when the operator gives up waiting. Only apply uses this header.
 //
-// A store marks a partition before it takes a write or is copied from in a new epoch. So when all owners of the newest
-// mark, whole and filling, have their data and know no newer one, no write was answered without its whole ones.
+// In each new epoch, a store writes a mark before it accepts a write or serves a copy. So if all owners in
+// the newest mark, in sync or catching up, have their data and know no newer mark, then the mark's in-sync
+// owners have every acknowledged write.
 #pragma once
 
 #include <optional>
@@ -12,39 +13,47 @@
 
 namespace clusterkit {
 
+// Gathering is a working copy of one partition's GatheringRecord during one command. Tell it what has
+// happened, call settle(), and store record().
 class Gathering {
  public:
-  // `copies` are those of the partition. New orders to copy get the number `order`.
+  // `copies` belongs to `partition`, and is changed by this object. It and `state` must outlive this object.
+  // New orders to copy get the index `order`.
   Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies, LogIndex order);
 
   bool isOpen() const { return record_.phase == Phase::Open; }
-  bool isWitness(std::string_view node) const;  // of the newest mark
-  // The cluster knows the time of this mark: its whole owners have had every write that was answered then.
+  // Returns whether the newest mark names `node` as an owner.
+  bool isWitness(std::string_view node) const;
+  // Returns whether the cluster knows the epoch of `mark`, so that its in-sync owners have had every write
+  // that was acknowledged then.
   bool isCovered(const PartitionMark& mark) const;
-  bool isServed() const;  // a whole owner can serve
+  // Returns whether an in-sync owner can serve.
+  bool isServed() const;
   Owners sources() const { return mergeSources(record_); }
-  // Owners that have turned out to have nothing, and are none any more.
+  // Returns the owners that were removed because they turned out to have no data.
   const Owners& dismissed() const { return dismissed_; }
-  // Nothing when there is nothing to remember.
+  // Returns the record to store, or nullopt if there is nothing to remember.
   std::optional<GatheringRecord> record() const;
 
-  // --- What happens ---
+  // --- Events ---
 
-  // The state is a copy, and the cluster went on without it: its owners are only the newest mark that is known.
+  // Opens the gathering after a restore. The cluster `before` continued after the backup, so the owners in
+  // the backup are only the newest known mark.
   void reopen(ClusterId before, Epoch epoch);
-  // Stores of another cluster will offer their data. What the whole owners have counts, too.
+  // Opens the gathering for the stores of an adopted cluster. The data of the current in-sync owners counts
+  // too.
   void awaitAdopted();
-  // The member's store has started. `mark`: null when it has none for the partition.
+  // Records that the member's store has started. `mark` is null if it has none for the partition.
   void started(MemberId member, StoredData data, const PartitionMark* mark);
-  // It has data that the whole owners may lack.
+  // Records that the member has data that the in-sync owners may lack.
   void offerExtra(MemberId member, const PartitionMark& mark);
-  // It has no marks at all, and says that it has lost nothing.
+  // Records that the member's store keeps no marks at all, and reports that it has lost nothing.
   void offerUnmarked(MemberId member);
   void replace(MemberId old, MemberId member);
-  // The partition goes on with what the owners have that are up. False: there is none.
+  // Lets the partition continue with the data of the owners that are up. Returns false if there are none.
   bool giveUp();
 
-  // Draws the conclusions, before PartitionCopies::settle().
+  // Advances the gathering as far as the offers allow. Call it before PartitionCopies::settle().
   void settle();
 
  private:
@@ -54,7 +63,7 @@ class Gathering {
   Offer* find(MemberId member);
   bool has(Worth worth) const;
   void put(const Offer& offer);
-  bool wasWhole(MemberId member) const;  // by the newest mark
+  bool wasWhole(MemberId member) const;  // The newest mark decides this.
   bool isIntact(const Offer& offer) const;
   void judge();
   void merge();

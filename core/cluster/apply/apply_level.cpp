@@ -1,4 +1,4 @@
-// The cluster's feature level rises. That all members know the new one is checked before (upgrade.hpp, notYet).
+// Raises the cluster's feature level. notYet() (upgrade.hpp) has already checked that all members know it.
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
@@ -7,7 +7,8 @@ namespace clusterkit {
 
 Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   const FeatureLevel before = step.state.level;
-  step.state.level = std::max(before, command.level);  // decided twice, say by leader and operator
+  // The command may come twice, for example from the leader and from an operator.
+  step.state.level = std::max(before, command.level);
   if (before == 0 && step.state.level > 0) storeServicesOfNodes(step);
   if (before < kOwnerHistoryLevel) markOwnerHistory(step, HistoryMark::Upgrade);
   if (before < kStoreLevel && tracksStores(step.state)) beginToTrackStores(step);

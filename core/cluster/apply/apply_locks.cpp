@@ -1,4 +1,4 @@
-// Sessions take, release and lose locks.
+// Acquires and releases locks, and ends the sessions that hold them.
 #include "cluster/apply/apply_locks.hpp"
 
 #include "cluster/codec/collections.hpp"
@@ -32,7 +32,7 @@ SessionChange tellOf(const ClusterState& state, const LockRecord& lock, SessionC
   return change;
 }
 
-// Nobody else gets it for `delay`.
+// Releases a lock. Nobody can acquire it again for `delay`.
 void drop(ApplyStep& step, const LockRecord& lock, Duration delay) {
   step.spend(2);
   SessionChange change = tellOf(step.state, lock, SessionChange::Kind::Released);
@@ -56,7 +56,8 @@ std::size_t countLocksOf(const ClusterState& state, std::string_view session) {
   return count;
 }
 
-// As SetValue; empty bytes leave a value as it is. Either way it is written at this index.
+// Writes like SetValue, but empty `bytes` keep the content of an existing value. Either way the value's
+// version becomes this index.
 Outcome write(ApplyStep& step, const std::string& key, const SharedText& bytes) {
   const StoredValue* present = step.state.findValue(key);
   return applyBody(step, SetValue{key, present && bytes.empty() ? present->bytes : bytes, {}});
@@ -125,8 +126,9 @@ void endSessionsOf(ApplyStep& step, const NodeId& removed) {
   for (const std::string& id : ids) endSession(step, id, SessionEnd::NodeRemoved);
 }
 
-// Any session may have taken or lost a lock since, and learns of that only by its end. A holder whose session cannot end by
-// itself does not watch for that: it keeps its locks, with numbers above all lost ones, although its node is taken out.
+// Any session may have acquired or lost a lock since the backup, and learns of that only by ending. A holder
+// whose session cannot end by itself does not watch for that. Such a session keeps its locks, with fencing
+// numbers above all lost ones, although its node is removed.
 void doubtLocks(ApplyStep& step, Duration wait) {
   ClusterState& state = step.state;
   state.lockWait = wait;  // rule LockWait

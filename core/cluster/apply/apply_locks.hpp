@@ -1,4 +1,4 @@
-// What apply does with sessions and locks, for any collection of values. Internal to apply.
+// The rules of sessions and locks, for any collection of values. Only apply uses this header.
 #pragma once
 
 #include <optional>
@@ -9,18 +9,22 @@
 
 namespace clusterkit {
 
-// After whyNotAcquire(). Returns the fencing number, which stays the same while the session holds the lock.
+// Acquires a lock, which whyNotAcquire() must have allowed. Returns the fencing number, which stays the same
+// while the session holds the lock.
 LogIndex acquire(ApplyStep& step, LockSpace space, const std::string& key, const std::string& session);
-// Why it is not the session's to release; none: it is.
+// Returns why the session cannot release the lock, or nullopt if it holds the lock.
 std::optional<Outcome> whyNotRelease(const ClusterState& state, LockSpace space, std::string_view key,
                                      std::string_view session);
-// Whoever holds it holds it no longer, say because the value was deleted. Nothing when nobody does.
+// Releases the lock without a lock delay, whoever holds it, for example because the value was deleted. Does
+// nothing if the lock is free.
 void release(ApplyStep& step, LockSpace space, std::string_view key);
 
-// With all that it holds. Nothing when there is no such session.
+// Ends a session, with its locks and its prepared queries. Does nothing if there is no such session.
 void endSession(ApplyStep& step, const std::string& id, SessionEnd reason);
+// Ends the sessions that are bound to a node that was removed.
 void endSessionsOf(ApplyStep& step, const NodeId& removed);
-// After a restore: any lock may have had another holder since the copy was made. Nobody gets one for `wait`.
+// Handles a restore, after which any lock may have had another holder since the backup. Nobody can acquire a
+// lock for `wait`.
 void doubtLocks(ApplyStep& step, Duration wait);
 // Ends the sessions that depend on this check of the node.
 void failedCheck(ApplyStep& step, const NodeId& node, std::string_view check);

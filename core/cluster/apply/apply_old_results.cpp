@@ -50,7 +50,8 @@ std::vector<ServiceCheck> unparkChecks(ApplyStep& step, const ServiceRecord& ser
   if (parked == nullptr || !parked->service->fixed) return {};
   std::vector<ServiceCheck> checks;
   for (const ServiceCheck& check : parked->service->checks)
-    if (findCheck(step.state, service.node, check.spec.id) == nullptr)  // or another service has the id now
+    // A check is dropped if another service has taken its id.
+    if (findCheck(step.state, service.node, check.spec.id) == nullptr)
       checks.push_back(withoutResult(step, check.spec));
   step.state.parkedServices.erase(key);
   return checks;

@@ -1,4 +1,5 @@
-// What checks have found before a restart or a restore must not make a service passing afterwards. From feature level 2 on.
+// Keeps check results from before a restart or a restore from making a service passing afterwards. This
+// applies from feature level 2 on.
 #pragma once
 
 #include <vector>
@@ -7,13 +8,14 @@
 
 namespace clusterkit {
 
-// The checks of this node are critical until they have a result again. A time to live of 0 keeps its status.
+// Makes the checks of `node` critical until they have a new result. A check with a TTL of 0 keeps its status.
 void forgetCheckResults(ApplyStep& step, const NodeId& node);
 
-// A service of a configuration goes, and comes back with the next run of its node. The record of a node names no checks, so
-// they wait among the parked services. Without them the service would be passing until its node has registered them.
+// Parks the checks of a configured service that is being removed. The service returns with the next run of
+// its node, but a node's record names no checks. Without the parked checks, the service would be passing
+// until its node has registered them again.
 void parkConfiguredChecks(ApplyStep& step, const ServiceRecord& service);
-// Takes them from there, all critical.
+// Removes the parked checks of `service` and returns them, all critical.
 std::vector<ServiceCheck> unparkChecks(ApplyStep& step, const ServiceRecord& service);
 
 }  // namespace clusterkit

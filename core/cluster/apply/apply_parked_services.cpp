@@ -1,4 +1,5 @@
-// A recovery takes all nodes out but one. What was registered at them waits, and is there again when they join.
+// A recovery removes all nodes but one. The services that were registered on them are parked, and return when
+// their nodes join.
 #include <utility>
 
 #include "cluster/apply/apply_step.hpp"
@@ -8,7 +9,7 @@
 namespace clusterkit {
 namespace {
 
-// The configuration of its node brings all the rest.
+// A configured service without checks is restored completely from its node's configuration.
 bool isWorthKeeping(const ServiceRecord& service) { return !service.fixed || !service.checks.empty(); }
 
 }  // namespace
@@ -30,13 +31,13 @@ std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId
   return services;
 }
 
-// A registration is refused where the node's configuration has taken its id: the configuration wins. The services of the
-// configuration have taken their checks already.
+// A parked registration is dropped if the node's configuration now uses its id. The configured services have
+// already taken their parked checks.
 void unparkServices(ApplyStep& step, const NodeId& node) {
   for (const ServicePointer& parked : takeParkedServices(step.state, node)) {
     if (parked->fixed) continue;
     ServiceRecord service = *parked;
-    for (ServiceCheck& check : service.checks) check = {check.spec};  // nobody knows how it is
+    for (ServiceCheck& check : service.checks) check = {check.spec};  // Its status is unknown.
     returnService(step, std::move(service));
   }
 }

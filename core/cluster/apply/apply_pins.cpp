@@ -1,4 +1,4 @@
-// Pins are set and lifted. Nothing moves here: the leader plans with them.
+// Sets and removes pins. No partition moves here: the leader's plans follow the pins.
 #include <vector>
 
 #include "cluster/apply/apply_step.hpp"
@@ -7,7 +7,7 @@
 namespace clusterkit {
 namespace {
 
-// Empty, or why the node cannot become a primary now.
+// Returns why the node cannot become a primary now, or an empty string if it can.
 std::string whyNoPrimary(const NodeRecord& node) {
   if (node.drainRequested) return "is being drained";
   if (!isPlaceable(node.status)) return "is " + std::string(toString(node.status));

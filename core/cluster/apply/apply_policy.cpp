@@ -1,4 +1,4 @@
-// The settings of rebalancing change for the whole cluster.
+// Changes the rebalance policy of the cluster.
 #include <algorithm>
 
 #include "cluster/apply/apply_step.hpp"
@@ -8,7 +8,8 @@
 namespace clusterkit {
 namespace {
 
-// Before there was a policy, the leaders' files said it: the rebalances tell what they had.
+// Without a policy, each leader's configuration sets the mode. The current or last rebalance shows which it
+// was.
 HandoffMode presentHandoff(const ClusterState& state) {
   if (state.rebalancePolicy) return state.rebalancePolicy->handoff;
   if (state.rebalance) return state.rebalance->handoff;

@@ -1,4 +1,4 @@
-// Services are registered, changed and removed at run time, and their checks tell how they are.
+// Registers, changes and removes services at run time, and stores the results of their checks.
 #include <algorithm>
 
 #include "base/utf8.hpp"
@@ -57,7 +57,7 @@ void markListed(ApplyStep& step, const std::string& service) {
     markChanged(step, lostSpellingKey(service));
 }
 
-// Tells nobody.
+// Stores a service without emitting an event.
 ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceRecord service) {
   ClusterState& state = step.state;
   step.spend(2 + service.checks.size());
@@ -71,7 +71,7 @@ ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceR
   return record;
 }
 
-// Of the services of a node, when its own condition is not what it was.
+// Emits events for the services of a node whose own condition has changed.
 void tellOfCondition(ApplyStep& step, const NodeId& node, CheckStatus before, CheckStatus after) {
   if (before == after) return;
   const std::string prefix = keyOnNode(node, "");
@@ -85,7 +85,7 @@ void tellOfCondition(ApplyStep& step, const NodeId& node, CheckStatus before, Ch
   }
 }
 
-// Sessions end with a check that fails, or is there no more.
+// Ends the sessions that depend on a check that has failed or was removed.
 void endSessions(ApplyStep& step, const ServiceRecord& before, const ServiceRecord* after) {
   for (const ServiceCheck& check : before.checks) {
     const auto lasts = [&check](const ServiceCheck& now) {
@@ -109,7 +109,7 @@ ServiceRecord withAttachedChecks(const ClusterState& state, ServiceRecord servic
   return service;
 }
 
-// Why the service cannot be stored beside the others; none: it can.
+// Returns why the service conflicts with the state, or nullopt if it does not.
 std::optional<Outcome> conflict(const ClusterState& state, const ServiceRecord& service,
                                 const ServiceRecord* present, const ServiceRecord* externalNode) {
   if (service.external == (state.findNode(service.node) != nullptr))
@@ -157,19 +157,20 @@ void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Cha
   storeService(step, std::move(service));
 }
 
-// `node`: the record of its external node that comes with it; null: none does.
+// `node` is the record of the external node that is registered together with the service, or null.
 std::optional<Outcome> whyNotStore(const ClusterState& state, const ServiceRecord& service,
                                    const ServiceRecord* node) {
   if (std::string fault = checkService(service); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
-  std::size_t said = 0;  // has a limit of its own, and must not stand in the way of a maintenance
+  // The output has its own limit, and must not keep a service from entering maintenance.
+  std::size_t said = 0;
   for (const ServiceCheck& check : service.checks) said += check.output.size();
   if (fields::TableOf<ServiceRecord>::size(service) - said > kMaxServiceBytes)
     return refused(OutcomeCode::InvalidArgument, "service " + service.spec.id + " has more than 64 KiB");
   return conflict(state, service, findService(state, service.node, service.spec.id), node);
 }
 
-// Nobody but who registers it knows how the checks of an external node are.
+// For an external node the statuses count too, because only the registration reports them.
 bool tellsNothingNew(const ServiceRecord& present, const ServiceRecord& service) {
   const auto sameStatus = [](const ServiceCheck& a, const ServiceCheck& b) {
     return a.status == b.status && a.output == b.output;
@@ -179,7 +180,7 @@ bool tellsNothingNew(const ServiceRecord& present, const ServiceRecord& service)
                                           service.checks.begin(), service.checks.end(), sameStatus));
 }
 
-// Returns the index of its last change.
+// Stores the service unless it is unchanged. Returns the index of its last change.
 LogIndex take(ApplyStep& step, ServiceRecord service) {
   const ServiceRecord* present = findService(step.state, service.node, service.spec.id);
   if (present != nullptr && tellsNothingNew(*present, service)) return present->changedAt;
@@ -212,7 +213,7 @@ void storeService(ApplyStep& step, ServiceRecord service) {
   if (before) endSessions(step, *before, record.get());
   if (record->external && record->ofNode()) step.state.serviceIndex.listedAt = step.index;
   if (record->ofNode())
-    return markServicesOf(step, record->node);  // their readers see the node and its checks
+    return markServicesOf(step, record->node);  // Their readers see the node and its checks.
   const CheckStatus status = statusOf(step, *record);
   if (!before || looksOther(*before, *record)) {
     if (before && before->spec.service != record->spec.service) markListed(step, before->spec.service);

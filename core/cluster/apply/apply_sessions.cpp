@@ -1,4 +1,4 @@
-// Sessions begin and end.
+// Creates and ends sessions.
 #include "base/units.hpp"
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_locks.hpp"
@@ -27,7 +27,7 @@ std::string faultOf(const SessionSpec& spec) {
   return fault;
 }
 
-// Why the session would end at once; none: all its checks pass.
+// Returns why the session would end at once, or nullopt if none of its checks fails.
 std::optional<Outcome> failing(const ClusterState& state, const NodeRecord& node, const SessionSpec& spec) {
   for (const std::string& check : spec.checks) {
     const ServiceCheck* own = findCheck(state, spec.node, check);
@@ -44,7 +44,7 @@ std::optional<Outcome> failing(const ClusterState& state, const NodeRecord& node
 std::string sessionId(HashSeed seed, LogIndex created) {
   const std::string text = "session " + std::to_string(created.value);
   std::string id = hex64(sipHash(seed, text)) + hex64(sipHash(seed, text + "'"));
-  id[12] = id[16] = '8';  // version and variant of RFC 9562: made by a rule of our own
+  id[12] = id[16] = '8';  // The version and variant of RFC 9562 for a custom UUID.
   for (const std::size_t dash : {20U, 16U, 12U, 8U}) id.insert(dash, 1, '-');
   return id;
 }

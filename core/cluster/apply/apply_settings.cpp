@@ -1,11 +1,11 @@
-// An operator changes facts of the running cluster.
+// Changes the settings of the running cluster.
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/settings/cluster_options.hpp"
 
 namespace clusterkit {
 
-// Nothing is thrown away for a lower value_quota; what is beyond events.retain and idempotency_retain goes with this
-// entry and the next ones (apply.cpp). Who votes and what moves, the leader decides.
+// A lower value_quota deletes nothing. What exceeds events.retain and idempotency_retain is dropped by this
+// entry and the following ones (apply.cpp). The leader decides who votes and which partitions move.
 Outcome applyBody(ApplyStep& step, const SetClusterSettings& command) {
   ClusterState& state = step.state;
   const std::uint64_t version = state.facts->settingsVersion;
@@ -16,7 +16,7 @@ Outcome applyBody(ApplyStep& step, const SetClusterSettings& command) {
   ClusterFacts facts = *state.facts;
   static_cast<ChangeableFacts&>(facts) = changedFacts(facts, command);
   facts.settingsVersion = step.index.value;
-  step.nodesChanged = true;  // how many copies are missing depends on the replication factor
+  step.nodesChanged = true;  // The number of missing copies depends on the replication factor.
   state.topologyIndex = step.index;
   state.facts = std::make_shared<const ClusterFacts>(std::move(facts));
   return {OutcomeCode::Applied, {}, step.index.value, {}};

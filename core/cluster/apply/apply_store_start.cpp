@@ -1,4 +1,4 @@
-// A store starts, and says what it has.
+// Handles the start of an application store, which reports the data that it has.
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
@@ -7,7 +7,8 @@
 namespace clusterkit {
 namespace {
 
-// What a store has copied may be of a later epoch than its own mark.
+// Epochs rise by this margin, because data that a store has copied may be from a later epoch than its own
+// mark.
 constexpr std::uint64_t kEpochMargin = 1'000'000;
 
 std::string faultOfMarks(const ClusterState& state, const MarkList& marks) {
@@ -67,7 +68,7 @@ void noteStart(ApplyStep& step, MemberId member) {
   putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
 }
 
-// Below feature level 2.
+// Handles a store's start below feature level 2.
 void startUntracked(ApplyStep& step, const StartStore& start) {
   const bool first = !step.state.findNode(start.member)->storeStart;
   noteStart(step, start.member);
@@ -90,7 +91,7 @@ std::optional<ForeignData> foreignDataOf(const ClusterState& state, const StartS
   return foreign;
 }
 
-// An empty store would answer that keys do not exist, which the other one has.
+// An empty store must not serve yet: it would report keys as missing that a store with foreign data has.
 std::optional<Outcome> whyNotServeYet(const ClusterState& state, MemberId member) {
   const auto isUnwritten = [&](PartitionId partition) {
     const PartitionCopies copies = state.copiesOf(partition);
@@ -104,7 +105,7 @@ std::optional<Outcome> whyNotServeYet(const ClusterState& state, MemberId member
   return std::nullopt;
 }
 
-// One start of a store whose data is this cluster's own.
+// StoreStart applies one start of a store whose data belongs to this cluster.
 class StoreStart {
  public:
   StoreStart(ApplyStep& step, const StartStore& start)
@@ -123,7 +124,7 @@ class StoreStart {
     std::vector<const PartitionMark*> marks(state_.partitions->partitionCount());
     std::uint64_t ahead = 0;
     for (const PartitionMark& mark : marks_) {
-      if (!isOwnData(state_, mark.cluster)) continue;  // of data that it has dropped
+      if (!isOwnData(state_, mark.cluster)) continue;  // This mark is for data that the store has dropped.
       marks[mark.partition.value] = &mark;
       const std::uint64_t epoch = state_.partitions->epochOf(mark.partition).value;
       const bool mayCollide =
@@ -143,7 +144,7 @@ class StoreStart {
   bool mayHaveAnything() const { return marks_.empty() && start_.data == StoredData::Complete; }
   bool wasGivenUp(PartitionId partition) const { return std::ranges::binary_search(givenUp_, partition); }
 
-  // Other partitions keep their epochs.
+  // Returns whether the start affects the partition. The others keep their epochs.
   bool concerns(PartitionId partition, const PartitionMark* mark) const {
     if (state_.partitions->owns(start_.member, partition)) return true;
     PartitionCopies copies = state_.copiesOf(partition);
@@ -172,7 +173,7 @@ class StoreStart {
   const StartStore& start_;
   const std::vector<PartitionMark> marks_;
   const NodeId node_;
-  const bool isFirst_;  // since the node has its data folder, or since a recovery
+  const bool isFirst_;  // It is the first start since the node got its data directory, or since a recovery.
   bool isLastAwaited_ = false;
   std::vector<PartitionId> givenUp_;
   CopyChanges changes_;

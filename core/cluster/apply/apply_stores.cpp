@@ -1,4 +1,4 @@
-// Stores fail and fall behind; their nodes are replaced, removed and forgotten.
+// Handles application stores that fail or fall behind, and the replacement and removal of their nodes.
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
@@ -51,7 +51,7 @@ void storeIsRemoved(ApplyStep& step, const NodeRecord& node) {
     put(step.state.stores, step.seed(), store);
 }
 
-// A store without marks that runs on drops what its node does not own.
+// The node becomes an owner again, because a running store without marks drops what its node does not own.
 void storeMayReturn(ApplyStep& step, const NodeSpec& node, const std::vector<PartitionId>& owned) {
   CopyChanges changes(step, ChangeReason::Gathering);
   for (const PartitionId partition : owned) {

@@ -1,7 +1,8 @@
-// What an operator's command is about. Apply looks before and after the command, and tells what differs by the event
-// admin_action, so that an audit misses nothing.
+// The audit of operators' commands. Apply takes an AuditView before and after such a command, and reports the
+// differences in the event admin_action, so that an audit misses nothing.
 //
-// A command takes part when there is a function beside it (apply_audit.cpp, or the header of the command):
+// A command is audited if this function exists for it, in apply_audit.cpp or declared in the command's
+// header:
 //
 //   std::optional<AuditView> auditOf(const ClusterState& state, const MyCommand& command);
 #pragma once
@@ -13,8 +14,9 @@
 namespace clusterkit {
 
 struct AuditView {
-  std::string subject;  // a node, a partition, a sink, ...; empty: the cluster
-  // Names and values as people read them, never a secret. Without any, the command is told whenever it is applied.
+  std::string subject;  // The subject is a node, a partition, a sink or the like. Empty means the cluster.
+  // Human-readable names and values, which must never include a secret. If there are none before and after,
+  // the command is reported whenever it is applied.
   std::vector<std::pair<std::string, std::string>> facts = {};
 };
 

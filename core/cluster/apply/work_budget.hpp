@@ -1,8 +1,9 @@
-// Counts the work of applying commands, so that a caller with little time can give up and apply them elsewhere.
+// Counts the work of applying commands, so that a caller with little time can give up and apply them
+// elsewhere.
 //
-// One unit is about one change of a map in the state, or two to three microseconds. The count depends only on the
-// commands and the state, and it never affects a result. It is not replicated, so versions may count differently.
-// An object belongs to one thread.
+// One unit is about one change of a map in the state, or two to three microseconds. The count depends only on
+// the commands and the state, and it never affects a result. It is not replicated, so versions may count
+// differently. An object belongs to one thread.
 #pragma once
 
 #include <cstdint>

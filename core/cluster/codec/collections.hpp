@@ -1,6 +1,6 @@
-// The entries of the replicated collections (state.hpp): key, record, hash, weight, and what a snapshot may
-// hold. A new collection declares keyOf(), contentHash(), weightOf() and fits() beside its record, where it
-// needs them.
+// How the entries of the replicated collections (state.hpp) get their key, record, hash and weight, and which
+// entries a snapshot may hold. A new collection declares keyOf(), contentHash(), weightOf() and fits() next
+// to its record, if the defaults here do not suit it.
 #pragma once
 
 #include "base/utf8.hpp"
@@ -14,7 +14,7 @@ namespace clusterkit {
 template <class V>
 using EntryOf = typename PersistentMap<V>::Entry;
 
-// The key of a record that has it among its fields.
+// keyOf() returns the key of a record that contains its own key.
 inline std::string keyOf(const std::shared_ptr<const NodeRecord>& node) { return node->spec.id; }
 inline std::string keyOf(const DepartedNode& node) { return node.id; }
 inline std::string keyOf(const Tombstone& tombstone) { return std::string(BigEndianKey(tombstone.member)); }
@@ -22,11 +22,13 @@ inline std::string keyOf(const OwnerChange& change) { return std::string(BigEndi
 inline std::string keyOf(const Handoff& handoff) { return std::string(BigEndianKey(handoff.partition)); }
 inline std::string keyOf(const RetiredKey& key) { return std::string(BigEndianKey(key.fingerprint)); }
 
-// All others have it before them.
+// Every other record is encoded with its key in front, as field 1.
 template <class AnyEntry>
 requires requires { typename AnyEntry::Value; }
 auto tableOf(fields::Type<AnyEntry>) -> fields::Named<&AnyEntry::key, &AnyEntry::value>;
 
+// Returns the part of an entry that is encoded: the value if it contains its key, and otherwise the whole
+// entry.
 auto& recordOf(auto& entry) {
   if constexpr (requires { keyOf(entry.value); })
     return entry.value;
@@ -34,7 +36,8 @@ auto& recordOf(auto& entry) {
     return entry;
 }
 
-// The state's hash covers the bytes of the record, and an entry weighs 0, with these exceptions.
+// By default the state's hash covers the encoded record, and an entry weighs 0. The overloads are the
+// exceptions.
 std::uint64_t contentHash(HashSeed seed, const auto& entry) {
   return sipHash(seed, fields::encode(recordOf(entry)));
 }
@@ -63,7 +66,8 @@ inline std::uint64_t weightOf(const EntryOf<ConsulValue>& entry) {
   return valueWeight(entry.key, entry.value.bytes);
 }
 
-// What holds of every entry that apply has made.
+// fits() checks the invariants of an entry that apply has made. A snapshot with an entry that fails it is
+// refused.
 bool fits(const auto&) { return true; }
 inline bool fits(const EntryOf<ConsulValue>& value) {
   return !value.key.empty() && value.key.size() <= kMaxKeyBytes && isUtf8(value.key) &&
@@ -74,7 +78,8 @@ inline bool fits(const EntryOf<StoredValue>& value) {
          value.value.bytes.size() <= kMaxValueBytes;
 }
 
-// Adds or replaces an entry, or the record that has its key in it; true when the key is new.
+// Adds or replaces an entry, and computes its hash and weight. The last overload takes a record that contains
+// its key. Returns true if the key is new.
 template <class V>
 bool put(PersistentMap<V>& collection, HashSeed seed, EntryOf<V> entry) {
   entry.hash = contentHash(seed, entry);

@@ -1,5 +1,5 @@
-// The tables of the commands (proto/replicated.proto). A new field of an old command says since which feature
-// level there is one: Since<1, ...>. Older versions stop at a command with a value there.
+// The field tables of the commands (proto/replicated.proto). A new field of an existing command names its
+// feature level, as in Since<1, ...>. Older versions stop at a command that has a value in such a field.
 #pragma once
 
 #include "cluster/codec/record_tables.hpp"
@@ -8,11 +8,11 @@
 
 namespace clusterkit {
 
-// What a command has beside its body.
+// CommandHead holds the fields that every command has in addition to its body.
 struct CommandHead : CommandOrigin {
   std::uint32_t format = 0;
   WallTime stamp{};
-  std::string_view idempotencyKey;  // empty: none
+  std::string_view idempotencyKey;  // It is empty if the command has none.
   LogIndex knownIndex;
   std::string_view idempotentRequest;
   std::string_view by;

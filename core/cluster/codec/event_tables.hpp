@@ -1,4 +1,4 @@
-// The tables of the events (proto/replicated.proto).
+// The field tables of the events (proto/replicated.proto).
 #pragma once
 
 #include "cluster/codec/record_tables.hpp"
@@ -8,7 +8,7 @@
 namespace clusterkit {
 namespace fields {
 
-// The id is not in the record: it follows from cluster and number.
+// The event's id is not stored, because it is derived from the cluster id and the sequence number.
 auto tableOf(Type<EventHead>)
     -> Table<Varint<1, &EventHead::seq>, Varint<2, &EventHead::index>, Varint<3, &EventHead::epoch>,
              Varint<4, &EventHead::stamp>, Since<1, Data<5, &EventHead::by>>>;
@@ -66,12 +66,12 @@ auto tableOf(Type<SessionChange>)
              Word<4, &SessionChange::space>, Data<5, &SessionChange::key>, Varint<6, &SessionChange::lock>,
              Varint<7, &SessionChange::lockDelay>, Data<8, &SessionChange::reason>>;
 
-// Gap is told by readers and has no record.
+// Readers generate a Gap themselves, so it is never encoded.
 auto tableOf(Type<Gap>) -> Table<>;
 
 }  // namespace fields
 
-// All but Gap, which is the last.
+// EventRecord encodes every kind but the last, which is Gap.
 using EventRecord = fields::OneOfRecords<EventHead, 8, EventKinds, std::variant_size_v<EventKinds> - 1>;
 
 }  // namespace clusterkit

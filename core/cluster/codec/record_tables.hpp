@@ -1,6 +1,6 @@
-// The tables of the records that commands, events and the state are made of; proto/replicated.proto is their
-// schema. A record's bytes are its content for the state's hash, so what stands here never changes; new
-// fields come at the end.
+// The field tables of the records that commands, events and the state consist of. proto/replicated.proto is
+// their schema. The state's hash covers the encoded records, so existing fields must never change. New fields
+// go at the end.
 #pragma once
 
 #include "cluster/fields/record_fields.hpp"

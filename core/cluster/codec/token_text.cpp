@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kMark = "ck.";
 
-// Without padding.
+// Encodes without padding.
 std::string base64url(std::string_view bytes) {
   static constexpr char kDigits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
   std::string text;
@@ -28,7 +28,7 @@ std::string base64url(std::string_view bytes) {
 std::optional<TokenText> parseToken(std::string_view text) {
   if (!text.starts_with(kMark)) return std::nullopt;
   text.remove_prefix(kMark.size());
-  const std::size_t dot = text.rfind('.');  // a name may have some
+  const std::size_t dot = text.rfind('.');  // A name may contain dots.
   if (dot == std::string_view::npos || dot == 0 || dot + 1 == text.size()) return std::nullopt;
   return TokenText{text.substr(0, dot), text.substr(dot + 1)};
 }

@@ -1,4 +1,4 @@
-// The text of a token, as clients send it: "ck.NAME.SECRET". Pure.
+// The text of a token as clients send it: "ck.NAME.SECRET". All functions are pure.
 #pragma once
 
 #include <optional>
@@ -11,16 +11,16 @@ inline constexpr std::size_t kSecretBytes = 32;
 
 struct TokenText {
   std::string_view name;
-  std::string_view secret;  // base64url (RFC 4648)
+  std::string_view secret;  // The secret is in base64url (RFC 4648).
 };
-// Nothing for what is no token. The views are into `text`.
+// Splits a token into views of `text`. Returns nullopt if `text` is not a token.
 std::optional<TokenText> parseToken(std::string_view text);
-// `random`: kSecretBytes that nobody can guess.
+// Builds a token's text. `random` must be kSecretBytes cryptographically random bytes.
 std::string tokenText(std::string_view name, std::string_view random);
 
-// What is kept of a secret: its SHA-256.
+// Returns the SHA-256 of a secret, which is all that the state stores of it.
 std::string secretHash(std::string_view secret);
-// Takes the same time wherever the hashes differ.
+// Compares two hashes in a time that does not depend on where they differ.
 bool isSameHash(std::string_view a, std::string_view b);
 
 }  // namespace clusterkit

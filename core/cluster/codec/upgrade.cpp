@@ -7,7 +7,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kNamed = 20;  // members in one message
+constexpr std::size_t kNamed = 20;  // A message names at most this many members.
 
 std::string text(FeatureLevel level) { return "feature level " + std::to_string(level); }
 
@@ -47,7 +47,7 @@ FeatureLevel newestLevel(const ClusterState& state) {
 }
 
 std::optional<Outcome> notYet(const ClusterState& state, const CommandBody& command) {
-  const auto* rise = std::get_if<RaiseLevel>(&command);  // may name a level of newer members
+  const auto* rise = std::get_if<RaiseLevel>(&command);  // It may name a level that only newer members know.
   if (!state.exists() || (state.level >= kNewestLevel && !rise)) return std::nullopt;
   const FeatureLevel needed = rise ? std::max(rise->level, kFirstLevel) : levelNeededBy(command);
   if (needed <= state.level) return std::nullopt;

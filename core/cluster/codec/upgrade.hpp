@@ -1,5 +1,5 @@
-// What a cluster of mixed versions may do, and which members keep it from more. Every member counts, also one
-// that is down: it comes back with the version that it had.
+// What a cluster of mixed versions may do, and which members hold it back. A member that is down counts too,
+// because it returns with the version that it had.
 #pragma once
 
 #include <optional>
@@ -11,15 +11,17 @@
 
 namespace clusterkit {
 
-// The highest level that all members know.
+// Returns the highest level that all members know, or 0 if there are no members.
 FeatureLevel commonLevel(const ClusterState& state);
-// The highest that this version or a member knows.
+// Returns the highest level that this version or any member knows.
 FeatureLevel newestLevel(const ClusterState& state);
-// Members with a lower level, for people: "node-2 (0.1.0), node-3 (0.1.0, down)"; empty: none.
+// Lists the members below `level` for a message, such as "node-2 (0.1.0), node-3 (0.1.0, down)". Returns an
+// empty string if there are none.
 std::string membersBelow(const ClusterState& state, FeatureLevel level);
-// Why this node's version is not taken in any more; empty: it is.
+// Returns why the version of `node` is too old for the cluster, or an empty string if it is accepted.
 std::string tooOld(const ClusterState& state, const NodeSpec& node);
-// The refusal of a command that older members would not understand; none: it may be proposed and applied.
+// Returns the refusal of a command that needs a higher feature level than the cluster has, or that would
+// raise the level above a member's. Returns nullopt if the command may be proposed and applied.
 std::optional<Outcome> notYet(const ClusterState& state, const CommandBody& command);
 
 }  // namespace clusterkit

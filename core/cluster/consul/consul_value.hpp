@@ -1,5 +1,5 @@
-// Values that programs keep by Consul's API, apart from those of our own API. Each has flags of its program, and counts its
-// locks, which sessions hold (lock.hpp).
+// The key-value store of Consul's API, which is separate from that of the native API. Each value has flags
+// that its client chooses, and counts how often a session has locked it (lock.hpp).
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ struct ClusterState;
 struct Outcome;
 
 inline constexpr std::size_t kMaxConsulValueBytes = 512 * 1024;
-inline constexpr std::size_t kMaxConsulChanges = 128;  // in one transaction
+inline constexpr std::size_t kMaxConsulChanges = 128;  // The limit is per transaction.
 
 struct ConsulValue {
   SharedText bytes;
@@ -28,44 +28,51 @@ struct ConsulValue {
   LogIndex createdAt, changedAt;
 };
 
+// ConsulChange is one operation of a transaction.
 struct ConsulChange {
   enum class Kind : std::uint8_t {
     Set = 1,
-    Lock = 2,    // sets it, too
-    Unlock = 3,  // likewise
+    Lock = 2,    // Acquires the lock and sets the value.
+    Unlock = 3,  // Releases the lock and sets the value.
     Delete = 4,
-    DeleteTree = 5,  // all whose keys begin with this one
-    Check = 6,       // changes nothing: `expected`, and the lock of `session` if one is named
-    CheckTree = 7,   // those whose keys begin with this one are as treeStamp() says: `expected` and `flags`
+    DeleteTree = 5,  // Deletes all keys that begin with `key`.
+    Check = 6,       // Only checks `expected`, and that `session`, if given, holds the lock.
+    CheckTree = 7,   // Only checks that treeStamp() of `key` equals {`expected`, `flags`}.
   };
   Kind kind = Kind::Set;
   std::string key;
   SharedText bytes = {};
   std::uint64_t flags = 0;
-  std::optional<std::uint64_t> expected = {};  // ConsulValue::changedAt; 0: there is no such value
+  // If `expected` is set, it must equal ConsulValue::changedAt. 0 requires that the key does not exist.
+  std::optional<std::uint64_t> expected = {};
   std::string session = {};
 };
 std::string_view toString(ConsulChange::Kind kind);
 
-// All or nothing: each change finds what those before it have left. Outcome::version is the number of the one that was
-// refused. What takes locks is for the leader to propose, because it knows the lock delays.
+// ChangeConsulValues applies all changes or none. Each change sees the effects of those before it. After a
+// refusal, Outcome::version is the position of the refused change. Only the leader may propose a command that
+// acquires locks, because it knows the lock delays.
 struct ChangeConsulValues {
   static constexpr std::string_view name = "change_consul_values";
   static constexpr std::uint32_t since = 1;
   std::vector<ConsulChange> changes;
 };
 Outcome applyBody(ApplyStep& step, const ChangeConsulValues& command);
-// Makes one change in a private copy of the state, as apply would at `index`.
+// Applies one change to a private copy of the state, as apply would at `index`. The events are discarded.
 Outcome applyToCopy(ClusterState& copy, LogIndex index, const ConsulChange& change);
 
-// When values have changed, deletions included. It follows from the changes, and is known since this node's last snapshot:
-// what was before counts as changed there.
+// ConsulIndex records when values were changed or deleted. It is derived from the changes, and is not part of
+// a snapshot. Everything before the snapshot that this node last loaded counts as changed at that snapshot's
+// index.
 struct ConsulIndex {
-  PersistentMap<LogIndex> deletedAt;  // by key; what was deleted before `forgottenAt` may be missing
+  // `deletedAt` maps a deleted key to the index of its deletion. Deletions before `forgottenAt` may be
+  // missing.
+  PersistentMap<LogIndex> deletedAt;
   LogIndex forgottenAt;
-  PersistentMap<std::string> recent;  // the keys of the last changes, by their index, then by key
-  LogIndex recentSince;               // all changes behind this one are among them
-  LogIndex changedAt;                 // the last change of any value
+  // `recent` holds the keys of the latest changes, ordered by index and then by key.
+  PersistentMap<std::string> recent;
+  LogIndex recentSince;  // `recent` has every change after this index.
+  LogIndex changedAt;    // This is the index of the last change of any value.
 };
 
 namespace fields {

@@ -26,7 +26,7 @@ std::string checkQuery(const PreparedQuery& query) {
   if (query.id.empty()) return "a query needs an id";
   if (query.service.empty()) return "a query needs a service";
   if (!isUtf8(query.name)) return "the name of a query is UTF-8";
-  PreparedQuery asked = query;  // its indexes grow when it is stored
+  PreparedQuery asked = query;  // The indexes are not counted, because apply sets them.
   asked.createdAt = asked.changedAt = {};
   if (fields::TableOf<PreparedQuery>::size(asked) > kMaxQueryBytes) return "a query may have 4 KiB";
   return {};

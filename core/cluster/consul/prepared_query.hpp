@@ -1,4 +1,5 @@
-// A stored question for the healthy instances of a service, which clients of Consul ask by its name or id.
+// Consul's prepared queries. A query is a stored lookup of the healthy instances of a service, which clients
+// execute by its name or id.
 #pragma once
 
 #include <cstdint>
@@ -19,26 +20,30 @@ struct ApplyStep;
 struct Outcome;
 
 inline constexpr std::size_t kMaxQueries = 10'000;
-inline constexpr std::size_t kMaxQueryBytes = 4096;  // encoded
+inline constexpr std::size_t kMaxQueryBytes = 4096;  // The limit is for the encoded record.
 
 struct PreparedQuery {
   std::string id;
-  std::string name = {};     // unique in any case; empty: it has none, or is the template of all names
-  std::string session = {};  // it ends with this one; empty: it stays
-  // A template answers all names that begin with its own, and has placeholders in the texts from `service` on.
+  // The name is unique, ignoring case. If it is empty, the query has no name, or is the template for all
+  // names.
+  std::string name = {};
+  std::string session = {};  // The query is deleted when this session ends. Empty means never.
+  // A template matches every name that begins with its own. Its strings from `service` on may contain
+  // placeholders.
   bool isTemplate = false;
-  std::string regexp = {};  // of a template: cuts the asked name into parts
+  std::string regexp = {};  // A template splits the requested name into parts with this expression.
   bool removeEmptyTags = false;
 
   std::string service = {};
-  std::vector<std::string> tags = {};  // with "!" before it: an instance must not have it
+  std::vector<std::string> tags = {};  // A leading "!" excludes the instances that have the tag.
   std::map<std::string, std::string> nodeMeta = {}, serviceMeta = {};
   std::vector<std::string> ignoredChecks = {};
   bool onlyPassing = false;
   std::string near = {};
-  std::string dnsTtl = {};  // as the client wrote it
+  std::string dnsTtl = {};  // The text is kept as the client wrote it.
 
-  // Where to ask when nothing is found. A cluster is one datacenter, so it finds nothing there either.
+  // The failover targets for a query that finds nothing. A cluster is a single datacenter, so a failover
+  // never finds anything either.
   std::uint32_t nearestDatacenters = 0;
   std::vector<std::string> datacenters = {};
 
@@ -46,12 +51,12 @@ struct PreparedQuery {
 };
 using QueryPointer = std::shared_ptr<const PreparedQuery>;
 
-// Creates one, or replaces that with its id.
+// SetQuery creates a query, or replaces the query with the same id.
 struct SetQuery {
   static constexpr std::string_view name = "set_query";
   static constexpr std::uint32_t since = 2;
   PreparedQuery query;
-  bool replaces = false;  // refused unless there is one
+  bool replaces = false;  // If this is set, the query must already exist.
 };
 struct DeleteQuery {
   static constexpr std::string_view name = "delete_query";
@@ -61,17 +66,20 @@ struct DeleteQuery {
 Outcome applyBody(ApplyStep& step, const SetQuery& command);
 Outcome applyBody(ApplyStep& step, const DeleteQuery& command);
 
-// What follows from the queries.
+// QueryIndex is derived from the queries, and is not part of a snapshot.
 struct QueryIndex {
-  PersistentMap<QueryPointer> byName;    // in lower case; only templates can have the empty one
-  PersistentMap<std::string> bySession;  // session, NUL and id -> id
-  LogIndex changedAt;                    // known since this node's last snapshot
+  // The keys of `byName` are in lower case. Only a template can have the empty name.
+  PersistentMap<QueryPointer> byName;
+  PersistentMap<std::string> bySession;  // It maps session + NUL + query id to the query id.
+  // `changedAt` is the last change of any query. It is exact only since the snapshot that this node last
+  // loaded.
+  LogIndex changedAt;
 };
-// False: another one has its name.
+// Adds a query to the index. Returns false if another query already had its name.
 bool addToIndex(QueryIndex& index, const QueryPointer& query);
 void dropFromIndex(QueryIndex& index, const PreparedQuery& query);
 
-// Empty when the query may be stored, else one line that says what is wrong.
+// Returns one line that says why the query is invalid, or an empty string if it may be stored.
 std::string checkQuery(const PreparedQuery& query);
 
 inline std::string keyOf(const QueryPointer& query) { return query->id; }

@@ -1,5 +1,6 @@
-// Clients of Consul read all spellings of a service's name as one service. When one spelling goes and another stays,
-// ServiceIndex::changedAt records that under this key, so that their index rises. No name has a NUL.
+// Consul's clients treat service names that differ only in case as one service. When one spelling disappears
+// and another remains, ServiceIndex::changedAt records that under the key below, so that the index of those
+// clients rises. The key cannot collide with a name, because no name contains a NUL.
 #pragma once
 
 #include <string>

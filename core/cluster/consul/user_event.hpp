@@ -1,4 +1,5 @@
-// A message of a client of Consul to all nodes, or to those that its filters select. The last ones are kept.
+// Consul's user events. A client sends one to all nodes, or to those that its filters select. The state keeps
+// the last kKeptUserEvents.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +17,15 @@ struct ApplyStep;
 struct Outcome;
 
 inline constexpr std::size_t kKeptUserEvents = 256;
-inline constexpr std::size_t kMaxUserEventBytes = 4096;  // id, name, payload and filters together
+// The limit for the id, the name, the payload and the filters together.
+inline constexpr std::size_t kMaxUserEventBytes = 4096;
 
 struct UserEvent {
   std::string id;
   std::string name;
   std::string payload = {};
-  std::string nodeFilter = {}, serviceFilter = {}, tagFilter = {};  // regular expressions; empty: all
+  // The filters are regular expressions. An empty filter matches everything.
+  std::string nodeFilter = {}, serviceFilter = {}, tagFilter = {};
   LogIndex firedAt = {};
 };
 

@@ -1,5 +1,5 @@
-// Feature levels let a cluster run while its nodes are upgraded one after the other. The replicated state has a
-// level; until a command has raised it, apply does only what the older nodes do, too. Level 0 is version 0.1.0.
+// Feature levels let a cluster run while its nodes are upgraded one by one. The replicated state has a level.
+// Until a command raises it, apply does only what the older nodes also do. Level 0 is version 0.1.0.
 #pragma once
 
 #include <cstdint>
@@ -9,16 +9,18 @@
 namespace clusterkit {
 
 using FeatureLevel = std::uint32_t;
-// The highest that this version knows. One more with each release that replicates something new.
+// The highest level that this version knows. It rises by one with each release that replicates something new.
 inline constexpr FeatureLevel kNewestLevel = 3;
 
-inline constexpr FeatureLevel kFirstLevel = 1;  // that a command has raised: older versions have none
+// The lowest level that a command can raise the cluster to. Older versions have no levels.
+inline constexpr FeatureLevel kFirstLevel = 1;
 
-// Members tell their level in their version, as semver's build metadata: "0.1.0+level.1".
+// Appends `level` to a version as semver build metadata, such as "0.1.0+level.1". Members announce their
+// level this way.
 std::string versionWithLevel(std::string_view version, FeatureLevel level);
-// 0 for a version that names none.
+// Returns the level that a version names, or 0 if it names none.
 FeatureLevel levelOf(std::string_view version);
-// Why this version cannot go on where this level was reached.
+// Returns the message for a cluster whose `level` is too high for this version.
 std::string tooNew(FeatureLevel level);
 
 }  // namespace clusterkit

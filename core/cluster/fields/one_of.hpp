@@ -1,5 +1,4 @@
-// Records with one of several bodies behind their head (`oneof` in the schema). The bodies are the alternatives
-// of a variant: alternative k is field `first` + k. Only the first `kinds` alternatives are ever encoded.
+// Records that consist of a head and one of several bodies (`oneof` in the schema).
 #pragma once
 
 #include <string>
@@ -13,9 +12,11 @@ namespace clusterkit::fields {
 struct NoHead {};
 auto tableOf(Type<NoHead>) -> Table<>;
 
+// OneOfRecords encodes and decodes such a record. The bodies are the alternatives of the variant `Bodies`,
+// and alternative k is field `first` + k. Only the first `kinds` alternatives are ever encoded.
 template <class Head, std::size_t first, class Bodies, std::size_t kinds = std::variant_size_v<Bodies>>
 struct OneOfRecords {
-  // The head, and the body as bytes.
+  // Opened is a decoded head together with the body, which is still encoded.
   struct Opened : Head {
     AnyRecord body;
   };
@@ -33,7 +34,7 @@ struct OneOfRecords {
         },
         bodies);
   }
-  // Each is false for what encode() of this version cannot have written.
+  // These functions return false for bytes that encode() of this version cannot have written.
   static bool open(std::string_view bytes, Opened& out) { return Fields::read(bytes, out); }
   static bool decode(const AnyRecord& in, Bodies& out) {
     return [&]<std::size_t... kind>(std::index_sequence<kind...>) {

@@ -1,5 +1,5 @@
-// What the tables of the core's own records have beside the fields of clusterkit/fields.hpp: words, texts and
-// records inside of records, and the feature level of what is new.
+// The kinds of fields that the core's records need in addition to those of clusterkit/fields.hpp: enums,
+// strings, nested records, and fields that exist only from some feature level on.
 #pragma once
 
 #include <algorithm>
@@ -16,7 +16,7 @@
 
 namespace clusterkit::fields {
 
-// The table of T wherever a T stands. It is declared by `auto tableOf(Type<T>) -> Table<...>;`.
+// TableOf<T> is the table of T's fields. Declare it with `auto tableOf(Type<T>) -> Table<...>;`.
 template <class T>
 struct Type {};
 template <class T>
@@ -30,14 +30,14 @@ constexpr TableOf<T> tableFor(const T&) {
   return {};
 }
 
-// The feature level that is needed for what a field or a record holds.
+// Returns the feature level that the content of a field or a record requires.
 template <class Part>
 FeatureLevel levelIn(const auto& of) {
   if constexpr (requires { Part::level(of); }) return Part::level(of);
   return 0;
 }
 
-// Makes a field 0 or empty. Of the other kinds none has a value in a new struct.
+// Resets a field to 0 or empty. Fields of the other kinds are already empty in a new struct.
 void clear(const void*, auto&) {}
 template <class As, int number, auto member>
 void clear(const NumberField<As, number, member>*, auto& of) {
@@ -50,7 +50,8 @@ void clear(const Data<number, member>*, auto& of) {
 
 template <class... Field>
 struct Table : Record<Field...> {
-  // False for malformed bytes. A field that was left out is 0 or empty, whatever the struct begins with.
+  // Returns false for malformed bytes. A field that the bytes omit becomes 0 or empty, whatever its default
+  // in the struct is.
   static bool read(std::string_view bytes, auto& of) {
     (clear(static_cast<const Field*>(nullptr), of), ...);
     return Record<Field...>::read(bytes, of);
@@ -60,6 +61,7 @@ struct Table : Record<Field...> {
 
 // --- A whole record ---
 
+// Returns the lowest feature level at which every field of `record` is understood.
 template <class T>
 FeatureLevel levelOfFields(const T& record) {
   return levelIn<TableOf<T>>(record);
@@ -69,14 +71,14 @@ std::string encode(const auto& record) {
   tableFor(record).write(record, reinterpret_cast<std::uint8_t*>(bytes.data()));
   return bytes;
 }
-// False for what encode() of this version cannot have written.
+// Returns false for bytes that encode() of this version cannot have written.
 bool decode(std::string_view bytes, auto& out) {
   return tableFor(out).read(bytes, out) && levelOfFields(out) <= kNewestLevel;
 }
 
 // --- Fields ---
 
-// A field that a record has only since this feature level: older versions would pass over it.
+// Since marks a field that exists only from feature level `since` on. Older versions would silently skip it.
 template <FeatureLevel since, class Field>
 struct Since : Field {
   static FeatureLevel level(const auto& of) {
@@ -84,8 +86,9 @@ struct Since : Field {
   }
 };
 
-// An enum whose values have words: toString() is empty for every other number, 0 and 255 among them. Where some
-// values are newer than others, sinceLevel() tells the feature level of each.
+// Word is a field for an enum whose values have names. toString() must return an empty string for every other
+// number, including 0 and 255. If some values are newer than others, sinceLevel() gives the feature level of
+// each.
 template <int number, auto member>
 struct Word : Varint<number, member> {
   static bool read(Input& in, auto& of, Tag) {
@@ -101,8 +104,9 @@ struct Word : Varint<number, member> {
   }
 };
 
-// A record in a record. Its member holds one, perhaps one (std::optional), or many. A member that holds exactly
-// one is always written. In a map the records are in the order of their keys, for protobuf's own maps have none.
+// Message is a field for nested records. The member holds exactly one record, which is always written, or a
+// std::optional, or a container. The records of a map are written in key order, because protobuf's own maps
+// have no defined order.
 template <int number, auto member>
 struct Message : OneTag<number, WireType::Bytes> {
   static std::size_t size(const auto& of) {
@@ -136,7 +140,7 @@ struct Message : OneTag<number, WireType::Bytes> {
     else
       return (records);
   }
-  // False also for a map's key that is there already.
+  // Also returns false if a map already has the key.
   template <class Member>
   static bool readInto(Member& records, std::string_view bytes) {
     if constexpr (HasTable<Member>) {
@@ -176,7 +180,8 @@ template <class Key, class T>
 auto tableOf(Type<std::pair<Key, T>>)
     -> Table<Data<1, &std::pair<Key, T>::first>, Data<2, &std::pair<Key, T>::second>>;
 
-// A record behind a pointer that is null only before it is read.
+// Shared is the table of a record that is held by a pointer. The pointer may be null only before the record
+// is read.
 template <class T>
 struct Shared {
   static std::size_t size(const auto& one) { return TableOf<T>::size(*one); }
@@ -191,7 +196,8 @@ struct Shared {
 template <class T>
 auto tableOf(Type<std::shared_ptr<const T>>) -> Shared<T>;
 
-// A name in field 1, and behind it the fields of what has it. Each of the two passes over those of the other.
+// Named is the table of a name in field 1, followed by the fields of the named value. When they are read,
+// each of the two skips the fields of the other.
 template <auto name, auto value>
 struct Named {
   using Name = Table<Data<1, name>>;

@@ -1,4 +1,5 @@
-// The condition of a fenced write: it is applied only while a grant, or a lock on a value, still has this number.
+// The condition of a fenced write. The write is applied only while a grant, or the lock on a key, still has
+// this number.
 #pragma once
 
 #include <string>
@@ -9,9 +10,9 @@
 namespace clusterkit {
 
 struct Fence {
-  std::string group;  // empty: it is about a lock
-  std::string name;   // the partition, or the key of the lock
-  LogIndex number;    // the grant's epoch, or the lock's index
+  std::string group;  // An empty group means that the fence refers to a lock.
+  std::string name;   // This is the partition's name, or the locked key.
+  LogIndex number;    // This is the grant's epoch, or the lock's index.
 };
 
 auto tableOf(fields::Type<Fence>)

@@ -14,7 +14,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t kMaxGroupName = 63;  // a label of DNS
+constexpr std::size_t kMaxGroupName = 63;  // This is the limit of a DNS label.
 constexpr std::size_t kMaxName = 128, kMaxAddress = 255;
 constexpr std::uint32_t kHighestTolerance = 1000;
 
@@ -74,7 +74,7 @@ std::string groupPrefix(std::string_view group) { return std::string(group).appe
 
 std::string workerKey(std::string_view group, std::string_view id) { return groupPrefix(group).append(id); }
 
-// The mark keeps a name, whatever its bytes, from being taken for a number.
+// The marker byte keeps any task name from colliding with an encoded number.
 std::string partitionKey(std::string_view group, std::string_view name) {
   if (const auto numbered = parsePartitionId(name))
     return groupPrefix(group).append(1, '#').append(BigEndianKey(*numbered));

@@ -1,6 +1,8 @@
-// Groups: partitions for workers that have no node. A partition is granted to one run of one worker, with an epoch.
+// Groups distribute partitions among workers, which are clients and not nodes. A partition is granted to one
+// run of one worker, with an epoch.
 //
-// Leases and loads are not replicated: the leader keeps them in memory (groups/), and commits what follows from them.
+// Leases and loads are not replicated. The leader keeps them in memory (core/groups), and commits the
+// decisions that follow from them.
 #pragma once
 
 #include <chrono>
@@ -15,17 +17,21 @@
 namespace clusterkit {
 
 inline constexpr std::size_t kMaxGroups = 1000;
-inline constexpr std::size_t kMaxWorkers = 10'000;  // of all groups
+inline constexpr std::size_t kMaxWorkers = 10'000;  // The limit is for all groups together.
 inline constexpr std::size_t kMaxPartitionsOfGroup = 16'384, kMaxPartitionsOfAllGroups = 100'000;
 inline constexpr Duration kDefaultWorkerTtl = std::chrono::seconds(10);
 inline constexpr Duration kMinWorkerTtl = std::chrono::seconds(1), kMaxWorkerTtl = std::chrono::hours(24);
 
 struct GroupSettings {
-  Duration grace{};                                 // an id that has gone keeps its partitions so long
-  Duration delay = std::chrono::milliseconds(200);  // joins that come together make one plan
+  // The partitions of a worker that has gone stay reserved for its id for `grace`.
+  Duration grace{};
+  Duration delay = std::chrono::milliseconds(200);  // Joins within this time make one plan.
+  // No worker of the group may have a longer TTL than `maxTtl`.
   Duration maxTtl = std::chrono::minutes(1);
-  Duration releaseTimeout = std::chrono::minutes(1);  // then the worker is evicted
-  std::uint32_t tolerance = 10;  // percent that the busiest worker may be above the best possible
+  // A worker that has not released a partition `releaseTimeout` after the order is evicted.
+  Duration releaseTimeout = std::chrono::minutes(1);
+  // The busiest worker may be `tolerance` percent above the best possible distribution.
+  std::uint32_t tolerance = 10;
 
   friend bool operator==(const GroupSettings&, const GroupSettings&) = default;
 };
@@ -38,12 +44,15 @@ struct Group {
   GroupKind kind = GroupKind::Numbered;
   GroupSettings settings = {};
   LogIndex created = {};
-  LogIndex version = {};    // of the last change of the group, its workers or its partitions
-  LogIndex plannedAt = {};  // the last whole plan knew the group as of this index
-  bool deleting = false;    // it goes with its last worker
-  bool waits = false;       // after a restore: nothing is granted while a worker from before may still run
-  bool byLoad = false;      // its shares follow loads, and not numbers of partitions
-  // Without the partitions that are removed:
+  // `version` is the index of the last change of the group, its workers or its partitions.
+  LogIndex version = {};
+  // The last complete plan was based on the group as of `plannedAt`.
+  LogIndex plannedAt = {};
+  bool deleting = false;  // The group is deleted with its last worker.
+  // `waits` is set after a restore. Nothing is granted while a worker from before it may still be running.
+  bool waits = false;
+  bool byLoad = false;  // The shares are balanced by load, and not by partition count.
+  // These counts exclude the partitions that are marked as removed.
   std::uint32_t partitions = 0, granted = 0, releasing = 0, reserved = 0;
   std::uint32_t workers = 0;
 
@@ -52,9 +61,9 @@ struct Group {
 
 enum class WorkerStatus : std::uint8_t {
   Active = 1,
-  Leaving = 2,  // it has said so, and releases everything
-  Evicted = 3,  // its lease is renewed no more
-  Absent = 4,   // it has no run; its partitions wait for it within the grace time
+  Leaving = 2,  // The worker has announced that it leaves, and releases everything.
+  Evicted = 3,  // Its lease is no longer renewed.
+  Absent = 4,   // It has no run. Its partitions wait for it during the grace time.
 };
 std::string_view toString(WorkerStatus status);
 
@@ -63,12 +72,13 @@ struct WorkerRecord {
   std::string run = {};
   WorkerStatus status = WorkerStatus::Active;
   bool drained = false;
-  Duration ttl{};  // never changes within a run: a new leader must know the longest lease that was promised
+  // `ttl` never changes within a run, because a new leader must know the longest lease that was promised.
+  Duration ttl{};
   std::string address = {}, zone = {};
   std::uint32_t weight = 1;
-  LogIndex incarnation = {};  // of its last join, or of the beginning of its absence
-  LogIndex newAt = {};        // since when it waits for a share
-  LogIndex version = {};      // of the last change of its grants
+  LogIndex incarnation = {};  // This is the index of its last join, or of the start of its absence.
+  LogIndex newAt = {};        // The worker has been waiting for a share since this index.
+  LogIndex version = {};      // This is the index of the last change of its grants.
 
   bool takesPartitions() const { return status == WorkerStatus::Active && !drained; }
 };
@@ -76,26 +86,26 @@ struct WorkerRecord {
 enum class GrantState : std::uint8_t {
   Free = 1,
   Held = 2,
-  Releasing = 3,  // still held; the order to release is never taken back
-  Reserved = 4,   // nobody holds it, and it waits for its worker's id
+  Releasing = 3,  // It is still held. The order to release it is never withdrawn.
+  Reserved = 4,   // Nobody holds it, and it waits for its worker's id to return.
 };
 std::string_view toString(GrantState state);
 
 struct GroupPartition {
-  std::string group, name;  // "partition-7", or the name of a task
+  std::string group, name;  // The name is like "partition-7", or is the name of a task.
   GrantState state = GrantState::Free;
-  std::string worker = {};    // empty while it is Free
-  LogIndex epoch = {};        // of the last grant
-  std::string next = {};      // Releasing: who is to get it
-  std::string pinnedTo = {};  // a worker's id
-  bool removed = false;       // it goes when it is released
+  std::string worker = {};    // The worker is empty while the partition is Free.
+  LogIndex epoch = {};        // This is the index of the last grant.
+  std::string next = {};      // While Releasing, this is the worker that is to get it.
+  std::string pinnedTo = {};  // This is a worker's id, or empty if there is no pin.
+  bool removed = false;       // The partition is deleted once it is released.
 
   bool isGranted() const { return state == GrantState::Held || state == GrantState::Releasing; }
   friend bool operator==(const GroupPartition&, const GroupPartition&) = default;
 };
 using GroupPartitionPointer = std::shared_ptr<const GroupPartition>;
 
-// The keys of one group begin alike, and numbered partitions are in the order of their numbers.
+// All keys of one group begin with groupPrefix(). Numbered partitions sort by their numbers.
 std::string groupPrefix(std::string_view group);
 std::string workerKey(std::string_view group, std::string_view id);
 std::string partitionKey(std::string_view group, std::string_view name);
@@ -103,9 +113,10 @@ inline std::string keyOf(const Group& group) { return group.name; }
 inline std::string keyOf(const WorkerRecord& worker) { return workerKey(worker.group, worker.id); }
 inline std::string keyOf(const GroupPartitionPointer& one) { return partitionKey(one->group, one->name); }
 
-// Each is empty, or one line that names what is allowed.
+// Each of these returns one line that names what is allowed, or an empty string if the argument is valid.
 std::string faultOfGroupName(std::string_view name);
-std::string faultOfWorkerName(std::string_view field, std::string_view name);  // an id or a run
+// faultOfWorkerName() checks an id or a run. `field` names it in the message.
+std::string faultOfWorkerName(std::string_view field, std::string_view name);
 std::string faultOfTaskName(std::string_view name);
 std::string faultOf(const GroupSettings& settings);
 std::string faultOf(const WorkerRecord& worker, const GroupSettings& settings);

@@ -1,4 +1,4 @@
-// The event of groups: every command that changes a group has at least one. Since feature level 2.
+// The event of groups, from feature level 2 on. Every command that changes a group emits at least one.
 #pragma once
 
 #include <cstdint>
@@ -13,12 +13,12 @@ namespace clusterkit {
 struct GroupChange {
   enum class Kind : std::uint8_t {
     Created = 1,
-    Changed = 2,  // its settings, its partitions or a pin
+    Changed = 2,  // Its settings, its partitions or a pin changed.
     Deleted = 3,
     WorkerJoined = 4,
     WorkerChanged = 5,
     WorkerLeft = 6,
-    GrantsChanged = 7,  // and nothing else
+    GrantsChanged = 7,  // Only grants changed.
   };
   struct Grant {
     std::string partition;
@@ -26,13 +26,14 @@ struct GroupChange {
     std::string worker;
     LogIndex epoch;
   };
-  // Of more grants an event has only the number: thousands of events are kept.
+  // If more grants than this changed, `grants` is empty and only `grantsChanged` counts them, because the
+  // state keeps thousands of events.
   static constexpr std::size_t kMaxListed = 64;
 
   Kind kind = Kind::Changed;
   std::string group;
   std::string worker = {}, run = {};
-  std::string reason = {};  // WorkerLeft: a word of WorkerEnd
+  std::string reason = {};  // For WorkerLeft, this is the name of a WorkerEnd.
   std::uint32_t grantsChanged = 0;
   std::vector<Grant> grants = {};
 };

@@ -1,4 +1,4 @@
-// The commands of groups. Whatever they ask for, apply never grants a partition that somebody still holds.
+// The commands of groups. Whatever they ask for, apply never grants a partition that a worker still holds.
 #pragma once
 
 #include <cstdint>
@@ -16,28 +16,31 @@ struct AuditView;
 struct ClusterState;
 struct Outcome;
 
-// The leader cuts its lists of partitions here, so that a command fits the smallest `max_entry`.
+// The leader truncates its lists of partitions at kMaxListBytes, so that a command fits the smallest
+// `max_entry`. Each entry counts as its names plus kBytesBesideNames.
 inline constexpr std::size_t kMaxListBytes = 60 * 1024, kBytesBesideNames = 16;
 
-// --- What operators ask for ---
+// --- Requests of operators ---
 
 struct TaskList {
   std::vector<std::string> names;
 };
 
-// Makes the group, or changes what it names. Outcome::version is the index of the group's creation.
+// SetGroup creates the group, or changes the fields that are set. Outcome::version is the index of the
+// group's creation.
 struct SetGroup {
   static constexpr std::string_view name = "set_group";
   static constexpr std::uint32_t since = 2;
   std::string group;
   std::optional<std::uint32_t> partitions = {};
-  std::optional<TaskList> tasks = {};  // in place of all that it has
+  std::optional<TaskList> tasks = {};  // These replace all tasks of the group.
   std::vector<std::string> addedTasks = {}, removedTasks = {};
   std::optional<Duration> grace = {}, delay = {}, maxTtl = {}, releaseTimeout = {};
   std::optional<std::uint32_t> tolerance = {};
 };
 
-// With `force` its workers are evicted, and the group goes with the last of them.
+// DeleteGroup is refused while workers run, unless `force` is set. Then they are evicted, and the group is
+// deleted with the last of them.
 struct DeleteGroup {
   static constexpr std::string_view name = "delete_group";
   static constexpr std::uint32_t since = 2;
@@ -51,7 +54,9 @@ struct ControlWorker {
   enum class Action : std::uint8_t { Drain = 1, Undrain = 2, Evict = 3 };
   std::string group, worker;
   Action action = Action::Drain;
-  LogIndex incarnation = {};  // guard of the leader's own decision; 0: an operator asks
+  // If the leader made the decision, `incarnation` must match the worker's. It is 0 for an operator's
+  // request.
+  LogIndex incarnation = {};
 };
 std::string_view toString(ControlWorker::Action action);
 
@@ -59,24 +64,25 @@ struct PinPartition {
   static constexpr std::string_view name = "pin_partition";
   static constexpr std::uint32_t since = 2;
   std::string group, partition;
-  std::string worker = {};  // empty: the pin goes
+  std::string worker = {};  // An empty id removes the pin.
 };
 
-// The wait after a restore is over: no worker from before can still run.
+// ResumeGrants ends the wait after a restore, once no worker from before the restore can still be running.
 struct ResumeGrants {
   static constexpr std::string_view name = "resume_grants";
   static constexpr std::uint32_t since = 2;
   std::string group;
 };
 
-// --- What workers say ---
+// --- Reports of workers ---
 
 struct ReleasedGrant {
   std::string partition;
   LogIndex epoch;
 };
 
-// Joins, makes the group if there is none, and reports. What it leaves out stays as it is.
+// ReportWorker joins a worker, updates it, and releases grants. It creates a missing group if `partitions` is
+// set. Fields that are unset keep their values.
 struct ReportWorker {
   static constexpr std::string_view name = "report_worker";
   static constexpr std::uint32_t since = 2;
@@ -90,24 +96,27 @@ struct ReportWorker {
 };
 
 enum class WorkerEnd : std::uint8_t {
-  Left = 1,     // a graceful leave
-  Expired = 2,  // its lease
+  Left = 1,     // The worker left gracefully.
+  Expired = 2,  // Its lease expired.
   Evicted = 3,
   GraceOver = 4,
   Restored = 5,
 };
 std::string_view toString(WorkerEnd reason);
 
-// The worker holds nothing any more. Within the group's grace time its partitions wait for its id.
+// EndWorker takes all grants from a worker. During the group's grace time, its partitions wait for its id to
+// return.
 struct EndWorker {
   static constexpr std::string_view name = "end_worker";
   static constexpr std::uint32_t since = 2;
   std::string group, worker;
-  std::string run = {};       // guard of a graceful leave
-  LogIndex incarnation = {};  // guard of the leader's decision that its time is up; 0: a graceful leave
+  std::string run = {};  // For a graceful leave, this must match the worker's run.
+  // If the leader ends the worker because its time is up, `incarnation` must match the worker's. It is 0 for
+  // a graceful leave.
+  LogIndex incarnation = {};
 };
 
-// --- What the leader decides ---
+// --- Decisions of the leader ---
 
 struct PartitionAssignment {
   std::string partition, worker;
@@ -115,13 +124,14 @@ struct PartitionAssignment {
   friend bool operator==(const PartitionAssignment&, const PartitionAssignment&) = default;
 };
 
-// A partition that nobody holds is granted. The holder of any other is told to release it, and then it is granted.
+// AssignPartitions grants each partition that nobody holds. The holder of any other is told to release it,
+// and the partition is granted after that.
 struct AssignPartitions {
   static constexpr std::string_view name = "assign_partitions";
   static constexpr std::uint32_t since = 2;
   std::string group;
   std::vector<PartitionAssignment> assignments = {};
-  LogIndex plannedAt = {};  // see Group; 0: this is only a part of a plan
+  LogIndex plannedAt = {};  // See Group::plannedAt. It is 0 if this is only part of a plan.
   bool byLoad = false;
 };
 
@@ -133,7 +143,7 @@ Outcome applyBody(ApplyStep& step, const ResumeGrants& command);
 Outcome applyBody(ApplyStep& step, const ReportWorker& command);
 Outcome applyBody(ApplyStep& step, const EndWorker& command);
 Outcome applyBody(ApplyStep& step, const AssignPartitions& command);
-// After a restore or a recovery all workers are ended, and every group waits.
+// Ends all workers and makes every group wait. Apply calls it at a restore or a recovery.
 void doubtGrants(ApplyStep& step);
 
 std::optional<AuditView> auditOf(const ClusterState& state, const SetGroup& command);

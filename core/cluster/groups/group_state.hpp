@@ -1,4 +1,4 @@
-// The part of the replicated state that holds groups. Empty below feature level 2.
+// The part of the replicated state that holds groups. It is empty below feature level 2.
 #pragma once
 
 #include <string>
@@ -10,21 +10,23 @@
 namespace clusterkit {
 
 struct GroupState {
-  PersistentMap<Group> groups;                              // by name
-  PersistentMap<WorkerRecord> workers;                      // by workerKey()
-  PersistentMap<GroupPartitionPointer> groupPartitions;     // by partitionKey()
-  PersistentMap<GroupPartitionPointer> partitionsByWorker;  // those that have a worker, by keyAtWorker()
-  LogIndex groupsChangedAt;  // no group has changed since; known since this node's last snapshot
+  PersistentMap<Group> groups;                           // The key is the name.
+  PersistentMap<WorkerRecord> workers;                   // The key is workerKey().
+  PersistentMap<GroupPartitionPointer> groupPartitions;  // The key is partitionKey().
+  // `partitionsByWorker` indexes the partitions that have a worker, by keyAtWorker().
+  PersistentMap<GroupPartitionPointer> partitionsByWorker;
+  // No group has changed since `groupsChangedAt`. Loading a snapshot sets it to the snapshot's index.
+  LogIndex groupsChangedAt;
 
-  // Null when there is none.
+  // The lookups return null if there is no such record.
   const WorkerRecord* findWorker(std::string_view group, std::string_view id) const;
   const GroupPartition* findPartition(std::string_view group, std::string_view name) const;
-  // The partition that a key belongs to; in a group of tasks the key is a task's name.
+  // Returns the partition that a key belongs to, or null. In a group of tasks, the key is a task's name.
   const GroupPartition* partitionFor(const Group& group, std::string_view key) const;
-  // Null unless the partition is granted with this epoch.
+  // Returns the partition if it is granted with this epoch, and otherwise null.
   const GroupPartition* findGrant(std::string_view group, std::string_view name, LogIndex epoch) const;
 
-  // Each calls `use` in the order of the keys. The maps must not change meanwhile.
+  // Each of these calls `use` in key order. The maps must not change during the call.
   void forEachWorker(std::string_view group, const auto& use) const {
     const std::string prefix = groupPrefix(group);
     for (auto at = workers.from(prefix); at && at->key.starts_with(prefix); ++at) use(at->value);

@@ -1,4 +1,4 @@
-// The words of the commands' and the event's enums.
+// The names of the enum values in the commands and in the event.
 #include "cluster/groups/group_change.hpp"
 #include "cluster/groups/group_commands.hpp"
 

@@ -1,4 +1,4 @@
-// Who may do what: the tokens of the cluster, and whether those who show none may do everything.
+// Access control: the tokens of the cluster, and whether a request needs one.
 #pragma once
 
 #include <cstdint>
@@ -16,22 +16,22 @@ namespace clusterkit {
 struct ApplyStep;
 struct Outcome;
 
-// The name of a token has 1 to 64 of a-z, 0-9, '.', '_' and '-'. One with this in front has no secret: it is the name in
-// a client certificate, whatever its characters.
+// A token's name has 1 to 64 of a-z, 0-9, '.', '_' and '-'. A token whose name has this prefix has no secret.
+// The rest of its name is the name in a client certificate, and may contain any characters.
 inline constexpr std::string_view kCertificateToken = "certificate:";
 inline constexpr std::size_t kSecretHashBytes = 32;
 
 struct AccessToken {
-  std::string secretHash = {};  // SHA-256
+  std::string secretHash = {};  // This is the SHA-256 of the secret. It is empty for a certificate token.
   std::vector<AccessRule> rules = {};
   WallTime createdAt{};
-  WallTime expiresAt{};        // epoch start: never
-  std::string createdBy = {};  // who asked for it, as in events
-  Duration setBack{};          // since level 3; how far AdjustClock has moved its dates back
+  WallTime expiresAt{};        // A default WallTime means that the token never expires.
+  std::string createdBy = {};  // This names the requester, as in events.
+  Duration setBack{};          // AdjustClock has moved the token's dates back by this much (feature level 3).
 
   bool expired(WallTime now) const { return expiresAt != WallTime{} && expiresAt <= now; }
-  // For a node's own clock. After that clock was set back, and until AdjustClock has corrected the dates, a token that
-  // had expired by the newest timestamp of the state stays expired.
+  // Use this overload with a node's own clock. If that clock was set back, a token that had expired by
+  // `lastStamp`, the newest timestamp of the state, stays expired until AdjustClock has corrected its dates.
   bool expired(WallTime now, WallTime lastStamp) const {
     return expired(now) || (createdAt > now && expired(lastStamp));
   }
@@ -39,13 +39,14 @@ struct AccessToken {
     return !secretHash.empty() && permits(rules, {AccessArea::Admin, AccessRight::Write});
   }
 };
-using AccessTokens = PersistentMap<AccessToken>;  // by name
+using AccessTokens = PersistentMap<AccessToken>;  // The key is the token's name.
 
-// When the last token with the rule admin=write ends, of those with a secret: a certificate counts only where nodes
-// ask for one. Nothing when there is none; WallTime::max() when one never ends.
+// Returns when the last unexpired token with admin=write expires: WallTime::max() if one never does, and
+// nullopt if there is none. Only tokens with a secret count, because a certificate works only on nodes that
+// request one.
 std::optional<WallTime> administeredUntil(const AccessTokens& tokens, WallTime now);
 
-// Empty, or why there cannot be such a token.
+// Returns why such a token is invalid, or an empty string if it is valid.
 std::string faultOf(std::string_view name, const AccessToken& token);
 inline bool fits(const AccessTokens::Entry& entry) { return faultOf(entry.key, entry.value).empty(); }
 
@@ -55,7 +56,8 @@ struct CreateToken {
   std::string token;
   std::string secretHash = {};
   std::vector<AccessRule> rules = {};
-  Duration lifetime{};  // from the command's stamp; 0: for ever
+  Duration lifetime{};  // The lifetime starts at the command's timestamp. 0 means no expiry.
+  // Unless `replace` is set, the command is refused if a token with this name exists.
   bool replace = false;
 };
 struct RevokeToken {
@@ -63,7 +65,7 @@ struct RevokeToken {
   static constexpr std::uint32_t since = 1;
   std::string token;
 };
-// Closed: nobody may do anything without a token.
+// SetAccess enables or disables authentication. While `closed` is set, every request needs a token.
 struct SetAccess {
   static constexpr std::string_view name = "set_access";
   static constexpr std::uint32_t since = 1;

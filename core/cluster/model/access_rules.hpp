@@ -1,4 +1,5 @@
-// What a token allows, as people write it: "nodes=read", "values:app/=write". Pure.
+// The permissions of a token and their text form, such as "nodes=read" or "values:app/=write". All functions
+// are pure.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 namespace clusterkit {
 
 enum class AccessArea : std::uint8_t { Nodes = 1, Values, Services, Events, Snapshots, Admin, Groups };
-enum class AccessRight : std::uint8_t { Read = 1, Write };  // Write includes Read
+enum class AccessRight : std::uint8_t { Read = 1, Write };  // Write includes Read.
 std::string_view toString(AccessArea area);
 std::string_view toString(AccessRight right);
 constexpr FeatureLevel sinceLevel(AccessArea area) { return area == AccessArea::Groups ? 2 : 0; }
@@ -19,11 +20,14 @@ constexpr bool hasPrefixes(AccessArea area) {
   return area == AccessArea::Values || area == AccessArea::Groups;
 }
 
-// Also what a request needs: then the prefix is the key, or the prefix of all keys, that it is about.
+// An AccessRule is one permission. It also describes what a request needs. Then `prefix` is the key that the
+// request uses, or the common prefix of its keys.
 struct AccessRule {
   AccessArea area = AccessArea::Nodes;
   AccessRight right = AccessRight::Read;
-  std::string prefix = {};  // of values' keys, or of groups' names; empty: all. Other areas have none.
+  // `prefix` limits the rule to keys or group names that begin with it. Empty means all. It must be empty
+  // unless hasPrefixes(area).
+  std::string prefix = {};
 
   friend bool operator==(const AccessRule&, const AccessRule&) = default;
 };
@@ -31,13 +35,14 @@ auto tableOf(fields::Type<AccessRule>)
     -> fields::Table<fields::Word<1, &AccessRule::area>, fields::Word<2, &AccessRule::right>,
                      fields::Data<3, &AccessRule::prefix>>;
 
-// Throws std::invalid_argument with one line that names what is allowed.
+// Parses the text form. Throws std::invalid_argument with one line that names what is allowed.
 AccessRule parseRule(std::string_view text);
 std::string textOf(const AccessRule& rule);
 
-// Each area with write.
+// Returns a write permission for every area.
 const std::vector<AccessRule>& everyRule();
 
+// Returns whether one of `rules` covers `needed`.
 bool permits(const std::vector<AccessRule>& rules, const AccessRule& needed);
 
 }  // namespace clusterkit

@@ -1,5 +1,5 @@
-// What an operator may change of a running cluster: these facts (cluster_facts.hpp) are the cluster's, whatever the
-// configuration files of its nodes say.
+// The settings that an operator may change in a running cluster. They are part of the cluster's facts
+// (cluster_facts.hpp), and override the configuration files of the nodes.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +15,16 @@ namespace clusterkit {
 struct ApplyStep;
 struct Outcome;
 
-// `only` says which values count, so that two operators who change different ones at the same time both succeed.
+// SetClusterSettings changes the settings that `only` names, so two operators who change different settings
+// at the same time both succeed.
 struct SetClusterSettings {
   static constexpr std::string_view name = "set_cluster_settings";
   static constexpr std::uint32_t since = 1;
   ChangeableFacts settings;
-  std::vector<std::uint32_t> only = {};               // numbers of fields of `settings`; at least one
-  std::optional<std::uint64_t> expectedVersion = {};  // compare-and-set
+  // `only` lists field numbers of `settings`, and must not be empty.
+  std::vector<std::uint32_t> only = {};
+  // If `expectedVersion` is set, it must equal ClusterFacts::settingsVersion.
+  std::optional<std::uint64_t> expectedVersion = {};
 };
 Outcome applyBody(ApplyStep& step, const SetClusterSettings& command);
 

@@ -12,13 +12,13 @@ constexpr std::size_t kMaxDeleted = 10'000, kMaxRecent = 1000;
 std::string changeKey(LogIndex at, std::string_view key) { return std::string(BigEndianKey(at)).append(key); }
 LogIndex indexOf(std::string_view changeKey) { return LogIndex(BigEndianKey::read(changeKey.substr(0, 8))); }
 
-// Found by looking at every value.
+// Finds the last change by scanning every key with the prefix.
 LogIndex lastChangeBelow(const ClusterState& state, std::string_view prefix) {
   LogIndex last = treeStamp(state, prefix).lastChange;
   const ConsulIndex& index = state.consulIndex;
   for (auto at = index.deletedAt.from(prefix); at && at->key.starts_with(prefix); ++at)
     last = std::max(last, at->value);
-  if (!last) return index.changedAt;  // nothing there: as for a key without a value
+  if (!last) return index.changedAt;  // An empty tree is treated like a missing key.
   return std::max(last, index.forgottenAt);
 }
 
@@ -54,7 +54,8 @@ LogIndex TreeIndex::at(const ClusterState& state) {
   return found_;
 }
 
-// What was deleted long ago is forgotten all at once: each time that happens, everybody who waits looks once for nothing.
+// Old deletions are forgotten all at once. Each time that happens, every blocking query wakes once without a
+// change.
 void noteChange(ConsulIndex& index, std::string_view key, LogIndex at, Touch touch) {
   if (touch == Touch::Changed) {
     index.deletedAt.erase(key);

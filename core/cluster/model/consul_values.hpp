@@ -1,4 +1,4 @@
-// How the values of Consul's clients are read, and their index kept (cluster/consul/consul_value.hpp).
+// Computes and maintains the indexes that Consul's clients see for values (cluster/consul/consul_value.hpp).
 #pragma once
 
 #include <string>
@@ -8,16 +8,18 @@
 
 namespace clusterkit {
 
-// The last change of this key; without a value, of any key.
+// Returns the index of the last change of `value`. If `value` is null, returns that of the last change of any
+// key.
 LogIndex changedAt(const ClusterState& state, const ConsulValue* value);
 
-// The last change of all keys that begin with `prefix`. An object looks at later and later states: it costs what has
-// changed since its last look.
+// TreeIndex tracks the last change of any key that begins with a prefix. Pass it successive states: each call
+// then costs time in proportion to the changes since the previous call. It is not thread-safe.
 class TreeIndex {
  public:
   explicit TreeIndex(std::string prefix) : prefix_(std::move(prefix)) {}
+  // Returns the index of the last change under the prefix, including deletions.
   LogIndex at(const ClusterState& state);
-  // Whether at() has to look at every key below the prefix.
+  // Returns whether at() would have to scan every key with the prefix.
   bool needsScan(const ClusterState& state) const;
 
  private:
@@ -26,7 +28,8 @@ class TreeIndex {
   bool looked_ = false;
 };
 
-// What tells whether anything below this key has changed. Only from what is replicated, so that apply can compare it.
+// A TreeStamp changes whenever a key under its prefix changes. It depends only on replicated data, so apply
+// can compare it.
 struct TreeStamp {
   LogIndex lastChange;
   std::uint64_t values = 0;
@@ -34,10 +37,10 @@ struct TreeStamp {
 };
 TreeStamp treeStamp(const ClusterState& state, std::string_view prefix);
 
-// `deleted`: the value is gone.
 enum class Touch : std::uint8_t { Changed, Deleted };
+// Records in `index` that `key` was changed or deleted at `at`.
 void noteChange(ConsulIndex& index, std::string_view key, LogIndex at, Touch touch);
-// The values were read from a snapshot.
+// Makes every value count as changed at the applied index. Call it after reading the values from a snapshot.
 void countConsulAsChanged(ClusterState& state);
 
 }  // namespace clusterkit

@@ -13,7 +13,8 @@ std::vector<NodeId> idsOf(const ClusterState& state, const Owners& members) {
   return ids;
 }
 
-// The owners of the newest mark; when those have reported and do not suffice, everybody else.
+// Returns the owners in the newest mark that have not reported. If all have, and that was not enough, returns
+// all other awaited stores.
 std::vector<NodeId> stillToReport(const ClusterState& state, const GatheringRecord& gathering) {
   std::vector<NodeId> nodes = gathering.newest.witnesses();
   std::erase_if(nodes, [&state](const NodeId& node) { return hasReported(state, node); });

@@ -1,5 +1,6 @@
-// What stores offer of a partition when the cluster does not know who has all its writes, and who merges their data
-// into one whole copy. Since feature level 2; apply_gathering.hpp has the rules.
+// The records of a gathering. When the cluster does not know which store has all writes of a partition, the
+// stores offer their data, and one of them merges it into an in-sync copy. Gatherings exist from feature
+// level 2 on. apply_gathering.hpp has the rules.
 #pragma once
 
 #include <string>
@@ -11,18 +12,21 @@
 
 namespace clusterkit {
 
-// An owner whose store has data of the partition.
+// An Offer stands for an owner whose store has data of the partition.
 struct Offer {
   enum class Worth : std::uint8_t {
     Unjudged = 1,
-    Base = 2,   // it has every write that the cluster can vouch for
-    Extra = 3,  // it may have answered writes beyond those
-    Spare = 4,  // it is of use only when the operator gives up waiting
+    Base = 2,   // The store has every write that the cluster can vouch for.
+    Extra = 3,  // The store may have acknowledged writes beyond those.
+    Spare = 4,  // The data is used only if the operator gives up waiting.
   };
   MemberId member;
   Worth worth = Worth::Unjudged;
-  ClusterId cluster = {};  // of its mark; 0: the store has no marks, and may have anything
+  // `cluster` and `epoch` come from the store's mark. If `cluster` is 0, the store keeps no marks, and may
+  // have any data.
+  ClusterId cluster = {};
   Epoch epoch = {};
+  // `complete` is true if the store still has every write that it has accepted.
   bool complete = false;
 
   friend bool operator==(const Offer&, const Offer&) = default;
@@ -32,14 +36,15 @@ std::string_view toString(Offer::Worth worth);
 struct GatheringRecord {
   enum class Phase : std::uint8_t {
     Settled = 1,
-    Open = 2,     // stores report what they have
-    Merging = 3,  // one owner copies from the others
+    Open = 2,     // The stores are reporting what they have.
+    Merging = 3,  // One owner is copying from the others.
   };
-  // The newest mark that is known. Once it is settled: the whole owners have all that stores had up to this mark.
+  // `newest` is the newest known mark. In the phase Settled, the in-sync owners have everything that any
+  // store had up to this mark.
   PartitionMark newest;
   Phase phase = Phase::Settled;
   std::vector<Offer> offers = {};
-  bool givenUp = false;  // the merge may lack writes
+  bool givenUp = false;  // The operator gave up waiting, so the merge may lack writes.
 
   friend bool operator==(const GatheringRecord&, const GatheringRecord&) = default;
 };
@@ -49,13 +54,15 @@ inline std::string keyOf(const GatheringRecord& gathering) {
   return std::string(BigEndianKey(gathering.newest.partition));
 }
 
-// The owners whose data goes into the merge, the merging one among them; empty outside of that phase.
+// Returns the owners whose data goes into the merge, including the one that merges. The list is empty unless
+// the phase is Merging.
 Owners mergeSources(const GatheringRecord& gathering);
 Owners mergeSources(const ClusterState& state, PartitionId partition);
 
-// Whom a partition without a primary waits for. Empty: for the operator, or for a merge that is under way.
+// Returns the nodes that a partition without a primary waits for. The list is empty if it waits for the
+// operator, or for a running merge.
 std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition);
-// Owners that live, and do not take the writes of the partition's primary.
+// Returns the owners that are up, but do not receive the writes of the partition's primary.
 Owners outOfSync(const ClusterState& state, PartitionId partition);
 
 namespace fields {

@@ -1,7 +1,8 @@
-// Locks on keys. A session holds them (session.hpp). They are advisory: a write that does not ask for the lock goes
-// through.
+// Locks on keys, which sessions hold (session.hpp). Locks are advisory: a write that does not ask for the
+// lock succeeds.
 //
-// Each collection of values has locks of its own, its LockSpace. What they do alike is in apply_locks.hpp.
+// Each collection of values has its own locks, called its LockSpace. apply_locks.hpp has the rules that they
+// share.
 #pragma once
 
 #include <cstdint>
@@ -28,22 +29,23 @@ std::string_view toString(LockSpace space);
 struct LockRecord {
   LockSpace space = LockSpace::Values;
   std::string key;
-  std::string session;  // that holds it
-  LogIndex index;       // of the acquisition: the fencing number
+  std::string session;  // This session holds the lock.
+  LogIndex index;       // The index of the acquisition is the fencing number.
 };
-using Locks = PersistentMap<LockRecord>;  // by lockName()
+using Locks = PersistentMap<LockRecord>;  // The key is lockName().
 
 inline std::string lockName(LockSpace space, std::string_view key) {
   return std::string(1, static_cast<char>(space)).append(key);
 }
 inline std::string keyOf(const LockRecord& lock) { return lockName(lock.space, lock.key); }
 
-// Why the session cannot have the lock; none: it is free, or the session's own already.
+// Returns why the session cannot acquire the lock, or nullopt if it can or already holds it.
 std::optional<Outcome> whyNotAcquire(const ClusterState& state, LockSpace space, std::string_view key,
                                      std::string_view session);
 
-// Writes the value, too; `bytes` empty: a value that is there stays as it is. Outcome::version is the fencing number.
-// Only the leader proposes it, because it knows the lock delays.
+// AcquireLock acquires the lock and writes the value. If `bytes` is empty, an existing value keeps its
+// content. Outcome::version is the fencing number. Only the leader proposes this command, because it knows
+// the lock delays.
 struct AcquireLock {
   static constexpr std::string_view name = "acquire_lock";
   static constexpr std::uint32_t since = 1;
@@ -51,7 +53,7 @@ struct AcquireLock {
   SharedText bytes;
   std::string session;
 };
-// Writes the value likewise.
+// ReleaseLock releases the lock, and writes the value in the same way as AcquireLock.
 struct ReleaseLock {
   static constexpr std::string_view name = "release_lock";
   static constexpr std::uint32_t since = 1;
@@ -59,7 +61,8 @@ struct ReleaseLock {
   SharedText bytes;
   std::string session;
 };
-// The wait after a restore is over: no holder from before can still run.
+// ResumeLocks ends the wait after a restore, once no lock holder from before the restore can still be
+// running.
 struct ResumeLocks {
   static constexpr std::string_view name = "resume_locks";
   static constexpr std::uint32_t since = 2;

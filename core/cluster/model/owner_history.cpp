@@ -6,7 +6,7 @@
 
 namespace clusterkit {
 
-// An enum that may be 0.
+// WordOrNone is a field for an enum that may also be 0.
 template <int number, auto member>
 struct WordOrNone : fields::Word<number, member> {
   static FeatureLevel level(const auto&) { return 0; }
@@ -26,7 +26,7 @@ auto tableOf(fields::Type<OwnerChanges>) -> fields::Table<fields::Message<1, &Ow
 
 namespace {
 
-// The bytes of the first `count` changes.
+// Returns the bytes of the first `count` changes.
 std::string_view firstChanges(std::string_view changes, std::size_t count) {
   fields::Input in(changes);
   std::size_t length = 0;

@@ -1,5 +1,6 @@
-// The last changes of each partition's owners, since feature level 2. They are kept apart from the events, which a busy
-// cluster forgets within minutes. The newest change of a partition names the owners that the map has.
+// The latest changes of each partition's owners, from feature level 2 on. They are stored apart from the
+// events, which a busy cluster drops within minutes. A partition's newest change names the owners that the
+// partition map has.
 #pragma once
 
 #include <cstddef>
@@ -20,39 +21,45 @@ namespace clusterkit {
 inline constexpr std::size_t kKeptOwnerChanges = 16;
 inline constexpr FeatureLevel kOwnerHistoryLevel = 2;
 
-// A moment that is recorded although the owners may have stayed.
+// A HistoryMark identifies an entry that is recorded even if the owners did not change.
 enum class HistoryMark : std::uint8_t {
   None = 0,
-  Upgrade = 1,  // the history begins; the owners may be much older
-  Restore = 2,  // what the cluster did after the copy was made is not known
+  Upgrade = 1,  // The history begins here. The owners may be much older.
+  Restore = 2,  // What the cluster did after the backup was taken is unknown.
 };
 
+// PastOwners is one entry of a partition's history.
 struct PastOwners {
   WallTime at{};
   LogIndex index;
-  Epoch epoch;                 // that the partition got; it also rises while the owners stay
-  std::vector<NodeId> owners;  // the primary first
+  // `epoch` is the epoch that the partition got with this change. An epoch can also rise while the owners
+  // stay the same.
+  Epoch epoch;
+  std::vector<NodeId> owners;  // The primary comes first.
   HistoryMark mark = HistoryMark::None;
-  ChangeReason reason{};       // 0 for a mark
-  RebalanceTrigger trigger{};  // of the rebalance that made the change; 0: none did
+  ChangeReason reason{};       // The reason is 0 for a mark.
+  RebalanceTrigger trigger{};  // The trigger is 0 unless a rebalance made the change.
   NodeId triggerNode = {};
 
   friend bool operator==(const PastOwners&, const PastOwners&) = default;
 };
-std::string_view reasonOf(const PastOwners& change);  // the word of its reason, "upgrade" or "restore"
+// Returns the name of the change's reason or, for a mark, "upgrade" or "restore".
+std::string_view reasonOf(const PastOwners& change);
 
-// The changes stay encoded: a partition costs one allocation of about 1 KiB, and a new change decodes only the newest.
+// OwnerHistory keeps the changes encoded. A partition therefore costs one allocation of about 1 KiB, and
+// adding a change decodes only the newest one.
 struct OwnerHistory {
   PartitionId partition;
-  SharedText changes;  // OwnerChanges of the schema, newest first
+  SharedText changes;  // This is the schema's message OwnerChanges, newest first.
 };
 
-// Newest first; empty for damaged bytes.
+// Decodes the changes, newest first. Returns an empty list if the bytes are damaged.
 std::vector<PastOwners> changesIn(const OwnerHistory& history);
 std::optional<PastOwners> newestIn(const OwnerHistory& history);
-// `change` comes first. It replaces a change of the same log entry, which no reader has seen. The oldest may go.
+// Returns `history` with `change` added as the newest. It replaces a change from the same log entry, which no
+// reader has seen. The oldest change is dropped if there are more than kKeptOwnerChanges.
 OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change);
-// Returns the history in which changes that are dated after `limit` have that date.
+// Returns `history` with every date after `limit` replaced by `limit`.
 OwnerHistory withDatesUpTo(const OwnerHistory& history, WallTime limit);
 
 auto tableOf(fields::Type<OwnerHistory>)

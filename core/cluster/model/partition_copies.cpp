@@ -35,7 +35,8 @@ MemberId PartitionCopies::awaitedHeir() const {
   return whole_.empty() && !earlier_.empty() ? earlier_.back() : MemberId();
 }
 
-// Who was whole latest misses least; next to that, who has begun to copy.
+// The owner that was in sync most recently lacks the fewest writes. The next best is one that has begun to
+// copy.
 MemberId PartitionCopies::bestHeir(const IsUp& isUp) const {
   if (const auto heir = std::find_if(earlier_.rbegin(), earlier_.rend(), isUp); heir != earlier_.rend())
     return *heir;
@@ -48,7 +49,7 @@ std::optional<CopiesRecord> PartitionCopies::record(PartitionId partition) const
   return CopiesRecord{partition, whole_, filling_, earlier_, unconfirmed_, unwritten_};
 }
 
-// Without a whole owner there is nothing to copy, and nobody may take writes.
+// Without an in-sync owner there is nothing to copy, and nobody may accept writes.
 void PartitionCopies::fill(MemberId member, LogIndex order) {
   away(member);
   if (!whole_.empty() || succession_ == Succession::Anybody) filling_.push_back({member, order});
@@ -113,7 +114,7 @@ void PartitionCopies::confirm(MemberId member, LogIndex order) {
   if (whole_.empty()) replaceLastWhole(order);
 }
 
-// The data of the last whole owner is gone, or not confirmed.
+// Chooses a successor when the data of the last in-sync owner is gone or unconfirmed.
 void PartitionCopies::replaceLastWhole(LogIndex order) {
   if (succession_ == Succession::Proven) {
     if (earlier_.empty() || has(unconfirmed_, earlier_.back())) return;
@@ -151,7 +152,7 @@ void PartitionCopies::remove(const Owners& members, LogIndex order) {
     away(member);
   }
   if (succession_ == Succession::Proven && wasServed && wasSource) {
-    // A copy from it may be under way, and would go on in data that is dropped.
+    // A copy from a removed owner may be running, and would continue to read data that is being dropped.
     for (const FillingOwner& copier : std::vector(filling_))
       fill(copier.member, order);  // rule SourceWholeThroughoutCopy
   }

@@ -1,9 +1,10 @@
-// Who has one partition's data, in a cluster with `handoff = safe`: the coordinator's rules of clients/cpp/sharding/protocol.md.
-// Pure, and about one partition.
+// Tracks which owners have the data of one partition, in a cluster with `handoff = safe`. These are the
+// coordinator's rules in clients/cpp/sharding/protocol.md.
 //
-// An owner is whole (it has every answered write) or filling (it takes the new writes and copies the old ones). An
-// owner that is down or out of sync is neither, except that the last whole one stays it: the partition waits for its
-// return. What happens is told to a PartitionCopies, and then settle() draws the conclusions.
+// An owner is in sync ("whole" in the names here) if it has every acknowledged write. It is catching up
+// ("filling") if it receives new writes and copies the old ones. An owner that is down or out of sync is
+// neither. The exception is the last in-sync owner, which keeps that status, so that the partition waits for
+// its return.
 #pragma once
 
 #include <functional>
@@ -18,91 +19,109 @@ namespace clusterkit {
 
 struct FillingOwner {
   MemberId member;
-  LogIndex order;  // the command that told it to copy; a report names it, and counts for no other
+  // `order` is the index of the command that told the owner to copy. A report must name it, and is valid for
+  // no other order.
+  LogIndex order;
 
   friend bool operator==(const FillingOwner&, const FillingOwner&) = default;
 };
 
-// Kept for partitions where not every owner is whole, or that are unwritten.
+// A CopiesRecord exists only for a partition that is unwritten, or has an owner that is not in sync.
 struct CopiesRecord {
   PartitionId partition;
-  Owners whole;  // may be empty since feature level 2
+  Owners whole;  // These owners are in sync. The list may be empty from feature level 2 on.
   std::vector<FillingOwner> filling;
-  Owners earlier;           // owners that were whole and are not now, the latest last
-  Owners unconfirmed = {};  // of `earlier`: the node has lost its folder, and the store may be another one
-  bool unwritten = false;   // no store has served the partition
+  Owners earlier;  // These owners were in sync and no longer are. The most recent comes last.
+  // `unconfirmed` lists those of `earlier` whose node has lost its data directory, so that the store may be a
+  // different one.
+  Owners unconfirmed = {};
+  bool unwritten = false;  // No store has served the partition yet.
 
   friend bool operator==(const CopiesRecord&, const CopiesRecord&) = default;
 };
 
-// Has a store every write that it ever took?
+// StoredData says whether a store still has every write that it ever accepted.
 enum class StoredData : std::uint8_t { Complete = 1, Incomplete = 2 };
 std::string_view toString(StoredData data);
 
-// What becomes of a partition whose last whole owner has lost its data, when no other owner was ever whole.
+// Succession says what happens when the last in-sync owner has lost its data, and no other owner was ever in
+// sync.
 enum class Succession : std::uint8_t {
-  Anybody,  // any owner takes over: below feature level 2
-  Proven,   // nobody is whole
+  Anybody,  // Any owner takes over. This applies below feature level 2.
+  Proven,   // The partition has no in-sync owner.
 };
 
+// PartitionCopies is a working copy of one partition's owners and their statuses. Tell it what has happened,
+// call settle(), and store owners() and record(). It is pure, and not thread-safe. In all functions, `order`
+// is the index of the current command, and identifies the orders to copy that the call gives.
 class PartitionCopies {
  public:
   using IsUp = std::function<bool(MemberId)>;
 
-  // Without a record all owners are whole.
+  // If `record` is null, all owners are in sync.
   PartitionCopies(std::span<const MemberId> owners, const CopiesRecord* record,
                   Succession succession = Succession::Proven);
 
-  const Owners& owners() const { return owners_; }  // the primary first
+  const Owners& owners() const { return owners_; }  // The primary comes first.
   const Owners& whole() const { return whole_; }
   const std::vector<FillingOwner>& filling() const { return filling_; }
   bool owns(MemberId member) const;
   bool isWhole(MemberId member) const;
-  bool takesWrites(MemberId member) const;  // it is whole or filling
+  // Returns whether the member is in sync or catching up.
+  bool takesWrites(MemberId member) const;
   bool isUnwritten() const { return unwritten_; }
-  // Nobody is whole, and this one will be when its store confirms that it has its data; 0: there is no such owner.
+  // If no owner is in sync, returns the owner that will be once its store confirms that it has its data.
+  // Returns 0 if there is no such owner.
   MemberId awaitedHeir() const;
-  // The owner that is up and misses least; 0: none was whole or copies.
+  // Returns the owner that is up and lacks the fewest writes, or 0 if none that is up was in sync or is
+  // copying.
   MemberId bestHeir(const IsUp& isUp) const;
-  // Who is whole now is so because nobody better was left.
+  // Returns whether the in-sync owners have that status only because no better owner was left.
   bool mayHaveLostWrites() const { return lost_; }
-  // Nothing when all owners are whole.
+  // Returns the record to store, or nullopt if all owners are in sync and the partition has been written.
   std::optional<CopiesRecord> record(PartitionId partition) const;
 
-  // --- What happens ---
+  // --- Events ---
 
-  // New owners: they copy.
+  // Adds owners, and orders them to copy.
   void add(const Owners& members, LogIndex order);
-  // It is down, and copies no more.
+  // Records that the member is down, and no longer copies.
   void away(MemberId member);
-  // It does not take the primary's writes, which go on without it.
+  // Records that the member does not receive the primary's writes, which continue without it.
   void fallBehind(MemberId member);
-  // A node is seen again, or its store has started and says whether it has every write that it ever took.
+  // Records that a node is back, or that its store has started. `data` says whether the store has every write
+  // that it ever accepted.
   void returned(MemberId member, StoredData data, LogIndex order);
-  // The node has a new data folder. Its store may have all that it had, or be another one.
+  // Records that a node has a new data directory, and so a new member id. Its store may still have all its
+  // data, or be a different one.
   void replace(MemberId old, MemberId member, LogIndex order);
-  // Its store is the one from before.
+  // Records that the member's store is the one from before replace().
   void confirm(MemberId member, LogIndex order);
-  // It has copied everything; false: by this order it was not told to.
+  // Records that the member has copied everything. Returns false if it has no order to copy with the index
+  // `order`.
   bool report(MemberId member, LogIndex order);
-  // These are no owners any more, and may drop their data.
+  // Removes owners, which may then drop their data.
   void remove(const Owners& members, LogIndex order);
   void setUnwritten(bool unwritten) { unwritten_ = unwritten; }
 
-  // --- Who is trusted ---
+  // --- Choosing the in-sync owners ---
 
-  // All other owners copy from these: nothing is known of them.
+  // Makes exactly `members` in sync. All other owners copy from them, because nothing is known about their
+  // data.
   void trustOnly(const Owners& members, LogIndex order);
-  // Nobody is whole or copies. Returns who was whole.
+  // Leaves no owner in sync or copying. Returns the owners that were in sync.
   Owners trustNobody();
-  // Nobody is whole, and this owner merges what the others have. 0: nobody does.
+  // Orders `member` to merge the data of the others, while no owner is in sync. A `member` of 0 withdraws the
+  // order.
   void orderMerge(MemberId member, LogIndex order);
-  // This owner takes the place of the whole ones, without the writes that only they have.
+  // Makes `heir` the only in-sync owner, and gives up the writes that only the previous ones have.
   void promote(MemberId heir, LogIndex order);
+  // Records that writes may be lost, unless the partition is unwritten.
   void admitLoss() { lost_ = !unwritten_; }
 
-  // Who is down is not whole, unless nobody else is. The primary is whole and up, `preferred` if that can be;
-  // otherwise it is the one that the partition waits for.
+  // Takes the in-sync status from owners that are down, unless no in-sync owner is up. Then chooses a primary
+  // that is in sync and up, `preferred` if possible. If there is none, the primary is the owner that the
+  // partition waits for.
   void settle(const IsUp& isUp, MemberId preferred = {});
 
  private:

@@ -1,5 +1,6 @@
-// An operator has chosen the primary of a partition. A pin is a wish: the leader's plans fulfil it while the node may own
-// partitions. It names the node's id, so it outlives a lost data folder. It ends when the node is removed.
+// Pins, by which an operator chooses the primary of a partition. A pin is a preference: the leader's plans
+// follow it while the node may own partitions. It names a node id, so it survives the loss of a data
+// directory. It is deleted when the node is removed.
 #pragma once
 
 #include <cstdint>
@@ -24,14 +25,16 @@ struct PrimaryPin {
   PartitionId partition;
   NodeId node;
   LogIndex pinnedAt;
-  bool reached = false;  // the node has been the primary since: after a failure it waits like any other node
+  // `reached` is true once the node has been the primary since it was pinned. After a later failure, the node
+  // waits like any other before it becomes the primary again.
+  bool reached = false;
 };
 
 struct PinPrimary {
   static constexpr std::string_view name = "pin_primary";
   static constexpr std::uint32_t since = 2;
   PartitionId partition;
-  NodeId node = {};  // empty: the pin goes
+  NodeId node = {};  // An empty id removes the pin.
 };
 Outcome applyBody(ApplyStep& step, const PinPrimary& command);
 std::optional<AuditView> auditOf(const ClusterState& state, const PinPrimary& command);

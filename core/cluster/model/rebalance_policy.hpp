@@ -1,5 +1,5 @@
-// How the cluster rebalances: one policy in the replicated state, so that every leader does the same. Until there
-// is one, below feature level 1, each leader goes by its own configuration file.
+// The rebalance policy. It is part of the replicated state, so every leader follows the same one. Until the
+// state has one, as below feature level 1, each leader follows its own configuration file.
 #pragma once
 
 #include <algorithm>
@@ -19,38 +19,46 @@ namespace clusterkit {
 struct ApplyStep;
 struct Outcome;
 
-// With handoff = safe: what happens to a partition when none of its whole owners lives.
+// NoWholeOwner says what happens to a partition when none of its in-sync owners is up, with `handoff = safe`.
 enum class NoWholeOwner : std::uint8_t { Wait = 1, Promote = 2 };
 std::string_view toString(NoWholeOwner choice);
 
-// The default of the configuration, and so of a new cluster.
+// The default of `even_after` in the configuration, and therefore in a new cluster.
 inline constexpr Duration kDefaultEvenAfter = std::chrono::minutes(1);
-inline constexpr std::uint32_t kEvenAfterOption = 8;  // where a command names it
+inline constexpr std::uint32_t kEvenAfterOption = 8;  // This is its number in SetRebalancePolicy::only.
 
-// The defaults are those of the configuration (policy_options.hpp), except `evenAfter`: older versions had none.
+// The defaults are those of the configuration (policy_options.hpp), except for `evenAfter`, which older
+// versions do not have.
 struct RebalancePolicy {
-  Duration delay = std::chrono::milliseconds(200);  // changes that come together are one rebalance
-  Duration grace = std::chrono::seconds(10);        // an absent node keeps its copies so long
-  std::uint32_t maxMoves = 8;                       // per node at once, gaining or giving
+  Duration delay = std::chrono::milliseconds(200);  // Changes within this time make one rebalance.
+  Duration grace = std::chrono::seconds(10);        // An absent node keeps its copies for this long.
+  // `maxMoves` limits the concurrent moves per node, incoming or outgoing.
+  std::uint32_t maxMoves = 8;
   HandoffMode handoff = HandoffMode::Immediate;
   Duration handoffTimeout = std::chrono::minutes(5);
   NoWholeOwner noWholeOwner = NoWholeOwner::Wait;
-  std::uint64_t version = 0;  // log index of the last change; only apply sets it
-  std::string follow =
-      {};  // a service: nodes where it fails are no primaries, and after `grace` no owners; empty: none
-  // A node that has been up and whole for so long gets its share of primaries back; 0: never. Since feature level 2.
+  std::uint64_t version = 0;  // This is the log index of the last change. Only apply sets it.
+  // `follow` names a service, or is empty. A node on which the service fails loses its primaries, and after
+  // `grace` its copies.
+  std::string follow = {};
+  // A node that has been up and in sync for this long gets its share of primaries back. 0 means never. The
+  // field exists from feature level 2 on.
   Duration evenAfter{};
 
   friend bool operator==(const RebalancePolicy&, const RebalancePolicy&) = default;
 };
 
-// `only` says which values count, so that two operators who change different ones at the same time both succeed.
+// SetRebalancePolicy changes the values that `only` names, so two operators who change different values at
+// the same time both succeed.
 struct SetRebalancePolicy {
   static constexpr std::string_view name = "set_rebalance_policy";
   static constexpr std::uint32_t since = 1;
   RebalancePolicy policy;
-  std::vector<std::uint32_t> only = {};  // numbers of options (policy_options.hpp), from 1 on; empty: all
-  std::optional<std::uint64_t> expectedVersion = {};  // compare-and-set; 0: there is no policy yet
+  // `only` lists option numbers (policy_options.hpp), starting at 1. An empty list means all options.
+  std::vector<std::uint32_t> only = {};
+  // If `expectedVersion` is set, it must equal RebalancePolicy::version. 0 requires that there is no policy
+  // yet.
+  std::optional<std::uint64_t> expectedVersion = {};
 };
 Outcome applyBody(ApplyStep& step, const SetRebalancePolicy& command);
 
@@ -60,7 +68,8 @@ auto tableOf(fields::Type<RebalancePolicy>) -> fields::Table<
     fields::Varint<5, &RebalancePolicy::handoffTimeout>, fields::Word<6, &RebalancePolicy::noWholeOwner>,
     fields::Varint<7, &RebalancePolicy::version>, fields::Data<8, &RebalancePolicy::follow>,
     fields::Since<2, fields::Varint<9, &RebalancePolicy::evenAfter>>>;
-// An older version would refuse an option that it does not know, also where the value is 0.
+// Naming `even_after` requires feature level 2 even if its value is 0, because an older version would refuse
+// the unknown option.
 struct NamedPolicyOptions : fields::Varints<2, &SetRebalancePolicy::only> {
   static FeatureLevel level(const SetRebalancePolicy& command) {
     return std::ranges::count(command.only, kEvenAfterOption) > 0 ? 2 : 0;

@@ -15,7 +15,7 @@ std::string faultOfSpec(const ServiceRecord& service) {
     return service.spec == ServiceSpec()
                ? ""
                : "a service name must have 1 to 128 bytes without control characters";
-  ServiceSpec node = service.spec;  // its address and meta are checked as those of a service
+  ServiceSpec node = service.spec;  // Its address and meta are checked like those of a service.
   node.service = service.node;
   return service.spec.id.empty() && isServiceName(service.node) ? checkServiceSpec(node)
                                                                 : "an external node needs a name";

@@ -1,5 +1,6 @@
-// The services that applications find by name, with the checks that say how they are: one record for each instance, known
-// by its node and its id there. Services of a node's configuration are among them since feature level 1.
+// The service registry: the services that applications find by name, and their health checks. Each instance
+// has one record, identified by its node and its id on that node. From feature level 1 on, the registry also
+// holds the services from the nodes' configurations.
 #pragma once
 
 #include <memory>
@@ -18,20 +19,21 @@ struct ApplyStep;
 struct Outcome;
 
 inline constexpr std::size_t kMaxServices = 100'000;
-inline constexpr std::size_t kMaxServiceBytes = 64 * 1024;  // encoded, without the output of its checks
-inline constexpr std::size_t kMaxStatusChanges = 1000;      // in one command
+// The limit for an encoded record, without the output of its checks.
+inline constexpr std::size_t kMaxServiceBytes = 64 * 1024;
+inline constexpr std::size_t kMaxStatusChanges = 1000;  // The limit is per command.
 inline constexpr std::uint32_t kMaxServiceWeight = 65'535;
 
 struct ServiceCheck {
   CheckSpec spec;
   CheckStatus status = CheckStatus::Critical;
-  std::string output = {};  // when the status changed
-  LogIndex changedAt = {};  // the status
+  std::string output = {};  // This is the output at the time when the status changed.
+  LogIndex changedAt = {};  // This is the index at which the status changed.
 
   friend bool operator==(const ServiceCheck&, const ServiceCheck&) = default;
 };
 
-// Another way to a service or an external node, by a name such as "wan".
+// A TaggedAddress is an additional address of a service or an external node, under a name such as "wan".
 struct TaggedAddress {
   std::string tag;
   std::string address;
@@ -42,53 +44,58 @@ struct TaggedAddress {
 
 struct ServiceRecord {
   NodeId node;
-  // Its `id` is unique on the node. Without id and name it is no service: it has the checks of the node itself.
+  // `spec.id` is unique on the node. A record with neither id nor name is not a service, but holds the checks
+  // of the node itself.
   ServiceSpec spec;
-  bool fixed = false;              // by the configuration of its node
-  bool enableTagOverride = false;  // others may change the tags; for clients of Consul
-  // Its node is no member of the cluster: nobody runs the checks, and whoever has registered it keeps it true. The record
-  // of such a node has its address and meta.
+  bool fixed = false;              // The service comes from the configuration of its node.
+  bool enableTagOverride = false;  // This is Consul's flag that lets others change the tags.
+  // `external` is true if the node is not a member of the cluster. Nobody runs the checks then, and whoever
+  // registered the service keeps it up to date. The record of such a node itself holds its address and meta.
   bool external = false;
   std::uint32_t passingWeight = 1, warningWeight = 1;
   std::vector<ServiceCheck> checks = {};
   LogIndex createdAt = {}, changedAt = {};
-  // Since feature level 2, for clients of Consul:
-  std::vector<TaggedAddress> taggedAddresses = {};  // by tag, ascending
-  std::string nodeUuid = {};                        // of an external node
+  // These two fields exist from feature level 2 on, for Consul's clients.
+  std::vector<TaggedAddress> taggedAddresses = {};  // They are sorted by tag.
+  std::string nodeUuid = {};                        // Only an external node has one.
 
+  // Returns whether this is the record of a node itself, and not of a service.
   bool ofNode() const { return spec.service.empty(); }
-  // The check stands in the configuration of the node.
+  // Returns whether the check is defined in the configuration of the node.
   bool configures(const ServiceCheck& check) const { return fixed && !check.spec.attached; }
 };
 
-// Empty when the record may be stored, else one line that says what is wrong.
+// Returns one line that says why the record is invalid, or an empty string if it may be stored.
 std::string checkService(const ServiceRecord& service);
-// As the configuration of `node` has it.
+// Returns the record for a service in the configuration of `node`.
 ServiceRecord fixedService(const NodeId& node, const ServiceSpec& spec);
 
 bool hasCheck(const ServiceRecord& service, std::string_view id);
 void dropCheck(ServiceRecord& service, std::string_view id);
-// Replaces a check with the same id. Attached checks are ordered by id, so that attaching one again changes nothing.
+// Attaches a check to a service, and replaces any check with the same id. Attached checks are sorted by id,
+// so attaching the same check again changes nothing.
 void attachCheck(ServiceRecord& service, ServiceCheck check);
 
-// Replaces the service. Checks that are defined as before keep their status. Attached checks stay, unless `expected`
-// shows that the sender has seen them.
+// RegisterService creates or replaces a service. Checks whose definition is unchanged keep their status.
+// Attached checks are kept, unless `expected` is set, which shows that the sender has seen them.
 struct RegisterService {
   static constexpr std::string_view name = "register_service";
   static constexpr std::uint32_t since = 1;
   ServiceRecord service;
-  std::optional<std::uint64_t> expected = {};  // ServiceRecord::changedAt of the one before; 0: there is none
-  std::optional<ServiceRecord> externalNode = {};  // stored before the service, in the same step
+  // If `expected` is set, it must equal `changedAt` of the current record. 0 requires that there is none.
+  std::optional<std::uint64_t> expected = {};
+  // `externalNode` is stored before the service, by the same command.
+  std::optional<ServiceRecord> externalNode = {};
 };
-// One of the configuration comes back when its node starts again. The record of an external node takes all its services
-// with it.
+// DeregisterService removes a service. One from the configuration returns when its node restarts. Removing
+// the record of an external node also removes all its services.
 struct DeregisterService {
   static constexpr std::string_view name = "deregister_service";
   static constexpr std::uint32_t since = 1;
   NodeId node;
   std::string id;
 };
-// What the checks of one node have found out. Checks that are gone are passed over.
+// SetCheckStatuses stores the results of one node's checks. Checks that no longer exist are skipped.
 struct SetCheckStatuses {
   static constexpr std::string_view name = "set_check_statuses";
   static constexpr std::uint32_t since = 1;
@@ -106,7 +113,7 @@ Outcome applyBody(ApplyStep& step, const SetCheckStatuses& command);
 
 using ServicePointer = std::shared_ptr<const ServiceRecord>;
 
-// All of one node side by side. Names hold no NUL.
+// Returns a key that sorts all records of one node together. This relies on names containing no NUL.
 inline std::string keyOnNode(std::string_view node, std::string_view id) {
   return std::string(node).append(1, '\0').append(id);
 }
@@ -116,27 +123,29 @@ inline bool fits(const PersistentMap<ServicePointer>::Entry& service) {
   return checkService(*service.value).empty();
 }
 
-// A service whose node a recovery has taken out. No lookup finds it until that node joins again.
+// A ParkedService is a service whose node a recovery has removed. No lookup finds it until that node joins
+// again.
 struct ParkedService {
-  ServicePointer service;  // never null
+  ServicePointer service;  // The pointer is never null.
 };
 inline std::string keyOf(const ParkedService& parked) { return keyOf(parked.service); }
 inline bool fits(const PersistentMap<ParkedService>::Entry& parked) {
   return parked.value.service && checkService(*parked.value.service).empty();
 }
 
-// What follows from the services and their nodes.
+// ServiceIndex is derived from the services and their nodes, and is not part of a snapshot.
 struct ServiceIndex {
-  PersistentMap<ServicePointer> byName;  // by serviceKey(name, key on the node)
-  PersistentMap<std::string> byCheck;    // by keyOnNode(node, check): the id of the service that has it
-  // The names that are in use, by serviceKey(name in lower case, name): clients of Consul ask in any case.
+  PersistentMap<ServicePointer> byName;  // The key is serviceKey(name, key on the node).
+  PersistentMap<std::string> byCheck;    // It maps keyOnNode(node, check) to the id of the check's service.
+  // `spellings` holds the names in use, by serviceKey(name in lower case, name), because Consul's clients
+  // ignore case.
   PersistentMap<std::string> spellings;
-  // The last change of instances, statuses or nodes of a service, by its name. Known since this node's last snapshot:
-  // what was before counts as changed there.
+  // `changedAt` maps a service name to the last change of its instances, their statuses or their nodes.
+  // Everything before the snapshot that this node last loaded counts as changed at that snapshot's index.
   PersistentMap<LogIndex> changedAt;
-  LogIndex listedAt;    // a service, or an external node, came or went
-  LogIndex vanishedAt;  // the last instance of a service went
-  LogIndex checkedAt;   // any status changed
+  LogIndex listedAt;    // A service or an external node was last added or removed at this index.
+  LogIndex vanishedAt;  // A service last lost its final instance at this index.
+  LogIndex checkedAt;   // The status of any check last changed at this index.
 };
 
 namespace fields {

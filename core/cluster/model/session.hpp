@@ -1,6 +1,7 @@
-// Sessions: a program that renews its session lives. The locks that a session holds (lock.hpp) end with it.
+// Sessions. A client proves that it is up by renewing its session. When the session ends, its locks
+// (lock.hpp) are released.
 //
-// Renewals are not replicated: the leader counts the time (controller/leases) and commits the end.
+// Renewals are not replicated. The leader measures the time (controller/leases), and commits the expiry.
 #pragma once
 
 #include <chrono>
@@ -26,23 +27,24 @@ inline constexpr Duration kMinSessionTtl = std::chrono::seconds(1), kMaxSessionT
 inline constexpr Duration kMaxLockDelay = std::chrono::hours(48);
 
 inline constexpr std::size_t kMaxSessionChecks = 32;
-// Every node has this check. It fails when the node is down, or has left.
+// Every node has this check. It fails when the node is down or has left.
 inline constexpr std::string_view kNodeCheck = "node";
 
-// What becomes of its keys when a session ends: nobody holds them any more, or they are deleted.
+// SessionBehavior says whether the keys that a session has locked are released or deleted when it ends.
 enum class SessionBehavior : std::uint8_t { Release = 1, Delete = 2 };
 std::string_view toString(SessionBehavior behavior);
 
 struct SessionSpec {
-  std::string name = {};                          // for people
-  NodeId node = {};                               // the session ends when this node is removed; empty: none
-  std::vector<std::string> checks = {};           // on `node`: it ends when one of them fails
-  Duration ttl{};                                 // since the last renewal; 0: no limit
-  Duration lockDelay = std::chrono::seconds(15);  // nobody gets its keys for so long after its end
+  std::string name = {};                 // The name is only shown to users.
+  NodeId node = {};                      // The session ends when this node is removed. It may be empty.
+  std::vector<std::string> checks = {};  // The session ends when one of these checks of `node` fails.
+  Duration ttl{};  // The session expires this long after its last renewal. 0 means never.
+  // After the session has ended, nobody can lock its keys for `lockDelay`.
+  Duration lockDelay = std::chrono::seconds(15);
   SessionBehavior behavior = SessionBehavior::Release;
-  std::string consulTtl = {};  // as a client of Consul has written it; `ttl` is twice as long
+  std::string consulTtl = {};  // This is the TTL as a Consul client wrote it. `ttl` is twice as long.
 
-  // After its last renewal, a holder of its locks may run for so long.
+  // Returns how long a holder of the session's locks may keep running after the last renewal.
   Duration lease() const { return ttl + lockDelay; }
 
   friend bool operator==(const SessionSpec&, const SessionSpec&) = default;
@@ -52,15 +54,15 @@ struct Session {
   SessionSpec spec;
   LogIndex created;
 };
-using Sessions = PersistentMap<Session>;  // by sessionId()
+using Sessions = PersistentMap<Session>;  // The key is sessionId().
 
-// Adds it to ClusterState::sessionsByCheck.
+// Adds the session to ClusterState::sessionsByCheck.
 void indexChecks(ClusterState& state, const std::string& id, const SessionSpec& spec);
 
-// A UUID for the session that was created at this index.
+// Returns the UUID of the session that was created at the index `created`.
 std::string sessionId(HashSeed seed, LogIndex created);
 
-// Its id follows from Outcome::index.
+// CreateSession creates a session. Its id is sessionId() of Outcome::index.
 struct CreateSession {
   static constexpr std::string_view name = "create_session";
   static constexpr std::uint32_t since = 1;
@@ -68,17 +70,17 @@ struct CreateSession {
 };
 
 enum class SessionEnd : std::uint8_t {
-  Expired = 1,      // not renewed in time
-  CheckFailed = 2,  // a check that it depends on
-  Deleted = 3,      // by hand
+  Expired = 1,      // The session was not renewed in time.
+  CheckFailed = 2,  // A check that it depends on has failed.
+  Deleted = 3,      // A client has deleted it.
   NodeRemoved = 4,
-  Restored = 5,  // it held a lock in a backup, which may have passed on since
+  Restored = 5,  // It was restored from a backup, and its locks may have changed hands since.
 };
 std::string_view toString(SessionEnd reason);
 constexpr FeatureLevel sinceLevel(SessionEnd reason) { return reason == SessionEnd::Restored ? 2 : 0; }
 
-// In the same step its keys are released or deleted. When a check fails, apply does the same by failedCheck()
-// (apply_locks.hpp), without a command of its own.
+// EndSession ends a session, and releases or deletes its keys in the same step. When a check fails, apply
+// does the same through failedCheck() (apply_locks.hpp), without a separate command.
 struct EndSession {
   static constexpr std::string_view name = "end_session";
   static constexpr std::uint32_t since = 1;

@@ -1,5 +1,6 @@
-// The applications' stores beside the nodes, with `handoff = safe`: what the cluster knows of each, and what they tell
-// it. Since feature level 2. clients/cpp/sharding/protocol.md has the rules.
+// The application stores that run next to the nodes with `handoff = safe`: what the cluster knows about each,
+// and the commands by which they report. They are tracked from feature level 2 on.
+// clients/cpp/sharding/protocol.md has the rules.
 #pragma once
 
 #include <chrono>
@@ -19,100 +20,111 @@ struct ClusterState;
 struct Outcome;
 
 inline constexpr FeatureLevel kStoreLevel = 2;
-// A store sends a heartbeat each tick. It counts as failed after so many ticks without a sign of life.
+// A store sends a heartbeat every tick. It is considered failed after kStoreTimeoutTicks ticks without one.
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
 inline constexpr int kStoreTimeoutTicks = 6;
 inline constexpr std::size_t kMaxStoreProblemBytes = 512;
 inline constexpr std::size_t kMaxAdoptedClusters = 64;
-// Epochs stay exact in programs that read JSON numbers as doubles.
+// This limit keeps epochs exact in programs that read JSON numbers as doubles.
 inline constexpr std::uint64_t kMaxStoredEpoch = std::uint64_t{1} << 52;
 
-// How much of a partition a store has.
+// Holding says how much of a partition a store has.
 enum class Holding : std::uint8_t {
-  Complete = 1,  // every write that it has taken
+  Complete = 1,  // The store has every write that it has accepted.
   Partial = 2,
   Dropped = 3,
 };
 std::string_view toString(Holding holding);
 std::optional<Holding> parseHolding(std::string_view word);
 
-// What a store has written beside the data of a partition before it last acted on it. Marks outlive the cluster's own
-// memory, so they say who has the data after a restore.
+// A PartitionMark is what a store wrote next to a partition's data before it last acted on the partition.
+// Marks survive the loss of the cluster's state, so they show which store has the data after a restore.
 struct PartitionMark {
   PartitionId partition;
   ClusterId cluster;
   Epoch epoch;
-  std::vector<NodeId> whole = {};  // the whole owners in that epoch
+  std::vector<NodeId> whole = {};  // These owners were in sync in that epoch.
   Holding holding = Holding::Complete;
-  std::vector<NodeId> filling =
-      {};  // in that epoch: they may have become whole without this store hearing of it
+  // These owners were catching up in that epoch. They may have become in sync without this store learning of
+  // it.
+  std::vector<NodeId> filling = {};
 
-  std::vector<NodeId> witnesses() const;  // whole and filling
+  // Returns the owners in `whole` and in `filling`.
+  std::vector<NodeId> witnesses() const;
   bool hasData() const { return holding != Holding::Dropped; }
   friend bool operator==(const PartitionMark&, const PartitionMark&) = default;
 };
 
-// All marks of a store. Each node id stands in it once, so that thousands of marks fit into one command.
+// MarkList holds all marks of a store. It lists each node id only once, so that thousands of marks fit into
+// one command.
 struct MarkList {
   struct Entry {
     PartitionId partition;
     ClusterId cluster;
     Epoch epoch;
-    std::vector<std::uint32_t> whole;  // places in `nodes`
+    std::vector<std::uint32_t> whole;  // These are indexes into `nodes`.
     Holding holding = Holding::Complete;
-    std::vector<std::uint32_t> filling = {};  // likewise
+    std::vector<std::uint32_t> filling = {};  // So are these.
   };
-  std::uint32_t partitionCount = 0;  // of the cluster that they were written in
+  std::uint32_t partitionCount = 0;  // This is the count of the cluster in which the marks were written.
   std::vector<NodeId> nodes = {};
-  std::vector<Entry> entries = {};  // by partition, ascending
+  std::vector<Entry> entries = {};  // They are sorted by partition.
 
   void add(const PartitionMark& mark);
-  PartitionMark markOf(const Entry& entry) const;  // its places are valid
+  // Expands an entry into a mark. The entry's indexes into `nodes` must be valid.
+  PartitionMark markOf(const Entry& entry) const;
 };
 
 enum class StoreState : std::uint8_t {
   Running = 1,
-  Awaited = 2,  // it may have data, and has not started since the cluster or its node forgot which
-  Silent = 3,   // its node gets no heartbeats
-  Failing = 4,  // it says that it cannot write
-  Foreign = 5,  // its data is of another cluster
-  Removed = 6,  // its node was removed with last copies
+  // The store may have data, and has not started since the cluster or its node forgot which data that is.
+  Awaited = 2,
+  Silent = 3,   // Its node receives no heartbeats.
+  Failing = 4,  // The store reports that it cannot write.
+  Foreign = 5,  // Its data belongs to another cluster.
+  Removed = 6,  // Its node was removed although it had the last copy of some partitions.
 };
 std::string_view toString(StoreState state);
 std::optional<StoreState> parseStoreState(std::string_view word);
 
+// ForeignData describes the data of another cluster that a store has.
 struct ForeignData {
   ClusterId cluster;
-  Epoch epoch;  // the highest
+  Epoch epoch;  // This is the highest epoch among the store's marks.
   std::uint32_t partitionCount = 0;
 
   friend bool operator==(const ForeignData&, const ForeignData&) = default;
 };
 
-// Kept by node id, because a store outlives the data folder of its node. None: no store has started there.
+// A StoreRecord is keyed by node id, because a store outlives the data directory of its node. A node on which
+// no store has started has no record.
 struct StoreRecord {
   NodeId node;
   StoreState state = StoreState::Running;
-  std::uint64_t run = 0;  // of its start; 0: it sends no heartbeats, has no marks and cannot merge
+  // `run` identifies the store's start. 0 means that the store sends no heartbeats, keeps no marks and cannot
+  // merge.
+  std::uint64_t run = 0;
   std::string problem = {};
   ForeignData foreign = {};
-  std::vector<PartitionId> lastCopies = {};  // that were given up with its node
+  std::vector<PartitionId> lastCopies = {};  // The last copies of these were given up with the node.
 
   friend bool operator==(const StoreRecord&, const StoreRecord&) = default;
 };
 inline std::string keyOf(const StoreRecord& store) { return store.node; }
 
-// The store is Silent, says its node, or Failing, says the store. Its next start ends that.
+// ReportStoreFailure marks a store as Silent, which its node reports, or as Failing, which the store reports
+// itself. The store's next start clears that.
 struct ReportStoreFailure {
   static constexpr std::string_view name = "report_store_failure";
   static constexpr std::uint32_t since = 2;
   MemberId member;
-  std::uint64_t run = 0;  // guard
+  std::uint64_t run = 0;  // The command is refused unless this equals StoreRecord::run.
   StoreState state = StoreState::Silent;
   std::string problem = {};
 };
 
-// For all partitions of this primary: the owner does not take its writes, or answers again.
+// ReportOwnerSync says, for all partitions of `primary`, that `owner` does not receive the primary's writes,
+// or that it responds again.
 struct ReportOwnerSync {
   static constexpr std::string_view name = "report_owner_sync";
   static constexpr std::uint32_t since = 2;
@@ -120,7 +132,8 @@ struct ReportOwnerSync {
   bool inSync = false;
 };
 
-// The data of all Foreign stores is this cluster's from now on. Epochs rise above theirs, and above `above`.
+// AdoptStores makes the data of all Foreign stores this cluster's own. Epochs rise above those of the stores,
+// and above `above`.
 struct AdoptStores {
   static constexpr std::string_view name = "adopt_stores";
   static constexpr std::uint32_t since = 2;
@@ -131,20 +144,23 @@ Outcome applyBody(ApplyStep& step, const ReportStoreFailure& command);
 Outcome applyBody(ApplyStep& step, const ReportOwnerSync& command);
 Outcome applyBody(ApplyStep& step, const AdoptStores& command);
 
-// --- Questions to the state ---
+// --- Queries of the state ---
 
-bool tracksStores(const ClusterState& state);  // handoff = safe, at a feature level that has all this
-// Its node lives, and nothing is known against the store. It may not have started.
+// Returns whether the cluster has `handoff = safe` and at least kStoreLevel.
+bool tracksStores(const ClusterState& state);
+// Returns whether the node is up and its store is not known to have failed. The store need not have started.
 bool storeWorks(const ClusterState& state, MemberId member);
-// Its node lives, and the store has started and can be read from.
+// Returns whether the node is up and its store has started and is readable.
 bool storeAnswers(const ClusterState& state, MemberId member);
-// The cluster knows what the store has.
+// Returns whether the store has reported which data it has.
 bool hasReported(const ClusterState& state, std::string_view node);
-// The stores that are Awaited.
+// Returns the nodes whose stores are Awaited.
 std::vector<NodeId> awaitedStores(const ClusterState& state);
-// Whether data with this mark is the cluster's own, of whatever generation, or adopted.
+// Returns whether data that is marked with `cluster` belongs to any generation of this cluster, or was
+// adopted.
 bool isOwnData(const ClusterState& state, ClusterId cluster);
-// What is wrong with a store that is Silent, Failing or Foreign, and what helps; otherwise empty.
+// Describes the problem of a store that is Silent, Failing or Foreign, and how to fix it. Returns an empty
+// string for other states.
 std::string problemOf(const ClusterState& state, const StoreRecord& store);
 
 namespace fields {

@@ -22,7 +22,7 @@ Quota sessionQuota(const ClusterState& state) {
   return {"sessions", {}, state.sessions.weight(), kSmallQuota};
 }
 
-// Each lock is on a value: who wants more of the one may want more of the other.
+// Each lock is on a value, so a larger value quota also allows more locks.
 Quota lockQuota(const ClusterState& state) {
   return {"locks", "value_quota", state.locks.weight(), std::max(kLargeQuota, state.facts->valueQuotaBytes)};
 }

@@ -1,4 +1,5 @@
-// How many bytes the records of one kind may take together (weights.hpp). Values have apply_values.cpp.
+// The limits on the total weight (weights.hpp) of each kind of record. The quota of values is in
+// apply_values.cpp.
 #pragma once
 
 #include <array>
@@ -11,30 +12,34 @@
 
 namespace clusterkit {
 
-// Below this level quotas refuse nothing. What a cluster has beyond them when it gets there, it keeps.
+// Below this level, quotas refuse nothing. A cluster that is above a quota when it reaches the level keeps
+// its records.
 inline constexpr FeatureLevel kQuotaLevel = 2;
-// Of a refusal that is remembered for a repeated request: it may quote the request.
+// The limit for the message of a refusal that is kept for idempotent retries. Such a message may quote the
+// request.
 inline constexpr std::size_t kMaxRememberedMessageBytes = 2048;
 
 struct Quota {
-  std::string_view of;       // "services"
-  std::string_view setting;  // that changes it; empty: none does
+  std::string_view of;       // This names the records in messages, such as "services".
+  std::string_view setting;  // This setting changes the limit. It is empty if none does.
   std::uint64_t used = 0, most = 0;
 
   bool hasRoom(std::uint64_t bytes) const { return used + bytes <= most; }
 };
-Quota serviceQuota(const ClusterState& state);  // parked services count, too
+Quota serviceQuota(const ClusterState& state);  // Parked services count too.
 Quota sessionQuota(const ClusterState& state);
 Quota lockQuota(const ClusterState& state);
 Quota tokenQuota(const ClusterState& state);
 Quota queryQuota(const ClusterState& state);
 std::array<Quota, 5> allQuotas(const ClusterState& state);
 
-// Why what had one weight cannot have the other; none: it can. What does not grow always can.
+// Returns the refusal if changing a weight from `before` to `after` would exceed `quota`, and otherwise
+// nullopt. A weight that does not grow is never refused.
 std::optional<Outcome> beyondQuota(const ClusterState& state, const Quota& quota, std::uint64_t before,
                                    std::uint64_t after);
 
-// Events are not refused: the oldest make room. What they may take after a command, when they took `before`.
+// Returns how many bytes the events may take after a command, if they took `before` bytes before it. Events
+// are never refused: the oldest are dropped instead.
 std::uint64_t roomForEvents(const ClusterState& state, std::uint64_t before);
 
 }  // namespace clusterkit

@@ -12,10 +12,10 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::uint64_t kFreeMaintenanceBytes = 1536;  // enough for any id and a short reason
+constexpr std::uint64_t kFreeMaintenanceBytes = 1536;  // This is enough for any id and a short reason.
 constexpr std::string_view kCutMark = " [cut: service_quota is used up]";
 
-// The part of its weight that may be refused.
+// Returns the part of a service's weight that the quota may refuse.
 std::uint64_t refusable(const ServiceRecord* service) {
   if (service == nullptr) return 0;
   std::uint64_t weight = 0;

@@ -1,5 +1,5 @@
-// What service_quota refuses: more of what clients define. It never stands in the way of a node's configuration, of a
-// maintenance, or of a check that changes its status.
+// The rules of `service_quota`. It refuses only the growth of what clients define. It never blocks a node's
+// configuration, maintenance mode, or a change of a check's status.
 #pragma once
 
 #include <optional>
@@ -8,11 +8,13 @@
 
 namespace clusterkit {
 
-// Why the service cannot be registered, with the record of its external node unless that is null; none: it can.
+// Returns the refusal if registering `service` and `externalNode`, which may be null, would exceed the quota.
+// Otherwise returns nullopt.
 std::optional<Outcome> beyondServiceQuota(const ClusterState& state, const ServiceRecord& service,
                                           const ServiceRecord* externalNode);
 
-// Where the quota has no room for what its checks say, that is cut. `before`: null for a new one.
+// Truncates the outputs of the checks of `service` if they would exceed the quota. `before` is the current
+// record, or null for a new service.
 void fitOutputs(const ClusterState& state, const ServiceRecord* before, ServiceRecord& service);
 
 }  // namespace clusterkit

@@ -8,8 +8,8 @@
 namespace clusterkit {
 namespace {
 
-// What it costs to keep an item of a list, a pair of a map, an entry of a collection or of an index, and a record
-// with its first entries.
+// The overhead in bytes of a list item, a map pair, an entry of a collection or an index, and a record with
+// its first entries.
 constexpr std::uint64_t kItem = 48, kPair = 128, kEntry = 256, kRecord = 1024;
 
 std::uint64_t bytesIn(const std::string& text) { return text.size(); }
@@ -27,7 +27,7 @@ std::uint64_t bytesInAll(const auto&... parts) { return (bytesIn(parts) + ...); 
 
 }  // namespace
 
-// Names count once more for each index that has them in its keys.
+// A name is counted again for each index that has it in its keys.
 std::uint64_t checkWeight(const CheckSpec& check) {
   return 2 * kEntry + kReservedOutputBytes + 2 * check.id.size() +
          bytesInAll(check.name, check.notes, check.target, check.arguments, check.method, check.headers,

@@ -1,4 +1,5 @@
-// What records count against their quotas. The same on every machine, so no sizeof.
+// The weights of records, in bytes, as their quotas count them. A weight must be the same on every machine,
+// so it never uses sizeof.
 #pragma once
 
 #include <cstdint>
@@ -8,10 +9,10 @@
 
 namespace clusterkit {
 
-// Of what a check says so much is always counted, and so there is always room for it.
+// This much of a check's output is always counted, so there is always space for it.
 inline constexpr std::uint64_t kReservedOutputBytes = 256;
 
-std::uint64_t checkWeight(const CheckSpec& check);  // with kReservedOutputBytes
+std::uint64_t checkWeight(const CheckSpec& check);  // The weight includes kReservedOutputBytes.
 std::uint64_t serviceWeight(const ServiceRecord& service);
 std::uint64_t sessionWeight(const SessionSpec& session);
 std::uint64_t lockWeight(std::string_view key);

@@ -9,7 +9,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::size_t kBytesPerWorkUnit = 4096;  // decoding and hashing
+constexpr std::size_t kBytesPerWorkUnit = 4096;  // This covers decoding and hashing.
 
 }  // namespace
 

@@ -29,7 +29,7 @@ struct BatchApplier::Job {
   ClusterState base;
   AppliedBatch batch;
   std::deque<std::string> commands;
-  std::vector<Committed> entries;  // views of `commands`
+  std::vector<Committed> entries;  // These are views of `commands`.
   std::exception_ptr failure;
   bool finished = false;
 };
@@ -43,7 +43,8 @@ std::optional<BatchApplier::Result> BatchApplier::apply(const ClusterState& base
                                                         std::span<const Committed> entries) {
   if (job_ && !job_->finished) return std::nullopt;
   if (job_ && job_->failure) std::rethrow_exception(std::exchange(job_, nullptr)->failure);
-  // The state must not get ahead of what the consensus has handed over: it may ask for a snapshot at that index.
+  // The state must not get ahead of what the consensus has handed over: it may ask for a snapshot at that
+  // index.
   if (job_ && job_->batch.state && job_->batch.state->appliedIndex > entries.back().index) abandon();
 
   Result result;
@@ -71,7 +72,7 @@ void BatchApplier::continueInBackground(const ClusterState& base, AppliedBatch b
   }
   background_.run([job = job_] { job->run(); }, lifetime_.guard([this, watched = std::weak_ptr(job_)] {
     if (const auto job = watched.lock()) job->finished = true;
-    // Also after an abandoned job: a consensus that was refused waits for this call.
+    // This is needed even after an abandoned job: a consensus that was refused waits for it.
     offerAgain_();
   }));
 }

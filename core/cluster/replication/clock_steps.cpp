@@ -12,7 +12,7 @@ std::optional<AdjustClock> ClockSteps::next(Now now) {
   if (!offset_) steadySince_ = now.wall;
   const Duration step = offset - offset_.value_or(offset);
   const bool stepped = std::chrono::abs(step) >= kMinStep;
-  if (!stepped) offset_ = offset;  // follows a drift
+  if (!stepped) offset_ = offset;  // The offset follows a slow drift.
   if (!stepped && lastStamp_ - now.wall < kMinStep) {
     noticedAt_.reset();
     return std::nullopt;
@@ -21,7 +21,7 @@ std::optional<AdjustClock> ClockSteps::next(Now now) {
   if (now.steady - *noticedAt_ < kSettleTime) return std::nullopt;
 
   AdjustClock command{now.wall - step, now.wall, steadySince_};
-  // A step that this leader has not seen. The old clocks had come at least as far as their last timestamp.
+  // This leader has not seen the step. The old clocks had reached at least their last timestamp.
   if (lastStamp_ - now.wall >= kMinStep && (!stepped || lastStamp_ - command.from >= kMinStep))
     command = {lastStamp_, now.wall, lastStamp_};
   offset_ = offset;

@@ -28,7 +28,7 @@ void ClusterClock::asked(MemberId member, std::uint64_t question, MonotonicTime 
   found->second.askedAt = now;
 }
 
-// The answer was written at some time since the question: in the middle, most likely.
+// The member read its clock at some time since the probe was sent. The midpoint is the best estimate.
 void ClusterClock::answered(MemberId member, std::uint64_t question, WallTime theirs, Now now) {
   const auto found = others_.find(member);
   if (question == 0 || found == others_.end() || found->second.question != question) return;
@@ -42,7 +42,7 @@ void ClusterClock::answered(MemberId member, std::uint64_t question, WallTime th
   arrange();
 }
 
-// Then no answer that is still to come can put this node's clock away from the middle.
+// If most clocks agree with this node's, no outstanding response can move the median away from it.
 bool ClusterClock::mostAgree(Now now) const {
   const Duration own = distance(now.wall, now.steady);
   const auto agreeing = std::count_if(others_.begin(), others_.end(), [own](const auto& other) {
@@ -64,9 +64,10 @@ void ClusterClock::trustOwn(Now now) {
   arrange();
 }
 
-// A member that does not answer counts as having the time that the cluster had. So does one more clock where the
-// number is even: of two clocks that differ, the one that goes on as before is right. A member that has been silent
-// for kRemembered while others answered does not count, or absent members could keep a wrong time for good.
+// A member that does not respond is assumed to have the cluster's previous time. If the number of clocks is
+// even, one more clock with that time is added, so of two clocks that differ, the one that continues as
+// before wins. A member that has been silent for kRemembered while others responded is ignored. Otherwise
+// absent members could keep a wrong time forever.
 void ClusterClock::arrange() {
   std::vector<Duration> clocks;
   clocks.reserve(others_.size() + 1);
@@ -81,7 +82,7 @@ void ClusterClock::arrange() {
   latest_ = above < clocks.size() ? std::optional(clocks[above]) : std::nullopt;
 }
 
-// Beside a single other clock, this node's is in the middle whatever that one says.
+// With a single other clock, this node's is a median whatever the other one says.
 bool ClusterClock::isKnown() const {
   return told_ || others_.size() == 1 || std::all_of(others_.begin(), others_.end(), [](const auto& other) {
            return other.second.distance.has_value();

@@ -1,9 +1,9 @@
-// The time that commands are stamped with: the leader's wall clock, unless most other clocks say something else. Stamps
-// never fall, so one that is hours ahead would date all events of these hours.
+// The time with which commands are stamped. It is the leader's wall clock, unless most other clocks disagree.
+// Timestamps never decrease, so a single one that is hours ahead would give all events of those hours the
+// same date.
 //
-// The leader hears the clocks of the others with the answers to its probes, and tells its time with each probe. So the
-// next leader goes on with the same time. Pure; one thread. Clocks are kept as their distance to this process' monotonic
-// clock: a step of one wall clock moves no other.
+// The leader learns the other clocks from the responses to its probes, and sends its time with each probe.
+// The next leader therefore continues with the same time.
 #pragma once
 
 #include <map>
@@ -15,43 +15,53 @@
 
 namespace clusterkit {
 
-// The monotonic clock decides; the wall clock is only written into records.
+// Now is one reading of both clocks. Decisions use the monotonic clock, and the wall clock is only written
+// into records.
 struct Now {
   MonotonicTime steady;
   WallTime wall;
 };
 
+// ClusterClock estimates the median of the members' clocks. It stores each clock as an offset from this
+// process's monotonic clock, so a step of one wall clock moves no other. It is pure, and belongs to one
+// thread.
 class ClusterClock {
  public:
   static constexpr Duration kTolerated = std::chrono::seconds(1);
-  // Without a word from any other clock for so long, this node's own counts: it may have been set right.
+  // If no other clock was heard for this long, this node's own clock applies, because it may have been
+  // corrected.
   static constexpr Duration kRemembered = std::chrono::seconds(10);
 
-  // The other members, whose clocks count.
+  // Sets the other members, whose clocks are considered.
   void setOthers(std::span<const MemberId> others);
+  // Records that the probe with the number `question` was sent to `member`.
   void asked(MemberId member, std::uint64_t question, MonotonicTime now);
-  // `theirs` 0: a version that does not tell its time.
+  // Records the response to the member's latest probe, and ignores any other. `theirs` is 0 if the member's
+  // version does not send its time.
   void answered(MemberId member, std::uint64_t question, WallTime theirs, Now now);
-  // The leader's time, while this node follows.
+  // Records the leader's time, while this node is a follower.
   void heard(WallTime time, Now now);
-  // Nobody else tells the time: this node's clock counts.
+  // Makes this node's clock the cluster's time, for the case that no other node supplies one.
   void trustOwn(Now now);
 
-  // Whether this node can lead without asking others for the time first.
+  // Returns whether this node can lead without first asking the others for the time.
   bool isKnown() const;
-  // At most kTolerated from the middle of all clocks. Until it is known, this node's own clock.
+  // Returns the cluster's time, which is at most kTolerated from the median of all clocks. Until that is
+  // known, returns this node's own time.
   WallTime time(Now now) const;
-  // The same for a record or another node. Until the time is known, 0, which moves no stamp.
+  // Works like time(), for a time that goes into a record or to another node, and remembers it. Until the
+  // time is known, returns 0, which advances no timestamp.
   WallTime tell(Now now);
-  // How far this node's clock is ahead of the middle; negative: behind.
+  // Returns how far this node's clock is ahead of the median. Negative means behind.
   Duration ahead(Now now) const;
-  // Other members whose clock is more than kTolerated away, and how far ahead each is.
+  // Returns the other members whose clocks are more than kTolerated from the median, and how far ahead each
+  // is.
   std::vector<std::pair<MemberId, Duration>> wrongClocks(Now now) const;
 
  private:
   struct Clock {
     std::optional<Duration> distance;
-    std::uint64_t question = 0;  // 0: none waits for an answer
+    std::uint64_t question = 0;  // It is 0 unless a probe awaits its response.
     MonotonicTime askedAt;
     MonotonicTime answeredAt = MonotonicTime::min();
   };
@@ -59,10 +69,12 @@ class ClusterClock {
   void arrange();
 
   std::map<MemberId, Clock> others_;
-  std::optional<Duration> told_;               // the cluster's time, as last told or heard
-  MonotonicTime lastWord_{};                   // of another clock
-  std::optional<MonotonicTime> firstAnswer_;   // since this node last followed a leader
-  std::optional<Duration> earliest_, latest_;  // between them this node's clock is in the middle of all
+  std::optional<Duration> told_;  // This is the offset of the time last sent or heard.
+  MonotonicTime lastWord_{};      // Another clock was last heard at this time.
+  // `firstAnswer_` is the first response since this node last followed a leader.
+  std::optional<MonotonicTime> firstAnswer_;
+  // This node's clock is the median while its offset lies between these two.
+  std::optional<Duration> earliest_, latest_;
 };
 
 }  // namespace clusterkit

@@ -12,14 +12,14 @@ namespace {
 using namespace std::chrono_literals;
 using Fate = WriteResult::Fate;
 
-// For a leader to be known: a little over two elections with the default timeouts.
+// How long a ticket waits for a leader: a little over two elections with the default timeouts.
 constexpr Duration kLeaderWait = 1500ms;
-constexpr Duration kSweep = 25ms;          // between two looks at what waits
-constexpr Duration kOutcomePause = 100ms;  // between two questions for outcomes
+constexpr Duration kSweep = 25ms;          // The tickets are checked at this interval.
+constexpr Duration kOutcomePause = 100ms;  // Outcomes are requested at this interval.
 
 const Failure kLeadsNoMore{Status::NotLeader, "this node is no longer the leader"};
 
-// Definite refusals after which another try makes sense: leadership moved, or nobody led.
+// Returns whether a definite refusal is worth a retry, because leadership moved or there was no leader.
 bool worthAnotherTry(Status status) {
   return status == Status::NotLeader || status == Status::Cancelled || status == Status::Unavailable ||
          status == Status::Again;
@@ -94,7 +94,8 @@ void LeaderForwarder::submit(std::uint64_t id) {
 
 Duration LeaderForwarder::leaderWait() const { return kLeaderWait + consensus_.failover(); }
 
-// This node would not learn the outcome, or no leader will come. Whether a full engine takes a write, a leader finds out.
+// Returns a failure if the engine's problem means that this node would not learn the outcome, or that no
+// leader will come. If the engine is full, a known leader still gets to try the write.
 std::optional<Failure> LeaderForwarder::hopeless() const {
   const SharedEngineStatus engine = consensus_.engine();
   if (!engine || !engine->needsOperator()) return std::nullopt;
@@ -151,7 +152,7 @@ void LeaderForwarder::send(std::uint64_t id, Ticket& ticket) {
     ticket.stage = Stage::Sent;
   else if (sent == Status::Invalid)
     refused(id, sent, "the command is larger than a message may be");
-  else  // full, or the leader is no peer any more
+  else  // The lane is full, or the leader is no longer a peer.
     refused(id, Status::Unavailable, "the leader's lane does not take the command");
 }
 
@@ -166,22 +167,22 @@ void LeaderForwarder::refused(std::uint64_t id, Status status, std::string text)
   } else if (worthAnotherTry(status) && (write == nullptr || write->route == Route::ToLeader)) {
     ticket.stage = Stage::Waiting;
     ticket.refusal = {status, std::move(text)};
-    if (ticket.term != term_) submit(id);  // otherwise once something has changed, or after a pause
+    if (ticket.term != term_) submit(id);  // Otherwise a change or the next sweep submits it.
   } else {
     fail(found, possiblyDone(status) ? Fate::Unknown : Fate::NotDone,
          {status, text.empty() ? std::string(name(status)) : std::move(text)});
   }
 }
 
-// A command that may be in the log of a deposed leader is given time to come back through the new one, or to be settled by
-// what that one commits.
+// A command that may be in a deposed leader's log gets time to be committed by the new leader, or to be
+// proved lost by what the new leader commits.
 void LeaderForwarder::doubt(Tickets::iterator ticket) {
   ticket->second.stage = Stage::Doubtful;
   ticket->second.doubtsUntil = std::min(ticket->second.deadline, loop_.now() + leaderWait());
   if (ticket->second.term < committedTerm_) lost(ticket);
 }
 
-// It is in no log and will be in none.
+// Handles a command that is in no log, and never will be.
 void LeaderForwarder::lost(Tickets::iterator ticket) {
   Ticket& t = ticket->second;
   if (std::get<Write>(t.what).route == Route::HereOnly) return fail(ticket, Fate::NotDone, kLeadsNoMore);
@@ -190,7 +191,7 @@ void LeaderForwarder::lost(Tickets::iterator ticket) {
   t.waitsUntil = std::min(t.deadline, loop_.now() + leaderWait());
 }
 
-// No log tells what became of a request.
+// Settles a request after a change of leader. Unlike for a command, no log shows what became of it.
 void LeaderForwarder::settle(Tickets::iterator ticket, Role role) {
   Ticket& t = ticket->second;
   if (t.stage != Stage::Sent || t.asked == leader_) return;
@@ -201,7 +202,7 @@ void LeaderForwarder::settle(Tickets::iterator ticket, Role role) {
     return;
   }
   SettledBy& settledBy = std::get<Request>(ticket->second.what).settledBy;
-  if (settledBy && !leader_ && role != Role::Removed) return;  // not yet
+  if (settledBy && !leader_ && role != Role::Removed) return;  // The next leader is not known yet.
   if (auto result = settledBy ? settledBy(role, leader_) : std::nullopt)
     return answer(ticket, *std::move(result));
   fail(ticket, Fate::Unknown,
@@ -241,7 +242,7 @@ void LeaderForwarder::roleChanged(Role role, Term term, MemberId leader) {
     if (std::holds_alternative<Request>(present->second.what))
       settle(present, role);
     else if (present->second.stage == Stage::Sent && known && another)
-      doubt(present);  // it may be in the old leader's log; the new one may bring it or not
+      doubt(present);  // It may be in the old leader's log, and may or may not survive.
   }
   submitWaiting();
 }
@@ -290,7 +291,7 @@ void LeaderForwarder::sweep() {
   scheduleSweep();
 }
 
-// What the others have committed does not get here.
+// A node with a full disk receives no committed entries, so it asks the leader for the outcomes.
 void LeaderForwarder::askForOutcomes() {
   if (leading_ || !leader_ || loop_.now() < nextQuestion_) return;
   std::vector<std::uint64_t> sequences;
@@ -301,8 +302,8 @@ void LeaderForwarder::askForOutcomes() {
   outcomes_.ask(leader_, std::move(sequences), nextQuestion_);
 }
 
-// A leader that is well and takes no more for now is not one that cannot be reached. Unavailable without a
-// text is a consensus that knows of no leader.
+// A healthy leader that is overloaded is reported differently from one that cannot be reached. Unavailable
+// without a text comes from a consensus that knows no leader.
 Failure LeaderForwarder::givenUp(const Ticket& ticket) const {
   const auto& [status, text] = ticket.refusal;
   if (leader_ && status == Status::Again)
@@ -320,8 +321,8 @@ Failure LeaderForwarder::overdue(const Ticket& ticket) const {
                                : "the leader did not respond in time; the request may have been applied"};
 }
 
-// Also of an attempt that has become doubtful meanwhile: its one receiver says that it was not taken. Not one
-// that was made for an earlier run of this node, whose numbers were the same.
+// A refusal also settles an attempt that has become doubtful, because its only receiver confirms that it was
+// not accepted. A refusal for an earlier run of this node is ignored, because that run used the same numbers.
 void LeaderForwarder::onRefused(const CommandRefused& refusal) {
   if (refusal.boot != self_.boot) return;
   const auto ticket = tickets_.find(refusal.sequence);
@@ -331,7 +332,7 @@ void LeaderForwarder::onRefused(const CommandRefused& refusal) {
     refused(refusal.sequence, toStatus(static_cast<ck_status>(refusal.status)), refusal.text);
 }
 
-// Only to the last attempt of this run: an answer to an earlier one says nothing about this.
+// Only the response to the last attempt of this run counts. One to an earlier attempt says nothing about it.
 void LeaderForwarder::onAnswer(MemberId from, const LeaderAnswer& answered) {
   const auto sent = requests_.find(answered.attempt);
   if (answered.boot != self_.boot || sent == requests_.end()) return;

@@ -1,15 +1,18 @@
-// The way to the leader and back, for what only it can do: a command for the log, or a request (leader_request_server.hpp). A
-// ticket each: it waits for a leader, is carried out here or sent there, and ends once. Everything [loop].
+// Sends what only the leader can handle to the leader, and brings the result back. That is a command for the
+// log, or a leader request (leader_request_server.hpp). Each gets a ticket, which waits for a leader, is
+// handled locally or forwarded, and completes exactly once.
 //
-// What an end promises (P3): Applied comes after this node applied the command; NotDone means that no log holds it and
-// none will; Unknown that it may be applied now or later. A request that was answered was done or refused.
+// Applied is reported after this node has applied the command or, if its disk is full, has learned the
+// outcome from the leader. NotDone means that no log holds the command, and none ever will. Unknown means
+// that it may be applied now or later. A request that got a response was done or refused.
 //
-// What may have been taken is never sent a second time: only what definitely was not, and will not be, makes room for
-// another attempt. That is a refusal by the receiver, which takes each attempt at most once, and only in the term that
-// it names (forward_intake.hpp). For a command it is also a committed entry of a later term, because the terms of a log
-// never fall: what an earlier one left and this node has not applied by then was lost with its leader (Raft paper
-// 5.4.1, 5.4.3). Until one of the two comes the ticket waits, and ends as Unknown when none does. A command names the
-// boot of its proposer, so what an earlier run left in the log answers no ticket of this one.
+// A message that may have been accepted is never sent again. Another attempt needs proof that the last one
+// was not accepted and never will be. One proof is a refusal by the receiver, which accepts each attempt at
+// most once, and only in the term that the attempt names (forward_intake.hpp). For a command, the other is a
+// committed entry of a later term. The terms in a log never decrease, so a command of an earlier term that
+// this node has not applied by then was lost with its leader (Raft paper, 5.4.1 and 5.4.3). The ticket waits
+// for a proof, and completes as Unknown if none comes. A command names the boot of its proposer, so a command
+// from an earlier run completes no ticket of this run.
 #pragma once
 
 #include <map>
@@ -30,57 +33,65 @@ inline constexpr const char* kNodeStops = "the node is stopping";
 struct WriteResult {
   enum class Fate : std::uint8_t { Applied, NotDone, Unknown };
   Fate fate = Fate::Unknown;
-  Outcome outcome;             // with Applied: what apply decided
-  Status reason = Status::Ok;  // with NotDone and Unknown
-  std::string text;            // for people
+  Outcome outcome;             // With Applied, this is what apply decided.
+  Status reason = Status::Ok;  // With NotDone and Unknown, this is the cause.
+  std::string text;            // The text is a human-readable explanation.
 };
 using WriteHandler = UniqueFunction<void(WriteResult)>;
 
-// Where a command may be proposed. HereOnly is for what this node decided as the leader: once it leads no
-// more, the decision is not for its successor to carry out.
+// Route says where a command may be proposed. HereOnly is for decisions that this node made as the leader.
+// Once it is no longer the leader, its successor must not carry them out.
 enum class Route : std::uint8_t { ToLeader, HereOnly };
 
+// LeaderForwarder holds this node's tickets. Use it only on the node loop. The objects that its constructor
+// takes by reference must outlive it.
 class LeaderForwarder {
  public:
+  // Further calls fail with Unavailable while this many tickets are open.
   static constexpr std::size_t kMaxTickets = 16384;
 
-  // Who asks: `boot` rises with every start of the member's data folder.
+  // Self identifies this run of the node. `boot` increases with every start of the member's data directory.
   struct Self {
     MemberId member;
     std::uint64_t boot = 0;
   };
-  // The answer to a request whose own answer will not come, because another node leads now or this node was removed
-  // (then there is no leader). None: nobody knows it.
+  // SettledBy derives the result of a request whose response will never come, because another node is now the
+  // leader, or because this node was removed (then `leader` is 0). It returns nullopt if the result is
+  // unknown.
   using SettledBy = UniqueFunction<std::optional<std::string>(Role role, MemberId leader)>;
 
   LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& peers, ClusterClock& clock, Self self);
   LeaderForwarder(const LeaderForwarder&) = delete;
   LeaderForwarder& operator=(const LeaderForwarder&) = delete;
 
-  // Origin and stamp are filled in here. The handler runs once, never inside this call.
+  // Proposes a command, and fills in its origin and timestamp. `handler` runs exactly once, and never inside
+  // this call.
   void propose(CommandBody body, CommandRequest request, MonotonicTime deadline, WriteHandler handler,
                Route route = Route::ToLeader);
-  // Likewise. NotLeader: no leader was found. `neverDoneBy` hands its leadership over instead of carrying this request out,
-  // so the request goes to the next leader even if no answer has come.
+  // Sends a leader request. `answer` runs exactly once, and never inside this call. It gets NotLeader if no
+  // leader was found. `neverDoneBy` is a member that would transfer its leadership instead of carrying out
+  // this request, so the request goes to the next leader even without a response from that member.
   void ask(std::string request, MonotonicTime deadline, RequestAnswer answer, SettledBy settledBy = {},
            MemberId neverDoneBy = {});
-  // Who carries out requests while this node leads.
+  // Sets the handler that carries out requests while this node is the leader. It may be null.
   void serve(RequestHandler* handler) { requestServer_.serve(handler); }
 
-  // Whether applied() has a use for the outcome of this one's commands.
+  // Returns whether applied() needs the outcome of a command with this origin.
   bool wants(const CommandOrigin& origin) const { return leading_ || origin.member == self_.member; }
-  // A command was applied and its state is published; looks whether it was this run's.
+  // Reports that a command was applied and its state published. Completes the command's ticket if this run
+  // proposed it.
   void applied(const CommandOrigin& origin, const Outcome& outcome);
-  // Everything up to a committed entry of this term was applied, and told by applied().
+  // Reports that everything up to a committed entry of `term` was applied and passed to applied().
   void committed(Term term);
   void roleChanged(Role role, Term term, MemberId leader);
-  // The state was replaced by a snapshot: what was under way may be in it or not.
+  // Reports that a snapshot has replaced the state. Writes in progress complete as Unknown, because the
+  // snapshot may or may not contain them.
   void stateReplaced();
-  // Every ticket is answered, and from now on every call at once: nothing is sent or taken any more.
+  // Fails every ticket, and from now on every new call. Nothing is sent or accepted afterwards.
   void stop();
 
-  // A refusal for lack of space is a definite response, and counts as completed. A request that may not have reached the
-  // leader counts as a failed write, because it travels the same way.
+  // A refusal for lack of space is a definite response, and counts as completed. A request that may not have
+  // reached the leader counts as a failed write, because it travels the same way.
   struct WriteCounts {
     std::size_t waiting = 0;
     std::uint64_t completed = 0, failed = 0;
@@ -88,6 +99,8 @@ class LeaderForwarder {
   WriteCounts writeCounts() const { return {writes_, completedWrites_, failedWrites_}; }
 
  private:
+  // A ticket is Waiting for a leader, handled Here, or Sent to the leader. A write is Doubtful if it may be
+  // in the log of a deposed leader.
   enum class Stage : std::uint8_t { Waiting, Here, Sent, Doubtful };
   struct Write {
     Command command;
@@ -103,13 +116,13 @@ class LeaderForwarder {
   struct Ticket {
     std::variant<Write, Request> what;
     MonotonicTime deadline;
-    MonotonicTime waitsUntil;   // Waiting: no leader by then is NotDone
-    MonotonicTime doubtsUntil;  // Doubtful: no news by then is Unknown
+    MonotonicTime waitsUntil;   // A ticket that is still Waiting then fails as NotDone.
+    MonotonicTime doubtsUntil;  // A ticket that is still Doubtful then fails as Unknown.
     Stage stage = Stage::Waiting;
-    MemberId asked = {};              // Sent
-    std::uint64_t attempt = 0;        // of the last sending; 0: here
-    Term term = {};                   // in which it was last submitted
-    Failure refusal{Status::Ok, {}};  // Waiting: why it was not taken the last time
+    MemberId asked = {};              // The ticket was last sent to this member.
+    std::uint64_t attempt = 0;        // This numbers the last attempt. 0 means local.
+    Term term = {};                   // The ticket was last submitted in this term.
+    Failure refusal{Status::Ok, {}};  // While Waiting, this is why the last attempt was refused.
   };
   using Tickets = std::map<std::uint64_t, Ticket>;
 
@@ -134,7 +147,7 @@ class LeaderForwarder {
   void onRefused(const CommandRefused& refusal);
   void onAnswer(MemberId from, const LeaderAnswer& answer);
 
-  // The ends of a ticket.
+  // These functions complete a ticket.
   void resolve(Tickets::iterator ticket, Outcome outcome);
   void answer(Tickets::iterator ticket, std::string result);
   void fail(Tickets::iterator ticket, WriteResult::Fate fate, Failure why);
@@ -154,11 +167,12 @@ class LeaderForwarder {
   MemberId leader_;
   Term term_;
   Term committedTerm_;
-  std::uint64_t lastId_ = 0;                                 // also a command's sequence
-  std::uint64_t lastCommandSent_ = 0, lastRequestSent_ = 0;  // attempts
+  // A ticket's id is also the sequence number of its command.
+  std::uint64_t lastId_ = 0;
+  std::uint64_t lastCommandSent_ = 0, lastRequestSent_ = 0;  // These number the attempts.
   Tickets tickets_;
-  std::size_t writes_ = 0;                           // of the tickets
-  std::map<std::uint64_t, std::uint64_t> requests_;  // those that were sent: attempt -> ticket
+  std::size_t writes_ = 0;                           // This many of the tickets are writes.
+  std::map<std::uint64_t, std::uint64_t> requests_;  // It maps a sent request's attempt to its ticket.
   std::uint64_t completedWrites_ = 0, failedWrites_ = 0;
   LoopTimer sweepTimer_;
   MonotonicTime nextQuestion_{};

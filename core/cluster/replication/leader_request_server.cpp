@@ -9,8 +9,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kRemoteLimit = 10s;  // how long the leader works on a request of another node
-// When an answer is lost, the asker's deadline says "unknown", which is true from where it stands.
+constexpr Duration kRemoteLimit = 10s;  // The leader works on another node's request for this long.
+// A response that cannot be sent within this time is dropped. The requester then reports Unknown at its
+// deadline, which is correct from its point of view.
 constexpr Duration kAnswerSendTimeout = 5s;
 
 }  // namespace
@@ -40,7 +41,7 @@ void LeaderRequestServer::onCommand(MemberId from, const ForwardCommand& message
   auto decoded = decodeCommand(message.command);
   auto* command = std::get_if<Command>(&decoded);
   if (command == nullptr || command->origin.member != from)
-    return;  // a sender's fault: it has no ticket to answer
+    return;  // This is the sender's fault, and there is no ticket to respond to.
   CommandRefused refusal;
   refusal.sequence = command->origin.sequence;
   refusal.attempt = message.attempt.number;

@@ -1,7 +1,7 @@
-// What the leader does for all nodes: it proposes commands, and carries out requests. Everything [loop].
+// The leader's side of forwarding: it proposes the commands of all nodes, and carries out their requests.
 //
-// What another node forwards is taken at most once, and only in the term that it names (forward_intake.hpp). One hop:
-// the asker decides where to go next.
+// A forwarded message is accepted at most once, and only in the term that it names (forward_intake.hpp). It
+// is never forwarded again: after a refusal, the sender decides where to send it next.
 #pragma once
 
 #include <string>
@@ -16,28 +16,31 @@
 
 namespace clusterkit {
 
-// In and out are bytes to all but the handler and who asks (controller/leader_gate.hpp). Failures: Unknown = possibly
-// done; everything else: definitely not done.
+// RequestAnswer receives the result of a leader request. Requests and results are opaque bytes to everything
+// but the handler and the requester (controller/leader_gate.hpp). The failure Unknown means that the request
+// may have been carried out. Every other failure means that it was not.
 using RequestAnswer = UniqueFunction<void(Result<std::string>)>;
 
 class RequestHandler {
  public:
   virtual ~RequestHandler() = default;
-  // Carries out a request; called only while this node leads.
+  // Carries out a request. It is called on the node loop, and only while this node is the leader.
   virtual void handle(std::string_view request, MonotonicTime deadline, RequestAnswer answer) = 0;
 };
 
+// LeaderRequestServer must be used on the node loop. The arguments of its constructor must outlive it.
 class LeaderRequestServer {
  public:
   LeaderRequestServer(EventLoop& loop, PluginStack& stack, PeerLink& peers, ClusterClock& clock);
 
-  void serve(RequestHandler* handler) { handler_ = handler; }  // null: nobody carries out requests
+  // Sets the handler of requests. While it is null, requests fail with Unavailable.
+  void serve(RequestHandler* handler) { handler_ = handler; }
   void roleChanged(Role role, Term term, MemberId leader);
-  // From now on nothing is taken.
+  // Makes the server refuse all further forwarded messages.
   void stop() { commands_.stop(), requests_.stop(); }
 
-  // These two are for this node's own work, while it leads. `refused(CallOutcome)` says why a command is in no log, or
-  // may not be; that it was applied is told by the log.
+  // Stamps and proposes a command while this node is the leader. `refused(CallOutcome)` is called if the
+  // command is not in the log, or may not be. Success is reported only through the log.
   template <class Refused>
   void propose(Command& command, Refused refused) {
     command.stamp = clock_.tell({loop_.now(), loop_.wall()});
@@ -48,6 +51,7 @@ class LeaderRequestServer {
                          commitSeconds_.observe(std::chrono::duration<double>(loop_.now() - since).count());
                        }));
   }
+  // Passes a request to the handler while this node is the leader. `answer` may run inside this call.
   void carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer answer);
 
  private:
@@ -63,7 +67,7 @@ class LeaderRequestServer {
   Timing& commitSeconds_;
   RequestHandler* handler_ = nullptr;
   MemberId leader_;
-  ForwardIntake commands_, requests_;  // each kind is numbered by itself
+  ForwardIntake commands_, requests_;  // Commands and requests are numbered separately.
   Lifetime lifetime_;
 };
 

@@ -1,4 +1,5 @@
-// What the leader knows of the nodes besides the replicated state. Every node gets it with each probe, and shows it.
+// What the leader knows about the nodes in addition to the replicated state. Every node receives it with each
+// probe, and shows it in its status.
 #pragma once
 
 #include <optional>
@@ -10,33 +11,33 @@ namespace clusterkit {
 
 struct HeldNode {
   MemberId node;
-  WallTime until{};  // it gets no further partitions before
+  WallTime until{};  // The node gets no further partitions before this time.
   friend bool operator==(const HeldNode&, const HeldNode&) = default;
 };
 struct WrongClock {
   MemberId node;
-  Duration ahead{};  // of the other clocks, in whole seconds; negative: behind
+  Duration ahead{};  // The clock is this far ahead of the others, in whole seconds. Negative means behind.
   friend bool operator==(const WrongClock&, const WrongClock&) = default;
 };
 struct SlowDisk {
   MemberId node;
-  Duration delay{};  // how long a write has taken
+  Duration delay{};  // A write has taken this long.
   friend bool operator==(const SlowDisk&, const SlowDisk&) = default;
 };
-// The leader has entries that it cannot commit.
+// CommitWait reports that the leader has entries that it cannot commit.
 struct CommitWait {
-  LogIndex commitIndex;           // at which its log has stopped
-  bool stalled = false;           // for so long that writes count as stalled
-  std::vector<MemberId> awaited;  // the members whose acknowledgement is missing
+  LogIndex commitIndex;           // The leader's log has stopped at this index.
+  bool stalled = false;           // It has waited so long that writes count as stalled.
+  std::vector<MemberId> awaited;  // These members have not acknowledged.
   friend bool operator==(const CommitWait&, const CommitWait&) = default;
 };
 
 struct NodeConditions {
-  std::vector<MemberId> fullDisks;  // their nodes get nothing new
-  std::vector<HeldNode> heldBack;   // they went down too often
+  std::vector<MemberId> fullDisks;  // These nodes get nothing new.
+  std::vector<HeldNode> heldBack;   // These nodes went down too often.
   std::vector<WrongClock> wrongClocks;
   std::vector<SlowDisk> slowDisks = {};
-  std::vector<MemberId> stalledNodes = {};  // they respond to probes, but do not complete requests
+  std::vector<MemberId> stalledNodes = {};  // These respond to probes, but do not complete requests.
   std::optional<CommitWait> commitWait = {};
 
   friend bool operator==(const NodeConditions&, const NodeConditions&) = default;

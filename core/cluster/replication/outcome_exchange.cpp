@@ -10,20 +10,21 @@ OutcomeExchange::OutcomeExchange(PeerLink& peers, std::uint64_t boot, Known know
   peers_.on<OutcomeQuestion>([this](MemberId from, const OutcomeQuestion& m) { answer(from, m); });
   peers_.on<OutcomeAnswer>([this](MemberId, const OutcomeAnswer& m) {
     const auto code = static_cast<OutcomeCode>(std::min(m.code, 255U));
-    if (m.boot != boot_ || toString(code).empty()) return;  // of an earlier run; of a newer version
+    // The response is ignored if it is for an earlier run, or has a code that only a newer version knows.
+    if (m.boot != boot_ || toString(code).empty()) return;
     known_(m.sequence, Outcome{code, m.index, m.version, m.message, m.condition, m.results});
   });
 }
 
 void OutcomeExchange::remember(const CommandOrigin& origin, const Outcome& outcome) {
   applied_.push_back({origin, outcome});
-  constexpr std::uint64_t kMaxResultBytes = 8 * 1024;  // enough for any transaction that reads nothing
+  constexpr std::uint64_t kMaxResultBytes = 8 * 1024;  // This fits any transaction that reads nothing.
   if (weightOfResults(outcome.results) > kMaxResultBytes)
     applied_.back().outcome.results = std::vector<OperationResult>();
   if (applied_.size() > kRemembered) applied_.pop_front();
 }
 
-// Lost messages need no attention: the asker asks again.
+// A lost message does no harm, because the caller asks again.
 void OutcomeExchange::ask(MemberId leader, std::vector<std::uint64_t> sequences, MonotonicTime expires) {
   if (sequences.size() > kAskedAtOnce) sequences.resize(kAskedAtOnce);
   (void)peers_.send(leader, Lane::Control, OutcomeQuestion{boot_, std::move(sequences)}, expires);

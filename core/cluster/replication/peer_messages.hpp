@@ -1,5 +1,5 @@
-// What nodes say to each other beside consensus (proto/peer_message.proto). Lost messages are normal: whoever
-// needs an answer asks again.
+// The messages that nodes exchange outside the consensus (proto/peer_message.proto). Any of them may be lost,
+// so a sender that needs a response asks again.
 #pragma once
 
 #include "cluster/fields/one_of.hpp"
@@ -9,57 +9,60 @@
 
 namespace clusterkit {
 
-// Of a message that must be taken at most once, and by the leader of this term only (forward_intake.hpp).
+// An Attempt identifies a message that must be accepted at most once, and only by the leader of `term`
+// (forward_intake.hpp).
 struct Attempt {
-  std::uint64_t boot = 0;    // of the sender
-  std::uint64_t number = 0;  // rises with every message of this kind within the boot, from 1
-  Term term;                 // in which the receiver leads, as the sender knows it
+  std::uint64_t boot = 0;    // This is the sender's boot.
+  std::uint64_t number = 0;  // It counts the messages of this kind within the boot, from 1.
+  Term term;                 // The sender believes that the receiver leads in this term.
 
   Forwarding from(MemberId member) const { return {member, boot, number, term}; }
 };
 
-// A command on its way to the leader. Who sent it stands in the command itself (origin).
+// ForwardCommand carries a command to the leader. The command's origin names the sender.
 struct ForwardCommand {
   std::string command;
   Attempt attempt;
 };
 
-// The leader did not take the command, or cannot say. An accepted one is answered by the log itself.
+// CommandRefused says that the leader did not accept the command, or cannot tell. An accepted command gets no
+// response other than its log entry.
 struct CommandRefused {
-  std::uint64_t sequence = 0;  // of the command's origin
-  std::uint32_t status = 0;    // ck_status; UNKNOWN: possibly applied
-  MemberId leader;             // hint, 0 = none
+  std::uint64_t sequence = 0;  // This is the sequence number in the command's origin.
+  std::uint32_t status = 0;    // This is a ck_status. UNKNOWN means possibly applied.
+  MemberId leader;             // This is a hint at the leader, or 0.
   std::string text;
-  std::uint64_t attempt = 0;  // that is refused; says nothing about another one
-  std::uint64_t boot = 0;     // of the run whose attempt it is: numbers begin anew with each
+  std::uint64_t attempt = 0;  // Only this attempt is refused.
+  std::uint64_t boot = 0;     // This is the boot of the attempt. Each boot restarts the numbers.
 };
 
-// What only the leader can carry out (controller/leader_requests.hpp), and its answer.
+// A request that only the leader can carry out (controller/leader_requests.hpp), and its response.
 struct LeaderRequest {
   Attempt attempt;
   std::string request;
 };
 struct LeaderAnswer {
-  std::uint64_t attempt = 0;  // its number
-  std::uint32_t status = 0;   // ck_status
+  std::uint64_t attempt = 0;  // This is the number of the request's attempt.
+  std::uint32_t status = 0;   // This is a ck_status.
   MemberId leader;
   std::string text;
   std::string answer;
-  std::uint64_t boot = 0;  // of the run that asked
+  std::uint64_t boot = 0;  // This is the requester's boot.
 };
 
-// Failure detection: the leader asks every node, and other nodes on the leader's behalf.
+// These messages detect failures. The leader probes every node, and asks other nodes to probe on its behalf.
 struct Probe {
   std::uint64_t sequence = 0;
-  WallTime time{};                          // the cluster's; 0: not from the leader, or not known yet
-  std::optional<NodeConditions> news = {};  // none: nothing is to be said
+  // `time` is the cluster's time. It is 0 if the sender is not the leader, or does not know the time yet.
+  WallTime time{};
+  std::optional<NodeConditions> news = {};  // It is unset if there is nothing to report.
 };
 struct ProbeAnswer {
   std::uint64_t sequence = 0;
-  std::uint64_t boot = 0;  // of the run that answers
-  WallTime time{};         // by its clock
+  std::uint64_t boot = 0;  // This is the responder's boot.
+  WallTime time{};         // This is the time by the responder's clock.
   bool diskFull = false;
-  Duration diskDelay{};  // see ServingStatus
+  Duration diskDelay{};  // See ServingStatus::diskDelay.
   bool stalled = false;
 };
 struct IndirectProbe {
@@ -72,27 +75,28 @@ struct IndirectAnswer {
   bool reachable = false;
 };
 
-// What became of commands that the leader has taken, for a node that cannot read it in its own log.
+// OutcomeQuestion requests the outcomes of commands that the leader has accepted. A node sends it when it
+// cannot read them from its own log.
 struct OutcomeQuestion {
-  std::uint64_t boot = 0;  // of the run that asks
+  std::uint64_t boot = 0;  // This is the requester's boot.
   std::vector<std::uint64_t> sequences;
 };
 struct OutcomeAnswer {
   std::uint64_t boot = 0;
   std::uint64_t sequence = 0;
   LogIndex index;
-  std::uint32_t code = 0;  // OutcomeCode
+  std::uint32_t code = 0;  // This is an OutcomeCode.
   std::uint64_t version = 0;
   std::string message;
   std::optional<std::uint32_t> condition = {};
-  std::vector<OperationResult> results = {};  // none when they are large
+  std::vector<OperationResult> results = {};  // Large results are left out.
 };
 
-// New kinds come at the end: older versions drop them.
+// New kinds go at the end. Older versions drop them.
 using PeerMessage = std::variant<ForwardCommand, CommandRefused, LeaderRequest, LeaderAnswer, Probe,
                                  ProbeAnswer, IndirectProbe, IndirectAnswer, OutcomeQuestion, OutcomeAnswer>;
 struct PeerHead {
-  ClusterId cluster;  // messages of another cluster are dropped
+  ClusterId cluster;  // Messages from another cluster are dropped.
 };
 
 namespace fields {

@@ -1,4 +1,5 @@
-// Chooses the lane of a request to the leader, and of its response. Receivers of every version accept them on any lane.
+// Chooses the lane of a request to the leader, and of its response. Receivers of every version accept them on
+// any lane.
 #pragma once
 
 #include <cstddef>
@@ -7,8 +8,8 @@
 
 namespace clusterkit {
 
-// Lease renewals are small, and must not queue behind megabytes of log entries. A large message, such as a lock with a
-// large value, must not delay heartbeats.
+// Lease renewals are small, and must not queue behind megabytes of log entries. A large message, such as a
+// lock with a large value, must not delay heartbeats.
 inline Lane laneOfLeaderRequest(std::size_t bytes) {
   constexpr std::size_t kMaxControlBytes = 4 * 1024;
   return bytes <= kMaxControlBytes ? Lane::Control : Lane::Log;

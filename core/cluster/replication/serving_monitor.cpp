@@ -15,7 +15,8 @@ constexpr Duration kMaxTimeWithoutRead = std::chrono::seconds(5);
 constexpr Duration kReportCommitWaitAfter = std::chrono::seconds(1);
 constexpr const char* kDiskProbeName = "core.disk_probe";
 
-// The members that hold up the leader. Beside a single voter, a learner may have to store each write, too.
+// Returns the members that the leader waits for. With a single voter, a learner may have to store each write
+// too.
 std::vector<MemberId> awaitedMembers(const ConsensusStatus& status) {
   std::vector<MemberId> awaited;
   for (const MemberProgress& peer : status.progress) {
@@ -94,7 +95,7 @@ void ServingMonitor::assess() {
 
   if (verdict.sendReadProbe) sendReadProbe();
   if (verdict.sendWriteProbe) sendWriteProbe();
-  // The next samples show how long it took. A store that fails stops the node by itself.
+  // The next samples show how long the probe took. A store that fails stops the node by itself.
   if (disk.sendProbe) store_.eraseMeta(kDiskProbeName, [](const CallOutcome&) {});
 }
 
@@ -150,7 +151,8 @@ std::optional<Stall> ServingMonitor::stallOf(const StallVerdict& verdict, const 
   return Stall{writesStalled, verdict.readsStalled, findStallCauses(evidence)};
 }
 
-// The request paths count the outcomes of probes like all others. A success is published without waiting for the timer.
+// The request paths count the outcomes of probes like all others. A success is published without waiting for
+// the timer.
 void ServingMonitor::sendReadProbe() {
   ++readProbes_;
   coordinator_.readBarrier(loop_.now() + StallDetector::kStallAfter,

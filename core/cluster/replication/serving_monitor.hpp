@@ -1,8 +1,9 @@
-// The one place that knows whether this node's writes and linearizable reads complete, and what they wait for. It samples
-// the request paths, the store and the consensus status for the pure decisions in cluster/serving, sends the probes that
-// these ask for, publishes the result and logs its changes.
+// The one place that knows whether this node's writes and linearizable reads complete, and what they wait
+// for. It samples the request paths, the store and the consensus status for the pure decisions in
+// cluster/serving, sends the probes that these ask for, publishes the result and logs its changes.
 //
-// The coordinator owns it. Everything is [loop] unless tagged. Before start() the node is neither serving nor stalled.
+// The coordinator owns it. Use it only on the node loop, except for the functions tagged [any]. Before
+// start(), the node is neither serving nor stalled.
 #pragma once
 
 #include <atomic>
@@ -17,31 +18,33 @@
 
 namespace clusterkit {
 
-// A command that every version understands and refuses. It passes through the log and changes no record.
+// Returns a command that every version understands and refuses. It passes through the log and changes no
+// record.
 CommandBody writeProbe();
 
 class ServingMonitor {
  public:
-  // All arguments outlive this object.
+  // All arguments must outlive this object.
   ServingMonitor(EventLoop& loop, Log& log, Coordinator& coordinator, StorePort& store,
                  const ReadPath& reads);
   ServingMonitor(const ServingMonitor&) = delete;
   ServingMonitor& operator=(const ServingMonitor&) = delete;
 
-  // Called once the consensus has been started.
+  // Starts the sampling. Call it once the consensus has been started.
   void start();
-  // No probe is sent after this, and the last status remains.
+  // Stops the sampling and the probes. The last status remains.
   void stop();
   void roleChanged();
-  // `listener` is called whenever isStalled() becomes true, or reads stall in addition to writes.
+  // Sets the listener that is called whenever isStalled() becomes true, or reads stall in addition to writes.
   void onStall(std::function<void()> listener) { listener_ = std::move(listener); }
 
   // [any] These also report a stall while the node loop does not run.
   ServingStatus status() const;
-  bool isStalled() const;  // cheap enough for every watcher at every change
+  bool isStalled() const;  // This is cheap enough for every watcher at every change.
   bool isServing() const;
 
-  // The leader's probes carry these: what this node's log waits for if it leads, and what the leader knows of all nodes.
+  // The leader's probes carry these two. commitWait() returns what this node's log waits for while it is the
+  // leader. setConditions() records what the leader knows about all nodes.
   const std::optional<CommitWait>& commitWait() const { return commitWait_; }
   void setConditions(const NodeConditions& conditions) { conditions_ = conditions; }
 
@@ -62,11 +65,11 @@ class ServingMonitor {
   Coordinator& coordinator_;
   StorePort& store_;
   const ReadPath& reads_;
-  std::optional<StallDetector> detector_;  // between start() and stop()
+  std::optional<StallDetector> detector_;  // It is set between start() and stop().
   DiskWatch disk_;
   NodeConditions conditions_;
   std::optional<CommitWait> commitWait_;
-  std::size_t readProbes_ = 0, writeProbes_ = 0;  // in progress
+  std::size_t readProbes_ = 0, writeProbes_ = 0;  // These count the probes in progress.
   ServingStatus current_;
   MonotonicTime stalledAt_{};
   Published<ServingStatus> published_;

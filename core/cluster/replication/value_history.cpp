@@ -10,7 +10,7 @@ namespace clusterkit {
 struct ValueHistory::Interest {
   WatchedKeys keys;
   bool registered = false;
-  bool used = true;  // since the last sweep
+  bool used = true;  // The interest was used since the last sweep.
   // No change of these keys is newer than `changed`, and none that was dropped is newer than `dropped`.
   EventSeq changed = {}, dropped = {};
 };
@@ -28,7 +28,8 @@ std::size_t bytesWeight(const ValueChange& change) {
 
 }  // namespace
 
-// Each step shortens `key` to what it shares with the nearest prefix below it, so it skips those that do not match.
+// Each step shortens `key` to what it shares with the nearest prefix below it, so it skips those that do not
+// match.
 template <class Use>
 void ValueHistory::forInterestsIn(std::string_view key, const Use& use) {
   if (const auto exact = keys_.find(key); exact != keys_.end()) use(*exact->second);
@@ -97,7 +98,7 @@ void ValueHistory::trim() {
   }
 }
 
-// A client that polls holds no interest between two requests.
+// An interest survives one sweep unused, because a client that polls holds none between two requests.
 void ValueHistory::forgetIdleInterests() {
   sinceSweep_ = 0;
   for (Interests* interests : {&keys_, &prefixes_})

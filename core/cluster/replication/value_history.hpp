@@ -1,11 +1,12 @@
-// The latest changes of values, for watchers. Each node has its own: it is the `value_change` events of the journal, read
-// once, with the bytes that were written. Both are bounded: changes by their weight, and the bytes apart from them, so that a
-// few large values push out no changes.
+// The latest changes of values, for watchers. Each node builds its own history from the `value_change`
+// events, which it decodes once, and keeps the written bytes with them. The changes and their bytes have
+// separate limits, so a few large values cannot evict changes.
 //
-// A watcher registers its keys as an Interest. The history notes for each the newest change, and the newest one that it has
-// dropped. So a look at quiet keys takes constant time, and misses nothing however much is written to other keys.
+// A watcher registers its keys as an Interest. For each Interest, the history tracks the newest change and
+// the newest dropped change. Checking idle keys therefore takes constant time, and loses nothing however much
+// is written to other keys.
 //
-// Thread-safe, under one lock.
+// ValueHistory is thread-safe. One mutex guards all of it.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +26,7 @@ namespace clusterkit {
 
 struct WatchedKeys {
   std::string text;
-  bool isPrefix = true;  // otherwise it is the one key
+  bool isPrefix = true;  // If this is false, `text` is a single key.
 
   bool covers(std::string_view key) const { return isPrefix ? key.starts_with(text) : key == text; }
 };
@@ -35,29 +36,35 @@ class ValueHistory {
   struct Limits {
     std::size_t changeBytes = 4 * 1024 * 1024;
     std::size_t valueBytes = 16 * 1024 * 1024;
-    std::size_t interests = 32768;  // a further one works, without the two advantages
-    // An interest that nobody holds or uses is forgotten after one to two times so many changes.
+    // An Interest beyond this many still works, but is not tracked. Its reads scan the changes, and writes to
+    // other keys can make it lose its position.
+    std::size_t interests = 32768;
+    // An Interest that nobody holds or uses is forgotten after one to two times this many changes.
     std::size_t interestChanges = 131072;
   };
   struct Change {
     EventSeq seq;
-    ValueChange change;  // its bytes are null when they are not kept any more
+    ValueChange change;  // Its bytes are null once they are no longer kept.
   };
   struct Reading {
-    bool lost = false;  // a change that was asked for is not kept any more; the rest is empty
+    // `lost` is true if a requested change may no longer be kept. The other fields are then empty.
+    bool lost = false;
     std::vector<Change> changes = {};
-    EventSeq upTo = {};  // the last event that was looked at
+    EventSeq upTo = {};  // This is the last event that was examined.
   };
   struct Interest;
 
   ValueHistory() : ValueHistory(Limits()) {}
   explicit ValueHistory(Limits limits) : limits_(limits) {}
 
-  // After each publication. Where events are missing, as after a snapshot, it begins anew with those of the state.
+  // Call this after each publication. If events are missing, as after a snapshot, the history is rebuilt from
+  // the events in `state`.
   void onState(const ClusterState& state, std::span<const std::shared_ptr<const ClusterEvent>> events);
 
-  std::shared_ptr<Interest> follow(const WatchedKeys& keys);  // never null
-  // The changes behind `after` that `state` has. It ends early behind about `bytes`, but never inside of a command.
+  // Returns the Interest for `keys`, which is never null. Watchers of the same keys share one.
+  std::shared_ptr<Interest> follow(const WatchedKeys& keys);
+  // Returns the changes of the Interest's keys after `after`, up to the last event of `state`. It stops early
+  // after about `bytes`, but never within one command.
   Reading read(Interest& interest, const ClusterState& state, EventSeq after, std::size_t bytes);
 
  private:
@@ -72,12 +79,12 @@ class ValueHistory {
 
   const Limits limits_;
   std::mutex mutex_;
-  std::deque<Change> changes_;  // all behind `floor_` and up to `newest_`
+  std::deque<Change> changes_;  // It has every change after `floor_`, up to `newest_`.
   EventSeq floor_, newest_;
-  std::size_t withoutBytes_ = 0;  // so many of the oldest changes have lost theirs
+  std::size_t withoutBytes_ = 0;  // This many of the oldest changes have lost their bytes.
   std::size_t changeBytes_ = 0, valueBytes_ = 0;
   Interests keys_, prefixes_;
-  std::size_t sinceSweep_ = 0;  // changes
+  std::size_t sinceSweep_ = 0;  // This counts the changes since idle interests were last forgotten.
 };
 
 }  // namespace clusterkit

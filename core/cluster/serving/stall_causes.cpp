@@ -11,7 +11,7 @@ std::optional<Wait> diskWaitOf(MemberId node, const StallEvidence& evidence) {
   return std::nullopt;
 }
 
-// What keeps the leader from committing entries or confirming reads.
+// Returns what keeps the leader from committing entries or confirming reads.
 std::vector<Wait> leaderWaits(const StallEvidence& evidence) {
   std::vector<Wait> waits;
   if (const auto disk = diskWaitOf(evidence.leader, evidence)) waits.push_back(*disk);

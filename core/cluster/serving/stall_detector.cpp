@@ -25,8 +25,8 @@ StallVerdict StallDetector::observe(const RequestSample& sample) {
   return verdict;
 }
 
-// A read that shows up after a pause may have completed before it, so it proves nothing about the present. The others
-// may be far ahead by now, even if this node never noticed that it lost its leader.
+// A read that shows up after a pause may have completed before it, so it proves nothing about the present.
+// The others may be far ahead by now, even if this node never noticed that it lost its leader.
 void StallDetector::trackReads(const RequestSample& sample, bool paused) {
   if (sample.readsCompleted != previous_.readsCompleted) {
     lastRead_ = paused ? previous_.now : sample.now;
@@ -49,8 +49,8 @@ void StallDetector::trackWrites(const RequestSample& sample) {
     commitsWaitSince_ = sample.now;
 }
 
-// A read probe does not wait for the one before it, which may have been lost. A write probe does, because each one may
-// stay in the leader's log.
+// A read probe does not wait for the one before it, which may have been lost. A write probe does, because
+// each one may stay in the leader's log.
 void StallDetector::planProbes(const RequestSample& sample, StallVerdict& verdict) {
   const MonotonicTime now = sample.now;
   const bool readIsDue = !caughtUp_ || now - lastRead_ >= kReadProbeAfter;

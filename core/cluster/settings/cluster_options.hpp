@@ -1,5 +1,5 @@
-// The values of ChangeableFacts as people write them: in the configuration, in the HTTP API and on the command line.
-// Pure.
+// The text form of ChangeableFacts, as used in the configuration, the HTTP API and the CLI. All functions are
+// pure.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -14,18 +14,19 @@ namespace clusterkit {
 
 inline constexpr std::size_t kClusterOptions = 6;
 inline constexpr const char* kEvenVoters = "is even; allowed: an odd number from 1 to 15";
-// Name, range, default and help of each; "events.retain" is the key of another section than the rest. Option k is field
-// k + 1 of the facts. Apply checks by these ranges, so another range needs a new feature level.
+// Returns the name, range, default and help of each option. Option k is field k + 1 of the facts.
+// "events.retain" is in a different section of the configuration than the others. Apply validates with these
+// ranges, so changing one needs a new feature level.
 std::span<const ck_option, kClusterOptions> clusterOptions();
 
-// As in a configuration file: "64MiB", "5".
+// Formats an option as in a configuration file, such as "64MiB" or "5".
 std::string clusterOptionText(const ChangeableFacts& facts, std::size_t option);
-// Throws std::invalid_argument: "is out of range; allowed: ...".
+// Parses `text` into an option. Throws std::invalid_argument, such as "is out of range; allowed: ...".
 void setClusterOption(ChangeableFacts& facts, std::size_t option, const std::string& text);
-// The present values, and those of `change` that the command names.
+// Returns `present` with the values that `change` names.
 ChangeableFacts changedFacts(const ChangeableFacts& present, const SetClusterSettings& change);
-// Empty, or what is wrong with the values that the command names. States keep this text with the outcomes of repeated
-// requests, so it is the same in all versions.
+// Returns what is wrong with the values that `change` names, or an empty string. The state keeps this text
+// for idempotent retries, so it must be the same in all versions.
 std::string checkChange(const SetClusterSettings& change);
 
 }  // namespace clusterkit

@@ -1,5 +1,4 @@
-// Members of a record that people may set, each with its option (clusterkit/plugin.h): between text and value, as in a
-// configuration file. Option k has the number k + 1 where a command names those that it changes. Pure.
+// Conversion between the members of a record and their text in a configuration file.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -19,6 +18,9 @@
 
 namespace clusterkit {
 
+// OptionMembers pairs each of `members` with its option (clusterkit/plugin.h). The options must outlive it.
+// `option` is a position from 0, and a command that names the options it changes uses that position plus 1.
+// All functions are pure.
 template <auto... members>
 class OptionMembers {
  public:
@@ -31,22 +33,25 @@ class OptionMembers {
     with(option, [&](auto member) { text = textOf(options_[option], record.*member); });
     return text;
   }
-  // Throws std::invalid_argument: "is out of range; allowed: a duration ...".
+  // Parses `text` into a member. Throws std::invalid_argument, such as "is out of range; allowed: a duration
+  // ...".
   void setText(auto& record, std::size_t option, const std::string& text) const {
     const OptionValue given = parseOption(options_[option], text, {});
     with(option, [&](auto member) { assign(record.*member, given); });
   }
-  // Empty, or which of these fields there is not.
+  // Returns a message for the first number in `only` that names no option, or an empty string.
   static std::string checkFields(const std::vector<std::uint32_t>& only) {
     for (const std::uint32_t field : only)
       if (field < 1 || field > kCount) return "no field " + std::to_string(field);
     return {};
   }
+  // Returns `record` with the members that `only` names copied from `to`.
   template <class Record>
   static Record changed(Record record, const Record& to, const std::vector<std::uint32_t>& only) {
     for (const std::uint32_t field : only) with(field - 1, [&](auto member) { record.*member = to.*member; });
     return record;
   }
+  // Returns whether a member's value is valid for its option.
   bool allows(const auto& record, std::size_t option) const {
     bool allowed = false;
     with(option, [&](auto member) { allowed = isAllowed(options_[option], record.*member); });
@@ -54,7 +59,7 @@ class OptionMembers {
   }
 
  private:
-  // Calls use(member) with the member that this option is.
+  // Calls use(member) with the member at this position.
   template <class Use>
   static void with(std::size_t option, const Use& use) {
     std::size_t next = 0;

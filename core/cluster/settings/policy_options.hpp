@@ -1,5 +1,5 @@
-// The values of a RebalancePolicy as people write them: in [rebalance] of the configuration, in the HTTP API and
-// on the command line. Pure.
+// The text form of a RebalancePolicy, as used in the section [rebalance] of the configuration, the HTTP API
+// and the CLI. All functions are pure.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -17,23 +17,25 @@
 namespace clusterkit {
 
 inline constexpr std::size_t kPolicyOptions = 8;
-inline constexpr std::uint32_t kFollowOption = 7;  // where a command names it
-// Name, range, default and help of each. Apply checks by these ranges, so
-// another range needs a new feature level.
+inline constexpr std::uint32_t kFollowOption = 7;  // This is its number in SetRebalancePolicy::only.
+// Returns the name, range, default and help of each option. Apply validates with these ranges, so changing
+// one needs a new feature level.
 std::span<const ck_option, kPolicyOptions> policyOptions();
 
 using PolicyKeys = std::bitset<kPolicyOptions>;
 
-// As in a configuration file: "200ms", "8", "safe".
+// Formats an option as in a configuration file, such as "200ms", "8" or "safe".
 std::string policyText(const RebalancePolicy& policy, std::size_t option);
-// Throws std::invalid_argument: "is out of range; allowed: a duration ...".
+// Parses `text` into an option. Throws std::invalid_argument, such as "is out of range; allowed: a duration
+// ...".
 void setPolicyText(RebalancePolicy& policy, std::size_t option, const std::string& text);
-// The present values, and those of `change` that the command names.
+// Returns `present` with the values that `change` names.
 RebalancePolicy changedPolicy(const RebalancePolicy& present, const SetRebalancePolicy& change);
-// Why the state has no policy: older members, or a rebalance that has to end first. None: it has one.
+// Returns why the state has no policy, or nullopt if it has one. The reason is a feature level that is too
+// low, or a rebalance that must end first.
 std::optional<Outcome> whyNoPolicy(const ClusterState& state);
-// Empty, or which value is not allowed. States keep this text with the outcomes of repeated requests, so it is the
-// same in all versions.
+// Returns which value is not allowed, or an empty string. The state keeps this text for idempotent retries,
+// so it must be the same in all versions.
 std::string checkPolicy(const RebalancePolicy& policy);
 
 }  // namespace clusterkit

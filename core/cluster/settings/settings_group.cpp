@@ -9,7 +9,7 @@
 namespace clusterkit {
 namespace {
 
-// `set` gives one option of `record` its new text.
+// Sets each of `values` in `record` by calling `set`, and returns the numbers of these options for a command.
 std::vector<std::uint32_t> setAll(std::span<const ck_option> options, const SettingsGroup::Values& values,
                                   auto& record, const auto& set) {
   std::vector<std::uint32_t> only;

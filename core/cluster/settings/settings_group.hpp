@@ -1,5 +1,4 @@
-// Settings that belong to the cluster, as HTTP and the command line show and change them: which there are, their values in
-// a state, and the command that changes some. Pure.
+// Cluster-wide settings, as the HTTP API and the CLI show and change them.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -17,18 +16,21 @@
 
 namespace clusterkit {
 
+// A SettingsGroup lists its options, reads their values from a state, and builds the command that changes
+// some of them. All its functions are pure.
 struct SettingsGroup {
-  using Values = std::vector<std::pair<std::size_t, std::string>>;  // number of the option, its new text
+  // Each pair holds a position in `options`, and the new text.
+  using Values = std::vector<std::pair<std::size_t, std::string>>;
 
-  const char* target;  // in the HTTP API
+  const char* target;  // This is the path in the HTTP API.
   std::span<const ck_option> options;
-  std::vector<std::string_view> fixed;  // names that people look for here, and that never change
-  // Why the state has none; empty: it has them.
+  std::vector<std::string_view> fixed;  // Users may look for these names here, but cannot change them.
+  // Returns why the state has no such settings, or nullopt if it has them.
   std::optional<Outcome> (*whyNone)(const ClusterState& state);
-  // Of a state that has them.
+  // Returns an option's text. The state must have the settings.
   std::string (*text)(const ClusterState& state, std::size_t option);
-  std::uint64_t (*version)(const ClusterState& state);  // of the last change
-  // Throws std::invalid_argument: "grace = 'x' is no duration; allowed: ...".
+  std::uint64_t (*version)(const ClusterState& state);  // Returns the index of the last change.
+  // Builds the command. Throws std::invalid_argument, such as "grace = 'x' is no duration; allowed: ...".
   CommandBody (*change)(const Values& values, std::optional<std::uint64_t> expectedVersion);
 };
 

@@ -1,4 +1,4 @@
-// Which results of transactions count against kMaxKeptResultBytes.
+// Decides which transaction results count against kMaxKeptResultBytes.
 #pragma once
 
 #include <cstdint>
@@ -8,11 +8,11 @@
 
 namespace clusterkit {
 
-// Enough for a transaction that reads nothing. Such results are bounded by their number, and no client's large
-// reads push them out.
+// This is enough for any transaction that reads nothing. Only their number limits such small results, so no
+// client's large reads can evict them.
 inline constexpr std::uint64_t kSmallResultsBytes = 8192;
 
-// 0: they are small.
+// Returns the weight of `results`, or 0 if it is at most kSmallResultsBytes.
 inline std::uint64_t weightOfLargeResults(std::span<const OperationResult> results) {
   const std::uint64_t weight = weightOfResults(results);
   return weight > kSmallResultsBytes ? weight : 0;

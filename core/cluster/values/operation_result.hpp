@@ -1,4 +1,4 @@
-// What one operation of a transaction returns.
+// The result of one operation of a transaction.
 #pragma once
 
 #include <cstdint>
@@ -10,16 +10,16 @@
 namespace clusterkit {
 
 struct OperationResult {
-  std::uint64_t version = 0;  // put, get; 0: there is no such value
-  std::uint64_t deleted = 0;  // number of values
-  SharedText bytes = {};      // get
+  std::uint64_t version = 0;  // A put or a get sets the version. It is 0 if the key does not exist.
+  std::uint64_t deleted = 0;  // A delete sets the number of deleted keys.
+  SharedText bytes = {};      // A get sets the value.
 
   friend bool operator==(const OperationResult& a, const OperationResult& b) {
     return a.version == b.version && a.deleted == b.deleted && *a.bytes == *b.bytes;
   }
 };
 
-// What it costs to keep them.
+// Returns the memory in bytes that is charged for keeping `results`.
 inline std::uint64_t weightOfResults(std::span<const OperationResult> results) {
   constexpr std::uint64_t kOverheadBytes = 64;
   std::uint64_t weight = 0;

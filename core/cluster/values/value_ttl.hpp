@@ -1,5 +1,6 @@
-// Values that end by themselves. The state has only how long each lives, in a collection of its own, so that other values
-// cost nothing more. The nodes count the time on their monotonic clocks, and the leader deletes.
+// Values that expire. The state stores only each value's TTL, in a separate collection, so values without a
+// TTL cost nothing extra. Every node measures the time on its monotonic clock, and the leader deletes what
+// has expired.
 #pragma once
 
 #include <chrono>
@@ -21,20 +22,21 @@ inline constexpr Duration kMinValueTtl = std::chrono::milliseconds(1);
 inline constexpr Duration kMaxValueTtl = std::chrono::hours(365 * 24);
 constexpr bool isValueTtl(Duration ttl) { return ttl >= kMinValueTtl && ttl <= kMaxValueTtl; }
 
-// Under the key of its value. Every write of the value replaces or removes it.
+// A ValueTtl is stored under the key of its value. Every write of the value replaces or removes it.
 struct ValueTtl {
   Duration ttl{};
 };
-// What a ttl counts against the quota of values, beside the value: the record, and the deadline that each node keeps.
+// Returns what a TTL adds to its value's share of the value quota. It covers the record, and the deadline
+// that each node keeps.
 constexpr std::uint64_t ttlWeight(std::string_view key) { return key.size() + 256; }
 inline std::uint64_t weightOf(const PersistentMap<ValueTtl>::Entry& entry) { return ttlWeight(entry.key); }
 
 struct ExpiredValue {
   std::string key;
-  std::uint64_t version = 0;  // guard: a value that was written again stays
+  std::uint64_t version = 0;  // The value is kept if it has another version by now.
 };
 
-// Only the leader proposes it.
+// ExpireValues deletes values whose TTL has passed. Only the leader proposes it.
 struct ExpireValues {
   static constexpr std::string_view name = "expire_values";
   static constexpr std::uint32_t since = 2;

@@ -1,4 +1,4 @@
-// Transactions on the values of Consul's clients.
+// Applies transactions to the key-value store of Consul's API.
 #include <span>
 
 #include "cluster/apply/apply_locks.hpp"
@@ -21,7 +21,8 @@ Refusal otherIndex(const ConsulChange& change, LogIndex present) {
                                                    std::to_string(*change.expected));
 }
 
-// The value keeps its index then, so that its watchers do not wake. Below feature level 2 it got a new one.
+// A write that changes nothing keeps the value's index, so that its watchers do not wake. Below feature level
+// 2, every write gets a new index.
 bool changesNothing(const ClusterState& state, const ConsulValue& present, const ConsulChange& change) {
   const bool keepsHolder = change.kind == Kind::Set ||
                            (change.kind == Kind::Lock && state.findLock(LockSpace::Consul, change.key));
@@ -143,7 +144,7 @@ Outcome applyBody(ApplyStep& step, const ChangeConsulValues& command) {
   const std::size_t count = command.changes.size();
   if (count == 0 || count > kMaxConsulChanges)
     return refused(OutcomeCode::InvalidArgument, "a transaction has 1 to 128 operations");
-  // A single change is checked before it begins.
+  // A single change needs no savepoint, because it is validated before it changes anything.
   const auto start = count > 1 ? std::make_optional<Savepoint>(step) : std::nullopt;
   for (std::size_t i = 0; i < count; ++i) {
     Refusal refusal = makeChange(step, command.changes[i]);

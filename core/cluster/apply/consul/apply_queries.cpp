@@ -1,4 +1,4 @@
-// Prepared queries are stored, replaced and deleted, and end with their sessions.
+// Stores, replaces and deletes prepared queries. A query is also deleted when its session ends.
 #include "base/text.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"

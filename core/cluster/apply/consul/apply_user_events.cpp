@@ -1,4 +1,4 @@
-// A user event is kept, and the oldest one makes room for it.
+// Stores a user event, and drops the oldest one if there are too many.
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
 

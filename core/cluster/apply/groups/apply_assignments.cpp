@@ -1,4 +1,5 @@
-// Partitions get workers: by the leader's plan, which follows the operators' pins.
+// Assigns partitions to workers by the leader's plan, and stores the operators' pins, which that plan
+// follows.
 #include <algorithm>
 
 #include "base/text.hpp"
@@ -7,7 +8,8 @@
 namespace clusterkit {
 namespace {
 
-// The plan may be older than the state: what cannot be done any more is passed over, and planned again.
+// The plan may be older than the state. An assignment that is no longer possible is skipped, and the leader
+// plans again.
 void assign(GroupEdit& edit, GroupPartition partition, const std::string& to) {
   const WorkerRecord* worker = edit.findWorker(to);
   if (partition.removed || worker == nullptr || !worker->takesPartitions()) return;

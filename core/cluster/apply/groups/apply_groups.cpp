@@ -1,4 +1,4 @@
-// Groups are made, changed and deleted.
+// Creates, changes and deletes groups.
 #include <algorithm>
 #include <set>
 
@@ -23,7 +23,8 @@ GroupSettings settingsAfter(const Group* group, const SetGroup& command) {
           command.tolerance.value_or(before.tolerance)};
 }
 
-// What the command adds to a group and removes from it; each name is a change.
+// The partitions that a command adds to a group and removes from it. Names that would change nothing are left
+// out.
 struct PartitionChanges {
   PartitionNames added, removed;
 };
@@ -80,7 +81,7 @@ std::string faultOfPartitions(const Group* group, const SetGroup& command) {
   return faultOfTasks(command);
 }
 
-// The wait after a restore rests on it.
+// No running worker's TTL may exceed max_ttl, because the wait after a restore relies on that.
 std::string faultOfMaxTtl(const ClusterState& state, const SetGroup& command) {
   std::string fault;
   if (!command.maxTtl) return fault;
@@ -95,7 +96,8 @@ std::optional<Outcome> overGroupQuota(const ClusterState& state, const Group* gr
                                       const SetGroup& command) {
   if (group == nullptr && state.groups.size() >= kMaxGroups)
     return refused(OutcomeCode::QuotaExceeded, "a cluster may have 1000 groups");
-  // Without the names where possible: every worker that finds no group asks.
+  // The names are not built for a new numbered group, because every worker that finds no group runs this
+  // check.
   const bool isNew = group == nullptr && command.partitions;
   const PartitionChanges changes = isNew ? PartitionChanges() : changesBy(state, command);
   const std::size_t added = isNew ? command.partitions.value_or(0) : changes.added.size();
@@ -111,7 +113,8 @@ std::optional<Outcome> overGroupQuota(const ClusterState& state, const Group* gr
   return std::nullopt;
 }
 
-// A backup knows nothing of later groups, whose workers may still run.
+// A new group also waits shortly after a restore: it may have been created after the backup, and its workers
+// may still be running.
 Group newGroup(const ApplyStep& step, const SetGroup& command) {
   Group group{command.group, command.partitions ? GroupKind::Numbered : GroupKind::Tasks};
   group.created = step.index;
@@ -169,7 +172,7 @@ Outcome applyBody(ApplyStep& step, const DeleteGroup& command) {
   return {};
 }
 
-// Whoever held a partition when the backup was made may hold it still, or somebody else may.
+// The worker that held a partition at the time of the backup may still hold it, or another worker may.
 void doubtGrants(ApplyStep& step) {
   step.state.restoredAt = step.now;
   const PersistentMap<Group> groups = step.state.groups;
@@ -178,7 +181,7 @@ void doubtGrants(ApplyStep& step) {
     edit.group().waits = true;
     const std::vector<WorkerRecord> workers = edit.workers();
     for (WorkerRecord worker : workers) {
-      worker.status = WorkerStatus::Absent;  // so that none gets what another one gives up
+      worker.status = WorkerStatus::Absent;  // This way none gets what another one gives up.
       edit.putWorker(worker);
     }
     for (const WorkerRecord& worker : workers) edit.endWorker(worker, WorkerEnd::Restored);

@@ -1,4 +1,4 @@
-// Workers join, report and end.
+// Applies the joins, reports and ends of workers.
 #include <algorithm>
 #include <utility>
 
@@ -10,14 +10,14 @@
 namespace clusterkit {
 namespace {
 
-// The group that a worker makes allows its ttl.
+// A group that a worker creates gets a max_ttl that allows this worker's TTL.
 SetGroup creationBy(const ReportWorker& report) {
   SetGroup creation{report.group, report.partitions};
   creation.maxTtl = std::clamp(report.ttl.value_or(Duration{}), GroupSettings().maxTtl, kMaxWorkerTtl);
   return creation;
 }
 
-// Its indexes are those from before.
+// Returns the worker's record after the report, with its log indexes unchanged.
 WorkerRecord workerAfter(const ClusterState& state, const ReportWorker& report,
                          const GroupSettings& settings) {
   const WorkerRecord* running = findRun(state, report);

@@ -1,10 +1,10 @@
-// What operators change of groups, for the event admin_action (audit_view.hpp).
+// The audit views of the commands of groups, for the event admin_action (audit_view.hpp).
 #include "base/units.hpp"
 #include "cluster/apply/apply_step.hpp"
 
 namespace clusterkit {
 
-// The version tells of tasks that were exchanged for as many others.
+// The version shows a change even if tasks were replaced by the same number of others.
 std::optional<AuditView> auditOf(const ClusterState& state, const SetGroup& command) {
   const Group* group = state.groups.find(command.group);
   if (group == nullptr) return AuditView{command.group};

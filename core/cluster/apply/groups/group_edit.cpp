@@ -47,7 +47,7 @@ void GroupEdit::putWorker(const WorkerRecord& worker) {
 void GroupEdit::endWorker(WorkerRecord worker, WorkerEnd reason) {
   const bool mayReturn = (reason == WorkerEnd::Left || reason == WorkerEnd::Expired) &&
                          worker.status != WorkerStatus::Evicted && group_.settings.grace > Duration{};
-  // First, so that it gets none of its own partitions again.
+  // The status changes first, so that the worker gets none of its own partitions again.
   worker.status = WorkerStatus::Absent;
   worker.incarnation = step_.index;
   putWorker(worker);
@@ -119,7 +119,7 @@ void GroupEdit::vacate(GroupPartition partition, bool reserve) {
   if (partition.removed) replace(partition.name, nullptr);
 }
 
-// `after` null: it goes.
+// Stores `after` under `name`, or deletes the partition if `after` is null.
 void GroupEdit::replace(const std::string& name, const GroupPartition* after) {
   ClusterState& state = step_.state;
   step_.spend(2);

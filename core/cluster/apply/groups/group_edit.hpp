@@ -1,4 +1,4 @@
-// One command's change of one group. Keeps counts, versions and the index by worker in step. Internal to apply.
+// One command's changes to one group. Only apply uses this header.
 #pragma once
 
 #include <set>
@@ -9,6 +9,9 @@
 
 namespace clusterkit {
 
+// GroupEdit changes the workers and partitions of a group, and keeps the counts, the versions and the index
+// by worker consistent. Workers and partitions change in the state at once, but the group's record is stored
+// only by finish(). `step` must outlive this object.
 class GroupEdit {
  public:
   GroupEdit(ApplyStep& step, Group group) : step_(step), group_(std::move(group)) {}
@@ -17,29 +20,33 @@ class GroupEdit {
   const WorkerRecord* findWorker(std::string_view id) const {
     return step_.state.findWorker(group_.name, id);
   }
-  // Copies, so that the state may change while they are used.
+  // These return copies, so the state may change while they are in use.
   std::vector<WorkerRecord> workers() const;
   std::vector<GroupPartition> partitions() const;
   std::vector<GroupPartition> partitionsOf(const WorkerRecord& worker) const;
 
   void putWorker(const WorkerRecord& worker);
-  // It holds nothing any more. Its partitions go on, or wait for its id.
+  // Takes all grants from a worker, and calls finish(). Each partition passes to its next worker, becomes
+  // free, or is reserved for this worker's id.
   void endWorker(WorkerRecord worker, WorkerEnd reason);
-  // Its partitions stay until its lease is over.
+  // Evicts a worker, and calls finish() unless it was evicted already. A running worker keeps its partitions
+  // until its lease expires.
   void evict(WorkerRecord worker);
-  // The same without an event for each, after all partitions were removed.
+  // Evicts all workers without an event for each. All partitions must have been removed first.
   void evictAll();
 
   void putPartition(const GroupPartition& partition);
   void addPartition(const std::string& name);
+  // Deletes a partition. If it is granted, its holder is told to release it, and it is deleted then.
   void removePartition(GroupPartition partition);
-  // Nobody holds the partition.
+  // Grants a partition, which nobody may hold, with a new epoch.
   void grant(GroupPartition partition, const std::string& worker);
-  // Its holder has stopped. `reserve`: it waits for the holder's id, unless it was to move.
+  // Takes a partition from a holder that has stopped working on it. With `reserve`, it waits for the holder's
+  // id, unless it was about to move.
   void vacate(GroupPartition partition, bool reserve);
 
-  // Stores the group, and tells what was changed since the last call. A group that is being deleted goes with its last
-  // worker.
+  // Stores the group, and emits an event for the changes since the last call. A group that is being deleted
+  // is erased once it has no workers.
   void finish(GroupChange::Kind kind, const WorkerRecord* worker = nullptr, std::string_view reason = {});
 
  private:
@@ -51,13 +58,14 @@ class GroupEdit {
   ApplyStep& step_;
   Group group_;
   GroupChange change_;
-  std::set<std::string> touched_;  // workers whose grants have changed
+  std::set<std::string> touched_;  // The grants of these workers have changed.
 };
 
+// These build the common refusals.
 Outcome noGroup(std::string_view group);
 Outcome noWorker(std::string_view group, std::string_view worker);
 Outcome beingDeleted(std::string_view group);
-// Why apply would refuse it; none: it would not.
+// Returns why apply would refuse the command, or nullopt if it would not.
 std::optional<Outcome> whyNotSet(const ClusterState& state, const SetGroup& command);
 
 }  // namespace clusterkit

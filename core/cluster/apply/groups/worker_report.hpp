@@ -1,4 +1,5 @@
-// What a worker's report would do. The leader asks before it proposes one: most reports only renew a lease.
+// Predicts the effect of a worker's report. The leader checks it before it proposes one, because most reports
+// only renew a lease.
 #pragma once
 
 #include <optional>
@@ -8,15 +9,16 @@
 
 namespace clusterkit {
 
-// Why apply would refuse it; none: it would not.
+// Returns why apply would refuse the report, or nullopt if it would not.
 std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorker& report);
-// Null unless the worker has this run, and so a lease.
+// Returns the worker if it has the report's run, and therefore a lease. Otherwise returns null.
 const WorkerRecord* findRun(const ClusterState& state, const ReportWorker& report);
-// Whether it joins, changes its worker or releases a grant.
+// Returns whether the report joins a worker, changes one, or releases a grant.
 bool isNews(const ClusterState& state, const ReportWorker& report);
-// Only with releases that count, and that fit one command. The worker repeats the rest.
+// Returns the report with only those releases that take effect and fit into one command. The worker sends the
+// rest again.
 ReportWorker forTheLog(const ClusterState& state, ReportWorker report);
-// The worker is told to stop its work.
+// Returns the refusal that tells an evicted worker to stop its work.
 Outcome evictedWorker(const ClusterState& state, const WorkerRecord& worker);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-// Values whose time is over are deleted.
+// Deletes the values whose TTL has passed.
 #include "cluster/apply/apply_step.hpp"
 
 namespace clusterkit {

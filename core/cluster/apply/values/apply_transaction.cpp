@@ -1,4 +1,4 @@
-// Transactions on values.
+// Applies transactions to the key-value store.
 #include <algorithm>
 #include <set>
 
@@ -66,7 +66,7 @@ class Operations {
   }
 
  private:
-  // At most one more than may be deleted, however many there are.
+  // Returns at most one key more than may still be deleted, however many match.
   std::vector<std::string> keysBelow(const ValueOperation& operation) const {
     std::uint64_t most = kMaxDeletedAtOnce - deleted_ + 1;
     if (operation.limit > 0) most = std::min(most, operation.limit);
@@ -102,7 +102,8 @@ class Operations {
   std::size_t deleted_ = 0, read_ = 0;
 };
 
-// Nobody sees the states between two operations. So a key and a version name one value, as with single writes.
+// Keeps only the net change of each key as an event, because nobody sees the states between two operations.
+// So a key and a version identify one value, as with single writes.
 void keepLastChanges(ApplyStep& step, const Savepoint& start) {
   std::set<std::string, std::less<>> seen;
   std::vector<EventBody> kept;
