@@ -1,4 +1,4 @@
-// What a Node inside a program (node.hpp) and a Client outside of all nodes (client.hpp) answer alike.
+// The result types that an embedded Node (node.hpp) and a Client (client.hpp) have in common.
 #pragma once
 
 #include <clusterkit/types.hpp>
@@ -8,7 +8,7 @@
 
 namespace clusterkit {
 
-// What became of a change that failed.
+// Says whether a failed write took effect: certainly not, or possibly.
 enum class Applied { No, Unknown };
 
 struct Partition {
@@ -24,12 +24,14 @@ struct DataValue {
   std::uint64_t version = 0;
 };
 
-// What became of a change that was tied to a version of the value.
+// The result of a conditional write.
 struct DataChange {
-  bool applied = false;       // false: the value has another version, and nothing was changed
-  std::uint64_t version = 0;  // that the value has now; not applied and 0: there is no value
+  bool applied = false;  // false: the value has another version, and nothing was changed
+  // The key's current version. It is 0 if the write was not applied and the key does not exist.
+  std::uint64_t version = 0;
 };
 
+// An item of a key listing. `size` is the length of the value in bytes.
 struct DataEntry {
   std::string key;
   std::uint64_t version = 0;

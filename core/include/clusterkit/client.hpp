@@ -1,13 +1,13 @@
-// The library for programs without a node of their own. It asks the nodes of a cluster over HTTP, and the next node when
-// one fails.
+// The client library, for programs without an embedded node. It sends HTTP requests to a node of the cluster,
+// and fails over to the next node.
 //
 //   clusterkit::Client client({"10.0.0.1:8080", "10.0.0.2:8080"});
-//   const clusterkit::Partition partition = client.getPartition("user:123");  // asks nobody: see below
-//   const auto primary = client.getPrimary(partition);                        // primary->ip, primary->services
+//   const clusterkit::Partition partition = client.getPartition("user:123");  // uses the cached map
+//   const auto primary = client.getPrimary(partition);                        // has ip and services
 //   client.setData("greeting", "hello");
 //
-// Thread-safe. What fails throws ClientError, which says whether a change may have been made. In the child of a fork() the
-// objects of this header go on with connections of their own.
+// Client is thread-safe. A failed call throws ClientError, which says whether a write may have been applied.
+// In the child of a fork(), the objects of this header continue with new connections.
 #pragma once
 
 #include <chrono>
@@ -32,12 +32,15 @@ class ClientError : public std::runtime_error {
   ClientError(std::string code, const std::string& message, Applied applied = Applied::No,
               std::optional<std::size_t> condition = {})
       : std::runtime_error(message), code_(std::move(code)), applied_(applied), condition_(condition) {}
-  // The code of the HTTP API ("no_leader", "unauthorized", ...), or "unreachable": no node answered, "bad_answer": another
-  // program did, "bad_address": what was given is no address, "bad_access": a file of ClientOptions cannot be used,
-  // "forked": the object belongs to the parent of this process.
+  // Returns an error code of the HTTP API ("no_leader", "unauthorized", ...), or one of these:
+  //   "unreachable"  no node responded
+  //   "bad_answer"   the response came from a program other than a node
+  //   "bad_address"  an address is invalid
+  //   "bad_access"   a file named in ClientOptions cannot be used
+  //   "forked"       the object belongs to the parent process
   const std::string& code() const { return code_; }
-  Applied applied() const { return applied_; }  // No for whatever only reads
-  // When a transaction was "fenced": the place of that condition, from 0.
+  Applied applied() const { return applied_; }  // always No for a read
+  // Returns the zero-based position of the failed condition if a transaction was "fenced".
   std::optional<std::size_t> condition() const { return condition_; }
 
  private:
@@ -47,18 +50,23 @@ class ClientError : public std::runtime_error {
 };
 
 struct ClientOptions {
-  Duration timeout = std::chrono::seconds(10);  // of a call with all its attempts
-  // Says who asks: a token, or a file with one, which is read for each request and so may change.
+  Duration timeout = std::chrono::seconds(10);  // limits a call, including its retries
+  // The access token, or a file that contains it. The file is read for each request, so it may change.
   std::string token = {}, tokenFile = {};
-  // PEM files. With one of them, or with addresses that begin with https://, the client speaks TLS.
-  std::string authorities = {};  // who may sign the nodes' certificates; empty: the system's authorities
-  std::string certificate = {}, key = {};  // the client's own, for nodes that want one
+  // The next three fields name PEM files. The client uses TLS if one of them is set, or if the addresses
+  // begin with https://.
+  //
+  // The CAs that may sign the nodes' certificates. If empty, the system's CAs are used.
+  std::string authorities = {};
+  // The client certificate and its private key, for nodes that require one.
+  std::string certificate = {}, key = {};
 };
 
-// What a fenced write names: Grant::fence() of worker.hpp, or Lock::fence() of lock.hpp.
+// Identifies the grant or lock on which a fenced write depends. Get it from Grant::fence() (worker.hpp) or
+// Lock::fence() (lock.hpp).
 struct WriteFence {
   std::string group;         // empty for a lock
-  std::string name;          // of the partition, or the key of the lock
+  std::string name;          // the partition's name, or the lock's key
   std::uint64_t number = 0;  // the epoch of the grant, or the index of the lock
 };
 
@@ -69,50 +77,55 @@ struct NamedValue {
 
 class Client {
  public:
-  // "host:port" or "http(s)://host[:port][/path]" of the HTTP API of one node or more. Asks nobody yet. Throws ClientError for
-  // what is no address, and for a file that cannot be used.
+  // Takes the HTTP addresses of one or more nodes, as "host:port" or "http(s)://host[:port][/path]". Sends no
+  // request. Throws ClientError if an address is invalid or a file cannot be used.
   explicit Client(std::vector<std::string> addresses, ClientOptions options = {});
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // The cluster as this client knows it. The first of these calls asks for the map and begins to follow the events on a
-  // thread of its own; all others ask nobody, and go by the last known map while no node answers. Partition::epoch tells
-  // the owners whose map is newer.
+  // These functions read the cached cluster map. The first call fetches the map and starts a thread that
+  // follows the cluster's events. Later calls send no request, and use the last known map while no node
+  // responds. Owners can compare Partition::epoch to see whose map is newer.
   Partition getPartition(std::string_view key) const;
   std::optional<ClusterNode> getPrimary(const Partition& partition) const;
   std::vector<ClusterNode> getReplicas(const Partition& partition) const;
   std::vector<ClusterNode> getNodes() const;                            // by id, ascending
   std::vector<ClusterNode> getNodes(const Partition& partition) const;  // its owners, the primary first
-  // Waits until the partition has other owners than `known` says. Nothing: it had not within `wait`.
+  // Waits until the partition's owners differ from those in `known`. Returns nullopt if `wait` elapses first.
   std::optional<Partition> waitForOwners(const Partition& known, Duration wait) const;
 
-  // Replicated values. A change returns once it is durable on a majority and applied. It is sent again when an answer is
-  // lost, and applied once. getData and listData are linearizable.
+  // These functions use the key-value store. A write returns once it is durable on a majority and applied. If
+  // its response is lost, the write is retried, and is still applied only once. getData and listData are
+  // linearizable. setData returns the new version, and getData returns nullopt if the key does not exist.
   std::uint64_t setData(const std::string& key, const std::string& bytes);
   std::optional<DataValue> getData(const std::string& key) const;
-  bool deleteData(const std::string& key);  // false: it was not there
+  bool deleteData(const std::string& key);  // returns false if the key did not exist
   std::vector<DataEntry> listData(const std::string& prefix) const;
 
-  // Compare-and-set: changes the value only while it has `expectedVersion`; 0: only while there is none.
+  // Writes only if the key has `expectedVersion` (compare-and-set). With 0, the key must not exist.
   DataChange setDataIf(const std::string& key, const std::string& bytes, std::uint64_t expectedVersion);
   DataChange deleteDataIf(const std::string& key, std::uint64_t expectedVersion);
-  // Changes the value only while the grant or the lock is held, and throws ClientError with the code "fenced" otherwise.
-  // With `expectedVersion` it is a compare-and-set, too. A delete is not applied when there is no value.
+  // Writes only while the grant or lock is held, and otherwise throws ClientError with the code "fenced".
+  // With `expectedVersion`, the write is also a compare-and-set. Deleting a missing key is reported as not
+  // applied.
   DataChange setDataFenced(const std::string& key, const std::string& bytes, const WriteFence& fence,
                            std::optional<std::uint64_t> expectedVersion = {});
   DataChange deleteDataFenced(const std::string& key, const WriteFence& fence,
                               std::optional<std::uint64_t> expectedVersion = {});
-  // What the asked node has: without a majority, too, and maybe older than what getData gives.
+  // Reads from the state of the contacted node. This works without a majority, but the value may be stale.
   std::optional<DataValue> getLocalData(const std::string& key) const;
 
-  // These four need feature level 2 in the cluster.
-  // The value is deleted when `ttl` is over, unless it is written again.
+  // The next four functions need feature level 2 in the cluster.
+  //
+  // Sets a key that expires after `ttl`, unless it is written again. Returns the new version.
   std::uint64_t setDataFor(const std::string& key, const std::string& bytes, Duration ttl);
-  // By key, with their bytes. Each page of the list is of one moment; a Watch (watch.hpp) gives all of one moment.
+  // Returns the keys with this prefix and their values, sorted by key. Each page of the list is consistent by
+  // itself; use a Watch (watch.hpp) for a consistent view of all keys.
   std::vector<NamedValue> listValues(const std::string& prefix) const;
-  std::uint64_t deletePrefix(const std::string& prefix);  // all at once; returns how many there were
-  // Throws ClientError with the code "fenced" when a condition of Transaction::ifHeld fails.
+  // Deletes all keys with this prefix atomically, and returns their number.
+  std::uint64_t deletePrefix(const std::string& prefix);
+  // Runs the transaction. Throws ClientError with the code "fenced" if a Transaction::ifHeld condition fails.
   TransactionResult transact(const Transaction& transaction);
 
  private:
@@ -121,34 +134,37 @@ class Client {
 };
 
 struct EventOptions {
-  std::optional<EventSeq>
-      since{};  // begins with the event after it; 0: with the oldest; none: with what happens next
-  std::vector<std::string> types{};  // "node_join", "partition_change", ...; none: all
+  // The reader starts after this event. With 0 it starts at the oldest event; if unset, at the next new one.
+  std::optional<EventSeq> since{};
+  std::vector<std::string> types{};  // "node_join", "partition_change", ...; empty means all
 };
 
-// The cluster's events in order, each once, whichever node dies meanwhile.
+// Reads the cluster's events in order and without duplicates, even if nodes fail.
 //
-//   clusterkit::EventReader events({"10.0.0.1:8080", "10.0.0.2:8080"}, {.types = {"node_join", "node_leave"}});
+//   clusterkit::EventReader events({"10.0.0.1:8080", "10.0.0.2:8080"},
+//                                  {.types = {"node_join", "node_leave"}});
 //   for (;;)
 //     if (const auto event = events.next(std::chrono::minutes(1))) std::cout << event->json << "\n";
 //
-// One thread at a time, but for stop().
+// Only one thread may use a reader at a time. Any thread may call stop().
 class EventReader {
  public:
-  // Without `since`, asks a node where the events stand. Throws ClientError.
+  // If `since` is unset, requests the current position from a node. Throws ClientError if that fails.
   explicit EventReader(std::vector<std::string> addresses, EventOptions options = {},
                        ClientOptions client = {});
   ~EventReader();
   EventReader(EventReader&& other) noexcept;
   EventReader& operator=(EventReader&& other) noexcept;
 
-  // Nothing: none came within `wait`. Events that the cluster no longer keeps are told as one of type "gap" with
-  // `from_seq` and `to_seq` in its json, and the next one follows it. Throws ClientError when no node answered; the next
-  // call goes on where this one was.
+  // Returns the next event, or nullopt if none arrives within `wait`. Events that the cluster no longer
+  // retains are reported as one event of type "gap", with `from_seq` and `to_seq` in its JSON; reading
+  // continues after the gap. Throws ClientError if no node responds. The next call then resumes at the same
+  // position.
   std::optional<NodeEvent> next(Duration wait);
-  // For EventOptions::since of a later run: everything up to here was told, or is of another type.
+  // Returns the position up to which all events were returned or filtered out. Pass it as EventOptions::since
+  // to resume in a later run.
   EventSeq position() const;
-  // Ends next() at once, now and from now on: it returns nothing. [any]
+  // Makes the current and all later calls of next() return nullopt immediately. Any thread may call it.
   void stop();
 
  private:

@@ -1,4 +1,5 @@
-// C++ SDK for a consensus on an outside engine. The contract is in consensus_engine.h. The class of CK_CONSENSUS adds:
+// The C++ SDK for a consensus plugin that uses an external engine. The contract is in consensus_engine.h. Add
+// these members to the class that is passed to CK_CONSENSUS:
 //
 //   EngineReport engineReport() const;
 //   static const void* extension(const char* wanted) { return sdk::engineTable<MyConsensus>(wanted); }
@@ -17,6 +18,7 @@
 
 namespace clusterkit {
 
+// The engine's status. ck_engine_status documents the fields.
 struct EngineReport {
   std::string name;
   bool quorumOutside = true;
@@ -24,19 +26,20 @@ struct EngineReport {
   std::chrono::nanoseconds failover{};
   std::uint32_t copies = 0;
   std::uint64_t usedBytes = 0, quotaBytes = 0;
-  std::optional<std::vector<std::uint64_t>> holders;  // nothing: unknown
+  std::optional<std::vector<std::uint64_t>> holders;  // the lease holders; nullopt if unknown
   std::uint32_t problem = CK_PROBLEM_NONE;
-  bool warning = false;  // CK_PROBLEM_NEARLY_FULL is always one
+  bool warning = false;  // CK_PROBLEM_NEARLY_FULL is a warning even if this is false
   std::string text;
 };
 
-// See ck_local_run.
+// Describes this run of the node. ck_local_run documents the fields.
 struct LocalRun {
   std::uint64_t boot = 0, previousBoot = 0;
   bool restored = false, rehearsal = false;
 };
 
-// From start() on. Throws Error on a host that is too old: it would count a majority of the nodes. [loop]
+// Returns the description of this run. It may be called from start() onward. Throws Error with CK_UNSUPPORTED
+// if the host is too old, because such a host would require a majority of the nodes. [loop]
 inline LocalRun localRunOf(const Host& host) {
   const auto* table = host.iface<ck_consensus_engine_host_1>(CK_CONSENSUS_ENGINE_HOST);
   ck_local_run run{};
@@ -49,7 +52,7 @@ inline LocalRun localRunOf(const Host& host) {
 
 namespace sdk {
 
-// A text that is too long is cut between two UTF-8 characters.
+// Copies `text` with a terminating zero, truncated at a UTF-8 boundary if needed. `capacity` must not be 0.
 inline void copyText(std::string_view text, char* out, std::size_t capacity) {
   std::size_t length = std::min(text.size(), capacity - 1);
   while (length > 0 && length < text.size() && (static_cast<unsigned char>(text[length]) & 0xc0U) == 0x80U)
@@ -74,7 +77,7 @@ inline void fillStatus(const EngineReport& report, ck_engine_status& out) {
   copyText(report.text, out.text, sizeof out.text);
 }
 
-// The table of T, or null when another is wanted. T is the class that CK_CONSENSUS names.
+// Returns T's engine table, or null if `wanted` names another interface. T is the class of CK_CONSENSUS.
 template <class T>
 const void* engineTable(const char* wanted) {
   static constexpr ck_consensus_engine_1 table{

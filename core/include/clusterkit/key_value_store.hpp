@@ -1,10 +1,10 @@
-// C++ SDK for a store from four functions: derive from KeyValueDatabase (key_value/database.hpp), then
-// CK_KEY_VALUE_STORE(Class, "id", "version", "summary"). The SDK does the rest of store.h, and keeps its files
-// in <data_dir>/store-<id>.
+// The C++ SDK for a storage plugin with four functions. Derive a class from KeyValueDatabase
+// (key_value/database.hpp), and export it with CK_KEY_VALUE_STORE(Class, "id", "version", "summary"). The SDK
+// implements the rest of store.h, and keeps its files in <data_dir>/store-<id>.
 //
 // The class may have a constructor that takes `const clusterkit::Setup&`, and options of its own:
 //   static constexpr ck_option options[] = {clusterkit::option("cache", ...), clusterkit::endOfOptions};
-// The names queue_limit, high_water_sync and space_retry are taken.
+// The option names queue_limit, high_water_sync and space_retry are reserved.
 #pragma once
 
 #include <algorithm>
@@ -26,7 +26,7 @@ constexpr std::size_t lengthOf(const ck_option* options) {
   return length;
 }
 
-// The options of the database, then those of every store, then the end.
+// Returns the database's options, followed by the SDK's options and the terminator.
 template <class Database>
 constexpr auto allOptionsOf() {
   constexpr const ck_option* own = [] {

@@ -1,10 +1,10 @@
-// A lock that all programs of a cluster share: at most one of them holds it at a time.
+// A distributed lock: at most one client of the cluster holds it at a time.
 //
 //   clusterkit::Lock lock({"10.0.0.1:8080", "10.0.0.2:8080"}, "jobs/backup");
 //   if (lock.acquire(std::chrono::minutes(1))) backUp(lock.index());
 //
-// A program that stands still for long may write after it has lost the lock. So show index() to whatever the lock
-// protects, and have it refuse a lower number than it has seen.
+// A process that is paused for a long time may write after it has lost the lock. Pass index() as a fencing
+// token to the protected resource, which must reject a token lower than the highest it has seen.
 #pragma once
 
 #include <chrono>
@@ -18,39 +18,45 @@
 namespace clusterkit {
 
 struct LockOptions {
-  // 1s to 48h. A holder that is silent for so long loses the lock, and others can have it after as long again.
+  // The lock expires after one TTL without renewal. Others can acquire it one TTL later. The range is 1s to
+  // 48h.
   Duration ttl = std::chrono::seconds(15);
-  std::string name = {};  // of the holder, for people
-  // The lock cannot be kept: stop what needs it before heldUntil(). Called once for each acquisition, on another thread;
-  // it must not call the lock's functions but those that are tagged [any].
+  std::string name = {};  // a human-readable name of the holder
+  // Called when the lock cannot be kept. Stop the protected work before heldUntil(). The callback runs on
+  // another thread, at most once per acquisition, and may call only the lock's functions that are tagged
+  // [any].
   std::function<void()> onLost = {};
-  // The cluster does not respond, and acquire() goes on waiting. Called once for each acquire(), on its thread.
+  // Called when the cluster does not respond and acquire() keeps waiting. The callback runs on the thread of
+  // acquire(), at most once per call.
   std::function<void(const ClientError&)> onOutage = {};
 };
 
-// One thread at a time, but for what is tagged [any]. After a fork() the parent keeps what it holds. The child's object holds
-// nothing, releases nothing, and may acquire the lock as any other program.
+// Only one thread may use a Lock at a time, except that any thread may call the functions tagged [any]. After
+// a fork(), the parent keeps the lock. The child's object holds and releases nothing, and may acquire the
+// lock like any other client.
 class Lock {
  public:
-  // Asks nobody yet. Throws ClientError for what is no address.
+  // Sends no request. Throws ClientError if an address is invalid.
   Lock(std::vector<std::string> addresses, std::string key, LockOptions options = {},
        ClientOptions client = {});
-  ~Lock();  // releases it, if a node answers soon
+  ~Lock();  // releases the lock if a node responds promptly
   Lock(const Lock&) = delete;
   Lock& operator=(const Lock&) = delete;
 
-  // Waits until nobody else holds the lock, also while the cluster does not respond. False: somebody held it all the time.
-  // Throws ClientError for a refusal, and when the cluster has not responded a few seconds after `wait`. Without a wait it
-  // tries once, for as long as ClientOptions::timeout says.
+  // Acquires the lock, waiting up to `wait`, also while the cluster does not respond. Returns false if
+  // another client held the lock for the whole time. Throws ClientError if the request is refused, or if the
+  // cluster has still not responded a few seconds after `wait`. If `wait` is zero, makes one attempt, which
+  // ClientOptions::timeout limits.
   bool acquire(Duration wait);
-  // Another program can have it at once. False: it was not held any more. Throws ClientError; then others can have it
-  // after twice the ttl.
+  // Releases the lock, so that others can acquire it immediately. Returns false if it was no longer held.
+  // Throws ClientError on failure; others can then acquire the lock after twice the TTL.
   bool release();
 
-  bool held() const;         // [any] false as soon as it cannot be kept any more
-  LogIndex index() const;    // [any] the fencing number: rises with each acquisition
-  WriteFence fence() const;  // [any] for Client::setDataFenced
-  // [any] Nobody else has the lock before, unless its key is deleted. Later after each renewal.
+  bool held() const;         // Returns false as soon as the lock can no longer be kept. [any]
+  LogIndex index() const;    // Returns the fencing token, which increases with each acquisition. [any]
+  WriteFence fence() const;  // Returns the fence to pass to Client::setDataFenced. [any]
+  // Returns the time before which no other client can hold the lock, unless its key is deleted. Each renewal
+  // extends it. [any]
   MonotonicTime heldUntil() const;
 
  private:

@@ -1,10 +1,11 @@
-// Services that programs find by name: this program registers itself, and finds others.
+// Service discovery: a program registers its own services, and finds others by name.
 //
 //   clusterkit::Services services({"127.0.0.1:8080"});
 //   services.add({.name = "web", .port = 9000, .checks = {{.http = "http://127.0.0.1:9000/health"}}});
-//   for (const clusterkit::Service& mail : services.find("mail")) std::cout << mail.address << ":" << mail.port << "\n";
+//   for (const clusterkit::Service& mail : services.find("mail"))
+//     std::cout << mail.address << ":" << mail.port << "\n";
 //
-// Thread-safe. What fails throws ClientError.
+// Services is thread-safe. A failed call throws ClientError.
 #pragma once
 
 #include <clusterkit/client.hpp>
@@ -16,22 +17,23 @@
 
 namespace clusterkit {
 
-// How the node sees that a service is well, by one of `http`, `tcp`, `ttl` and `grpc`.
+// A health check, which the node runs. Set one of `http`, `tcp`, `ttl` and `grpc`.
 struct NewCheck {
   std::string http{};  // a URL: 2xx is passing, 429 a warning
-  std::string tcp{};   // "host:port" takes a connection
-  Duration ttl{};      // the service says so itself, by report(), at least so often
+  std::string tcp{};   // a "host:port" that must accept a connection
+  Duration ttl{};      // the service must call report() at least this often
   Duration interval = std::chrono::seconds(10), timeout = std::chrono::seconds(10);
-  Duration deregisterAfter{};  // removes a service that is critical for so long; 0: never
-  // From here on: the cluster needs feature level 2 for all but `serverName` and `anyCertificate`.
-  std::string grpc{};           // "host:port" or "host:port/service": gRPC's health service says SERVING
-  bool tls = false;             // of tcp and grpc
+  Duration deregisterAfter{};  // removes a service that is critical for this long; 0 means never
+  // The remaining fields need feature level 2 in the cluster, except `serverName` and `anyCertificate`.
+  std::string grpc{};           // "host:port" or "host:port/service"; must report SERVING over gRPC
+  bool tls = false;             // uses TLS for a tcp or grpc check
   std::string serverName{};     // with TLS: the name that the certificate must have; empty: the host
-  bool anyCertificate = false;  // with TLS: whoever answers is believed
-  bool noRedirects = false;     // of http: a redirect is critical
-  // So many results in a row change the status; 0: the first does. Without failuresBeforeWarning, failures give no warning.
+  bool anyCertificate = false;  // with TLS: skips the verification of the certificate
+  bool noRedirects = false;     // with http: treats a redirect as critical
+  // The status changes after this many consecutive results; with 0, after the first. If failuresBeforeWarning
+  // is 0, failures cause no warning status.
   std::uint32_t successesBeforePassing = 0, failuresBeforeWarning = 0, failuresBeforeCritical = 0;
-  std::uint32_t outputBytes = 0;  // that are kept of what the check says; 0: 4096
+  std::uint32_t outputBytes = 0;  // how much of the check's output is kept; 0 means 4096
 };
 
 struct NewService {
@@ -41,7 +43,7 @@ struct NewService {
   std::uint16_t port = 0;
   std::vector<std::string> tags{};
   std::map<std::string, std::string> meta{};
-  std::vector<NewCheck> checks{};  // none: it is well while its node is
+  std::vector<NewCheck> checks{};  // without checks, the service is healthy while its node is
 };
 
 enum class ServiceStatus : std::uint8_t { Passing, Warning, Critical };
@@ -57,21 +59,24 @@ struct Service {
 
 class Services {
  public:
-  // "host:port" of nodes, first the one beside this program: services belong to it, and it checks them. The others are
-  // asked only for services of the cluster, when it does not answer.
+  // Takes the "host:port" addresses of nodes. The first must be the local node, which owns this program's
+  // services and runs their checks. The others are used only to find services when the first does not
+  // respond.
   explicit Services(std::vector<std::string> addresses, ClientOptions options = {});
   ~Services();
   Services(const Services&) = delete;
   Services& operator=(const Services&) = delete;
 
-  void add(const NewService& service);                               // or replaces the one with this id
-  bool remove(const std::string& name, const std::string& id = "");  // false: it was not there
-  // Of a service whose only check with a time to live is meant.
+  // Registers the service, or replaces the one with the same id.
+  void add(const NewService& service);
+  // Deregisters the service. Returns false if it was not registered.
+  bool remove(const std::string& name, const std::string& id = "");
+  // Reports the status of the service's TTL check. The service must have exactly one such check.
   void report(const std::string& name, ServiceStatus status, const std::string& note = "",
               const std::string& id = "");
 
   enum class Want : std::uint8_t { Passing, All };
-  // By node, then by id.
+  // Returns the matching instances of the service, sorted by node and then by id.
   std::vector<Service> find(const std::string& name, const std::vector<std::string>& tags = {},
                             Want want = Want::Passing) const;
 

@@ -1,12 +1,14 @@
-// A store of your own, spread over the nodes of the cluster, that loses nothing it has acknowledged. You give four
-// functions and keep the data; this keeps the rules of clients/cpp/sharding/protocol.md: who writes where, who copies what from
-// whom, and when a copy may be dropped. The cluster needs `rebalance.handoff = safe`.
+// Distributes an application's own store over the cluster's nodes without losing acknowledged writes. The
+// application keeps the data and provides four functions. The library implements
+// clients/cpp/sharding/protocol.md, which decides where writes go, which store copies from which, and when a
+// copy may be dropped. The cluster needs `rebalance.handoff = safe`.
 //
-//   clusterkit::ShardedStore store(node, {.keep = ..., .read = ..., .copy = ..., .drop = ...}, {.service = "kv"});
+//   clusterkit::ShardedStore store(node, {.keep = ..., .read = ..., .copy = ..., .drop = ...},
+//                                  {.service = "kv"});
 //   store.start(clusterkit::StoreHistory::Incomplete);
 //   store.set("user:1", "Ann");  // returns once every owner of the key has it
 //
-// Thread-safe. What other stores ask comes to your server under `path`; give it to answer().
+// ShardedStore is thread-safe. Other stores send requests to your server at `path`; pass them to answer().
 #pragma once
 
 #include <chrono>
@@ -22,63 +24,70 @@ namespace clusterkit {
 
 // Orders the writes of one key.
 struct WriteVersion {
-  std::uint64_t epoch = 0;   // of the partition
-  std::uint64_t number = 0;  // used once in it
-  std::string writer;        // of clients that write to all owners themselves; empty: a primary
+  std::uint64_t epoch = 0;   // the partition's epoch
+  std::uint64_t number = 0;  // used only once within the epoch
+  std::string writer;        // identifies a client that writes to all owners itself; empty for a primary
 
   friend auto operator<=>(const WriteVersion&, const WriteVersion&) = default;
 };
 
 struct VersionedValue {
   WriteVersion version;
-  std::optional<std::string> bytes;  // none: deleted. Keep that like any other value
+  std::optional<std::string> bytes;  // nullopt marks a deleted key; store it like any other value
 
   friend bool operator==(const VersionedValue&, const VersionedValue&) = default;
 };
 
-// `keep`, `read` and `drop` run on one thread of the library's own, one at a time. A call that takes three seconds
-// makes the store count as dead. `copy` runs on up to four other threads, beside them, for as long as it takes.
-// What they throw is logged. What `keep` and `read` throw for a call of this store, that call throws, too.
-// Each partition has one deleted key of the library's own, "clusterkit.mark.N": keep it like any other.
+// The application's storage functions. `keep`, `read` and `drop` run one at a time on a thread of the
+// library. If a call takes three seconds, the store is considered dead. `copy` runs concurrently on up to
+// four other threads, without a time limit.
+//
+// Exceptions are logged. If `keep` or `read` throws while serving a call of this store, that call throws too.
+//
+// The library writes one deleted key per partition, "clusterkit.mark.N". Store it like any other key.
 struct StoreFunctions {
-  // Keeps the value if its version is higher than that of the value that is there.
+  // Stores the value if its version is higher than that of the stored value.
   std::function<void(std::uint32_t partition, const std::string& key, const VersionedValue& value)> keep;
+  // Returns the stored value with its version, or nullopt if nothing is stored for the key.
   std::function<std::optional<VersionedValue>(std::uint32_t partition, const std::string& key)> read;
-  // Brings everything that the store beside `from` has of the partition, each value as `keep` would. False or an
-  // exception: not everything came, and it is tried again.
+  // Copies the whole partition from the store at node `from`, and stores each value as `keep` would. It must
+  // return false or throw if the copy is incomplete; the library then retries.
   std::function<bool(std::uint32_t partition, const ClusterNode& from)> copy;
-  // The partition belongs to others now, and they have everything.
+  // Deletes the partition's data. It is called when the partition has other owners that have all of the data.
   std::function<void(std::uint32_t partition)> drop;
 };
 
 struct StoreOptions {
-  std::string service;  // its address in ClusterNode::services is where others reach this store
+  // The name of the service whose address in ClusterNode::services other stores use to reach this store.
+  std::string service;
   std::string path = "/clusterkit/store";
-  Duration timeout =
-      std::chrono::seconds(10);  // of a read or write; longer than it takes to notice a dead node
-  // In place of HTTP to `service`: sends `request` to the store beside that node and returns what its answer() gave;
-  // nothing or an exception when nobody answered. Called on several threads.
+  // The time limit of a read or write. It should be longer than the detection of a failed node takes.
+  Duration timeout = std::chrono::seconds(10);
+  // Replaces HTTP to `service` as the transport. Sends `request` to the store at node `to`, and returns the
+  // result of that store's answer(). Returns nullopt or throws if there is no response. Several threads call
+  // it.
   std::function<std::optional<std::string>(const ClusterNode& to, const std::string& request)> send = {};
-  // For a node that is a process of its own: who asks it, and TLS, as in ClientOptions.
+  // The token and TLS files for a node that runs as a separate process, as in ClientOptions.
   std::string token = {}, tokenFile = {}, authorities = {}, certificate = {}, key = {};
-  bool https = false;  // the other stores speak TLS, too: with the same files, and never with the token
-  // A file of the library's own, on the disk that has the data and not in its backups. With it the library knows by itself
-  // whether the store has lost anything. Its folder must exist.
+  // If true, requests to other stores also use TLS with the same files. They never carry the token.
+  bool https = false;
+  // A file in which the library records its state, so that it can detect whether the store has lost data. Put
+  // it on the same disk as the data, and exclude it from backups. Its directory must exist.
   std::string historyFile = {};
-  // Gets each line of the store's log, on the thread of `keep`; must not throw. Without it the lines go to the log of a
-  // node in this process, or to standard error.
+  // Receives each line of the store's log, on the thread of `keep`, and must not throw. If unset, the lines
+  // go to the log of an embedded node, or to standard error.
   std::function<void(const std::string& line)> log = {};
 };
 
-// Has the store every write that it ever took? A store in memory has not after a restart, and neither has one
-// whose disk was wiped or comes from a backup.
+// Says whether the store still has every write that it ever accepted. An in-memory store is Incomplete after
+// a restart, and so is a store whose disk was wiped or restored from a backup.
 enum class StoreHistory : std::uint8_t {
   Complete = 1,
   Incomplete = 2,
-  FromFile = 3,  // for a store on disk: StoreOptions::historyFile tells
+  FromFile = 3,  // for a store on disk: StoreOptions::historyFile decides
 };
 
-// Nothing was read. A write: see applied().
+// A call of a store failed. For a write, applied() says whether it may have taken effect.
 class StoreError : public NodeError {
  public:
   using NodeError::NodeError;
@@ -86,26 +95,28 @@ class StoreError : public NodeError {
 
 class ShardedStore {
  public:
-  // `node` is started and outlives this object.
+  // Uses an embedded node, which must be started and must outlive this object.
   ShardedStore(Node& node, StoreFunctions functions, StoreOptions options);
-  // Beside a node that is a process of its own: the address of its HTTP API. Throws StoreError when none answers.
+  // Uses a node that runs as a separate process, at this HTTP address. Throws StoreError if it does not
+  // respond.
   ShardedStore(const std::string& nodeAddress, StoreFunctions functions, StoreOptions options);
   ~ShardedStore();
   ShardedStore(const ShardedStore&) = delete;
   ShardedStore& operator=(const ShardedStore&) = delete;
 
-  // Returns once the cluster has accepted this start; nothing is read or written before. Throws StoreError when
-  // `limit` is over, when the cluster has another `handoff`, or when the data is of another cluster.
+  // Starts the store, and returns once the cluster has accepted the start. No read or write happens before
+  // that. Throws StoreError if `limit` elapses, if `handoff` is not safe, or if the data belongs to another
+  // cluster.
   void start(StoreHistory history, Duration limit = std::chrono::seconds(30));
 
-  // The node that these work at now; none: nobody serves the key, and the partition waits for an owner.
+  // Returns the node that currently serves the key, or nullopt while its partition waits for an owner.
   std::optional<ClusterNode> primaryOf(const std::string& key) const;
-  // Only at the primary of the key; elsewhere they throw NotPrimary. Linearizable.
+  // These operations are linearizable. They work only at the key's primary, and throw NotPrimary elsewhere.
   void set(const std::string& key, const std::string& bytes);
   void remove(const std::string& key);
   std::optional<std::string> get(const std::string& key);
 
-  // The answer to a request of another store: the body of POST `path`.
+  // Handles a request of another store. Takes the body of POST `path`, and returns the body of the response.
   std::string answer(const std::string& request);
 
  private:
@@ -113,7 +124,8 @@ class ShardedStore {
   std::unique_ptr<Parts> parts_;
 };
 
-// This node does not serve the key: ask that one, or a moment later when there is none.
+// Thrown when this node does not serve the key. Send the request to primary(), or retry shortly if that is
+// unset.
 class NotPrimary : public StoreError {
  public:
   explicit NotPrimary(std::optional<ClusterNode> primary);

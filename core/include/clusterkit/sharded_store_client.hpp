@@ -1,10 +1,11 @@
-// A client that reads and writes at all owners of a key itself, with no server in between: the same promises as
-// ShardedStore (sharded_store.hpp), for stores that serve under its `path`. It needs no node in its process.
+// A client that reads and writes directly at all owners of a key. It gives the same guarantees as
+// ShardedStore (sharded_store.hpp), and works with stores that serve requests at `path`. It needs no embedded
+// node.
 //
 //   clusterkit::ShardedStoreClient client({"127.0.0.1:8080", "127.0.0.1:8081"}, {.service = "kv"});
 //   client.set("user:1", "Ann");
 //
-// One thread at a time. Every call throws StoreError when the owners did not answer in time.
+// Only one thread may use a client at a time. A call throws StoreError if the owners do not respond in time.
 #pragma once
 
 #include <clusterkit/sharded_store.hpp>
@@ -16,17 +17,18 @@
 namespace clusterkit {
 
 struct ShardedStoreClientOptions {
-  std::string service;  // of the stores, as in StoreOptions
+  std::string service;  // the stores' service name, as in StoreOptions
   std::string path = "/clusterkit/store";
   Duration timeout = std::chrono::seconds(10);
-  // Who asks the nodes, and TLS, as in ClientOptions.
+  // The token and TLS files for requests to the nodes, as in ClientOptions.
   std::string token = {}, tokenFile = {}, authorities = {}, certificate = {}, key = {};
-  bool https = false;  // the stores speak TLS, too: with the same files, and never with the token
+  // If true, requests to the stores also use TLS with the same files. They never carry the token.
+  bool https = false;
 };
 
 class ShardedStoreClient {
  public:
-  // The HTTP addresses of some nodes; any of them tells who owns what.
+  // Takes the HTTP addresses of one or more nodes. Any of them can provide the partition map.
   ShardedStoreClient(std::vector<std::string> nodes, ShardedStoreClientOptions options);
   ~ShardedStoreClient();
   ShardedStoreClient(const ShardedStoreClient&) = delete;

@@ -1,5 +1,5 @@
-/* Optional, by iface() of a store component: which named values it holds. With it, a node that changes its store takes
- * all of them along, and not only those that it knows of. */
+/* An optional interface, returned by iface() of a store component, that lists its named values. A node that
+ * changes its storage plugin uses it to copy all named values, and not only those that the node knows. */
 #ifndef CLUSTERKIT_STORE_NAMES_H
 #define CLUSTERKIT_STORE_NAMES_H
 
@@ -9,7 +9,8 @@
 
 typedef struct ck_store_names_1 {
   uint32_t size, flags;
-  /* Result payload: every name once, each ended by a zero byte, in any order; sees every submit before it. [loop] */
+  /* Completes `token` with a payload that has every name once, zero-terminated, in any order. The result
+   * reflects every earlier submit. [loop] */
   void (*list)(void* self, ck_token token) CK_NOEXCEPT;
 } ck_store_names_1;
 

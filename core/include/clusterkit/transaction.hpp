@@ -1,4 +1,4 @@
-// Several changes of values that happen together or not at all: Client::transact of client.hpp.
+// Atomic changes of several keys. Run a transaction with Client::transact (client.hpp).
 //
 //   const auto result = client.transact(clusterkit::Transaction()
 //                                           .ifVersion("from", from->version)
@@ -20,14 +20,15 @@ namespace clusterkit {
 
 struct WriteFence;
 
-// At most 128 conditions and 128 operations. It can be sent any number of times.
+// Builds a transaction of at most 128 conditions and 128 operations. It can be sent any number of times.
 class Transaction {
  public:
   // All conditions must hold before the first operation.
-  Transaction& ifVersion(const std::string& key, std::uint64_t version);  // 0: there is no value
+  // with 0, the key must not exist
+  Transaction& ifVersion(const std::string& key, std::uint64_t version);
   Transaction& ifExists(const std::string& key);
   Transaction& ifAbsent(const std::string& key);
-  Transaction& ifHeld(const WriteFence& fence);  // of a lock or a grant
+  Transaction& ifHeld(const WriteFence& fence);  // the lock or grant must still be held
 
   // Operations run in this order, and each sees the ones before it.
   Transaction& put(const std::string& key, const std::string& bytes, std::optional<Duration> ttl = {});
@@ -43,15 +44,15 @@ class Transaction {
 
 struct TransactionResult {
   struct Operation {
-    std::uint64_t version = 0;         // of put and get; 0: get has found no value
+    std::uint64_t version = 0;         // set by put and get; 0 if get found no key
     std::uint64_t deleted = 0;         // how many values remove or removePrefix has deleted
-    std::optional<std::string> bytes;  // of get
+    std::optional<std::string> bytes;  // set by get
   };
 
-  bool applied = false;             // false: a condition on a value has failed, and nothing was changed
-  std::size_t failedCondition = 0;  // then its place among the conditions, from 0
+  bool applied = false;             // false if a condition on a key failed; nothing was changed
+  std::size_t failedCondition = 0;  // the zero-based position of that condition
   LogIndex index;                   // the version of all values that were put
-  std::vector<Operation> results;   // in their order
+  std::vector<Operation> results;   // one per operation, in the same order
 };
 
 }  // namespace clusterkit

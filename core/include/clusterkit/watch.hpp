@@ -1,4 +1,4 @@
-// The values of a key or a prefix, and then each change, whichever node dies meanwhile.
+// Watches a key or a prefix. A watch returns the current values and then every change, even if nodes fail.
 //
 //   auto watch = clusterkit::Watch::ofPrefix({"10.0.0.1:8080", "10.0.0.2:8080"}, "config/");
 //   std::map<std::string, std::string> config;
@@ -18,9 +18,10 @@ namespace clusterkit {
 
 struct WatchedChange {
   enum class Kind : std::uint8_t {
-    Reset,    // forget all values: comes first, and again whenever the cluster cannot tell each change
-    Present,  // a value that is there
-    Synced,   // now you have all values
+    // Discard all cached values. This comes first, and again whenever the cluster cannot replay every change.
+    Reset,
+    Present,  // an existing key, as part of the initial listing
+    Synced,   // the listing is complete
     Set,
     Deleted,
   };
@@ -28,16 +29,17 @@ struct WatchedChange {
   Kind kind = Kind::Reset;
   std::string key, bytes;
   std::uint64_t version = 0;
-  bool expired = false;  // deleted because its ttl was over
+  bool expired = false;  // the key was deleted because its TTL expired
 
-  // Keeps a copy of the watched values, by key.
+  // Applies this change to `values`, the caller's copy of the watched keys.
   void applyTo(std::map<std::string, std::string>& values) const;
 };
 
-// One thread at a time, but for stop(). In the child of a fork() it goes on where the parent was.
+// Only one thread may use a Watch at a time. Any thread may call stop(). In the child of a fork(), the watch
+// continues from the parent's position.
 class Watch {
  public:
-  // Both ask for the first values. They throw ClientError.
+  // Both functions request the initial values, and throw ClientError if that fails.
   static Watch ofKey(const std::vector<std::string>& addresses, const std::string& key,
                      const ClientOptions& client = {});
   static Watch ofPrefix(const std::vector<std::string>& addresses, const std::string& prefix,
@@ -46,9 +48,10 @@ class Watch {
   Watch(Watch&& other) noexcept;
   Watch& operator=(Watch&& other) noexcept;
 
-  // Nothing: none came within `wait`. Throws ClientError when no node answered; the next call goes on where this one was.
+  // Returns the next change, or nullopt if none arrives within `wait`. Throws ClientError if no node
+  // responds. The next call then resumes at the same position.
   std::optional<WatchedChange> next(Duration wait);
-  // Ends next() at once, now and from now on: it returns nothing. [any]
+  // Makes the current and all later calls of next() return nullopt immediately. Any thread may call it.
   void stop();
 
  private:

@@ -1,12 +1,13 @@
-// A worker of a group: the cluster spreads the group's partitions over all its workers, each on exactly one.
+// A worker of a group. The cluster distributes the group's partitions, and grants each to one worker.
 //
 //   clusterkit::Worker worker({"10.0.0.1:8080", "10.0.0.2:8080"}, "mail",
 //                             {.partitions = 16,
 //                              .gained = [&](const clusterkit::Grant& grant) { start(grant.partition); },
 //                              .lost = [&](const clusterkit::Grant& grant) { stop(grant.partition); }});
 //
-// A program that stands still for long may write after it has lost a partition. So write with Grant::fence(), or show
-// the epoch to whatever is written to, and have it refuse a lower one than it has seen.
+// A process that is paused for a long time may write after it has lost a partition. Write with
+// Grant::fence(), or pass the epoch to the protected resource, which must reject an epoch lower than the
+// highest it has seen.
 #pragma once
 
 #include <chrono>
@@ -22,64 +23,72 @@ namespace clusterkit {
 
 class GrantLease;
 
-// One partition for this worker. Any thread; a copy may outlive the worker. The child of a fork() hears of no renewal, so
-// there held() and heldUntil() throw ClientError with the code "forked". fence() works.
+// This worker's right to work on one partition. Any thread may use a Grant, and a copy may outlive the
+// Worker. The child of a fork() sees no renewals, so there held() and heldUntil() throw ClientError with the
+// code "forked"; fence() still works.
 struct Grant {
   std::string group;
   std::string partition;  // "partition-7", or the name of a task
   Epoch epoch;            // every later grant of the partition has a higher one
   std::shared_ptr<GrantLease> lease = {};
 
-  // False as soon as the work has to end, and then for good. It asks nobody, and reads the clock.
+  // Returns false as soon as the work must stop, and always after that. Reads the clock, and sends no
+  // request.
   bool held() const;
-  // No other worker has the partition before, unless `lost` has returned. Later after each renewal.
+  // Returns the time before which no other worker can hold the partition, unless `lost` has returned. Each
+  // renewal extends it.
   MonotonicTime heldUntil() const;
-  // For Client::setDataFenced. It counts until `lost` has returned, or the lease is over.
+  // Returns the fence for Client::setDataFenced. It is valid until `lost` returns or the lease expires.
   WriteFence fence() const { return {group, partition, epoch.value}; }
 };
 
 struct WorkerOptions {
-  std::uint32_t partitions =
-      0;                // makes the group if there is none; 0: the group must exist, and may have tasks
-  std::string id = {};  // empty: a new one, which begins with the name of the host
-  Duration ttl = std::chrono::seconds(10);  // 1s to the group's max_ttl
+  // If the group does not exist, it is created with this many partitions. With 0 the group must exist, and
+  // may be a group of tasks.
+  std::uint32_t partitions = 0;
+  std::string id = {};                      // if empty, an id is generated that begins with the host name
+  Duration ttl = std::chrono::seconds(10);  // lease duration: 1s to the group's max_ttl
   std::uint32_t weight = 1;
-  std::string address = {}, zone = {};  // for routers: "host:port", and any text
+  std::string address = {}, zone = {};  // shown to routers: a "host:port", and any text
 
-  // The callbacks of one partition run one after the other. Those of different partitions run at the same time, on as many
-  // threads as they need, and hold up no renewal.
+  // The callbacks of one partition run sequentially. Those of different partitions run concurrently, on as
+  // many threads as needed, and never delay a lease renewal.
   //
-  // Begins the work, or does it while Grant::held(). After an exception `lost` is called, and `gained` again
-  // after a pause that grows.
+  // Starts the work, or performs it while Grant::held() is true. If it throws, `lost` is called, and `gained`
+  // is retried with increasing backoff.
   std::function<void(const Grant&)> gained = {};
-  // Ends the work. When it returns or throws, the partition is released. When the lease cannot be renewed, a fifth of
-  // the ttl is left for it.
+  // Stops the work. The partition is released when the callback returns or throws. If the lease cannot be
+  // renewed, the callback has 20 % of the TTL to finish.
   std::function<void(const Grant&)> lost = {};
-  // Tells once why the worker has no lease or is refused, and of each exception of a callback ("callback_failed"). The
-  // worker goes on asking. Without it, a line goes to standard error.
+  // Called once with the reason when the worker has no lease or is refused, and for each exception of a
+  // callback (code "callback_failed"). The worker keeps retrying. If unset, errors are written to standard
+  // error.
   std::function<void(const ClientError&)> onError = {};
 };
 
-// Thread-safe. After a fork() the worker stays with the parent. In the child leave() and the destructor do nothing, and
-// grants() and setLoad() throw ClientError with the code "forked".
+// Worker is thread-safe. After a fork(), the worker belongs to the parent. In the child, leave() and the
+// destructor do nothing, and grants() and setLoad() throw ClientError with the code "forked".
 class Worker {
  public:
-  // Joins the group. Throws ClientError when the cluster refuses that, or has not responded within `client.timeout`.
-  // While another process has the id, it returns and joins later. Callbacks may begin before it has returned.
+  // Joins the group. Throws ClientError if the cluster refuses, or does not respond within `client.timeout`.
+  // If another process is using the id, the constructor returns and the worker joins later. Callbacks may
+  // start before the constructor returns.
   Worker(std::vector<std::string> addresses, std::string group, WorkerOptions options,
          ClientOptions client = {});
-  ~Worker();  // leaves; not from a callback
+  ~Worker();  // leaves the group; must not run in a callback
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
 
-  // A graceful leave, for good: returns when all `lost` have returned and the cluster knows. If no node responds, that goes
-  // to onError, and the partitions move when the lease is over. In a callback it only begins the leave.
+  // Leaves the group gracefully and permanently. Returns when all `lost` callbacks have returned and the
+  // cluster has been informed. If no node responds, the error goes to onError, and the partitions move when
+  // the lease expires. Inside a callback, this function only starts the leave.
   void leave();
 
   const std::string& id() const;
-  std::vector<Grant> grants() const;  // those that are held, by partition
-  // 0 to 1e18, in any unit that all workers of the group use; throws ClientError for another number. It is reported until
-  // the next call, and counts only for a partition that is held.
+  std::vector<Grant> grants() const;  // returns the held grants, sorted by partition
+  // Sets the partition's load, in any unit that all workers of the group share. Throws ClientError unless it
+  // is between 0 and 1e18. The load is reported until the next call, and applies only while the partition is
+  // held.
   void setLoad(const std::string& partition, double load);
 
  private:

@@ -1,4 +1,4 @@
-// A submitted batch with its own copies of everything.
+// A submitted batch. It owns copies of all its data, so it can be passed to the store's thread.
 #pragma once
 
 #include <clusterkit/key_value/records.hpp>
@@ -13,11 +13,11 @@ namespace clusterkit::key_value {
 struct Batch {
   struct Entry {
     std::uint64_t index, term;
-    std::string record;  // not yet sealed
+    std::string record;  // encoded, but still without its checksum
   };
   struct NamedValue {
     std::string name;
-    std::optional<std::string> value;  // nothing = delete
+    std::optional<std::string> value;  // nullopt deletes the value
   };
 
   // `log` is the log before the batch.
@@ -48,7 +48,7 @@ struct Batch {
   std::uint64_t truncateFrom, compactTo;
   std::vector<Entry> entries;
   std::vector<NamedValue> values;
-  std::uint64_t size = sizeof(Batch);  // the memory that it takes, for the limit of the queue
+  std::uint64_t size = sizeof(Batch);  // bytes of memory, counted against queue_limit
 };
 
 }  // namespace clusterkit::key_value

@@ -1,5 +1,5 @@
-// The store as the node loop sees it. It checks every call, answers term_at from the log's shape, and leaves
-// all work with the database to the store's thread.
+// The part of the store that runs on the node loop. It validates every call, serves term_at from the LogShape
+// in memory, and passes all database work to the store's thread.
 #pragma once
 
 #include <algorithm>
@@ -64,7 +64,7 @@ class DatabaseStore : public Store {
     }
     if (logIsBeingReplaced() &&
         (batch.truncate_from != 0 || batch.entry_count != 0 || batch.compact_to != 0)) {
-      owesWritable_ = true;  // the log's shape is known again when the snapshot is in
+      owesWritable_ = true;  // the log's shape is unknown until the snapshot is installed
       return CK_AGAIN;
     }
     if (const ck_status admitted = writer_->admits(); admitted != CK_OK) return admitted;
@@ -203,7 +203,7 @@ class DatabaseStore : public Store {
     Result result{};
   };
 
-  // fn on the loop, unless this object is gone by then. [any]
+  // Runs `fn` on the node loop, unless this object has been destroyed by then. [any]
   template <class F>
   void onLoop(F fn) {
     host_.post([alive = std::weak_ptr<int>(alive_), fn = std::move(fn)] {
@@ -220,7 +220,7 @@ class DatabaseStore : public Store {
   std::function<void(const ck_error&)> failing(ck_token token) const {
     return [host = host_, token](const ck_error& why) { host.fail(token, why); };
   }
-  // fn answers the token as its last act, or throws.
+  // Wraps `fn`, which must either complete the token as its last step or throw.
   template <class F>
   Task taskFor(ck_token token, F fn) const {
     return {once(std::move(fn)), failing(token)};
@@ -230,7 +230,7 @@ class DatabaseStore : public Store {
     host_.complete(token, CK_OK, size, 0, Buffer::of(std::move(bytes)));
   }
 
-  // Nothing completes inside the call that started it.
+  // Fails the token in a later turn, because no operation may complete inside the call that started it.
   void refuse(ck_token token, ck_status status, const std::string& why) {
     host_.post([host = host_, token, error = makeError(status, why)] { host.fail(token, error); });
   }
@@ -308,14 +308,14 @@ class DatabaseStore : public Store {
   const Writer::Limits limits_;
   const ck_store_host_1* upcalls_ = nullptr;
 
-  // The store's thread only.
+  // Only the store's thread uses these three members.
   StoreFolder folder_;
   Journal journal_;
   Snapshots snapshots_;
 
   State state_ = State::idle;
   std::uint64_t lastSeq_ = 0, lastHandle_ = 0;
-  LogShape shape_;  // after every submitted batch
+  LogShape shape_;  // includes all submitted batches, durable or not
   Incoming incoming_;
   std::vector<Install> installing_;
   bool owesWritable_ = false;

@@ -1,5 +1,5 @@
-// The few files that the SDK keeps beside the database. A failure throws Error: CK_NO_SPACE when the disk is
-// full, else CK_IO. New files get mode 0600, folders 0700.
+// Access to the files that the SDK keeps next to the database. A failure throws Error, with CK_NO_SPACE if
+// the disk is full and CK_IO otherwise. New files get mode 0600, and new directories 0700.
 #pragma once
 
 #include <fcntl.h>
@@ -38,7 +38,7 @@ class File {
   File& operator=(const File&) = delete;
   ~File() { ::close(fd_); }
 
-  // The beginning of the file.
+  // Reads up to `max` bytes from the start of the file.
   std::string read(std::size_t max) const {
     std::string bytes(max, '\0');
     const std::size_t size = checked("read", [&] { return ::pread(fd_, bytes.data(), max, 0); });
@@ -59,7 +59,7 @@ class File {
   void sync() {
     checked("sync", [&] { return ::fsync(fd_); });
   }
-  // False when another descriptor, of this process or another, holds the lock.
+  // Takes an exclusive lock. Returns false if another descriptor, in any process, holds it.
   bool tryLock() {
     if (::flock(fd_, LOCK_EX | LOCK_NB) == 0) return true;
     if (errno != EWOULDBLOCK) throwErrno("lock", path_);
@@ -80,7 +80,7 @@ class File {
   int fd_;
 };
 
-// Makes the names in it durable.
+// Makes the directory's entries durable.
 inline void syncFolder(const std::filesystem::path& folder) { File(folder, O_RDONLY | O_DIRECTORY).sync(); }
 
 inline void makeFolder(const std::filesystem::path& folder) {
@@ -88,18 +88,19 @@ inline void makeFolder(const std::filesystem::path& folder) {
   syncFolder(folder.parent_path());
 }
 
-// Bytes that this process may still write to the folder's disk.
+// Returns how many bytes this process may still write to the directory's file system.
 inline std::uint64_t roomIn(const std::filesystem::path& folder) {
   const std::filesystem::space_info space = std::filesystem::space(folder);
   if (space.capacity == 0) return UINT64_MAX;  // the file system does not tell
   return ::geteuid() == 0 ? space.free : space.available;
 }
 
-// Keeps a second opener out of a folder while it lives. The file "lock" holds the pid.
+// Locks a directory for the lifetime of this object, and writes the pid to the file "lock". The constructor
+// throws Error with CK_CONFLICT if the directory is already locked.
 class FolderLock {
  public:
   explicit FolderLock(const std::filesystem::path& folder) : file_(folder / "lock", O_RDWR | O_CREAT) {
-    constexpr std::size_t length = 32;  // always the same, so that no digit of an earlier holder is left
+    constexpr std::size_t length = 32;  // fixed, so that it overwrites the previous pid completely
     if (!file_.tryLock()) {
       const std::string holder = file_.read(length);
       throw Error(CK_CONFLICT, folder.string() + " is in use by another process (pid " +

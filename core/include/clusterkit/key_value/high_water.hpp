@@ -1,10 +1,10 @@
-// The high-water mark: a copy, outside the database, of what the last acknowledged transaction left behind.
-// Many databases drop the end of a damaged write-ahead log without a word. A database that falls short of the
-// mark has lost acknowledged work.
+// The high-water mark records, outside the database, the state after the last acknowledged transaction. Many
+// databases silently drop the tail of a damaged write-ahead log. A database that is behind the mark has lost
+// acknowledged writes.
 //
-// The file has two slots of 512 bytes, written in turn, so that a torn write leaves the one before. The mark
-// goes to the page cache before each acknowledgement and is synced later: a second sync for each commit would
-// halve the rate.
+// The file has two slots of 512 bytes that are written alternately, so a torn write leaves the previous mark
+// intact. The mark is written to the page cache before each acknowledgement and synced later, because a
+// second sync per commit would halve the throughput.
 #pragma once
 
 #include <clusterkit/key_value/files.hpp>
@@ -20,8 +20,9 @@
 namespace clusterkit::key_value {
 
 struct Mark {
-  std::uint64_t step = 0;   // 0: the store has never been opened to the end
-  std::uint64_t index = 0;  // the end of the log or the snapshot; in a repair, the end that it must reach
+  std::uint64_t step = 0;  // the transaction's number; 0 if no open has ever completed
+  // the last index of the log or snapshot; during a repair, the index to reach
+  std::uint64_t index = 0;
   ck_hard_state hard{};
   std::uint64_t valueSum = 0;
 };
@@ -29,7 +30,7 @@ struct Mark {
 class HighWater {
  public:
   struct Found {
-    std::optional<Mark> mark;  // nothing: the file is missing, or no slot can be read
+    std::optional<Mark> mark;  // nullopt if the file is missing or no slot is readable
     bool slotDamaged = false;
   };
 
@@ -63,7 +64,7 @@ class HighWater {
     file_.emplace(path_, O_WRONLY);
   }
 
-  // Only after create.
+  // Writes the mark without syncing it. create() must have been called.
   void write(const Mark& mark) {
     file().write(nextOffset_, slotOf(mark));
     nextOffset_ = slotBytes - nextOffset_;

@@ -1,5 +1,6 @@
-// Log, hard state, named values and the choice of the newest snapshot, as records. Changes gather in the
-// overlay, and commit writes them as one transaction. The store's thread only.
+// Stores the log, the hard state, the named values and the reference to the newest snapshot as records.
+// Changes accumulate in the overlay, and commit() writes them as one transaction. Only the store's thread may
+// use it.
 #pragma once
 
 #include <algorithm>
@@ -28,7 +29,8 @@ class Journal {
 
   explicit Journal(StoreFolder& folder) : folder_(folder), records_(folder.database()) {}
 
-  // Verifies everything, and leaves a whole store behind that knows how far it has to be repaired.
+  // Opens the store, verifies all records, and drops damaged ones. Afterwards the store is consistent, and
+  // records the index up to which it needs repair. On failure, closes the directory and throws Error.
   Recovered open() {
     try {
       return openAndRepair();
@@ -66,7 +68,7 @@ class Journal {
     for (Batch::NamedValue& named : batch.values) setValue(named);
   }
 
-  // The chunks of the snapshot are in the database.
+  // Makes the snapshot the newest one with the next commit. Its chunks must already be in the database.
   void install(const SnapshotHeader& snapshot, LogShape::LogAfterSnapshot log) {
     records_.put(headerKey(snapshot.serial), snapshot.encoded());
     if (log == LogShape::LogAfterSnapshot::dropped) eraseEntries(shape_.first(), shape_.last());
@@ -75,7 +77,7 @@ class Journal {
   }
 
   bool hasChanges() const { return isOpen_ && (controlChanged_ || records_.hasChanges()); }
-  // When it returns, all changes may be acknowledged. After CK_NO_SPACE it may be called again.
+  // Makes all changes durable, so that they may be acknowledged. It may be retried after CK_NO_SPACE.
   void commit() {
     controlChanged_ = true;
     writeRecords();
@@ -83,6 +85,8 @@ class Journal {
     controlChanged_ = false;
   }
 
+  // Returns the entries in [lo, hi) that fit into `maxBytes`, and at least one. Throws Error with
+  // CK_NOT_FOUND if `lo` is not in the log, or with CK_CORRUPT if an entry is damaged or missing.
   std::unique_ptr<Slice> read(std::uint64_t lo, std::uint64_t hi, std::uint64_t maxBytes) const {
     if (lo < shape_.first() || lo > shape_.last())
       throw Error(CK_NOT_FOUND, "the entries are compacted or beyond the end of the log");
@@ -105,6 +109,7 @@ class Journal {
     return slice;
   }
 
+  // Returns a named value. Throws Error with CK_NOT_FOUND or CK_CORRUPT.
   std::string value(const std::string& name) const {
     const auto known = values_.find(name);
     if (known == values_.end()) throw Error(CK_NOT_FOUND, "no value of that name");
@@ -114,7 +119,7 @@ class Journal {
     return std::move(record->bytes);
   }
 
-  // Each ended by a zero byte.
+  // Returns the names of all named values, each terminated by a zero byte.
   std::string names() const {
     std::string all;
     for (const auto& value : values_) all.append(value.first).push_back('\0');
@@ -122,8 +127,8 @@ class Journal {
   }
 
  private:
-  // Always writes: after a crash a database may show what it has not synced, and what open reports counts as
-  // durable.
+  // This always writes, because after a crash a database may return data that it has not synced, and
+  // everything that open() reports must be durable.
   Recovered openAndRepair() {
     Recovered found = recover(records_, folder_.open());
     if (found.dropsRecords) folder_.copyDamaged();
@@ -146,7 +151,7 @@ class Journal {
     records_.erase({kept.to, all.to});
   }
 
-  // As far as the log has them.
+  // Erases those entries of [first, last] that are in the log.
   void eraseEntries(std::uint64_t first, std::uint64_t last) {
     first = std::max(first, shape_.first());
     last = std::min(last, shape_.last());

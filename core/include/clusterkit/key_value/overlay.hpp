@@ -1,5 +1,5 @@
-// The database with the changes that are not yet written laid over it. So a read sees every submit before it,
-// also while the disk is full. The store's thread only.
+// A view of the database that includes the changes not yet written. A read therefore sees every earlier
+// submit, even while the disk is full. Only the store's thread may use it.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +15,7 @@
 
 namespace clusterkit::key_value {
 
-// The database has failed to write, and not for a full disk. That is final.
+// A database write failed for a reason other than a full disk. The store cannot continue.
 struct WriteFailed : Error {
   using Error::Error;
 };
@@ -25,7 +25,7 @@ class Overlay {
   explicit Overlay(KeyValueDatabase& database) : database_(database) {}
 
   bool hasChanges() const { return !changes_.puts.empty() || !changes_.erased.empty(); }
-  // Seals the record, and returns its checksum.
+  // Appends the checksum to the record, and adds the record to the pending changes. Returns the checksum.
   std::uint64_t put(std::string key, std::string bytes) {
     const std::uint64_t checksum = seal(key, bytes);
     changes_.puts.insert_or_assign(std::move(key), std::move(bytes));
@@ -36,7 +36,8 @@ class Overlay {
     changes_.erased.push_back(std::move(range));
   }
 
-  // Throws Error with CK_NO_SPACE, or WriteFailed. The changes stay then; to write them twice does no harm.
+  // Writes the pending changes as one transaction. Throws Error with CK_NO_SPACE, or WriteFailed. After a
+  // failure the changes stay pending; writing them twice is harmless.
   void write() {
     try {
       database_.write(changes_);
@@ -49,7 +50,7 @@ class Overlay {
     changes_ = {};
   }
 
-  // `each` may throw.
+  // Visits the range in key order, including pending changes. An exception from `each` reaches the caller.
   void scan(const Range& range, const KeyValueDatabase::Visitor& each) const {
     auto put = changes_.puts.lower_bound(range.from);
     const auto end = changes_.puts.lower_bound(range.to);
@@ -76,7 +77,7 @@ class Overlay {
     std::string bytes;
     std::uint64_t checksum = 0;
   };
-  // Nothing when it is missing or damaged.
+  // Returns the record, or nullopt if it is missing or damaged.
   std::optional<Record> get(const std::string& key) const {
     std::optional<Record> found;
     scan(onlyKey(key), [&](std::string_view, std::string_view value) {
@@ -86,7 +87,7 @@ class Overlay {
     });
     return found;
   }
-  // The chunk that begins at this offset. Nothing when it is missing or damaged.
+  // Returns the snapshot's chunk that begins at `offset`, or nullopt if it is missing or damaged.
   std::optional<std::string> chunk(const SnapshotHeader& snapshot, std::uint64_t offset) const {
     auto record = get(chunkKey(snapshot.serial, offset));
     if (!record || record->bytes.size() != std::min(chunkBytes, snapshot.size - offset)) return std::nullopt;

@@ -1,5 +1,6 @@
-// The keys and values that a store keeps in its database. Every value ends with a CRC-64 of its key and its
-// bytes. Numbers have 8 bytes: big endian in keys, so that they sort, and little endian in values. Pure.
+// The records that a store keeps in its database. Every value ends with a CRC-64 of its key and its bytes.
+// Numbers have 8 bytes. They are big-endian in keys, so that they sort, and little-endian in values. All
+// functions are pure.
 //
 //   "c"                  Control
 //   "l" index            term, term of the entry before, type and flags, data
@@ -23,7 +24,7 @@ namespace clusterkit::key_value {
 
 using Range = KeyValueDatabase::Range;
 
-// Every later format keeps the key of Control, its checksum, and this number at its beginning.
+// Every later format must keep the key and the checksum of Control, and this number as its first field.
 inline constexpr std::uint64_t recordFormat = 1;
 inline constexpr std::uint64_t chunkBytes = 256 * 1024;
 inline constexpr std::size_t numberBytes = sizeof(std::uint64_t);
@@ -42,7 +43,7 @@ inline std::string chunkKey(std::uint64_t serial, std::uint64_t offset) {
   return numberedKey('s', {serial, 1 + offset / chunkBytes});
 }
 
-// The next key that there can be.
+// Returns the smallest key that is greater than `key`.
 inline std::string keyAfter(std::string key) {
   key.push_back('\0');
   return key;
@@ -56,7 +57,7 @@ inline Range entriesOf(std::uint64_t first, std::uint64_t last) {
 }
 inline Range recordsOfSnapshot(std::uint64_t serial) { return {headerKey(serial), headerKey(serial + 1)}; }
 
-// With room for the checksum.
+// Concatenates the numbers and `rest`, and reserves capacity for the checksum.
 inline std::string encode(std::initializer_list<std::uint64_t> numbers, std::string_view rest = {}) {
   std::string bytes;
   bytes.reserve((numbers.size() + 1) * numberBytes + rest.size());
@@ -65,7 +66,7 @@ inline std::string encode(std::initializer_list<std::uint64_t> numbers, std::str
   bytes.append(rest);
   return bytes;
 }
-// Takes the numbers from the beginning of `bytes`. False when it is too short.
+// Consumes the numbers from the start of `bytes`. Returns false if `bytes` is too short.
 inline bool decode(std::string_view& bytes, std::initializer_list<std::uint64_t*> numbers) {
   if (bytes.size() < numbers.size() * numberBytes) return false;
   for (std::uint64_t* number : numbers) {
@@ -87,7 +88,7 @@ struct Unsealed {
   std::string_view bytes;
   std::uint64_t checksum = 0;
 };
-// Nothing when the value is damaged, or belongs to another key.
+// Verifies and strips the checksum. Returns nullopt if the value is damaged or belongs to another key.
 inline std::optional<Unsealed> unseal(std::string_view key, std::string_view value) {
   if (value.size() < numberBytes) return std::nullopt;
   Unsealed record{value.substr(0, value.size() - numberBytes)};
@@ -98,27 +99,28 @@ inline std::optional<Unsealed> unseal(std::string_view key, std::string_view val
   return record;
 }
 
-// Part of every transaction. It says what else the database must hold.
+// The record that every transaction writes. It describes what else the database must contain.
 struct Control {
   std::uint64_t step = 0;  // the number of the transaction
   ck_hard_state hard{};
-  std::uint64_t first = 0, last = 0, lastTerm = 0;      // of the log; first and last are 0 when it is empty
+  // The bounds of the log, and its last term. `first` and `last` are 0 if the log is empty.
+  std::uint64_t first = 0, last = 0, lastTerm = 0;
   std::uint64_t snapshotSerial = 0, snapshotIndex = 0;  // 0 = none
-  std::uint64_t valueSum = 0;                           // of the checksums of all named values
+  std::uint64_t valueSum = 0;                           // the sum of all named values' checksums
   std::uint64_t repairIndex = 0;                        // the store is repairing until it reaches this index
 
   std::string encoded() const {
     return encode({recordFormat, step, hard.term, hard.voted_for, hard.commit, first, last, lastTerm,
                    snapshotSerial, snapshotIndex, valueSum, repairIndex});
   }
-  // `bytes` begin behind the format.
+  // Decodes the fields after the format number. Returns false if `bytes` is too short.
   bool decodeFrom(std::string_view bytes) {
     return decode(bytes, {&step, &hard.term, &hard.voted_for, &hard.commit, &first, &last, &lastTerm,
                           &snapshotSerial, &snapshotIndex, &valueSum, &repairIndex});
   }
 };
 
-// The term of the entry before links the log: an entry that was replaced cannot come back unnoticed.
+// Encodes an entry with its predecessor's term, so that a replaced entry cannot reappear undetected.
 inline std::string encodeEntry(const ck_log_entry& entry, std::uint64_t termBefore) {
   return encode({entry.term, termBefore, std::uint64_t{entry.type} << 32 | entry.flags}, view(entry.data));
 }
@@ -126,7 +128,7 @@ struct DecodedEntry {
   ck_log_entry entry{};  // points into the value
   std::uint64_t termBefore = 0;
 };
-// Nothing when this is not the whole record of that index.
+// Returns nullopt unless `key` and `value` are the intact record of the entry at `index`.
 inline std::optional<DecodedEntry> decodeEntry(std::uint64_t index, std::string_view key,
                                                std::string_view value) {
   auto record = unseal(key, value);
@@ -138,7 +140,7 @@ inline std::optional<DecodedEntry> decodeEntry(std::uint64_t index, std::string_
 }
 
 struct SnapshotHeader {
-  std::uint64_t serial = 0;  // in its keys; 0 = there is no snapshot
+  std::uint64_t serial = 0;  // part of the snapshot's keys; 0 if there is no snapshot
   std::uint64_t index = 0, term = 0, size = 0, checksum = 0;
   std::string config;
 
@@ -148,7 +150,7 @@ struct SnapshotHeader {
     config = bytes;
     return true;
   }
-  // Points into this header.
+  // Returns metadata whose `config` points into this header.
   ck_snap_meta meta() const { return {sizeof(ck_snap_meta), 0, index, term, span(config), size, checksum}; }
 };
 

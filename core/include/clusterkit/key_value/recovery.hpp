@@ -1,5 +1,5 @@
-// Reads and verifies all records at the start, and decides whether acknowledged work is missing. Writes
-// nothing. Throws Error with CK_CORRUPT for what no other member can give back.
+// Reads and verifies all records at startup, and decides whether acknowledged writes are missing. These
+// functions write nothing. They throw Error with CK_CORRUPT if data is lost that no other member can restore.
 #pragma once
 
 #include <algorithm>
@@ -17,17 +17,17 @@ namespace clusterkit::key_value {
 
 using ValueChecksums = std::map<std::string, std::uint64_t>;  // by name
 
-// What is whole in a database.
+// The intact contents of a database.
 struct Recovered {
-  Control control;  // step, hard state and repair index are those to go on with
+  Control control;  // has the step, hard state and repair index to continue with
   LogShape shape;
   SnapshotHeader snapshot;
   ValueChecksums values;
   std::string missing;        // why the store is repairing; empty: it is not
-  bool dropsRecords = false;  // some were damaged
+  bool dropsRecords = false;  // true if damaged records must be dropped
 };
 
-// Nothing in a new database.
+// Returns the control record, or nullopt for a new database. Throws Error with CK_INVALID for another format.
 inline std::optional<Control> readControl(const Overlay& records) {
   const auto record = records.get(controlKey());
   if (!record) {
@@ -62,7 +62,7 @@ inline ValueChecksums readValues(const Overlay& records, const Control& control)
   return values;
 }
 
-// An empty header when there is none, or it is not whole.
+// Returns the snapshot's header, or an empty header if the snapshot is missing or damaged.
 inline SnapshotHeader readSnapshot(const Overlay& records, const Control& control) {
   SnapshotHeader snapshot;
   snapshot.serial = control.snapshotSerial;
@@ -77,7 +77,7 @@ inline SnapshotHeader readSnapshot(const Overlay& records, const Control& contro
   return crc.value() == snapshot.checksum ? snapshot : SnapshotHeader{};
 }
 
-// The entries before the first one that is damaged, missing, or does not follow the one before.
+// Returns the log up to the first entry that is damaged, missing, or does not follow its predecessor.
 inline LogShape readLog(const Overlay& records, const Control& control, const SnapshotHeader& snapshot) {
   LogShape shape;
   std::uint64_t next = control.first;
@@ -97,7 +97,7 @@ inline LogShape readLog(const Overlay& records, const Control& control, const Sn
   return shape;
 }
 
-// What the records lack of all that their control record names.
+// Describes how the records differ from their control record. Returns an empty string if they match.
 inline std::string damageIn(const Recovered& found) {
   const Control& control = found.control;
   if (found.snapshot.index != control.snapshotIndex) return "the newest snapshot is damaged or missing";
@@ -122,13 +122,13 @@ inline std::string whatIsMissing(const Recovered& found, const std::optional<Mar
   return "";
 }
 
-// Sets the hard state to go on with, and the index at which the store is whole again.
+// Sets the hard state to continue with, and the index at which the repair is complete.
 inline void planRepair(Recovered& found, const std::optional<Mark>& mark) {
   Control& control = found.control;
   const std::uint64_t end = found.shape.end().index;
-  // Past the present end: only a new entry from a leader proves that this log is the leader's.
+  // The index is past the current end, because only a new entry from a leader proves that the logs match.
   control.repairIndex = std::max({end + 1, control.last, control.snapshotIndex, control.repairIndex});
-  // Beside damage, what looks whole may be entries that were replaced. The leader tells what is committed.
+  // After damage, entries that look intact may have been replaced. The leader supplies the commit index.
   control.hard.commit = std::min(control.hard.commit, found.dropsRecords ? found.snapshot.index : end);
   if (!mark || mark->step <= control.step) return;
   if (mark->valueSum != control.valueSum)

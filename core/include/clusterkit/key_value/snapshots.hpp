@@ -1,5 +1,5 @@
-// Snapshots as chunks in the database. A call does at most 1 MiB of a large job, so the log does not wait for
-// long and memory is bounded. The store's thread only.
+// Stores snapshots as chunks in the database. Each call processes at most 1 MiB of an incoming snapshot,
+// which bounds memory and the delay of log writes. Only the store's thread may use it.
 #pragma once
 
 #include <algorithm>
@@ -20,17 +20,18 @@ struct IncomingSnapshot {
   SnapshotHeader header;  // size and checksum are as announced, or 0, until all bytes are there
   Crc64 received, readBack;
   std::uint64_t stored = 0, verified = 0;  // bytes
-  std::string rest;                        // received, and less than a chunk
+  std::string rest;                        // received bytes that do not fill a chunk yet
   bool hasRecords = false, isComplete = false;
-  std::optional<ck_error> failure;  // the first; every later call repeats it
+  std::optional<ck_error> failure;  // the first error, which every later call throws again
 };
 
 class Snapshots {
  public:
-  // What is no longer needed is erased through `records`, with the journal's next transaction.
+  // Obsolete snapshots are erased through `records`, with the journal's next transaction. Both arguments must
+  // outlive this object.
   Snapshots(StoreFolder& folder, Overlay& records) : folder_(folder), records_(records) {}
 
-  // Takes bytes from the beginning of `bytes`. True when none is left.
+  // Consumes bytes from the start of `bytes`. Returns true when none are left.
   bool write(IncomingSnapshot& incoming, std::string_view& bytes) {
     return advance(incoming, [&] {
       const std::string_view taken = bytes.substr(0, sliceBytes);
@@ -42,7 +43,8 @@ class Snapshots {
     });
   }
 
-  // Stores the rest, and reads all chunks back. True when the snapshot may be installed.
+  // Stores the remaining bytes, and verifies the chunks by reading them back. Call it until it returns true;
+  // the snapshot may then be installed.
   bool finish(IncomingSnapshot& incoming) {
     return advance(incoming, [&] {
       if (!std::exchange(incoming.isComplete, true)) complete(incoming);
@@ -61,7 +63,7 @@ class Snapshots {
     if (std::exchange(incoming.hasRecords, false)) records_.erase(recordsOfSnapshot(incoming.header.serial));
   }
 
-  // This snapshot is durable as the newest.
+  // Records that `snapshot` is durable as the newest one. The previous one is erased once it has no readers.
   void setNewest(SnapshotHeader snapshot) { release(std::exchange(newest_, std::move(snapshot)).serial); }
 
   const SnapshotHeader& open(std::uint64_t handle) {
@@ -129,8 +131,9 @@ class Snapshots {
     store(incoming, incoming.rest.size());
   }
 
-  // A transaction of its own, so a snapshot that does not fit fails alone. It leaves as much room as it has
-  // taken, up to a limit: a database needs room even to erase it again.
+  // Writes chunks in a separate transaction, so that a snapshot that does not fit fails without affecting the
+  // log. As much space as the snapshot uses must stay free, up to a limit, because a database needs space
+  // even to erase it.
   void store(IncomingSnapshot& incoming, std::uint64_t size) {
     if (size == 0) return;
     if (roomIn(folder_.path()) < size + std::min(incoming.stored + size, largestReserve))

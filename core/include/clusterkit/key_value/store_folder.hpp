@@ -1,4 +1,4 @@
-// The folder of a store: its lock, its high-water mark, and the database. The store's thread only.
+// A store's directory, with its lock, high-water mark and database. Only the store's thread may use it.
 #pragma once
 
 #include <clusterkit/key_value/database.hpp>
@@ -26,7 +26,8 @@ class StoreFolder {
   KeyValueDatabase& database() { return *database_; }
   HighWater& highWater() { return highWater_; }
 
-  // Returns the mark, if it can be read. Call close afterwards, also when this throws.
+  // Locks the directory, and opens the database. Returns the high-water mark if it is readable. The caller
+  // must call close() afterwards, even if this throws.
   std::optional<Mark> open() {
     makeFolder(path_);
     lock_.emplace(path_);
@@ -46,7 +47,7 @@ class StoreFolder {
     return found.mark;
   }
 
-  // Keeps what a repair is about to drop, for people. The repair goes on without the copy.
+  // Copies the database for manual inspection before a repair drops records. A failure is only logged.
   void copyDamaged() {
     const std::filesystem::path copy = path_ / "damaged";
     try {
@@ -54,7 +55,7 @@ class StoreFolder {
       std::filesystem::copy(databaseFolder(), copy, std::filesystem::copy_options::recursive);
     } catch (const std::exception& e) {
       host_.log(CK_LOG_WARN, "store_damaged_not_copied", {{"reason", e.what()}});
-      std::error_code ignored;  // a part of it is of no use, and may be all of the room
+      std::error_code ignored;  // a partial copy is useless, and may fill the disk
       std::filesystem::remove_all(copy, ignored);
     }
   }

@@ -1,8 +1,8 @@
-// The store's thread. Each turn takes all queued batches into one transaction, so the next group gathers while
-// one sync runs. Then it does one slice of the work on snapshots.
+// The store's thread. Each turn writes all queued batches as one transaction, so the next group accumulates
+// during the sync. The turn then does one slice of snapshot work.
 //
-// On a full disk the transaction is tried again until it fits or the store stops; new batches are refused
-// meanwhile. Any other failure to write is final.
+// On a full disk, the transaction is retried until it fits or the store stops, and new batches are refused
+// meanwhile. Any other write failure is fatal.
 #pragma once
 
 #include <pthread.h>
@@ -25,10 +25,11 @@
 
 namespace clusterkit::key_value {
 
-// Either `run` returns true in the end, or `failed` is called once.
+// A job for the store's thread. Either `run` eventually returns true, or `failed` is called once.
 struct Task {
-  std::function<bool()> run;                    // false: call it again in the next turn; only for snapshots
-  std::function<void(const ck_error&)> failed;  // none: a failure ends the store
+  // Returns false to be called again in the next turn. Only snapshot work may do that.
+  std::function<bool()> run;
+  std::function<void(const ck_error&)> failed;  // if unset, a failure is fatal for the store
 };
 
 class Writer {
@@ -47,7 +48,8 @@ class Writer {
     thread_.join();
   }
 
-  // CK_OK when a batch may be pushed now. After CK_AGAIN and CK_NO_SPACE `writable` follows. [loop]
+  // Returns CK_OK if a batch may be pushed now, and CK_FATAL after a failure. After CK_AGAIN or CK_NO_SPACE,
+  // the `writable` upcall announces when to retry. [loop]
   ck_status admits() {
     const std::lock_guard lock(mutex_);
     if (failure_) return CK_FATAL;
@@ -62,17 +64,17 @@ class Writer {
       steps_.emplace_back(std::move(batch));
     });
   }
-  // In order with the batches. [loop]
+  // Queues a task that runs in order with the batches. [loop]
   void push(Task task) {
     enqueue(atOnce, [&] { steps_.emplace_back(std::move(task)); });
   }
-  // After every earlier batch, and in order with the other work on snapshots. [loop]
+  // Queues a task that runs after all earlier batches, and in order with other snapshot work. [loop]
   void pushSnapshotWork(Task task) {
     enqueue(atOnce, [&] { snapshotWork_.push_back(std::move(task)); });
   }
-  // Once all changes so far are durable. From a task.
+  // Runs the task once all changes so far are durable. Only a running task may call this.
   void afterCommit(Task task) { afterCommit_.push_back(std::move(task)); }
-  // Does what is queued, closes the folder, then calls `stopped` on the store's thread. [loop]
+  // Finishes the queued work, closes the directory, and calls `stopped` on the store's thread. [loop]
   void stop(std::function<void()> stopped) {
     enqueue(atOnce, [&] {
       if (!stopped_) stopped_ = std::move(stopped);
@@ -83,9 +85,10 @@ class Writer {
   using Clock = std::chrono::steady_clock;
   using Step = std::variant<Batch, Task>;
   static constexpr Clock::time_point atOnce{}, never = Clock::time_point::max();
-  static constexpr std::chrono::milliseconds lazyDelay{20};  // a batch without SYNC waits for company
+  // how long a batch without SYNC waits for others
+  static constexpr std::chrono::milliseconds lazyDelay{20};
 
-  // Wakes after the lock is let go, or the thread would wait for it at once.
+  // Notifies after unlocking, because the woken thread would otherwise block on the mutex immediately.
   template <class Add>
   void enqueue(Clock::time_point due, Add add) {
     std::unique_lock lock(mutex_);
@@ -112,7 +115,7 @@ class Writer {
     stopped_();
   }
 
-  // Waits for work. True: this is the last turn.
+  // Waits for work. Returns true if this is the last turn.
   bool gather(std::vector<Step>& steps) {
     std::unique_lock lock(mutex_);
     while (!stopped_ && !slice_ && snapshotWork_.empty()) {
@@ -148,7 +151,7 @@ class Writer {
       fail(currentError());
     }
   }
-  // True: the task has ended.
+  // Returns true if the task has finished or failed.
   bool perform(Task& task) {
     ck_error why{};
     bool isFinal = !task.failed;
@@ -203,7 +206,7 @@ class Writer {
     full_ = owesWritable_ = true;
   }
 
-  // A mark that stays behind the database is safe, so a full disk only puts its sync off.
+  // A mark that lags behind the database is safe, so a full disk only postpones its sync.
   void syncMark() {
     try {
       folder_.highWater().sync();
@@ -239,7 +242,7 @@ class Writer {
   const ck_store_host_1& upcalls_;
   const Limits limits_;
 
-  // The store's thread only.
+  // Only the store's thread uses this group of members.
   StoreFolder& folder_;
   Journal& journal_;
   std::optional<Task> slice_;  // the work on a snapshot that is under way
@@ -252,7 +255,7 @@ class Writer {
   std::vector<Step> steps_;
   std::deque<Task> snapshotWork_;
   Clock::time_point stepsDue_ = never;
-  std::uint64_t queuedBytes_ = 0;  // of all batches that are not yet durable
+  std::uint64_t queuedBytes_ = 0;  // the size of all batches that are not yet durable
   bool owesWritable_ = false;
   std::function<void()> stopped_;
   // Only the store's thread changes these two, so it reads them without the lock.
