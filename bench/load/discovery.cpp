@@ -77,7 +77,8 @@ double millisSince(Clock::time_point from) {
   return std::chrono::duration<double, std::milli>(Clock::now() - from).count();
 }
 
-// Another client reads a value again and again, until `done` is ready. After an error it still waits for its value.
+// Another client reads a key repeatedly until `done` is ready. After an error, it keeps waiting for the
+// value.
 double longestOtherRequest(const Leader& leader, const std::future<void>& done) {
   double longest = 0;
   std::optional<Clock::time_point> asked;

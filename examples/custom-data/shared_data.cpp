@@ -60,7 +60,7 @@ std::uint64_t SharedData::setConfig(const std::string& name, const Poco::Dynamic
   });
 }
 
-// The last number of each client stands in the same value as the total, so both change together or not at all.
+// Each client's last number is stored in the same value as the total, so both change atomically.
 std::uint64_t SharedData::count(const std::string& who, std::uint64_t number) {
   return update(kCounter, [&](Object& counter) {
     Object::Ptr last = counter.getObject("last");
@@ -84,7 +84,7 @@ std::uint64_t SharedData::update(const std::string& key, const Change& change) {
       const clusterkit::DataChange done = node_.setDataIf(key, textOf(*object), now.version);
       if (done.applied) return done.version;
     } catch (const clusterkit::NodeError&) {
-      // No leader for a moment, or nobody knows whether the change was made. The next round sees what there is.
+      // There is briefly no leader, or the write's outcome is unknown. The next round reads the value again.
       if (stopping_ || std::chrono::steady_clock::now() > end) throw;
       std::this_thread::sleep_for(20ms);
     }

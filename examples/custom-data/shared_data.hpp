@@ -15,7 +15,7 @@ inline constexpr const char* kFlags = "feature_flags";
 inline constexpr const char* kConfig = "app_config";
 inline constexpr const char* kCounter = "global_counter";
 
-// All functions may be called by several threads. They throw NodeError when the cluster does not take a change.
+// All functions are thread-safe. They throw NodeError if the cluster does not accept a write.
 class SharedData {
  public:
   // Before the node is started: the data follow its events.

@@ -68,7 +68,8 @@ class FastStore final : public Store, public Poco::ActiveDispatcher {
   }
 
   std::unique_ptr<clusterkit::Node> node_;
-  // Begins with the time, so that it is higher than before a restart: the partition's epoch may still be the same.
+  // The number starts at the current time so that it increases across a restart, which may not change the
+  // partition's epoch.
   std::atomic<std::uint64_t> lastNumber_{static_cast<std::uint64_t>(Poco::Timestamp().epochMicroseconds())};
   std::atomic<int> unsent_{0};
   Poco::ActiveMethod<void, Unsent, FastStore, Poco::ActiveStarter<Poco::ActiveDispatcher>> send_{

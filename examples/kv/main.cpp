@@ -1,4 +1,4 @@
-// kv node-N MODE [first-port] [beside=ADDRESS]: one of several servers that keep keys together. See README.md.
+// kv node-N MODE [first-port] [beside=ADDRESS] runs one server of a replicated store. See README.md.
 #include <Poco/Net/HTTPServer.h>
 #include <Poco/String.h>
 #include <pthread.h>
@@ -28,7 +28,8 @@ std::optional<Arguments> read(const std::string& line) {
   return Arguments{found[1], found[3], found[6], std::stoi(found[2]), firstPort};
 }
 
-// Node 1 has the first port and founds the cluster; the others join through it. A server is at its node's port + 1000.
+// Node 1 has the first port and bootstraps the cluster; the others join through it. Each server listens on
+// its node's port + 1000.
 clusterkit::NodeOptions optionsOf(const Arguments& arguments, const std::string& address) {
   const int port = arguments.firstPort + arguments.number - 1;
   clusterkit::NodeOptions options{.nodeId = arguments.nodeId, .httpListen = kHost + std::to_string(port)};
@@ -47,7 +48,7 @@ clusterkit::NodeOptions optionsOf(const Arguments& arguments, const std::string&
 
 void run(const Arguments& arguments, const sigset_t& ends) {
   const std::string address = kHost + std::to_string(arguments.firstPort + arguments.number + 999);
-  // From now on requests wait until there is a server. A write that was refused would be missing after this start.
+  // From here on, requests wait until the server runs. A refused write would be missing after this start.
   Poco::Net::ServerSocket socket{Poco::Net::SocketAddress(address)};
   const clusterkit::NodeOptions node = optionsOf(arguments, address);
   const auto store = arguments.mode == "async" ? makeFastStore(node) : makeSafeStore(node, arguments.beside);

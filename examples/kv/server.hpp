@@ -1,5 +1,5 @@
-// A server's HTTP API, with the routes of the original's examples: /kv/set, /kv/get?key=, /kv/delete?key=, /kv/stats,
-// /kv/migrate?partition=. And what servers ask each other.
+// A server's HTTP API. It has the routes of the Go library's examples (/kv/set, /kv/get?key=,
+// /kv/delete?key=, /kv/stats, /kv/migrate?partition=), and those for requests between servers.
 #pragma once
 
 #include <Poco/Net/HTTPRequestHandlerFactory.h>
@@ -22,7 +22,7 @@ struct Answer {
   int status = 0;  // 421: nobody has got the request, or this server has not the key; 504: no answer came
   std::string body;
 };
-// Of the server beside that node.
+// Sends a request to the server at that node.
 Answer ask(const clusterkit::ClusterNode& node, const std::string& target, const std::string& body = {});
 // What the server beside that node has of a partition goes into the table. False: it did not answer.
 bool copyPartition(std::uint32_t partition, const clusterkit::ClusterNode& from, Table& table);

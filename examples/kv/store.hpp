@@ -18,8 +18,8 @@ class Store {
   Table table;
 };
 
-// `sync` and `server`: nothing acknowledged is lost. The cluster has handoff = safe. With the address of a node in
-// `beside`, that one takes the place of an own node.
+// Creates the store of the modes `sync` and `server`, which loses no acknowledged write and needs handoff =
+// safe. If `beside` is a node's address, the store uses that node instead of an embedded one.
 std::unique_ptr<Store> makeSafeStore(const clusterkit::NodeOptions& ownNode, const std::string& beside);
 // `async`: the primary answers at once and sends the write on. What it has not sent when it dies is lost.
 std::unique_ptr<Store> makeFastStore(const clusterkit::NodeOptions& ownNode);

@@ -1,4 +1,4 @@
-// What every client library does with a token and over TLS: the stories of a cluster that is closed to strangers.
+// Tests every client library with a token and over TLS, against a cluster with authentication enabled.
 #include <gmock/gmock.h>
 
 #include "clients/languages.hpp"

@@ -50,7 +50,7 @@ inline std::string refusal(const Poco::JSON::Object::Ptr& answer) {
   return answer->getValue<std::string>("error") + ", " + answer->getValue<std::string>("outcome");
 }
 
-// A client that asks these nodes in this order. `more`: further fields of the request, such as `,"token":"t"`.
+// Returns a client that tries these nodes in order. `more` adds request fields, such as `,"token":"t"`.
 inline std::unique_ptr<DriverProcess> connected(const Language& language,
                                                 const std::vector<std::string>& addresses,
                                                 const std::string& more = "") {

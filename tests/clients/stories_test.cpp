@@ -1,5 +1,5 @@
-// What every client library does, told once: each story runs with each driver (README.md), against real nodes that are
-// killed and restarted.
+// The tests that all client libraries share. Each runs with each driver (see README.md), against real nodes
+// that are killed and restarted.
 #include <Poco/JSON/Array.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
-// Large lists are written on the render thread, and blocking queries on them behave like those on small lists.
+// Tests that large lists are serialized on the render thread, and that blocking queries on them behave as on
+// small lists.
 #include <algorithm>
 
 #include "api/common/endpoint_call.hpp"

@@ -141,7 +141,7 @@ class LastOfFour {
     requests_->add(record);
   }
 
-  // Of two nodes one votes; it must be the one whose folder is kept.
+  // Only one of two nodes votes, and it must be the node whose directory is kept.
   void dismissTwo() {
     if (node().leader() != "node-1") throw std::runtime_error("another node leads; try again");
     request("DELETE", "/v1/nodes/node-4", "", "a removal");

@@ -5,9 +5,9 @@
 
 namespace clusterkit::formats {
 
-// Runs four nodes of this version on loopback addresses until one is left, stops that one, and writes its data
-// folder (data-folder.tar.gz), its backup (backup) and what its HTTP API told of it (expected.json) into `folder`.
-// Takes some ten seconds; throws when something does not come about.
+// Runs four nodes of this version on loopback addresses until one is left, and stops that one. Writes its
+// data directory (data-folder.tar.gz), its backup (backup) and its HTTP API's responses (expected.json) into
+// `folder`. Takes about ten seconds, and throws if a step does not complete.
 void writeDataFolder(const std::filesystem::path& folder);
 
 }  // namespace clusterkit::formats

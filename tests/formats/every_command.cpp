@@ -159,7 +159,7 @@ class EveryCommand {
     runThrice(RemoveNode{d, LeaveReason::RemovedByAdmin, RemoveNode::Consent::LoseLastCopies});
   }
 
-  // Then the others, but for node 5, join the survivor again with new data folders. Node 4 goes down as an owner.
+  // Afterwards all others except node 5 rejoin with new data directories. Node 4 goes down as an owner.
   void recover() {
     const ClusterId from = state().facts->id;
     runThrice(RecoverCluster{from, *nextGeneration(from, 0xabcd), memberOf(1), 6'000'000});

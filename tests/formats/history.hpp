@@ -18,8 +18,8 @@ struct HistoryEntry {
   std::uint64_t stateHash = 0;
 };
 
-// In a file each entry is two records: the command, and the text "INDEX TERM OUTCOME HASH", the outcome as its
-// number and the hash as 16 digits.
+// In a file, each entry is two records: the command, and the text "INDEX TERM OUTCOME HASH". The outcome is a
+// number, and the hash has 16 digits.
 std::string writeHistory(const std::vector<HistoryEntry>& entries);
 std::vector<HistoryEntry> readHistory(std::string_view file);
 

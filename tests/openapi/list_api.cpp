@@ -1,5 +1,5 @@
-// What the HTTP API has, for openapi_test.py: a line for each route, what the route says to an unknown parameter, each error
-// code and each type of event.
+// Lists the HTTP API for openapi_test.py. It prints a line for each route, the route's response to an unknown
+// parameter, each error code, and each event type.
 #include <iostream>
 #include <limits>
 

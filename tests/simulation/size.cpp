@@ -1,7 +1,7 @@
-// What a cluster of many nodes says and does, without the machines: clusterkit_sim_size N... prints a row of a table each.
+// Measures a large cluster in the simulation. clusterkit_sim_size N... prints one table row per size.
 //
-// All nodes start at once and ask the first one to let them in; then nothing happens for ten seconds. Nodes are as in
-// README.md, with the defaults of the product. There are no faults, and no socket or disk costs anything.
+// All nodes start at once and join through the first; then the cluster is idle for ten seconds. The nodes are
+// those of README.md, with the product's defaults. There are no faults, and sockets and disks cost nothing.
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
@@ -31,7 +31,7 @@ Plan planFor(std::size_t nodes) {
   Plan plan(1);
   plan.nodes = nodes;
   plan.raft = {};
-  // The log names all members with each that joins: a thousand nodes with long ones need more than a machine has.
+  // Each join logs all members, so a thousand nodes with long logs would exceed a machine's memory.
   if (nodes > 300) plan.raft.snapshotEntries = 50, plan.raft.trailingEntries = 10;
   const ClusterId id = plan.facts.id;
   plan.facts = {};

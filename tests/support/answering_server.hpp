@@ -1,5 +1,5 @@
-// A server on the loopback that gives each request the answer of a story, and closes the connection. Its port stays its own
-// when it has stopped: whoever asks is refused, and nobody else can answer there.
+// A loopback server that sends the test's response to each request, and closes the connection. It keeps its
+// port after it has stopped, so connections are refused and no other process can respond there.
 #pragma once
 
 #include <sys/socket.h>

@@ -1,5 +1,5 @@
-// The main function of programs that hold the stories of several files. --only_file=NAME, as the first argument, runs the
-// tests of that file.
+// The main function of programs that contain the tests of several files. With --only_file=NAME as the first
+// argument, only that file's tests run.
 #include <gmock/gmock.h>
 
 #include <iostream>

@@ -1,4 +1,4 @@
-// What befalls the members of etcd, and the links between them and the nodes, drawn from a seed. What it did is printed.
+// Injects seeded faults into etcd's members and their links to the nodes, and prints each fault.
 #pragma once
 
 #include <set>

@@ -1,6 +1,6 @@
-// Injects faults that last and that kill no process, one at a time: slow and hanging disks, slow, lossy and one-way
-// links, and wrong clocks. The seed decides their order and details. Every kind occurs once before any is repeated.
-// The cluster and the network must outlive this object, which is used by one thread.
+// Injects lasting faults that kill no process, one at a time: slow and hanging disks, slow, lossy and one-way
+// links, and wrong clocks. The seed decides their order and details. Every kind occurs once before any is
+// repeated. The cluster and the network must outlive this object, which is used by one thread.
 #pragma once
 
 #include <set>

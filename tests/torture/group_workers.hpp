@@ -1,4 +1,4 @@
-// The workers of one group as processes (worker.py), and what befalls them: they are killed, ended, frozen and parted.
+// Runs a group's workers as processes (worker.py), and kills, terminates, pauses and partitions them.
 #pragma once
 
 #include <ios>
@@ -16,7 +16,8 @@ class GroupWorkers {
  public:
   static constexpr std::size_t kOwnHosts = 2;
 
-  // Two run beside the first two nodes, and are parted with them. The others have the hosts from `firstOwnHost` on.
+  // Two workers share the hosts of the first two nodes, and are partitioned with them. The others use the
+  // hosts from `firstOwnHost` onward.
   GroupWorkers(OwnNetwork& network, std::size_t firstOwnHost, std::vector<HttpServer> servers,
                std::uint64_t seed);
 

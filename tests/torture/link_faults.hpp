@@ -1,6 +1,6 @@
-// Makes the links between the hosts of an OwnNetwork lossy or slow, by nftables and tc in the router's namespace. Only
-// forwarded packets are affected, so the test's own clients still reach every host. A command that fails throws
-// std::runtime_error. The network must outlive this object.
+// Makes the links between the hosts of an OwnNetwork lossy or slow, with nftables and tc in the router's
+// namespace. Only forwarded packets are affected, so the test's own clients still reach every host. A failed
+// command throws std::runtime_error. The network must outlive this object.
 #pragma once
 
 #include <string>

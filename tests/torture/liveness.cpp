@@ -5,7 +5,7 @@
 namespace clusterkit::test {
 namespace {
 
-// The client sees an outage begin a little before the node does, and the node looks at its state only periodically.
+// The client sees an outage slightly before the node does, and the node checks its state only periodically.
 constexpr std::chrono::seconds kObservationSlack{1};
 
 std::chrono::milliseconds millisecondsBetween(Moment from, Moment to) {
@@ -25,7 +25,7 @@ std::chrono::milliseconds longestGap(const std::vector<Moment>& served, FaultPer
   return std::max(longest, millisecondsBetween(last, fault.end));
 }
 
-// A node that has just recovered is rightly ready while the probe's last request is still waiting for its timeout.
+// A node that has just recovered is correctly ready while the probe's last request has yet to time out.
 bool servedAround(const std::vector<Moment>& served, Moment moment) {
   const auto next = std::ranges::lower_bound(served, moment - kReadyBound - kObservationSlack);
   return next != served.end() && *next <= moment + kProbeTimeout + kObservationSlack;

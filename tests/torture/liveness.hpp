@@ -1,7 +1,8 @@
-// Checks the two liveness invariants for one node and one lasting fault. The functions are pure, and all times are those
-// of the machine's monotonic clock.
+// Checks the two liveness invariants for one node and one lasting fault. The functions are pure, and all
+// times come from the machine's monotonic clock.
 //
-// 1. A node of the healthy majority serves every kind of request within kServeBound, and its clients keep their leases.
+// 1. A node of the healthy majority serves every kind of request within kServeBound, and its clients keep
+//    their leases.
 // 2. A node that has not served writes or linearizable reads for kReadyBound is not ready.
 #pragma once
 
@@ -28,7 +29,7 @@ struct FaultPeriod {
   Moment begin, end;
 };
 
-// Both return one line per violation. The history must continue after the fault until the node has served again.
+// Both return one line per violation. The history must extend past the fault until the node serves again.
 std::vector<std::string> violationsOfService(const NodeHistory& history, FaultPeriod fault);
 std::vector<std::string> violationsOfReadiness(const NodeHistory& history, FaultPeriod fault);
 

@@ -1,5 +1,5 @@
-// Three nodes that get other programs one by one. Each has two hook sinks that are told of the members: its own,
-// and the leader's.
+// Three nodes whose binaries are replaced one by one. Each has two hook sinks that receive membership events:
+// its own, and the leader's.
 #pragma once
 
 #include <memory>
@@ -34,7 +34,7 @@ class MixedCluster : public TestCluster {
   // What operators do, asked of every node: from each version it gets to the leader.
   void operate();
 
-  // Of every event about the members, whichever version delivered it. A sink tells from its first event on.
+  // Checks that each sink got every membership event since its first, whichever version delivered it.
   void expectSinksWereTold();
 
  private:

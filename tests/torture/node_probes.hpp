@@ -1,6 +1,6 @@
-// Clients that use one node only, and record the history that liveness.hpp checks. They write small and large values,
-// read, hold a lock and a partition of a group, and poll /readyz, each on a thread of its own until the object is
-// destroyed. A client that has lost its lease takes a new one. The methods may be called on any thread.
+// Clients that use only one node, and record the history that liveness.hpp checks. They write small and large
+// values, read, hold a lock and a group's partition, and poll /readyz, each on its own thread until the
+// object is destroyed. A client that loses its lease takes a new one. Any thread may call the methods.
 #pragma once
 
 #include <atomic>

@@ -10,7 +10,7 @@ namespace {
 
 enum class Comparison : std::uint8_t { Same, Different, NotPossible };
 
-// A node keeps the hashes of its last states, each at the end of a batch, and batches end elsewhere on others.
+// A node keeps the hashes of its recent states at batch boundaries, and those differ between nodes.
 Comparison compareAt(std::uint64_t index, const std::string& hash, const TestNode& other) {
   const std::string target = "/v1/status?index=" + std::to_string(index);
   std::string found;

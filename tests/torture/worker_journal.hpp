@@ -1,7 +1,8 @@
-// What the workers of a group have written down, and its judge. Times are nanoseconds of the machine's monotonic clock.
+// Parses and checks the journal of a group's workers. Times are nanoseconds of the machine's monotonic clock.
 //
-//   held PARTITION EPOCH RUN FROM UNTIL   the work ran within its lease, or sent a fenced write at UNTIL that was applied
-//   checkpoint PARTITION EPOCH VERSION    this version of the partition's checkpoint was written with this epoch
+//   held PARTITION EPOCH RUN FROM UNTIL   the work ran within its lease, or sent a fenced write at UNTIL that
+//                                         was applied
+//   checkpoint PARTITION EPOCH VERSION    this version of the checkpoint was written with this epoch
 //   fenced PARTITION EPOCH                a write was refused
 #pragma once
 

@@ -1,5 +1,5 @@
-// Preloaded into a daemon by gray_nemesis.cpp. The file that WRONG_CLOCK_FILE names holds a 64-bit number of seconds,
-// which is added to the wall clock. The monotonic clock is not changed.
+// gray_nemesis.cpp preloads this into a daemon. The file that WRONG_CLOCK_FILE names holds a 64-bit number of
+// seconds, which is added to the wall clock. The monotonic clock is not changed.
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <sys/mman.h>

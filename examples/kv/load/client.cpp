@@ -60,8 +60,8 @@ class ServerClient final : public Client {
 
   const std::string& server() const { return servers_[next_ % servers_.size()]; }
 
-  // Keeps the connection that there is, unless the server has closed it. No request fails because a server is down that
-  // has not got it yet: the next one does.
+  // Keeps the current connection unless the server has closed it. If a server is down before the request is
+  // sent, the next server gets the request, so it does not fail.
   void connect() {
     if (session_ && !session_->socket().poll(Poco::Timespan(), Poco::Net::Socket::SELECT_READ)) return;
     session_.reset();

@@ -1,5 +1,5 @@
-// Knows what was acknowledged, and judges what reads return. Every value is a number that rises with each write of its
-// key, so a comparison is enough. Thread-safe.
+// Records the acknowledged writes, and checks what reads return. Every value is a number that increases with
+// each write of its key, so a comparison is enough. The class is thread-safe.
 #pragma once
 
 #include <chrono>
@@ -19,8 +19,8 @@ class Judge {
   // What follows belongs to this row of the table.
   void begin(const std::string& step);
 
-  // What the next read of the key must return at least: the newest acknowledged write, or what an earlier read returned.
-  // 0: nothing yet.
+  // Returns the minimum that the next read of the key must return: the newest acknowledged write, or the
+  // result of an earlier read. Returns 0 if there is neither.
   std::uint64_t known(std::size_t key) const;
   void acknowledged(std::size_t key, std::uint64_t number, Clock::duration took);
   // `atLeast` is what known() said before the read began.

@@ -1,5 +1,5 @@
-// kv-load MODE FIRST-PORT NODES [keys]: steady reads and writes, and a judgement of what the servers answered. Each line
-// of the input begins a row of the table; at its end all keys are read once more. See ../README.md.
+// kv-load MODE FIRST-PORT NODES [keys] reads and writes steadily, and verifies the responses. Each input line
+// starts a row of the table. At the end of the input, all keys are read once more. See ../README.md.
 #include <Poco/Exception.h>
 
 #include <unistd.h>
@@ -102,7 +102,8 @@ class Load {
     return false;
   }
 
-  // The only writer of its keys. What got no answer is written again, so that no later write can be overtaken by it.
+  // Each key has one writer. A write without a response is repeated, so that it cannot overtake a later
+  // write.
   void write(std::size_t writer) {
     const auto client = makeClient(writer);
     for (std::uint64_t number = 1; goesOn(); ++number) {

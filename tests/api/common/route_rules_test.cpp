@@ -150,7 +150,7 @@ class RouteRules : public testing::Test {
   }
   void close() { ASSERT_TRUE(cluster_.apply(SetAccess{true}).applied()); }
 
-  // What a node that nobody has asked before says to the head of a request: "let in", or the status and the message.
+  // Returns a new node's response to the head of a request: "let in", or the status and the message.
   std::string answer(const Route& route, const std::string& shown = "") {
     Request head;
     head.method = route.method;

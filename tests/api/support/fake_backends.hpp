@@ -1,4 +1,4 @@
-// All that the API is answered from: a FakeCluster, and a node without checks that run, sinks or a configuration.
+// The backends of the API: a FakeCluster, and a node without running checks, sinks or a configuration.
 #pragma once
 
 #include "api/support/fake_services.hpp"

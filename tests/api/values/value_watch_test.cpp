@@ -66,7 +66,7 @@ class Watches : public ValuesFixture {
       known_[key] = item.requiredText("value");
   }
 
-  // The watcher has its keys as they were at its cursor; once it is synced, it was told each change since `from`.
+  // Checks that the watcher has its keys as of its cursor and, once synced, got every change since `from`.
   void expectInStep(const WatchCursor& from, bool wasReset) {
     const WatchCursor at = parseWatchCursor(cursor_, keys_);
     EXPECT_GE(at.last, from.last);

@@ -1,4 +1,4 @@
-// Who has changed what: events name who asked for a command, and operators' changes have an event of their own.
+// Tests that events name who requested a command, and that an operator's change has its own event.
 #include <gmock/gmock.h>
 
 #include "cluster/apply/state_fixture.hpp"
@@ -28,7 +28,7 @@ class AdminActions : public StateFixture {
     by_.clear();
     return outcome;
   }
-  // Of the last command, whose first event it is.
+  // Returns the AdminAction of the last command, which must be that command's first event.
   AdminAction action() const {
     const auto actions = eventsOf<AdminAction>();
     EXPECT_EQ(actions.size(), 1u);

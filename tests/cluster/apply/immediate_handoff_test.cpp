@@ -1,5 +1,5 @@
-// A cluster with `handoff = immediate` at feature level 1: the original's way to follow events (clear at node_rejoin,
-// copy at partition_change) keeps its data over a rolling restart.
+// Tests that with `handoff = immediate` at feature level 1, a store that follows events as with the Go
+// library (clear at node_rejoin, copy at partition_change) keeps its data across a rolling restart.
 #include "cluster/apply/state_fixture.hpp"
 
 namespace clusterkit {

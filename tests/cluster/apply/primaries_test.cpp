@@ -1,4 +1,5 @@
-// What feature level 2 adds for primaries: pins, the setting even_after, and a node that goes down while the map moves.
+// Tests what feature level 2 adds for primaries: pins, the setting even_after, and a node that goes down
+// during a rebalance.
 #include <gmock/gmock.h>
 
 #include "cluster/apply/state_fixture.hpp"

@@ -1,4 +1,4 @@
-// Prepared queries and user events of Consul's clients. Each command that must() applies is also read back from a snapshot.
+// Tests Consul's prepared queries and user events. must() also verifies each command through a snapshot.
 #include "cluster/apply/store_fixture.hpp"
 #include "cluster/codec/whole_state.hpp"
 

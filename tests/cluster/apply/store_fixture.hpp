@@ -1,4 +1,4 @@
-// A cluster with `handoff = safe` and one partition, and the marks that the stores beside its nodes have on their disks.
+// A cluster with `handoff = safe` and one partition, and the marks on the disks of its application stores.
 #pragma once
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Every replicated collection has a limit, and it is known what a restore does to it. A new one needs a row in kStated.
+// Every replicated collection has a limit and a rule for restores. A new collection needs a row in kStated.
 #include <array>
 #include <functional>
 #include <map>
@@ -9,7 +9,7 @@
 namespace clusterkit {
 namespace {
 
-// Of the records that were in the backup.
+// Says which records of a backup remain after a restore.
 enum AtRestore : std::uint8_t {
   Kept,     // all, as they were
   Revised,  // all, but some say something else
@@ -39,7 +39,7 @@ const Limit kEachPartition{Limit::Records,
                            [](const ClusterState& state) { return state.facts->partitionCount; }};
 const Limit kValueQuota{Limit::Bytes, [](const ClusterState& state) { return state.facts->valueQuotaBytes; }};
 const Limit kEventBytes{Limit::Bytes, [](const ClusterState& state) { return roomForEvents(state, 0); }};
-// Only a node's join makes a member, and none may ever come back: this one grows with the history of the nodes.
+// Only a join creates a member, and a removed member never returns, so this grows with the cluster's history.
 const Limit kEachFormerMember{Limit::Records,
                               [](const ClusterState& state) { return state.appliedIndex.value; }};
 

@@ -1,4 +1,4 @@
-// Large commands and large batches leave the node loop, and give the same result as applying them in one piece.
+// Tests that large commands and batches are applied off the node loop, with the same result as on it.
 #include "cluster/replication/batch_applier.hpp"
 
 #include <gtest/gtest.h>

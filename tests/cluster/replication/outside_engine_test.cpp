@@ -1,4 +1,4 @@
-// Writes and reads where the consensus runs on an outside engine: how long they wait, and what their errors name.
+// Tests how long writes and reads wait with an external engine, and what their errors say.
 #include <gmock/gmock.h>
 
 #include "cluster/replication/scripted_cluster.hpp"

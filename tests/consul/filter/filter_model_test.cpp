@@ -1,4 +1,4 @@
-// Random expressions in random spellings, on random entries, against a model that knows neither text nor JSON.
+// Compares random expressions, in random spellings and on random entries, with a model without text or JSON.
 #include <gtest/gtest.h>
 
 #include <algorithm>

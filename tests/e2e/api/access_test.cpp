@@ -22,7 +22,7 @@ class Access : public testing::Test {
     return runToEnd({"/bin/bash", "-c", "cd " + cluster_.folder().string() + " && " + line}, 20s,
                     {{"CK", cliPath()}, {"CLUSTERKIT_ADDRESS", node_.address()}});
   }
-  // Of a file with a token; without its line break.
+  // Returns the token in this file, without its line break.
   static std::string parseToken(const fs::path& file) {
     const std::string text = readFile(file);
     return text.substr(0, text.find('\n'));

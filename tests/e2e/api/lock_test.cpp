@@ -12,7 +12,7 @@ using testing::HasSubstr;
 
 class LockCommand : public testing::Test {
  protected:
-  // Runs `script` in a shell while it holds the lock "job". Its standard output and error go to the file `name`.
+  // Runs `script` in a shell under the lock "job". Its standard output and error go to the file `name`.
   Process lock(const TestNode& asked, const std::string& name, const std::string& script,
                const std::string& ttl = "15s") {
     return Process({.arguments = {cliPath(), "--address", asked.address(), "lock", "job", "--ttl", ttl, "--",
@@ -226,7 +226,7 @@ TEST_F(LockCommand, AtATerminalTheCommandReadsFromItAndLeavesNothingBehind) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
   const std::string command = cliPath() + " --address " + node.address() + " lock job -- sh -c ";
-  // script(1) makes the terminal. The second clusterkit takes the place of the shell, and its command kills it.
+  // script(1) creates the terminal. The second clusterkit replaces the shell, and its command kills it.
   const std::string session = command + "'read a; echo got $a'; read b; echo then $b; exec " + command +
                               "'trap \"\" HUP; sleep 100 & echo $! >$DONE; read c; kill -9 $0; wait' $$";
   const Finished ran =

@@ -1,4 +1,4 @@
-// Services of real nodes: processes that die and come back, reports that stop, and nodes that take their services with them.
+// Tests services on real nodes: processes die and restart, reports stop, and nodes fail with their services.
 #include "e2e/support/hooked_cluster.hpp"
 #include "support/answering_server.hpp"
 

@@ -1,4 +1,5 @@
-// Transactions, ttls and watches on real nodes: while the leader dies, with closed access, and over a restore.
+// Tests transactions, TTLs and watches on real nodes: across a leader failure, with authentication enabled,
+// and across a restore.
 #include <Poco/JSON/Parser.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -52,7 +52,7 @@ class GroupStory : public testing::Test {
   // The first word of the file is the id of a process.
   bool processRuns(const std::string& name) const { return ::kill(std::stoi(outputOf(name)), 0) == 0; }
 
-  // Of each partition that is held, "WORKER EPOCH".
+  // Returns "WORKER EPOCH" for each partition that is held.
   static std::map<std::string, std::string> holders(const TestNode& node) {
     std::map<std::string, std::string> all;
     const Poco::JSON::Array::Ptr partitions = node.json("/v1/groups/mail")->getArray("partitions");

@@ -1,5 +1,5 @@
-/* A sink that does to its process what the key of an event says, and writes the other keys to a file. With ANSWERS_LATER it
- * is of the kind sink/1. */
+/* A sink that misbehaves as an event's key instructs, and writes all other keys to a file. With ANSWERS_LATER
+ * it is of the kind sink/1. */
 #define _GNU_SOURCE
 #include <clusterkit/sink.h>
 #include <fcntl.h>

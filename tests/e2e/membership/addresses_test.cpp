@@ -10,7 +10,7 @@ namespace {
 
 std::string portOf(const std::string& address) { return address.substr(address.rfind(':')); }
 
-// Listens on both wildcards, so that the story's own client reaches it over IPv4; told to the others as `host`.
+// Listens on both wildcards, so that the test's client can use IPv4, and advertises `host` to other nodes.
 void listenAs(TestNode& node, const std::string& host) {
   node.set("http.listen", "[::]" + portOf(node.address()));
   node.set("http.advertise", host + portOf(node.address()));

@@ -1,4 +1,4 @@
-// A second cluster, a copied data folder, nodes at other addresses than before: what is there twice, or elsewhere.
+// Tests duplicates and moves: a second cluster, a copied data directory, and nodes at changed addresses.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

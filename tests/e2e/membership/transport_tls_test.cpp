@@ -1,4 +1,5 @@
-// Nodes that talk by mutual TLS, with the files of `clusterkit new certificates`; and a cluster that changes its transport.
+// Tests nodes that use mutual TLS with the files of `clusterkit new certificates`, and a cluster that changes
+// its transport.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

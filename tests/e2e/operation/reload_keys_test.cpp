@@ -1,6 +1,6 @@
-// The table of keys says for each whether a running node takes a changed value. Here every key is changed, section by
-// section. That what is taken counts is seen in reload_test.cpp, and for the limits of the HTTP server in tests/http,
-// where a suite gives them to a server that runs.
+// The table of keys says whether a running node reloads each key. These tests change every key, section by
+// section. reload_test.cpp checks that a reloaded value takes effect. For the HTTP server's limits, a suite
+// in tests/http checks that on a running server.
 #include <Poco/JSON/Array.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -17,7 +17,7 @@ namespace {
 
 using Poco::JSON::Object;
 
-// Of keys that are text, and where the largest value would be in the way.
+// These are the new values of text keys, and of keys whose maximum would disturb the test.
 const std::map<std::string, std::string> kValues = {
     {"node.id", "another"},
     {"node.name", "Berlin"},
@@ -56,7 +56,7 @@ const std::set<std::string> kWithoutChoice = {"plugins.consensus", "plugins.allo
 const std::set<std::string> kOfOtherChecks = {"service.orders.no_redirects", "service.orders.tls",
                                               "service.orders.server_name", "service.orders.any_certificate"};
 
-// Of a key that names a file with a content of its own; empty: it is another key.
+// Returns a suitable file for a key that names a file with specific content, and "" for any other key.
 std::string fileFor(const std::string& key) {
   static const TempDir folder;
   static const TestAuthority authority;

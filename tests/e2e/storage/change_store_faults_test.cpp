@@ -16,7 +16,7 @@ using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-// Of so many steps, one is tried.
+// Returns N, where the test tries one of every N steps.
 int strideOr(int usual) {
   const char* text = std::getenv("CLUSTERKIT_CHANGE_STRIDE");
   return text == nullptr ? usual : std::max(1, std::atoi(text));

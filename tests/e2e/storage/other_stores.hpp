@@ -13,7 +13,8 @@
 
 namespace clusterkit::test {
 
-// The durable stores that a node changes to in the stories, and back from. Those of the product are found by themselves.
+// Returns the durable storage plugins that the tests switch to and back from. The product's own plugins are
+// discovered automatically.
 inline std::vector<std::string> otherStores() {
   std::vector<std::string> stores{"twin", "loose"};
 #ifdef CLUSTERKIT_HAS_ROCKSDB

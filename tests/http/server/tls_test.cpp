@@ -1,4 +1,4 @@
-// What only a server with TLS does. All other stories of the server are told over TLS, too: CLUSTERKIT_TEST_HTTP_TLS.
+// Tests what is specific to TLS. CLUSTERKIT_TEST_HTTP_TLS runs all other server tests over TLS as well.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

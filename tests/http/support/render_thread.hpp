@@ -1,4 +1,5 @@
-// Tells whether a server of this process has started its render thread, which it does for the first offloaded request.
+// Reports whether a server in this process has started its render thread, which happens on the first
+// offloaded request.
 #pragma once
 
 #include <filesystem>

@@ -12,9 +12,9 @@ namespace clusterkit::http::test {
 bool allByTls();
 
 const clusterkit::test::TestAuthority& testAuthority();  // one for all tests of a program
-// Of a server that asks its clients for certificates of the authority, or does not.
+// Returns a server's context. `clients` says whether the server requests certificates signed by the CA.
 std::shared_ptr<tls::ServerContext> testTls(tls::ClientCertificates clients = tls::ClientCertificates::None);
-// Of a client that trusts the authority, and shows a certificate with this name if one is given.
+// Returns a client's context that trusts the CA, and presents a certificate with this name if one is given.
 std::shared_ptr<const tls::Context> trustingClient(const std::string& name = "");
 
 }  // namespace clusterkit::http::test

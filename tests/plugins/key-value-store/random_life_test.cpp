@@ -1,4 +1,4 @@
-// Seeded lives of a store against a model: batches, snapshots, full disks and restarts, and damage at the end.
+// Compares seeded runs of a store with a model: batches, snapshots, full disks, restarts, and finally damage.
 #include <algorithm>
 #include <iterator>
 #include <random>

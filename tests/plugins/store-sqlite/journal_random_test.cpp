@@ -1,6 +1,6 @@
-// Lives of a journal whose log is in small files: full disks, given up transactions, truncations,
-// compactions, values in the shape of frames, the upgrade to salts, and power that is lost at any change. What it holds afterwards is what it held after some
-// transaction, and none that was acknowledged is missing.
+// Tests random runs of a journal with small log files: full disks, abandoned transactions, truncations,
+// compactions, values that look like frames, the upgrade to salts, and power loss at any change. Afterwards
+// the journal must hold the state after some transaction, and no acknowledged transaction may be missing.
 #include <gtest/gtest.h>
 
 #include <mutex>

@@ -18,7 +18,7 @@ struct Place {
   std::uint64_t offset = sizeof(Frame);
 };
 
-// Of the first frame of the next transaction, if that frame has a body of so many bytes.
+// Returns the position of the next transaction's first frame, if that frame's body has this many bytes.
 Place nextPlaceIn(const std::filesystem::path& store, std::size_t body) {
   Place place;
   std::uint64_t newest = 0;

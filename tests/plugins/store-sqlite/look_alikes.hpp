@@ -1,4 +1,4 @@
-// Values in the shape of the log's frames, by a client that knows all but the salts and checksums in the files.
+// Builds values that look like log frames, as a client could that knows all but the salts and checksums.
 #pragma once
 
 #include <filesystem>
@@ -13,9 +13,9 @@ namespace clusterkit::sqlite {
 // The bytes of each segment in a store's folder.
 std::vector<std::string> segmentsIn(const std::filesystem::path& store);
 
-// A value for the first entry of the next transaction in this store's folder. It is full of headers and frames
-// with right checksums and offsets, with and without a salt, of the present segment and of later ones. They
-// claim far higher terms, entries and transactions than a test reaches.
+// Returns a value for the first entry of the next transaction in this store's directory. It is full of
+// headers and frames with correct checksums and offsets, with and without a salt, for the current segment and
+// later ones. They claim far higher terms, entries and transactions than a test reaches.
 std::string lookAlikesFor(const std::filesystem::path& store, std::size_t size, std::mt19937_64& random);
 
 // The whole frames that a search of all of the segment finds, as that of version 0.2.0 does.

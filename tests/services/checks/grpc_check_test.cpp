@@ -17,7 +17,7 @@ class GrpcCheck : public testing::Test {
 
   GrpcCheck() { check_.timeout = std::chrono::seconds(2); }
 
-  // Of less than 256 bytes; on stream 1, but for the settings.
+  // Builds a frame with a payload below 256 bytes. All frames except the settings are on stream 1.
   static std::string frame(Type type, Flags flags, const std::string& payload) {
     return std::string{0, 0, static_cast<char>(payload.size()), type, flags, 0,
                        0, 0, type == kSettings ? '\0' : '\1'} +

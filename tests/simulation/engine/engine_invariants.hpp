@@ -1,4 +1,5 @@
-// What must hold of a log in an engine. It reads every transaction that the engine applies, and so knows the one true log.
+// Checks the invariants of a log in an engine. It sees every transaction that the engine applies, and
+// therefore knows the true log.
 #pragma once
 
 #include <cstdint>

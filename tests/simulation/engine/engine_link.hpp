@@ -1,4 +1,4 @@
-// The consensus "etcd" of one run of a member: the real log, with an engine that reaches a FakeEtcd through its weather.
+// The consensus "etcd" for one run of a member: the real log, connected to a FakeEtcd through EngineWeather.
 #pragma once
 
 #include <clusterkit/plugin.h>

@@ -1,4 +1,4 @@
-// What goes wrong with the engine, beside what the Nemesis does to nodes, wires and disks. Each fault ends by itself.
+// Injects engine faults, in addition to the Nemesis's node, network and disk faults. Each ends by itself.
 #pragma once
 
 #include <array>

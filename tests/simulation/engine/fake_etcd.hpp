@@ -1,5 +1,5 @@
-// An engine as etcd is one: keys, leases and watches in one place, which outlives the nodes. It can be away, full or
-// closed, and be put back from a backup. engine_link.hpp has the way there.
+// A model of etcd: keys, leases and watches in one place that outlives the nodes. It can be unreachable or
+// full, deny access, and be restored from a backup. engine_link.hpp connects a node to it.
 #pragma once
 
 #include <chrono>
@@ -18,7 +18,7 @@
 
 namespace clusterkit::sim {
 
-// Of the way between a node and the engine.
+// Describes the network conditions between a node and the engine.
 struct EngineWeather {
   Duration delayMin{100'000}, delayMax{1'000'000};
   Duration timeout{300'000'000};        // after which a call without a response ends Unknown

@@ -1,5 +1,5 @@
-// The end of a run: the engine is put back from a backup, while some nodes know more than it and some do not. The
-// cluster has two histories from then on, so only the invariants of rewinds are asked.
+// Ends a run by restoring the engine from a backup, while only some nodes are ahead of that backup. The
+// cluster then has two histories, so only the invariants for rewinds are checked.
 #pragma once
 
 #include <cstddef>

@@ -13,8 +13,8 @@ Duration failoverTime(const GrayPlan& plan) {
   return plan.cluster.engine ? plan.cluster.engine->settings.lease + 2s : Duration(2s);
 }
 
-// A forwarded read crosses four links, and at both nodes it may first wait for the read before it. It is repeated once if
-// that takes longer than the consensus allows.
+// A forwarded read crosses four links, and may wait for the previous read at both nodes. It is retried once
+// if that takes longer than the consensus allows.
 Duration latencyOverSlowLinks(const GrayPlan& plan) { return kNormalLatency + 16 * plan.delay; }
 
 Duration latencyUnder(const GrayPlan& plan) {
@@ -32,7 +32,7 @@ bool mayLoseQuorum(const GrayPlan& plan) {
   return 2 * (plan.delay + plan.cluster.raft.heartbeat) > plan.cluster.raft.electionTimeout;
 }
 
-// With slow links a victim can lead for as long as a round trip fits into the time after which it counts as unreachable.
+// With slow links, a victim can lead as long as a round trip is shorter than the timeout for unreachability.
 bool slowVictimMayLead(const GrayPlan& plan) {
   if (plan.fault != GrayFault::SlowLinks) return false;
   return plan.cluster.engine ||
@@ -44,7 +44,7 @@ bool diskIsOffPath(const GrayPlan& plan) {
   return plan.cluster.engine && (plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk);
 }
 
-// Under the other faults a node completes some requests and not others, so one client cannot tell whether it serves.
+// Under the other faults, a node completes only some requests, so one client cannot tell whether it serves.
 bool serviceIsAllOrNothing(const GrayPlan& plan) {
   switch (plan.fault) {
     case GrayFault::SlowDisk:

@@ -1,4 +1,4 @@
-// What the cluster must achieve while a fault lasts. All limits of the gray runs are computed here, from the plan alone.
+// Computes what the cluster must achieve during a fault. All limits of a gray run follow from its plan alone.
 #pragma once
 
 #include <cstdint>

@@ -21,7 +21,7 @@ struct NodeLeases {
   SteadyWorker worker;
 };
 
-// One object judges one stage of a run. The stage begins when the object is made, at which time the cluster must have a
+// One object checks one stage of a run. The stage begins at construction, when the cluster must have a
 // leader. The parts must outlive the object.
 class GrayInvariants {
  public:

@@ -7,8 +7,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The next heartbeat reveals the first loss. After that Linux waits for its retransmission timeout, which doubles. The
-// last attempt always succeeds, so that the delay has a bound.
+// The next heartbeat reveals the first loss. After that, Linux waits for its retransmission timeout, which
+// doubles. The last attempt always succeeds, so that the delay is bounded.
 constexpr std::array<Duration, 4> kRetransmissions = {50ms, 200ms, 400ms, 800ms};
 
 }  // namespace

@@ -1,6 +1,6 @@
-// The links of a gray run. They behave like the transports' TCP connections: each lane of each direction delivers in
-// order, so a packet that is sent again delays all messages behind it. The object routes all messages of the Network
-// for as long as it exists.
+// The links of a gray run. They behave like the transports' TCP connections: each lane of each direction
+// delivers in order, so a retransmitted packet delays all messages behind it. The object routes all messages
+// of the Network for as long as it exists.
 #pragma once
 
 #include <array>

@@ -85,7 +85,7 @@ void GrayNemesis::harmLink(MemberId victim, MemberId peer) {
                                [this, victim, peer] { cluster_.network().close(victim, peer); });
 }
 
-// The transports dial again after 50 to 100 ms. Sometimes the link stays down for longer than an election timeout.
+// The transports reconnect after 50 to 100 ms. Sometimes the link stays down beyond an election timeout.
 void GrayNemesis::resetConnection(MemberId victim) {
   if (healed_) return;
   links_.faults(victim, leader_).cut = links_.faults(leader_, victim).cut = true;

@@ -1,4 +1,4 @@
-// Injects the fault of a GrayPlan and keeps it in place until heal(). It knows which nodes the fault has not hit.
+// Injects the fault of a GrayPlan, and maintains it until heal(). It knows which nodes are unaffected.
 #pragma once
 
 #include <vector>

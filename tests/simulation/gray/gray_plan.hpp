@@ -1,5 +1,5 @@
-// What a seed draws for its gray run: a cluster with the product's default timing, and one fault that lasts. The draws
-// come from a random stream of their own, so they do not change the seed's ordinary run.
+// The plan of a seed's gray run: a cluster with the product's default timing, and one lasting fault. It is
+// drawn from a separate random stream, so it does not change the seed's ordinary run.
 #pragma once
 
 #include <array>

@@ -1,5 +1,6 @@
-// A lock holder and a worker that stay with one node. They use the default leases, and renew and give up when the client
-// library does (clients/cpp/client). Nobody competes with them, so only a missed renewal can take what they hold.
+// A lock holder and a worker that stay with one node. They use the default leases, and renew and give up when
+// the client library does (clients/cpp/client). They have no competitors, so they can lose what they hold
+// only by a missed renewal.
 #pragma once
 
 #include <string>

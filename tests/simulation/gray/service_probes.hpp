@@ -1,5 +1,5 @@
-// One writer and one reader at every node. Each stays with its node, and repeats its request until the request succeeds.
-// They measure for how long a node has not served.
+// Runs one writer and one reader at every node. Each stays with its node, and repeats its request until it
+// succeeds. They measure how long a node has not served.
 #pragma once
 
 #include <deque>

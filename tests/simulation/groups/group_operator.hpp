@@ -1,5 +1,5 @@
-// What people ask of a group, at any node: they drain and evict workers, pin partitions, remove tasks and delete the
-// group. Often they change their mind a moment later.
+// Simulates a group's operators, who use any node. They drain and evict workers, pin partitions, remove tasks
+// and delete the group. They often reverse a request shortly afterwards.
 #pragma once
 
 #include "simulation/groups/worker_process.hpp"

@@ -5,7 +5,8 @@ namespace clusterkit::sim {
 using namespace std::chrono_literals;
 
 std::optional<GroupPlan> GroupPlan::of(const Plan& plan) {
-  // With this number no seed has workers that once failed, or that is the first to catch a defect of another part.
+  // This constant gives no workers to the seeds that once failed, or that are the first to catch a defect of
+  // another component.
   Dice dice(plan.seed ^ 0x677575ecu);
   if (!plan.duties || dice.oneIn(3)) return std::nullopt;
   GroupPlan group;

@@ -1,4 +1,5 @@
-// What a seed draws about its group, from a random stream of its own: the seeds without workers stay as they are.
+// The plan of a seed's group. It is drawn from a separate random stream, so seeds without workers are
+// unaffected.
 #pragma once
 
 #include <optional>

@@ -15,7 +15,8 @@ class Holders {
  public:
   Holders(const Scheduler& scheduler, Verdict& verdict) : scheduler_(scheduler), verdict_(verdict) {}
 
-  // A process is named by the number that is its run. It holds a partition from began() until ended(), and never beyond the end of its lease.
+  // A process is identified by its run number. It holds a partition from began() until ended(), and never
+  // beyond the expiry of its lease.
   void leased(std::uint64_t process, MonotonicTime end) { processes_[process].leaseEnd = end; }
   void began(std::uint64_t process, const std::string& partition, LogIndex epoch);
   void ended(std::uint64_t process, const std::string& partition);
@@ -29,7 +30,8 @@ class Holders {
   // The log has decided about a write that names this grant.
   void wrote(const std::string& partition, LogIndex epoch, const Outcome& outcome);
 
-  // At the end. A grant or a lease that ends too early is told only now, because two holders say more, and often follow.
+  // Call this at the end. A grant or lease that ends too early is reported only now, because it often leads
+  // to two holders, which is the more informative failure.
   void judge() const;
 
   std::size_t begun() const { return begun_; }

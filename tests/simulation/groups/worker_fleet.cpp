@@ -101,7 +101,8 @@ void WorkerFleet::partWithLeader(WorkerProcess& process) {
   });
 }
 
-// Each new leader starts all leases anew. Under faults few lead long enough to end a lease that the one before renewed.
+// Each new leader restarts all leases. Under faults, few lead long enough to expire a lease that the previous
+// leader renewed.
 void WorkerFleet::finish() {
   expectRest();
   if (cluster_.verdict().holds() && dice_.oneIn(3)) {

@@ -1,4 +1,4 @@
-// A group with its workers and its operator, where the leader has its real duties, and what befalls the workers.
+// Simulates a group with its workers, their faults and its operator, in runs with the real leader duties.
 #pragma once
 
 #include <deque>
@@ -19,8 +19,8 @@ class WorkerFleet {
   void begin();
   // Nothing befalls the workers any more, and at least one of them stays.
   void calmDown();
-  // In a healed cluster: runs until every partition is worked on and the shares are even, sometimes again after one more
-  // fault. Then all processes end.
+  // Runs a healed cluster until every partition is being worked on and the shares are even, and sometimes
+  // again after one more fault. Then all processes end.
   void finish();
 
   const Holders& holders() const { return holders_; }

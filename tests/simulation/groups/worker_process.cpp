@@ -7,7 +7,7 @@ namespace clusterkit::sim {
 
 using namespace std::chrono_literals;
 
-// Half of the processes use their lease to its very end: a stop time would hide a lease that is a little too long.
+// Half of the processes use their whole lease, because a stop time would hide a slightly too long lease.
 WorkerProcess::WorkerProcess(const WorkerParts& parts, std::uint64_t number, std::string id,
                              std::uint32_t weight)
     : parts_(parts),

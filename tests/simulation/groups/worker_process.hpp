@@ -1,5 +1,5 @@
-// One run of a worker: the product's WorkerState with work that takes time to stop, and a way to the nodes on which
-// requests and responses are lost, late and doubled.
+// One run of a worker: the product's WorkerState, with work that takes time to stop. Its requests and
+// responses can be lost, delayed and duplicated.
 #pragma once
 
 #include <functional>

@@ -1,6 +1,6 @@
-// What api/groups/workers_handler.cpp does with a worker's request, at any simulated node. The node asks the leader through
-// its gate, and waits until it has applied the result's index. Then it responds from its own state: at once, or when the
-// worker's version changes.
+// Handles a worker's request at any simulated node, as api/groups/workers_handler.cpp does. The node calls
+// the leader through its gate, and waits until it has applied the result's index. It then responds from its
+// own state, either immediately or when the worker's version changes.
 #pragma once
 
 #include <functional>

@@ -5,7 +5,8 @@
 namespace clusterkit::sim {
 namespace {
 
-// The leader decides before the entries ahead of the return are applied, and sees the entries of one batch as one change.
+// The leader decides before the entries that precede the node's return are applied, and sees the entries of
+// one batch as one change.
 constexpr std::uint32_t kUncountedFailures = 2;
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Checks that the return of a flapping node orders no copies. It counts the failures of each node from the events, so it
-// does not depend on what the leader says about holding nodes back.
+// Checks that the return of a flapping node causes no copies. It counts each node's failures from the events,
+// so it does not depend on what the leader says about holding nodes back.
 #pragma once
 
 #include <cstdint>

@@ -60,7 +60,7 @@ void LeaseHistory::write(const std::string& name, const Value& value) {
   known.values.push_back(value);
 }
 
-// A response may fit several values. If the newest of them was overwritten before the request, all of them were.
+// A response may fit several values. If the newest was overwritten before the request, all of them were.
 void LeaseHistory::read(const std::string& name, std::uint64_t invoked,
                         const std::function<bool(const Value&)>& fits) {
   Register& known = registers_[name];

@@ -1,8 +1,10 @@
-// Checks that what the leader says about sessions, locks, groups and workers is linearizable, its refusals included.
+// Checks that the leader's responses about sessions, locks, groups and workers are linearizable, including
+// its refusals.
 //
-// Each of them is a register for the checker of linearizability.hpp. Its writes come from the log: a change happens at the
-// moment in which the first member applies it, whether a client or the leader's clock has caused it. A response is a read:
-// "there is no session" reads the session's register as absent, "the lock is held" reads the lock's with that holder.
+// Each of these objects is a register for the checker of linearizability.hpp. Its writes come from the log: a
+// change happens when the first member applies it, whether a client or the leader's clock caused it. A
+// response is a read: "there is no session" reads the session's register as absent, and "the lock is held"
+// reads the lock's register with that holder.
 #pragma once
 
 #include <cstdint>

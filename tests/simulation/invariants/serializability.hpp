@@ -1,8 +1,8 @@
-// Did transactions happen whole or not at all, one after the other, and in an order that respects real time?
+// Checks that transactions are atomic and serializable, in an order that respects real time.
 //
-// Each transaction puts a marker under a key of its own. The markers in the last state say which transactions happened, and
-// at which index, also of those that were never answered. They are run in that order on a plain map, which shares no code
-// with apply. Each answer and the last state must be what the map says.
+// Each transaction puts a marker under its own key. The markers in the final state show which transactions
+// were applied and at which index, even those without a response. They are replayed in that order on a plain
+// map, which shares no code with apply. Each response and the final state must match the map.
 #pragma once
 
 #include <cstdint>

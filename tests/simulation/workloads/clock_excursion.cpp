@@ -65,7 +65,7 @@ void ClockExcursion::createToken(SimNode& node, const std::string& name, Duratio
   node.coordinator().propose(command, {}, cluster_.scheduler().now() + 2s, [](const WriteResult&) {});
 }
 
-// Only tokens that the wrong clocks have dated count: the others merely seem expired while the clocks are ahead.
+// Only tokens dated by the wrong clocks are checked. Others merely seem expired while the clocks are ahead.
 void ClockExcursion::watchExpiredTokens(const ClusterState& state) {
   if (state.appliedIndex <= watched_) return;
   watched_ = state.appliedIndex;

@@ -1,5 +1,6 @@
-// A bad time server: for some seconds all clocks are between an hour and a year ahead or behind. Tokens are created before,
-// during and after that. It runs in a third of the seeds in which the leader has its duties and no single clock jumps.
+// Simulates a bad time server: for some seconds, all clocks are between an hour and a year ahead or behind.
+// Tokens are created before, during and after that. It runs in a third of the seeds that have the leader
+// duties and no jump of a single clock.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// A program that writes a value with a ttl again and again, about when its time is over, where the leader has its real duties.
-// No node may lose the value before the time of the last acknowledged write is over.
+// Rewrites a key with a TTL repeatedly, at about the time it expires, in runs with the real leader duties. No
+// node may lose the key before the TTL of the last acknowledged write has elapsed.
 #pragma once
 
 #include "simulation/cluster.hpp"

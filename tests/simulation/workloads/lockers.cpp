@@ -99,7 +99,7 @@ void Lockers::acquire(Program& program, SimNode& node) {
       });
 }
 
-// Without an answer it may happen later, and take a lock that was acquired meanwhile: then the session is given up.
+// A release without a response may be applied later and free a reacquired lock, so the session is abandoned.
 void Lockers::release(Program& program, SimNode& node) {
   const std::string session = std::exchange(program.session, {});
   program.lock = LogIndex();

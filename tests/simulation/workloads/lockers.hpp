@@ -1,5 +1,6 @@
-// Programs that share a lock, where the leader has its real duties: each has a session, renews it, takes and releases the
-// lock, or falls silent. At any node, and never two of them hold it.
+// Simulates clients that share a lock, in runs with the real leader duties. Each has a session, renews it,
+// acquires and releases the lock, or goes silent. They use any node, and two must never hold the lock at
+// once.
 #pragma once
 
 #include <string>

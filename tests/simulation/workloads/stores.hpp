@@ -1,5 +1,5 @@
-// The application's stores beside the simulated nodes, with the rules of clients/cpp/sharding, and their clients: on the real
-// coordinator and the leader's real duties. They lose nothing that they have acknowledged.
+// Simulates application stores that follow the rules of clients/cpp/sharding, and their clients, on the real
+// coordinator and leader duties. The stores must lose no acknowledged write.
 #pragma once
 
 #include <map>

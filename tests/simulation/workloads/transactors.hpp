@@ -1,5 +1,5 @@
-// Clients that send transactions on four keys to any node, where the leader has its real duties. They repeat them under their
-// idempotency key when no answer comes, and sometimes after one.
+// Simulates clients that send transactions on four keys to any node, in runs with the real leader duties.
+// They retry with the same idempotency key if no response arrives, and sometimes after a response.
 #pragma once
 
 #include <string>

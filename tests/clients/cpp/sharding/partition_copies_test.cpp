@@ -1,4 +1,4 @@
-// Who may serve a partition and who has to copy it: the shortest histories in which a rule of the coordinator matters.
+// Tests who may serve a partition and who must copy it, with the shortest history for each coordinator rule.
 #include "cluster/model/partition_copies.hpp"
 
 #include <gtest/gtest.h>

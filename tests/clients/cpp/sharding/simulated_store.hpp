@@ -1,4 +1,4 @@
-// A store that keeps its rules, on simulated time. What it has written outlives its process, unless that is lost.
+// A store that follows the protocol in simulated time. Its data survives a restart unless the data is lost.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ class StoreSurroundings {
   virtual Duration delay() = 0;                          // of the next message
   virtual bool arrives(MemberId from, MemberId to) = 0;  // the next one
   virtual SimulatedStore* storeOf(MemberId member) = 0;  // null: it is dead
-  // Both answer on any occasion, once; true: the node knows everything that it was about, and so does its store.
+  // Both call `told` exactly once. True means that the node and its store know the state concerned.
   virtual void propose(MemberId from, StoreReport report, StorePorts::Told told) = 0;
   virtual void catchUp(MemberId from, StorePorts::Told told) = 0;
   virtual void heartbeat(MemberId, std::uint64_t /*run*/) {}

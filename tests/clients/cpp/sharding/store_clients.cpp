@@ -130,8 +130,8 @@ void StoreClients::ask(const Call& call, MemberId member) {
     store->rules().read(call.key, deadline, done);
 }
 
-// Does a write that got no answer stand over a later one that did? An order of all operations may allow that; the
-// primary's promise does not.
+// Returns whether a write without a response overwrote a later, acknowledged write. Linearizability may allow
+// that, but the primary's guarantee does not.
 bool StoreClients::overrules(const Call& read, std::uint64_t value) const {
   const auto end = givenUp_.find(value);
   if (end == givenUp_.end()) return false;

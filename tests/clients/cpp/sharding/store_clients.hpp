@@ -1,5 +1,5 @@
-// Clients of simulated stores: they ask any store, go where it sends them, or write to all owners themselves. What they
-// were told is kept as the history of each key.
+// Clients of simulated stores. They contact any store and follow its redirect, or write to all owners
+// themselves. The responses are recorded as the history of each key.
 #pragma once
 
 #include <map>

@@ -125,8 +125,9 @@ bool StoreWorld::knowsAllNodes(const ClusterState& copy) const {
   });
 }
 
-// The promise counts on one whole owner of each partition that lives and has its data. And it counts on the cluster's
-// knowledge: a copy is released when enough others are whole, so fewer than that may lose their data unnoticed.
+// The guarantee needs one in-sync owner of each partition that is up and has its data. It also relies on the
+// cluster's knowledge: a copy is released when enough others are in sync, so only fewer than that number may
+// lose their data undetected.
 bool StoreWorld::mayLoseData(const Node& node) const {
   if (awaitsAdoption_ || plan_.losesAll) return !awaitsAdoption_;
   const auto lost = std::ranges::count_if(nodes_, [](const auto& one) { return one->store.hasLostData(); });

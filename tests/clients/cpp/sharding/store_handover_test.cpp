@@ -1,5 +1,5 @@
-// A write that is under way while its partition gets another primary: the shortest histories that could let it take
-// effect twice, or over a later write.
+// Tests a write that is in flight while its partition changes primary, with the shortest histories that could
+// apply it twice or over a later write.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -177,8 +177,8 @@ TEST_F(HandoverStory, AWriteThatWasGivenUpDoesNotReplaceALaterOneWithAnAnswer) {
   EXPECT_EQ(read(C)->value, "pear");
 }
 
-// A node may tell its store only of the newest owners: A does not hear that B was the primary meanwhile, and begins its
-// write again.
+// A node may report only the newest owners to its store. A then never learns that B was the primary in
+// between, and restarts its write.
 TEST_F(HandoverStory, AWriteThatWasReadAndReplacedDoesNotComeBack) {
   cut(A, B);
   write(A, "apple");  // C has it

@@ -1,5 +1,5 @@
-// Nothing that a store has acknowledged is lost, whatever happens to nodes, stores and messages: histories of clients
-// are linearizable, and afterwards every owner has everything.
+// Tests that no acknowledged write is lost, whatever happens to nodes, stores and messages: client histories
+// are linearizable, and in the end every owner has all data.
 #include <gtest/gtest.h>
 
 #include "clients/cpp/sharding/store_world.hpp"
@@ -151,7 +151,7 @@ TEST(StoreRestores, GoOnByThemselvesWhenNoStoreHasLostAnything) {
   EXPECT_LE(promotions, 5);
 }
 
-// A primary hands a write on, gets it back, and hands it on again to a store that has missed the epoch in between.
+// A primary forwards a write, gets it back, and forwards it to a store that missed the epoch in between.
 TEST(StoreMoves, AWriteThatIsHandedOnTwiceIsAnsweredWithAVersionThatAllOwnersHave) {
   StoreWorld world(
       1225, {.nodes = 4, .partitions = 1, .keys = 300, .moves = 4, .removals = 0.3, .slowCopies = 0.02});

@@ -1,5 +1,6 @@
-// Promise P9 as an invariant. A store holds an answered write from when it is a whole owner until it loses or drops the
-// data. While any store holds a write, every whole owner has it; and only a lost disk takes its last holder away.
+// Checks promise P9 as an invariant. A store holds an acknowledged write from when it is an in-sync owner
+// until it loses or drops the data. While any store holds a write, every in-sync owner has it. Only a lost
+// disk removes its last holder.
 #pragma once
 
 #include <map>

@@ -181,8 +181,8 @@ SimulatedStore* StoreWorld::storeOf(MemberId name) {
   return store.runs() ? &store : nullptr;
 }
 
-// What is on its way when its store dies arrives all the same, and now and then a second time, much later. Whatever is
-// tried again counts again: harder than a cluster makes it.
+// A report in flight arrives even if its store dies, and sometimes arrives again much later. Every retry is
+// applied again, which is harsher than a real cluster.
 void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told told) {
   const auto command = [this, report, cluster = state().facts->id, boot = at(from).boot, from]() mutable {
     if (cluster != state().facts->id || boot != at(from).boot || !at(from).runs)
@@ -283,7 +283,7 @@ void StoreWorld::leader() {
   scheduler_.after(200ms, [this] { leader(); });
 }
 
-// As the manual says: adopts when all nodes are there, and gives up waiting only when all stores have been heard.
+// Acts as the manual says: adopts when all nodes are up, and stops waiting only after all stores reported.
 void StoreWorld::operate() {
   if (!tracksStores(state())) return;
   const auto all = [this](auto is) {

@@ -1,6 +1,7 @@
-// A few stores that keep their rules, on the real replicated state, from a seed: each node hears of the state late,
-// messages are lost, stores die with or without their data, nodes are declared down rightly and wrongly, partitions
-// move, and the cluster forgets: by lost node folders, restores, recoveries and new clusters.
+// Simulates a few stores on the real replicated state, from a seed. Nodes see the state late, messages are
+// lost, and stores die with or without their data. Nodes are declared down rightly and wrongly, and
+// partitions move. The cluster loses state through lost data directories, restores, recoveries and new
+// clusters.
 #pragma once
 
 #include <memory>

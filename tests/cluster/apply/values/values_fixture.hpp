@@ -38,7 +38,7 @@ class ValuesFixture : public StateFixture {
     builder_ = StateBuilder(std::get<ClusterState>(std::move(loaded)));
     events_.clear();
   }
-  // Of the last command: "set a", "deleted b", "expired c".
+  // Returns the changes of the last command, such as "set a", "deleted b" and "expired c".
   std::vector<std::string> changes() const {
     std::vector<std::string> told;
     for (const ValueChange& change : eventsOf<ValueChange>())
