@@ -70,7 +70,7 @@ bool isPlain(std::string_view name) {
   return !name.empty() && name.size() <= kMaxName;
 }
 
-std::string addressIn(std::string_view bytes) {
+std::string parseAddress(std::string_view bytes) {
   std::array<char, INET6_ADDRSTRLEN> text{};
   const int family = bytes.size() == 4 ? AF_INET : AF_INET6;
   const bool known = bytes.size() == 4 || bytes.size() == 16;
@@ -124,7 +124,7 @@ std::vector<std::string> hostsOf(const X509* certificate) {
   eachName(certificate, [&](const GENERAL_NAME& name) {
     std::string host;
     if (name.type == GEN_DNS) host = bytesOf(name.d.dNSName);
-    if (name.type == GEN_IPADD) host = addressIn(bytesOf(name.d.iPAddress));
+    if (name.type == GEN_IPADD) host = parseAddress(bytesOf(name.d.iPAddress));
     if (isPlain(host)) hosts.push_back(std::move(host));
   });
   // OpenSSL looks at the common name when there is no other.
