@@ -11,7 +11,7 @@
 #include "controller/controller.hpp"
 #include "controller/leader_gate.hpp"
 #include "controller/planning/background_planner.hpp"
-#include "controller/probe_responder.hpp"
+#include "controller/probes/probe_responder.hpp"
 #include "controller/term_leases.hpp"
 #include "runtime/timer.hpp"
 

@@ -86,7 +86,7 @@ Endpoints healthyInstances(const ClusterState& state, std::string_view service,
 Endpoint endpointAt(std::string_view text) {
   Endpoint endpoint{addressBytes(std::string(text))};
   if (!endpoint.address.empty()) return endpoint;
-  const std::string authority(parseAuthority(trimmed(text)));
+  const std::string authority(authorityIn(trimmed(text)));
   if (authority.empty() || authority.starts_with(':')) return endpoint;
   std::optional<Address> address = parseAddress(authority);
   if (!address) address = parseAddress(authority + ":0");

@@ -7,7 +7,7 @@ namespace clusterkit {
 
 // Returns "host:80" for "http://user@host:80/path". Scheme, user, port and path are optional. The result
 // points into `text`, and is not validated.
-constexpr std::string_view parseAuthority(std::string_view text) {
+constexpr std::string_view authorityIn(std::string_view text) {
   if (const std::size_t scheme = text.find("://"); scheme != std::string_view::npos)
     text.remove_prefix(scheme + 3);
   text = text.substr(0, text.find_first_of("/?#"));

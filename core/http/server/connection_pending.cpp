@@ -87,7 +87,7 @@ void Connection::offload(Continuation work, MonotonicTime now) {
     if (!renderer) {
       renderer =
           std::make_unique<ThreadWorkers>(ThreadWorkers::Limits{.threads = 1, .queued = kMaxOffloaded});
-      renderer->tryRun([] { ::pthread_setname_np(::pthread_self(), "ck-render"); });
+      renderer->tryRunUrgent([] { ::pthread_setname_np(::pthread_self(), "ck-render"); });
     }
     if (urgent_ ? renderer->tryRunUrgent(std::move(task)) : renderer->tryRun(std::move(task))) return;
   } catch (const std::system_error& error) {

@@ -1,4 +1,4 @@
-#include "controller/probe_payload.hpp"
+#include "controller/probes/probe_payload.hpp"
 
 #include <algorithm>
 #include <utility>

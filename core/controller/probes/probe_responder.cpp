@@ -1,4 +1,4 @@
-#include "controller/probe_responder.hpp"
+#include "controller/probes/probe_responder.hpp"
 
 #include <utility>
 

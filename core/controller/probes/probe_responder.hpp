@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "controller/probe_payload.hpp"
+#include "controller/probes/probe_payload.hpp"
 #include "runtime/timer.hpp"
 
 namespace clusterkit {
