@@ -10,7 +10,8 @@ if(PROJECT_IS_TOP_LEVEL)
   find_program(CCACHE ccache)
   if(CCACHE)
     # Without this laxness it keeps nothing of what uses a precompiled header, as the tests do (ccache(1), "Precompiled headers").
-    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+    # In depend mode, a cache miss does not run the preprocessor twice.
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
   endif()
   # The daemon links only two digests: linked in, they are 40 KB; the shared library is 3 MB of every idle node. TLS loads the shared
   # library when it is used (core/tls), and the command clusterkit links it (cli).

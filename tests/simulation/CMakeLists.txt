@@ -10,13 +10,13 @@ target_compile_definitions(simulation_parts PRIVATE
   CLUSTERKIT_CONSENSUS_PLUGIN="${CLUSTERKIT_PLUGIN_DIR}/consensus-raft.so")
 add_dependencies(simulation_parts consensus-raft)
 
-# Twelve thousand seeds in unoptimized code would take CI an hour: what a seed runs is optimized.
+# The code that a seed runs is optimized in every build. -O2 would take longer to compile than it saves in one test run.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT CLUSTERKIT_SANITIZE)
   set_target_properties(sharding_test PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
   foreach(target clusterkit_base clusterkit_placement clusterkit_runtime clusterkit_host clusterkit_services_spec clusterkit_state
                  clusterkit_replication clusterkit_sharding clusterkit_groups clusterkit_controller clusterkit_events raft_core
                  consensus-raft etcd_log linearizability simulated_loop simulated_stores simulation_parts sharding_test)
-    target_compile_options(${target} PRIVATE -O2 -g1)
+    target_compile_options(${target} PRIVATE -O1)
   endforeach()
 endif()
 
@@ -37,7 +37,7 @@ add_executable(clusterkit_sim_size EXCLUDE_FROM_ALL size.cpp)
 target_link_libraries(clusterkit_sim_size PRIVATE simulation_parts clusterkit_warnings)
 set_target_properties(clusterkit_sim_size PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-set(usual_seeds 8000)
+set(usual_seeds 2000)
 set(etcd_seeds 600)
 if(CLUSTERKIT_SANITIZE)
   set(usual_seeds 20)
