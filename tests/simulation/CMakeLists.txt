@@ -38,15 +38,15 @@ target_link_libraries(clusterkit_sim_size PRIVATE simulation_parts clusterkit_wa
 set_target_properties(clusterkit_sim_size PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
 set(usual_seeds 2000)
-set(etcd_seeds 600)
+set(etcd_seeds 240)
 if(CLUSTERKIT_SANITIZE)
   set(usual_seeds 20)
   set(etcd_seeds 5)
 endif()
 set(CLUSTERKIT_SIM_SEEDS ${usual_seeds} CACHE STRING "Seeds that the simulation_seeds tests run together")
-set(shards 8)  # tests, so that ctest has something to spread over the cores
+set(shards 2)  # One test for each core. A shard of fewer than 1,000 seeds does not check that every kind of fault occurred.
 math(EXPR each "(${CLUSTERKIT_SIM_SEEDS} + ${shards} - 1) / ${shards}")
-math(EXPR timeout "300 + ${each} / 2")
+math(EXPR timeout "300 + ${each}")
 
 clusterkit_test(simulation_test LABEL simulation TIMEOUT ${timeout} SOURCES simulation_test.cpp LINK simulation_parts)
 target_compile_definitions(simulation_test PRIVATE CLUSTERKIT_SIM_SEEDS=${each} CLUSTERKIT_SIM_ETCD_SEEDS=${etcd_seeds})

@@ -105,7 +105,7 @@ TEST_P(SimulatedSeeds, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
     EXPECT_GT(sum.gray[fault], seeds / 200) << name(static_cast<GrayFault>(fault));
 }
 
-INSTANTIATE_TEST_SUITE_P(Shards, SimulatedSeeds, testing::Range<std::uint64_t>(0, 8));
+INSTANTIATE_TEST_SUITE_P(Shards, SimulatedSeeds, testing::Range<std::uint64_t>(0, 2));
 
 }  // namespace
 }  // namespace clusterkit::sim

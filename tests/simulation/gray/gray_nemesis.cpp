@@ -64,6 +64,7 @@ void GrayNemesis::harm(MemberId victim) {
           cluster_.scheduler().now() + plan_.duration + plan_.afterCrash.value_or(Duration()) + 1ms;
       return;
     case GrayFault::ConnectionResets: return resetConnection(victim);
+    case GrayFault::FlappingNode: return restartRepeatedly(victim);
     case GrayFault::EngineCutOff: cluster_.etcd()->cutOff.insert(victim); return;
     default:
       for (const MemberId peer : cluster_.members())
@@ -96,6 +97,18 @@ void GrayNemesis::resetConnection(MemberId victim) {
     cluster_.network().connectSoon(victim);
     cluster_.scheduler().after(dice_.between(Duration(50ms), Duration(1s)),
                                [this, victim] { resetConnection(victim); });
+  });
+}
+
+// Most runs of the process last long enough for it to rejoin.
+void GrayNemesis::restartRepeatedly(MemberId victim) {
+  if (healed_) return;
+  cluster_.kill(victim);
+  cluster_.scheduler().after(dice_.between(Duration(10ms), Duration(500ms)), [this, victim] {
+    if (healed_) return;
+    cluster_.start(victim);
+    cluster_.scheduler().after(dice_.between(Duration(500ms), Duration(1500ms)),
+                               [this, victim] { restartRepeatedly(victim); });
   });
 }
 

@@ -27,6 +27,7 @@ class GrayNemesis {
   void harmEverybody();
   void harmLink(MemberId victim, MemberId peer);
   void resetConnection(MemberId victim);
+  void restartRepeatedly(MemberId victim);
 
   Cluster& cluster_;
   const GrayPlan& plan_;

@@ -16,6 +16,7 @@ std::string_view name(GrayFault fault) {
     case GrayFault::LargeMessageLoss: return "gray-large-loss";
     case GrayFault::ConnectionResets: return "gray-resets";
     case GrayFault::LeaderCrash: return "gray-leader-crash";
+    case GrayFault::FlappingNode: return "gray-flapping";
     case GrayFault::EngineCutOff: return "gray-etcd-cut-off";
   }
   return "?";
@@ -66,8 +67,8 @@ void GrayPlan::drawVictims(Dice& dice) {
     default: break;
   }
   // On etcd no large message leaves the leader, so it cannot notice that forwarded ones do not arrive.
-  const bool sparesLeader =
-      fault == GrayFault::ConnectionResets || (fault == GrayFault::LargeMessageLoss && cluster.engine);
+  const bool sparesLeader = fault == GrayFault::ConnectionResets || fault == GrayFault::FlappingNode ||
+                            (fault == GrayFault::LargeMessageLoss && cluster.engine);
   hitsLeader = !sparesLeader && !dice.oneIn(3);
   // A leader whose large messages are lost cannot tell which of its followers has the same fault.
   const bool allowsTwo = cluster.voters() == 5 && !(hitsLeader && fault == GrayFault::LargeMessageLoss);

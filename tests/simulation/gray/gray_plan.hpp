@@ -27,6 +27,7 @@ enum class GrayFault : std::uint8_t {
   LargeMessageLoss,  // A victim's links lose what does not fit into one packet.
   ConnectionResets,  // A victim's connection to the leader closes again and again.
   LeaderCrash,       // The leader's process is killed, and nothing else is wrong.
+  FlappingNode,      // A victim's process is killed and restarted again and again.
   EngineCutOff,      // A victim cannot reach etcd.
 };
 constexpr std::size_t kGrayFaults = static_cast<std::size_t>(GrayFault::EngineCutOff) + 1;
