@@ -53,6 +53,7 @@ void Snapshotter::tryWrite(SnapshotMeta meta, ClusterState state) {
           consensus_.compact(written);
         } else if (outcome.status != Status::Stale && outcome.status != Status::Cancelled) {
           log_.warn("snapshot_failed", {{"index", meta.index}, {"reason", outcome.text}});
+          if (retry_) loop_.cancel(retry_);  // Two writes can overlap, and both can fail.
           retry_ = loop_.timerAfter(kRetry, [this, meta, state = std::move(*kept)]() mutable {
             retry_ = {};
             // The leader's is newer, and the consensus has stopped waiting for this one.
