@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/replication/serving_monitor.hpp"
+#include "controller/liveness/flap_damping.hpp"
 #include "simulation/gray/gray_invariants.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/clients.hpp"
@@ -87,6 +88,8 @@ class GrayRun {
       at.worker.stop();
     }
     nemesis_.heal();
+    if (plan_.fault == GrayFault::FlappingNode)
+      cluster_.runUntil([this] { return whatIsMissing(cluster_).empty(); }, FlapDampingOptions().maxHold);
     expect([this] { return clients_.isIdle() && whatIsMissing(cluster_).empty(); },
            "all members reach the same state");
     if (!holds()) return;
