@@ -18,7 +18,7 @@ constexpr int kMaxLinks = 40;  // Linux follows this many links.
 
 class FileTarget final : public SnapshotTarget {
  public:
-  explicit FileTarget(fs::path path) : file_(std::move(path)) {}
+  explicit FileTarget(const fs::path& path) : file_(path) {}
   void write(std::string_view piece) override { file_.stream() << piece; }
   void finish() override { file_.finish(); }
 
