@@ -60,7 +60,7 @@ void Coordinator::attach(PluginStack& stack, MemberId self, std::uint64_t boot) 
       std::make_unique<LeaderForwarder>(loop_, stack, *peers_, clock_, LeaderForwarder::Self{self, boot});
   reads_ = std::make_unique<ReadPath>(loop_, stack.consensus());
   snapshots_ = std::make_unique<Snapshotter>(loop_, background_, stack.store(), stack.consensus(), log_);
-  serving_ = std::make_unique<ServingMonitor>(loop_, log_, *this, stack.store(), *reads_);
+  serving_ = std::make_unique<ServingMonitor>(loop_, log_, *this, stack.store(), stack.transport(), *reads_);
 }
 
 void Coordinator::stop() {

@@ -1,6 +1,7 @@
 #include "cluster/replication/serving_monitor.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "cluster/serving/stall_causes.hpp"
@@ -13,6 +14,8 @@ constexpr Duration kSampleSlack = std::chrono::milliseconds(100);
 constexpr Duration kMaxTimeWithoutRead = std::chrono::seconds(5);
 // The followers learn what the leader waits for before their own writes count as stalled.
 constexpr Duration kReportCommitWaitAfter = std::chrono::seconds(1);
+// The probe is larger than a jumbo frame, so it fails on a link that loses large packets.
+constexpr std::uint64_t kWriteProbeBytes = 10'000;
 constexpr const char* kDiskProbeName = "core.disk_probe";
 
 // Returns the members that the leader waits for. With a single voter, a learner may have to store each write
@@ -29,15 +32,17 @@ std::vector<MemberId> awaitedMembers(const ConsensusStatus& status) {
 
 }  // namespace
 
-// No node has the member id 0.
-CommandBody writeProbe() { return SetNodeStatus{}; }
+CommandBody writeProbe(std::size_t bytes) {
+  return DeleteValue{std::string(bytes, '-'), std::numeric_limits<std::uint64_t>::max()};
+}
 
 ServingMonitor::ServingMonitor(EventLoop& loop, Log& log, Coordinator& coordinator, StorePort& store,
-                               const ReadPath& reads)
+                               const TransportPort& transport, const ReadPath& reads)
     : loop_(loop),
       log_(log),
       coordinator_(coordinator),
       store_(store),
+      transport_(transport),
       reads_(reads),
       published_(std::make_unique<const ServingStatus>()),
       timer_(loop, [this] {
@@ -164,7 +169,8 @@ void ServingMonitor::sendReadProbe() {
 
 void ServingMonitor::sendWriteProbe() {
   ++writeProbes_;
-  coordinator_.propose(writeProbe(), {}, loop_.now() + StallDetector::kStallAfter,
+  const std::uint64_t bytes = std::min(kWriteProbeBytes, transport_.maxMessage() / 2);
+  coordinator_.propose(writeProbe(bytes), {}, loop_.now() + StallDetector::kStallAfter,
                        lifetime_.guard([this](const WriteResult& result) {
                          --writeProbes_;
                          if (result.fate == WriteResult::Fate::Applied) assess();

@@ -18,15 +18,15 @@
 
 namespace clusterkit {
 
-// Returns a command that every version understands and refuses. It passes through the log and changes no
-// record.
-CommandBody writeProbe();
+// Returns a command of about this size that every version understands and refuses. It passes through the log
+// and changes no record.
+CommandBody writeProbe(std::size_t bytes);
 
 class ServingMonitor {
  public:
   // All arguments must outlive this object.
   ServingMonitor(EventLoop& loop, Log& log, Coordinator& coordinator, StorePort& store,
-                 const ReadPath& reads);
+                 const TransportPort& transport, const ReadPath& reads);
   ServingMonitor(const ServingMonitor&) = delete;
   ServingMonitor& operator=(const ServingMonitor&) = delete;
 
@@ -64,6 +64,7 @@ class ServingMonitor {
   Log& log_;
   Coordinator& coordinator_;
   StorePort& store_;
+  const TransportPort& transport_;
   const ReadPath& reads_;
   std::optional<StallDetector> detector_;  // It is set between start() and stop().
   DiskWatch disk_;

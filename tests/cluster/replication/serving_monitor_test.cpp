@@ -55,6 +55,16 @@ TEST_F(ServingMonitoring, NamesTheOwnDiskWhenReadsStopWhileItHangs) {
   EXPECT_EQ(node.log.count("requests_resumed"), 1U);
 }
 
+TEST_F(ServingMonitoring, StaysStalledWhileItsLinkLosesLargeMessages) {
+  cluster_.faults = [](const CarriedMessage& message) { return message.bytes.size() > 400 ? 0 : 1; };
+  cluster_.propose(2, SetValue{"k", std::string(600, 'v'), {}}, {}, 100ms);
+  cluster_.runFor(5s);
+  EXPECT_FALSE(cluster_.runUntil([&] { return at(2).isServing(); }, 10s));
+
+  cluster_.faults = [](const CarriedMessage&) { return 1; };
+  EXPECT_TRUE(cluster_.runUntil([&] { return at(2).isServing(); }, 10s));
+}
+
 TEST_F(ServingMonitoring, ProbesWithAWriteThatChangesNothingAfterTheClientHasGivenUp) {
   cluster_.faults = [](const CarriedMessage&) { return 0; };
   cluster_.propose(2, SetValue{"k", "v", {}}, {}, 100ms);

@@ -103,7 +103,8 @@ void GrayPlan::drawCrash(Dice& dice) {
   const bool hitsAll = fault == GrayFault::AllDisksSlow || fault == GrayFault::AllLinksSlow;
   const bool leavesMajority = !hitsLeader && followers == 1 && cluster.voters() == 5;
   const bool crashes = fault == GrayFault::LeaderCrash || ((hitsAll || leavesMajority) && !dice.oneIn(4));
-  if (!crashes) return;
+  // On etcd the victim could become the leader, and would not notice its fault.
+  if (!crashes || (cluster.engine && fault == GrayFault::LargeMessageLoss)) return;
   afterCrash = 11s;
   duration = dice.between(Duration(1ms), fault == GrayFault::LeaderCrash ? Duration(1s) : Duration(8s));
   crashIsSilent = dice.oneIn(4);
