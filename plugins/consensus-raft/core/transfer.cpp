@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "quorum.hpp"
 #include "raft.hpp"
 
 namespace clusterkit::raft {
