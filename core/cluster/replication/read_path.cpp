@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/serving/stall_detector.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -34,13 +36,16 @@ void ReadPath::barrier(MonotonicTime deadline, ReadHandler handler) {
 void ReadPath::ask() {
   const SharedGroup group = std::exchange(gathering_, nullptr);
   watch(group);
-  consensus_.barrier([this, alive = lifetime_.watch(), group](const CallOutcome& outcome) {
-    if (!alive.expired()) loop_.cancel(group->timer);
-    if (!alive.expired() && outcome.ok() && !group->readers.empty()) ++completed_;
-    const bool explain = !outcome.ok() && !alive.expired();
-    const Result<LogIndex> result = resultOf(outcome, explain ? consensus_.engine() : nullptr);
-    for (Reader& reader : std::exchange(group->readers, {})) reader.handler(result);
-  });
+  consensus_.barrier(
+      [this, alive = lifetime_.watch(), group, asked = loop_.now()](const CallOutcome& outcome) {
+        if (!alive.expired()) loop_.cancel(group->timer);
+        // A read that takes as long as a stall does not show that the node serves: most clients have given up.
+        const bool inTime = !alive.expired() && loop_.now() - asked <= StallDetector::kStallAfter;
+        if (inTime && outcome.ok() && !group->readers.empty()) ++completed_;
+        const bool explain = !outcome.ok() && !alive.expired();
+        const Result<LogIndex> result = resultOf(outcome, explain ? consensus_.engine() : nullptr);
+        for (Reader& reader : std::exchange(group->readers, {})) reader.handler(result);
+      });
 }
 
 void ReadPath::watch(const SharedGroup& group) {

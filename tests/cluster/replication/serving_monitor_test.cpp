@@ -55,6 +55,20 @@ TEST_F(ServingMonitoring, NamesTheOwnDiskWhenReadsStopWhileItHangs) {
   EXPECT_EQ(node.log.count("requests_resumed"), 1U);
 }
 
+TEST_F(ServingMonitoring, StaysStalledWhenAPatientClientsReadCompletesLate) {
+  ScriptedNode& node = cluster_.node(2);
+  node.consensus.answersBarriers = false;
+  bool read = false;
+  node.coordinator.readBarrier(node.loop.now() + 10s,
+                               [&](const Result<LogIndex>& point) { read = point.ok(); });
+  cluster_.runFor(1ms);
+  const ck_token token = node.consensus.object->barriers.back();
+  cluster_.runFor(7s);
+  node.consensus.object->host.complete(token, CK_OK, std::uint64_t{0});
+  EXPECT_FALSE(cluster_.runUntil([&] { return at(2).isServing(); }, 1s));
+  EXPECT_TRUE(read);
+}
+
 TEST_F(ServingMonitoring, StaysStalledWhileItsLinkLosesLargeMessages) {
   cluster_.faults = [](const CarriedMessage& message) { return message.bytes.size() > 400 ? 0 : 1; };
   cluster_.propose(2, SetValue{"k", std::string(600, 'v'), {}}, {}, 100ms);
