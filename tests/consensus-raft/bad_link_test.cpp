@@ -110,6 +110,17 @@ TEST(BadLink, LeaderWhoseEntriesAreLostHandsOver) {
   EXPECT_EQ(cluster.node(leader).alarms(), std::vector{Alarm::AppendsLost});
 }
 
+TEST(BadLink, SuccessorWhoseEntriesAreLostLaterHandsOverToo) {
+  SimCluster cluster(2, {A, B, C});
+  convergedLeader(cluster, 2);
+  for (int fault = 0; fault < 2; ++fault) {
+    const MemberId leader = cluster.leader();
+    cluster.network().filter = [leader](const Message& m) { return m.from != leader || !carriesEntries(m); };
+    EXPECT_TRUE(cluster.commitSomething(5s)) << fault;
+    cluster.runFor(5s);
+  }
+}
+
 TEST(BadLink, LeadershipDoesNotRotateQuicklyWhenEntriesAreLostEverywhere) {
   SimCluster cluster(3, {A, B, C});
   convergedLeader(cluster, 3);

@@ -90,7 +90,7 @@ void Raft::handOver() {
 // A majority of the others answers heartbeats, has nothing left to write, and still lacks the first entry that is
 // not committed. Links that lose large packets do that.
 bool Raft::appendsAreLost() const {
-  if (commit_ >= log_.lastIndex() || now_ < leading()->keepsLeadUntil) return false;
+  if (commit_ >= log_.lastIndex()) return false;
   return hasQuorum(configuration(), [this](MemberId id) {
     const Progress* p = progressOf(id);
     return p != nullptr && p->heardInTerm && now_ - p->lastContact < options_.electionTimeout &&
@@ -104,7 +104,7 @@ bool Raft::appendsAreLost() const {
 std::optional<Alarm> Raft::whyUnfit() const {
   if (storeFull_) return Alarm::StoreFull;
   if (log_.bytes() >= options_.maxLogBytes) return Alarm::LogFull;
-  if (appendsAreLost()) return Alarm::AppendsLost;
+  if (now_ >= leading()->keepsLeadUntil && appendsAreLost()) return Alarm::AppendsLost;
   return std::nullopt;
 }
 
@@ -113,6 +113,10 @@ void Raft::tickFitness() {
   if (log_.bytes() < options_.maxLogBytes) gaveWayFull_ = false;
   if (leader == nullptr || now_ < leader->nextFitnessCheck) return;
   leader->nextFitnessCheck = now_ + options_.heartbeatInterval / 2;
+  // Its entries have arrived for a while, so a later loss is a new fault and not that of its predecessor.
+  if (now_ < leader->keepsLeadUntil && now_ - electedAt_ >= 10 * options_.electionTimeout &&
+      !appendsAreLost())
+    leader->keepsLeadUntil = {};
   const std::optional<Alarm> why = whyUnfit();
   const bool asBefore = why && leader->unfit && leader->unfit->why == *why &&
                         (*why != Alarm::AppendsLost || leader->unfit->commit == commit_);
