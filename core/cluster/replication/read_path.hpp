@@ -23,7 +23,7 @@ class ReadPath {
   // When the handler gets an index, this node has applied every write acknowledged before the call. It runs
   // once, never inside this call, and no later than the deadline, then with Timeout.
   void barrier(MonotonicTime deadline, ReadHandler handler);
-  // How many barriers have completed while a reader was still waiting.
+  // How many barriers have completed within StallDetector::kStallAfter, while a reader was still waiting.
   std::uint64_t completed() const { return completed_; }
 
  private:
