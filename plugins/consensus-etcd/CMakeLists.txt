@@ -1,12 +1,10 @@
 add_subdirectory(log)
 
+include(Grpc)
 # gRPC 1.65 has dropped the call by which its log is kept off stderr.
-find_package(PkgConfig)
-if(PKG_CONFIG_FOUND)
-  pkg_check_modules(ETCD_GRPC QUIET IMPORTED_TARGET grpc++>=1.46 grpc++<1.65)
-endif()
 # The thread sanitizer does not see the atomics inside the library, and would report races.
-if(NOT ETCD_GRPC_FOUND OR CLUSTERKIT_SANITIZE STREQUAL thread)
+if(NOT TARGET Grpc::Grpc OR CLUSTERKIT_GRPC_VERSION VERSION_LESS 1.46 OR CLUSTERKIT_GRPC_VERSION VERSION_GREATER_EQUAL 1.65
+   OR CLUSTERKIT_SANITIZE STREQUAL thread)
   message(STATUS "consensus-etcd is not built: it needs libgrpc++-dev 1.46 to 1.64, and no thread sanitizer")
   return()
 endif()
@@ -15,7 +13,7 @@ file(GLOB sources CONFIGURE_DEPENDS etcd/*.cpp)
 add_library(etcd_engine STATIC ${sources})
 set_source_files_properties(etcd/rpc.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # it alone reads gRPC's headers
 target_include_directories(etcd_engine PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(etcd_engine PUBLIC clusterkit_net clusterkit_tls PRIVATE PkgConfig::ETCD_GRPC Threads::Threads clusterkit_warnings)
+target_link_libraries(etcd_engine PUBLIC clusterkit_net clusterkit_tls PRIVATE Grpc::Grpc Threads::Threads clusterkit_warnings)
 target_compile_options(etcd_engine PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)
 target_link_options(etcd_engine INTERFACE -Wl,--as-needed)  # gRPC's pkg-config file names all of Abseil
 
