@@ -74,12 +74,24 @@ void Api::attach(const HttpServer& server) {
 }
 
 std::variant<BodyLimit, Response> Api::admit(const Request& head) {
+  return admitBy(Freshness::Current, head);
+}
+
+std::optional<std::variant<BodyLimit, Response>> Api::tryAdmit(const Request& head) {
+  try {
+    return admitBy(Freshness::Unknown, head);
+  } catch (const UnconfirmedRefusal&) {
+    return std::nullopt;
+  }
+}
+
+std::variant<BodyLimit, Response> Api::admitBy(Freshness freshness, const Request& head) {
   if (const auto refused = checkOrigin(head, *allowedHosts_.read())) return errorResponse(*refused);
   if (asksForPage(head)) return BodyLimit{0};
   auto found = router_.resolve(head);
   if (auto* refusal = std::get_if<Response>(&found)) return std::move(*refusal);
   const Route& route = *std::get<const Route*>(found);
-  gate_.check(route, head);
+  gate_.check(route, head, freshness);
   return BodyLimit{takesContent(route) ? route.bodyLimit : kNoContent, route.urgent};
 }
 

@@ -46,10 +46,13 @@ class Api : public RequestHandler {
   const Router& router() const { return router_; }
 
   std::variant<BodyLimit, Response> admit(const Request& head) override;
+  std::optional<std::variant<BodyLimit, Response>> tryAdmit(const Request& head) override;
+  void catchUp(Responder& responder) override { catchUpForAccess(cluster_, responder); }
   void handle(const Request& request, Responder& responder) override;
   Position position() const override;
 
  private:
+  std::variant<BodyLimit, Response> admitBy(Freshness freshness, const Request& head);
   void measure(const Route& route, Responder& responder);
 
   const Cluster& cluster_;

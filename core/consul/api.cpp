@@ -74,6 +74,19 @@ void Api::allowHosts(std::vector<std::string> names) {
 }
 
 std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& head) {
+  return admitBy(http::Freshness::Current, head);
+}
+
+std::optional<std::variant<http::BodyLimit, http::Response>> Api::tryAdmit(const http::Request& head) {
+  try {
+    return admitBy(http::Freshness::Unknown, head);
+  } catch (const http::UnconfirmedRefusal&) {
+    return std::nullopt;
+  }
+}
+
+std::variant<http::BodyLimit, http::Response> Api::admitBy(http::Freshness freshness,
+                                                           const http::Request& head) {
   if (auto refused = http::checkOrigin(head, *allowedHosts_.read()))
     throw http::RequestError(*std::move(refused));
   const http::Router::Match found = router_.match(head.method, head.path);
@@ -88,7 +101,7 @@ std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& he
     throw http::RequestError(http::ErrorCode::notImplemented, "ClusterKit does not serve " + head.path);
   const http::Request shown = withToken(head, cluster_.reader.state()->accessClosed);
   try {
-    gate_.check(**route, shown);
+    gate_.check(**route, shown, freshness);
   } catch (const http::RequestError& refusal) {
     if (refusal.error().code != http::ErrorCode::unauthorized || !shown.headers.find("Authorization")) throw;
     // These words tell clients that they need another token, not another permission.

@@ -29,11 +29,15 @@ class Api final : public http::RequestHandler {
   void attach(const http::HttpServer& server) { cluster_.reader.onChanges(server.signaller()); }
 
   std::variant<http::BodyLimit, http::Response> admit(const http::Request& head) override;
+  std::optional<std::variant<http::BodyLimit, http::Response>> tryAdmit(const http::Request& head) override;
+  void catchUp(http::Responder& responder) override { http::catchUpForAccess(cluster_, responder); }
   void handle(const http::Request& request, http::Responder& responder) override;
   http::Position position() const override;
   http::ErrorWriter errors() const override;
 
  private:
+  std::variant<http::BodyLimit, http::Response> admitBy(http::Freshness freshness, const http::Request& head);
+
   const std::string datacenter_;
   const facade::Cluster& cluster_;
   Published<std::vector<std::string>> allowedHosts_;

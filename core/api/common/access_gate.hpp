@@ -1,6 +1,7 @@
 // Authenticates and authorizes a request from its head, before the body is read.
 #pragma once
 
+#include <exception>
 #include <functional>
 #include <memory>
 #include <string>
@@ -38,6 +39,13 @@ struct AccessControl {
   ClientLimits limits;
 };
 
+// Says whether this node's state has every write that was acknowledged before the request arrived.
+enum class Freshness : std::uint8_t { Unknown, Current };
+struct UnconfirmedRefusal : std::exception {};
+
+// Implements RequestHandler::catchUp() by a read barrier. If that fails, the response is 503.
+void catchUpForAccess(const Cluster& cluster, Responder& responder);
+
 // Checks the requests of one HTTP loop, on that loop. `cluster` must outlive the gate.
 class AccessGate {
  public:
@@ -46,7 +54,9 @@ class AccessGate {
 
   // Returns if the caller may use the route, and counts a write against the client's rate limit. Throws
   // RequestError with 401, 403 or 429, or with 503 while the permissions are not loaded yet.
-  void check(const Route& route, const Request& head) const;
+  // With Freshness::Unknown it throws UnconfirmedRefusal instead if a newer state might accept the
+  // credentials, and counts no failed login.
+  void check(const Route& route, const Request& head, Freshness freshness = Freshness::Current) const;
   // Tells whether another node sent the request. The cluster's secret then authenticates it instead of a
   // token (peer_auth_filter.hpp).
   bool isBetweenNodes(const Route& route, const Request& head) const {
@@ -58,10 +68,11 @@ class AccessGate {
 
  private:
   struct Caller;
-  void checkRule(const Route& route, const Request& head) const;
+  void checkRule(const Route& route, const Request& head, Freshness freshness) const;
   Caller everybody(const ClusterState& state) const;
-  Caller identify(const Request& head, const ClusterState& state) const;
-  Caller ownerOf(std::string_view credentials, const Request& head, const ClusterState& state) const;
+  Caller identify(const Request& head, const ClusterState& state, Freshness freshness) const;
+  Caller ownerOf(std::string_view credentials, const Request& head, const ClusterState& state,
+                 Freshness freshness) const;
 
   const StateReader& cluster_;
   const std::shared_ptr<AccessControl> control_;

@@ -60,6 +60,8 @@ void Connection::dispatch(const Continuation& work, MonotonicTime now) {
 }
 
 void Connection::onDelivery(Delivery delivery, MonotonicTime now) {
+  if (delivery.id.serial == serial_ && awaitsAdmission_ && phase_ == Phase::reading)
+    return onCaughtUp(std::move(delivery), now);
   // Otherwise of a request that was answered by its deadline.
   if (delivery.id.serial != serial_ || phase_ != Phase::handling) return;
   if (auto* whole = std::get_if<WholeAnswer>(&delivery.what)) {
@@ -141,6 +143,7 @@ void Connection::endRequest(MonotonicTime now) {
   stream_.reset();
   offloaded_.reset();
   writeSlot_.reset();
+  awaitsAdmission_ = false;
   setBodyWait(BodyWait::none);
   accountBody(0);
   request_.body.clear();

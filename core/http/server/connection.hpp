@@ -108,7 +108,10 @@ class Connection {
   void process(MonotonicTime now);
   std::size_t consume(std::string_view input, MonotonicTime now);
   void onHead(MonotonicTime now);
-  std::variant<BodyLimit, Response> admissionOf(const Request& head);
+  std::optional<std::variant<BodyLimit, Response>> admissionOf(const Request& head, bool mayWait);
+  void applyAdmission(std::variant<BodyLimit, Response> admission, MonotonicTime now);
+  void onCaughtUp(Delivery delivery, MonotonicTime now);
+  bool holdsInput() const { return awaitsAdmission_ || waitsToRead(); }
   std::optional<Error> refusalOfBody(std::size_t limit);
   void expectBody(MonotonicTime now);
   bool mayReadBody() const;
@@ -170,6 +173,7 @@ class Connection {
   bool stopping_ = false;
   bool heldBack_ = false;
   bool urgent_ = false;
+  bool awaitsAdmission_ = false;  // see RequestHandler::tryAdmit()
   BodyWait bodyWait_ = BodyWait::none;
   bool starved_ = false;  // the parser cannot go on with what is in input_
   bool more_ = false;     // left unparsed, or untaken of a stream, for fairness

@@ -105,7 +105,7 @@ std::size_t Connection::consume(std::string_view input, MonotonicTime now) {
   const std::size_t all = input.size();
   int handled = 0;
   starved_ = false;
-  while (phase_ == Phase::reading && !backlogged() && !waitsToRead()) {
+  while (phase_ == Phase::reading && !backlogged() && !holdsInput()) {
     const bool idleBefore = !parser_.started();
     if (input.empty() && idleBefore) break;
     if (idleBefore && ++handled > kRequestsPerTurn) {
@@ -139,7 +139,27 @@ void Connection::onHead(MonotonicTime now) {
   // No idle connection outlives its certificate: the client comes back with a new one.
   if (socket_.secured() && socket_.client().endsWithin(environment_.options.idleTimeout)) lastRequest_ = true;
   const Request& head = parser_.request();
-  std::variant<BodyLimit, Response> admission = admissionOf(head);
+  if (auto admission = admissionOf(head, !turnedAway_)) return applyAdmission(*std::move(admission), now);
+  awaitsAdmission_ = true;
+  phaseDeadline_ = now + environment_.options.answerTimeout;
+  Responder responder(environment_.mailbox, RequestId{id_, serial_}, head.method,
+                      environment_.handler.errors());
+  runGuarded([this](Responder& to) { environment_.handler.catchUp(to); }, responder);
+}
+
+void Connection::onCaughtUp(Delivery delivery, MonotonicTime now) {
+  awaitsAdmission_ = false;
+  phaseDeadline_ = now + environment_.options.requestTimeout;
+  if (auto* failure = std::get_if<WholeAnswer>(&delivery.what))
+    applyAdmission(std::move(failure->response), now);
+  else
+    applyAdmission(*admissionOf(parser_.request(), false), now);
+  if (input_.empty()) consume({}, now);  // A request without a body is complete without further input.
+  process(now);
+}
+
+void Connection::applyAdmission(std::variant<BodyLimit, Response> admission, MonotonicTime now) {
+  const Request& head = parser_.request();
   const auto* limit = std::get_if<BodyLimit>(&admission);
   urgent_ = limit != nullptr && limit->urgent;
   if (turnedAway_) lastRequest_ = true;
@@ -161,8 +181,9 @@ void Connection::onHead(MonotonicTime now) {
   if (parser_.hasBody()) expectBody(now);
 }
 
-std::variant<BodyLimit, Response> Connection::admissionOf(const Request& head) {
+std::optional<std::variant<BodyLimit, Response>> Connection::admissionOf(const Request& head, bool mayWait) {
   try {
+    if (mayWait) return environment_.handler.tryAdmit(head);
     return environment_.handler.admit(head);
   } catch (const RequestError& refused) {
     return environment_.handler.errors()(toldTo(head.method, refused.error()));
@@ -213,12 +234,12 @@ void Connection::onEndOfInput(MonotonicTime now) {
 
 bool Connection::wantsRead() const {
   if (inputEnded_) return false;
-  if (phase_ == Phase::reading) return !more_ && !backlogged() && !waitsToRead();
+  if (phase_ == Phase::reading) return !more_ && !backlogged() && !holdsInput();
   return discardsInput() || input_.size() < kReadAhead;
 }
 
 bool Connection::wantsResume() const {
-  if (waitsToRead()) return false;
+  if (holdsInput()) return false;
   return more_ || (phase_ == Phase::reading && !input_.empty() && !starved_ && !backlogged());
 }
 

@@ -1,6 +1,7 @@
 // What the server asks of those who answer requests.
 #pragma once
 
+#include <optional>
 #include <variant>
 
 #include "http/common/message.hpp"
@@ -24,6 +25,14 @@ class RequestHandler {
   // [loop] The head of a request is in, its body is not yet: either the answer that refuses it, or how much
   // of a body is worth reading.
   virtual std::variant<BodyLimit, Response> admit(const Request& head) = 0;
+
+  // [loop] The server asks this first. A handler returns nothing if it would refuse the request because of a
+  // state that may be stale. The server then reads no further and calls catchUp(), which either fails the
+  // request or resumes it. In the second case admit() decides.
+  virtual std::optional<std::variant<BodyLimit, Response>> tryAdmit(const Request& head) {
+    return admit(head);
+  }
+  virtual void catchUp(Responder& responder) { responder.resume({}); }
 
   // [loop] Must not block. Answers through `responder`, now or later (move it away to keep it). May throw: a
   // RequestError is answered as it says, anything else as 500.

@@ -43,6 +43,26 @@ TEST_F(AccessApi, TellsTheSecretOfATokenOnce) {
   expectError(get("/v1/access/self", bearer(token)), 401, "unauthorized", "n/a");
 }
 
+TEST_F(AccessApi, AcceptsATokenThatThisNodeHasNotAppliedYet) {
+  const auto createdElsewhere = [this](const std::string& name) {
+    cluster_.applyAtNextBarrier(CreateToken{name, secretHash("secret"), everyRule()});
+    return bearer("ck." + name + ".secret");
+  };
+  EXPECT_EQ(get("/v1/access/self", createdElsewhere("reader")).status, 200);
+  EXPECT_EQ(put("/v1/kv/small", "1", createdElsewhere("small")).status, 200);
+  const std::string large(500'000, 'v'), token = createdElsewhere("large");
+  EXPECT_EQ(put("/v1/kv/large", large, token).status, 200);
+  const int barriers = cluster_.barriers();
+  EXPECT_EQ(put("/v1/kv/small", "2", token).status, 200);
+  EXPECT_EQ(cluster_.barriers(), barriers) << "a known token needs no barrier";
+}
+
+TEST_F(AccessApi, DoesNotCallATokenUnknownWithoutAQuorum) {
+  cluster_.fail(Failure{FailureKind::NoLeader, "no quorum"});
+  expectError(put("/v1/kv/a", "1", bearer("ck.new.secret")), 503, "unavailable", "not_applied");
+  expectError(put("/v1/kv/a", "1", bearer("no token")), 401, "unauthorized", "not_applied");
+}
+
 TEST_F(AccessApi, ClosesAndOpens) {
   expectError(post("/v1/access/close"), 409, "no_administrator", "not_applied");
   const std::string root = newToken("root", R"("admin=write")");
