@@ -55,7 +55,7 @@ class EtcdConsensus final : public EngineConsensus {
           "required: the client endpoints of etcd, each HOST[:PORT] or a URL; the first healthy one is used"),
       option("prefix", CK_TYPE_STRING, "/clusterkit",
              "prefix of all keys in etcd; use one prefix per cluster"),
-      option("lease", CK_TYPE_DURATION, "5s",
+      option("lease", CK_TYPE_DURATION, "3s",
              "TTL of the etcd lease, after which a dead leader is replaced; whole seconds", kS, 300 * kS),
       option("timeout", CK_TYPE_DURATION, "1s", "request timeout, after which the next endpoint is tried",
              50 * kMs, 60 * kS),

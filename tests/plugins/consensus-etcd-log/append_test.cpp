@@ -94,14 +94,14 @@ TEST_F(EtcdLog, AFollowerNamesItsLeaderWhenItIsAskedToWrite) {
   EXPECT_EQ(outcome.leader(), MemberId(1));
 }
 
-TEST_F(EtcdLog, AnIdleNodeAsksEtcdLessThanOnceASecondAndWritesNothing) {
+TEST_F(EtcdLog, AnIdleNodeAsksEtcdAboutOnceASecondAndWritesNothing) {
   constexpr std::size_t count = 30, seconds = 60;
   found(count);
   const FakeEtcd::Calls before = server.calls;
   runFor(std::chrono::seconds(seconds));
   EXPECT_EQ(server.calls.writes, before.writes);
-  EXPECT_LE(server.calls.renewals - before.renewals, count * (seconds * 6 / 10 + 1));
-  EXPECT_LE(server.calls.reads - before.reads, count * seconds / 10 + seconds);
+  EXPECT_LE(server.calls.renewals - before.renewals, count * (seconds + 1));
+  EXPECT_LE(server.calls.reads - before.reads, count * seconds / 6 + seconds);
 }
 
 TEST_F(EtcdLog, ARehearsalAsksEtcdNothing) {

@@ -78,11 +78,11 @@ class Context {
   ck_token expect(std::function<void(StoreResult)> done);
   void* cx() const { return host.raw()->cx; }
 
-  // Every pause is a fraction of the lease, so one option scales them all. The times below are for 5 s.
+  // Every pause is a fraction of the lease, so one option scales them all. The times below are for 3 s.
   Duration lease() const { return settings.lease; }
-  Duration longPause() const { return lease() / 5; }     // 1 s
-  Duration beat() const { return lease() / 10; }         // 500 ms
-  Duration shortPause() const { return lease() / 100; }  // 50 ms
+  Duration longPause() const { return lease() / 5; }     // 600 ms
+  Duration beat() const { return lease() / 10; }         // 300 ms
+  Duration shortPause() const { return lease() / 100; }  // 30 ms
 
   const Host host;
   const LogSettings& settings;
