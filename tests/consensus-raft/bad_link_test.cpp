@@ -121,6 +121,15 @@ TEST(BadLink, SuccessorWhoseEntriesAreLostLaterHandsOverToo) {
   }
 }
 
+TEST(BadLink, TransferDoesNotWaitForEntriesThatAreLost) {
+  SimCluster cluster(2, {A, B, C});
+  const MemberId leader = convergedLeader(cluster, 2), target = leader == C ? B : C;
+  cluster.network().filter = [&](const Message& m) { return m.from != leader || !carriesEntries(m); };
+  EXPECT_FALSE(cluster.commitSomething(1s));
+  EXPECT_EQ(cluster.await(cluster.transfer(leader, target)), OutcomeCode::Ok);
+  EXPECT_EQ(cluster.leader(), target);
+}
+
 TEST(BadLink, LeadershipDoesNotRotateQuicklyWhenEntriesAreLostEverywhere) {
   SimCluster cluster(3, {A, B, C});
   convergedLeader(cluster, 3);

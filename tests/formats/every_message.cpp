@@ -53,7 +53,10 @@ std::vector<std::string> everyNewPeerMessage() {
           full(ProbeAnswer{306, 1700000000006, time, false, delay, true}),
           full(OutcomeQuestion{1700000000007, {1, 300, 70000}}),
           full(OutcomeAnswer{1700000000007, 300, LogIndex(70000), 11, 12, text}),
-          full(OutcomeAnswer{1700000000007, 301, LogIndex(70001), 1, 13, {}, 0, {{70001, 2, text}, {}}})};
+          full(OutcomeAnswer{1700000000007, 301, LogIndex(70001), 1, 13, {}, 0, {{70001, 2, text}, {}}}),
+          full(LinkCheckRequest{Term(70004), true}),
+          full(LinkEcho{309, true, text}),
+          full(LeadershipOffer{Term(70005)})};
 }
 
 std::vector<std::string> everyDuty() {

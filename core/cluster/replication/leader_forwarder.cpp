@@ -1,6 +1,7 @@
 #include "cluster/replication/leader_forwarder.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -31,6 +32,7 @@ LeaderForwarder::LeaderForwarder(EventLoop& loop, PluginStack& stack, PeerLink& 
                                  Self self)
     : loop_(loop),
       store_(stack.store()),
+      transport_(stack.transport()),
       consensus_(stack.consensus()),
       peers_(peers),
       self_(self),
@@ -119,7 +121,7 @@ void LeaderForwarder::submitWaiting() {
 
 void LeaderForwarder::carryOutHere(std::uint64_t id, Ticket& ticket) {
   ticket.stage = Stage::Here;
-  ticket.attempt = 0;
+  ticket.attempt = ticket.sentBytes = 0;
   ticket.term = term_;
   if (auto* write = std::get_if<Write>(&ticket.what))
     return requestServer_.propose(write->command, [this, id](CallOutcome outcome) {
@@ -137,10 +139,12 @@ void LeaderForwarder::carryOutHere(std::uint64_t id, Ticket& ticket) {
 void LeaderForwarder::send(std::uint64_t id, Ticket& ticket) {
   ticket.term = term_;
   ticket.asked = leader_;
+  ticket.sentAt = loop_.now();
   Status sent = Status::Ok;
   if (const auto* write = std::get_if<Write>(&ticket.what)) {
     ticket.attempt = ++lastCommandSent_;
     const ForwardCommand message{encodeCommand(write->command), {self_.boot, ticket.attempt, term_}};
+    ticket.sentBytes = message.command.size();
     sent = peers_.send(leader_, Lane::Log, message, ticket.deadline);
   } else {
     ticket.attempt = ++lastRequestSent_;
@@ -275,9 +279,11 @@ void LeaderForwarder::scheduleSweep() {
 
 void LeaderForwarder::sweep() {
   const MonotonicTime now = loop_.now();
+  longestForwardedWait_ = {};
   for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
     const auto present = ticket++;
-    const Ticket& t = present->second;
+    Ticket& t = present->second;
+    if (t.stage == Stage::Sent) watchForwarded(t, now);
     if (t.stage == Stage::Waiting && now >= t.waitsUntil)
       fail(present, Fate::NotDone, givenUp(t));
     else if (t.stage == Stage::Doubtful && now >= t.doubtsUntil)
@@ -289,6 +295,12 @@ void LeaderForwarder::sweep() {
   if (store_.isFull()) askForOutcomes();
   submitWaiting();
   scheduleSweep();
+}
+
+void LeaderForwarder::watchForwarded(Ticket& ticket, MonotonicTime now) {
+  if (now < ticket.deadline) longestForwardedWait_ = std::max(longestForwardedWait_, now - ticket.sentAt);
+  if (ticket.sentBytes != 0 && (now >= ticket.deadline || ticket.attempt < lastCommandApplied_))
+    progress_.onLost(std::exchange(ticket.sentBytes, 0), transport_.maxMessage());
 }
 
 // A node with a full disk receives no committed entries, so it asks the leader for the outcomes.
@@ -347,7 +359,12 @@ void LeaderForwarder::onAnswer(MemberId from, const LeaderAnswer& answered) {
 void LeaderForwarder::resolve(Tickets::iterator ticket, Outcome outcome) {
   auto* write = std::get_if<Write>(&ticket->second.what);
   if (write == nullptr) return;
-  ++completedWrites_;
+  // An overtaken write must count as lost before this one counts as progress.
+  lastCommandApplied_ = std::max(lastCommandApplied_, ticket->second.attempt);
+  if (ticket != tickets_.begin())
+    if (Ticket& before = std::prev(ticket)->second; before.stage == Stage::Sent && before.sentBytes != 0)
+      watchForwarded(before, loop_.now());
+  progress_.onCompleted(ticket->second.sentBytes);
   loop_.post([h = std::move(write->handler), o = std::move(outcome)]() mutable {
     h({Fate::Applied, std::move(o), Status::Ok, {}});
   });
@@ -361,9 +378,10 @@ void LeaderForwarder::answer(Tickets::iterator ticket, std::string result) {
 }
 
 void LeaderForwarder::fail(Tickets::iterator ticket, Fate fate, Failure why) {
-  if (std::holds_alternative<Write>(ticket->second.what))
-    ++(why.status == Status::NoSpace ? completedWrites_ : failedWrites_);
-  else if (fate == Fate::Unknown || why.status == Status::NotLeader)
+  const bool isWrite = std::holds_alternative<Write>(ticket->second.what);
+  if (isWrite && why.status == Status::NoSpace)
+    progress_.onCompleted(0);
+  else if (isWrite || fate == Fate::Unknown || why.status == Status::NotLeader)
     ++failedWrites_;
   std::variant<Write, Request> what = std::move(ticket->second.what);
   forget(ticket);

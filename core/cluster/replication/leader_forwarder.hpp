@@ -24,6 +24,7 @@
 #include "cluster/model/outcome.hpp"
 #include "cluster/replication/leader_request_server.hpp"
 #include "cluster/replication/outcome_exchange.hpp"
+#include "cluster/serving/write_progress.hpp"
 #include "runtime/timer.hpp"
 
 namespace clusterkit {
@@ -96,7 +97,9 @@ class LeaderForwarder {
     std::size_t waiting = 0;
     std::uint64_t completed = 0, failed = 0;
   };
-  WriteCounts writeCounts() const { return {writes_, completedWrites_, failedWrites_}; }
+  WriteCounts writeCounts() const { return {writes_, progress_.completed(), failedWrites_}; }
+  // Returns how long the oldest ticket that was sent to the leader has waited, as of the last sweep.
+  Duration longestForwardedWait() const { return longestForwardedWait_; }
 
  private:
   // A ticket is Waiting for a leader, handled Here, or Sent to the leader. A write is Doubtful if it may be
@@ -123,6 +126,8 @@ class LeaderForwarder {
     std::uint64_t attempt = 0;        // This numbers the last attempt. 0 means local.
     Term term = {};                   // The ticket was last submitted in this term.
     Failure refusal{Status::Ok, {}};  // While Waiting, this is why the last attempt was refused.
+    MonotonicTime sentAt = {};
+    std::uint64_t sentBytes = 0;  // This is the size of a forwarded command, until it counts as lost.
   };
   using Tickets = std::map<std::uint64_t, Ticket>;
 
@@ -141,6 +146,7 @@ class LeaderForwarder {
   Failure givenUp(const Ticket& ticket) const;
   Failure overdue(const Ticket& ticket) const;
   void sweep();
+  void watchForwarded(Ticket& ticket, MonotonicTime now);
   void scheduleSweep();
   void askForOutcomes();
 
@@ -156,6 +162,7 @@ class LeaderForwarder {
 
   EventLoop& loop_;
   const StorePort& store_;
+  const TransportPort& transport_;
   ConsensusPort& consensus_;
   PeerLink& peers_;
   const Self self_;
@@ -173,7 +180,10 @@ class LeaderForwarder {
   Tickets tickets_;
   std::size_t writes_ = 0;                           // This many of the tickets are writes.
   std::map<std::uint64_t, std::uint64_t> requests_;  // It maps a sent request's attempt to its ticket.
-  std::uint64_t completedWrites_ = 0, failedWrites_ = 0;
+  WriteProgress progress_;
+  std::uint64_t failedWrites_ = 0;
+  std::uint64_t lastCommandApplied_ = 0;  // This is the highest attempt that has been applied.
+  Duration longestForwardedWait_{};
   LoopTimer sweepTimer_;
   MonotonicTime nextQuestion_{};
   Lifetime lifetime_;

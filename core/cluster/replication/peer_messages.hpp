@@ -92,9 +92,24 @@ struct OutcomeAnswer {
   std::vector<OperationResult> results = {};  // Large results are left out.
 };
 
+// These messages compare the leader's links with those of other nodes (link_check.hpp).
+struct LinkCheckRequest {
+  Term term;
+  bool relay = false;  // The receiver passes the request on to the other witnesses.
+};
+struct LinkEcho {
+  std::uint64_t round = 0;
+  bool isReply = false;
+  std::string padding;
+};
+struct LeadershipOffer {
+  Term term;
+};
+
 // New kinds go at the end. Older versions drop them.
 using PeerMessage = std::variant<ForwardCommand, CommandRefused, LeaderRequest, LeaderAnswer, Probe,
-                                 ProbeAnswer, IndirectProbe, IndirectAnswer, OutcomeQuestion, OutcomeAnswer>;
+                                 ProbeAnswer, IndirectProbe, IndirectAnswer, OutcomeQuestion, OutcomeAnswer,
+                                 LinkCheckRequest, LinkEcho, LeadershipOffer>;
 struct PeerHead {
   ClusterId cluster;  // Messages from another cluster are dropped.
 };
@@ -141,6 +156,11 @@ auto tableOf(Type<OutcomeAnswer>)
              Varint<3, &OutcomeAnswer::index>, Varint<4, &OutcomeAnswer::code>,
              Varint<5, &OutcomeAnswer::version>, Data<6, &OutcomeAnswer::message>,
              OptionalVarint<7, &OutcomeAnswer::condition>, Message<8, &OutcomeAnswer::results>>;
+auto tableOf(Type<LinkCheckRequest>)
+    -> Table<Varint<1, &LinkCheckRequest::term>, Varint<2, &LinkCheckRequest::relay>>;
+auto tableOf(Type<LinkEcho>)
+    -> Table<Varint<1, &LinkEcho::round>, Varint<2, &LinkEcho::isReply>, Data<3, &LinkEcho::padding>>;
+auto tableOf(Type<LeadershipOffer>) -> Table<Varint<1, &LeadershipOffer::term>>;
 auto tableOf(Type<PeerHead>) -> Table<Fixed64<1, &PeerHead::cluster>>;
 
 }  // namespace fields

@@ -14,8 +14,7 @@ constexpr Duration kSampleSlack = std::chrono::milliseconds(100);
 constexpr Duration kMaxTimeWithoutRead = std::chrono::seconds(5);
 // The followers learn what the leader waits for before their own writes count as stalled.
 constexpr Duration kReportCommitWaitAfter = std::chrono::seconds(1);
-// The probe is larger than a jumbo frame, so it fails on a link that loses large packets.
-constexpr std::uint64_t kWriteProbeBytes = 10'000;
+constexpr Duration kCheckLinksAfter = std::chrono::milliseconds(400);
 constexpr const char* kDiskProbeName = "core.disk_probe";
 
 // Returns the members that the leader waits for. With a single voter, a learner may have to store each write
@@ -44,6 +43,7 @@ ServingMonitor::ServingMonitor(EventLoop& loop, Log& log, Coordinator& coordinat
       store_(store),
       transport_(transport),
       reads_(reads),
+      links_(loop, log, coordinator, transport),
       published_(std::make_unique<const ServingStatus>()),
       timer_(loop, [this] {
         assessLater();
@@ -59,12 +59,14 @@ void ServingMonitor::start() {
 
 void ServingMonitor::stop() {
   timer_.cancel();
+  links_.stop();
   detector_.reset();
   validUntil_ = MonotonicTime::max();
 }
 
 void ServingMonitor::roleChanged() {
   conditions_.commitWait.reset();
+  links_.reset();
   assess();
 }
 
@@ -100,6 +102,8 @@ void ServingMonitor::assess() {
 
   if (verdict.sendReadProbe) sendReadProbe();
   if (verdict.sendWriteProbe) sendWriteProbe();
+  if (std::max(verdict.commitsWait, coordinator_.leaderPath().longestForwardedWait()) >= kCheckLinksAfter)
+    links_.request();
   // The next samples show how long the probe took. A store that fails stops the node by itself.
   if (disk.sendProbe) store_.eraseMeta(kDiskProbeName, [](const CallOutcome&) {});
 }
@@ -169,7 +173,7 @@ void ServingMonitor::sendReadProbe() {
 
 void ServingMonitor::sendWriteProbe() {
   ++writeProbes_;
-  const std::uint64_t bytes = std::min(kWriteProbeBytes, transport_.maxMessage() / 2);
+  const std::uint64_t bytes = probeBytes(transport_.maxMessage());
   coordinator_.propose(writeProbe(bytes), {}, loop_.now() + StallDetector::kStallAfter,
                        lifetime_.guard([this](const WriteResult& result) {
                          --writeProbes_;

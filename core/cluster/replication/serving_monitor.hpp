@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "cluster/replication/coordinator.hpp"
+#include "cluster/replication/link_check.hpp"
 #include "cluster/serving/disk_watch.hpp"
 #include "cluster/serving/serving_status.hpp"
 #include "cluster/serving/stall_detector.hpp"
@@ -66,6 +67,7 @@ class ServingMonitor {
   StorePort& store_;
   const TransportPort& transport_;
   const ReadPath& reads_;
+  LinkCheck links_;
   std::optional<StallDetector> detector_;  // It is set between start() and stop().
   DiskWatch disk_;
   NodeConditions conditions_;

@@ -58,7 +58,12 @@ void Raft::tellTransferTarget() {
   LeaderState* leader = leading();
   if (leader == nullptr || !leader->transfer || leader->transfer->told) return;
   const Progress* progress = progressOf(leader->transfer->to);
-  if (progress == nullptr || progress->matchIndex < log_.lastIndex()) return;
+  if (progress == nullptr) return;
+  // A target cannot catch up while entries are lost. A majority lacks them too, and can elect it.
+  const std::optional<Unfit>& unfit = leader->unfit;
+  const bool entriesAreLost =
+      unfit && unfit->why == Alarm::AppendsLost && now_ - unfit->since >= options_.electionTimeout;
+  if (!entriesAreLost && progress->matchIndex < log_.lastIndex()) return;
   leader->transfer->told = true;
   send(leader->transfer->to, TimeoutNow{});
 }
@@ -104,7 +109,7 @@ bool Raft::appendsAreLost() const {
 std::optional<Alarm> Raft::whyUnfit() const {
   if (storeFull_) return Alarm::StoreFull;
   if (log_.bytes() >= options_.maxLogBytes) return Alarm::LogFull;
-  if (now_ >= leading()->keepsLeadUntil && appendsAreLost()) return Alarm::AppendsLost;
+  if (appendsAreLost()) return Alarm::AppendsLost;
   return std::nullopt;
 }
 
@@ -124,6 +129,7 @@ void Raft::tickFitness() {
     leader->unfit = why ? std::optional(Unfit{*why, now_, commit_}) : std::nullopt;
     return;
   }
+  if (*why == Alarm::AppendsLost && now_ < leader->keepsLeadUntil) return;
   // A full disk stays full. A link may recover, and so may snapshots.
   const int patience = *why == Alarm::StoreFull ? 1 : *why == Alarm::AppendsLost ? 10 : 30;
   if (!bestVoter() || now_ - leader->unfit->since < patience * options_.electionTimeout) return;

@@ -30,7 +30,10 @@ std::vector<PeerMessage> everyPeerMessage() {
           IndirectProbe{0, MemberId(2)},
           IndirectAnswer{0, {}, true},
           OutcomeQuestion{1, {1}},
-          OutcomeAnswer{1, 1, LogIndex(1), 1, 0, {}}};
+          OutcomeAnswer{1, 1, LogIndex(1), 1, 0, {}},
+          LinkCheckRequest{Term(1), true},
+          LinkEcho{1, false, "-"},
+          LeadershipOffer{Term(1)}};
 }
 
 }  // namespace

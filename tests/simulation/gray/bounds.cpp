@@ -6,6 +6,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kNormalLatency = 100ms;
+constexpr Duration kLinkComparison = 4s;  // It includes the time until a client writes.
 constexpr std::uint64_t kMaxTerms = 3;
 
 // Includes the time in which the fault is noticed.
@@ -35,8 +36,8 @@ bool mayLoseQuorum(const GrayPlan& plan) {
 // With slow links, a victim can lead as long as a round trip is shorter than the timeout for unreachability.
 bool slowVictimMayLead(const GrayPlan& plan) {
   if (plan.fault != GrayFault::SlowLinks) return false;
-  return plan.cluster.engine ||
-         2 * plan.delay <= plan.cluster.raft.electionTimeout + plan.cluster.raft.heartbeat;
+  if (plan.cluster.engine) return 2 * plan.delay <= 600ms;
+  return 2 * plan.delay <= plan.cluster.raft.electionTimeout + plan.cluster.raft.heartbeat;
 }
 
 // On etcd the leader's disk is not on the path of a write. It matters only when its queue is full.
@@ -50,8 +51,7 @@ bool serviceIsAllOrNothing(const GrayPlan& plan) {
     case GrayFault::SlowDisk:
     case GrayFault::AllLinksSlow:
     case GrayFault::PacketLoss: return false;
-    case GrayFault::LargeMessageLoss: return plan.blocksLane;
-    case GrayFault::SlowLinks: return plan.delay > 1s;
+    case GrayFault::SlowLinks: return plan.delay > 1500ms;  // A round trip exceeds the client's timeout.
     default: return true;
   }
 }
@@ -72,8 +72,7 @@ Bounds boundsUnderFault(const GrayPlan& plan) {
     bounds.latency = latencyOverSlowLinks(plan);
     return bounds;
   }
-  // The leader must not take a short loss of packets for this fault.
-  if (plan.fault == GrayFault::LargeMessageLoss) bounds.recovery += 10 * plan.cluster.raft.electionTimeout;
+  if (plan.fault == GrayFault::LargeMessageLoss) bounds.recovery = kLinkComparison;
   bounds.replacement = bounds.recovery;
   // A leader waits for its own disk only to take a snapshot.
   const bool hitsDisk = plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk;
@@ -95,6 +94,12 @@ Bounds boundsAfterCrash(const GrayPlan& plan) {
   if (plan.fault == GrayFault::LeaderCrash && !plan.crashIsSilent && !plan.cluster.engine)
     bounds.recovery = plan.cluster.raft.electionTimeout / 2;
   bounds.replacement = bounds.recovery;
+  // A small write may reach the new leader before any large one is lost.
+  if (plan.fault == GrayFault::LargeMessageLoss) bounds.probesShowService = false;
+  // A victim may win the election, and then hands over.
+  if (plan.fault == GrayFault::LargeMessageLoss ||
+      (plan.fault == GrayFault::SlowLinks && plan.cluster.engine))
+    bounds.recovery += kLinkComparison;
   return bounds;
 }
 

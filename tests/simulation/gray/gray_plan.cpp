@@ -52,8 +52,6 @@ void GrayPlan::drawCluster(Dice& dice) {
   cluster.sinks.clear();
   if (!cluster.engine) return;
   cluster.engine->settings = {};
-  // A lock holder has 5 s for a renewal, and a failover with the default lease can take slightly longer.
-  cluster.engine->settings.lease = 3s;
   cluster.engine->settings.snapshotEntries = static_cast<std::uint64_t>(cluster.raft.snapshotEntries);
   cluster.engine->limits = {};
 }
@@ -66,13 +64,9 @@ void GrayPlan::drawVictims(Dice& dice) {
     case GrayFault::LeaderCrash: return;
     default: break;
   }
-  // On etcd no large message leaves the leader, so it cannot notice that forwarded ones do not arrive.
-  const bool sparesLeader = fault == GrayFault::ConnectionResets || fault == GrayFault::FlappingNode ||
-                            (fault == GrayFault::LargeMessageLoss && cluster.engine);
+  const bool sparesLeader = fault == GrayFault::ConnectionResets || fault == GrayFault::FlappingNode;
   hitsLeader = !sparesLeader && !dice.oneIn(3);
-  // A leader whose large messages are lost cannot tell which of its followers has the same fault.
-  const bool allowsTwo = cluster.voters() == 5 && !(hitsLeader && fault == GrayFault::LargeMessageLoss);
-  const std::size_t victims = allowsTwo && dice.oneIn(2) ? 2 : 1;
+  const std::size_t victims = cluster.voters() == 5 && dice.oneIn(2) ? 2 : 1;
   followers = victims - (hitsLeader ? 1 : 0);
 }
 
@@ -82,10 +76,7 @@ void GrayPlan::drawSeverity(Dice& dice) {
   switch (fault) {
     case GrayFault::SlowDisk: delay = dice.between(Duration(400ms), Duration(3s)); break;
     case GrayFault::AllDisksSlow: delay = dice.between(Duration(400ms), Duration(700ms)); break;
-    case GrayFault::SlowLinks:
-      // On etcd a leader with slow links stays, so its round trips must fit into the clients' timeouts.
-      delay = dice.between(Duration(20ms), dice.oneIn(2) ? 200ms : cluster.engine ? 400ms : 2000ms);
-      break;
+    case GrayFault::SlowLinks: delay = dice.between(Duration(20ms), dice.oneIn(2) ? 200ms : 2000ms); break;
     case GrayFault::AllLinksSlow: delay = dice.between(Duration(50ms), Duration(200ms)); break;
     case GrayFault::OneWayLinks:
       cutsIncoming = dice.oneIn(2);
@@ -103,8 +94,7 @@ void GrayPlan::drawCrash(Dice& dice) {
   const bool hitsAll = fault == GrayFault::AllDisksSlow || fault == GrayFault::AllLinksSlow;
   const bool leavesMajority = !hitsLeader && followers == 1 && cluster.voters() == 5;
   const bool crashes = fault == GrayFault::LeaderCrash || ((hitsAll || leavesMajority) && !dice.oneIn(4));
-  // On etcd the victim could become the leader, and would not notice its fault.
-  if (!crashes || (cluster.engine && fault == GrayFault::LargeMessageLoss)) return;
+  if (!crashes) return;
   afterCrash = 11s;
   duration = dice.between(Duration(1ms), fault == GrayFault::LeaderCrash ? Duration(1s) : Duration(8s));
   crashIsSilent = dice.oneIn(4);

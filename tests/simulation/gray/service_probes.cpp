@@ -16,6 +16,12 @@ constexpr Duration kMaxProbePause = 800ms;
 void ServiceProbes::begin() {
   for (const MemberId member : cluster_.members())
     for (const bool writes : {true, false}) pause(probes_.emplace_back(Probe{member, writes}));
+  if (valueBytes_ == 1) return;
+  // Small writes that complete must not hide large ones that do not.
+  for (const MemberId member : cluster_.members()) {
+    probes_.emplace_back(Probe{member, true}).small = true;
+    pause(probes_.back());
+  }
 }
 
 void ServiceProbes::stopAt(MemberId member) {
@@ -37,7 +43,7 @@ void ServiceProbes::attempt(Probe& probe) {
   if (!probe.writes)
     return node->coordinator().readBarrier(
         deadline, [this, &probe](const Result<LogIndex>& point) { finish(probe, point.ok()); });
-  std::string value(valueBytes_, 'x');
+  std::string value(probe.small ? 1 : valueBytes_, 'x');
   node->coordinator().propose(SetValue{"probe-" + text(probe.member.value), std::move(value), {}}, {},
                               deadline, [this, &probe](const WriteResult& result) {
                                 finish(probe,

@@ -16,6 +16,7 @@ class ServiceProbes {
     bool writes = false;
     std::optional<MonotonicTime> waitsSince = {};  // The first attempt of the open request began then.
     bool stopped = false;
+    bool small = false;  // It writes one byte, whatever the other probes write.
   };
 
   ServiceProbes(Cluster& cluster, Dice& dice, std::size_t valueBytes)

@@ -1,0 +1,54 @@
+// Decides whether the leader's links are clearly worse than those of another node. A leader can keep its
+// heartbeats or its lease over links that are too slow for requests, or that lose large packets.
+//
+// While requests wait, a few witnesses send large echoes to each other in rounds. A follower that reaches a
+// majority quickly in every round, and never the leader, offers to lead. A leader that reaches a majority in
+// no round accepts the offer. So the leadership stays when one link is bad, and when all links are.
+//
+// It is pure, and for one thread at a time. It counts rounds instead of time, so a pause of the process is no
+// evidence against a link. One object serves one comparison under one leader.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <set>
+#include <vector>
+
+#include "clusterkit/types.hpp"
+
+namespace clusterkit {
+
+class LinkComparison {
+ public:
+  static constexpr Duration kRoundInterval = std::chrono::milliseconds(200);
+
+  // `witnesses` includes `self` and `leader`, which may be equal.
+  LinkComparison(MemberId self, MemberId leader, std::vector<MemberId> witnesses);
+
+  // Begins a round, and returns the nodes to which the caller must send an echo with this number.
+  const std::vector<MemberId>& beginRound(std::uint64_t number, MonotonicTime now);
+  // Records a reply. Duplicates, late replies and those of other nodes are ignored.
+  void onReply(MemberId from, std::uint64_t number, MonotonicTime now);
+
+  // Returns whether the leader's links have passed, which ends the comparison.
+  bool leaderPasses() const { return leaderPasses_; }
+  // Returns whether enough rounds have ended without that.
+  bool leaderFails() const;
+  // Returns whether this follower should lead instead.
+  bool offersToLead() const;
+
+ private:
+  struct Round {
+    std::uint64_t number = 0;
+    MonotonicTime sentAt;
+    std::set<MemberId> inTime, quick;  // These nodes have replied. `quick` is a subset of `inTime`.
+  };
+  bool isMajority(const std::set<MemberId>& others) const;
+
+  MemberId self_, leader_;
+  std::vector<MemberId> others_;
+  std::deque<Round> rounds_;  // These are the latest rounds, oldest first.
+  bool leaderPasses_ = false;
+};
+
+}  // namespace clusterkit
