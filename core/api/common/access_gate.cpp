@@ -134,7 +134,8 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
   if (wanted.empty() || !isSameHash(secretHash(shown.secret), wanted)) {
     if (shown.name.starts_with(kOperatorToken))
       fail("this operator token belongs to another node or an earlier run: read operator.token again");
-    if (!shown.name.empty()) requireFresh(freshness);
+    // A wrong secret of a known token is refused at once, so that every guess counts against the limit.
+    if (token == nullptr && !shown.name.empty()) requireFresh(freshness);
     fail("this token is not known here; it may have been revoked or replaced");
   }
   if (operates) return {"the operator", &everyRule()};

@@ -8,6 +8,8 @@ namespace {
 
 constexpr Duration kLinkCheckInterval = std::chrono::seconds(1);
 constexpr Duration kComparisonLifetime = std::chrono::seconds(4);
+// A load that saturates the links of any leader must not keep the leadership moving.
+constexpr Duration kOfferBackoff = std::chrono::minutes(1);
 constexpr std::size_t kMinWitnesses = 3, kMaxWitnessesWithoutVoters = 5;
 
 }  // namespace
@@ -78,6 +80,7 @@ void LinkCheck::onOffer(MemberId from, const LeadershipOffer& offer) {
   if (!coordinator_.leading() || offer.term != coordinator_.membership()->term) return;
   if (!comparison_ || !comparison_->leaderFails()) return compare();
   reset();
+  offersAgainAt_ = loop_.now() + kOfferBackoff;
   log_.warn("leader_links_bad", {{"successor", coordinator_.current().nodeIdOf(from)}});
   coordinator_.consensus().stepDown(from, lifetime_.guard([this](const CallOutcome& outcome) {
     if (outcome.ok()) return;
@@ -95,8 +98,7 @@ void LinkCheck::compare() {
   nextRound();
 }
 
-// Echoes take the bulk lane. There they do not queue behind a busy leader's log entries, and a lost one
-// blocks no write.
+// Echoes take the bulk lane, so that they and the log entries do not queue behind each other.
 void LinkCheck::nextRound() {
   if (comparison_->leaderPasses() || loop_.now() > wantedUntil_) return comparison_.reset();
   timer_.startAfter(LinkComparison::kRoundInterval);
@@ -104,7 +106,7 @@ void LinkCheck::nextRound() {
       LinkEcho{++lastRound_, false, std::string(probeBytes(transport_.maxMessage()), '-')};
   for (const MemberId member : comparison_->beginRound(lastRound_, loop_.now()))
     send(member, Lane::Bulk, echo);
-  if (!comparison_->offersToLead() || coordinator_.storeIsFull()) return;
+  if (!comparison_->offersToLead() || coordinator_.storeIsFull() || loop_.now() < offersAgainAt_) return;
   const auto membership = coordinator_.membership();
   send(membership->leader, Lane::Control, LeadershipOffer{membership->term});
 }

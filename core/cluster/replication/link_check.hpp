@@ -43,7 +43,8 @@ class LinkCheck {
   std::optional<LinkComparison> comparison_;  // It is set while the timer is pending.
   std::uint64_t lastRound_ = 0;
   MonotonicTime nextRequest_{}, nextComparison_{};
-  MonotonicTime wantedUntil_{};  // The comparison ends then, unless it is requested again.
+  MonotonicTime wantedUntil_{};    // The comparison ends then, unless it is requested again.
+  MonotonicTime offersAgainAt_{};  // A node that has handed over makes no offer until then.
   bool stopped_ = false;
   LoopTimer timer_;
   Lifetime lifetime_;

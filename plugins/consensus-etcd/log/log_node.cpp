@@ -56,8 +56,9 @@ void LogNode::step() {
   if (!replica.isRemoved()) reader.advance(presence.holds() && peers.misses() == 0);
   replica.advance();
   appender.answer();
+  // With the default lease, reads outlast an election inside etcd, which takes up to 2 s.
   if (!barriers.isEmpty())
-    if (const auto why = whyNoReads(context.now(), context.lease() / 2)) barriers.refuseAll(why->text);
+    if (const auto why = whyNoReads(context.now(), context.lease() * 5 / 6)) barriers.refuseAll(why->text);
   barriers.advance();
   download.advance();
   archive.advance();

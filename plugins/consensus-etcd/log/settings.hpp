@@ -10,8 +10,8 @@ namespace clusterkit::etcd {
 struct LogSettings {
   // Every key begins with the prefix and a slash. The prefix has 1 to 256 bytes.
   std::string prefix = "/clusterkit";
-  // A dead leader is replaced after this time, which is at least 1 s. With their default TTLs, workers and lock
-  // holders can wait 4.6 s for a renewal.
+  // A dead leader is replaced after this time, which is at least 1 s. With their default TTLs, workers and
+  // lock holders can wait 4.6 s for a renewal.
   std::chrono::seconds lease{3};
   // A node writes a snapshot to its own store after this many entries or bytes of log. The leader uploads
   // one, and trims the engine's log, only when that log has also grown by the size of the engine's snapshot.

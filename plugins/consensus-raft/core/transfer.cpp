@@ -63,7 +63,7 @@ void Raft::tellTransferTarget() {
   const std::optional<Unfit>& unfit = leader->unfit;
   const bool entriesAreLost =
       unfit && unfit->why == Alarm::AppendsLost && now_ - unfit->since >= options_.electionTimeout;
-  if (!entriesAreLost && progress->matchIndex < log_.lastIndex()) return;
+  if (progress->matchIndex < (entriesAreLost ? commit_ : log_.lastIndex())) return;
   leader->transfer->told = true;
   send(leader->transfer->to, TimeoutNow{});
 }
