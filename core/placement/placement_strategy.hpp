@@ -33,10 +33,17 @@ struct PlacementNode {
   friend bool operator==(const PlacementNode&, const PlacementNode&) = default;
 };
 
+// Decides what `balanced` gives up when the zones are too unequal for both goals. Other strategies ignore zones.
+enum class ZonePriority : std::uint8_t {
+  Balance,   // Every node gets its share, even if some partitions then have all their copies in one zone.
+  Survival,  // Every partition has copies in at least two zones, even if some nodes then exceed their share.
+};
+
 struct PlacementRequest {
   std::span<const PlacementNode> nodes;  // in any order
   std::uint32_t replicationFactor = 1;   // primary included; fewer nodes than this is no error
   const Assignment& present;             // one element per partition; owners may be unknown to `nodes`
+  ZonePriority zonePriority = ZonePriority::Balance;
 };
 
 class PlacementStrategy {

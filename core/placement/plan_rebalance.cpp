@@ -87,10 +87,10 @@ std::vector<OwnerChange> RebalancePlan::ownerChanges() const {
 
 RebalancePlan planRebalance(const PartitionMap& present, std::span<const PlacementNode> nodes,
                             const PlacementStrategy& strategy, std::uint32_t replicationFactor,
-                            std::span<const PlacementNode> serving) {
+                            std::span<const PlacementNode> serving, ZonePriority zonePriority) {
   const Assignment now = present.assignment();
   const std::set<MemberId> live = liveMembers(serving.empty() ? nodes : serving);
-  Assignment target = strategy.assign({nodes, replicationFactor, now});
+  Assignment target = strategy.assign({nodes, replicationFactor, now, zonePriority});
   for (std::size_t p = 0; p < now.size(); ++p) {
     const Owners holders = liveOf(now[p], live);
     const bool oneStays =

@@ -46,7 +46,8 @@ struct RebalancePlan {
 // but serves what it has. Empty: `nodes`.
 RebalancePlan planRebalance(const PartitionMap& present, std::span<const PlacementNode> nodes,
                             const PlacementStrategy& strategy, std::uint32_t replicationFactor,
-                            std::span<const PlacementNode> serving = {});
+                            std::span<const PlacementNode> serving = {},
+                            ZonePriority zonePriority = ZonePriority::Balance);
 
 enum class Heir : std::uint8_t { Even, First };
 

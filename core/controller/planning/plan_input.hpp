@@ -19,14 +19,16 @@ struct PlanInput {
   std::uint32_t replicationFactor = 0;
   // These are the arguments of planRebalance() with the same names.
   std::vector<PlacementNode> nodes, serving;
+  ZonePriority zonePriority = ZonePriority::Balance;
 
   friend bool operator==(const PlanInput&, const PlanInput&) = default;
 };
 
-// Computes the plan on the calling thread, which takes seconds for a large cluster.
+// Computes the plan on the calling thread, which takes too long for a loop in a large cluster.
 inline RebalancePlan computePlan(const PlanInput& input) {
   if (input.strategy == nullptr) return {};
-  return planRebalance(*input.map, input.nodes, *input.strategy, input.replicationFactor, input.serving);
+  return planRebalance(*input.map, input.nodes, *input.strategy, input.replicationFactor, input.serving,
+                       input.zonePriority);
 }
 
 // Returns the plan for an input, or null while that plan is still being computed.
