@@ -1,5 +1,7 @@
 #include "controller/first_policy.hpp"
 
+#include "cluster/settings/policy_options.hpp"
+
 namespace clusterkit {
 
 bool lacksPolicy(const ClusterState& state) {
@@ -11,10 +13,8 @@ std::optional<SetRebalancePolicy> firstPolicy(const ClusterState& state, const R
   // A running rebalance began below feature level 1, perhaps under another leader. The handoff mode must not
   // change while it runs.
   if (state.rebalance && state.rebalance->handoff != own.handoff) return std::nullopt;
-  SetRebalancePolicy first{own, {}, 0};
-  // The cluster is older than this setting, so its operator has to opt in.
-  first.policy.evenAfter = {};
-  return first;
+  // The cluster is older than the options of later levels, so its operator has to opt in.
+  return SetRebalancePolicy{limitedToLevel(own, SetRebalancePolicy::since), {}, 0};
 }
 
 }  // namespace clusterkit

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/codec/event_json.hpp"
+#include "cluster/settings/policy_options.hpp"
 
 namespace clusterkit {
 namespace {
@@ -122,8 +123,8 @@ Now LeaderDuties::now() const {
 void LeaderDuties::found() {
   if (!founding_.facts.id) founding_.facts.id = parts_.coordinator.peers().cluster();
   CreateCluster creation{founding_.facts, founding_.self, levelOf(founding_.self.version)};
-  if (creation.level >= SetRebalancePolicy::since) creation.policy = controller_.ownPolicy();
-  if (creation.policy && creation.level < 2) creation.policy->evenAfter = {};
+  if (creation.level >= SetRebalancePolicy::since)
+    creation.policy = limitedToLevel(controller_.ownPolicy(), creation.level);
   auto done = [this, term = term_](const WriteResult& result) {
     if (term_ != term) return;
     if (parts_.coordinator.current().exists()) return announce();

@@ -44,4 +44,9 @@ std::vector<PlacementNode> placementNodes(const ClusterState& state, const Absen
 // Without hand-overs nobody knows who has everything: most likely who has been an owner for longest.
 inline Heir heirOf(const ClusterState& state) { return movesAtOnce(state) ? Heir::First : Heir::Even; }
 
+inline ZonePriority zonePriorityOf(const ClusterState& state) {
+  return state.rebalancePolicy && state.rebalancePolicy->strictZones ? ZonePriority::Survival
+                                                                     : ZonePriority::Balance;
+}
+
 }  // namespace clusterkit

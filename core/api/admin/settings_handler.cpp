@@ -94,6 +94,8 @@ Response SettingsHandler::answer(const ClusterState& state) const {
     const std::string text = group_.text(state, i);
     if (option.type == CK_TYPE_INT)
       json.field(option.name, parseDecimal(text).value_or(0));
+    else if (option.type == CK_TYPE_BOOL)
+      json.flag(option.name, text == "true");
     else
       json.field(option.name, text);
   }

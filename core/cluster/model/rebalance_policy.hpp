@@ -25,10 +25,11 @@ std::string_view toString(NoWholeOwner choice);
 
 // The default of `even_after` in the configuration, and therefore in a new cluster.
 inline constexpr Duration kDefaultEvenAfter = std::chrono::minutes(1);
-inline constexpr std::uint32_t kEvenAfterOption = 8;  // This is its number in SetRebalancePolicy::only.
+// These are the options' numbers in SetRebalancePolicy::only.
+inline constexpr std::uint32_t kEvenAfterOption = 8, kStrictZonesOption = 9, kMassFailureGraceOption = 10;
 
-// The defaults are those of the configuration (policy_options.hpp), except for `evenAfter`, which older
-// versions do not have.
+// The defaults are those of the configuration (policy_options.hpp), except for the fields from `evenAfter`
+// on, which older versions do not have.
 struct RebalancePolicy {
   Duration delay = std::chrono::milliseconds(200);  // Changes within this time make one rebalance.
   Duration grace = std::chrono::seconds(10);        // An absent node keeps its copies for this long.
@@ -44,6 +45,10 @@ struct RebalancePolicy {
   // A node that has been up and in sync for this long gets its share of primaries back. 0 means never. The
   // field exists from feature level 2 on.
   Duration evenAfter{};
+  // Surviving the loss of a zone outranks balance. This field and the next exist from feature level 3 on.
+  bool strictZones = false;
+  // After a mass failure, the nodes that are down keep their copies for this long. 0 turns the brake off.
+  Duration massFailureGrace{};
 
   friend bool operator==(const RebalancePolicy&, const RebalancePolicy&) = default;
 };
@@ -67,12 +72,18 @@ auto tableOf(fields::Type<RebalancePolicy>) -> fields::Table<
     fields::Varint<3, &RebalancePolicy::maxMoves>, fields::Word<4, &RebalancePolicy::handoff>,
     fields::Varint<5, &RebalancePolicy::handoffTimeout>, fields::Word<6, &RebalancePolicy::noWholeOwner>,
     fields::Varint<7, &RebalancePolicy::version>, fields::Data<8, &RebalancePolicy::follow>,
-    fields::Since<2, fields::Varint<9, &RebalancePolicy::evenAfter>>>;
-// Naming `even_after` requires feature level 2 even if its value is 0, because an older version would refuse
+    fields::Since<2, fields::Varint<9, &RebalancePolicy::evenAfter>>,
+    fields::Since<3, fields::Varint<10, &RebalancePolicy::strictZones>>,
+    fields::Since<3, fields::Varint<11, &RebalancePolicy::massFailureGrace>>>;
+// Naming an option requires its feature level even if its value is 0, because an older version would refuse
 // the unknown option.
 struct NamedPolicyOptions : fields::Varints<2, &SetRebalancePolicy::only> {
   static FeatureLevel level(const SetRebalancePolicy& command) {
-    return std::ranges::count(command.only, kEvenAfterOption) > 0 ? 2 : 0;
+    const auto names = [&command](std::uint32_t option) {
+      return std::ranges::count(command.only, option) > 0;
+    };
+    if (names(kStrictZonesOption) || names(kMassFailureGraceOption)) return 3;
+    return names(kEvenAfterOption) ? 2 : 0;
   }
 };
 auto tableOf(fields::Type<SetRebalancePolicy>)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "clusterkit/types.hpp"
@@ -31,6 +32,19 @@ struct CommitWait {
   std::vector<MemberId> awaited;  // These members have not acknowledged.
   friend bool operator==(const CommitWait&, const CommitWait&) = default;
 };
+// MassFailure reports that the copies of nodes that are down are not replaced, although `grace` has passed.
+struct MassFailure {
+  std::vector<MemberId> nodes;
+  WallTime until{};  // Copying begins at this time, unless an operator starts it earlier.
+  friend bool operator==(const MassFailure&, const MassFailure&) = default;
+};
+// AwaitedSink names the hook sink that the running rebalance waits for.
+struct AwaitedSink {
+  MemberId node;
+  std::string sink;           // It is empty if the node has not reported its sinks yet.
+  std::uint64_t backlog = 0;  // The sink is behind by this many partition events.
+  friend bool operator==(const AwaitedSink&, const AwaitedSink&) = default;
+};
 
 struct NodeConditions {
   std::vector<MemberId> fullDisks;  // These nodes get nothing new.
@@ -39,6 +53,8 @@ struct NodeConditions {
   std::vector<SlowDisk> slowDisks = {};
   std::vector<MemberId> stalledNodes = {};  // These respond to probes, but do not complete requests.
   std::optional<CommitWait> commitWait = {};
+  std::optional<MassFailure> massFailure = {};
+  std::optional<AwaitedSink> awaitedSink = {};
 
   friend bool operator==(const NodeConditions&, const NodeConditions&) = default;
 };

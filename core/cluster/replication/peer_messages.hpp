@@ -3,6 +3,7 @@
 #pragma once
 
 #include "cluster/fields/one_of.hpp"
+#include "cluster/quota/event_retention.hpp"
 #include "cluster/replication/forward_intake.hpp"
 #include "cluster/replication/node_conditions.hpp"
 #include "cluster/values/operation_result.hpp"
@@ -64,6 +65,7 @@ struct ProbeAnswer {
   bool diskFull = false;
   Duration diskDelay{};  // See ServingStatus::diskDelay.
   bool stalled = false;
+  std::vector<SinkProgress> sinks = {};
 };
 struct IndirectProbe {
   std::uint64_t sequence = 0;
@@ -134,16 +136,24 @@ auto tableOf(Type<WrongClock>) -> Table<Fixed64<1, &WrongClock::node>, Varint<2,
 auto tableOf(Type<SlowDisk>) -> Table<Fixed64<1, &SlowDisk::node>, Varint<2, &SlowDisk::delay>>;
 auto tableOf(Type<CommitWait>) -> Table<Varint<1, &CommitWait::commitIndex>, Varint<2, &CommitWait::stalled>,
                                         Fixed64s<3, &CommitWait::awaited>>;
+auto tableOf(Type<MassFailure>) -> Table<Fixed64s<1, &MassFailure::nodes>, Varint<2, &MassFailure::until>>;
+auto tableOf(Type<AwaitedSink>)
+    -> Table<Fixed64<1, &AwaitedSink::node>, Data<2, &AwaitedSink::sink>, Varint<3, &AwaitedSink::backlog>>;
+auto tableOf(Type<SinkProgress>)
+    -> Table<Data<1, &SinkProgress::name>, Varint<2, &SinkProgress::delivered>,
+             Varint<3, &SinkProgress::idle>, Varint<4, &SinkProgress::acknowledged>,
+             Varint<5, &SinkProgress::timeout>>;
 auto tableOf(Type<NodeConditions>)
     -> Table<Fixed64s<1, &NodeConditions::fullDisks>, Message<2, &NodeConditions::heldBack>,
              Message<3, &NodeConditions::wrongClocks>, Message<4, &NodeConditions::slowDisks>,
-             Fixed64s<5, &NodeConditions::stalledNodes>, Message<6, &NodeConditions::commitWait>>;
+             Fixed64s<5, &NodeConditions::stalledNodes>, Message<6, &NodeConditions::commitWait>,
+             Message<12, &NodeConditions::massFailure>, Message<13, &NodeConditions::awaitedSink>>;
 auto tableOf(Type<Probe>)
     -> Table<Varint<1, &Probe::sequence>, Varint<2, &Probe::time>, Message<3, &Probe::news>>;
 auto tableOf(Type<ProbeAnswer>)
     -> Table<Varint<1, &ProbeAnswer::sequence>, Fixed64<2, &ProbeAnswer::boot>, Varint<3, &ProbeAnswer::time>,
              Varint<4, &ProbeAnswer::diskFull>, Varint<5, &ProbeAnswer::diskDelay>,
-             Varint<6, &ProbeAnswer::stalled>>;
+             Varint<6, &ProbeAnswer::stalled>, Message<12, &ProbeAnswer::sinks>>;
 auto tableOf(Type<IndirectProbe>)
     -> Table<Varint<1, &IndirectProbe::sequence>, Fixed64<2, &IndirectProbe::target>>;
 auto tableOf(Type<IndirectAnswer>)

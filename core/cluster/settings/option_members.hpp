@@ -72,6 +72,8 @@ class OptionMembers {
       return formatDuration(value);
     else if constexpr (std::is_same_v<Value, std::string>)
       return value;
+    else if constexpr (std::is_same_v<Value, bool>)
+      return value ? "true" : "false";
     else if constexpr (std::is_enum_v<Value>)
       return std::string(toString(value));
     else
@@ -95,6 +97,8 @@ class OptionMembers {
       return !toString(value).empty();
     } else if constexpr (std::is_same_v<Value, std::string>) {
       return isServiceText(value);
+    } else if constexpr (std::is_same_v<Value, bool>) {
+      return true;
     } else {
       std::int64_t number = 0;
       if constexpr (std::is_same_v<Value, Duration>)

@@ -30,11 +30,19 @@ constexpr ck_option kOptions[kPolicyOptions] = {
            "and after 'grace' its copies; empty: only node health applies"),
     option("even_after", CK_TYPE_DURATION, "1m",
            "How long a node must be up and in sync before it gets its share of primaries back; 0: never", 0,
-           24 * kHour)};
+           24 * kHour),
+    option("strict_zones", CK_TYPE_BOOL, "true",
+           "Keep the copies of each partition in at least two zones, even if that gives some nodes more than "
+           "their share"),
+    option("mass_failure_grace", CK_TYPE_DURATION, "30m",
+           "How long copying waits when at least 2 nodes and 30 % of the nodes are down; 0: only 'grace' "
+           "applies",
+           0, 168 * kHour)};
 
 constexpr OptionMembers<&RebalancePolicy::delay, &RebalancePolicy::grace, &RebalancePolicy::maxMoves,
                         &RebalancePolicy::handoff, &RebalancePolicy::handoffTimeout,
-                        &RebalancePolicy::noWholeOwner, &RebalancePolicy::follow, &RebalancePolicy::evenAfter>
+                        &RebalancePolicy::noWholeOwner, &RebalancePolicy::follow, &RebalancePolicy::evenAfter,
+                        &RebalancePolicy::strictZones, &RebalancePolicy::massFailureGrace>
     kPolicyMembers{kOptions};
 
 }  // namespace
@@ -51,6 +59,15 @@ void setPolicyText(RebalancePolicy& policy, std::size_t option, const std::strin
 
 RebalancePolicy changedPolicy(const RebalancePolicy& present, const SetRebalancePolicy& change) {
   return change.only.empty() ? change.policy : kPolicyMembers.changed(present, change.policy, change.only);
+}
+
+RebalancePolicy limitedToLevel(RebalancePolicy policy, FeatureLevel level) {
+  if (level < 2) policy.evenAfter = {};
+  if (level < 3) {
+    policy.strictZones = false;
+    policy.massFailureGrace = {};
+  }
+  return policy;
 }
 
 std::optional<Outcome> whyNoPolicy(const ClusterState& state) {

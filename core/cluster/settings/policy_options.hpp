@@ -16,7 +16,7 @@
 
 namespace clusterkit {
 
-inline constexpr std::size_t kPolicyOptions = 8;
+inline constexpr std::size_t kPolicyOptions = 10;
 inline constexpr std::uint32_t kFollowOption = 7;  // This is its number in SetRebalancePolicy::only.
 // Returns the name, range, default and help of each option. Apply validates with these ranges, so changing
 // one needs a new feature level.
@@ -31,6 +31,8 @@ std::string policyText(const RebalancePolicy& policy, std::size_t option);
 void setPolicyText(RebalancePolicy& policy, std::size_t option, const std::string& text);
 // Returns `present` with the values that `change` names.
 RebalancePolicy changedPolicy(const RebalancePolicy& present, const SetRebalancePolicy& change);
+// Returns `policy` with the options turned off that feature level `level` does not have.
+RebalancePolicy limitedToLevel(RebalancePolicy policy, FeatureLevel level);
 // Returns why the state has no policy, or nullopt if it has one. The reason is a feature level that is too
 // low, or a rebalance that must end first.
 std::optional<Outcome> whyNoPolicy(const ClusterState& state);

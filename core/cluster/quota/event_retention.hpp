@@ -1,0 +1,38 @@
+// Which events the state keeps. Beyond `events.retain`, it keeps the partition events that a working hook sink
+// still needs, because a missed order to copy loses data. The functions are pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+
+// Under this name, which no sink can have, the leader saves the position of the slowest working sink in
+// ClusterState::sinkCursors. A cluster that has never had a sink for partition events has no such cursor.
+inline constexpr std::string_view kSlowestSinkCursor = "*";
+// The cursor takes effect from this feature level on.
+inline constexpr FeatureLevel kSinkRetentionLevel = 3;
+// At most this many events are kept in addition to `events.retain`.
+inline constexpr std::size_t kMaxExtraEvents = 262'144;
+
+// SinkProgress is what a node tells the leader about one of its sinks that takes partition events.
+struct SinkProgress {
+  std::string name;
+  EventSeq delivered;              // The sink needs no partition event up to this one.
+  bool idle = false;               // `delivered` is the newest event that its node has.
+  std::uint64_t acknowledged = 0;  // This counts its successful deliveries since it was started.
+  Duration timeout{};              // One delivery may take this long.
+};
+
+// Returns true for partition_change, partition_ready and partition_released. `type` is an index into
+// eventTypes().
+bool isPartitionEvent(std::size_t type);
+
+// Returns true if the state has more events than it keeps. The limit in bytes is roomForEvents().
+bool hasSurplusEvents(const ClusterState& state);
+
+}  // namespace clusterkit
