@@ -3169,6 +3169,19 @@ components:
       required: [state, rebalance, last]
       properties:
         state: {enum: [idle, running, paused]}
+        mass_failure:
+          description: Present while the copies of these nodes are not replaced. A manual rebalance ends the wait.
+          type: object
+          required: [nodes, until]
+          properties: {nodes: {$ref: '#/components/schemas/NodeIds'}, until: {$ref: '#/components/schemas/Time'}}
+        awaited_sink:
+          description: Present while further moves wait for a hook sink
+          type: object
+          required: [node, sink, backlog]
+          properties:
+            node: {$ref: '#/components/schemas/NodeId'}
+            sink: {type: string, description: Empty if the node has not reported its sinks yet}
+            backlog: {$ref: '#/components/schemas/Count', description: Partition events that the sink is behind}
         rebalance:
           oneOf:
             - type: 'null'
@@ -3258,11 +3271,13 @@ components:
           type: string
           maxLength: 1024
         even_after: {$ref: '#/components/schemas/Duration', description: 'How long a node is up and in sync before it gets primaries back; 0s (never) to 24h'}
+        strict_zones: {type: boolean, description: 'Each partition has copies in at least two zones, even at the cost of balance; from feature level 3'}
+        mass_failure_grace: {$ref: '#/components/schemas/Duration', description: 'How long copying waits after a mass failure; 0s (off) to 168h; from feature level 3'}
     RebalanceSettings:
       allOf:
         - $ref: '#/components/schemas/RebalanceSettingsChange'
         - type: object
-          required: [delay, grace, max_moves, handoff, handoff_timeout, no_whole_owner, follow, even_after, version]
+          required: [delay, grace, max_moves, handoff, handoff_timeout, no_whole_owner, follow, even_after, strict_zones, mass_failure_grace, version]
           properties: {version: {$ref: '#/components/schemas/Version'}}
     ClusterSettingsChange:
       type: object

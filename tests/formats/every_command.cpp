@@ -440,6 +440,8 @@ class EveryCommand {
       run(UpdateNode{spec});
     }
     run(RaiseLevel{3});
+    runThrice(SetRebalancePolicy{{.strictZones = true, .massFailureGrace = 90s},
+                                 {kStrictZonesOption, kMassFailureGraceOption}});
     NodeSpec spec = state().nodes.first()->value->spec;
     ++spec.boot;
     run(AddNode{spec, now_ - 1s, true});

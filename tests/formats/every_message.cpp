@@ -45,12 +45,19 @@ std::vector<std::string> everyNewPeerMessage() {
   const WallTime time(std::chrono::nanoseconds(1700000000000000001));
   const NodeConditions news{{leader}, {{leader, time}}, {{MemberId(target), -std::chrono::hours(1)}}};
   const std::chrono::seconds delay(2);
-  const NodeConditions stalls{
-      {}, {}, {}, {{leader, delay}}, {leader}, CommitWait{LogIndex(70000), true, {leader}}};
+  const NodeConditions stalls{{},
+                              {},
+                              {},
+                              {{leader, delay}},
+                              {leader},
+                              CommitWait{LogIndex(70000), true, {leader}},
+                              MassFailure{{leader}, time},
+                              AwaitedSink{leader, "copy", 5000}};
   return {full(Probe{305, time, news}),
           full(ProbeAnswer{306, 1700000000006, time, true}),
           full(Probe{305, time, stalls}),
-          full(ProbeAnswer{306, 1700000000006, time, false, delay, true}),
+          full(ProbeAnswer{
+              306, 1700000000006, time, false, delay, true, {{"copy", EventSeq(70000), true, 300, delay}}}),
           full(OutcomeQuestion{1700000000007, {1, 300, 70000}}),
           full(OutcomeAnswer{1700000000007, 300, LogIndex(70000), 11, 12, text}),
           full(OutcomeAnswer{1700000000007, 301, LogIndex(70001), 1, 13, {}, 0, {{70001, 2, text}, {}}}),

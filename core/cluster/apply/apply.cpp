@@ -9,6 +9,7 @@
 #include "cluster/codec/event_codec.hpp"
 #include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
+#include "cluster/quota/event_retention.hpp"
 #include "cluster/quota/quotas.hpp"
 
 namespace clusterkit {
@@ -93,8 +94,7 @@ void storeEvents(ApplyStep& step, std::vector<std::shared_ptr<const ClusterEvent
     state.events.append(seq, event->body.index(), encodeEvent(*event));
     out.push_back(std::move(event));
   }
-  while (state.events.size() > state.facts->eventsRetain || state.events.weight() > room)
-    state.events.dropOldest();
+  while (hasSurplusEvents(state) || state.events.weight() > room) state.events.dropOldest();
 }
 
 }  // namespace

@@ -69,6 +69,7 @@ void add(HashChain& chain, const Rebalance& r) {
 void add(HashChain& chain, const RebalancePolicy& p) {
   chain.add(p.delay, p.grace, p.maxMoves, p.handoff, p.handoffTimeout, p.noWholeOwner, p.version, p.follow);
   if (p.evenAfter != Duration{}) chain.add(p.evenAfter);
+  if (p.strictZones || p.massFailureGrace != Duration{}) chain.add(p.strictZones, p.massFailureGrace);
 }
 
 void add(HashChain& chain, const FinishedRebalance& f) {
