@@ -136,7 +136,7 @@ std::optional<ControlWorker> GroupPlanner::overdueWorker(const ClusterState& sta
       eviction = ControlWorker{group.name, worker.id, ControlWorker::Action::Evict, worker.incarnation};
   };
   state.forEachPartition(group.name, [&](const GroupPartition& one) {
-    if (one.state == GrantState::Releasing)
+    if (one.state == GrantState::Releasing && !group.isChild(one.name))
       await(partitionKey({}, one.name), one.epoch, *state.findWorker(group.name, one.worker));
   });
   state.forEachWorker(group.name, [&](const WorkerRecord& one) {
@@ -191,7 +191,8 @@ std::optional<GroupPlanner::Decision> GroupPlanner::lookAtLoads(GroupView& view,
   view.rest(memory.pace);
   const double tolerance = group.settings.tolerance / 100.0, margin = tolerance / 2;
   memory.relieving = excessOf(view.problem()) > (memory.relieving ? margin : tolerance);
-  const std::size_t most = std::min(kMaxMovesPerPlan, memory.pace.movesLeft(group.partitions, now));
+  const std::size_t most = std::min(
+      kMaxMovesPerPlan, memory.pace.movesLeft(group.splitting ? group.formerCount : group.partitions, now));
   if (!memory.relieving || most == 0) return std::nullopt;
   const std::vector<std::size_t> moved = relieveBusiest(view.problem(), margin, most);
   memory.relieving = !moved.empty();

@@ -13,7 +13,7 @@ constexpr double kMinLoad = 0.001;
 
 }  // namespace
 
-GroupView::GroupView(const GroupState& state, const Group& group) {
+GroupView::GroupView(const GroupState& state, const Group& group) : group_(group) {
   std::unordered_map<std::string_view, std::size_t> numbers;
   std::unordered_set<std::string_view> returning;
   state.forEachWorker(group.name, [&](const WorkerRecord& worker) {
@@ -32,7 +32,7 @@ GroupView::GroupView(const GroupState& state, const Group& group) {
     const std::size_t pin = numberOf(one.pinnedTo);
     const bool waits = one.state == GrantState::Reserved ||
                        (one.state == GrantState::Held && returning.contains(one.worker));
-    if (one.removed || (waits && pin == kNoWorker)) return;
+    if (one.removed || group.isChild(one.name) || (waits && pin == kNoWorker)) return;
     const bool underWay = one.state == GrantState::Releasing;
     before_.push_back(numberOf(underWay ? one.next : one.worker));
     partitions_.push_back(&one);
@@ -45,8 +45,11 @@ GroupView::GroupView(const GroupState& state, const Group& group) {
 void GroupView::weigh(const LoadMeter& loads) {
   const double mean = loads.mean();
   if (mean <= 0) return;
-  for (std::size_t p = 0; p < partitions_.size(); ++p)
-    problem_.partitions[p].load = loads.find(nameOf(p)).value_or(mean) / mean + kMinLoad;
+  for (std::size_t p = 0; p < partitions_.size(); ++p) {
+    double load = loads.find(nameOf(p)).value_or(mean);
+    for (const std::string& child : group_.childrenOf(nameOf(p))) load += loads.find(child).value_or(mean);
+    problem_.partitions[p].load = load / mean + kMinLoad;
+  }
 }
 
 void GroupView::rest(const LoadPace& pace) {

@@ -14,7 +14,7 @@ namespace clusterkit {
 
 // GroupView presents one group as a ShareProblem, and turns the changes that an algorithm makes there into
 // assignments. It leaves out workers that take no partitions, and partitions that are removed or wait for
-// their worker's return.
+// their worker's return. During a split, a parent also stands for its children.
 //
 // It points into the state, which must outlive it and stay unchanged. It is not thread-safe.
 class GroupView {
@@ -37,6 +37,7 @@ class GroupView {
  private:
   std::vector<PartitionAssignment> changes(bool ofFree) const;
 
+  const Group& group_;
   ShareProblem problem_;
   std::vector<const WorkerRecord*> workers_;
   std::vector<const GroupPartition*> partitions_;

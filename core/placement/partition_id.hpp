@@ -21,9 +21,7 @@ struct PartitionId {
 
 // More partitions than this are refused by the settings; every sum in this folder fits its type because of
 // it.
-// What a plan costs grows with the square of it: some 0.1 s of the leader's loop at 4096, and 2.4 s, eight elections,
-// at 16384.
-inline constexpr std::uint32_t kMaxPartitionCount = 4096;
+inline constexpr std::uint32_t kMaxPartitionCount = 65'536;
 inline constexpr std::uint32_t kMaxReplicationFactor = 16;
 
 std::string toString(PartitionId partition);

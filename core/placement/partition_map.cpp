@@ -4,6 +4,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "base/siphash.hpp"
+
 namespace clusterkit {
 
 namespace {
@@ -20,19 +22,41 @@ void checkOwners(PartitionId partition, const Owners& owners) {
 
 }  // namespace
 
-PartitionMap::PartitionMap(std::uint32_t partitionCount)
-    : starts_(partitionCount + 1, 0), epochs_(partitionCount) {}
+void PartitionMap::Block::setOwners(std::uint32_t slot, const Owners& members) {
+  const std::uint32_t before = starts[slot + 1] - starts[slot];
+  const auto after = static_cast<std::uint32_t>(members.size());
+  const auto first = owners.begin() + starts[slot];
+  owners.insert(owners.erase(first, first + before), members.begin(), members.end());
+  if (before == after) return;
+  for (std::uint32_t later = slot + 1; later <= kBlockSize; ++later)
+    starts[later] = starts[later] - before + after;
+}
 
-PartitionMap::PartitionMap(std::span<const Entry> entries, Epoch mapEpoch) : epoch_(mapEpoch) {
-  starts_.reserve(entries.size() + 1);
-  epochs_.reserve(entries.size());
-  starts_.push_back(0);
-  for (const Entry& entry : entries) {
-    checkOwners(PartitionId(static_cast<std::uint32_t>(epochs_.size())), entry.owners);
-    owners_.insert(owners_.end(), entry.owners.begin(), entry.owners.end());
-    starts_.push_back(static_cast<std::uint32_t>(owners_.size()));
-    epochs_.push_back(entry.epoch);
+PartitionMap::PartitionMap(std::uint32_t partitionCount)
+    : PartitionMap(std::vector<Entry>(partitionCount), Epoch()) {}
+
+PartitionMap::PartitionMap(std::span<const Entry> entries, Epoch mapEpoch)
+    : count_(static_cast<std::uint32_t>(entries.size())), epoch_(mapEpoch) {
+  for (std::uint32_t first = 0; first < count_; first += kBlockSize) {
+    auto block = std::make_shared<Block>();
+    for (std::uint32_t slot = 0; slot < kBlockSize; ++slot) {
+      if (first + slot < count_) {
+        const Entry& entry = entries[first + slot];
+        checkOwners(PartitionId(first + slot), entry.owners);
+        block->owners.insert(block->owners.end(), entry.owners.begin(), entry.owners.end());
+        block->epochs[slot] = entry.epoch;
+      }
+      block->starts[slot + 1] = static_cast<std::uint32_t>(block->owners.size());
+    }
+    blocks_.push_back(std::move(block));
   }
+  for (std::uint32_t p = 0; p < count_; ++p) hash_ += hashOf(PartitionId(p));
+}
+
+std::uint64_t PartitionMap::hashOf(PartitionId partition) const noexcept {
+  std::uint64_t mixed = mixBits(mixBits(std::uint64_t{partition.value} + 1) ^ epochOf(partition).value);
+  for (const MemberId owner : ownersOf(partition)) mixed = mixBits(mixed ^ owner.value);
+  return mixed;
 }
 
 bool PartitionMap::owns(MemberId member, PartitionId partition) const noexcept {
@@ -41,48 +65,65 @@ bool PartitionMap::owns(MemberId member, PartitionId partition) const noexcept {
 }
 
 bool PartitionMap::ownsAny(MemberId member) const noexcept {
-  return std::find(owners_.begin(), owners_.end(), member) != owners_.end();
+  return std::ranges::any_of(blocks_, [member](const auto& block) {
+    return std::ranges::find(block->owners, member) != block->owners.end();
+  });
 }
 
 PartitionMap PartitionMap::withOwners(std::span<const OwnerChange> changes, EpochRise rise) const {
-  std::vector<const Owners*> changed(partitionCount(), nullptr);
+  std::vector<const OwnerChange*> sorted;
+  sorted.reserve(changes.size());
   for (const OwnerChange& change : changes) {
     if (!contains(change.partition)) {
       throw std::invalid_argument(toString(change.partition) + ": there are " +
                                   std::to_string(partitionCount()) + " partitions");
     }
     checkOwners(change.partition, change.owners);
-    if (changed[change.partition.value]) {
-      throw std::invalid_argument(toString(change.partition) + ": changed twice at once");
-    }
-    changed[change.partition.value] = &change.owners;
+    sorted.push_back(&change);
   }
+  std::ranges::sort(sorted, {}, &OwnerChange::partition);
+  if (const auto twice = std::ranges::adjacent_find(sorted, {}, &OwnerChange::partition);
+      twice != sorted.end())
+    throw std::invalid_argument(toString((*twice)->partition) + ": changed twice at once");
 
-  PartitionMap next;
-  bool differs = false;
-  next.epochs_ = epochs_;
-  next.starts_.reserve(starts_.size());
-  next.owners_.reserve(owners_.size() + changes.size());
-  for (std::uint32_t p = 0; p < partitionCount(); ++p) {
-    const auto before = ownersOf(PartitionId(p));
-    if (changed[p] && (rise == EpochRise::Always || !std::ranges::equal(before, *changed[p]))) {
-      next.owners_.insert(next.owners_.end(), changed[p]->begin(), changed[p]->end());
-      ++next.epochs_[p].value;
-      differs = true;
-    } else {
-      next.owners_.insert(next.owners_.end(), before.begin(), before.end());
-    }
-    next.starts_.push_back(static_cast<std::uint32_t>(next.owners_.size()));
+  PartitionMap next = *this;
+  std::shared_ptr<Block> copy;
+  for (const OwnerChange* change : sorted) {
+    const PartitionId partition = change->partition;
+    if (rise != EpochRise::Always && std::ranges::equal(ownersOf(partition), change->owners)) continue;
+    std::shared_ptr<const Block>& block = next.blocks_[partition.value / kBlockSize];
+    if (block != copy) block = copy = std::make_shared<Block>(*block);
+    copy->setOwners(partition.value % kBlockSize, change->owners);
+    ++copy->epochs[partition.value % kBlockSize].value;
+    next.hash_ += next.hashOf(partition) - hashOf(partition);
   }
-  next.epoch_ = Epoch(epoch_.value + (differs ? 1 : 0));
+  if (copy) ++next.epoch_.value;
   return next;
 }
 
 PartitionMap PartitionMap::withEpochsRaised(std::uint64_t by) const {
-  PartitionMap next = *this;
-  next.epoch_.value += by;
-  for (Epoch& epoch : next.epochs_) epoch.value += by;
-  return next;
+  std::vector<Entry> entries;
+  entries.reserve(count_);
+  for (std::uint32_t p = 0; p < count_; ++p) {
+    const auto owners = ownersOf(PartitionId(p));
+    entries.push_back({{owners.begin(), owners.end()}, Epoch(epochOf(PartitionId(p)).value + by)});
+  }
+  return {entries, Epoch(epoch_.value + by)};
+}
+
+std::vector<PartitionId> PartitionMap::changedSince(const PartitionMap& earlier) const {
+  std::vector<PartitionId> changed;
+  for (std::uint32_t first = 0; first < count_; first += kBlockSize) {
+    if (first < earlier.count_ && blocks_[first / kBlockSize] == earlier.blocks_[first / kBlockSize])
+      continue;
+    for (std::uint32_t p = first; p < std::min(count_, first + kBlockSize); ++p) {
+      const PartitionId partition(p);
+      if (!earlier.contains(partition) || epochOf(partition) != earlier.epochOf(partition) ||
+          !std::ranges::equal(ownersOf(partition), earlier.ownersOf(partition)))
+        changed.push_back(partition);
+    }
+  }
+  return changed;
 }
 
 Assignment PartitionMap::assignment() const {

@@ -1,8 +1,11 @@
 // Which members own which partition, and since which epoch. Immutable: a change makes a new map, so readers
-// on any thread share one without a lock. A lookup costs one MD5 and two array reads, and allocates nothing.
+// on any thread share one without a lock. A lookup costs one MD5 and three array reads, and allocates nothing.
+// The partitions are stored in blocks, and a new map shares all blocks in which nothing has changed.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -43,13 +46,13 @@ class PartitionMap {
   };
 
   // A map without partitions.
-  PartitionMap() : starts_(1, 0) {}
+  PartitionMap() = default;
   // `partitionCount` partitions that nobody owns yet, all at epoch 0.
   explicit PartitionMap(std::uint32_t partitionCount);
   // As stored; throws std::invalid_argument when a partition names a member twice or the member 0.
   PartitionMap(std::span<const Entry> entries, Epoch mapEpoch);
 
-  std::uint32_t partitionCount() const noexcept { return static_cast<std::uint32_t>(epochs_.size()); }
+  std::uint32_t partitionCount() const noexcept { return count_; }
   // Rises by one with every change of any partition's owners, however many change at once.
   Epoch epoch() const noexcept { return epoch_; }
 
@@ -58,8 +61,7 @@ class PartitionMap {
     return partitionOfKey(key, partitionCount());
   }
   std::span<const MemberId> ownersOf(PartitionId partition) const noexcept {
-    const std::uint32_t* start = starts_.data() + partition.value;
-    return {owners_.data() + start[0], start[1] - start[0]};
+    return blockOf(partition).ownersAt(partition.value % kBlockSize);
   }
   std::span<const MemberId> replicasOf(PartitionId partition) const noexcept {
     const auto owners = ownersOf(partition);
@@ -71,12 +73,14 @@ class PartitionMap {
     return owners.empty() ? MemberId() : owners.front();
   }
   // The fencing token for applications: rises with every change of this partition's owners or of their order.
-  Epoch epochOf(PartitionId partition) const noexcept { return epochs_[partition.value]; }
+  Epoch epochOf(PartitionId partition) const noexcept {
+    return blockOf(partition).epochs[partition.value % kBlockSize];
+  }
   Lookup lookup(std::string_view key) const noexcept {
     const PartitionId partition = partitionOf(key);
     return {partition, epochOf(partition), ownersOf(partition)};
   }
-  bool contains(PartitionId partition) const noexcept { return partition.value < epochs_.size(); }
+  bool contains(PartitionId partition) const noexcept { return partition.value < count_; }
   bool owns(MemberId member, PartitionId partition) const noexcept;
   bool ownsAny(MemberId member) const noexcept;  // looks at all
 
@@ -92,12 +96,37 @@ class PartitionMap {
 
   Assignment assignment() const;
 
-  friend bool operator==(const PartitionMap&, const PartitionMap&) = default;
+  // Returns the partitions whose owners or epoch differ in `earlier`, or that it lacks, in ascending order. Shared blocks are skipped.
+  std::vector<PartitionId> changedSince(const PartitionMap& earlier) const;
+  // Returns a hash of all owners and their epochs in constant time. It is part of the state hash, so its definition must not change.
+  std::uint64_t hash() const noexcept { return hash_; }
+
+  friend bool operator==(const PartitionMap& a, const PartitionMap& b) {
+    return a.count_ == b.count_ && a.epoch_ == b.epoch_ && a.changedSince(b).empty();
+  }
 
  private:
-  std::vector<std::uint32_t> starts_;  // owners_[starts_[p] .. starts_[p + 1]) own partition p
-  std::vector<MemberId> owners_;
-  std::vector<Epoch> epochs_;
+  // This is the square root of kMaxPartitionCount, because a change copies one block and the list of blocks.
+  static constexpr std::uint32_t kBlockSize = 256;
+  struct Block {
+    std::span<const MemberId> ownersAt(std::uint32_t slot) const noexcept {
+      return {owners.data() + starts[slot], starts[slot + 1] - starts[slot]};
+    }
+    void setOwners(std::uint32_t slot, const Owners& members);
+
+    std::vector<MemberId> owners;
+    std::array<std::uint32_t, kBlockSize + 1> starts{};  // These are positions in `owners`.
+    std::array<Epoch, kBlockSize> epochs{};
+  };
+
+  const Block& blockOf(PartitionId partition) const noexcept {
+    return *blocks_[partition.value / kBlockSize];
+  }
+  std::uint64_t hashOf(PartitionId partition) const noexcept;
+
+  std::vector<std::shared_ptr<const Block>> blocks_;
+  std::uint32_t count_ = 0;
+  std::uint64_t hash_ = 0;  // This is the sum of hashOf() for all partitions.
   Epoch epoch_;
 };
 

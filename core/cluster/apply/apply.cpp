@@ -5,6 +5,7 @@
 
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_step.hpp"
+#include "cluster/changes/map_baseline.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/codec/event_codec.hpp"
 #include "cluster/codec/upgrade.hpp"
@@ -15,7 +16,7 @@
 namespace clusterkit {
 namespace {
 
-// A change of the owners copies the whole partition map, and a change of a node scans it.
+// A change of a node scans the partition map.
 constexpr std::uint32_t kPartitionsPerWorkUnit = 16;
 
 Outcome dispatch(ApplyStep& step, const CommandBody& body) {
@@ -64,7 +65,10 @@ bool isNews(const ClusterHealth& before, const ClusterHealth& after) {
 // As the last event of the step.
 void updateHealth(ApplyStep& step, const ClusterHealth& before) {
   ClusterHealth& health = step.state.health;
-  if (step.nodesChanged) health = computeHealth(step.state);
+  if (step.nodesChanged) {
+    step.spend(step.state.partitions->partitionCount() / kPartitionsPerWorkUnit);
+    health = computeHealth(step.state);
+  }
   health.status = healthStatus(health);
   if (isNews(before, health)) step.emit(ClusterHealthChange{health});
 }
@@ -112,7 +116,7 @@ Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command, W
   ApplyStep step{state_, index, term, state_.lastStamp, told_};
   step.by = command.by;
   step.budget = budget;
-  const Epoch epochBefore = state_.mapEpoch();
+  const MapBaseline mapBefore(state_);
   step.stamp = command.stamp;
   const ClusterHealth healthBefore = state_.health;
   Outcome outcome = applyOnce(step, command);
@@ -121,8 +125,7 @@ Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command, W
     updateHealth(step, healthBefore);
   }
   storeEvents(step, events_);
-  if (budget != nullptr && (step.nodesChanged || state_.mapEpoch() != epochBefore))
-    budget->record(state_.partitions->partitionCount() / kPartitionsPerWorkUnit);
+  mapBefore.recordChanges(state_);
   return outcome;
 }
 

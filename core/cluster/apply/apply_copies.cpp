@@ -12,7 +12,9 @@ namespace clusterkit {
 CopyChanges::Change::Change(const ApplyStep& step, PartitionId partition)
     : copies(step.state.copiesOf(partition)),
       gathering(step.state, partition, copies, step.index),
-      oldPrimary(step.state.partitions->primaryOf(partition)) {}
+      oldPrimary(step.state.partitions->primaryOf(partition)) {
+  step.spend(3);
+}
 
 NodeId CopyChanges::idOf(MemberId member) const {
   return member == gone_.first ? gone_.second : NodeId(step_.state.nodeIdOf(member));
@@ -25,7 +27,6 @@ void CopyChanges::commit() {
     owners.push_back({partition, change.copies.owners()});
   }
   setOwners(step_, std::move(owners), reason_, EpochRise::Always);  // rule EveryChangeRaisesEpoch
-  step_.nodesChanged = true;                                        // The health counts in-sync owners.
   for (const auto& [partition, change] : changes_) tell(partition, change);
   completeIfDone(step_);
 }
@@ -86,7 +87,9 @@ void CopyChanges::save(PartitionId partition, const Change& change) {
     else
       collection.erase(BigEndianKey(partition));
   };
+  uncountHealth(state, partition);
   keep(state.copies, change.copies.record(partition));
+  countHealth(state, partition);
   keep(state.gatherings, change.gathering.record());
   const Owners& lacking = change.copies.whole().empty() ? change.copies.owners() : change.copies.whole();
   if (change.copies.mayHaveLostWrites() && !lacking.empty())
@@ -200,6 +203,7 @@ void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   state.stores = PersistentMap<StoreRecord>(step.seed());
   if (state.level >= 2) step.nodesChanged = true;  // Every live owner counts for the health again.
   if (after != HandoffMode::Safe) return;
+  step.nodesChanged = true;
   CopyChanges changes(step, ChangeReason::HandoffMode);
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
     const Owners owners = presentOwners(state, PartitionId(p));
@@ -252,6 +256,21 @@ Outcome reportCopy(ApplyStep& step, const ReportPartitionReady& report) {
   changes.reported(report.partition, report.member);
   changes.commit();
   return {};
+}
+
+std::size_t reportCopies(ApplyStep& step, const ReportPartitionsReady& report) {
+  CopyChanges changes(step, ChangeReason::HandoffCompleted);
+  std::size_t accepted = 0;
+  for (const ReadyCopy& copy : report.copies) {
+    // The report is tried on a scratch copy first, because a partition that is touched gets a new epoch.
+    const bool awaited = step.state.partitions->contains(copy.partition) &&
+                         step.state.copiesOf(copy.partition).report(report.member, copy.handoff);
+    if (!awaited || !changes.of(copy.partition).report(report.member, copy.handoff)) continue;
+    changes.reported(copy.partition, report.member);
+    ++accepted;
+  }
+  changes.commit();
+  return accepted;
 }
 
 }  // namespace clusterkit

@@ -81,6 +81,8 @@ void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& changes);
 // Marks the reporting owner as in sync. Refuses with NotWaiting unless the report names its current order to
 // copy.
 Outcome reportCopy(ApplyStep& step, const ReportPartitionReady& report);
+// Does the same for a batch, and returns how many of its copies were awaited.
+std::size_t reportCopies(ApplyStep& step, const ReportPartitionsReady& report);
 
 // Starts a handoff for each move, in which the new owners copy the partition.
 void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);

@@ -176,12 +176,15 @@ void serveWhatIsWhole(ApplyStep& step, MemberId survivor) {
     return survivor ? member != survivor : !state.isLiveMember(member);
   };
   std::vector<Handoff> handoffs;  // they live in the map that changes now
-  for (const auto& entry : state.handoffs) handoffs.push_back(entry.value);
+  step.spend(state.handoffs.size() / 16);
+  for (const auto& entry : state.handoffs)
+    if (std::ranges::all_of(state.partitions->ownersOf(entry.value.partition), gone))
+      handoffs.push_back(entry.value);
   for (const Handoff& handoff : handoffs) {
     const Owners present = presentOwners(state, handoff.partition);
     Owners whole = difference(difference(handoff.target, handoff.waiting), present);
     std::erase_if(whole, gone);
-    if (whole.empty() || !std::all_of(present.begin(), present.end(), gone)) continue;
+    if (whole.empty()) continue;
     Owners owners = whole;
     owners.insert(owners.end(), present.begin(), present.end());
     if (owners.size() > kMaxReplicationFactor) owners.resize(kMaxReplicationFactor);
@@ -243,6 +246,7 @@ void dropMovesTo(ApplyStep& step, MemberId member) {
     if (hopeless(entry.value.partition, target) || (safe && contains(target, member)))
       running.push_back(entry.value);
   }
+  step.spend(pending.size() + running.size());
   for (const PartitionId partition : pending) state.pendingMoves.erase(BigEndianKey(partition));
   for (const Handoff& handoff : running) abandon(step, handoff);
   state.rebalance->partitionsDropped += static_cast<std::uint32_t>(pending.size() + running.size());

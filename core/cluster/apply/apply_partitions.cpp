@@ -85,20 +85,28 @@ PastOwners changeFor(const ClusterState& state, ChangeReason reason) {
 void markOwnerHistory(ApplyStep& step, HistoryMark mark) {
   PastOwners change;
   change.mark = mark;
+  step.spend(step.state.partitions->partitionCount());
   for (std::uint32_t p = 0; p < step.state.partitions->partitionCount(); ++p)
     recordOwners(step, PartitionId(p), change);
+}
+
+// If nodes changed in this step, the counts are wrong here. The end of the step computes them again.
+void uncountHealth(ClusterState& state, PartitionId partition) {
+  if (auto* counter = counterOf(state, partition); counter && *counter > 0) --*counter;
+}
+
+void countHealth(ClusterState& state, PartitionId partition) {
+  if (auto* counter = counterOf(state, partition)) ++*counter;
 }
 
 void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason reason, EpochRise rise) {
   if (changes.empty()) return;
   ClusterState& state = step.state;
-  // Where nodes changed in this step the counters are off here; the end of the step counts anew.
-  for (const auto& change : changes) {
-    if (auto* counter = counterOf(state, change.partition); counter && *counter > 0) --*counter;
-  }
+  step.spend(2 * changes.size());
+  for (const auto& change : changes) uncountHealth(state, change.partition);
   state.partitions = std::make_shared<const PartitionMap>(state.partitions->withOwners(changes, rise));
   for (const auto& change : changes) {
-    if (auto* counter = counterOf(state, change.partition)) ++*counter;
+    countHealth(state, change.partition);
     recordOwners(step, change.partition, changeFor(state, reason));
   }
   state.topologyIndex = step.index;

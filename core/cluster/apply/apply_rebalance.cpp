@@ -1,5 +1,6 @@
 // A plan is committed, checked and steered; its moves run in apply_moves.cpp.
 #include <algorithm>
+#include <set>
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_moves.hpp"
@@ -48,10 +49,8 @@ std::string checkTargets(const ClusterState& state, const OwnerChange& move) {
 
 // Everybody who gains, loses or changes its role; ascending by id.
 std::vector<NodeId> nodesAffected(const ClusterState& state, const std::vector<OwnerChange>& moves) {
-  std::vector<NodeId> ids;
-  const auto add = [&](const Owners& members) {
-    for (const MemberId member : members) ids.emplace_back(state.nodeIdOf(member));
-  };
+  std::set<MemberId> affected;
+  const auto add = [&](const Owners& members) { affected.insert(members.begin(), members.end()); };
   for (const auto& move : moves) {
     const Owners present = presentOwners(state, move.partition);
     add(difference(move.owners, present));
@@ -59,6 +58,9 @@ std::vector<NodeId> nodesAffected(const ClusterState& state, const std::vector<O
     if (!present.empty() && present.front() != move.owners.front())
       add({present.front(), move.owners.front()});
   }
+  std::vector<NodeId> ids;
+  ids.reserve(affected.size());
+  for (const MemberId member : affected) ids.emplace_back(state.nodeIdOf(member));
   std::sort(ids.begin(), ids.end());
   ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
   return ids;
@@ -71,6 +73,26 @@ std::optional<Outcome> checkPartitionList(const std::vector<PartitionId>& partit
   const auto twice = std::adjacent_find(sorted.begin(), sorted.end());
   if (twice == sorted.end()) return std::nullopt;
   return refused(OutcomeCode::InvalidArgument, toString(*twice) + " is named twice");
+}
+
+// Applies a report without `handoff = safe`. Returns false if the partition does not wait for it.
+bool acknowledge(ApplyStep& step, const ReportPartitionReady& report) {
+  const ClusterState& state = step.state;
+  const Handoff* found = state.findHandoff(report.partition);
+  const bool awaited = found != nullptr ? (!report.handoff || report.handoff == found->id) &&
+                                              contains(found->waiting, report.member)
+                                        : proveLate(step, report.partition, report.member);
+  if (!awaited) return false;
+  step.emit(PartitionReady{report.partition, NodeId(state.nodeIdOf(report.member)),
+                           state.partitions->epochOf(report.partition)});
+  if (found == nullptr) return true;
+  Handoff handoff = *found;
+  std::erase(handoff.waiting, report.member);
+  if (handoff.waiting.empty())
+    flip(step, {handoff});
+  else
+    putHandoff(step, handoff);
+  return true;
 }
 
 }  // namespace
@@ -91,6 +113,7 @@ Outcome applyBody(ApplyStep& step, const StartRebalance& command) {
                    "planned with handoff = " + std::string(toString(command.handoff)) + ", the cluster has " +
                        std::string(toString(state.rebalancePolicy->handoff)));
   }
+  step.spend(2 * command.moves.size());
   std::vector<PartitionId> named;
   for (const auto& move : command.moves) named.push_back(move.partition);
   if (auto refusal = checkPartitionList(named)) return *std::move(refusal);
@@ -122,6 +145,7 @@ Outcome applyBody(ApplyStep& step, const BeginMoves& command) {
     return refused(OutcomeCode::RebalancePaused, "the rebalance is paused");
   }
   if (auto refusal = checkPartitionList(command.partitions)) return *std::move(refusal);
+  step.spend(command.partitions.size());
   std::vector<OwnerChange> moves;
   for (const PartitionId partition : command.partitions) {
     const OwnerChange* move = state.pendingMoves.find(BigEndianKey(partition));
@@ -156,30 +180,24 @@ Outcome applyBody(ApplyStep& step, const FinishHandoffs& command) {
 }
 
 Outcome applyBody(ApplyStep& step, const ReportPartitionReady& command) {
-  ClusterState& state = step.state;
-  if (isSafe(state)) return reportCopy(step, command);
-  const Handoff* found = state.findHandoff(command.partition);
-  const bool meant = found && (!command.handoff || command.handoff == found->id);
-  if (!found && proveLate(step, command.partition, command.member)) {
-    step.emit(PartitionReady{command.partition, NodeId(state.nodeIdOf(command.member)),
-                             state.partitions->epochOf(command.partition)});
-    return {};
-  }
-  if (!meant || !contains(found->waiting, command.member)) {
+  if (isSafe(step.state)) return reportCopy(step, command);
+  if (!acknowledge(step, command))
     return refused(OutcomeCode::NotWaiting, toString(command.partition) + " does not wait for this node");
-  }
-  Handoff handoff = *found;
-  std::erase(handoff.waiting, command.member);
-  step.emit(PartitionReady{command.partition, NodeId(state.nodeIdOf(command.member)),
-                           state.partitions->epochOf(command.partition)});
-  if (handoff.waiting.empty()) {
-    flip(step, {handoff});
-  } else {
-    putHandoff(step, handoff);
-    serveWhatIsWhole(step);
-  }
+  if (step.state.findHandoff(command.partition) != nullptr) serveWhatIsWhole(step);
   completeIfDone(step);
   return {};
+}
+
+Outcome applyBody(ApplyStep& step, const ReportPartitionsReady& command) {
+  if (command.copies.empty() || command.copies.size() > kMaxReadyCopies)
+    return refused(OutcomeCode::InvalidArgument, "a batch must have 1 to 1024 reports");
+  if (isSafe(step.state)) return {OutcomeCode::Applied, {}, reportCopies(step, command), {}};
+  std::size_t accepted = 0;
+  for (const ReadyCopy& copy : command.copies)
+    if (acknowledge(step, {copy.partition, command.member, copy.handoff})) ++accepted;
+  serveWhatIsWhole(step);
+  completeIfDone(step);
+  return {OutcomeCode::Applied, {}, accepted, {}};
 }
 
 Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
@@ -193,6 +211,7 @@ Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
     return {};
   }
   const auto left = static_cast<std::uint32_t>(state.pendingMoves.size() + state.handoffs.size());
+  step.spend(left);
   while (const auto* entry = state.handoffs.first()) abandon(step, entry->value);
   while (const auto* entry = state.pendingMoves.first()) state.pendingMoves.erase(std::string(entry->key));
   state.rebalance->partitionsDropped += left;

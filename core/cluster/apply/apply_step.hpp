@@ -133,6 +133,9 @@ void dropQueriesOf(ApplyStep& step, const std::string& session);
 // Changes owners and epochs, and the health and the history that follow from them. Tells nobody.
 void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason reason,
                EpochRise rise = EpochRise::WhereOwnersDiffer);
+// These take a partition out of the health's counts before it changes, and count it again afterwards.
+void uncountHealth(ClusterState& state, PartitionId partition);
+void countHealth(ClusterState& state, PartitionId partition);
 // The history of every partition gets its present owners.
 void markOwnerHistory(ApplyStep& step, HistoryMark mark);
 // Takes the member (whose node had this id) out of every owner list and tells of it.
@@ -193,6 +196,7 @@ Outcome applyBody(ApplyStep& step, const StartRebalance& command);
 Outcome applyBody(ApplyStep& step, const BeginMoves& command);
 Outcome applyBody(ApplyStep& step, const FinishHandoffs& command);
 Outcome applyBody(ApplyStep& step, const ReportPartitionReady& command);
+Outcome applyBody(ApplyStep& step, const ReportPartitionsReady& command);
 Outcome applyBody(ApplyStep& step, const ControlRebalance& command);
 Outcome applyBody(ApplyStep& step, const PromoteReplicas& command);
 Outcome applyBody(ApplyStep& step, const SetValue& command);

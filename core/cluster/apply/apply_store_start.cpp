@@ -182,6 +182,7 @@ class StoreStart {
 }  // namespace
 
 Outcome applyBody(ApplyStep& step, const StartStore& command) {
+  step.spend(step.state.partitions->partitionCount() / 4);  // A start examines every partition.
   if (auto refusal = whyNotStart(step.state, command)) return *std::move(refusal);
   if (!tracksStores(step.state)) {
     startUntracked(step, command);

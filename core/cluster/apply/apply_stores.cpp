@@ -9,6 +9,7 @@ namespace {
 
 void await(ApplyStep& step, const NodeId& node) {
   put(step.state.stores, step.seed(), StoreRecord{node, StoreState::Awaited});
+  step.nodesChanged = true;
 }
 
 bool mayHaveData(const ClusterState& state, const NodeRecord& node) {
@@ -23,6 +24,7 @@ void beginToTrackStores(ApplyStep& step) {
     if (node.value->storeStart) put(state.stores, step.seed(), StoreRecord{node.key});
   state.topologyIndex = step.index;
   if (!state.stores.empty()) return;
+  step.spend(state.partitions->partitionCount());
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
     PartitionCopies copies = state.copiesOf(PartitionId(p));
     if (copies.whole().size() != 1 || state.unproven.find(BigEndianKey(PartitionId(p)))) continue;
@@ -93,6 +95,7 @@ void awaitAdoptedStores(ApplyStep& step) {
 void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& store) {
   put(step.state.stores, step.seed(), store);
   step.state.topologyIndex = step.index;
+  step.nodesChanged = true;
   CopyChanges changes(step, ChangeReason::StoreFailure);
   for (const PartitionId partition : ownedBy(step.state, member).all()) changes.of(partition).away(member);
   changes.commit();

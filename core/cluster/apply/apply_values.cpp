@@ -32,7 +32,7 @@ std::optional<Outcome> fenced(const ClusterState& state, const std::optional<Fen
     return refused(OutcomeCode::Fenced,
                    "the lock " + inQuotes(fence->name) + " is not held with index " + number);
   }
-  if (state.findGrant(fence->group, fence->name, fence->number) != nullptr) return std::nullopt;
+  if (state.passesFence(fence->group, fence->name, fence->number)) return std::nullopt;
   return refused(OutcomeCode::Fenced, inQuotes(fence->name) + " of group " + inQuotes(fence->group) +
                                           " is not held with epoch " + number);
 }

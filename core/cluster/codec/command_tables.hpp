@@ -64,6 +64,9 @@ auto tableOf(Type<FinishHandoffs>)
 auto tableOf(Type<ReportPartitionReady>)
     -> Table<Varint<1, &ReportPartitionReady::partition>, Fixed64<2, &ReportPartitionReady::member>,
              Varint<3, &ReportPartitionReady::handoff>>;
+auto tableOf(Type<ReadyCopy>) -> Table<Varint<1, &ReadyCopy::partition>, Varint<2, &ReadyCopy::handoff>>;
+auto tableOf(Type<ReportPartitionsReady>)
+    -> Table<Fixed64<1, &ReportPartitionsReady::member>, Message<2, &ReportPartitionsReady::copies>>;
 auto tableOf(Type<ControlRebalance>)
     -> Table<Varint<1, &ControlRebalance::plan>, Word<2, &ControlRebalance::action>>;
 auto tableOf(Type<PromoteReplicas>)

@@ -189,6 +189,10 @@ class SnapshotReader::Parser {
            state_.retiredOrder.set(BigEndianKey(sequence), fingerprint, 0);
   }
 
+  bool admit(const EntryOf<Group>& group) {
+    return !group.value.splitting ||
+           (group.value.formerCount > 0 && group.value.formerCount < group.value.partitions);
+  }
   bool admit(const EntryOf<WorkerRecord>& worker) {
     return state_.groups.find(worker.value.group) != nullptr;
   }
@@ -232,6 +236,9 @@ class SnapshotReader::Parser {
     countAsChanged(state_);
     countConsulAsChanged(state_);
     state_.sessionsChangedAt = state_.groupsChangedAt = state_.queryIndex.changedAt = state_.appliedIndex;
+    // A change of the handoff mode changes the map without raising the topology index.
+    const LogIndex policyIndex(state_.rebalancePolicy ? state_.rebalancePolicy->version : 0);
+    state_.mapChanges = ChangeLog<PartitionId>(std::max(state_.topologyIndex, policyIndex));
     if (state_.exists()) state_.health = computeHealth(state_);
     const std::uint64_t hash = stateHash(state_);
     if (hash == trailer_.stateHash) return {};

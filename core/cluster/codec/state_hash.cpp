@@ -9,8 +9,9 @@ namespace clusterkit {
 namespace {
 
 constexpr int kLastOfLevel0 = 13;  // field of the last collection that version 0.1.0 has
+constexpr FeatureLevel kMapHashLevel = 3;
 
-// The partition map has none: its owners go into the state's hash as they are.
+// The partition map is special: below kMapHashLevel, its owners go into the state's hash as they are.
 template <class Each>
 constexpr bool hasHash = requires(const ClusterState& state) {
   (state.*Each::member).hash();
@@ -97,6 +98,7 @@ std::uint64_t headerHash(const ClusterState& state) {
   if (state.accessClosed) chain.add(state.accessClosed);
   if (state.longestLease + state.lockWait > Duration{}) chain.add(state.longestLease, state.lockWait);
   if (state.restoredAt != WallTime{}) chain.add(state.restoredAt);
+  if (state.level >= kMapHashLevel) chain.add(state.partitions->hash());
   return chain.value();
 }
 
@@ -114,7 +116,9 @@ std::uint64_t contentHash(HashSeed seed, const EntryOf<IdempotencyRecord>& entry
 }
 
 StateHashInput hashInputOf(const ClusterState& state) {
-  StateHashInput input{state.appliedIndex, headerHash(state), state.partitions, {}};
+  static const auto kEmptyMap = std::make_shared<const PartitionMap>();
+  StateHashInput input{
+      state.appliedIndex, headerHash(state), state.level >= kMapHashLevel ? kEmptyMap : state.partitions, {}};
   std::size_t next = 0;
   Collections::forEach([&]<class Each>() {
     if constexpr (hasHash<Each>) input.collections[next] = (state.*Each::member).hash();

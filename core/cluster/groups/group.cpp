@@ -70,6 +70,21 @@ std::string_view toString(GrantState state) {
   return {};
 }
 
+std::string Group::parentOf(const std::string& partition) const {
+  const auto number = parsePartitionId(partition);
+  if (!splitting || !number || number->value >= partitions) return partition;
+  return toString(PartitionId(number->value % formerCount));
+}
+
+std::vector<std::string> Group::childrenOf(const std::string& parent) const {
+  std::vector<std::string> children;
+  const auto number = parsePartitionId(parent);
+  if (!splitting || !number || number->value >= formerCount) return children;
+  for (std::uint32_t child = number->value + formerCount; child < partitions; child += formerCount)
+    children.push_back(toString(PartitionId(child)));
+  return children;
+}
+
 std::string groupPrefix(std::string_view group) { return std::string(group).append(1, '\0'); }
 
 std::string workerKey(std::string_view group, std::string_view id) { return groupPrefix(group).append(id); }

@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cluster/fields/record_fields.hpp"
 #include "clusterkit/types.hpp"
@@ -39,6 +40,16 @@ struct GroupSettings {
 enum class GroupKind : std::uint8_t { Numbered = 1, Tasks = 2 };
 std::string_view toString(GroupKind kind);
 
+// From this feature level on, the partitions of a running group are multiplied by a split.
+inline constexpr FeatureLevel kSplitLevel = 3;
+
+// An ExpiredRun lost its lease, and may join again without naming the partition count that it uses.
+struct ExpiredRun {
+  std::uint64_t fingerprint = 0;  // This is a hash of the worker's id and run.
+  std::uint32_t partitions = 0;
+};
+inline constexpr std::size_t kMaxExpiredRuns = 256;
+
 struct Group {
   std::string name;
   GroupKind kind = GroupKind::Numbered;
@@ -55,8 +66,18 @@ struct Group {
   // These counts exclude the partitions that are marked as removed.
   std::uint32_t partitions = 0, granted = 0, releasing = 0, reserved = 0;
   std::uint32_t workers = 0;
+  // `formerCount` is the partition count before the last split. It is 0 after any other change of the count.
+  std::uint32_t formerCount = 0;
+  // While `splitting` is set, a worker may still hash with `formerCount`. Each child c then has the same grant as its parent, c mod `formerCount`.
+  bool splitting = false;
+  std::vector<ExpiredRun> expiredRuns = {};  // The most recent comes last.
 
   std::uint32_t withoutWorker() const { return partitions - granted; }
+  // Returns the partition whose grant `partition` shares during a split, and otherwise `partition` itself.
+  std::string parentOf(const std::string& partition) const;
+  bool isChild(const std::string& partition) const { return splitting && parentOf(partition) != partition; }
+  // Returns the partitions that share the grant of `parent`. There are none outside a split.
+  std::vector<std::string> childrenOf(const std::string& parent) const;
 };
 
 enum class WorkerStatus : std::uint8_t {
@@ -79,6 +100,7 @@ struct WorkerRecord {
   LogIndex incarnation = {};  // This is the index of its last join, or of the start of its absence.
   LogIndex newAt = {};        // The worker has been waiting for a share since this index.
   LogIndex version = {};      // This is the index of the last change of its grants.
+  bool unconfirmed = false;   // The group is splitting, and the worker has not named the new count.
 
   bool takesPartitions() const { return status == WorkerStatus::Active && !drained; }
 };
@@ -99,6 +121,7 @@ struct GroupPartition {
   std::string next = {};      // While Releasing, this is the worker that is to get it.
   std::string pinnedTo = {};  // This is a worker's id, or empty if there is no pin.
   bool removed = false;       // The partition is deleted once it is released.
+  LogIndex formerEpoch = {};  // The same grant had this epoch before a split.
 
   bool isGranted() const { return state == GrantState::Held || state == GrantState::Releasing; }
   friend bool operator==(const GroupPartition&, const GroupPartition&) = default;
@@ -126,6 +149,8 @@ auto tableOf(fields::Type<GroupSettings>)
                      fields::Varint<3, &GroupSettings::maxTtl>,
                      fields::Varint<4, &GroupSettings::releaseTimeout>,
                      fields::Varint<5, &GroupSettings::tolerance>>;
+auto tableOf(fields::Type<ExpiredRun>) -> fields::Table<fields::Fixed64<1, &ExpiredRun::fingerprint>,
+                                                        fields::Varint<2, &ExpiredRun::partitions>>;
 auto tableOf(fields::Type<Group>)
     -> fields::Table<fields::Data<1, &Group::name>, fields::Word<2, &Group::kind>,
                      fields::Message<3, &Group::settings>, fields::Varint<4, &Group::created>,
@@ -133,18 +158,23 @@ auto tableOf(fields::Type<Group>)
                      fields::Varint<7, &Group::deleting>, fields::Varint<8, &Group::waits>,
                      fields::Varint<9, &Group::byLoad>, fields::Varint<10, &Group::partitions>,
                      fields::Varint<11, &Group::granted>, fields::Varint<12, &Group::releasing>,
-                     fields::Varint<13, &Group::reserved>, fields::Varint<14, &Group::workers>>;
+                     fields::Varint<13, &Group::reserved>, fields::Varint<14, &Group::workers>,
+                     fields::Since<3, fields::Varint<15, &Group::formerCount>>,
+                     fields::Since<3, fields::Varint<16, &Group::splitting>>,
+                     fields::Since<3, fields::Message<17, &Group::expiredRuns>>>;
 auto tableOf(fields::Type<WorkerRecord>)
     -> fields::Table<fields::Data<1, &WorkerRecord::group>, fields::Data<2, &WorkerRecord::id>,
                      fields::Data<3, &WorkerRecord::run>, fields::Word<4, &WorkerRecord::status>,
                      fields::Varint<5, &WorkerRecord::drained>, fields::Varint<6, &WorkerRecord::ttl>,
                      fields::Data<7, &WorkerRecord::address>, fields::Data<8, &WorkerRecord::zone>,
                      fields::Varint<9, &WorkerRecord::weight>, fields::Varint<10, &WorkerRecord::incarnation>,
-                     fields::Varint<11, &WorkerRecord::newAt>, fields::Varint<12, &WorkerRecord::version>>;
+                     fields::Varint<11, &WorkerRecord::newAt>, fields::Varint<12, &WorkerRecord::version>,
+                     fields::Since<3, fields::Varint<13, &WorkerRecord::unconfirmed>>>;
 auto tableOf(fields::Type<GroupPartition>)
     -> fields::Table<fields::Data<1, &GroupPartition::group>, fields::Data<2, &GroupPartition::name>,
                      fields::Word<3, &GroupPartition::state>, fields::Data<4, &GroupPartition::worker>,
                      fields::Varint<5, &GroupPartition::epoch>, fields::Data<6, &GroupPartition::next>,
-                     fields::Data<7, &GroupPartition::pinnedTo>, fields::Varint<8, &GroupPartition::removed>>;
+                     fields::Data<7, &GroupPartition::pinnedTo>, fields::Varint<8, &GroupPartition::removed>,
+                     fields::Since<3, fields::Varint<9, &GroupPartition::formerEpoch>>>;
 
 }  // namespace clusterkit

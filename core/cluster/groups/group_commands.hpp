@@ -37,6 +37,8 @@ struct SetGroup {
   std::vector<std::string> addedTasks = {}, removedTasks = {};
   std::optional<Duration> grace = {}, delay = {}, maxTtl = {}, releaseTimeout = {};
   std::optional<std::uint32_t> tolerance = {};
+  // `force` allows a count that is no multiple while workers run. With the present count, it ends a split.
+  bool force = false;
 };
 
 // DeleteGroup is refused while workers run, unless `force` is set. Then they are evicted, and the group is
@@ -82,7 +84,7 @@ struct ReleasedGrant {
 };
 
 // ReportWorker joins a worker, updates it, and releases grants. It creates a missing group if `partitions` is
-// set. Fields that are unset keep their values.
+// set. Fields that are unset keep their values. During a split, the release of a parent includes its children.
 struct ReportWorker {
   static constexpr std::string_view name = "report_worker";
   static constexpr std::uint32_t since = 2;
@@ -158,7 +160,8 @@ auto tableOf(fields::Type<SetGroup>) -> fields::Table<
     fields::Message<3, &SetGroup::tasks>, fields::Message<4, &SetGroup::addedTasks>,
     fields::Message<5, &SetGroup::removedTasks>, fields::OptionalVarint<6, &SetGroup::grace>,
     fields::OptionalVarint<7, &SetGroup::delay>, fields::OptionalVarint<8, &SetGroup::maxTtl>,
-    fields::OptionalVarint<9, &SetGroup::releaseTimeout>, fields::OptionalVarint<10, &SetGroup::tolerance>>;
+    fields::OptionalVarint<9, &SetGroup::releaseTimeout>, fields::OptionalVarint<10, &SetGroup::tolerance>,
+    fields::Since<3, fields::Varint<11, &SetGroup::force>>>;
 auto tableOf(fields::Type<DeleteGroup>)
     -> fields::Table<fields::Data<1, &DeleteGroup::group>, fields::Varint<2, &DeleteGroup::force>>;
 auto tableOf(fields::Type<ControlWorker>)

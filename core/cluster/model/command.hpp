@@ -192,6 +192,20 @@ struct ReportPartitionReady {
   LogIndex handoff;  // guard: Handoff::id; 0: whichever runs
 };
 
+struct ReadyCopy {
+  PartitionId partition;
+  LogIndex handoff;
+};
+inline constexpr std::size_t kMaxReadyCopies = 1024;  // This many fit the smallest `max_entry`.
+
+// ReportPartitionsReady is a batch of ReportPartitionReady. It skips the copies that nobody waits for. Outcome::version is the number of the others.
+struct ReportPartitionsReady {
+  static constexpr std::string_view name = "partitions_ready";
+  static constexpr std::uint32_t since = 3;
+  MemberId member;
+  std::vector<ReadyCopy> copies;
+};
+
 struct ControlRebalance {
   static constexpr std::string_view name = "control_rebalance";
   enum class Action : std::uint8_t { Pause = 1, Resume = 2, Cancel = 3 };
@@ -286,15 +300,17 @@ struct SetSinkCursor {
   CursorChange change = CursorChange::Progress;
 };
 
-using CommandKinds = std::variant<
-    CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode, RemoveNode,
-    AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady, ControlRebalance,
-    PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster, RaiseLevel, SetRebalancePolicy,
-    StartStore, GiveUpWaiting, SetClusterSettings, CreateToken, RevokeToken, SetAccess, TransferLeadership,
-    RegisterService, DeregisterService, SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock,
-    ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
-    ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary,
-    SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode, AdjustClock>;
+using CommandKinds =
+    std::variant<CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode,
+                 RemoveNode, AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady,
+                 ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
+                 RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
+                 RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
+                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
+                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
+                 ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions,
+                 PinPrimary, SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode,
+                 AdjustClock, ReportPartitionsReady>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

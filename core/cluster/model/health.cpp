@@ -1,6 +1,7 @@
 #include "cluster/model/health.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 #include "cluster/model/state.hpp"
 
@@ -15,9 +16,11 @@ HealthStatus healthStatus(const ClusterHealth& health) {
 
 ClusterHealth computeHealth(const ClusterState& state) {
   ClusterHealth health;
+  std::unordered_set<MemberId> serving;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
     if (node.status == NodeStatus::Left) continue;
+    if (state.canServe(node.spec.member)) serving.insert(node.spec.member);
     ++health.totalNodes;
     if (node.status == NodeStatus::Suspect || node.status == NodeStatus::Down) {
       health.unhealthyNodeIds.push_back(node.spec.id);
@@ -26,11 +29,15 @@ ClusterHealth computeHealth(const ClusterState& state) {
     }
   }
   const PartitionMap& map = *state.partitions;
+  auto record = state.copies.begin();
   for (std::uint32_t p = 0; p < map.partitionCount(); ++p) {
     const auto owners = map.ownersOf(PartitionId(p));
-    const auto count = std::count_if(owners.begin(), owners.end(), [&state, p](MemberId owner) {
-      return state.holdsLiveCopy(owner, PartitionId(p));
+    const bool hasRecord = record && record->value.partition.value == p;
+    // This is holdsLiveCopy() without its searches.
+    const auto count = std::count_if(owners.begin(), owners.end(), [&](MemberId owner) {
+      return serving.contains(owner) && (!hasRecord || std::ranges::count(record->value.whole, owner) > 0);
     });
+    if (hasRecord) ++record;
     if (count == 0) {
       ++health.partitionsOffline;
     } else if (count < static_cast<std::ptrdiff_t>(state.facts->replicationFactor)) {

@@ -26,7 +26,8 @@ void ClusterState::seedMaps(HashSeed seed) {
   // These follow from the others.
   renew(nodesByMember, serviceIndex.byName, serviceIndex.byCheck, serviceIndex.changedAt, idempotencyOrder,
         retiredOrder, sessionsByCheck, heldLocks, consulIndex.deletedAt, consulIndex.recent,
-        partitionsByWorker, serviceIndex.spellings, queryIndex.byName, queryIndex.bySession, keptResults);
+        partitionsByWorker, serviceIndex.spellings, queryIndex.byName, queryIndex.bySession, keptResults,
+        groupChanges);
 }
 
 const NodeRecord* ClusterState::findNode(std::string_view id) const noexcept {

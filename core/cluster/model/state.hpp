@@ -19,6 +19,7 @@
 #include "cluster/consul/prepared_query.hpp"
 #include "cluster/consul/user_event.hpp"
 #include "cluster/fields/big_endian_key.hpp"
+#include "cluster/fields/change_log.hpp"
 #include "cluster/fields/feature_level.hpp"
 #include "cluster/groups/group_state.hpp"
 #include "cluster/model/access.hpp"
@@ -131,6 +132,7 @@ struct ClusterState : StateHeader, GroupState {
   PersistentMap<PrimaryPin> pins;             // by BigEndianKey(partition); none below feature level 2
   PersistentMap<OwnerHistory> ownerHistory;   // likewise
   ClusterHealth health;
+  ChangeLog<PartitionId> mapChanges;  // The API describes these partitions differently than before.
 
   PersistentMap<ServicePointer> services;  // none below feature level 1
   ServiceIndex serviceIndex;
@@ -257,7 +259,8 @@ std::string_view toString(PartitionCondition condition);
 PartitionCondition conditionOf(const ClusterState& state, PartitionId partition);
 
 // All that the hash of a state depends on. Small beside the state: whoever keeps it keeps no values alive,
-// only the partition map, which most states share with their neighbours.
+// only the partition map, which most states share with their neighbours. From feature level 3 on, `header`
+// includes the map's own hash, and `partitions` is empty.
 struct StateHashInput {
   LogIndex index;
   std::uint64_t header = 0;
@@ -267,7 +270,7 @@ struct StateHashInput {
 StateHashInput hashInputOf(const ClusterState& state);
 
 // Equal for equal content whatever the history, the batches and the snapshots on the way to it. O(owners)
-// time; nothing in it depends on addresses, locale or time.
+// time below feature level 3; nothing in it depends on addresses, locale or time.
 std::uint64_t stateHash(const StateHashInput& input);
 inline std::uint64_t stateHash(const ClusterState& state) { return stateHash(hashInputOf(state)); }
 

@@ -42,7 +42,7 @@ Outcome applyBody(ApplyStep& step, const AssignPartitions& command) {
 Outcome applyBody(ApplyStep& step, const PinPartition& command) {
   const Group* group = step.state.groups.find(command.group);
   if (group == nullptr) return noGroup(command.group);
-  const GroupPartition* known = step.state.findPartition(command.group, command.partition);
+  const GroupPartition* known = step.state.findPartition(command.group, group->parentOf(command.partition));
   if (known == nullptr || known->removed)
     return refused(OutcomeCode::NotFound,
                    "group " + inQuotes(command.group) + " has no partition " + inQuotes(command.partition));

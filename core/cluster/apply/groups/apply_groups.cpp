@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/apply/groups/group_edit.hpp"
+#include "cluster/apply/groups/group_split.hpp"
 #include "placement/partition_id.hpp"
 
 namespace clusterkit {
@@ -133,6 +134,7 @@ std::optional<Outcome> whyNotSet(const ClusterState& state, const SetGroup& comm
   if (fault.empty()) fault = faultOf(settingsAfter(group, command));
   if (fault.empty()) fault = faultOfMaxTtl(state, command);
   if (!fault.empty()) return refused(OutcomeCode::InvalidArgument, std::move(fault));
+  if (auto refusal = group != nullptr ? whyNotResize(state, *group, command) : std::nullopt) return refusal;
   return overGroupQuota(state, group, command);
 }
 
@@ -143,11 +145,20 @@ Outcome applyBody(ApplyStep& step, const SetGroup& command) {
   const GroupSettings settings = settingsAfter(known, command);
   const auto [added, removed] = changesBy(step.state, command);
   GroupEdit edit(step, known != nullptr ? *known : newGroup(step, command));
-  if (known == nullptr || known->settings != settings || !added.empty() || !removed.empty()) {
+  const std::uint32_t countBefore = edit.group().partitions;
+  const bool splits = known != nullptr && startsSplit(step.state, *known, command);
+  const bool resizes =
+      !added.empty() || !removed.empty() || (command.force && command.partitions && edit.group().splitting);
+  if (known == nullptr || known->settings != settings || resizes) {
     edit.group().settings = settings;
+    if (resizes && !splits && command.partitions) {
+      abandonSplit(edit);
+      if (command.force) edit.group().expiredRuns.clear();
+    }
     for (const std::string& name : added) edit.addPartition(name);
     for (const std::string& name : removed)
       edit.removePartition(*step.state.findPartition(command.group, name));
+    if (splits) beginSplit(step, edit, countBefore);
     edit.finish(known != nullptr ? GroupChange::Kind::Changed : GroupChange::Kind::Created);
   }
   return {OutcomeCode::Applied, {}, edit.group().created.value, {}};
@@ -158,13 +169,12 @@ Outcome applyBody(ApplyStep& step, const DeleteGroup& command) {
   if (group == nullptr) return noGroup(command.group);
   if (group->deleting) return {};
   GroupEdit edit(step, *group);
-  const std::vector<WorkerRecord> workers = edit.workers();
-  const auto running = std::ranges::count_if(
-      workers, [](const WorkerRecord& one) { return one.status != WorkerStatus::Absent; });
+  const std::size_t running = step.state.runningWorkers(command.group);
   if (running > 0 && !command.force)
     return refused(OutcomeCode::GroupInUse,
                    "group " + inQuotes(command.group) + " has " + std::to_string(running) +
                        (running == 1 ? " worker" : " workers") + ": stop them first, or force the deletion");
+  abandonSplit(edit);
   for (GroupPartition& partition : edit.partitions()) edit.removePartition(std::move(partition));
   edit.evictAll();
   edit.group().deleting = true;

@@ -1,10 +1,12 @@
 // Applies the joins, reports and ends of workers.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/apply/groups/group_edit.hpp"
+#include "cluster/apply/groups/group_split.hpp"
 #include "cluster/apply/groups/worker_report.hpp"
 
 namespace clusterkit {
@@ -17,6 +19,12 @@ SetGroup creationBy(const ReportWorker& report) {
   return creation;
 }
 
+// Returns whether the group is splitting, and the report does not confirm the new count.
+bool lacksConfirmation(const ClusterState& state, const ReportWorker& report) {
+  const Group* group = state.groups.find(report.group);
+  return group != nullptr && group->splitting && countUsedBy(state, *group, report) != group->partitions;
+}
+
 // Returns the worker's record after the report, with its log indexes unchanged.
 WorkerRecord workerAfter(const ClusterState& state, const ReportWorker& report,
                          const GroupSettings& settings) {
@@ -27,11 +35,13 @@ WorkerRecord workerAfter(const ClusterState& state, const ReportWorker& report,
   if (report.zone) worker.zone = *report.zone;
   if (report.weight) worker.weight = *report.weight;
   if (report.leaving) worker.status = WorkerStatus::Leaving;
+  if (running == nullptr || running->unconfirmed) worker.unconfirmed = lacksConfirmation(state, report);
   return worker;
 }
 
-bool differs(const WorkerRecord& worker, const ReportWorker& report) {
-  return (report.address && *report.address != worker.address) ||
+bool differs(const ClusterState& state, const WorkerRecord& worker, const ReportWorker& report) {
+  return (worker.unconfirmed && !lacksConfirmation(state, report)) ||
+         (report.address && *report.address != worker.address) ||
          (report.zone && *report.zone != worker.zone) || (report.weight && *report.weight != worker.weight) ||
          (report.leaving && worker.status != WorkerStatus::Leaving);
 }
@@ -51,16 +61,30 @@ std::optional<Outcome> whyNotInGroup(const ClusterState& state, const ReportWork
     return refusal;
   }
   if (group->deleting) return beingDeleted(report.group);
-  if (!report.partitions || (group->kind == GroupKind::Numbered && *report.partitions == group->partitions))
-    return std::nullopt;
+  const auto count = countUsedBy(state, *group, report);
+  if (!count || acceptsCount(*group, *count, findRun(state, report) != nullptr)) return std::nullopt;
   return refused(OutcomeCode::PartitionsDiffer,
                  "group " + inQuotes(group->name) + " has " + std::to_string(group->partitions) + " " +
-                     std::string(toString(group->kind)) + ", the worker expects " +
-                     std::to_string(*report.partitions) + " partitions");
+                     std::string(toString(group->kind)) + ", the worker expects " + std::to_string(*count) +
+                     " partitions" + (report.partitions ? "" : ", as when its lease expired: restart it"));
+}
+
+// During a split, the log names only parents, and only once the worker has also released all their children.
+void keepReleasedParents(const ClusterState& state, const Group& group, ReportWorker& report) {
+  std::set<std::string> released;
+  for (const ReleasedGrant& one : report.released)
+    if (grantOf(state, report, one) != nullptr) released.insert(one.partition);
+  const auto isReleased = [&released](const std::string& name) { return released.contains(name); };
+  std::erase_if(report.released, [&](const ReleasedGrant& one) {
+    if (group.isChild(one.partition) || grantOf(state, report, one) == nullptr) return true;
+    return released.erase(one.partition) == 0 ||
+           !std::ranges::all_of(group.childrenOf(one.partition), isReleased);
+  });
 }
 
 void join(ApplyStep& step, GroupEdit& edit, WorkerRecord worker) {
   worker.incarnation = worker.newAt = worker.version = step.index;
+  forgetRun(step.state, edit.group(), worker);
   const std::vector<GroupPartition> reserved = edit.partitionsOf(worker);
   if (const WorkerRecord* absent = edit.findWorker(worker.id)) {
     worker.drained = absent->drained;
@@ -125,13 +149,15 @@ std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorke
 
 bool isNews(const ClusterState& state, const ReportWorker& report) {
   const WorkerRecord* worker = findRun(state, report);
-  return worker == nullptr || differs(*worker, report) ||
+  return worker == nullptr || differs(state, *worker, report) ||
          std::ranges::any_of(report.released, [&](const ReleasedGrant& one) {
            return grantOf(state, report, one) != nullptr;
          });
 }
 
 ReportWorker forTheLog(const ClusterState& state, ReportWorker report) {
+  if (const Group* group = state.groups.find(report.group); group != nullptr && group->splitting)
+    keepReleasedParents(state, *group, report);
   std::size_t bytes = 0;
   for (ReleasedGrant& one : std::exchange(report.released, {}))
     if (grantOf(state, report, one) != nullptr &&
@@ -152,7 +178,7 @@ Outcome applyBody(ApplyStep& step, const ReportWorker& command) {
     join(step, edit, worker);
     return {};
   }
-  const bool changes = differs(*before, command);
+  const bool changes = differs(state, *before, command);
   edit.putWorker(worker);
   const bool returns =
       worker.status == WorkerStatus::Leaving && !worker.drained && edit.group().settings.grace > Duration{};

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "cluster/apply/groups/group_split.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -41,12 +42,15 @@ std::vector<GroupPartition> GroupEdit::partitionsOf(const WorkerRecord& worker) 
 
 void GroupEdit::putWorker(const WorkerRecord& worker) {
   step_.spend();
+  changedItems_.emplace_back(GroupItemKind::Worker, worker.id);
   if (put(step_.state.workers, step_.seed(), worker)) ++group_.workers;
 }
 
 void GroupEdit::endWorker(WorkerRecord worker, WorkerEnd reason) {
   const bool mayReturn = (reason == WorkerEnd::Left || reason == WorkerEnd::Expired) &&
                          worker.status != WorkerStatus::Evicted && group_.settings.grace > Duration{};
+  if (reason != WorkerEnd::Left && reason != WorkerEnd::GraceOver) rememberRun(step_.state, group_, worker);
+  worker.unconfirmed = false;
   // The status changes first, so that the worker gets none of its own partitions again.
   worker.status = WorkerStatus::Absent;
   worker.incarnation = step_.index;
@@ -78,17 +82,26 @@ void GroupEdit::evictAll() {
 
 void GroupEdit::forget(const WorkerRecord& worker) {
   step_.spend();
+  changedItems_.emplace_back(GroupItemKind::Worker, worker.id);
   step_.state.workers.erase(keyOf(worker));
   --group_.workers;
 }
 
-void GroupEdit::putPartition(const GroupPartition& partition) { replace(partition.name, &partition); }
+void GroupEdit::putPartition(const GroupPartition& partition) {
+  if (group_.isChild(partition.name)) return;
+  replace(partition.name, &partition);
+  for (std::string& name : group_.childrenOf(partition.name)) {
+    GroupPartition child = partition;
+    child.name = std::move(name);
+    replace(child.name, &child);
+  }
+}
 
 void GroupEdit::addPartition(const std::string& name) {
   const GroupPartition* known = step_.state.findPartition(group_.name, name);
   GroupPartition partition = known != nullptr ? *known : GroupPartition{group_.name, name};
   partition.removed = false;
-  putPartition(partition);
+  replace(name, &partition);
 }
 
 void GroupEdit::removePartition(GroupPartition partition) {
@@ -104,6 +117,7 @@ void GroupEdit::grant(GroupPartition partition, const std::string& worker) {
   partition.state = GrantState::Held;
   partition.worker = worker;
   partition.epoch = step_.index;
+  partition.formerEpoch = {};
   partition.next.clear();
   putPartition(partition);
 }
@@ -123,6 +137,7 @@ void GroupEdit::vacate(GroupPartition partition, bool reserve) {
 void GroupEdit::replace(const std::string& name, const GroupPartition* after) {
   ClusterState& state = step_.state;
   step_.spend(2);
+  changedItems_.emplace_back(GroupItemKind::Partition, name);
   const std::string key = partitionKey(group_.name, name);
   if (const GroupPartitionPointer* known = state.groupPartitions.find(key)) {
     const GroupPartition& before = **known;
@@ -159,6 +174,15 @@ void GroupEdit::noteGrant(const GroupPartition& before, const GroupPartition& af
     change_.grants.clear();
 }
 
+// A client that has missed changes of more than half the group reads the whole map.
+void GroupEdit::recordChanges() {
+  constexpr std::size_t kMinRemembered = 128;
+  ChangeLog<GroupItem> log = step_.state.changesOf(group_);
+  log.add(step_.index, std::exchange(changedItems_, {}),
+          kMinRemembered + (group_.partitions + group_.workers) / 2);
+  step_.state.groupChanges.set(group_.name, std::move(log), 0);
+}
+
 void GroupEdit::finish(GroupChange::Kind kind, const WorkerRecord* worker, std::string_view reason) {
   GroupChange change = std::exchange(change_, {});
   change.kind = kind;
@@ -177,12 +201,18 @@ void GroupEdit::finish(GroupChange::Kind kind, const WorkerRecord* worker, std::
     changed.version = step_.index;
     putWorker(changed);
   }
+  if (group_.splitting && kind != GroupChange::Kind::GrantsChanged) {
+    step_.spend(group_.workers / 16);
+    group_.splitting = !isSplitConfirmed(step_.state, group_);
+  }
+  recordChanges();
   group_.version = step_.state.groupsChangedAt = step_.index;
   if (!group_.deleting || group_.workers > 0) {
     put(step_.state.groups, step_.seed(), group_);
     return;
   }
   step_.state.groups.erase(group_.name);
+  step_.state.groupChanges.erase(group_.name);
   step_.emit(GroupChange{GroupChange::Kind::Deleted, group_.name});
 }
 

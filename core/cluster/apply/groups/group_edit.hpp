@@ -35,6 +35,7 @@ class GroupEdit {
   // Evicts all workers without an event for each. All partitions must have been removed first.
   void evictAll();
 
+  // During a split, a change of a parent also applies to its children, and a change of a child is ignored.
   void putPartition(const GroupPartition& partition);
   void addPartition(const std::string& name);
   // Deletes a partition. If it is granted, its holder is told to release it, and it is deleted then.
@@ -50,6 +51,7 @@ class GroupEdit {
   void finish(GroupChange::Kind kind, const WorkerRecord* worker = nullptr, std::string_view reason = {});
 
  private:
+  void recordChanges();
   void forget(const WorkerRecord& worker);
   void replace(const std::string& name, const GroupPartition* after);
   void count(const GroupPartition& partition, int change);
@@ -58,6 +60,7 @@ class GroupEdit {
   ApplyStep& step_;
   Group group_;
   GroupChange change_;
+  std::vector<GroupItem> changedItems_;
   std::set<std::string> touched_;  // The grants of these workers have changed.
 };
 
