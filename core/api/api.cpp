@@ -24,12 +24,13 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
     : cluster_(backends.cluster),
       allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
       gate_(cluster_.reader, access),
-      topology_(cluster_.reader, ipFormat),
+      topology_(cluster_.reader),
       meters_{access->limits} {
   addHealthRoutes(router_, backends, topology_);
   addProbeRoutes(router_, backends);
   addOpenApiRoutes(router_);
-  addClusterRoutes(router_, backends, topology_);
+  addClusterRoutes(router_, backends);
+  addMapRoutes(router_, backends, ipFormat);
   addConsensusRoutes(router_, backends);
   addMetricsRoutes(router_, backends, meters_);
   addLoadRoutes(router_, backends);
@@ -46,6 +47,7 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addEventsRoutes(router_, backends);
   addSessionsRoutes(router_, backends);
   addGroupsRoutes(router_, backends);
+  addGroupChangesRoutes(router_, backends);
   addWorkersRoutes(router_, backends);
   addSnapshotRoutes(router_, backends);
   addUpgradeRoutes(router_, backends);

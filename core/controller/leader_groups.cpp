@@ -62,7 +62,7 @@ LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime dead
   } else if (leases_.hasJustLeft(duty.report, loop_.now())) {
     return resultWith(runIsOver(duty.report, "has left with this run: join with another one"));
   }
-  if (isNews(state, duty.report))
+  if (isNews(state, forTheLog(state, duty.report)))
     report(duty, deadline, std::move(answer));
   else
     confirm(duty.report, deadline, std::move(answer));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <unordered_set>
 
 #include "cluster/codec/event_json.hpp"
 #include "cluster/model/services.hpp"
@@ -64,11 +65,12 @@ std::string_view raftStateName(ConsensusRole role) {
 }
 
 std::uint32_t livePrimariesOf(const ClusterState& state) {
+  std::unordered_set<MemberId> live;
+  for (const auto& entry : state.nodes)
+    if (isLive(entry.value->status)) live.insert(entry.value->spec.member);
   std::uint32_t count = 0;
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
-    const NodeRecord* primary = state.findNode(state.partitions->primaryOf(PartitionId(p)));
-    if (primary != nullptr && isLive(primary->status)) ++count;
-  }
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p)
+    if (live.contains(state.partitions->primaryOf(PartitionId(p)))) ++count;
   return count;
 }
 

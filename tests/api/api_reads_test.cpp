@@ -1,7 +1,10 @@
 // The fields of every answer that reads, compared byte by byte: clients in many languages depend on them.
+#include <Poco/MD5Engine.h>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "api/admin/map_json.hpp"
 #include "api/common/topology_view.hpp"
 #include "api/support/api_fixture.hpp"
 #include "base/text.hpp"
@@ -123,18 +126,21 @@ TEST_F(ApiTest, EtagOfClusterStaysWithTheContentAndChangesWithIt) {
 
 TEST_F(ApiTest, ClusterMayShowPortsAloneWhileLookupsKeepTheAddresses) {
   const auto state = cluster_.state();
-  const TopologyView view(*state, *cluster_.membership(), IpFormat::Port);
-  EXPECT_THAT(*view.cluster().bytes, HasSubstr(R"("id":"node-2","ip":":8002","name":"Node 2")"));
-  EXPECT_THAT(*view.cluster().bytes, testing::Not(HasSubstr("127.0.0.1")));
+  const std::string map =
+      mapDocumentJson(MapDocument::Cluster, *state, *cluster_.membership(), IpFormat::Port);
+  EXPECT_THAT(map, HasSubstr(R"("id":"node-2","ip":":8002","name":"Node 2")"));
+  EXPECT_THAT(map, testing::Not(HasSubstr("127.0.0.1")));
   std::string owners;
-  view.appendOwners(owners, *state, PartitionId(0));
+  TopologyCache(cluster_).appendOwners(owners, *state, PartitionId(0));
   EXPECT_THAT(owners, HasSubstr(R"("ip":"127.0.0.1:8001")"));
 }
 
 TEST_F(ApiTest, EtagsOfNodesWithTheSameContentAreEqual) {
   const FakeCluster other;
   const auto state = other.state();
-  EXPECT_EQ(get("/cluster").header("ETag"), TopologyView(*state, *other.membership()).cluster().etag);
+  Poco::MD5Engine digest;
+  digest.update(mapDocumentJson(MapDocument::Cluster, *state, *other.membership(), IpFormat::Address));
+  EXPECT_THAT(get("/cluster").header("ETag"), HasSubstr(Poco::DigestEngine::digestToHex(digest.digest())));
 }
 
 TEST_F(ApiTest, NodesAreListedPageByPage) {

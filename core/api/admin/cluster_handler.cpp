@@ -1,4 +1,4 @@
-// GET /cluster, /nodes, /partitions, /partitions/stats; /v1/nodes, /v1/partitions.
+// GET /nodes, /v1/nodes.
 #include <algorithm>
 
 #include "api/admin/routes.hpp"
@@ -15,67 +15,21 @@ constexpr std::uint64_t kDefaultPage = 50;
 constexpr std::uint64_t kLargestPage = 1000;
 constexpr std::uint64_t kLargestOffset = 1'000'000'000;
 
-// A node that joins a restored cluster first has the state without itself. Its store would take that for a release.
-void requireOwnRecord(const ClusterState& state, const NodeId& self) {
-  if (state.findNode(self) == nullptr && state.stores.find(self) != nullptr)
-    throw RequestError(ErrorCode::notReady, "this node is catching up with the cluster", Applied::no);
-}
-
 class ClusterHandler {
  public:
-  ClusterHandler(const Cluster& api, TopologyCache& topology) : api_(api), topology_(topology) {}
+  explicit ClusterHandler(const Cluster& api) : api_(api) {}
   void addTo(Router& router);
 
  private:
-  void cluster(Call& call) const;
   void nodes(Call& call) const;
-  void partitions(Call& call) const;
-  void partitionStats(Call& call) const;
 
   const Cluster& api_;
-  TopologyCache& topology_;
 };
 
 void ClusterHandler::addTo(Router& router) {
-  router.add({Method::get, "/cluster", RequiredAccess::read(AccessArea::Nodes), 0,
-              [this](Call& call) { cluster(call); }});
-  for (const std::string prefix : {"", "/v1"}) {
-    router.add({Method::get, prefix + "/nodes", RequiredAccess::read(AccessArea::Nodes), 0,
-                [this](Call& call) { nodes(call); }});
-    router.add({Method::get, prefix + "/partitions", RequiredAccess::read(AccessArea::Nodes), 0,
-                [this](Call& call) { partitions(call); }});
-  }
-  router.add({Method::get, "/partitions/stats", RequiredAccess::read(AccessArea::Nodes), 0,
-              [this](Call& call) { partitionStats(call); }});
-}
-
-void ClusterHandler::cluster(Call& call) const {
-  const Query none(call.request.query, {});
-  const auto state = api_.reader.state();
-  requireCluster(*state);
-  if (tracksStores(*state)) requireOwnRecord(*state, api_.local.node().id);
-  Response response = cachedResponse(topology_.of(*state).cluster(), call.request);
-  response.position = positionOf(*state);
-  call.responder.respond(std::move(response));
-}
-
-void ClusterHandler::partitions(Call& call) const {
-  const Query none(call.request.query, {});
-  const auto state = api_.reader.state();
-  requireCluster(*state);
-  Response response = cachedResponse(topology_.of(*state).partitions(), call.request);
-  response.position = positionOf(*state);
-  call.responder.respond(std::move(response));
-}
-
-void ClusterHandler::partitionStats(Call& call) const {
-  const Query none(call.request.query, {});
-  const auto state = api_.reader.state();
-  requireCluster(*state);
-  Response response;
-  response.body = Body(topology_.of(*state).partitionStats());
-  response.position = positionOf(*state);
-  call.responder.respond(std::move(response));
+  for (const char* path : {"/nodes", "/v1/nodes"})
+    router.add(
+        {Method::get, path, RequiredAccess::read(AccessArea::Nodes), 0, [this](Call& call) { nodes(call); }});
 }
 
 void ClusterHandler::nodes(Call& call) const {
@@ -117,8 +71,8 @@ void ClusterHandler::nodes(Call& call) const {
 
 }  // namespace
 
-void addClusterRoutes(Router& router, const Backends& backends, TopologyCache& topology) {
-  router.mount<ClusterHandler>(backends.cluster, topology);
+void addClusterRoutes(Router& router, const Backends& backends) {
+  router.mount<ClusterHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

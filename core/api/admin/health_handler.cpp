@@ -55,7 +55,7 @@ void HealthHandler::ready(Call& call) const {
   const Query none(call.request.query, {});
   const auto state = api_.reader.state();
   const std::uint32_t count = state->partitions->partitionCount();
-  const std::uint32_t valid = topology_.of(*state).livePrimaries();
+  const std::uint32_t valid = topology_.livePrimaries(*state);
   const NodeView node = api_.local.node();
   const std::optional<std::string> problem = whyNotReady(*state, valid, *api_.reader.membership(), node);
   JsonText json;

@@ -6,6 +6,7 @@
 #include "api/common/client_limits.hpp"
 #include "api/common/router.hpp"
 #include "api/common/topology_view.hpp"
+#include "http/common/ip_format.hpp"
 #include "http/server/http_stats.hpp"
 
 namespace clusterkit::http {
@@ -21,11 +22,12 @@ struct ServerMeters {
 };
 
 void addAccessRoutes(Router& router, const Backends& backends);
-void addClusterRoutes(Router& router, const Backends& backends, TopologyCache& topology);
+void addClusterRoutes(Router& router, const Backends& backends);
 void addConsensusRoutes(Router& router, const Backends& backends);
 void addHealthRoutes(Router& router, const Backends& backends, TopologyCache& topology);
 void addJoinRoutes(Router& router, const Backends& backends);
 void addLoadRoutes(Router& router, const Backends& backends);
+void addMapRoutes(Router& router, const Backends& backends, IpFormat ipFormat);
 void addMetricsRoutes(Router& router, const Backends& backends, const ServerMeters& meters);
 void addNodesRoutes(Router& router, const Backends& backends);
 void addOpenApiRoutes(Router& router);

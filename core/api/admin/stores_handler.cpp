@@ -5,6 +5,8 @@
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/endpoint_call.hpp"
+#include "api/common/list_size.hpp"
+#include "api/common/state_reads.hpp"
 #include "api/common/topology_view.hpp"
 #include "base/json_body.hpp"
 #include "base/text.hpp"
@@ -15,7 +17,8 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kMaxStoreStartBody = std::size_t{1} << 20;  // fits a mark for each partition
+constexpr std::size_t kMaxStoreStartBody =
+    std::size_t{256} * kMaxPartitionCount;  // fits a mark for each partition
 constexpr std::size_t kMaxStoreReportBody = 4096;
 
 std::uint64_t parseHex(const JsonBody& body, std::string_view name) {
@@ -134,18 +137,22 @@ void StoresHandler::list(Call& call) const {
   const Query none(call.request.query, {});
   const auto state = api_.reader.state();
   requireCluster(*state);
-  call.responder.respond(storesOf(*state));
+  respondWithList(api_, call.responder, isLargeMap(state->copies), storesOf);
 }
 
 void StoresHandler::adopt(Call& call) const {
   const Query query(call.request.query, {"above"});
   const AdoptStores command{Epoch(query.number("above", 0, 1, kMaxStoredEpoch))};
-  proposeFor(api_, call, command, [this](const Outcome&) { return storesOf(*api_.reader.state()); });
+  const bool large = hasManyPartitions(*api_.reader.state());
+  proposeFor(
+      api_, call, command, [this](const Outcome&) { return storesOf(*api_.reader.state()); }, large);
 }
 
 void StoresHandler::partitions(Call& call) const {
   const Query none(call.request.query, {});
-  call.responder.respond(partitionsOf(*api_.reader.state(), call.path[0]));
+  const bool large = hasManyPartitions(*api_.reader.state());
+  respondWithList(api_, call.responder, large,
+                  [id = call.path[0]](const ClusterState& state) { return partitionsOf(state, id); });
 }
 
 // A start with foreign data is recorded, so that health names it and the operator can adopt it.
@@ -156,12 +163,14 @@ void StoresHandler::start(Call& call) const {
                    query.flag("complete") ? StoredData::Complete : StoredData::Incomplete};
   if (!call.request.body.empty() && call.request.body != "{}")
     readStart(JsonBody(jsonIn(call.request)), start);
-  proposeFor(api_, call, std::move(start), [this, id](const Outcome&) {
+  const auto respond = [this, id](const Outcome&) {
     const auto state = api_.reader.state();
     const StoreRecord* store = state->stores.find(id);
     if (store == nullptr || store->state != StoreState::Foreign) return partitionsOf(*state, id);
     return errorResponse(foreignData(problemOf(*state, *store)));
-  });
+  };
+  const bool large = hasManyPartitions(*api_.reader.state());
+  proposeFor(api_, call, std::move(start), respond, large);
 }
 
 // The store reads the owners again when the response differs from the previous one.

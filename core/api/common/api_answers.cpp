@@ -117,6 +117,13 @@ Response respondWithIndex(const Outcome& outcome) {
 
 Position positionOf(const ClusterState& state) { return {state.appliedIndex, state.mapEpoch()}; }
 
+Callback<Outcome> answerLargeWrite(Responder& responder, std::function<Response(const Outcome&)> respond) {
+  return withAnswer<Outcome>(responder, [write = std::move(respond)](Responder& to, const Outcome& outcome) {
+    if (!outcome.applied()) throw RequestError(errorOf(outcome));
+    to.offload([write, outcome](Responder& later) { later.respond(write(outcome)); });
+  });
+}
+
 Response madeElsewhere(const Outcome& outcome) {
   JsonText json;
   json.beginObject().field("index", outcome.index.value);

@@ -67,6 +67,9 @@ Callback<Outcome> answerWrite(Responder& responder, Respond respond) {
   });
 }
 
+// Acts as answerWrite(), but calls `respond` on the render thread.
+Callback<Outcome> answerLargeWrite(Responder& responder, std::function<Response(const Outcome&)> respond);
+
 // From the headers Idempotency-Key (1 to 255 bytes) and X-ClusterKit-Index (the index the client had seen
 // when it first sent the request). Throws RequestError.
 WriteOptions writeOptions(const Call& call);
@@ -76,9 +79,9 @@ inline WriteOptions withoutKey(const Call& call) { return {clusterDeadline(), {}
 // Of a change that this node cannot show, because its disk is full: it is made all the same.
 Response madeElsewhere(const Outcome& outcome);
 
-// Proposes a command for a request and answers with what `respond` makes of the outcome.
+// Proposes a command for a request and answers with what `respond` makes of the outcome. A `large` response is written on the render thread, and any other on the node loop.
 template <class Respond>
-void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond respond) {
+void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond respond, bool large = false) {
   WriteOptions options = writeOptions(call);  // may throw, so before the responder is given away
   const auto answer = [&api, respond = std::move(respond)](const Outcome& outcome) {
     try {
@@ -88,7 +91,9 @@ void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond res
       return madeElsewhere(outcome);
     }
   };
-  api.proposer.propose(std::move(command), std::move(options), answerWrite(call.responder, answer));
+  api.proposer.propose(
+      std::move(command), std::move(options),
+      large ? answerLargeWrite(call.responder, answer) : answerWrite(call.responder, answer));
 }
 
 // Throws RequestError 503 when this node is not yet part of a cluster.

@@ -37,6 +37,10 @@ bool isLargeMap(const PersistentMap<Value>& map) {
   return map.size() > kMaxInlineEntries || map.weight() > kMaxInlineBytes;
 }
 
+// Judges a list that looks at all partitions.
+inline bool hasManyPartitions(const ClusterState& state) {
+  return state.partitions->partitionCount() > kMaxInlineEntries;
+}
 // Judges a list that looks at all nodes or all services.
 bool isLargeCatalog(const ClusterState& state);
 // Judges the list of one service's instances, under any spelling of its name.

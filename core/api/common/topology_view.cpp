@@ -1,9 +1,6 @@
 #include "api/common/topology_view.hpp"
 
-#include <Poco/MD5Engine.h>
-
 #include <algorithm>
-#include <map>
 
 #include "api/common/api_answers.hpp"
 #include "base/text.hpp"
@@ -11,80 +8,6 @@
 #include "facade/cluster_health.hpp"
 
 namespace clusterkit::http {
-namespace {
-
-CachedBody withEtag(std::string text) {
-  Poco::MD5Engine digest;
-  digest.update(text);
-  std::string etag = "\"" + Poco::DigestEngine::digestToHex(digest.digest()) + "\"";
-  return {std::make_shared<const std::string>(std::move(text)), std::move(etag)};
-}
-
-template <class Range>
-std::string arrayOf(const Range& elements) {
-  std::string text = "[";
-  for (const std::string& element : elements) {
-    if (text.size() > 1) text += ',';
-    text += element;
-  }
-  return text + "]";
-}
-
-// The node with an `ip` that names no host.
-std::string withoutHost(const NodeRecord& node, const Membership& membership) {
-  NodeRecord shown = node;
-  shown.spec.httpAddress.erase(0, shown.spec.httpAddress.rfind(':'));
-  return nodeJson(shown, membership);
-}
-
-std::string clusterJson(const ClusterState& state, const std::vector<std::string>& nodes,
-                        const std::vector<std::string>& partitions) {
-  const ClusterFacts& facts = *state.facts;
-  std::string map = "{";
-  for (std::size_t p = 0; p < partitions.size(); ++p) {
-    if (p > 0) map += ',';
-    map += "\"partition-" + std::to_string(p) + "\":" + partitions[p];
-  }
-  map += '}';
-  JsonText config;
-  config.beginObject().field("cluster_name", facts.name).field("partition_count", facts.partitionCount);
-  config.field("replication_factor", facts.replicationFactor).endObject();
-  JsonText hash;
-  hash.beginObject().field("algorithm", "md5").field("encoding", "big_endian_uint32");
-  hash.field("modulo", facts.partitionCount).field("format", "partition-%d").endObject();
-  JsonText names;
-  names.beginObject().field("id", hex64(facts.id.value)).field("name", facts.name).endObject();
-  std::string text = "{\"cluster\":" + names.take();
-  text.pop_back();  // further fields follow in the same object
-  text += ",\"nodes\":" + arrayOf(nodes) + ",\"partition_map\":{\"partitions\":" + map;
-  text += "},\"config\":" + config.take() + "},\"hash_config\":" + hash.take();
-  if (!tracksStores(state)) return text + "}";
-  JsonText stores;
-  writeStores(stores.beginObject(), state);
-  return text + "," + stores.endObject().take().substr(1);
-}
-
-std::string statsJson(const ClusterState& state) {
-  std::map<std::string_view, std::uint64_t> primaries, replicas;
-  for (const auto& entry : state.nodes) primaries[entry.key] = replicas[entry.key] = 0;
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
-    const auto owners = state.partitions->ownersOf(PartitionId(p));
-    for (std::size_t i = 0; i < owners.size(); ++i)
-      ++(i == 0 ? primaries : replicas)[state.nodeIdOf(owners[i])];
-  }
-  JsonText json;
-  json.beginObject().field("total_partitions", state.partitions->partitionCount());
-  for (const auto& [name, counts] :
-       {std::pair("partitions_per_node", &primaries), std::pair("replicas_per_node", &replicas)}) {
-    json.key(name).beginObject();
-    for (const auto& [node, count] : *counts) json.field(node, count);
-    json.endObject();
-  }
-  json.endObject();
-  return json.take();
-}
-
-}  // namespace
 
 void writeCopies(JsonText& json, const ClusterState& state, PartitionId partition) {
   const PartitionCopies copies = state.copiesOf(partition);
@@ -149,26 +72,33 @@ std::string partitionJson(const ClusterState& state, PartitionId partition) {
   return json.take();
 }
 
-TopologyView::TopologyView(const ClusterState& state, const Membership& membership, IpFormat ipFormat)
-    : livePrimaries_(livePrimariesOf(state)) {
-  std::vector<std::string> nodes, partitions;
-  for (const auto& entry : state.nodes) {
-    std::string node = nodeJson(*entry.value, membership);
-    nodes.push_back(ipFormat == IpFormat::Port ? withoutHost(*entry.value, membership) : node);
-    nodes_.emplace(entry.value->spec.member, std::move(node));
-  }
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p)
-    partitions.push_back(partitionJson(state, PartitionId(p)));
-  cluster_ = withEtag(clusterJson(state, nodes, partitions));
-  partitions_ = withEtag("{\"partitions\":" + arrayOf(partitions) +
-                         ",\"count\":" + std::to_string(partitions.size()) + "}");
-  stats_ = std::make_shared<const std::string>(statsJson(state));
+void TopologyCache::forgetIfChanged(const ClusterState& state) {
+  auto membership = api_.membership();
+  if (membership == membership_ && index_ == state.topologyIndex && epoch_ == state.mapEpoch() &&
+      cluster_ == state.facts->id)
+    return;
+  membership_ = std::move(membership);
+  index_ = state.topologyIndex;
+  epoch_ = state.mapEpoch();
+  cluster_ = state.facts->id;
+  nodes_.clear();
+  livePrimaries_.reset();
 }
 
-void TopologyView::appendOwners(std::string& out, const ClusterState& state, PartitionId partition) const {
-  const auto nodeOf = [this](MemberId member) -> std::string_view {
-    const auto found = nodes_.find(member);
-    return found != nodes_.end() ? std::string_view(found->second) : "null";
+std::uint32_t TopologyCache::livePrimaries(const ClusterState& state) {
+  forgetIfChanged(state);
+  if (!livePrimaries_) livePrimaries_ = livePrimariesOf(state);
+  return *livePrimaries_;
+}
+
+void TopologyCache::appendOwners(std::string& out, const ClusterState& state, PartitionId partition) {
+  forgetIfChanged(state);
+  const auto nodeOf = [&](MemberId member) -> std::string_view {
+    std::string& text = nodes_[member];
+    if (!text.empty()) return text;
+    const NodeRecord* node = state.findNode(member);
+    text = node != nullptr ? nodeJson(*node, *membership_) : "null";
+    return text;
   };
   out += "\"partition\":\"";
   out += toString(partition);
@@ -185,20 +115,6 @@ void TopologyView::appendOwners(std::string& out, const ClusterState& state, Par
   out += ']';
 }
 
-const TopologyView& TopologyCache::of(const ClusterState& state) {
-  auto membership = api_.membership();
-  const bool same = view_ && membership == membership_ && index_ == state.topologyIndex &&
-                    epoch_ == state.mapEpoch() && cluster_ == state.facts->id;
-  if (!same) {
-    view_ = std::make_unique<const TopologyView>(state, *membership, ipFormat_);
-    membership_ = std::move(membership);
-    index_ = state.topologyIndex;
-    epoch_ = state.mapEpoch();
-    cluster_ = state.facts->id;
-  }
-  return *view_;
-}
-
 bool matchesEtag(std::string_view ifNoneMatch, std::string_view etag) {
   while (!ifNoneMatch.empty()) {
     const std::size_t end = std::min(ifNoneMatch.find(','), ifNoneMatch.size());
@@ -211,11 +127,15 @@ bool matchesEtag(std::string_view ifNoneMatch, std::string_view etag) {
 }
 
 Response cachedResponse(const CachedBody& body, const Request& request) {
+  const std::string* known = request.headers.find("If-None-Match");
+  return cachedResponse(body, known != nullptr ? std::string_view(*known) : std::string_view());
+}
+
+Response cachedResponse(const CachedBody& body, std::string_view ifNoneMatch) {
   Response response;
   response.cacheControl = kRevalidate;
   response.with("ETag", body.etag);
-  const std::string* known = request.headers.find("If-None-Match");
-  if (known != nullptr && matchesEtag(*known, body.etag)) {
+  if (matchesEtag(ifNoneMatch, body.etag)) {
     response.status = 304;
   } else {
     response.body = Body(body.bytes);

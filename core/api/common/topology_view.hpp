@@ -1,9 +1,9 @@
-// The answers that depend only on nodes, owners and roles, written once per topology and shared by all who
-// ask. HTTP loop only.
+// Nodes and partitions as JSON, and a cache for the requests that must stay fast whatever the size of the map.
 #pragma once
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -11,7 +11,6 @@
 
 #include "api/common/backends.hpp"
 #include "base/json_text.hpp"
-#include "http/common/ip_format.hpp"
 #include "http/common/message.hpp"
 
 namespace clusterkit::http {
@@ -21,43 +20,26 @@ struct CachedBody {
   std::string etag;  // of the content: equal on all nodes for equal content, another for every change
 };
 
-class TopologyView {
- public:
-  // Reads `state` and `membership` now and keeps neither. `ipFormat` is for cluster() alone.
-  TopologyView(const ClusterState& state, const Membership& membership,
-               IpFormat ipFormat = IpFormat::Address);
-
-  const CachedBody& cluster() const { return cluster_; }
-  const CachedBody& partitions() const { return partitions_; }
-  const Bytes& partitionStats() const { return stats_; }
-  std::uint32_t livePrimaries() const { return livePrimaries_; }
-  // Adds "partition":…,"epoch":…,"primary":Node,"replicas":[Node], without braces. `state` is the one of this
-  // view.
-  void appendOwners(std::string& out, const ClusterState& state, PartitionId partition) const;
-
- private:
-  CachedBody cluster_;
-  CachedBody partitions_;
-  Bytes stats_;
-  std::unordered_map<MemberId, std::string> nodes_;  // each as JSON
-  std::uint32_t livePrimaries_ = 0;
-};
-
-// Makes a new view when the topology has changed.
+// TopologyCache belongs to one HTTP loop. `api` must outlive it.
 class TopologyCache {
  public:
-  explicit TopologyCache(const StateReader& api, IpFormat ipFormat = IpFormat::Address)
-      : api_(api), ipFormat_(ipFormat) {}
-  const TopologyView& of(const ClusterState& state);
+  explicit TopologyCache(const StateReader& api) : api_(api) {}
+
+  // Counts the partitions whose primary is up, once for each topology.
+  std::uint32_t livePrimaries(const ClusterState& state);
+  // Adds "partition":…,"epoch":…,"primary":Node,"replicas":[Node], without braces.
+  void appendOwners(std::string& out, const ClusterState& state, PartitionId partition);
 
  private:
+  void forgetIfChanged(const ClusterState& state);
+
   const StateReader& api_;
-  const IpFormat ipFormat_;
-  std::unique_ptr<const TopologyView> view_;
   LogIndex index_;
   Epoch epoch_;
   ClusterId cluster_;
   std::shared_ptr<const Membership> membership_;
+  std::unordered_map<MemberId, std::string> nodes_;  // each as JSON
+  std::optional<std::uint32_t> livePrimaries_;
 };
 
 // "leader", "voter", "learner", "follower" where nobody votes, or "" for a member that consensus does not know.
@@ -72,6 +54,7 @@ std::string partitionJson(const ClusterState& state, PartitionId partition);
 // As of RFC 9110 section 13.1.2, by weak comparison.
 bool matchesEtag(std::string_view ifNoneMatch, std::string_view etag);
 // The body, or 304 when the client has it already.
+Response cachedResponse(const CachedBody& body, std::string_view ifNoneMatch);
 Response cachedResponse(const CachedBody& body, const Request& request);
 
 }  // namespace clusterkit::http

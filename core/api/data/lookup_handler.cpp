@@ -37,7 +37,6 @@ void LookupHandler::lookup(Call& call) const {
     response.position = positionOf(*state);
     return call.responder.respond(std::move(response));
   }
-  const TopologyView& view = topology_.of(*state);
   std::string text = "{\"keys\":[";
   for (const std::string& key : keys) {
     if (text.back() == '}') text += ',';
@@ -45,7 +44,7 @@ void LookupHandler::lookup(Call& call) const {
     one.beginObject().field("key", key).field("hash", partitionHash(key)).endObject();
     text += one.text();
     text.back() = ',';  // the owners follow in the same object
-    view.appendOwners(text, *state, state->partitions->partitionOf(key));
+    topology_.appendOwners(text, *state, state->partitions->partitionOf(key));
     text += '}';
   }
   text += "],\"map_epoch\":" + std::to_string(state->mapEpoch().value) + "}";

@@ -1,5 +1,6 @@
 // /v1/partitions/{id}: the partition, reports of its owners, its pin, a promotion without the newest writes.
 #include "api/common/api_answers.hpp"
+#include "api/common/endpoint_call.hpp"
 #include "api/common/topology_view.hpp"
 #include "api/data/routes.hpp"
 #include "base/json_body.hpp"
@@ -10,6 +11,7 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::size_t kLargestReport = 4096;
+constexpr std::size_t kMaxReportBatchBody = 128 * kMaxReadyCopies;
 
 // "partition-7" or "7".
 PartitionId partitionOf(const ClusterState& state, const std::string& text) {
@@ -34,6 +36,8 @@ class PartitionsHandler {
  private:
   void show(Call& call) const;
   void ready(Call& call) const;
+  void readyBatch(Call& call) const;
+  MemberId reporterIn(const JsonBody& body, const ClusterState& state) const;
   void promote(Call& call) const;
   void pin(Call& call) const;
   void unpin(Call& call) const;
@@ -47,6 +51,8 @@ void PartitionsHandler::addTo(Router& router) {
               [this](Call& call) { show(call); }});
   router.add({Method::post, "/v1/partitions/{id}/ready", RequiredAccess::write(AccessArea::Services),
               kLargestReport, [this](Call& call) { ready(call); }});
+  router.add({Method::post, "/v1/partitions/ready", RequiredAccess::write(AccessArea::Services),
+              kMaxReportBatchBody, offloadLargeBodies(api_, [this](Call& call) { readyBatch(call); })});
   router.add({Method::post, "/v1/partitions/{id}/promote", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { promote(call); }});
   router.add({Method::post, "/v1/partitions/promote", RequiredAccess::write(AccessArea::Nodes), 0,
@@ -90,13 +96,46 @@ void PartitionsHandler::ready(Call& call) const {
   {
     const auto state = api_.reader.state();
     report.partition = partitionOf(*state, call.path[0]);
-    const std::string node = body.text("node").value_or(api_.local.node().id);
-    const NodeRecord* record = state->findNode(node);
-    if (record == nullptr) throw RequestError(ErrorCode::notFound, "there is no node " + node, Applied::no);
-    report.member = record->spec.member;
+    report.member = reporterIn(body, *state);
     report.handoff = LogIndex(body.number("handoff").value_or(0));
   }
   change(call, report, report.partition);
+}
+
+MemberId PartitionsHandler::reporterIn(const JsonBody& body, const ClusterState& state) const {
+  const std::string node = body.text("node").value_or(api_.local.node().id);
+  const NodeRecord* record = state.findNode(node);
+  if (record == nullptr) throw RequestError(ErrorCode::notFound, "there is no node " + node, Applied::no);
+  return record->spec.member;
+}
+
+void PartitionsHandler::readyBatch(Call& call) const {
+  const Query none(call.request.query, {});
+  const JsonBody body(jsonIn(call.request));
+  body.allowOnly({"node", "reports"});
+  ReportPartitionsReady batch;
+  {
+    const auto state = api_.reader.state();
+    requireCluster(*state);
+    const std::uint32_t count = state->partitions->partitionCount();
+    for (const JsonBody& report : body.objects("reports")) {
+      report.allowOnly({"partition", "handoff"});
+      const std::uint64_t number = report.requiredNumber("partition");
+      if (number >= count)
+        refuseRequest("partition must be 0 to " + std::to_string(count - 1) + ", it is " +
+                      std::to_string(number));
+      batch.copies.push_back(
+          {PartitionId(static_cast<std::uint32_t>(number)), LogIndex(report.number("handoff").value_or(0))});
+    }
+    if (batch.copies.empty() || batch.copies.size() > kMaxReadyCopies)
+      refuseRequest("reports must have 1 to 1024 entries, it has " + std::to_string(batch.copies.size()));
+    batch.member = reporterIn(body, *state);
+  }
+  proposeFor(api_, call, std::move(batch), [](const Outcome& outcome) {
+    JsonText json;
+    json.beginObject().field("index", outcome.index.value).field("accepted", outcome.version);
+    return jsonResponse(json.endObject().take());
+  });
 }
 
 void PartitionsHandler::promote(Call& call) const {

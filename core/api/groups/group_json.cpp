@@ -27,6 +27,7 @@ void writeWorker(JsonText& json, const ClusterState& state, const WorkerRecord& 
   state.forEachPartitionOf(worker, [&held](const GroupPartition& one) { held += one.isGranted() ? 1 : 0; });
   beginWorker(json, worker);
   json.field("run", worker.run).field("status", toString(worker.status)).flag("drained", worker.drained);
+  if (worker.unconfirmed) json.flag("unconfirmed", true);
   json.field("weight", worker.weight)
       .field("ttl", formatDuration(worker.ttl))
       .field("grants", held)
@@ -67,6 +68,7 @@ void beginGroup(JsonText& json, const Group& group) {
       .field("kind", toString(group.kind))
       .field("state", stateOf(group));
   json.field("version", group.version.value).field("partition_count", group.partitions);
+  if (group.splitting) json.field("splitting_from", group.formerCount);
   json.field("worker_count", group.workers).field("without_worker", group.withoutWorker());
   json.field("reserved", group.reserved).field("releasing", group.releasing).flag("by_load", group.byLoad);
   json.field("grace", formatDuration(settings.grace)).field("delay", formatDuration(settings.delay));
@@ -75,21 +77,52 @@ void beginGroup(JsonText& json, const Group& group) {
       .field("tolerance", settings.tolerance);
 }
 
-std::string groupMapJson(const ClusterState& state, const Group& group) {
-  JsonText json;
+void beginGroupMap(JsonText& json, const ClusterState& state, const Group& group) {
   beginGroup(json, group);
   json.key("workers").beginArray();
   state.forEachWorker(group.name, [&](const WorkerRecord& worker) { writeWorker(json, state, worker); });
   json.endArray().key("partitions").beginArray();
   state.forEachPartition(group.name,
                          [&](const GroupPartition& partition) { writePartition(json, partition); });
-  return json.endArray().endObject().take();
+  json.endArray();
+}
+
+std::string groupMapJson(const ClusterState& state, const Group& group) {
+  JsonText json;
+  beginGroupMap(json, state, group);
+  return json.endObject().take();
+}
+
+void beginGroupChanges(JsonText& json, const ClusterState& state, const Group& group,
+                       const std::vector<GroupItem>& items) {
+  beginGroup(json, group);
+  for (const GroupItemKind kind : {GroupItemKind::Worker, GroupItemKind::Partition}) {
+    const bool ofWorkers = kind == GroupItemKind::Worker;
+    std::vector<std::string_view> removed;
+    json.key(ofWorkers ? "workers" : "partitions").beginArray();
+    for (const auto& [itemKind, name] : items) {
+      if (itemKind != kind) continue;
+      const WorkerRecord* worker = ofWorkers ? state.findWorker(group.name, name) : nullptr;
+      const GroupPartition* partition = ofWorkers ? nullptr : state.findPartition(group.name, name);
+      if (worker != nullptr)
+        writeWorker(json, state, *worker);
+      else if (partition != nullptr)
+        writePartition(json, *partition);
+      else
+        removed.push_back(name);
+    }
+    json.endArray().key(ofWorkers ? "removed_workers" : "removed_partitions").beginArray();
+    for (const std::string_view name : removed) json.string(name);
+    json.endArray();
+  }
 }
 
 std::string grantsJson(const ClusterState& state, const WorkerRecord& worker) {
   JsonText json;
   json.beginObject().field("version", worker.version.value);
   json.key("lease_ms").integer(std::chrono::floor<std::chrono::milliseconds>(worker.ttl).count());
+  if (const Group& group = *state.groups.find(worker.group); group.kind == GroupKind::Numbered)
+    json.field("partition_count", group.partitions);
   json.key("grants").beginArray();
   state.forEachPartitionOf(worker, [&json](const GroupPartition& one) {
     if (!one.isGranted()) return;

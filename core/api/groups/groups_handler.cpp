@@ -41,6 +41,21 @@ SetGroup parseGroupSettings(const JsonBody& body, const std::string& group) {
   return command;
 }
 
+// Below kSplitLevel, apply changes the count without a split, and does not know `force`.
+void limitToLevel(const ClusterState& state, SetGroup& command) {
+  if (state.level >= kSplitLevel || std::exchange(command.force, false)) return;
+  const Group* group = state.groups.find(command.group);
+  if (group == nullptr || group->kind != GroupKind::Numbered ||
+      command.partitions.value_or(group->partitions) == group->partitions ||
+      state.runningWorkers(group->name) == 0)
+    return;
+  throw RequestError(errorOf(Outcome{OutcomeCode::GroupInUse,
+                                     {},
+                                     0,
+                                     "changing partitions while workers run needs feature level 3: finish "
+                                     "the upgrade, stop the workers, or force the change"}));
+}
+
 Response groupsPage(const ClusterState& state, const std::string& prefix, const std::string& after,
                     std::uint64_t limit) {
   auto group = after >= prefix ? state.groups.after(after) : state.groups.from(prefix);
@@ -225,17 +240,19 @@ void GroupsHandler::showLoads(Call& call) const {
 }
 
 void GroupsHandler::set(Call& call) const {
-  const Query query(call.request.query, {});
+  const Query query(call.request.query, {"force"});
   const std::string& name = call.path[0];
-  proposeFor(
-      api_, call, parseGroupSettings(JsonBody(jsonIn(call.request)), name),
-      [this, name](const Outcome& outcome) {
-        const auto state = api_.reader.state();
-        JsonText json;
-        beginGroup(json, requireGroup(*state, name));
-        json.flag("created", outcome.version == outcome.index.value).field("index", outcome.index.value);
-        return jsonResponse(json.endObject().take());
-      });
+  SetGroup command = parseGroupSettings(JsonBody(jsonIn(call.request)), name);
+  command.force = query.flag("force");
+  if (command.partitions && api_.reader.state()->level < kSplitLevel) requireCurrentState(call);
+  limitToLevel(*api_.reader.state(), command);
+  proposeFor(api_, call, std::move(command), [this, name](const Outcome& outcome) {
+    const auto state = api_.reader.state();
+    JsonText json;
+    beginGroup(json, requireGroup(*state, name));
+    json.flag("created", outcome.version == outcome.index.value).field("index", outcome.index.value);
+    return jsonResponse(json.endObject().take());
+  });
 }
 
 void GroupsHandler::remove(Call& call) const {

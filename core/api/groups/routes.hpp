@@ -7,6 +7,7 @@
 namespace clusterkit::http {
 
 void addGroupsRoutes(Router& router, const Backends& backends);
+void addGroupChangesRoutes(Router& router, const Backends& backends);
 void addWorkersRoutes(Router& router, const Backends& backends);
 
 }  // namespace clusterkit::http
