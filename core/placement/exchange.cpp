@@ -1,216 +1,179 @@
 #include "placement/exchange.hpp"
 
 #include <algorithm>
-#include <optional>
+#include <utility>
+
+#include "placement/tie_breaker.hpp"
 
 namespace clusterkit {
 
 namespace {
 
-// Above the cost of any simple path: fewer than 2^10 hops of kMaxExchangeCost each.
-constexpr std::int64_t kImbalance = std::int64_t{1} << 53;
-constexpr std::size_t kNoNode = std::numeric_limits<std::size_t>::max();
+constexpr TransferCost kImbalance = kMaxTransferCost * kCostRank;
 
-// Of two equally cheap ways the shorter one wins: it disturbs fewer partitions, and never hands over in one
-// partition twice.
-struct Distance {
-  std::int64_t cost = Offer::kNone;
-  std::int64_t hops = 0;
-  friend auto operator<=>(const Distance&, const Distance&) = default;
-};
+// These limit the partitions that are compared by tieRank(), for one transfer and for a whole plan. A small
+// plan needs the careful choice, whereas chance evens out a large one.
+constexpr std::int64_t kMaxCandidates = 128;
+constexpr std::int64_t kCandidateBudget = 1 << 16;
 
-struct Exchange {
-  std::uint32_t partition;
-  std::size_t from, to;
-};
+std::vector<TransferCost> guessedPrices(std::span<const NodeLoad> loads) {
+  std::vector<TransferCost> prices(loads.size() + 1);
+  std::ranges::transform(loads, prices.begin(), &NodeLoad::price);
+  return prices;
+}
 
-struct Way {
-  std::vector<Exchange> exchanges;  // in order; for a cycle the last leads to the first
-  bool cycle = false;
-};
-
-class Settling {
+// Each node has a target load, and its excess is its load minus that target. An extra vertex, the hub, lets
+// targets change: a unit that a node sends to the hub raises its target, and one that it receives lowers it.
+// That is free within the node's share, and costs kImbalance outside of it, so a solution always exists.
+class FlowSolver {
  public:
-  Settling(ExchangeModel& model, std::vector<Load>& loads)
+  FlowSolver(ExchangeModel& model, std::vector<NodeLoad> loads)
       : model_(model),
-        loads_(loads),
-        count_(loads.size()),
-        offers_(count_ * count_),
-        stale_(count_ * count_, 1),
-        staleRow_(count_, 1) {}
+        loads_(std::move(loads)),
+        hub_(static_cast<NodeNumber>(loads_.size())),
+        prices_(guessedPrices(loads_)),
+        targets_(hub_),
+        excess_(hub_ + 1) {
+    for (NodeNumber n = 0; n < hub_; ++n) {
+      const Share& share = loads_[n].share;
+      targets_[n] = loads_[n].price > 0 ? share.low : std::clamp(loads_[n].total(), share.low, share.high);
+      excess_[n] = loads_[n].total() - targets_[n];
+      excess_[hub_] -= excess_[n];
+    }
+    std::int64_t units = 1;
+    for (const std::int64_t excess : excess_) units += std::max<std::int64_t>(excess, 0);
+    candidates_ = static_cast<std::size_t>(std::min(kCandidateBudget / units, kMaxCandidates));
+  }
 
   void run() {
-    // Every round lowers the cost, so the bound is never met by a correct model; it keeps a wrong one from
-    // hanging.
-    std::size_t rounds = 1000;
-    for (const Load& load : loads_) rounds += 8 * static_cast<std::size_t>(load.now);
-    while (rounds-- > 0) {
-      refreshOffers();
-      const std::optional<Way> way = cheapestWay();
-      if (!way || !apply(*way)) return;
+    for (auto sources = overloaded(); !sources.empty(); sources = overloaded()) {
+      updatePrices(sources);
+      cursors_.assign(hub_ + 1, 0);
+      // The sources take turns, so that each receiver gets partitions from many of them.
+      while (!sources.empty()) {
+        std::size_t kept = 0;
+        for (const NodeNumber source : sources)
+          if (sendOne(source) && excess_[source] > 0) sources[kept++] = source;
+        sources.resize(kept);
+      }
+      for (NodeLoad& load : loads_) std::erase(load.movable, kTransferred);
     }
   }
 
  private:
-  const Offer& offer(std::size_t from, std::size_t to) const { return offers_[from * count_ + to]; }
+  static constexpr std::uint32_t kTransferred = kNobody;
 
-  void refreshOffers() {
-    for (std::size_t n = 0; n < count_; ++n) {
-      if (!staleRow_[n]) continue;
-      const std::span<Offer> row(offers_.data() + n * count_, count_);
-      const std::span<char> wanted(stale_.data() + n * count_, count_);
-      for (std::size_t to = 0; to < count_; ++to) {
-        if (wanted[to]) row[to] = Offer{};
-      }
-      model_.offersFrom(n, wanted, row);
-      std::fill(wanted.begin(), wanted.end(), char{0});
-      staleRow_[n] = 0;
-    }
+  std::vector<NodeNumber> overloaded() const {
+    std::vector<NodeNumber> nodes;
+    for (NodeNumber n = 0; n <= hub_; ++n)
+      if (excess_[n] > 0) nodes.push_back(n);
+    return nodes;
   }
 
-  // What it is worth that this node gives one thing away, as a cost; none where it must not.
-  std::optional<std::int64_t> costToStartAt(std::size_t node) const {
-    const Load& load = loads_[node];
-    if (load.now > load.high) return -kImbalance;
-    if (load.now > load.low) return 0;
-    return std::nullopt;
+  TransferCost costToRaise(NodeNumber n) const {
+    const Share& share = loads_[n].share;
+    return targets_[n] < share.low ? -kImbalance : targets_[n] < share.high ? 0 : kImbalance;
+  }
+  TransferCost costToLower(NodeNumber n) const {
+    const Share& share = loads_[n].share;
+    return targets_[n] > share.high ? -kImbalance : targets_[n] > share.low ? 0 : kImbalance;
   }
 
-  std::optional<std::int64_t> costToEndAt(std::size_t node) const {
-    const Load& load = loads_[node];
-    if (load.role == Load::Role::GivesOnly || load.now >= load.high) return std::nullopt;
-    return load.now < load.low ? -kImbalance : 0;
-  }
-
-  // Bellman-Ford from all nodes that can give. Gives a way of negative cost, or none when there is no such
-  // way.
-  std::optional<Way> cheapestWay() {
-    distance_.assign(count_, Distance{});
-    before_.assign(count_, kNoNode);
-    for (std::size_t n = 0; n < count_; ++n) {
-      if (const auto cost = costToStartAt(n)) distance_[n] = {*cost, 0};
-    }
-    for (std::size_t round = 0; round < count_ && relaxAll(); ++round) {
-      if (const auto cycle = findCycle()) return cycle;
-    }
-    return cheapestPath();
-  }
-
-  bool relaxAll() {
-    bool changed = false;
-    for (std::size_t from = 0; from < count_; ++from) {
-      if (distance_[from].cost == Offer::kNone) continue;
-      for (std::size_t to = 0; to < count_; ++to) {
-        const Offer& edge = offer(from, to);
-        if (edge.cost == Offer::kNone) continue;
-        const Distance through{distance_[from].cost + edge.cost, distance_[from].hops + 1};
-        if (through < distance_[to]) {
-          distance_[to] = through;
-          before_[to] = from;
-          changed = true;
-        }
+  void updatePrices(std::span<const NodeNumber> sources) {
+    auto underloaded = std::ranges::count_if(excess_, [](std::int64_t excess) { return excess < 0; });
+    prices_.beginSearch(sources);
+    for (;;) {
+      const NodeNumber from = prices_.visitNext();
+      if (excess_[from] < 0 && --underloaded == 0) break;
+      if (from == hub_) {
+        for (NodeNumber to = 0; to < hub_; ++to) prices_.offer(to, prices_.extend(costToLower(to)));
+      } else {
+        prices_.offer(hub_, prices_.extend(costToRaise(from)));
+        model_.offerTransfers(from, loads_[from].movable, prices_);
       }
     }
-    return changed;
+    prices_.endSearch();
+    model_.pricesChanged(prices_);
   }
 
-  // A cycle among the predecessors is a cycle of negative cost.
-  std::optional<Way> findCycle() {
-    visited_.assign(count_, kNoNode);
-    for (std::size_t start = 0; start < count_; ++start) {
-      std::size_t node = start;
-      while (node != kNoNode && visited_[node] == kNoNode) {
-        visited_[node] = start;
-        node = before_[node];
-      }
-      if (node == kNoNode || visited_[node] != start) continue;
-      Way way{{}, true};
-      const std::size_t last = node;
-      do {
-        way.exchanges.push_back({offer(before_[node], node).partition, before_[node], node});
-        node = before_[node];
-      } while (node != last);
-      std::reverse(way.exchanges.begin(), way.exchanges.end());
-      return way;
-    }
-    return std::nullopt;
-  }
-
-  std::optional<Way> cheapestPath() const {
-    Distance best{0, 0};
-    std::size_t end = kNoNode;
-    for (std::size_t n = 0; n < count_; ++n) {
-      const auto cost = costToEndAt(n);
-      if (!cost || before_[n] == kNoNode) continue;
-      const Distance total{distance_[n].cost + *cost, distance_[n].hops};
-      if (total.cost < 0 && total < best) {
-        best = total;
-        end = n;
-      }
-    }
-    if (end == kNoNode) return std::nullopt;
-    Way way;
-    for (std::size_t node = end; before_[node] != kNoNode; node = before_[node]) {
-      way.exchanges.push_back({offer(before_[node], node).partition, before_[node], node});
-    }
-    std::reverse(way.exchanges.begin(), way.exchanges.end());
-    return way;
-  }
-
-  // Gives false, with nothing changed, when the way turns out not to pay: two exchanges in one partition can
-  // spoil each other's price.
-  bool apply(const Way& way) {
-    const std::size_t first = way.exchanges.front().from;
-    const std::size_t last = way.exchanges.back().to;
-    std::int64_t change = way.cycle ? 0 : *costToStartAt(first) + *costToEndAt(last);
-    for (const Exchange& e : way.exchanges) change += handOver(e.partition, e.from, e.to);
-    if (change >= 0) {
-      for (auto e = way.exchanges.rbegin(); e != way.exchanges.rend(); ++e)
-        handOver(e->partition, e->to, e->from);
+  // Sends one unit along the levels to an underloaded node. A node that cannot is excluded for this round.
+  bool sendOne(NodeNumber from) {
+    const NodeNumber to = from == hub_ ? sendFromHub() : sendFromNode(from);
+    if (to == kNobody) {
+      prices_.exclude(from);
       return false;
     }
-    if (!way.cycle) {
-      --loads_[first].now;
-      ++loads_[last].now;
-    }
+    --excess_[from];
+    ++excess_[to];
     return true;
   }
 
-  // Only offers that name this partition can become worse, and only offers of this partition better.
-  std::int64_t handOver(std::uint32_t partition, std::size_t from, std::size_t to) {
-    model_.collectGivers(partition, givers_);
-    for (const std::size_t giver : givers_) {
-      for (std::size_t taker = 0; taker < count_; ++taker) {
-        const Offer& old = offer(giver, taker);
-        if (old.cost == Offer::kNone || old.partition != partition) continue;
-        stale_[giver * count_ + taker] = 1;
-        staleRow_[giver] = 1;
+  bool makeSpace(NodeNumber node) { return excess_[node] < 0 || sendOne(node); }
+
+  NodeNumber sendFromHub() {
+    for (std::uint32_t& to = cursors_[hub_]; to < hub_; ++to) {
+      if (!prices_.admits(hub_, to, costToLower(to)) || !makeSpace(to)) continue;
+      --targets_[to];
+      return to;
+    }
+    return kNobody;
+  }
+
+  NodeNumber sendFromNode(NodeNumber from) {
+    if (prices_.admits(from, hub_, costToRaise(from)) && makeSpace(hub_)) {
+      ++targets_[from];
+      return hub_;
+    }
+    std::vector<std::uint32_t>& movable = loads_[from].movable;
+    std::uint32_t& cursor = cursors_[from];
+    while (cursor < movable.size() && prices_.hasLevel(prices_.level(from) + 1)) {
+      const NodeNumber to = model_.findReceiver(movable[cursor], from, prices_);
+      if (to == kNobody) {
+        ++cursor;
+        continue;
+      }
+      // Making space may transfer another copy of this partition. This transfer stays tight all the same,
+      // because the levels would otherwise have had a shortcut.
+      if (!makeSpace(to)) continue;
+      putBestFirst(std::span(movable).subspan(cursor), from, to);
+      const std::uint32_t partition = std::exchange(movable[cursor++], kTransferred);
+      model_.transfer(partition, from, to);
+      loads_[to].movable.push_back(partition);
+      return to;
+    }
+    return kNobody;
+  }
+
+  // The transfer of the first partition is tight, before and after the call.
+  void putBestFirst(std::span<std::uint32_t> partitions, NodeNumber from, NodeNumber to) {
+    if (candidates_ < 2) return;
+    std::size_t best = 0;
+    std::int64_t bestRank = model_.tieRank(partitions[0], from, to);
+    for (std::size_t tried = 1; tried < std::min(candidates_, partitions.size()); ++tried) {
+      const std::size_t i = partitions.size() <= candidates_ ? tried : ties_.choose(partitions.size());
+      if (!prices_.admits(from, to, model_.cost(partitions[i], from, to))) continue;
+      if (const std::int64_t rank = model_.tieRank(partitions[i], from, to); rank < bestRank) {
+        best = i;
+        bestRank = rank;
       }
     }
-    const std::int64_t change = model_.handOver(partition, from, to);
-    model_.collectGivers(partition, givers_);
-    for (const std::size_t giver : givers_) {
-      for (std::size_t taker = 0; taker < count_; ++taker) {
-        const Offer fresh{model_.price(partition, giver, taker), partition};
-        Offer& old = offers_[giver * count_ + taker];
-        if (fresh.cost != Offer::kNone && fresh < old) old = fresh;
-      }
-    }
-    return change;
+    std::swap(partitions[0], partitions[best]);
   }
 
   ExchangeModel& model_;
-  std::vector<Load>& loads_;
-  std::size_t count_;
-  std::vector<Offer> offers_;   // offers_[from * count_ + to]
-  std::vector<char> stale_;     // like offers_
-  std::vector<char> staleRow_;  // some offer of this giver is stale
-  std::vector<Distance> distance_;
-  std::vector<std::size_t> before_, visited_, givers_;
+  std::vector<NodeLoad> loads_;
+  const NodeNumber hub_;
+  NodePrices prices_;
+  std::vector<std::int64_t> targets_, excess_;
+  std::vector<std::uint32_t> cursors_;  // A vertex has no admitted transfer before its cursor in this round.
+  std::size_t candidates_ = 0;
+  TieBreaker ties_;
 };
 
 }  // namespace
 
-void settleLoads(ExchangeModel& model, std::vector<Load>& loads) { Settling(model, loads).run(); }
+void settleLoads(ExchangeModel& model, std::vector<NodeLoad> loads) {
+  FlowSolver(model, std::move(loads)).run();
+}
 
 }  // namespace clusterkit

@@ -1,58 +1,57 @@
-// Brings the loads of nodes within their bounds by handing things from node to node at the least total cost.
+// Brings the loads of nodes within their shares by transferring partitions at the least total cost.
 //
-// The problem is a minimum-cost flow; its residual graph, seen from the nodes, has one edge per ordered pair
-// of nodes: the cheapest thing that the first can hand to the second. Cheapest paths from nodes that carry
-// too much to nodes that carry too little, and cycles of negative cost, are applied until there is none left
-// (Ahuja, Magnanti, Orlin, "Network Flows", chapters 7 and 9). Only the node graph is searched, so a step
-// costs little even with many partitions.
+// This is a minimum-cost flow, solved by the primal-dual method. Each node has a price, and each partition
+// always has the nodes that are best for it at these prices. A round updates the prices with one shortest-path
+// search, and then makes all transfers that are tight at the new prices. Costs have few distinct values, so
+// there are few rounds, however much moves.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <span>
 #include <vector>
 
+#include "placement/fair_shares.hpp"
+#include "placement/node_prices.hpp"
+
 namespace clusterkit {
 
-struct Load {
-  enum class Role : std::uint8_t { GivesAndTakes, GivesOnly };
+// A cost outranks a lesser one if it is this many times as high, because a path visits no node twice.
+inline constexpr TransferCost kCostRank = TransferCost{1} << 17;
+// No transfer costs or saves more than this.
+inline constexpr TransferCost kMaxTransferCost = 32 * kCostRank * kCostRank;
 
-  std::int64_t now = 0;
-  std::int64_t low = 0;
-  std::int64_t high = 0;
-  Role role = Role::GivesAndTakes;
+struct NodeLoad {
+  Share share;
+  std::int64_t fixed = 0;              // The node cannot give this many partitions away.
+  std::vector<std::uint32_t> movable;  // It can give these away, and prefers to give the first.
+  TransferCost price = 0;              // This is a guess of the final price, and not negative.
+
+  std::int64_t total() const { return fixed + static_cast<std::int64_t>(movable.size()); }
 };
 
-// Costs of a single exchange stay below this, in either direction; bringing a load one nearer to its bounds
-// is worth more than any path of exchanges costs.
-inline constexpr std::int64_t kMaxExchangeCost = std::int64_t{1} << 42;
-
-// The cheapest thing that one node can hand to another one; of equally cheap ones that of the lowest
-// partition.
-struct Offer {
-  static constexpr std::int64_t kNone = std::numeric_limits<std::int64_t>::max();
-  std::int64_t cost = kNone;
-  std::uint32_t partition = 0;
-  friend auto operator<=>(const Offer&, const Offer&) = default;
-};
-
-// What can be handed over. Nodes are numbers from 0.
+// Describes what is transferred: a copy of a partition, or the role of its primary.
 class ExchangeModel {
  public:
   virtual ~ExchangeModel() = default;
-  // Fills the offers to those nodes that are wanted; leaves kNone where nothing can be handed over.
-  virtual void offersFrom(std::size_t node, std::span<const char> wanted, std::span<Offer> offers) const = 0;
-  // The change of cost if `from` handed its part in this partition to `to`; kNone when it cannot.
-  virtual std::int64_t price(std::uint32_t partition, std::size_t from, std::size_t to) const = 0;
-  // Hands it over and gives the change of cost. Precondition: it has a price.
-  virtual std::int64_t handOver(std::uint32_t partition, std::size_t from, std::size_t to) = 0;
-  // The nodes that have something to hand over in this partition.
-  virtual void collectGivers(std::uint32_t partition, std::vector<std::size_t>& nodes) const = 0;
+
+  // Returns the change of the total cost, or kNoTransfer if `to` cannot receive the partition.
+  virtual TransferCost cost(std::uint32_t partition, NodeNumber from, NodeNumber to) const = 0;
+  // Ranks possible transfers of equal cost. A lower value is better.
+  virtual std::int64_t tieRank(std::uint32_t partition, NodeNumber from, NodeNumber to) = 0;
+  virtual void transfer(std::uint32_t partition, NodeNumber from, NodeNumber to) = 0;
+
+  // Offers the search the cheapest transfer of one of these partitions to each other node.
+  virtual void offerTransfers(NodeNumber from, std::span<const std::uint32_t> partitions,
+                              NodePrices& prices) = 0;
+  // The solver calls this after each search, before it asks for receivers.
+  virtual void pricesChanged(const NodePrices&) {}
+  // Returns a node to which the prices admit a transfer of the partition, or kNobody.
+  virtual NodeNumber findReceiver(std::uint32_t partition, NodeNumber from, const NodePrices& prices) = 0;
 };
 
-// Ends with loads in their bounds and the cost at its minimum; where the bounds cannot be met, as near as
-// exchanges get.
-void settleLoads(ExchangeModel& model, std::vector<Load>& loads);
+// Minimizes first the total distance of the loads from their shares, and then the cost. At the start, each
+// partition must be where its cost minus the prices of its nodes is least, regardless of loads. The guessed
+// prices affect only the number of rounds.
+void settleLoads(ExchangeModel& model, std::vector<NodeLoad> loads);
 
 }  // namespace clusterkit

@@ -4,24 +4,18 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <vector>
 
+#include "placement/owner_table.hpp"
 #include "placement/placement_strategy.hpp"
 
 namespace clusterkit {
-
-using NodeNumber = std::size_t;
-inline constexpr NodeNumber kNobody = static_cast<NodeNumber>(-1);
-
-// The owners of each partition, primary first.
-using NumberedAssignment = std::vector<std::vector<NodeNumber>>;
 
 struct PlacementProblem {
   explicit PlacementProblem(const PlacementRequest& request);
 
   std::size_t nodeCount() const { return nodes.size(); }
-  std::size_t partitionCount() const { return present.size(); }
+  std::uint32_t partitionCount() const { return present.size(); }
   bool available(NodeNumber n) const {
     return nodes[n].standing == NodeStanding::Available && nodes[n].weight > 0;
   }
@@ -30,14 +24,15 @@ struct PlacementProblem {
   NodeNumber pinnedPrimary(std::size_t p) const {
     return pinOf[p] != kNobody && available(pinOf[p]) ? pinOf[p] : kNobody;
   }
-  Assignment withMembers(const NumberedAssignment& numbered) const;
+  Assignment withMembers(const OwnerTable& numbered) const;
 
-  std::vector<PlacementNode> nodes;  // by id
-  std::vector<std::size_t> zoneOf;   // zones by number, in the order of their names
-  std::size_t zoneCount = 0;
+  std::vector<PlacementNode> nodes;   // by id
+  std::vector<std::uint32_t> zoneOf;  // zones by number, in the order of their names
+  std::uint32_t zoneCount = 0;
   std::size_t availableCount = 0;
   std::size_t replicationFactor = 1;
-  NumberedAssignment present;     // owners that may keep what they have; all others are left out
+  ZonePriority zonePriority = ZonePriority::Balance;
+  OwnerTable present;             // owners that may keep what they have; all others are left out
   std::vector<NodeNumber> pinOf;  // by partition: an available node, an absent owner, or kNobody
 };
 

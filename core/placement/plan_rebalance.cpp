@@ -1,8 +1,9 @@
 #include "placement/plan_rebalance.hpp"
 
 #include <algorithm>
-#include <map>
 #include <set>
+#include <unordered_set>
+#include <utility>
 
 #include "placement/placement_problem.hpp"
 #include "placement/primaries.hpp"
@@ -23,29 +24,20 @@ Owners without(std::span<const MemberId> members, std::span<const MemberId> excl
 }
 
 // Members that are up, whether they may own partitions or are about to leave.
-std::set<MemberId> liveMembers(std::span<const PlacementNode> nodes) {
-  std::set<MemberId> live;
+std::unordered_set<MemberId> liveMembers(std::span<const PlacementNode> nodes) {
+  std::unordered_set<MemberId> live;
   for (const PlacementNode& node : nodes) {
     if (node.standing != NodeStanding::Absent) live.insert(node.member);
   }
   return live;
 }
 
-Owners liveOf(std::span<const MemberId> owners, const std::set<MemberId>& live) {
+Owners liveOf(std::span<const MemberId> owners, const std::unordered_set<MemberId>& live) {
   Owners alive;
+  alive.reserve(owners.size());
   std::copy_if(owners.begin(), owners.end(), std::back_inserter(alive),
                [&](MemberId m) { return live.contains(m); });
   return alive;
-}
-
-RebalancePlan planOf(const PartitionMap& present, const Assignment& target, const std::set<MemberId>& live) {
-  RebalancePlan plan;
-  for (std::uint32_t p = 0; p < present.partitionCount(); ++p) {
-    const auto from = present.ownersOf(PartitionId(p));
-    if (std::ranges::equal(from, target[p])) continue;
-    plan.moves.push_back({PartitionId(p), {from.begin(), from.end()}, target[p], liveOf(from, live)});
-  }
-  return plan;
 }
 
 }  // namespace
@@ -88,11 +80,12 @@ std::vector<OwnerChange> RebalancePlan::ownerChanges() const {
 RebalancePlan planRebalance(const PartitionMap& present, std::span<const PlacementNode> nodes,
                             const PlacementStrategy& strategy, std::uint32_t replicationFactor,
                             std::span<const PlacementNode> serving, ZonePriority zonePriority) {
-  const Assignment now = present.assignment();
-  const std::set<MemberId> live = liveMembers(serving.empty() ? nodes : serving);
+  Assignment now = present.assignment();
+  const std::unordered_set<MemberId> live = liveMembers(serving.empty() ? nodes : serving);
   Assignment target = strategy.assign({nodes, replicationFactor, now, zonePriority});
-  for (std::size_t p = 0; p < now.size(); ++p) {
-    const Owners holders = liveOf(now[p], live);
+  RebalancePlan plan;
+  for (std::uint32_t p = 0; p < now.size(); ++p) {
+    Owners holders = liveOf(now[p], live);
     const bool oneStays =
         std::any_of(holders.begin(), holders.end(), [&](MemberId m) { return contains(target[p], m); });
     // Make before break: the only live copies go when the new owners hold the data, with the next plan.
@@ -100,38 +93,42 @@ RebalancePlan planRebalance(const PartitionMap& present, std::span<const Placeme
     const auto firstLive =
         std::find_if(target[p].begin(), target[p].end(), [&](MemberId m) { return live.contains(m); });
     if (firstLive != target[p].end()) std::rotate(target[p].begin(), firstLive, firstLive + 1);
+    if (target[p] != now[p])
+      plan.moves.push_back({PartitionId(p), std::move(now[p]), std::move(target[p]), std::move(holders)});
   }
-  return planOf(present, target, live);
+  return plan;
 }
 
 RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const PlacementNode> nodes, Heir heir) {
-  const std::set<MemberId> live = liveMembers(nodes);
-  std::vector<std::size_t> headless;
+  const std::unordered_set<MemberId> live = liveMembers(nodes);
+  std::vector<std::uint32_t> headless;
   for (std::uint32_t p = 0; p < present.partitionCount(); ++p) {
     const auto owners = present.ownersOf(PartitionId(p));
     if (!owners.empty() && !live.contains(owners.front()) && !liveOf(owners, live).empty())
       headless.push_back(p);
   }
   if (headless.empty()) return {};  // the leader asks after every change of the map
-  const Assignment now = present.assignment();
+  Assignment now = present.assignment();
   const PlacementProblem problem({nodes, static_cast<std::uint32_t>(nodes.size()), now});
-  NumberedAssignment heirs = problem.present;
+  OwnerTable heirs = problem.present;
   if (heir == Heir::Even) choosePrimaries(problem, headless, heirs);
 
-  Assignment target = now;
-  for (const std::size_t p : headless) {
-    Owners& owners = target[p];
+  RebalancePlan plan;
+  plan.moves.reserve(headless.size());
+  for (const std::uint32_t p : headless) {
+    Owners owners = now[p];
+    Owners holders = liveOf(owners, live);
     const auto found = std::find_if(heirs[p].begin(), heirs[p].end(),
                                     [&problem](NodeNumber n) { return problem.available(n); });
     // Only nodes that are about to leave live: one of them has to serve until the next plan.
-    const MemberId primary =
-        found != heirs[p].end() ? problem.nodes[*found].member : liveOf(owners, live).front();
+    const MemberId primary = found != heirs[p].end() ? problem.nodes[*found].member : holders.front();
     const MemberId dead = owners.front();
     std::erase_if(owners, [&](MemberId m) { return m == primary || m == dead; });
     owners.insert(owners.begin(), primary);
     owners.push_back(dead);
+    plan.moves.push_back({PartitionId(p), std::move(now[p]), std::move(owners), std::move(holders)});
   }
-  return planOf(present, target, live);
+  return plan;
 }
 
 }  // namespace clusterkit

@@ -12,7 +12,7 @@ namespace clusterkit {
 // available node end up within one of its share by weight, as far as the copies allow, with as few changes to
 // present primaries as possible. `owners` is reordered: the primary to the front, the rest keeps its order. A
 // partition without an available owner keeps its order.
-void choosePrimaries(const PlacementProblem& problem, std::span<const std::size_t> partitions,
-                     NumberedAssignment& owners);
+void choosePrimaries(const PlacementProblem& problem, std::span<const std::uint32_t> partitions,
+                     OwnerTable& owners);
 
 }  // namespace clusterkit

@@ -20,16 +20,17 @@ struct Candidate {
 
 Assignment RendezvousStrategy::assign(const PlacementRequest& request) const {
   const PlacementProblem problem(request);
-  NumberedAssignment owners(problem.partitionCount());
+  OwnerTable owners(problem.partitionCount(), problem.replicationFactor);
+  std::vector<NodeNumber> chosen;
   std::vector<Candidate> candidates;
   std::string text;
-  for (std::size_t p = 0; p < owners.size(); ++p) {
+  for (std::uint32_t p = 0; p < owners.size(); ++p) {
     candidates.clear();
-    text = toString(PartitionId(static_cast<std::uint32_t>(p)));
+    chosen.clear();
+    text = toString(PartitionId(p));
     const std::size_t prefix = text.size();
     for (NodeNumber n = 0; n < problem.nodeCount(); ++n) {
-      const auto& present = problem.present[p];
-      const bool keeps = problem.absent(n) && std::find(present.begin(), present.end(), n) != present.end();
+      const bool keeps = problem.absent(n) && problem.present.contains(p, n);
       if (!problem.available(n) && !keeps) continue;
       text.resize(prefix);
       text += problem.nodes[n].id;
@@ -40,14 +41,15 @@ Assignment RendezvousStrategy::assign(const PlacementRequest& request) const {
     std::partial_sort(candidates.begin(), end, candidates.end());
     std::stable_partition(candidates.begin(), end,
                           [&](const Candidate& c) { return problem.available(c.node); });
-    for (auto c = candidates.begin(); c != end; ++c) owners[p].push_back(c->node);
+    for (auto c = candidates.begin(); c != end; ++c) chosen.push_back(c->node);
     if (const NodeNumber pin = problem.pinnedPrimary(p); pin != kNobody) {
-      std::erase(owners[p], pin);
-      owners[p].insert(owners[p].begin(), pin);
-      owners[p].resize(wanted);
-    } else if (problem.pinOf[p] != kNobody && std::ranges::count(owners[p], problem.pinOf[p]) == 0) {
-      owners[p].back() = problem.pinOf[p];  // it is absent, and keeps its copy
+      std::erase(chosen, pin);
+      chosen.insert(chosen.begin(), pin);
+      chosen.resize(wanted);
+    } else if (problem.pinOf[p] != kNobody && std::ranges::count(chosen, problem.pinOf[p]) == 0) {
+      chosen.back() = problem.pinOf[p];  // it is absent, and keeps its copy
     }
+    for (const NodeNumber n : chosen) owners.append(p, n);
   }
   return problem.withMembers(owners);
 }

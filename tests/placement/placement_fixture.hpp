@@ -23,6 +23,12 @@ inline std::vector<PlacementNode> nodes(std::uint64_t count) {
   return all;
 }
 
+inline PartitionMap mapOf(const Assignment& assignment) {
+  std::vector<PartitionMap::Entry> entries;
+  for (const Owners& owners : assignment) entries.push_back({owners, Epoch(1)});
+  return {entries, Epoch(1)};
+}
+
 struct Range {
   std::int64_t least = 0, most = 0;
 };
@@ -34,7 +40,7 @@ class PlacedCluster {
 
   // Plans for the nodes as they are now and applies the plan.
   RebalancePlan rebalance() {
-    const RebalancePlan plan = planRebalance(map, members, *strategy_, replicationFactor_);
+    const RebalancePlan plan = planRebalance(map, members, *strategy_, replicationFactor_, {}, zonePriority);
     map = map.withOwners(plan.ownerChanges());
     return plan;
   }
@@ -96,6 +102,7 @@ class PlacedCluster {
 
   std::vector<PlacementNode> members;
   PartitionMap map;
+  ZonePriority zonePriority = ZonePriority::Balance;
 
  private:
   std::uint32_t replicationFactor_;

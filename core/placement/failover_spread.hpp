@@ -1,0 +1,50 @@
+// Counts how often each pair of nodes owns a partition together, and in which roles. The planner breaks ties
+// with it, so that the failure of a node burdens all others by their weights.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "placement/placement_problem.hpp"
+
+namespace clusterkit {
+
+// The primary of a partition and its first two replicas. Missing owners are kNobody.
+struct Succession {
+  NodeNumber primary = kNobody, first = kNobody, second = kNobody;
+};
+
+// Returns the succession if `primary` leads, and the other owners keep their order.
+inline Succession successionOf(std::span<const NodeNumber> owners, NodeNumber primary) {
+  Succession result{primary};
+  for (const NodeNumber n : owners)
+    if (n != primary && result.second == kNobody)
+      (result.first == kNobody ? result.first : result.second) = n;
+  return result;
+}
+
+// In a cluster of several hundred nodes it counts nothing, and every rank is 0. Chance alone spreads the pairs
+// there, and the counters would grow with the square of the nodes.
+class FailoverSpread {
+ public:
+  explicit FailoverSpread(const PlacementProblem& problem);
+
+  bool enabled() const { return !pairs_.empty(); }
+  void add(Succession owners) { count(owners, 1); }
+  // Returns the rank of the change: the lower, the more even the spread. Its magnitude is below 2^42.
+  std::int64_t replace(Succession before, Succession after);
+  // Returns what replace() would, and leaves the counts as they were.
+  std::int64_t rank(Succession before, Succession after);
+
+ private:
+  struct Pair {
+    std::int32_t firstReplica = 0, replica = 0, together = 0;
+  };
+
+  std::int64_t count(Succession owners, std::int32_t step);
+
+  std::vector<std::int64_t> burdens_;  // This is the inverse of each node's weight.
+  std::vector<Pair> pairs_;
+};
+
+}  // namespace clusterkit
