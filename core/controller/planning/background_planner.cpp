@@ -37,8 +37,9 @@ BackgroundPlanner::Request& BackgroundPlanner::requestFor(PlanInput input) {
 }
 
 void BackgroundPlanner::compute(const PlanInput& input) {
-  const auto plan = std::make_shared<RebalancePlan>();
-  background_.run([plan, input] { *plan = computePlan(input); }, [this, plan] { finish(plan); });
+  const auto plan = std::make_shared<std::shared_ptr<const RebalancePlan>>();
+  background_.run([plan, input, plans = cache_] { *plan = plans->get(input); },
+                  [this, plan] { finish(*plan); });
 }
 
 void BackgroundPlanner::finish(const std::shared_ptr<const RebalancePlan>& plan) {

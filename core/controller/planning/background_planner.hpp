@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/unique_function.hpp"
-#include "controller/planning/plan_input.hpp"
+#include "controller/planning/plan_cache.hpp"
 #include "runtime/background_work.hpp"
 
 namespace clusterkit {
@@ -30,6 +30,8 @@ class BackgroundPlanner {
   void get(PlanInput input, Planned planned);
   // Returns the number of get() calls that wait for a computation.
   std::size_t waiting() const;
+  // Returns the cache that all computations go through. Any thread may use it while this object exists.
+  PlanCache& cache() const { return *cache_; }
 
  private:
   struct Request {
@@ -41,6 +43,8 @@ class BackgroundPlanner {
   void compute(const PlanInput& input);
   void finish(const std::shared_ptr<const RebalancePlan>& plan);
 
+  // A computation shares the cache, because it may outlive this object.
+  const std::shared_ptr<PlanCache> cache_ = std::make_shared<PlanCache>();
   BackgroundWork background_;
   LoopMailbox mailbox_;
   Task onPlan_;
