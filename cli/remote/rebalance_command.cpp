@@ -4,6 +4,7 @@
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
+#include "diagnosis/placement_check.hpp"
 #include "http/client/error_response.hpp"
 
 namespace clusterkit::cli {
@@ -24,10 +25,14 @@ std::string causeOf(const JsonBody& rebalance) {
 void printRebalance(const Session& session, const std::string& body) {
   const auto answer = shownUnlessForPeople(session, body);
   if (!answer) return;
+  if (const std::string wait = diagnosis::describeMassFailure(*answer); !wait.empty())
+    session.out.line({wait, Tone::Warning});
   if (const auto present = answer->object("rebalance")) {
     session.out.spans({"rebalance " + cell(*present, "plan") + " is ", stateSpan(cell(*answer, "state")),
                        ": " + movedIn(*present) + "; it began ", timeSpan(cell(*present, "started_at")),
                        " (" + causeOf(*present) + ")"});
+    if (const std::string wait = diagnosis::describeAwaitedSink(*answer); !wait.empty())
+      session.out.line("it " + wait);
     Table handoffs({"PARTITION", "NEW OWNERS", "WAITS FOR THE COPY OF"});
     for (const JsonBody& one : present->objects("handoffs"))
       handoffs.add({cell(one, "partition"), listCell(one, "target"), listCell(one, "waiting")});
@@ -48,6 +53,8 @@ std::optional<Standing> standingOfRebalance(const http::ClientAnswer& response) 
   std::string text = movedIn(*present);
   if (answer.text("state") == "paused")
     text += ", paused";
+  else if (answer.has("awaited_sink"))
+    text += ", " + diagnosis::describeAwaitedSink(answer);
   else if (const auto handoffs = present->objects("handoffs"); !handoffs.empty())
     text +=
         ", " + cell(handoffs.front(), "partition") + " waits for " + listCell(handoffs.front(), "waiting");

@@ -247,4 +247,11 @@ std::vector<HeldNode> Controller::heldNodes(Now now) const {
   return nodes;
 }
 
+std::optional<MassFailure> Controller::massFailure(Now now) const {
+  if (!leads_ || !rebalancer_.isBraking(now.steady)) return std::nullopt;
+  const MassFailureBrake& brake = rebalancer_.brake();
+  return MassFailure{{brake.held().begin(), brake.held().end()},
+                     std::chrono::round<std::chrono::seconds>(now.wall + (brake.until() - now.steady))};
+}
+
 }  // namespace clusterkit

@@ -82,6 +82,8 @@ class Controller {
   void onIndirectAnswer(MemberId target, MemberId via, std::uint64_t seq, Reachability result, Now now);
   void onProposalDone(ProposalId id, ProposalResult result, Now now);
   void onVoterChangeDone(ProposalResult result, Now now);
+  // Tells how far the hook sinks let a rebalance go. Without a call in this term there is no limit.
+  void onSinkPace(const SinkPace& pace) { rebalancer_.setPace(pace); }
   Actions onTick(Now now);
 
   // For the API of the leader. Pause, resume, cancel, drain and remove are commands that anybody may propose.
@@ -96,6 +98,8 @@ class Controller {
   std::string whyNotTransfer(MemberId to) const { return clusterkit::whyNotTransfer(to, consensus_, state_); }
   // Nodes that get nothing new for a while: they went down too often.
   std::vector<HeldNode> heldNodes(Now now) const;
+  // Returns the nodes whose copies the brake keeps from being replaced, or nothing.
+  std::optional<MassFailure> massFailure(Now now) const;
   // Whether a return of this node is to order no copies (RejoinNode::heldBack).
   bool holdsBackReturn(MemberId node, Now now) const;
   // The beginning of time when nothing is known of the node.
@@ -125,7 +129,7 @@ class Controller {
   bool awaitsDown() const;
   std::optional<CommandBody> nextStatusChange(Now now) const;
   std::optional<CommandBody> statusChangeFor(const NodeRecord& node, Now now) const;
-  SetNodeStatus declareDown(const NodeRecord& node, Now now) const;
+  RebalancePlan planFailover(const NodeRecord& node, Now now) const;
   bool mayBecomeActive(const NodeRecord& node) const;
   bool hasLeft(const NodeRecord& node) const;
   bool isSameRun(const NodeRecord& node) const;

@@ -20,25 +20,26 @@ void Controller::declareDowns(Now now, Actions& actions) {
                 [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
   const bool onAnyMap = state_.level >= 2;
   const auto isBusy = [](const auto& item) { return item.second.busy; };
-  std::optional<SetNodeStatus> planned;  // has the promotions for all dead nodes
+  // One plan covers all dead nodes. Its promotions are listed by the node whose command carries them.
+  bool planned = false;
+  std::map<MemberId, std::vector<OwnerChange>> promotions;
   for (const auto& entry : state_.nodes) {
     const NodeRecord& node = *entry.value;
     if (!isDead(&node)) continue;
     const MemberId member = node.spec.member;
     Lane& lane = downLanes_[member];
     if (!lane.ready(now.steady) || (!onAnyMap && std::ranges::any_of(downLanes_, isBusy))) continue;
-    if (!planned) planned = declareDown(node, now);
+    if (!std::exchange(planned, true))
+      for (Move& move : planFailover(node, now).moves)
+        promotions[onAnyMap ? move.from.front() : member].push_back({move.partition, std::move(move.to)});
     SetNodeStatus down{member,
                        node.incarnation,
                        NodeStatus::Down,
                        lastSeenAt(member, now),
-                       planned->promotions,
-                       planned->mapEpoch,
+                       std::move(promotions[member]),
+                       state_.mapEpoch(),
                        onAnyMap};
-    const auto isOfAnother = [&](const OwnerChange& change) {
-      return state_.partitions->primaryOf(change.partition) != member;
-    };
-    if (onAnyMap) std::erase_if(down.promotions, isOfAnother);
+    trimToOneEntry(down.promotions);  // The rebalancer promotes the rest.
     // Reports of handoffs would get the command refused again. Without promotions it has no guard, and the
     // rebalancer makes up for them.
     const bool wasRefused = lane.notBefore != MonotonicTime();
@@ -90,7 +91,7 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
   return std::nullopt;
 }
 
-SetNodeStatus Controller::declareDown(const NodeRecord& node, Now now) const {
+RebalancePlan Controller::planFailover(const NodeRecord& node, Now now) const {
   const std::vector<MemberId> failing = nodesFailing(state_, followed(state_));
   std::vector<PlacementNode> nodes;
   for (const auto& entry : state_.nodes) {
@@ -104,10 +105,7 @@ SetNodeStatus Controller::declareDown(const NodeRecord& node, Now now) const {
                                            : NodeStanding::Available;
     nodes.push_back({other.spec.member, other.spec.id, other.spec.zone, other.spec.weight, standing});
   }
-  const RebalancePlan plan = promoteReplicas(*state_.partitions, nodes, heirOf(state_));
-  const MemberId member = node.spec.member;
-  return {member,           node.incarnation, NodeStatus::Down, lastSeenAt(member, now), plan.ownerChanges(),
-          state_.mapEpoch()};
+  return promoteReplicas(*state_.partitions, nodes, rebalancer_.heirAmong(state_, nodes, now.steady));
 }
 
 // The log of a learner has to be nearly complete before its node takes partitions over.
@@ -121,7 +119,7 @@ bool Controller::hasLeft(const NodeRecord& node) const {
   const MemberId id = node.spec.member;
   const ConsensusMember* member = consensus_.find(id);
   if (id == self_.member || (member && member->vote == Vote::Voter)) return false;
-  return !state_.partitions->ownsAny(id);
+  return !rebalancer_.ownsAny(id);
 }
 
 bool Controller::isSameRun(const NodeRecord& node) const {

@@ -23,6 +23,10 @@ constexpr Duration kProgressPoll = 500ms;
 constexpr Duration kProgressSlack = 100ms;  // the heartbeats of consensus turn the loop more often than that
 constexpr Duration kMoment = 300ms;  // in which a follower that keeps up gets what was committed before it
 
+bool probesRarely(const ControllerOptions& options) {
+  return options.healthChecks == HealthChecks::Disabled || options.health.interval > SinkWatch::kInterval;
+}
+
 ProposalResult resultOf(const WriteResult& result) {
   switch (result.fate) {
     case WriteResult::Fate::Applied:
@@ -39,6 +43,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
     : parts_(parts),
       probeTimeout_(options.health.timeout),
       betweenTicks_(betweenTicks(options.health)),
+      probesRarely_(probesRarely(options)),
       founding_(std::move(founding)),
       planner_(parts.loop, parts.planner,
                [this] {
@@ -61,11 +66,12 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
             return controller_.whyNotTransfer(to);
           }),
       valueExpiry_(parts.loop, parts.coordinator),
-      news_(parts.loop, parts.coordinator, [this] { return controller_.heldNodes(now()); }),
+      news_(parts.loop, parts.coordinator, [this](NodeConditions& news) { addDecisions(news); }),
       probes_(parts.loop, parts.coordinator.peers(), news_, probeTimeout_,
               [this](MemberId node, const ProbeAnswer& answer) {
                 news_.answered(node, answer);
                 if (!controller_.leads()) return;
+                if (sinks_) sinks_->onAnswer(node, answer);
                 controller_.onProbeAnswered(node, answer.sequence, answer.boot, now());
                 wake();
               }),
@@ -83,6 +89,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
 void LeaderDuties::configure(const ControllerOptions& options) {
   probeTimeout_ = options.health.timeout;
   betweenTicks_ = betweenTicks(options.health);
+  probesRarely_ = probesRarely(options);
   probes_.setTimeout(probeTimeout_);
   controller_.configure(options, now());
   wake();
@@ -156,6 +163,7 @@ void LeaderDuties::inOffice() {
   const Result<ConsensusStatus> status = parts_.consensus.status();
   if (!status) return retryInThisTerm(&LeaderDuties::inOffice);
   controller_.onBecomeLeader(parts_.coordinator.current(), consensusView(status.value()), heardAt_, now());
+  sinks_.emplace(parts_.log, parts_.coordinator, news_);
   leases_.emplace(parts_.loop, parts_.log, parts_.coordinator, sessionKeeper_, valueExpiry_);
   wake();
 }
@@ -164,6 +172,8 @@ void LeaderDuties::leaveOffice() {
   controller_.onStepDown();
   news_.leaveOffice();
   leases_.reset();
+  sinks_.reset();
+  braking_ = false;
   lastVoterReason_.clear();
   earlierCommit_ = sampledCommit_ = std::nullopt;
   nextSample_ = {};
@@ -246,7 +256,10 @@ void LeaderDuties::tick() {
     endManual(Failure{Status::Timeout, "no rebalance by hand was started in time"});
   }
   const auto view = lookAtConsensus();
-  if (!view) return;
+  if (!view || !sinks_) return;
+  if (probesRarely_) sinks_->poll();
+  sinks_->update();
+  if (sinks_) controller_.onSinkPace(sinks_->pace());
   carryOut(controller_.onTick(now()));
   if (!controller_.leads()) return;
   const MonotonicTime present = parts_.loop.now();
@@ -268,6 +281,16 @@ void LeaderDuties::carryOut(Actions actions) {
   if (actions.nextWake != MonotonicTime::max())
     nextTick_.startNoLaterThan(std::max(actions.nextWake, parts_.loop.now() + betweenTicks_));
   if (actions.voterChange && *actions.voterChange) change(*actions.voterChange);
+}
+
+void LeaderDuties::addDecisions(NodeConditions& news) {
+  news.heldBack = controller_.heldNodes(now());
+  news.massFailure = controller_.massFailure(now());
+  if (sinks_) news.awaitedSink = sinks_->pace().awaited;
+  if (news.massFailure && !braking_)
+    parts_.log.warn("mass_failure", {{"nodes", news.massFailure->nodes.size()},
+                                     {"until", rfc3339Seconds(news.massFailure->until)}});
+  braking_ = news.massFailure.has_value();
 }
 
 void LeaderDuties::logVoterReason(bool changes) {

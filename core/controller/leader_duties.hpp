@@ -12,6 +12,7 @@
 #include "controller/leader_gate.hpp"
 #include "controller/planning/background_planner.hpp"
 #include "controller/probes/probe_responder.hpp"
+#include "controller/probes/sink_watch.hpp"
 #include "controller/term_leases.hpp"
 #include "runtime/timer.hpp"
 
@@ -41,6 +42,8 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void setFoundingId(ClusterId cluster) { founding_.facts.id = cluster; }
   // Hears what the leader knows of the nodes, whoever leads.
   void onNews(ProbePayload::Listener listener) { news_.onNews(std::move(listener)); }
+  // Sets the source of this node's sink progress, which paces rebalances under any leader.
+  void readSinksFrom(ProbePayload::SinkReader sinks) { news_.readSinksFrom(std::move(sinks)); }
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role role, Term term, MemberId leader) override;
@@ -78,6 +81,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void propose(Proposal proposal);
   void change(const VoterChange& change);
   void logVoterReason(bool changes);
+  void addDecisions(NodeConditions& news);
   void logLink(const LinkChange& link);
 
   ConsensusView consensusView(const ConsensusStatus& status);
@@ -96,6 +100,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   Parts parts_;
   Duration probeTimeout_;
   Duration betweenTicks_;
+  bool probesRarely_;
   Founding founding_;
   BackgroundPlanner planner_;
   Controller controller_;
@@ -105,6 +110,8 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   std::optional<TermLeases> leases_;  // in office
   ProbePayload news_;
   ProbeResponder probes_;
+  std::optional<SinkWatch> sinks_;        // in office
+  bool braking_ = false;                  // as last logged
   Term term_;                             // in which this node leads; 0: it does not
   std::optional<MonotonicTime> heardAt_;  // when it last heard a leader before that
   std::vector<Member> members_;

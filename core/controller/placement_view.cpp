@@ -101,13 +101,16 @@ std::optional<NodeStanding> standingOf(const NodeRecord& node, const Absences& a
 }  // namespace
 
 std::vector<PlacementNode> placementNodes(const ClusterState& state, const Absences& absences,
-                                          const FlapDamping& damping, Duration grace, MonotonicTime now) {
+                                          const FlapDamping& damping, Duration grace, MonotonicTime now,
+                                          const std::set<MemberId>& braked) {
   std::map<NodeId, std::vector<PartitionId>> pins;
   for (const auto& entry : state.pins) pins[entry.value.node].push_back(entry.value.partition);
   std::vector<PlacementNode> nodes;
   for (const auto& entry : state.nodes) {
     const NodeSpec& spec = entry.value->spec;
-    const auto standing = standingOf(*entry.value, absences, damping, grace, now);
+    const auto standing = braked.contains(spec.member)
+                              ? NodeStanding::Absent
+                              : standingOf(*entry.value, absences, damping, grace, now);
     if (standing) nodes.push_back({spec.member, spec.id, spec.zone, spec.weight, *standing, pins[spec.id]});
   }
   const auto isWell = [](const PlacementNode& node) {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "cluster/model/state.hpp"
@@ -37,9 +38,10 @@ std::vector<MemberId> nodesFailing(const ClusterState& state, const std::string&
 
 // Active: may own. Draining, or with an application that fails for longer than `grace`: gives away. Joining, held back for
 // flapping, or failing or away but not for long: keeps what it has. Away for longer than `grace`: not listed. A suspect
-// counts as what it was before.
+// counts as what it was before. The nodes in `braked` are down, and keep what they have even after `grace`.
 std::vector<PlacementNode> placementNodes(const ClusterState& state, const Absences& absences,
-                                          const FlapDamping& damping, Duration grace, MonotonicTime now);
+                                          const FlapDamping& damping, Duration grace, MonotonicTime now,
+                                          const std::set<MemberId>& braked = {});
 
 // Without hand-overs nobody knows who has everything: most likely who has been an owner for longest.
 inline Heir heirOf(const ClusterState& state) { return movesAtOnce(state) ? Heir::First : Heir::Even; }

@@ -1,6 +1,7 @@
 #include "controller/rebalancer.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 
 #include "controller/cancellation.hpp"
 #include "controller/first_policy.hpp"
@@ -12,6 +13,8 @@ namespace {
 // A stream of changes, or a node that does not get on with joining, holds a rebalance up no longer than this
 // many delays.
 constexpr int kMaxDelays = 5;
+// The search for a move that can begin yields the loop for this long.
+constexpr Duration kSelectionPause = std::chrono::milliseconds(20);
 
 // Such a plan starts at once. One that only changes primaries waits for their nodes (primary_return.hpp).
 bool movesCopies(const RebalancePlan& plan) {
@@ -25,24 +28,21 @@ struct Cause {
 };
 
 // What made the plan necessary, as far as the map itself tells; so every leader names the same cause.
-Cause causeOf(const ClusterState& state, const RebalancePlan& plan, std::span<const PlacementNode> nodes) {
-  std::vector<MemberId> owners;
-  for (const Owners& some : state.partitions->assignment())
-    owners.insert(owners.end(), some.begin(), some.end());
-  std::sort(owners.begin(), owners.end());
-  const auto ownsSomething = [&](MemberId m) { return std::binary_search(owners.begin(), owners.end(), m); };
+Cause causeOf(const ClusterState& state, const RebalancePlan& plan, std::span<const PlacementNode> nodes,
+              const Ownership& ownership) {
+  std::unordered_map<std::uint64_t, NodeStanding> standings;
   for (const PlacementNode& node : nodes) {
     const bool may = node.standing == NodeStanding::Available && node.weight > 0;
-    if (may && !ownsSomething(node.member)) return {RebalanceTrigger::NodeJoin, node.id};
+    if (may && !ownership.copies().contains(node.member)) return {RebalanceTrigger::NodeJoin, node.id};
+    standings.emplace(node.member.value, node.standing);
   }
   // The only copy stays until there is another one, so a node that leaves may lose nothing yet.
   for (const Move& move : plan.moves) {
     for (const MemberId member : move.from) {
-      const auto listed = std::find_if(nodes.begin(), nodes.end(),
-                                       [&](const PlacementNode& n) { return n.member == member; });
+      const auto listed = standings.find(member.value);
       const bool goes = std::find(move.to.begin(), move.to.end(), member) == move.to.end();
-      if (listed == nodes.end() || listed->standing == NodeStanding::Leaving ||
-          (goes && listed->standing != NodeStanding::Available)) {
+      if (listed == standings.end() || listed->second == NodeStanding::Leaving ||
+          (goes && listed->second != NodeStanding::Available)) {
         return {RebalanceTrigger::NodeLeave, NodeId(state.nodeIdOf(member))};
       }
     }
@@ -64,31 +64,6 @@ Cause causeOf(const ClusterState& state, const RebalancePlan& plan, std::span<co
   return leftNoCopies ? Cause{} : Cause{before.trigger, before.triggerNode};
 }
 
-bool isNewOwner(const ClusterState& state, PartitionId partition, MemberId member) {
-  return !state.partitions->owns(member, partition);
-}
-
-// A suspect recovers or goes down soon, and then the state drops its moves; a node that is drained never
-// takes them.
-enum class Readiness : std::uint8_t { Ready, Wait, Never };
-
-Readiness readinessOf(const ClusterState& state, PartitionId partition, const Owners& target) {
-  Readiness worst = Readiness::Ready;
-  for (const MemberId member : target) {
-    const NodeRecord* node = state.findNode(member);
-    if (!node || isPlaceable(node->status) || !isNewOwner(state, partition, member)) continue;
-    worst = std::max(worst, node->drainRequested ? Readiness::Never : Readiness::Wait);
-  }
-  return worst;
-}
-
-bool planIsObsolete(const ClusterState& state) {
-  for (const auto& entry : state.pendingMoves) {
-    if (readinessOf(state, entry.value.partition, entry.value.owners) == Readiness::Never) return true;
-  }
-  return false;
-}
-
 bool hasStatus(const ClusterState& state, NodeStatus status) {
   for (const auto& entry : state.nodes) {
     if (entry.value->status == status) return true;
@@ -96,50 +71,16 @@ bool hasStatus(const ClusterState& state, NodeStatus status) {
   return false;
 }
 
-// How many moves each node takes part in.
-class Business {
- public:
-  explicit Business(std::uint32_t limit) : limit_(limit) {}
-
-  void add(const std::vector<MemberId>& participants) {
-    for (const MemberId member : participants) ++moves_[member];
-  }
-  bool allows(const std::vector<MemberId>& participants) const {
-    return std::none_of(participants.begin(), participants.end(), [&](MemberId member) {
-      const auto found = moves_.find(member);
-      return found != moves_.end() && found->second >= limit_;
-    });
-  }
-
- private:
-  std::uint32_t limit_;
-  std::map<MemberId, std::uint32_t> moves_;
-};
-
-// The nodes that copy, and the one that is copied from. Moves of roles alone are free.
-std::vector<MemberId> participantsOf(const ClusterState& state, PartitionId partition, const Owners& target) {
-  const auto present = state.partitions->ownersOf(partition);
-  std::vector<MemberId> participants;
-  for (const MemberId member : target) {
-    if (isNewOwner(state, partition, member)) participants.push_back(member);
-  }
-  if (participants.empty()) return participants;
-  for (const MemberId member : present) {
-    const NodeRecord* node = state.findNode(member);
-    if (!node || !isLive(node->status)) continue;
-    participants.push_back(member);
-    break;
-  }
-  return participants;
+bool hasNothingToCopy(const ClusterState& state, const Move& move) {
+  if (!tracksStores(state) || move.from.empty()) return false;
+  const CopiesRecord* copies = state.copies.find(BigEndianKey(move.partition));
+  return copies != nullptr && copies->whole.empty();
 }
 
 }  // namespace
 
 RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan) {
-  if (!tracksStores(state)) return plan;
-  std::erase_if(plan.moves, [&state](const Move& move) {
-    return !move.from.empty() && state.copiesOf(move.partition).whole().empty();
-  });
+  std::erase_if(plan.moves, [&state](const Move& move) { return hasNothingToCopy(state, move); });
   return plan;
 }
 
@@ -167,16 +108,19 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   if (state.rebalancePolicy) policy_ = *state.rebalancePolicy;
   absences_.observe(state, policy_.follow, now);
   noteCancellation(state);
-  Basis basis{placementNodes(state, absences_, damping, policy_.grace, now), state.facts->replicationFactor,
-              lastPinOf(state)};
+  ownership_.count(state);
+  brake_.observe(state, ownership_.copies(), now);
+  Basis basis{placementNodes(state, absences_, damping, policy_.grace, now, brake_.held()),
+              state.facts->replicationFactor, lastPinOf(state), zonePriorityOf(state)};
   primaries_.observe(state, basis.nodes, now);
-  nothingToBegin_ = false;
+  selection_.observe(state);
   serving_ = servingOf(state, basis);
   Basis heirs = serving_;
   for (PlacementNode& node : heirs.nodes)
     if (absences_.fails(node.member)) node.standing = NodeStanding::Absent;
   if (!(heirs_ == heirs)) promotedAtEpoch_.reset();
   heirs_ = std::move(heirs);
+  ownership_.findHeadless(state, heirs_.nodes);
   if (!basis_ || !(*basis_ == basis)) {
     // What an operator cancelled stays cancelled until something changes, also under the next leader.
     if (doneAtEpoch_ || cancelledPlan_ || !basis_) firstChangeAt_ = now;
@@ -186,16 +130,27 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
     promotedAtEpoch_.reset();
     basis_ = std::move(basis);
   }
-  staleAt_ = std::min(absences_.nextOverdue(policy_.grace, now), damping.nextRelease(now));
+  staleAt_ = std::min({absences_.nextOverdue(policy_.grace, now), damping.nextRelease(now), brake_.until()});
 
-  std::map<PartitionId, RunningHandoff> running;
-  for (const auto& entry : state.handoffs) {
-    const Handoff& handoff = entry.value;
-    const auto known = handoffs_.find(handoff.partition);
-    const bool same = known != handoffs_.end() && known->second.id == handoff.id;
-    running.emplace(handoff.partition, same ? known->second : RunningHandoff{handoff.id, now});
-  }
-  handoffs_ = std::move(running);
+  using Entry = PersistentMap<Handoff>::Entry;
+  state.handoffs.forEachChangeSince(seenHandoffs_, [&](const Entry* before, const Entry* after) {
+    if (after == nullptr)
+      handoffs_.erase(before->value.partition);
+    else if (before == nullptr || before->value.id != after->value.id)
+      handoffs_[after->value.partition] = now;
+  });
+  seenHandoffs_ = state.handoffs;
+}
+
+bool Rebalancer::isBraking(MonotonicTime now) const {
+  return std::ranges::any_of(brake_.held(),
+                             [&](MemberId member) { return absences_.overdue(member, policy_.grace, now); });
+}
+
+// The order of the owners stops mattering once every survivor has had the time to finish its copies.
+Heir Rebalancer::heirAmong(const ClusterState& state, std::span<const PlacementNode> nodes,
+                           MonotonicTime now) const {
+  return !pace_.behind && primaries_.trustsAll(state, nodes, now) ? Heir::Even : heirOf(state);
 }
 
 void Rebalancer::noteCancellation(const ClusterState& state) {
@@ -204,21 +159,32 @@ void Rebalancer::noteCancellation(const ClusterState& state) {
   lastFinished_ = last->rebalance.plan;
   cancelledPlan_.reset();
   const bool byOperator = last->outcome == RebalanceOutcome::Cancelled && lastFinished_ != abandonedPlan_;
+  if (byOperator) manualContinues_ = false;
   if (byOperator && (basis_ || !hasChangedSince(state, *last))) cancelledPlan_ = lastFinished_;
 }
 
 std::optional<CommandBody> Rebalancer::next(const ClusterState& state, const FlapDamping& damping,
                                             MonotonicTime now) {
   if (!state.exists() || now < notBefore_) return std::nullopt;
+  if (manualRequested_ && !state.rebalance && isBraking(now)) {
+    brake_.release();
+    observe(state, damping, now);
+  }
   if (auto command = nextUrgent(state, damping, now)) return command;
-  return state.rebalance ? advance(state, now) : start(state, now);
+  if (state.rebalance) return advance(state, now);
+  const bool manual = manualRequested_ || manualContinues_;
+  std::optional<StartRebalance> command = start(state, now);
+  if (!command) return std::nullopt;
+  // The next plan makes the moves that do not fit.
+  manualContinues_ = trimToOneEntry(command->moves) && manual;
+  return *std::move(command);
 }
 
 std::optional<CommandBody> Rebalancer::nextUrgent(const ClusterState& state, const FlapDamping& damping,
                                                   MonotonicTime now) {
   if (!state.exists() || now < notBefore_) return std::nullopt;
   if (now >= staleAt_) observe(state, damping, now);
-  return promote(state);
+  return promote(state, now);
 }
 
 void Rebalancer::failed(MonotonicTime now) {
@@ -228,77 +194,66 @@ void Rebalancer::failed(MonotonicTime now) {
 }
 
 // The safety net under SetNodeStatus, which promotes in the same step whenever its guard holds.
-std::optional<CommandBody> Rebalancer::promote(const ClusterState& state) {
-  if (promotedAtEpoch_ == state.mapEpoch()) return std::nullopt;
+std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, MonotonicTime now) {
+  if (!ownership_.needsPromotion() || promotedAtEpoch_ == state.mapEpoch()) return std::nullopt;
   promotedAtEpoch_ = state.mapEpoch();
-  RebalancePlan plan = promoteReplicas(*state.partitions, heirs_.nodes, heirOf(state));
+  RebalancePlan plan = promoteReplicas(*state.partitions, heirs_.nodes, heirAmong(state, heirs_.nodes, now));
   // With handoff = safe a live owner may still copy.
   std::erase_if(plan.moves,
                 [&state](const Move& move) { return !state.holdsLiveCopy(move.to.front(), move.partition); });
   if (plan.empty()) return std::nullopt;
-  return PromoteReplicas{state.mapEpoch(), plan.ownerChanges()};
+  PromoteReplicas command{state.mapEpoch(), plan.ownerChanges()};
+  trimToOneEntry(command.changes);
+  return command;
 }
 
 std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, MonotonicTime now) {
   manualRequested_ = false;
   const Rebalance& running = *state.rebalance;
   std::vector<PartitionId> overdue;
-  for (const auto& [partition, handoff] : handoffs_) {
+  for (const auto& [partition, since] : handoffs_) {
     // With handoff = safe the next plan would wait for the same copy, unless something else is to be done meanwhile.
-    const bool inTheWay = !isSafe(state) || !state.pendingMoves.empty() || lastChangeAt_ > handoff.since;
-    if (inTheWay && now - handoff.since >= policy_.handoffTimeout) overdue.push_back(partition);
+    const bool inTheWay = !isSafe(state) || !state.pendingMoves.empty() || lastChangeAt_ > since;
+    if (inTheWay && now - since >= policy_.handoffTimeout) overdue.push_back(partition);
+    if (overdue.size() == kMaxMovesPerEntry) break;
   }
   if (!overdue.empty()) return FinishHandoffs{running.plan, std::move(overdue)};
-  if (running.phase == RebalancePhase::Paused || nothingToBegin_) return std::nullopt;
-  if (planIsObsolete(state)) {
+  if (running.phase == RebalancePhase::Paused) return std::nullopt;
+  MoveSelection::Choice choice = selection_.next(state, policy_.maxMoves, pace_.maxMoves);
+  if (choice.obsolete) {
     abandonedPlan_ = running.plan;
     return ControlRebalance{running.plan, ControlRebalance::Action::Cancel};
   }
-  std::vector<PartitionId> moves = movesToBegin(state);
-  nothingToBegin_ = moves.empty();
-  if (nothingToBegin_) return std::nullopt;
-  return BeginMoves{running.plan, std::move(moves)};
+  if (!choice.moves.empty()) return BeginMoves{running.plan, std::move(choice.moves)};
+  if (pace_.maxMoves > 0 && selection_.hasUnseen()) selectAt_ = now + kSelectionPause;
+  return std::nullopt;
 }
 
-std::vector<PartitionId> Rebalancer::movesToBegin(const ClusterState& state) const {
-  Business business(policy_.maxMoves);
-  for (const auto& entry : state.handoffs) {
-    business.add(isSafe(state) ? entry.value.waiting
-                               : participantsOf(state, entry.value.partition, entry.value.target));
-  }
-  std::vector<PartitionId> chosen;
-  for (const auto& entry : state.pendingMoves) {
-    const auto& [partition, owners] = entry.value;
-    const auto participants = participantsOf(state, partition, owners);
-    if (readinessOf(state, partition, owners) != Readiness::Ready || !business.allows(participants)) continue;
-    business.add(participants);
-    chosen.push_back(partition);
-  }
-  return chosen;
-}
-
-std::optional<CommandBody> Rebalancer::start(const ClusterState& state, MonotonicTime now) {
+std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, MonotonicTime now) {
   if (lacksPolicy(state)) return std::nullopt;  // it is under way and says how
-  const bool manual = manualRequested_;
+  const bool manual = manualRequested_ || manualContinues_;
   if (!manual) {
     if (cancelledPlan_ || !settled(state, now)) return std::nullopt;
     if (doneAtEpoch_ == state.mapEpoch()) return primaries_.next(state, now);
   }
   const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
   if (!strategy) return std::nullopt;
-  const PlanInput input{state.partitions, strategy, state.facts->replicationFactor, basis_->nodes,
-                        serving_.nodes};
-  const auto computed = plans_ ? plans_(input) : std::make_shared<const RebalancePlan>(computePlan(input));
+  const PlanInput input{state.partitions, strategy,       state.facts->replicationFactor,
+                        basis_->nodes,    serving_.nodes, basis_->zones};
+  auto computed = plans_ ? plans_(input) : std::make_shared<const RebalancePlan>(computePlan(input));
   if (!computed) return std::nullopt;
-  manualRequested_ = false;
+  manualRequested_ = manualContinues_ = false;
   cancelledPlan_.reset();
   doneAtEpoch_ = state.mapEpoch();
-  const RebalancePlan plan = withoutWaiting(state, *computed);
+  if (std::ranges::any_of(computed->moves,
+                          [&state](const Move& move) { return hasNothingToCopy(state, move); }))
+    computed = std::make_shared<const RebalancePlan>(withoutWaiting(state, *computed));
+  const RebalancePlan& plan = *computed;
   const bool waits = !manual && !movesCopies(plan);
   primaries_.want(waits ? plan : RebalancePlan());
   if (waits) return primaries_.next(state, now);
   if (plan.empty()) return std::nullopt;
-  const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes);
+  const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes, ownership_);
   return StartRebalance{state.mapEpoch(), cause.trigger, cause.node, policy_.handoff, plan.ownerChanges()};
 }
 
@@ -314,8 +269,12 @@ PlanInput Rebalancer::planInput(const ClusterState& state, const FlapDamping& da
                                 MonotonicTime now) const {
   const std::uint32_t copies = state.facts->replicationFactor;
   const auto nodes = placementNodes(state, absences_, damping, policy_.grace, now);
-  return {state.partitions, findPlacementStrategy(state.facts->strategy), copies, nodes,
-          servingOf(state, {nodes, copies}).nodes};
+  return {state.partitions,
+          findPlacementStrategy(state.facts->strategy),
+          copies,
+          nodes,
+          servingOf(state, {nodes, copies}).nodes,
+          zonePriorityOf(state)};
 }
 
 MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now) const {
@@ -324,10 +283,12 @@ MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now
     if (at > now) wake = std::min(wake, at);
   };
   later(notBefore_);
+  later(selectAt_);
+  later(brake_.until());
   later(primaries_.nextWake());
   later(lastChangeAt_ + policy_.delay);
   later(firstChangeAt_ + policy_.delay * kMaxDelays);
-  for (const auto& [partition, handoff] : handoffs_) later(handoff.since + policy_.handoffTimeout);
+  for (const auto& [partition, since] : handoffs_) later(since + policy_.handoffTimeout);
   return wake;
 }
 

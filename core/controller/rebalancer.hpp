@@ -14,9 +14,13 @@
 #include "cluster/model/rebalance_policy.hpp"
 #include "cluster/model/state.hpp"
 #include "controller/liveness/flap_damping.hpp"
+#include "controller/liveness/mass_failure_brake.hpp"
+#include "controller/move_selection.hpp"
 #include "controller/placement_view.hpp"
 #include "controller/planning/plan_input.hpp"
+#include "controller/primaries/ownership.hpp"
 #include "controller/primaries/primary_return.hpp"
+#include "controller/probes/sink_pacer.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {
@@ -38,7 +42,7 @@ class Rebalancer {
   // Every new state, in order. Nodes are looked at here, so call it before next().
   void observe(const ClusterState& state, const FlapDamping& damping, MonotonicTime now);
   // Plan with the next call of next(), whether anything changed or not; also levels primaries. Ignored while
-  // a rebalance runs.
+  // a rebalance runs. It releases the brake.
   void requestManual() { manualRequested_ = true; }
   void withdrawManual() { manualRequested_ = false; }
   std::optional<CommandBody> next(const ClusterState& state, const FlapDamping& damping, MonotonicTime now);
@@ -52,44 +56,55 @@ class Rebalancer {
   // When next() may have more to say although nothing else happened.
   MonotonicTime nextWake(const FlapDamping& damping, MonotonicTime now) const;
 
+  // Limits the moves that next() begins, until the next call.
+  void setPace(const SinkPace& pace) { pace_ = pace; }
+  // Returns true if only the brake keeps the copies of some node from being replaced.
+  bool isBraking(MonotonicTime now) const;
+  const MassFailureBrake& brake() const { return brake_; }
+  bool ownsAny(MemberId member) const { return ownership_.copies().contains(member); }
+  // Returns how a failover chooses the new primaries among `nodes`.
+  Heir heirAmong(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now) const;
+
  private:
   // What a plan depends on beside the map.
   struct Basis {
     std::vector<PlacementNode> nodes;
     std::uint32_t copies = 0;  // the replication factor
     LogIndex lastPin = {};     // a pin that is set again asks again
+    ZonePriority zones = ZonePriority::Balance;
     bool operator==(const Basis& other) const = default;
-  };
-  struct RunningHandoff {
-    LogIndex id;
-    MonotonicTime since;
   };
 
   Basis servingOf(const ClusterState& state, Basis basis) const;
   void noteCancellation(const ClusterState& state);
-  std::optional<CommandBody> promote(const ClusterState& state);
+  std::optional<CommandBody> promote(const ClusterState& state, MonotonicTime now);
   std::optional<CommandBody> advance(const ClusterState& state, MonotonicTime now);
-  std::optional<CommandBody> start(const ClusterState& state, MonotonicTime now);
+  std::optional<StartRebalance> start(const ClusterState& state, MonotonicTime now);
   bool settled(const ClusterState& state, MonotonicTime now) const;
-  std::vector<PartitionId> movesToBegin(const ClusterState& state) const;
 
   RebalancePolicy own_;
   PlanSource plans_;
   RebalancePolicy policy_;  // of the newest state
   Absences absences_;
+  Ownership ownership_;
+  MassFailureBrake brake_;
   std::optional<Basis> basis_;
   Basis serving_;            // the same nodes as sources of copies
   Basis heirs_;              // as a promotion sees them: a node whose application fails is no heir
   MonotonicTime staleAt_{};  // when a grace or a hold ends, and with it the basis changes by itself
   MonotonicTime firstChangeAt_{}, lastChangeAt_{};
-  std::optional<Epoch> doneAtEpoch_;       // planned on this basis and this map already
-  std::optional<Epoch> promotedAtEpoch_;   // likewise, for promotions
-  LogIndex lastFinished_;                  // plan of the last rebalance that was seen to end
-  LogIndex abandonedPlan_;                 // cancelled by this object, to plan again
-  std::optional<LogIndex> cancelledPlan_;  // an operator stopped it, and nothing has changed since
-  std::map<PartitionId, RunningHandoff> handoffs_;
+  std::optional<Epoch> doneAtEpoch_;               // planned on this basis and this map already
+  std::optional<Epoch> promotedAtEpoch_;           // likewise, for promotions
+  LogIndex lastFinished_;                          // plan of the last rebalance that was seen to end
+  LogIndex abandonedPlan_;                         // cancelled by this object, to plan again
+  std::optional<LogIndex> cancelledPlan_;          // an operator stopped it, and nothing has changed since
+  std::map<PartitionId, MonotonicTime> handoffs_;  // This leader first saw each handoff at this time.
+  PersistentMap<Handoff> seenHandoffs_;
   PrimaryReturn primaries_;
-  bool nothingToBegin_ = false;  // in the newest state
+  MoveSelection selection_;
+  MonotonicTime selectAt_{};
+  SinkPace pace_;
+  bool manualContinues_ = false;  // The last manual plan did not fit into one log entry.
   bool manualRequested_ = false;
   MonotonicTime notBefore_{};
 };

@@ -7,6 +7,7 @@
 #include <functional>
 #include <future>
 
+#include "diagnosis/placement_check.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::diagnosis {
@@ -143,6 +144,8 @@ void readConsensus(const JsonBody& status, ClusterAnswer& cluster) {
 }
 
 void readPartitions(Source& client, ClusterAnswer& cluster) {
+  std::map<std::string, std::string> zones;
+  for (const NodeAnswer& node : cluster.nodes) zones[node.id] = node.zone;
   for (const JsonBody& partition : askIfThere(client, "/partitions").objects("partitions")) {
     const std::string state = partition.requiredText("state");
     ++cluster.partitions;
@@ -151,6 +154,8 @@ void readPartitions(Source& client, ClusterAnswer& cluster) {
     const std::vector<std::string> replicas = partition.texts("replica_nodes");
     std::set<std::string> owners(replicas.begin(), replicas.end());
     owners.insert(textIn(partition, "primary_node"));
+    noteZoneRisk(cluster, zones, textIn(partition, "id"), owners);
+    cluster.hasPins = cluster.hasPins || partition.has("pinned_to");
     cluster.owners.insert(std::move(owners));
     if (partition.has("whole") && partition.texts("whole").empty())
       ++cluster.withoutWhole;
@@ -160,11 +165,16 @@ void readPartitions(Source& client, ClusterAnswer& cluster) {
   cluster.storeProblems = askIfThere(client, "/v1/stores").texts("problems");
   cluster.replicationFactor =
       askIfThere(client, "/v1/cluster/settings").number("replication_factor").value_or(0);
-  cluster.rebalance = textIn(askIfThere(client, "/v1/rebalance"), "state");
+  const JsonBody rebalance = askIfThere(client, "/v1/rebalance");
+  cluster.rebalance = textIn(rebalance, "state");
+  cluster.massFailure = describeMassFailure(rebalance);
+  cluster.awaitedSink = describeAwaitedSink(rebalance);
 }
 
-void readFollowedService(Source& client, ClusterAnswer& cluster) {
-  cluster.followed = textIn(askIfThere(client, "/v1/rebalance/settings"), "follow");
+void readRebalanceSettings(Source& client, ClusterAnswer& cluster) {
+  const JsonBody settings = askIfThere(client, "/v1/rebalance/settings");
+  cluster.strictZones = settings.flag("strict_zones") == true;
+  cluster.followed = textIn(settings, "follow");
   if (cluster.followed.empty()) return;
   const JsonBody service = askIfThere(client, "/v1/services/" + http::percentEncode(cluster.followed));
   for (const JsonBody& instance : service.objects("instances"))
@@ -183,7 +193,7 @@ void readVersions(Source& client, ClusterAnswer& cluster) {
 void readCluster(Source& client, ClusterAnswer& cluster) {
   readConsensus(parseResponse(checked(client.get("/v1/status"))), cluster);
   readPartitions(client, cluster);
-  readFollowedService(client, cluster);
+  readRebalanceSettings(client, cluster);
   readVersions(client, cluster);
 }
 
@@ -191,7 +201,7 @@ void readCluster(Source& client, ClusterAnswer& cluster) {
 void askLeaderForEvenness(NodeAnswer& leader, const Connect& connect, ClusterAnswer& cluster) {
   if (!leader.silence.empty()) return;
   try {
-    cluster.evenness = askEvenness(*connect(leader));
+    cluster.evenness = askEvenness(*connect(leader), cluster.hasPins);
   } catch (const std::exception& error) {
     leader.silence = error.what();
   }
@@ -219,6 +229,8 @@ ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topolo
     listed.id = textIn(node, "id");
     listed.address = textIn(node, "ip");
     listed.status = textIn(node, "status");
+    listed.zone = textIn(node, "zone");
+    listed.weight = node.number("weight").value_or(1);
   }
   if (cluster.nodes.empty()) {
     NodeAnswer& alone = cluster.nodes.emplace_back();
@@ -243,7 +255,7 @@ ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topolo
   if (topology == Topology::OfLeader)
     askLeaderForEvenness(cluster.nodes[leaderAt], connect, cluster);
   else if (cluster.nodes[leaderAt].silence.empty())
-    cluster.evenness = askEvenness(client);
+    cluster.evenness = askEvenness(client, cluster.hasPins);
   return cluster;
 }
 

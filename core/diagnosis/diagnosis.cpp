@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "diagnosis/expiry.hpp"
+#include "diagnosis/placement_check.hpp"
 #include "diagnosis/stalls.hpp"
 
 namespace clusterkit::diagnosis {
@@ -307,7 +308,11 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
   Subject subject{"partitions", std::to_string(cluster.partitions) + copiesSummaryOf(cluster), {}};
   if (cluster.rebalance != "idle" && !cluster.rebalance.empty())
     subject.summary += ", a rebalance is " + cluster.rebalance;
+  if (!cluster.awaitedSink.empty()) subject.summary += " and " + cluster.awaitedSink;
+  if (const std::string warning = partitionCountWarning(cluster); !warning.empty())
+    subject.summary += "; " + warning;
   subject.findings = cluster.storeProblems;
+  if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);
   if (!cluster.awaited.empty())
     subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) +
                                ", which alone has all their writes: start it again, or see clusterkit "
@@ -326,6 +331,7 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
   if (!failing.empty())
     subject.findings.push_back("service " + cluster.followed + ", which partitions follow, fails at " +
                                allOf(failing) + ": see clusterkit service list " + cluster.followed);
+  for (std::string& finding : zoneFindings(cluster)) subject.findings.push_back(std::move(finding));
   for (std::string& finding : findingsOn(cluster.evenness)) subject.findings.push_back(std::move(finding));
   return subject;
 }

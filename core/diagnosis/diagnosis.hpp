@@ -67,6 +67,8 @@ struct NodeAnswer {
   std::map<std::uint64_t, std::string> stateHashes;  // by log index
   std::vector<ExpiryAnswer> expiries = {};
   ServingAnswer serving = {};
+  std::string zone = {};  // this and the weight are known even if the node does not respond
+  std::uint64_t weight = 1;
 };
 
 struct QuotaAnswer {
@@ -90,6 +92,9 @@ struct ClusterAnswer {
   std::size_t withoutWhole = 0;            // offline partitions that these problems explain
   std::uint64_t replicationFactor = 0;     // 0 if unknown
   std::string rebalance;                   // "idle", "running", "paused"
+  std::string massFailure, awaitedSink;    // why copying waits, in words; empty if it does not
+  std::map<std::string, std::vector<std::string>> inOneZone;  // by zone: partitions with no copy elsewhere
+  bool strictZones = false, hasPins = false;
   EvennessAnswer evenness;
   std::string followed;             // the service of rebalance.follow
   std::set<std::string> failingAt;  // the nodes on which that service is critical

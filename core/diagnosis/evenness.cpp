@@ -9,7 +9,7 @@ namespace {
 
 using Shares = std::map<std::string, EvennessAnswer::Share>;
 
-constexpr std::size_t kMaxNamed = 5;  // nodes or pins in one finding
+constexpr std::size_t kMaxNamed = 5;  // names in one finding
 
 // Returns an empty object if the node lacks the resource, because it is an older version or a leader that was
 // just elected.
@@ -29,13 +29,6 @@ void countOwners(EvennessAnswer& map, const std::vector<std::string>& owners,
                  std::int64_t EvennessAnswer::Share::*number) {
   if (!owners.empty()) ++(map.primaries[owners.front()].*number);
   for (const std::string& owner : owners) ++(map.copies[owner].*number);
-}
-
-std::string firstOf(const std::vector<std::string>& parts) {
-  std::string text;
-  for (std::size_t i = 0; i < std::min(parts.size(), kMaxNamed); ++i) text += (i == 0 ? "" : ", ") + parts[i];
-  return parts.size() > kMaxNamed ? text + " and " + std::to_string(parts.size() - kMaxNamed) + " more"
-                                  : text;
 }
 
 // Returns "node-1 has 64 instead of 22, ...", with the largest difference first. The result is empty if each
@@ -63,12 +56,20 @@ std::string helpForPrimaries(const EvennessAnswer& map) {
 
 }  // namespace
 
-EvennessAnswer askEvenness(Source& client) {
+std::string firstOf(const std::vector<std::string>& parts) {
+  std::string text;
+  for (std::size_t i = 0; i < std::min(parts.size(), kMaxNamed); ++i) text += (i == 0 ? "" : ", ") + parts[i];
+  return parts.size() > kMaxNamed ? text + " and " + std::to_string(parts.size() - kMaxNamed) + " more"
+                                  : text;
+}
+
+EvennessAnswer askEvenness(Source& client, bool mayHavePins) {
   const JsonBody rebalance = optionalAnswer(client, "/v1/rebalance");
-  if (rebalance.text("state") != "idle") return {};
+  if (rebalance.text("state") != "idle" || rebalance.has("mass_failure")) return {};
   std::map<std::string, JsonBody> moves;
   for (const JsonBody& move : optionalAnswer(client, "/v1/rebalance?dry_run=true").objects("moves"))
     moves.emplace(move.requiredText("partition"), move);
+  if (moves.empty() && !mayHavePins) return {};
   EvennessAnswer map;
   for (const JsonBody& partition : optionalAnswer(client, "/partitions").objects("partitions")) {
     const std::string id = partition.requiredText("id");

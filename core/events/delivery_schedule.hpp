@@ -58,6 +58,8 @@ class DeliverySchedule {
   MonotonicTime nextWake() const;
   // Attempts that the event at the head has had; 0 when none is pending.
   std::uint32_t headAttempts() const;
+  // Returns true if events of this type pass the filter.
+  bool wants(std::string_view type) const;
 
  private:
   enum class Step : std::uint8_t { Waiting, Running, GivenUp, Done };
@@ -73,7 +75,6 @@ class DeliverySchedule {
 
   void scan(const ClusterState& state);
   void admit(EventSeq seq, std::shared_ptr<const ClusterEvent> event, EventSeq begin);
-  bool wants(std::string_view type) const;
   std::string laneOf(const ClusterEvent& event) const;
   std::size_t window() const;
   Duration pauseAfter(std::uint32_t attempts) const;

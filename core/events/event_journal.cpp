@@ -193,6 +193,13 @@ SinkStatus EventJournal::statusOf(const Entry& entry) const {
   return status;
 }
 
+std::vector<SinkProgress> EventJournal::progress() const {
+  std::vector<SinkProgress> out;
+  for (const Entry& entry : sinks_)
+    if (auto one = entry.sink->progress()) out.push_back(*std::move(one));
+  return out;
+}
+
 std::vector<SinkStatus> EventJournal::statuses() const {
   std::vector<SinkStatus> out;
   for (const Entry& entry : sinks_) out.push_back(statusOf(entry));

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "base/lifetime.hpp"
+#include "cluster/quota/event_retention.hpp"
 #include "events/crash_record.hpp"
 #include "events/cursor_store.hpp"
 #include "events/dead_letters.hpp"
@@ -68,6 +69,9 @@ class HookSink {
   // Delivers an event that was given up: once, alone, and before the events that wait. The cursor stays.
   void sendAgain(OutgoingEvent letter, Answered answered);
   SinkStatus status() const;
+  // Returns nothing if a rebalance need not wait for this sink: it takes no partition events, is paused, has
+  // failed, or is served by another node.
+  std::optional<SinkProgress> progress() const;
   // Answers with the status once the cursor is known.
   void whenLoaded(Answered answered);
 

@@ -1,4 +1,5 @@
 // What an operator can do with a hook sink while it runs.
+#include <algorithm>
 #include <utility>
 
 #include "events/hook_sink.hpp"
@@ -117,6 +118,19 @@ void HookSink::changeElsewhere(const Edit& edit, const std::string& by, Answered
                      answered(Failure{outcome.status, outcome.text});
                    });
   });
+}
+
+std::optional<SinkProgress> HookSink::progress() const {
+  if (state_ == nullptr || phase_ == Phase::Standby || phase_ == Phase::Failed || paused_ || guilt_)
+    return std::nullopt;
+  std::vector<bool> needed;
+  for (const std::string_view type : eventTypes())
+    needed.push_back(isPartitionEvent(needed.size()) && schedule_.wants(type));
+  if (std::count(needed.begin(), needed.end(), true) == 0) return std::nullopt;
+  const std::uint64_t end = state_->nextEvent.value;
+  std::uint64_t next = std::max(schedule_.delivered().value + 1, state_->oldestEvent().value);
+  while (next < end && !needed[state_->events.typeOf(EventSeq(next))]) ++next;
+  return SinkProgress{rules_.name, EventSeq(next - 1), next >= end, delivered_, rules_.timeout};
 }
 
 SinkStatus HookSink::status() const {

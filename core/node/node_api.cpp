@@ -155,7 +155,9 @@ void NodeApi::answerWaiting() {
 void NodeApi::onState(const ClusterState& state, Events events) {
   valueHistory_.onState(state, events);
   // Compared, not taken from the events: a restored snapshot comes without them.
-  if (std::exchange(noticedEvent_, state.nextEvent) != state.nextEvent && eventNotice_) eventNotice_();
+  const bool hasEvents = std::exchange(noticedEvent_, state.nextEvent) != state.nextEvent;
+  const bool mapChanged = std::exchange(noticedTopology_, state.topologyIndex) != state.topologyIndex;
+  if ((hasEvents || mapChanged) && eventNotice_) eventNotice_();
   if (changeNotice_) changeNotice_();
   while (!waiting_.empty() && waiting_.begin()->first <= state.appliedIndex) release(waiting_.begin());
 }

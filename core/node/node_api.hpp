@@ -43,8 +43,13 @@ class NodeApi final : public facade::StateReader,
   void ask(Duty duty, MonotonicTime deadline, facade::Callback<DutyResult> done) override;
 
   void onState(const ClusterState& state, Events events) override;
-  void onRole(Role, Term, MemberId) override {}
-  void onMembers(std::span<const Member>, LogIndex) override {}
+  // Long polls for the map also show the roles, which change without an event.
+  void onRole(Role, Term, MemberId) override {
+    if (eventNotice_) eventNotice_();
+  }
+  void onMembers(std::span<const Member>, LogIndex) override {
+    if (eventNotice_) eventNotice_();
+  }
 
  private:
   struct Waiting {
@@ -70,6 +75,7 @@ class NodeApi final : public facade::StateReader,
   WaitList waiting_;
   std::function<void()> eventNotice_, changeNotice_;
   EventSeq noticedEvent_;  // the next one when the last notice was given
+  LogIndex noticedTopology_;
   Lifetime lifetime_;
 };
 

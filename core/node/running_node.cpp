@@ -83,6 +83,7 @@ void RunningNode::assemble() {
   } catch (const PluginError& error) {
     return base_.fail(kExitPlugin, error.what());
   }
+  member_->duties().readSinksFrom([this] { return sinks_.progress(); });
   member_->accessMemory().load([this] { base_.started(); });
 }
 

@@ -31,6 +31,8 @@ class Sinks {
              std::vector<DataHook> dataHooks);
   // Returns the API for sinks, which any thread may use. Call it after start().
   facade::SinkApi& api() { return *control_; }
+  // Returns the progress of the sinks that a rebalance waits for. Call it after start().
+  std::vector<SinkProgress> progress() const { return journal_->progress(); }
 
   // Creates and probes the sinks that a reload adds or changes, and appends them to `prepared.sinks`. Call it
   // on a worker thread while holding the reload turn. Throws ConfigError or PluginError.

@@ -181,7 +181,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadValue{"http", "tls_clients = required", "needs tls_certificate, tls_key and tls_authorities"},
         BadValue{"cluster", "seeds = a:1,,b:1", "has an empty list item"},
         BadValue{"cluster", "seeds = a", "'a' is not an address"},
-        BadValue{"cluster", "partition_count = 0", "1 to 4096"},
+        BadValue{"cluster", "partition_count = 0", "1 to 65536"},
         BadValue{"cluster", "replication_factor = 17", "1 to 16"},
         BadValue{"cluster", "max_voters = 4", "is even; allowed: an odd number"},
         BadValue{"cluster", "name = ", "is empty"},

@@ -19,7 +19,8 @@ struct MovingSim : ClusterSim {
     EXPECT_TRUE(
         apply(SetRebalancePolicy{{.maxMoves = 1000, .handoff = HandoffMode::Acknowledged}}).applied());
     for (std::uint64_t n = nodes + 1; n <= later; ++n) join(n);
-    EXPECT_TRUE(runUntil([&] { return !state().handoffs.empty(); }, seconds(5)));
+    EXPECT_TRUE(
+        runUntil([&] { return !state().handoffs.empty() && state().pendingMoves.empty(); }, seconds(5)));
     options_.commitDelay = milliseconds(30);
   }
   // One hand-over ends every 10 ms.

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "diagnosis/placement_check.hpp"
+
 namespace clusterkit::diagnosis {
 namespace {
 
@@ -70,6 +72,37 @@ TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
             "sinks: none\n"
             "partitions: 64 with 3 copies each\n"
             "versions: feature level 1\n");
+}
+
+TEST_F(Diagnosis, NamesPartitionsInOneZoneWhenAnotherCouldTakeCopies) {
+  const std::map<std::string, std::string> zones{{"n1", "a"}, {"n2", "a"}, {"n3", "b"}};
+  for (NodeAnswer& one : cluster_.nodes) one.zone = zones.at(one.id);
+  noteZoneRisk(cluster_, zones, "partition-0", {"n1", "n3"});
+  noteZoneRisk(cluster_, zones, "partition-1", {"n1", "n2"});
+  EXPECT_THAT(of("partitions").findings,
+              ElementsAre(testing::AllOf(HasSubstr("zone a (partition-1)"), HasSubstr("strict_zones=true"))));
+  node(3).weight = 0;
+  EXPECT_THAT(of("partitions").findings, IsEmpty());
+}
+
+TEST_F(Diagnosis, WarnsOfTooFewPartitionsWithoutFailing) {
+  const NodeAnswer another = node(1);
+  cluster_.nodes.resize(6, another);
+  EXPECT_EQ(of("partitions").summary, "64 with 3 copies each");
+  cluster_.nodes.push_back(another);
+  EXPECT_THAT(of("partitions").summary, HasSubstr("partition_count = 128"));
+  EXPECT_THAT(of("partitions").findings, IsEmpty());
+}
+
+TEST_F(Diagnosis, SaysWhatCopyingWaitsFor) {
+  const JsonBody rebalance =
+      parseResponse(R"({"mass_failure":{"nodes":["n2","n3"],"until":"2030-01-01T10:00:00.000Z"},)"
+                    R"("awaited_sink":{"node":"n1","sink":"copy","backlog":5000}})");
+  cluster_.massFailure = describeMassFailure(rebalance);
+  cluster_.awaitedSink = describeAwaitedSink(rebalance);
+  EXPECT_THAT(of("partitions").findings,
+              ElementsAre(HasSubstr("(n2, n3), copying waits until 2030-01-01T10:00:00Z:")));
+  EXPECT_THAT(of("partitions").summary, HasSubstr("waits for sink copy of n1, which is 5000"));
 }
 
 TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {

@@ -27,6 +27,26 @@ TEST_F(HookSinkTest, PauseAndResumeSurviveARestart) {
   EXPECT_EQ(cursors_->stored->generation, 2u);
 }
 
+TEST_F(HookSinkTest, ReportsProgressUpToItsNextPartitionEventUnlessPaused) {
+  history_.value("a");
+  history_.partition(0);
+  history_.value("b");
+  initial_ = SinkCursor{};
+  start();
+  EXPECT_EQ(sink_->progress().value().delivered, EventSeq(1));
+  EXPECT_FALSE(sink_->progress().value().idle);
+  port_->answer();
+  port_->answer();
+  EXPECT_EQ(sink_->progress().value().delivered, EventSeq(3));
+  EXPECT_EQ(sink_->progress().value().acknowledged, 2U);
+  std::optional<Result<SinkStatus>> paused;
+  sink_->pause(remember(paused));
+  EXPECT_FALSE(sink_->progress());
+  rules_.delivery.types = {"value_change"};
+  start();
+  EXPECT_FALSE(sink_->progress());
+}
+
 TEST_F(HookSinkTest, AControlIsSavedWithTheNamesOfThoseWhoWantedIt) {
   history_.value("a");
   initial_ = SinkCursor{};

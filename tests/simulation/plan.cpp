@@ -142,6 +142,7 @@ void Plan::drawDuties(Dice& dice) {
   if (dice.oneIn(2)) options.rebalance.handoff = HandoffMode::Acknowledged;
   options.rebalance.handoffTimeout = dice.between(Duration(1s), Duration(3s));
   if (seed % 2 == 0) options.rebalance.evenAfter = options.rebalance.grace;
+  if (seed % 3 != 0) options.rebalance.massFailureGrace = 3 * options.rebalance.grace;
   // A node that loses its disk is taken out with what its store has, which the rules do not cover.
   if (dice.oneIn(3)) {
     stores = true;

@@ -1,6 +1,9 @@
 // GET and POST /v1/rebalance, POST /v1/rebalance/pause, /resume, /cancel.
+#include <algorithm>
+
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
 #include "base/json_text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
@@ -21,7 +24,26 @@ void beginRebalance(JsonText& json, const Rebalance& rebalance) {
   json.endArray();
 }
 
-std::string stateJson(const ClusterState& state) {
+// The conditions come with the leader's probes, so they may be older than the state.
+void writeRebalanceWaits(JsonText& json, const ClusterState& state, const NodeConditions& news) {
+  if (news.massFailure) {
+    Owners down;
+    for (const auto& entry : state.nodes)
+      if (!isLive(entry.value->status) &&
+          std::ranges::count(news.massFailure->nodes, entry.value->spec.member) > 0)
+        down.push_back(entry.value->spec.member);
+    if (!down.empty()) {
+      writeNodes(json.key("mass_failure").beginObject().key("nodes"), state, down);
+      json.field("until", rfc3339(news.massFailure->until)).endObject();
+    }
+  }
+  if (news.awaitedSink && !state.pendingMoves.empty()) {
+    json.key("awaited_sink").beginObject().field("node", state.nodeIdOf(news.awaitedSink->node));
+    json.field("sink", news.awaitedSink->sink).field("backlog", news.awaitedSink->backlog).endObject();
+  }
+}
+
+std::string stateJson(const ClusterState& state, const NodeConditions& news) {
   JsonText json;
   json.beginObject()
       .field("state", state.rebalance ? toString(state.rebalance->phase) : "idle")
@@ -49,6 +71,7 @@ std::string stateJson(const ClusterState& state) {
   } else {
     json.null();
   }
+  writeRebalanceWaits(json, state, news);
   json.endObject();
   return json.take();
 }
@@ -102,16 +125,24 @@ void RebalanceHandler::show(Call& call) const {
   const Query query(call.request.query, {"dry_run"});
   if (query.flag("dry_run")) return preview(call);
   const auto state = api_.reader.state();
-  Response response = jsonResponse(stateJson(*state));
+  Response response = jsonResponse(stateJson(*state, api_.local.node().news));
   response.position = positionOf(*state);
   call.responder.respond(std::move(response));
 }
 
 void RebalanceHandler::preview(Call& call) const {
-  facade::previewRebalance(api_, clusterDeadline(),
-                           answerTo<RebalancePlan>(call.responder, [this](const RebalancePlan& plan) {
-                             return jsonResponse(planJson(*api_.reader.state(), plan));
-                           }));
+  // The plan arrives on the node loop.
+  const auto planned = [this](Responder& responder, RebalancePlan result) {
+    const auto plan = std::make_shared<const RebalancePlan>(std::move(result));
+    const auto write = [this, plan](Responder& to) {
+      to.respond(jsonResponse(planJson(*api_.reader.state(), *plan)));
+    };
+    if (plan->moves.size() > kMaxInlineEntries)
+      responder.offload(write);
+    else
+      write(responder);
+  };
+  facade::previewRebalance(api_, clusterDeadline(), withAnswer<RebalancePlan>(call.responder, planned));
 }
 
 void RebalanceHandler::start(Call& call) const {
@@ -132,8 +163,9 @@ void RebalanceHandler::control(Call& call, ControlRebalance::Action action) cons
   ControlRebalance command;
   command.plan = LogIndex(query.number("plan").value_or(0));
   command.action = action;
-  proposeFor(api_, call, command,
-             [this](const Outcome&) { return jsonResponse(stateJson(*api_.reader.state())); });
+  proposeFor(api_, call, command, [this](const Outcome&) {
+    return jsonResponse(stateJson(*api_.reader.state(), api_.local.node().news));
+  });
 }
 
 }  // namespace

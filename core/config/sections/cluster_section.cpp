@@ -21,7 +21,8 @@ constexpr SectionKey<ClusterSettings> kClusterKeys[] = {
                       "File with the secret that all nodes share. Nodes without it cannot join, and traffic "
                       "between nodes is encrypted. 'clusterkit new secret' generates one")),
     into<&ClusterSettings::partitionCount>(option("partition_count", CK_TYPE_INT, "64",
-                                                  "Number of partitions; fixed when the cluster is created",
+                                                  "Number of partitions; fixed when the cluster is created. "
+                                                  "Choose at least 10 per node, such as 1024 for production",
                                                   1, kMaxPartitionCount)),
     into<&ClusterSettings::finishUpgradeAfter>(
         reloadable(option("finish_upgrade_after", CK_TYPE_DURATION, "10m",

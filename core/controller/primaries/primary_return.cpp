@@ -53,6 +53,15 @@ void PrimaryReturn::want(RebalancePlan plan) {
   lookAt_ = wanted_.empty() ? MonotonicTime::max() : MonotonicTime::min();
 }
 
+bool PrimaryReturn::trustsAll(const ClusterState& state, std::span<const PlacementNode> nodes,
+                              MonotonicTime now) const {
+  const Duration wait = state.rebalancePolicy ? state.rebalancePolicy->evenAfter : Duration{};
+  return wait > Duration{} && std::ranges::all_of(nodes, [&](const PlacementNode& node) {
+           return node.standing != NodeStanding::Available ||
+                  now - steady_.since(node.member).value_or(now) >= wait;
+         });
+}
+
 // Returns MonotonicTime::max() if the move cannot become due without a change of the state.
 MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) const {
   const NodeRecord* node = state.findNode(move.to.front());

@@ -31,6 +31,8 @@ class PrimaryReturn {
   std::optional<StartRebalance> next(const ClusterState& state, MonotonicTime now);
   // Returns when next() may have a command even if nothing else changes, or MonotonicTime::max() for never.
   MonotonicTime nextWake() const { return lookAt_; }
+  // Returns true if each available one of `nodes` has been steady for `even_after`, and that is not off.
+  bool trustsAll(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now) const;
 
  private:
   MonotonicTime dueAt(const ClusterState& state, const Move& move) const;

@@ -28,9 +28,15 @@ class SteadyNodes {
     std::uint64_t incarnation = 0;
     MonotonicTime since;
   };
+
+  void followCopies(const ClusterState& state);
+  void countLacking(PartitionId partition, int sign);
+
   std::map<MemberId, Spell> spells_;
   // This is the map of the last observe(), and null before the first.
   std::shared_ptr<const PartitionMap> map_;
+  PersistentMap<CopiesRecord> copies_;
+  std::map<MemberId, int> lacking_;  // This counts the copies of each node that are not in sync.
 };
 
 }  // namespace clusterkit

@@ -10,17 +10,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Probes that only ask for the time have this bit in their sequence number, so that they never collide with
+// The probes of probeAll() have this bit in their sequence number, so that they never collide with
 // those of the failure detector.
 constexpr std::uint64_t kForTime = std::uint64_t{1} << 62;
 constexpr Duration kRefresh = 500ms;
 
 }  // namespace
 
-ProbePayload::ProbePayload(EventLoop& loop, Coordinator& coordinator, HeldBack heldBack)
+ProbePayload::ProbePayload(EventLoop& loop, Coordinator& coordinator, AddDecisions addDecisions)
     : loop_(loop),
       coordinator_(coordinator),
-      heldBack_(std::move(heldBack)),
+      addDecisions_(std::move(addDecisions)),
       lastQuestion_(kForTime),
       waitEnds_(loop, [this] {
         coordinator_.clock().trustOwn(now());
@@ -60,10 +60,14 @@ void ProbePayload::answered(MemberId from, const ProbeAnswer& answer) {
 void ProbePayload::agreeOnTime(Task then) {
   if (coordinator_.clock().isKnown()) return then();
   waiting_ = std::move(then);
+  probeAll(kClockWait);
+  waitEnds_.startAfter(kClockWait);
+}
+
+void ProbePayload::probeAll(Duration timeout) {
   for (const MemberId member : others_)
     (void)coordinator_.peers().send(member, Lane::Control, question(member, ++lastQuestion_),
-                                    loop_.now() + kClockWait);
-  waitEnds_.startAfter(kClockWait);
+                                    loop_.now() + timeout);
 }
 
 void ProbePayload::goOn() {
@@ -81,7 +85,7 @@ void ProbePayload::leaveOffice() {
 ProbeAnswer ProbePayload::answerTo(const Probe& probe) const {
   const ServingStatus serving = coordinator_.serving().status();
   return {probe.sequence,    coordinator_.boot(), loop_.wall(), coordinator_.storeIsFull(),
-          serving.diskDelay, serving.isStalled()};
+          serving.diskDelay, serving.isStalled(), ownSinks()};
 }
 
 void ProbePayload::heard(const Probe& probe) {
@@ -99,7 +103,7 @@ void ProbePayload::refresh() {
   NodeConditions news;
   news.fullDisks.assign(fullDisks_.begin(), fullDisks_.end());
   if (coordinator_.storeIsFull()) news.fullDisks.push_back(coordinator_.self());
-  news.heldBack = heldBack_();
+  addDecisions_(news);
   for (const auto& [member, ahead] : coordinator_.clock().wrongClocks(now()))
     news.wrongClocks.push_back({member, std::chrono::round<std::chrono::seconds>(ahead)});
   if (const Duration own = coordinator_.clock().ahead(now());

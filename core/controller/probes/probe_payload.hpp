@@ -11,28 +11,33 @@
 namespace clusterkit {
 
 // ProbePayload builds and reads the contents of probes. A probe carries the cluster's time and the leader's
-// view of the nodes (NodeConditions). A response carries the node's clock, the state of its disk, and whether
-// its requests complete.
+// view of the nodes (NodeConditions). A response carries the node's clock, the state of its disk, whether
+// its requests complete, and the progress of its hook sinks.
 //
 // Every node has one. It runs on the node loop. The loop and the coordinator must outlive it.
 class ProbePayload {
  public:
   using Listener = std::function<void(const NodeConditions& news)>;
-  using HeldBack = std::function<std::vector<HeldNode>()>;
+  using AddDecisions = std::function<void(NodeConditions& news)>;
+  using SinkReader = std::function<std::vector<SinkProgress>()>;
 
-  // `heldBack` returns the flapping nodes that get no new partitions. It is called only while this node
-  // leads.
-  ProbePayload(EventLoop& loop, Coordinator& coordinator, HeldBack heldBack);
+  // `addDecisions` fills in what the controller holds back. It is called only while this node leads.
+  ProbePayload(EventLoop& loop, Coordinator& coordinator, AddDecisions addDecisions);
   ProbePayload(const ProbePayload&) = delete;
   ProbePayload& operator=(const ProbePayload&) = delete;
 
   // Sets the listener for changes of the node conditions. It is called on the leader and on followers.
   void onNews(Listener listener) { listener_ = std::move(listener); }
+  // Sets the source of this node's sink progress. Without one, the node has no sinks.
+  void readSinksFrom(SinkReader sinks) { sinks_ = std::move(sinks); }
+  std::vector<SinkProgress> ownSinks() const { return sinks_ ? sinks_() : std::vector<SinkProgress>(); }
   // Sets the members other than this node, and forgets what former members have reported.
   void setOthers(std::vector<MemberId> others);
 
   // On the leader: builds a probe, and records when it was sent.
   Probe question(MemberId to, std::uint64_t sequence);
+  // On the leader: sends every other member a probe that the failure detector ignores. It may be lost.
+  void probeAll(Duration timeout);
   // On the leader: records a node's response to a probe.
   void answered(MemberId from, const ProbeAnswer& answer);
   // On the leader: calls `then` once this node knows the cluster's time, inside this call if it already does.
@@ -63,7 +68,8 @@ class ProbePayload {
 
   EventLoop& loop_;
   Coordinator& coordinator_;
-  const HeldBack heldBack_;
+  const AddDecisions addDecisions_;
+  SinkReader sinks_;
   Listener listener_;
   std::vector<MemberId> others_;
   std::set<MemberId> fullDisks_;

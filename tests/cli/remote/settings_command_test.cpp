@@ -24,15 +24,17 @@ TEST_F(SettingsCommand, ShowsAndChangesThem) {
   cluster_.upgrade();
   cluster_.apply(SetRebalancePolicy{});
   const std::string changed =
-      "SETTING          VALUE\n"
-      "delay            200ms\n"
-      "grace            30s\n"
-      "max_moves        2\n"
-      "handoff          safe\n"
-      "handoff_timeout  5m\n"
-      "no_whole_owner   wait\n"
+      "SETTING             VALUE\n"
+      "delay               200ms\n"
+      "grace               30s\n"
+      "max_moves           2\n"
+      "handoff             safe\n"
+      "handoff_timeout     5m\n"
+      "no_whole_owner      wait\n"
       "follow\n"
-      "even_after       0s\n";
+      "even_after          0s\n"
+      "strict_zones        false\n"
+      "mass_failure_grace  0s\n";
   EXPECT_EQ(run({"grace=30s", "handoff=safe", "max_moves=2"}), changed);
   EXPECT_EQ(run({}), changed);
   EXPECT_THAT(run({}, Output::Json), HasSubstr(R"("grace":"30s","max_moves":2,)"));

@@ -159,7 +159,8 @@ TEST(PolicyOptions, AreReadAsTheyAreWritten) {
   EXPECT_EQ(copy, policy);
   RebalancePolicy defaults = policy;
   for (std::size_t i = 0; i < kPolicyOptions; ++i) setPolicyText(defaults, i, policyOptions()[i].fallback);
-  EXPECT_EQ(defaults, RebalancePolicy{.evenAfter = kDefaultEvenAfter})
+  EXPECT_EQ(defaults,
+            (RebalancePolicy{.evenAfter = kDefaultEvenAfter, .strictZones = true, .massFailureGrace = 30min}))
       << "the struct begins with the defaults of the configuration, but for what older versions lack";
 }
 

@@ -1,0 +1,119 @@
+#include "controller/move_selection.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace clusterkit {
+namespace {
+
+constexpr std::size_t kMaxMovesExamined = 2 * kMaxMovesPerEntry;
+// This is about 20,000 moves of three copies, and well below the default of consensus.max_entry.
+constexpr std::size_t kMaxChangeBytes = 768 * 1024;
+
+bool isNewOwner(const ClusterState& state, PartitionId partition, MemberId member) {
+  return !state.partitions->owns(member, partition);
+}
+
+// A suspect recovers or goes down soon, and then the state drops its moves; a node that is drained never
+// takes them.
+enum class Readiness : std::uint8_t { Ready, Wait, Never };
+
+Readiness readinessOf(const ClusterState& state, PartitionId partition, const Owners& target) {
+  Readiness worst = Readiness::Ready;
+  for (const MemberId member : target) {
+    const NodeRecord* node = state.findNode(member);
+    if (!node || isPlaceable(node->status) || !isNewOwner(state, partition, member)) continue;
+    worst = std::max(worst, node->drainRequested ? Readiness::Never : Readiness::Wait);
+  }
+  return worst;
+}
+
+// How many moves each node takes part in.
+class Business {
+ public:
+  explicit Business(std::uint32_t limit) : limit_(limit) {}
+
+  void add(const std::vector<MemberId>& participants) {
+    for (const MemberId member : participants) ++moves_[member];
+  }
+  bool allows(const std::vector<MemberId>& participants) const {
+    return std::none_of(participants.begin(), participants.end(), [&](MemberId member) {
+      const auto found = moves_.find(member);
+      return found != moves_.end() && found->second >= limit_;
+    });
+  }
+
+ private:
+  std::uint32_t limit_;
+  std::map<MemberId, std::uint32_t> moves_;
+};
+
+// The nodes that copy, and the one that is copied from. Moves of roles alone are free.
+std::vector<MemberId> participantsOf(const ClusterState& state, PartitionId partition, const Owners& target) {
+  const auto present = state.partitions->ownersOf(partition);
+  std::vector<MemberId> participants;
+  for (const MemberId member : target) {
+    if (isNewOwner(state, partition, member)) participants.push_back(member);
+  }
+  if (participants.empty()) return participants;
+  for (const MemberId member : present) {
+    const NodeRecord* node = state.findNode(member);
+    if (!node || !isLive(node->status)) continue;
+    participants.push_back(member);
+    break;
+  }
+  return participants;
+}
+
+// With handoff = immediate a move ends in the entry that begins it, so the limit only sets the size of the
+// entries. Each entry costs every node a sync, so a large map gets larger ones.
+std::uint32_t movesPerNode(const ClusterState& state, std::uint32_t maxMoves) {
+  if (!movesAtOnce(state)) return maxMoves;
+  return maxMoves * std::max(1U, state.partitions->partitionCount() / std::uint32_t{kMaxMovesPerEntry});
+}
+
+}  // namespace
+
+bool trimToOneEntry(std::vector<OwnerChange>& changes) {
+  constexpr std::size_t kFramingBytes = 10;
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    bytes += kFramingBytes + changes[i].owners.size() * sizeof(MemberId);
+    if (bytes <= kMaxChangeBytes) continue;
+    changes.resize(i);
+    return true;
+  }
+  return false;
+}
+
+MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32_t maxMoves,
+                                          std::size_t limit) {
+  const auto& pending = state.pendingMoves;
+  if (unseen_ == 0 || limit == 0) return {};
+  Business business(movesPerNode(state, maxMoves));
+  for (const auto& entry : state.handoffs)
+    business.add(isSafe(state) ? entry.value.waiting
+                               : participantsOf(state, entry.value.partition, entry.value.target));
+  const std::size_t examined = std::min(pending.size(), kMaxMovesExamined);
+  auto at = examined == pending.size() ? pending.begin() : pending.from(BigEndianKey(from_));
+  Choice choice;
+  for (std::size_t i = 0; i < examined; ++i, ++at) {
+    if (!at) at = pending.begin();
+    const auto& [partition, owners] = at->value;
+    const Readiness readiness = readinessOf(state, partition, owners);
+    if (readiness == Readiness::Never) return {{}, true};
+    if (readiness == Readiness::Wait || choice.moves.size() >= std::min(limit, kMaxMovesPerEntry)) continue;
+    const auto participants = participantsOf(state, partition, owners);
+    if (!business.allows(participants)) continue;
+    business.add(participants);
+    choice.moves.push_back(partition);
+  }
+  if (choice.moves.empty()) {
+    from_ = at ? at->value.partition : PartitionId(0);
+    unseen_ -= std::min(unseen_, examined);
+  }
+  std::sort(choice.moves.begin(), choice.moves.end());
+  return choice;
+}
+
+}  // namespace clusterkit

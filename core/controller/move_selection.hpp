@@ -1,0 +1,38 @@
+// Chooses which pending moves of a rebalance begin next, and keeps log entries small.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+
+// One log entry begins, or times out, at most this many moves.
+inline constexpr std::size_t kMaxMovesPerEntry = 256;
+
+// Drops changes from the end until the rest fits into a log entry. Returns true if it dropped any.
+bool trimToOneEntry(std::vector<OwnerChange>& changes);
+
+// MoveSelection looks at a bounded number of pending moves per call. If none of them can begin, the next call
+// continues after them, until all have been seen. It is pure, and not thread-safe.
+class MoveSelection {
+ public:
+  struct Choice {
+    std::vector<PartitionId> moves;
+    bool obsolete = false;  // A target is being drained, so the plan can never finish.
+  };
+
+  // Call it for every new state.
+  void observe(const ClusterState& state) { unseen_ = state.pendingMoves.size(); }
+  // Returns at most `limit` moves that keep each node within `maxMoves`.
+  Choice next(const ClusterState& state, std::uint32_t maxMoves, std::size_t limit);
+  // Returns true if next() may find a move even though the state is the same.
+  bool hasUnseen() const { return unseen_ > 0; }
+
+ private:
+  PartitionId from_;
+  std::size_t unseen_ = 0;
+};
+
+}  // namespace clusterkit

@@ -1,0 +1,96 @@
+#include "controller/probes/sink_pacer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+// Moving a copy emits at most an order, a report, a change of the owners and a release.
+constexpr std::uint64_t kEventsPerCopy = 4;
+
+// The position of a busy sink also advances by gaps and dead letters, which are no sign that it works.
+bool hasProgressed(const SinkProgress& before, const SinkProgress& after) {
+  return after.acknowledged > before.acknowledged || (after.idle && after.delivered > before.delivered);
+}
+
+SinkPace paceFor(const ClusterState& state, const AwaitedSink& slowest) {
+  const std::uint64_t window = (state.facts->eventsRetain + 1) / 2;
+  const std::uint64_t spare = window - std::min(window, slowest.backlog);
+  const std::uint64_t perMove = kEventsPerCopy * state.facts->replicationFactor;
+  SinkPace pace{(spare + perMove - 1) / perMove, slowest.backlog > 0};
+  // The backlog hovers just below the window while the sink sets the pace.
+  if (!state.pendingMoves.empty() && spare <= window / 4) pace.awaited = slowest;
+  return pace;
+}
+
+}  // namespace
+
+void SinkPacer::onReport(MemberId node, const std::vector<SinkProgress>& sinks, MonotonicTime now) {
+  std::vector<Sink>& known = nodes_[node].sinks;
+  std::vector<Sink> next;
+  for (const SinkProgress& progress : sinks) {
+    const auto old =
+        std::ranges::find_if(known, [&](const Sink& sink) { return sink.progress.name == progress.name; });
+    const bool works = old == known.end() || hasProgressed(old->progress, progress);
+    next.push_back({progress, works ? now : old->workedAt});
+    hasSeenSink_ = true;
+  }
+  known = std::move(next);
+}
+
+void SinkPacer::update(const ClusterState& state, MonotonicTime now) {
+  followEvents(state);
+  followNodes(state, now);
+  slowest_ = newest_;
+  std::optional<AwaitedSink> slowestLive;
+  for (auto& [member, node] : nodes_) {
+    for (Sink& sink : node.sinks) {
+      const std::uint64_t backlog = backlogAfter(sink.progress.delivered);
+      if (backlog == 0 && node.live) sink.workedAt = now;
+      const Duration stalledFor = now - sink.workedAt;
+      if (stalledFor >= kSinkStallTimeout && stalledFor / 2 >= sink.progress.timeout) continue;
+      slowest_ = std::min(slowest_, sink.progress.delivered);
+      if (node.live && (!slowestLive || backlog > slowestLive->backlog))
+        slowestLive = AwaitedSink{member, sink.progress.name, backlog};
+    }
+  }
+  pace_ = slowestLive ? paceFor(state, *slowestLive) : SinkPace();
+}
+
+std::optional<SetSinkCursor> SinkPacer::nextCursor(const ClusterState& state) const {
+  if (state.level < kSinkRetentionLevel) return std::nullopt;
+  const SinkCursor* saved = state.sinkCursors.find(kSlowestSinkCursor);
+  const bool freesEvents = state.events.size() > state.facts->eventsRetain && slowest_ >= state.oldestEvent();
+  if (saved == nullptr ? !hasSeenSink_ : !freesEvents) return std::nullopt;
+  return SetSinkCursor{{std::string(kSlowestSinkCursor), {slowest_, {}, false, 0}}};
+}
+
+void SinkPacer::followNodes(const ClusterState& state, MonotonicTime now) {
+  std::erase_if(nodes_, [&state](const auto& item) { return state.findNode(item.first) == nullptr; });
+  const SinkCursor* saved = state.sinkCursors.find(kSlowestSinkCursor);
+  for (const auto& entry : state.nodes) {
+    const auto [at, isNew] = nodes_.try_emplace(entry.value->spec.member);
+    Node& node = at->second;
+    if (isNew) node.sinks.push_back({{"", saved != nullptr ? saved->delivered : newest_}, now});
+    const bool wasLive = std::exchange(node.live, isLive(entry.value->status));
+    // A return orders copies, and the node's sinks could not work while it was down.
+    if (node.live && !wasLive)
+      for (Sink& sink : node.sinks) sink.workedAt = now;
+  }
+}
+
+void SinkPacer::followEvents(const ClusterState& state) {
+  const EventSeq oldest = state.oldestEvent();
+  while (!partitionEvents_.empty() && partitionEvents_.front() < oldest) partitionEvents_.pop_front();
+  for (std::uint64_t seq = std::max(newest_.value + 1, oldest.value); seq < state.nextEvent.value; ++seq)
+    if (isPartitionEvent(state.events.typeOf(EventSeq(seq)))) partitionEvents_.emplace_back(seq);
+  newest_ = EventSeq(state.nextEvent.value - 1);
+}
+
+std::uint64_t SinkPacer::backlogAfter(EventSeq delivered) const {
+  const auto first = std::upper_bound(partitionEvents_.begin(), partitionEvents_.end(), delivered);
+  return static_cast<std::uint64_t>(partitionEvents_.end() - first);
+}
+
+}  // namespace clusterkit

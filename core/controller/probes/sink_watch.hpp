@@ -1,0 +1,38 @@
+// Connects the SinkPacer to the probes and the log.
+#pragma once
+
+#include "base/lifetime.hpp"
+#include "controller/probes/probe_payload.hpp"
+#include "controller/probes/sink_pacer.hpp"
+
+namespace clusterkit {
+
+// SinkWatch exists for one term of a leader, and runs on the node loop. Its arguments must outlive it. A
+// proposal that fails is logged and made again.
+class SinkWatch {
+ public:
+  // The sinks' progress should be reported at least this often. The cursor is saved at most this often.
+  static constexpr Duration kInterval = std::chrono::seconds(1);
+
+  SinkWatch(Log& log, Coordinator& coordinator, ProbePayload& probes)
+      : log_(log), coordinator_(coordinator), probes_(probes) {}
+
+  void onAnswer(MemberId node, const ProbeAnswer& answer) {
+    pacer_.onReport(node, answer.sinks, coordinator_.now());
+  }
+  // Probes all nodes if kInterval has passed. Call it when the failure detector probes less often, or never.
+  void poll();
+  // Updates the pace, and saves the position of the slowest sink if that is due.
+  void update();
+  const SinkPace& pace() const { return pacer_.pace(); }
+
+ private:
+  Log& log_;
+  Coordinator& coordinator_;
+  ProbePayload& probes_;
+  SinkPacer pacer_;
+  MonotonicTime pollAt_{}, saveAt_{};
+  Lifetime lifetime_;
+};
+
+}  // namespace clusterkit

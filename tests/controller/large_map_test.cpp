@@ -1,0 +1,45 @@
+// Tests how the controller divides the work of a large rebalance.
+#include <gtest/gtest.h>
+
+#include "cluster/codec/command_codec.hpp"
+#include "cluster_sim.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(LargeMap, ImmediateMovesTakeFewLogEntries) {
+  const test::ClusterSim sim({.partitions = 2048, .rebalance = {}, .level = 3}, 3);
+  EXPECT_EQ(sim.copiesOf(3), 2048U);
+  EXPECT_LE(sim.proposed<BeginMoves>(), 40U);
+}
+
+TEST(LargeMap, MoveBeginsBehindManyThatWaitForABusyNode) {
+  constexpr std::uint32_t kCount = 2000;
+  test::ClusterSim sim({.partitions = kCount,
+                        .rebalance = {.delay = 1h, .grace = 1h, .handoff = HandoffMode::Safe},
+                        .level = 3},
+                       3);
+  StartRebalance start{sim.state().mapEpoch(), RebalanceTrigger::Manual, {}, HandoffMode::Safe, {}};
+  for (std::uint32_t p = 0; p < kCount; ++p)
+    start.moves.push_back({PartitionId(p), {MemberId(1), MemberId(p + 1 < kCount ? 2 : 3)}});
+  ASSERT_TRUE(sim.apply(start).applied());
+  sim.run(200ms);
+  EXPECT_NE(sim.state().findHandoff(PartitionId(kCount - 1)), nullptr);
+  EXPECT_EQ(sim.state().handoffs.size(), 9U);
+}
+
+TEST(LargeMap, PlanIsTrimmedToOneLogEntry) {
+  StartRebalance start;
+  start.moves.assign(20'000, {PartitionId(65'535), Owners(kMaxReplicationFactor, MemberId(UINT64_MAX))});
+  EXPECT_TRUE(trimToOneEntry(start.moves));
+  EXPECT_FALSE(trimToOneEntry(start.moves));
+  EXPECT_GE(start.moves.size(), 4096U);
+  Command command;
+  command.body = start;
+  EXPECT_LT(encodeCommand(command).size(), 1024U * 1024);
+}
+
+}  // namespace
+}  // namespace clusterkit
