@@ -10,6 +10,7 @@ endfunction()
 
 find_package(OpenSSL REQUIRED)
 clusterkit_bench(lookup_bench SOURCES lookup_bench.cpp LINK clusterkit_placement OpenSSL::Crypto)
+clusterkit_bench(plan_bench SOURCES plan_bench.cpp LINK clusterkit_placement)
 clusterkit_bench(apply_bench SOURCES apply_bench.cpp LINK clusterkit_state)
 
 # Drives the plugin's file as the contract suite does.
