@@ -40,6 +40,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
 
   void configure(const ControllerOptions& options);  // see Controller::configure()
   void setFoundingId(ClusterId cluster) { founding_.facts.id = cluster; }
+  PlanCache& plans() const { return planner_.cache(); }  // Any thread may use the cache.
   // Hears what the leader knows of the nodes, whoever leads.
   void onNews(ProbePayload::Listener listener) { news_.onNews(std::move(listener)); }
   // Sets the source of this node's sink progress, which paces rebalances under any leader.

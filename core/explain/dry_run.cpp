@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <limits>
 #include <utility>
 
 #include "cluster/apply/apply.hpp"
@@ -17,7 +16,7 @@ constexpr Duration kYear = std::chrono::hours(24 * 365);
 // The horizon is longer than any setting. The feature level would rise only after it.
 constexpr MonotonicTime kBeginning{kYear}, kHorizon{50 * kYear};
 // The limit changes when moves run, not which.
-constexpr std::uint32_t kAllMovesAtOnce = std::numeric_limits<std::uint32_t>::max();
+constexpr std::uint32_t kAllMovesAtOnce = kMaxPartitionCount;
 
 // Returns how much of its grace period the most recently lost node has used.
 Duration shortestAbsence(const Situation& situation) {
@@ -36,6 +35,7 @@ DryRun::DryRun(const Situation& situation, std::set<MemberId> dead, std::functio
     : state_(situation.state),
       dead_(std::move(dead)),
       goesOn_(std::move(goesOn)),
+      plans_(situation.plans),
       now_{kBeginning, situation.now} {
   state_.events = EventWindow(state_.facts->seed);
   options_.healthChecks = HealthChecks::Disabled;
@@ -61,7 +61,7 @@ DryRun::DryRun(const Situation& situation, std::set<MemberId> dead, std::functio
 
 void DryRun::elect(MemberId leader) {
   consensus_.leader = leader;
-  controller_.emplace(NodeRun{leader, state_.findNode(leader)->spec.boot}, options_);
+  controller_.emplace(NodeRun{leader, state_.findNode(leader)->spec.boot}, options_, plans_);
   controller_->onBecomeLeader(state_, consensus_, std::nullopt, now_);
 }
 

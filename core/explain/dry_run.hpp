@@ -46,6 +46,7 @@ class DryRun {
   ClusterState state_;
   const std::set<MemberId> dead_;
   const std::function<bool()> goesOn_;
+  const PlanSource plans_;
   ControllerOptions options_;
   ConsensusView consensus_;
   std::optional<Controller> controller_;

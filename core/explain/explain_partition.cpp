@@ -120,6 +120,9 @@ class PartitionExplainer {
       out_.reasons.push_back(text + ".");
     else if (own.size() >= zones)
       out_.reasons.push_back(text + ": the cluster has no further zone.");
+    else if (state_.facts->strategy == "balanced" && own.size() == 1 && !forecast_.zonesOutrankShares())
+      out_.reasons.push_back(text +
+                             ": clusterkit rebalance settings strict_zones=true moves one to another zone.");
     else if (state_.facts->strategy == "balanced")
       out_.reasons.push_back(text + ": the nodes of the other zones have their shares already.");
     else

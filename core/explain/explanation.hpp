@@ -9,6 +9,7 @@
 #include "cluster/model/state.hpp"
 #include "cluster/replication/membership.hpp"
 #include "cluster/replication/node_conditions.hpp"
+#include "controller/planning/plan_input.hpp"
 
 namespace clusterkit::explain {
 
@@ -18,6 +19,10 @@ struct Situation {
   Membership membership;
   NodeConditions news;
   WallTime now;
+  // This provides rebalance plans, and must not return null.
+  PlanSource plans = [](const PlanInput& input) {
+    return std::make_shared<const RebalancePlan>(computePlan(input));
+  };
 };
 
 struct Wait {
@@ -34,7 +39,7 @@ struct Explanation {
   std::vector<Wait> waiting = {};
 };
 
-// The first two functions plan a rebalance, which takes up to 0.1 s.
+// The first two functions ask for a rebalance plan, which can take half a second.
 Explanation explainPartition(const Situation& situation, PartitionId partition);
 Explanation explainNode(const Situation& situation, const NodeRecord& node);
 Explanation explainGroupPartition(const Situation& situation, const Group& group,

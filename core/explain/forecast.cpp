@@ -23,6 +23,12 @@ bool lastWasCancelled(const ClusterState& state) {
   return state.lastRebalance && state.lastRebalance->outcome == RebalanceOutcome::Cancelled;
 }
 
+std::optional<WallTime> brakedUntil(const Situation& situation, const NodeRecord& node) {
+  const auto& failure = situation.news.massFailure;
+  if (!failure || std::ranges::count(failure->nodes, node.spec.member) == 0) return std::nullopt;
+  return failure->until;
+}
+
 std::vector<NodeId> nodesThatAre(const ClusterState& state, NodeStatus status) {
   std::vector<NodeId> ids;
   for (const auto& entry : state.nodes)
@@ -54,14 +60,18 @@ Forecast::Forecast(const Situation& situation)
   nodes_ = placementNodes(state_, absences, FlapDamping(), Duration::max(), {});
   std::erase_if(nodes_,
                 [this](const PlacementNode& node) { return graceIsOver(*state_.findNode(node.member)); });
-  const std::vector<PlacementNode> serving = nodes_;
-  for (const HeldNode& held : situation.news.heldBack)
-    for (PlacementNode& node : nodes_)
-      if (node.member == held.node && node.standing == NodeStanding::Available)
-        node.standing = NodeStanding::Absent;
+  std::vector<PlacementNode> serving = nodes_;
+  for (const HeldNode& held : situation.news.heldBack) {
+    for (std::size_t n = 0; n < nodes_.size(); ++n) {
+      if (nodes_[n].member != held.node || nodes_[n].standing != NodeStanding::Available) continue;
+      nodes_[n].standing = NodeStanding::Absent;
+      serving[n].standing = NodeStanding::Leaving;
+    }
+  }
   const PlacementStrategy* strategy = findPlacementStrategy(state_.facts->strategy);
   if (strategy == nullptr || state_.rebalance) return;
-  plan_ = planRebalance(*state_.partitions, nodes_, *strategy, state_.facts->replicationFactor, serving);
+  plan_ = *situation.plans({state_.partitions, strategy, state_.facts->replicationFactor, nodes_, serving,
+                            zonePriorityOf(state_)});
   std::erase_if(plan_.moves, [this](const Move& move) {
     return move.to.empty() ||
            (tracksStores(state_) && !move.from.empty() && state_.copiesOf(move.partition).whole().empty());
@@ -69,7 +79,8 @@ Forecast::Forecast(const Situation& situation)
 }
 
 bool Forecast::graceIsOver(const NodeRecord& node) const {
-  return !isLive(node.status) && situation_.now >= countedFrom(state_, node.absentSince) + policy_.grace;
+  return !isLive(node.status) && !brakedUntil(situation_, node) &&
+         situation_.now >= countedFrom(state_, node.absentSince) + policy_.grace;
 }
 
 std::size_t Forecast::nodesThatMayOwn() const {
@@ -83,6 +94,11 @@ std::size_t Forecast::zonesThatMayOwn() const {
   return zones.size();
 }
 
+bool Forecast::zonesOutrankShares() const {
+  return zonePriorityOf(state_) == ZonePriority::Survival && state_.facts->replicationFactor > 1 &&
+         zonesThatMayOwn() > 1;
+}
+
 std::string Forecast::shareOf(const NodeRecord& node) const {
   const std::string& id = node.spec.id;
   if (node.spec.weight == 0) return id + " has weight 0, so it is assigned no partitions.";
@@ -92,7 +108,8 @@ std::string Forecast::shareOf(const NodeRecord& node) const {
   std::uint64_t total = node.spec.weight;
   for (const PlacementNode& other : nodes_) total += mayOwn(other) && other.id != id ? other.weight : 0;
   return "Each node gets its share by weight, with as few moves as possible: " + id + " has weight " +
-         std::to_string(node.spec.weight) + " of " + std::to_string(total) + ".";
+         std::to_string(node.spec.weight) + " of " + std::to_string(total) + "." +
+         (zonesOutrankShares() ? " Keeping each partition in two zones comes before the shares." : "");
 }
 
 Wait Forecast::waitForAbsent(const NodeRecord& node) const {
@@ -101,6 +118,13 @@ Wait Forecast::waitForAbsent(const NodeRecord& node) const {
     return {id + " has left the cluster on purpose.", node.absentSince,
             "Start it again or run clusterkit undrain " + id + "; clusterkit remove " + id +
                 " removes it permanently."};
+  if (const auto until = brakedUntil(situation_, node))
+    return {id +
+                " is down. Many nodes failed together, so it keeps its copies for mass_failure_grace, which "
+                "ends " +
+                whenFrom(situation_.now, *until) + ".",
+            node.absentSince,
+            "Start the nodes again, or run clusterkit rebalance to replace their copies now."};
   std::string what = id + " is down.";
   if (!state_.partitions->ownsAny(node.spec.member))
     what += " It owns nothing, and gets its share when it is back.";
@@ -195,7 +219,7 @@ Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
           since, now};
 }
 
-// This mirrors Rebalancer::movesToBegin().
+// This mirrors how the leader selects the moves to begin.
 Wait Forecast::waitForTurn(const OwnerChange& move, const std::string& what) const {
   const Rebalance& rebalance = *state_.rebalance;
   if (rebalance.phase == RebalancePhase::Paused)
@@ -208,6 +232,11 @@ Wait Forecast::waitForTurn(const OwnerChange& move, const std::string& what) con
           what + " It cannot begin while " + node.spec.id + " is " + std::string(toString(node.status)) + ".",
           rebalance.startedAt};
   }
+  if (const auto& awaited = situation_.news.awaitedSink; awaited && state_.findNode(awaited->node) != nullptr)
+    return {what + " The rebalance waits for " +
+                (awaited->sink.empty() ? "the hook sinks" : "the hook sink " + awaited->sink) + " on " +
+                state_.findNode(awaited->node)->spec.id + " to catch up.",
+            rebalance.startedAt};
   if (state_.handoffs.empty()) return {what + " Its turn comes in a moment.", rebalance.startedAt};
   return {what + " It waits for its turn: a node takes part in at most " + countOf(policy_.maxMoves, "move") +
               " at a time, and the rebalance waits for " + countOf(state_.handoffs.size(), "hand-over") + ".",

@@ -28,6 +28,7 @@ class Forecast {
   const RebalancePlan& plan() const { return plan_; }
   std::size_t nodesThatMayOwn() const;
   std::size_t zonesThatMayOwn() const;
+  bool zonesOutrankShares() const;
   std::string shareOf(const NodeRecord& node) const;  // explains the size of the node's share
 
   // Returns what the node, or anything that needs it, waits for. Returns nothing if it is active and healthy.

@@ -7,6 +7,10 @@
 #include "facade/proposer.hpp"
 #include "facade/state_reader.hpp"
 
+namespace clusterkit {
+class PlanCache;
+}
+
 namespace clusterkit::facade {
 
 // LeaderRequests runs operations that only the leader can perform. leader_calls.hpp has a function for each
@@ -25,6 +29,8 @@ struct Cluster {
   Proposer& proposer;
   LocalNode& local;
   LeaderRequests& leader;
+  PlanCache* plans =
+      nullptr;  // This has the node's last rebalance plan. Without it, callers compute their own.
 };
 
 }  // namespace clusterkit::facade

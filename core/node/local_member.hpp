@@ -56,7 +56,7 @@ class LocalMember {
   // status that is at least as new.
   StatusTracker status_;
   NodeApi api_;
-  const facade::Cluster cluster_{api_, api_, status_, api_};
+  const facade::Cluster cluster_{api_, api_, status_, api_, &duties_.plans()};
   Announcer announcer_;
   MembershipLog membershipLog_;
   ServiceAgent services_;

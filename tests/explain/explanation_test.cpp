@@ -1,6 +1,8 @@
 // What explanations say in each situation, and that it then comes true.
 #include "base/cluster_generation.hpp"
 #include "cluster/apply/restored_state.hpp"
+#include "controller/planning/plan_cache.hpp"
+#include "explain/simulation.hpp"
 #include "explain/situation_fixture.hpp"
 
 namespace clusterkit::test {
@@ -50,6 +52,34 @@ TEST(Explain, TellsTheFailoverAndWhenTheGraceEnds) {
   sim.run(milliseconds(7500));
   EXPECT_THAT(why(sim, partition), AllOf(HasSubstr("node-2 lost its copy"), Not(HasSubstr("waits"))));
   EXPECT_THAT(whyNode(sim, 2), HasSubstr("gets its share when it is back"));
+}
+
+TEST(Explain, ReusesTheLeadersPlanEvenAfterASimulation) {
+  const ClusterSim sim(newestOptions(), 4);
+  PlanCache cache;
+  const auto leaders = cache.get(sim.controller.planInput(sim.nowPair()));
+  std::shared_ptr<const RebalancePlan> used;
+  explain::Situation situation = situationIn(sim);
+  situation.plans = [&](const PlanInput& input) { return used = cache.getWithoutKeeping(input); };
+  simulate(situation, {});
+  EXPECT_EQ(used, leaders);
+  simulate(situation, {.add = {{"node-5"}}});
+  EXPECT_NE(used, leaders);
+  explainNode(situation, sim.node(2));
+  EXPECT_EQ(used, leaders);
+}
+
+TEST(Explain, PredictsNoCopiesWhileAMassFailureDelaysThem) {
+  ClusterSim sim(newestOptions(), 3);
+  sim.kill(2);
+  sim.runUntil([&] { return sim.node(2).status == NodeStatus::Down; }, seconds(10));
+  explain::Situation situation = situationIn(sim);
+  situation.now += seconds(60);
+  EXPECT_THAT(allWords(explainNode(situation, sim.node(2))), HasSubstr("node-2 gives"));
+  situation.news.massFailure = MassFailure{{MemberId(2)}, situation.now + seconds(30)};
+  EXPECT_THAT(
+      allWords(explainNode(situation, sim.node(2))),
+      AllOf(HasSubstr("mass_failure_grace, which ends in about 30s"), Not(HasSubstr("node-2 gives"))));
 }
 
 TEST(Explain, TellsWhenPrimariesGoBack) {

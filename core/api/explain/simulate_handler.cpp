@@ -62,7 +62,9 @@ std::string simulationJson(const explain::Simulation& simulation) {
 // The simulation stops before the server's timeout for the request.
 Response simulationResponse(const Cluster& cluster, const explain::WhatIf& changes,
                             const AbortSwitch& abort) try {
-  const explain::Situation situation = situationOf(cluster);
+  explain::Situation situation = situationOf(cluster);
+  if (const PlanCache* cache = cluster.plans)
+    situation.plans = [cache](const PlanInput& input) { return cache->getWithoutKeeping(input); };
   const auto goesOn = [&abort, deadline = clusterDeadline()] {
     if (abort.aborted()) throw RequestError(ErrorCode::unavailable, "this node is stopping", Applied::no);
     return std::chrono::steady_clock::now() < deadline;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "api/common/api_answers.hpp"
+#include "controller/planning/plan_cache.hpp"
 #include "explain/explanation.hpp"
 
 namespace clusterkit::http {
@@ -13,6 +14,8 @@ inline explain::Situation situationOf(const Cluster& cluster) {
   explain::Situation situation{*cluster.reader.state(), *cluster.reader.membership(), node.news,
                                node.wallTime - node.clockAhead};
   requireCluster(situation.state);
+  if (PlanCache* cache = cluster.plans)
+    situation.plans = [cache](const PlanInput& input) { return cache->get(input); };
   return situation;
 }
 
