@@ -80,7 +80,7 @@
     <!-- <seeds></seeds> -->
     <!-- File with the secret that all nodes share. Nodes without it cannot join, and traffic between nodes is encrypted. 'clusterkit new secret' generates one. Can be reloaded. -->
     <!-- <secret_file></secret_file> -->
-    <!-- Number of partitions; fixed when the cluster is created (1 to 4096). -->
+    <!-- Number of partitions; fixed when the cluster is created. Choose at least 10 per node, such as 1024 for production (1 to 65536). -->
     <!-- <partition_count>64</partition_count> -->
     <!-- Delay between the upgrade of the last node and the activation of new features; after that, no node can be downgraded (0s to 8760h). Can be reloaded. -->
     <!-- <finish_upgrade_after>10m</finish_upgrade_after> -->
@@ -252,6 +252,10 @@
     <!-- <follow></follow> -->
     <!-- How long a node must be up and in sync before it gets its share of primaries back; 0: never (0s to 24h). -->
     <!-- <even_after>1m</even_after> -->
+    <!-- Keep the copies of each partition in at least two zones, even if that gives some nodes more than their share. -->
+    <!-- <strict_zones>true</strict_zones> -->
+    <!-- How long copying waits when at least 2 nodes and 30 % of the nodes are down; 0: only 'grace' applies (0s to 168h). -->
+    <!-- <mass_failure_grace>30m</mass_failure_grace> -->
   </rebalance>
 
   <!-- The event journal. This applies to a new cluster only; change it later with 'clusterkit settings'. -->

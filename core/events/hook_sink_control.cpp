@@ -130,7 +130,9 @@ std::optional<SinkProgress> HookSink::progress() const {
   const std::uint64_t end = state_->nextEvent.value;
   std::uint64_t next = std::max(schedule_.delivered().value + 1, state_->oldestEvent().value);
   while (next < end && !needed[state_->events.typeOf(EventSeq(next))]) ++next;
-  return SinkProgress{rules_.name, EventSeq(next - 1), next >= end, delivered_, rules_.timeout};
+  const bool idle = next >= end;
+  return SinkProgress{rules_.name, idle ? EventSeq(end - 1) : schedule_.delivered(), idle, delivered_,
+                      rules_.timeout};
 }
 
 SinkStatus HookSink::status() const {

@@ -41,8 +41,7 @@ class SinkPacing : public testing::Test {
     std::size_t longest = 0;
     for (int i = 0; i < 5000 && sink_.delivered.value + 1 < state().nextEvent.value; ++i) {
       const ClusterEvent& event = *sim_.events.at(sink_.delivered.value);
-      EXPECT_TRUE(state().events.contains(event.seq) || !isPartitionEvent(event.body.index()))
-          << event.seq.value;
+      EXPECT_TRUE(state().events.contains(event.seq)) << event.seq.value;
       sink_.delivered = event.seq;
       ++sink_.acknowledged;
       longest = std::max(longest, state().events.size());

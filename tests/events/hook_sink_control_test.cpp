@@ -27,13 +27,13 @@ TEST_F(HookSinkTest, PauseAndResumeSurviveARestart) {
   EXPECT_EQ(cursors_->stored->generation, 2u);
 }
 
-TEST_F(HookSinkTest, ReportsProgressUpToItsNextPartitionEventUnlessPaused) {
+TEST_F(HookSinkTest, ReportsProgressOnPartitionEventsUnlessPaused) {
   history_.value("a");
   history_.partition(0);
   history_.value("b");
   initial_ = SinkCursor{};
   start();
-  EXPECT_EQ(sink_->progress().value().delivered, EventSeq(1));
+  EXPECT_EQ(sink_->progress().value().delivered, EventSeq(0));
   EXPECT_FALSE(sink_->progress().value().idle);
   port_->answer();
   port_->answer();

@@ -32,7 +32,8 @@ void writeRebalanceWaits(JsonText& json, const ClusterState& state, const NodeCo
       if (!isLive(entry.value->status) &&
           std::ranges::count(news.massFailure->nodes, entry.value->spec.member) > 0)
         down.push_back(entry.value->spec.member);
-    if (!down.empty()) {
+    const bool released = state.rebalance && state.rebalance->trigger == RebalanceTrigger::Manual;
+    if (!released && !down.empty() && state.partitions->ownsAny(down.front())) {
       writeNodes(json.key("mass_failure").beginObject().key("nodes"), state, down);
       json.field("until", rfc3339(news.massFailure->until)).endObject();
     }

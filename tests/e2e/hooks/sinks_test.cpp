@@ -219,6 +219,9 @@ TEST_F(HookedCluster, ASinkThatWasAwayLongerThanTheHistoryIsToldOfTheGap) {
   ASSERT_EQ(node.send({.method = "POST", .target = "/v1/sinks/audit/pause"}).status, 200);
   const std::uint64_t stopped = hook(1).told().back().seq;
   for (int i = 0; i < 150; ++i) ASSERT_EQ(node.put("k", std::to_string(i)).status, 200);
+  // The first partition events are kept until the leader has noticed that no sink needs them.
+  ASSERT_TRUE(eventually(
+      [&] { return node.json("/v1/events")->optValue<std::uint64_t>("oldest_seq", 0) > stopped + 1; }));
   ASSERT_EQ(node.send({.method = "POST", .target = "/v1/sinks/audit/resume"}).status, 200);
   ASSERT_TRUE(eventually([&] { return isDone(node); }));
   const auto gaps = hook(1).told("gap");
