@@ -413,6 +413,62 @@ paths:
           description: '`not_waiting`: the partition has a primary, or no live owner that could become it.'
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/partitions/ready:
+    post:
+      tags: [owners]
+      operationId: reportPartitionsReady
+      summary: Reports that a new owner has copied several partitions, in one log entry
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reports]
+              properties:
+                node: {$ref: '#/components/schemas/NodeId', description: The new owner. Defaults to this node.}
+                reports:
+                  type: array
+                  minItems: 1
+                  maxItems: 1024
+                  items:
+                    type: object
+                    required: [partition]
+                    properties:
+                      partition: {type: integer, minimum: 0, maximum: 65535}
+                      handoff: {$ref: '#/components/schemas/LogIndex', description: As in a single report}
+      responses:
+        '200':
+          description: The reports are applied. Those that no partition waits for are skipped.
+          headers: *position
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [index, accepted]
+                properties:
+                  index: {$ref: '#/components/schemas/LogIndex'}
+                  accepted: {$ref: '#/components/schemas/Count'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: send single reports below feature level 3.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/map:
+    get:
+      tags: [owners]
+      operationId: followMap
+      summary: The partitions that have changed since a cursor
+      parameters:
+        - &mapSince {name: since, in: query, description: 'The `cursor` of the last response, from any node', schema: {type: string}}
+        - &mapWait {name: wait, in: query, description: 'How long to wait for a change, up to 5m', schema: {$ref: '#/components/schemas/Duration'}}
+      responses:
+        '200':
+          description: The changes, which may be none, or the whole map.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/MapChanges'}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/partitions/promote:
     post:
       tags: [owners]
@@ -1063,7 +1119,15 @@ paths:
       tags: [groups]
       operationId: setGroup
       summary: Makes a group, or changes what the body names
-      parameters: *repeatable
+      parameters:
+        - name: force
+          in: query
+          description: >-
+            While workers run, allows a count of `partitions` that is not a multiple of the present one. With the present count, it ends a
+            split. In both cases, two workers that use different counts may serve the same key.
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/GroupChangeRequest'}}}
@@ -1072,7 +1136,7 @@ paths:
           description: The group as it is now.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/ChangedGroup'}}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it is being deleted; `quota_exceeded`; `upgrade_needed`.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it is being deleted, or the count needs `force`; `quota_exceeded`; `upgrade_needed`.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
@@ -1103,6 +1167,21 @@ paths:
           description: The loads.
           headers: *position
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupLoads'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/groups/{group}/map:
+    parameters: [{$ref: '#/components/parameters/GroupName'}]
+    get:
+      tags: [groups]
+      operationId: followGroupMap
+      summary: The workers and partitions of a group that have changed since a cursor
+      parameters: [*mapSince, *mapWait, {$ref: '#/components/parameters/Consistency'}]
+      responses:
+        '200':
+          description: The changes, which may be none, or the whole map.
+          headers: *position
+          content: {application/json: {schema: {$ref: '#/components/schemas/GroupMapChanges'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -2830,7 +2909,7 @@ components:
         cluster:
           type: object
           required: [id, name, nodes, partition_map, config]
-          properties:
+          properties: &clusterFields
             id: {$ref: '#/components/schemas/Hex64'}
             name: {type: string}
             nodes: {type: array, items: {$ref: '#/components/schemas/Node'}}
@@ -2845,7 +2924,7 @@ components:
                 cluster_name: {type: string}
                 partition_count: {$ref: '#/components/schemas/Count'}
                 replication_factor: {$ref: '#/components/schemas/Count'}
-        hash_config:
+        hash_config: &hashConfig
           type: object
           description: The number of the partition is the first 4 bytes of the MD5 of the key, modulo `modulo`.
           required: [algorithm, encoding, modulo, format]
@@ -2855,6 +2934,21 @@ components:
             modulo: {$ref: '#/components/schemas/Count'}
             format: {const: partition-%d}
         stores: {$ref: '#/components/schemas/Stores', description: 'Only with `handoff = safe`, from feature level 2 on'}
+    MapCursor:
+      type: object
+      required: [cursor, full]
+      properties:
+        cursor: {type: string, description: The value of `since` for the next request}
+        full: {type: boolean, description: 'The response has the whole map, and replaces what the client has.'}
+    MapChanges:
+      description: Unless `full` is set, only changed partitions are listed, and `nodes` and `stores` are either complete or absent.
+      allOf:
+        - $ref: '#/components/schemas/MapCursor'
+        - required: [cluster, hash_config]
+          properties:
+            cluster: {type: object, required: [id, name, partition_map, config], properties: *clusterFields}
+            hash_config: *hashConfig
+            stores: {$ref: '#/components/schemas/Stores'}
     KeyOwners:
       type: object
       required: [keys, map_epoch]
@@ -3045,6 +3139,7 @@ components:
             state: {enum: [active, waiting, deleting], description: '`waiting`: nothing is granted after a restore.'}
             version: {$ref: '#/components/schemas/LogIndex', description: 'Of the last change of the group, its workers or its partitions'}
             partition_count: {$ref: '#/components/schemas/Count'}
+            splitting_from: {$ref: '#/components/schemas/Count', description: 'The former count, until every worker has confirmed the new one'}
             worker_count: {$ref: '#/components/schemas/Count', description: 'Also those that are `absent`'}
             without_worker: {$ref: '#/components/schemas/Count', description: 'Partitions that are `free` or `reserved`'}
             reserved: {$ref: '#/components/schemas/Count'}
@@ -3066,6 +3161,14 @@ components:
         groups: {type: array, items: {$ref: '#/components/schemas/Group'}}
         has_more: {type: boolean}
         next_after: {type: string, description: 'Only if there are more: `after` of the next page'}
+    GroupMapChanges:
+      description: Unless `full` is set, `workers` and `partitions` list only new and changed entries.
+      allOf:
+        - $ref: '#/components/schemas/GroupMap'
+        - $ref: '#/components/schemas/MapCursor'
+        - properties:
+            removed_workers: {type: array, items: {type: string}}
+            removed_partitions: {type: array, items: {type: string}}
     GroupMap:
       allOf:
         - $ref: '#/components/schemas/Group'
@@ -3087,6 +3190,7 @@ components:
           properties:
             run: {$ref: '#/components/schemas/WorkerName'}
             status: {enum: [active, leaving, evicted, absent], description: '`absent`: gone, and within its `grace`'}
+            unconfirmed: {type: boolean, description: 'The group is splitting, and the worker has not named the new count.'}
             drained: {type: boolean}
             weight: {type: integer, minimum: 1}
             ttl: {$ref: '#/components/schemas/Duration'}
@@ -3145,7 +3249,7 @@ components:
         run: {$ref: '#/components/schemas/WorkerName', description: 'Names this process: a new one at every start, and after a leave'}
         version: {$ref: '#/components/schemas/LogIndex', description: 'Of the last response'}
         released: {type: array, items: {$ref: '#/components/schemas/WorkerGrant'}, description: Grants whose work has ended}
-        partitions: {type: integer, minimum: 1, maximum: 16384, description: Makes the group if there is none}
+        partitions: {type: integer, minimum: 1, maximum: 16384, description: 'The count that the worker uses. Creates a missing group, and confirms a split.'}
         ttl: {$ref: '#/components/schemas/Duration', description: '1s to `max_ttl`, default 10s; the same for the whole run'}
         weight: {type: integer, minimum: 1, default: 1}
         address: {type: string, description: '`HOST:PORT`, for routers'}
@@ -3157,6 +3261,7 @@ components:
       required: [version, lease_ms, grants]
       properties:
         version: {$ref: '#/components/schemas/LogIndex', description: 'Ignore a response with a lower one than you have seen.'}
+        partition_count: {$ref: '#/components/schemas/Count', description: Absent in a group of tasks}
         lease_ms: {type: integer, description: Counted from when the request was sent}
         grants: {type: array, items: {$ref: '#/components/schemas/WorkerGrant'}}
     EndedWorker:

@@ -32,6 +32,7 @@ class EveryCommand {
     serveConsulsClients();
     transact();
     holdBackAndAdjustTheClock();
+    splitAndReportInBatches();
   }
   History take() { return std::move(history_); }
 
@@ -452,6 +453,17 @@ class EveryCommand {
         "set-back", std::string(kSecretHashBytes, 'h'), {{AccessArea::Nodes, AccessRight::Read}}, 1h});
     now_ -= 10s;
     runThrice(AdjustClock{now_ + 10s, now_, now_ - 1min});
+  }
+
+  void splitAndReportInBatches() {
+    for (const char* id : {"pod-1", "pod-2"}) run(ReportWorker{"split", id, "1", 2});
+    run(ResumeGrants{"split"});
+    run(AssignPartitions{"split", {{"partition-0", "pod-1"}}});
+    runThrice(SetGroup{.group = "split", .partitions = 4, .force = true});
+    run(SetGroup{"split", 8});
+    run(EndWorker{"split", "pod-2", {}, state().findWorker("split", "pod-2")->incarnation});
+    runThrice(ReportPartitionsReady{state().nodes.first()->value->spec.member,
+                                    {{PartitionId(1), LogIndex(7)}, {PartitionId(2), LogIndex(8)}}});
   }
 
   History history_;

@@ -200,7 +200,9 @@ class RealNodes(unittest.TestCase):
         eventually(lambda: "release" in self.ask("POST " + worker, body=report).text(), what="an order to release")
         self.ask("GET " + group)
         self.ask("GET " + group, 304, headers={"If-None-Match": "*"})
+        cursor = self.ask(f"GET {group}/map").json()["cursor"]
         self.ask("DELETE " + pin)
+        self.ask(f"GET {group}/map", query={"since": cursor, "wait": "1s"})
         for name in ("drain", "undrain", "evict"):
             self.ask(f"POST {worker}/{name}", path=other)
         self.ask("POST " + worker, 410, path=other, body=report)
@@ -240,7 +242,10 @@ class RealNodes(unittest.TestCase):
         self.ask("POST /v1/rebalance", 202)
         self.read_everything()
         copier = self.ask("GET /v1/partitions/{id}").json()["filling"][0]
+        cursor = self.ask("GET /v1/map").json()["cursor"]
         self.ask("POST /v1/partitions/{id}/ready", body=copier)
+        self.ask("GET /v1/map", query={"since": cursor, "wait": "1s"})
+        self.ask("POST /v1/partitions/ready", body={"reports": [{"partition": 0, "handoff": 1}]})
         for name in ("pause", "resume", "cancel"):
             self.ask("POST /v1/rebalance/" + name)
 

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <random>
 #include <stdexcept>
 
 namespace clusterkit {
@@ -20,6 +21,39 @@ TEST(PartitionMap, StartsWithPartitionsThatNobodyOwns) {
   EXPECT_THAT(map.ownersOf(PartitionId(3)), IsEmpty());
   EXPECT_EQ(map.primaryOf(PartitionId(3)), MemberId());
   EXPECT_THAT(map.replicasOf(PartitionId(3)), IsEmpty());
+}
+
+TEST(PartitionMap, EqualsAMapBuiltFromScratchAfterRandomChanges) {
+  std::mt19937 random(1);
+  std::vector<PartitionMap::Entry> entries(700);
+  PartitionMap map(700);
+  for (int round = 0; round < 100; ++round) {
+    std::vector<OwnerChange> changes;
+    std::vector<PartitionId> changed;
+    for (std::uint32_t p = 0; p < entries.size(); ++p) {
+      if (random() % 100 != 0) continue;
+      Owners members{kA, kB, kC};
+      members.resize(random() % 4);
+      changes.insert(changes.begin(), {PartitionId(p), members});
+      if (members == entries[p].owners) continue;
+      entries[p] = {members, Epoch(entries[p].epoch.value + 1)};
+      changed.emplace_back(p);
+    }
+    const PartitionMap next = map.withOwners(changes), expected(entries, next.epoch());
+    ASSERT_EQ(next.changedSince(map), changed);
+    ASSERT_TRUE(next == expected);
+    ASSERT_EQ(next.hash(), expected.hash());
+    ASSERT_EQ(next.hash() == map.hash(), changed.empty());
+    map = next;
+  }
+}
+
+TEST(PartitionMap, SharesTheOwnersOfDistantPartitionsWithItsSuccessor) {
+  const PartitionId last(kMaxPartitionCount - 1);
+  const PartitionMap map =
+      PartitionMap(kMaxPartitionCount).withOwners(std::vector<OwnerChange>{{last, {kA}}});
+  const PartitionMap next = map.withOwners(std::vector<OwnerChange>{{PartitionId(0), {kB}}});
+  EXPECT_EQ(next.ownersOf(last).data(), map.ownersOf(last).data());
 }
 
 TEST(PartitionMap, LookupGivesPartitionEpochAndOwnersOfTheKey) {

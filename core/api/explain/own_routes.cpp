@@ -11,6 +11,7 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::milliseconds kOwnTimeout{400};
+constexpr std::chrono::milliseconds kOwnMapTimeout{5000};  // The largest map has about 8 MB.
 // A plan costs the leader up to 0.1 s of CPU time, so its response is cached.
 constexpr std::string_view kPlanTarget = "/v1/rebalance?dry_run=true";
 constexpr std::chrono::seconds kPlanIsGoodFor{5};
@@ -65,7 +66,8 @@ ClientAnswer OwnRoutes::get(const std::string& target) {
 }
 
 ClientAnswer OwnRoutes::handle(const std::string& target) {
-  const WaitLimits limits{WaitLimits::Clock::now() + kOwnTimeout, "no response in time", abort_.get()};
+  const WaitLimits limits{WaitLimits::Clock::now() + (target == "/partitions" ? kOwnMapTimeout : kOwnTimeout),
+                          "no response in time", abort_.get()};
   limits.check();
   Request request;
   request.method = Method::get;

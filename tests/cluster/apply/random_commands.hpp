@@ -235,6 +235,9 @@ class RandomCommands {
     const auto* entry = state.copies.first();
     if (!entry || entry->value.filling.empty()) return StartStore{member(state), StoredData::Complete};
     const FillingOwner& copier = entry->value.filling.front();
+    if (state.level >= ReportPartitionsReady::since)
+      return ReportPartitionsReady{copier.member,
+                                   {{entry->value.partition, copier.order}, {PartitionId(7), copier.order}}};
     return ReportPartitionReady{entry->value.partition, copier.member, copier.order};
   }
 

@@ -1,6 +1,7 @@
 // Seeded commands about two small groups, most of them about what is there.
 #pragma once
 
+#include <array>
 #include <random>
 
 #include "cluster/model/command.hpp"
@@ -18,7 +19,7 @@ class RandomGroupCommands {
     const WorkerRecord* known = state.findWorker(group, id);
     const LogIndex epoch = held != nullptr ? held->epoch : LogIndex();
     switch (below(16)) {
-      case 0: return settings(group);
+      case 0: return settings(group, state.level);
       case 1: return below(3) == 0 ? CommandBody(DeleteGroup{group, below(2) == 0}) : ResumeGrants{group};
       case 2: return ControlWorker{group, id, ControlWorker::Action(1 + below(3))};
       case 3: return PinPartition{group, name, below(2) == 0 ? id : ""};
@@ -45,13 +46,14 @@ class RandomGroupCommands {
   std::string worker() { return "worker-" + std::to_string(below(3)); }
   std::string partition() { return toString(PartitionId(below(3))); }
 
-  SetGroup settings(const std::string& group) {
+  SetGroup settings(const std::string& group, FeatureLevel level) {
     SetGroup command{group};
     command.grace = below(2) * std::chrono::seconds(1);
     if (group == "mail")
-      command.partitions = 2 + below(2);
+      command.partitions = std::array{2U, 3U, 3U, 6U}[below(4)];
     else
       command.tasks = TaskList{{partition(), partition()}};
+    command.force = level >= kSplitLevel && command.grace == Duration();
     return command;
   }
 

@@ -15,7 +15,7 @@ void GroupOperator::turn() {
   if (leader == nullptr) return;
   const ClusterState& state = leader->coordinator().current();
   const Group* group = state.groups.find(kGroup);
-  if (group == nullptr || group->settings != plan.settings || group->partitions != plan.partitions)
+  if (group == nullptr || group->settings != plan.settings || group->partitions < plan.partitions)
     propose(plan.definition());
   if (group != nullptr) parts_.calm ? tidy(state) : order(dice_.pick(plan.orders), state);
 }
@@ -43,6 +43,7 @@ void GroupOperator::order(GroupOrder kind, const ClusterState& state) {
       if (!parts_.plan.hasTasks) return;
       propose(SetGroup{.group = kGroup, .removedTasks = {name}});
       return proposeSoon(SetGroup{.group = kGroup, .addedTasks = {name}});
+    case GroupOrder::Multiply: return propose(SetGroup{kGroup, parts_.plan.multiplied});
     case GroupOrder::Delete:
       if (dice_.oneIn(5)) propose(DeleteGroup{kGroup, !dice_.oneIn(4)});
       return;

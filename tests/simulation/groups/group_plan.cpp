@@ -34,6 +34,11 @@ std::optional<GroupPlan> GroupPlan::of(const Plan& plan) {
     if (dice.oneIn(2)) group.orders.push_back(order);
   group.betweenFaultsMax = dice.between(Duration(300ms), Duration(2s));
   group.betweenOrdersMax = dice.between(Duration(100ms), Duration(1s));
+  if (!group.hasTasks && plan.seed % 3 == 1) {
+    group.multiplied = group.partitions * static_cast<std::uint32_t>(dice.between(2, 3));
+    std::erase(group.orders, Delete);
+    group.orders.push_back(Multiply);
+  }
   return group;
 }
 
@@ -46,7 +51,8 @@ SetGroup GroupPlan::definition() const {
                    .grace = settings.grace,
                    .delay = settings.delay,
                    .releaseTimeout = settings.releaseTimeout};
-  if (!hasTasks) command.partitions = partitions;
+  // A late command must not undo a multiplication, so only its workers create such a group.
+  if (!hasTasks && multiplied == 0) command.partitions = partitions;
   for (std::size_t task = 0; hasTasks && task < partitions; ++task)
     command.addedTasks.push_back(nameOf(task));
   return command;

@@ -23,7 +23,7 @@ enum class WorkerFault : std::uint8_t {
   PartWithLeader,  // it reaches only the leader, which is cut off from the other nodes
 };
 
-enum class GroupOrder : std::uint8_t { Drain, Evict, Pin, RemoveTask, Delete };
+enum class GroupOrder : std::uint8_t { Drain, Evict, Pin, RemoveTask, Delete, Multiply };
 
 struct GroupPlan {
   // Empty in the seeds without workers.
@@ -35,6 +35,7 @@ struct GroupPlan {
 
   bool hasTasks = false;
   std::uint32_t partitions = 4;
+  std::uint32_t multiplied = 0;  // The operator raises the count to this, unless it is 0.
   std::size_t ids = 3;
   GroupSettings settings;
 

@@ -1,6 +1,7 @@
 #include "simulation/groups/holders.hpp"
 
 #include <algorithm>
+#include <numeric>
 
 namespace clusterkit::sim {
 namespace {
@@ -33,6 +34,34 @@ void Holders::began(std::uint64_t process, const std::string& partition, LogInde
   if (grant == known.grants.end() || grant->second) worksWithoutGrant(process, partition, epoch);
   known.work[process] = known.newest = epoch;
   known.newestBy = process;
+  expectOneServerPerKey();
+}
+
+void Holders::hashesWith(std::uint64_t process, std::uint32_t count) {
+  processes_[process].count = count;
+  expectOneServerPerKey();
+}
+
+// Two partitions under two counts share keys if their numbers are equal modulo the greatest common divisor.
+void Holders::expectOneServerPerKey() {
+  struct Served {
+    std::uint64_t process;
+    std::uint32_t number, count;
+  };
+  std::vector<Served> all;
+  for (const auto& [name, known] : partitions_)
+    for (const auto& [process, epoch] : known.work)
+      if (const auto id = parsePartitionId(name);
+          id && hasLease(process) && id->value < processes_[process].count)
+        all.push_back({process, id->value, processes_[process].count});
+  for (const Served& a : all)
+    for (const Served& b : all)
+      if (const std::uint32_t divisor = std::gcd(a.count, b.count);
+          a.count < b.count && a.number % divisor == b.number % divisor)
+        verdict_.broken("OneServerPerKey", "process " + text(a.process) + " serves partition " +
+                                               text(a.number) + " of " + text(a.count) + ", and process " +
+                                               text(b.process) + " partition " + text(b.number) + " of " +
+                                               text(b.count));
 }
 
 void Holders::ended(std::uint64_t process, const std::string& partition) {
@@ -51,7 +80,8 @@ void Holders::applied(ClusterObserver::Events events) {
     lastEvent_ = event->seq;
     const auto* change = std::get_if<GroupChange>(&event->body);
     if (change == nullptr) continue;
-    for (const GroupChange::Grant& grant : change->grants) changed(grant, event->index);
+    for (const GroupChange::Grant& grant : change->grants)
+      changed(grant, event->index, change->kind == GroupChange::Kind::Changed);
     if (change->kind != GroupChange::Kind::WorkerLeft) continue;
     const std::uint64_t process = std::stoull(change->run);
     Process& known = processes_[process];
@@ -61,7 +91,7 @@ void Holders::applied(ClusterObserver::Events events) {
   }
 }
 
-void Holders::changed(const GroupChange::Grant& grant, LogIndex index) {
+void Holders::changed(const GroupChange::Grant& grant, LogIndex index, bool bySplit) {
   Partition& known = partitions_[grant.partition];
   const bool isGranted = grant.state == GrantState::Held || grant.state == GrantState::Releasing;
   if (!known.grants.empty()) {
@@ -70,7 +100,14 @@ void Holders::changed(const GroupChange::Grant& grant, LogIndex index) {
     if (isGranted && grant.epoch <= epoch)
       verdict_.broken("EpochsRise",
                       grantText(grant.partition, grant.epoch) + " is granted after " + text(epoch.value));
+    if (!end && bySplit && isGranted && grant.worker == known.worker) {
+      known.formerEpoch = epoch;
+      known.splitAt = index;
+      known.grants.emplace(grant.epoch, LogIndex());
+      return;
+    }
     if (!end) end = index;
+    if (known.formerEpoch && !known.grants[known.formerEpoch]) known.grants[known.formerEpoch] = index;
   }
   for (const auto& [process, epoch] : known.work)
     if (hasLease(process)) worksWithoutGrant(process, grant.partition, epoch);
@@ -84,6 +121,10 @@ void Holders::wrote(const std::string& partition, LogIndex epoch, const Outcome&
   const auto grant = grants.find(epoch);
   const bool lasts = grant != grants.end() && (!grant->second || outcome.index < grant->second);
   fenced_ += outcome.applied() ? 0 : 1;
+  // The former epoch is valid until the holder confirms the split, which the events do not show.
+  if (const Partition& known = partitions_[partition];
+      lasts && epoch == known.formerEpoch && outcome.index > known.splitAt)
+    return;
   if (outcome.code == (lasts ? OutcomeCode::Applied : OutcomeCode::Fenced)) return;
   verdict_.broken("FencesHold", "a write for " + grantText(partition, epoch) + " is " +
                                     std::string(toString(outcome.code)) + " at index " +

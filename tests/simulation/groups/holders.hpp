@@ -20,6 +20,8 @@ class Holders {
   void leased(std::uint64_t process, MonotonicTime end) { processes_[process].leaseEnd = end; }
   void began(std::uint64_t process, const std::string& partition, LogIndex epoch);
   void ended(std::uint64_t process, const std::string& partition);
+  // From now on, the process serves the keys whose hash modulo `count` is a partition that it holds.
+  void hashesWith(std::uint64_t process, std::uint32_t count);
 
   // A response with this version gives the process a lease, whether the process hears of it or not.
   void promised(std::uint64_t process, LogIndex version, MonotonicTime end);
@@ -43,6 +45,7 @@ class Holders {
     LogIndex expiry;                   // where the log has last ended its lease,
     MonotonicTime expiredAt;           // and when
     bool hasLeft = false;
+    std::uint32_t count = 0;
   };
   struct Partition {
     std::map<std::uint64_t, LogIndex> work;  // the epoch, by process
@@ -50,10 +53,12 @@ class Holders {
     std::uint64_t newestBy = 0;              // and in which process
     std::map<LogIndex, LogIndex> grants;     // by epoch, the index of its end; 0: it lasts
     std::string worker;                      // of the last grant
+    LogIndex formerEpoch, splitAt;           // A split gave the grant with `formerEpoch` a second epoch.
   };
 
   bool hasLease(std::uint64_t process) const { return scheduler_.now() < processes_.at(process).leaseEnd; }
-  void changed(const GroupChange::Grant& grant, LogIndex index);
+  void changed(const GroupChange::Grant& grant, LogIndex index, bool bySplit);
+  void expectOneServerPerKey();
   void worksWithoutGrant(std::uint64_t process, const std::string& partition, LogIndex epoch);
   void expectOver(std::uint64_t process, MonotonicTime promised);
 

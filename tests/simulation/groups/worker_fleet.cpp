@@ -24,6 +24,11 @@ WorkerFleet::WorkerFleet(Cluster& cluster, GroupPlan plan)
       operator_(parts_) {
   cluster_.oracle().onState = [this](MemberId member, ClusterObserver::Events events) {
     holders_.applied(events);
+    if (SimNode* const node = cluster_.node(member);
+        plan_.multiplied != 0 && node != nullptr && node->isRunning()) {
+      const Group* group = node->coordinator().current().groups.find(kGroup);
+      if (group != nullptr && group->partitions == plan_.multiplied) parts_.multiplied = true;
+    }
     route_.onState(member);
   };
 }
@@ -128,7 +133,8 @@ std::optional<Violation> WorkerFleet::whatIsLeft() {
   std::uint32_t allWeights = 0;
   for (const WorkerProcess* process : all)
     if (weights.emplace(process->id(), process->weight()).second) allWeights += process->weight();
-  for (std::size_t number = 0; number < plan_.partitions; ++number) {
+  const std::uint32_t count = parts_.multiplied ? plan_.multiplied : plan_.partitions;
+  for (std::size_t number = 0; number < count; ++number) {
     const std::string name = plan_.nameOf(number);
     const GroupPartition* partition = leader->coordinator().current().findPartition(kGroup, name);
     if (partition == nullptr) return Violation{"EveryPartitionIsHeld", "there is no " + name};
@@ -139,9 +145,9 @@ std::optional<Violation> WorkerFleet::whatIsLeft() {
     ++held[partition->worker];
   }
   for (const auto& [id, weight] : weights) {
-    const std::uint32_t share = plan_.partitions * weight, has = held[id] * allWeights;
+    const std::uint32_t share = count * weight, has = held[id] * allWeights;
     if (std::max(share, has) - std::min(share, has) >= allWeights)
-      return Violation{"SharesAreEven", id + " has " + text(held[id]) + " of " + text(plan_.partitions) +
+      return Violation{"SharesAreEven", id + " has " + text(held[id]) + " of " + text(count) +
                                             " partitions, with weight " + text(weight) + " of " +
                                             text(allWeights)};
   }

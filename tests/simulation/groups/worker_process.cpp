@@ -18,6 +18,9 @@ WorkerProcess::WorkerProcess(const WorkerParts& parts, std::uint64_t number, std
       ttl_(dice_.oneIn(4) ? 1500ms : 1s),
       state_(dice_.oneIn(2) ? Duration() : dice_.between(Duration(1ms), ttl_ / 3)) {
   parts_.holders.leased(number_, {});
+  fixedCount_ = parts_.plan.multiplied != 0 && dice_.oneIn(2);
+  count_ = parts_.multiplied && !dice_.oneIn(4) ? parts_.plan.multiplied : parts_.plan.partitions;
+  parts_.holders.hashesWith(number_, count_);
   chooseNode();
   wakeAt(now());
 }
@@ -117,13 +120,22 @@ void WorkerProcess::take(const WorkerState::Step& step) {
   parts_.holders.began(number_, step.partition, LogIndex(step.epoch));
 }
 
+// In the calm end every process adopts the new count, as after a deployment.
+void WorkerProcess::adoptCount() {
+  if (parts_.calm) fixedCount_ = false;
+  if (!parts_.multiplied || fixedCount_ || count_ == parts_.plan.multiplied) return;
+  count_ = parts_.plan.multiplied;
+  parts_.holders.hashesWith(number_, count_);
+}
+
 void WorkerProcess::ask() {
+  adoptCount();
   if (awaited_ != 0 && now() >= asksAt_) chooseNode();
   const WorkerState::Request request = state_.request(now());
   awaited_ = request.number;
   asksAt_ = now() + request.wait + ttl_ / 6;
   ReportWorker report{kGroup, id_, text(number_)};
-  if (!parts_.plan.hasTasks) report.partitions = parts_.plan.partitions;
+  if (!parts_.plan.hasTasks && !(fixedCount_ && joined_)) report.partitions = count_;
   report.ttl = ttl_;
   report.weight = weight_;
   report.leaving = request.leaving;
@@ -154,6 +166,7 @@ void WorkerProcess::hear(const WorkerState::Request& request, const WorkerRoute:
       reply.kind == Kind::Grants ? reply.response.version : static_cast<std::uint64_t>(reply.kind));
   work();
   if (reply.kind == Kind::Grants) state_.heard(request, reply.response, now());
+  if (reply.kind == Kind::Grants) joined_ = true;
   if (reply.kind == Kind::Ended) state_.ended(request);
   parts_.holders.leased(number_, state_.leaseEnd());
   if (request.number == awaited_) {

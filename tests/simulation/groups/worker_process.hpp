@@ -19,7 +19,8 @@ struct WorkerParts {
   Dice& dice;
   WorkerRoute& route;
   Holders& holders;
-  bool calm = false;  // nothing is lost, late or doubled any more, and nobody makes fenced writes
+  bool calm = false;        // nothing is lost, late or doubled any more, and nobody makes fenced writes
+  bool multiplied = false;  // Some node has applied the multiplication.
 };
 
 class WorkerProcess {
@@ -55,6 +56,7 @@ class WorkerProcess {
   void turn();
   void work();
   void take(const WorkerState::Step& step);
+  void adoptCount();
   void ask();
   void hear(const WorkerState::Request& request, const WorkerRoute::Reply& reply);
   void checkpoint();
@@ -74,6 +76,9 @@ class WorkerProcess {
   MonotonicTime asksAt_{}, wakesAt_ = MonotonicTime::max();
   MonotonicTime lastArrival_{};  // of a request at a node
   MonotonicTime pausedUntil_{}, cutUntil_{}, stalledUntil_{}, keepsNodeUntil_{};
+  std::uint32_t count_ = 0;  // It hashes keys with this count.
+  // With `fixedCount_`, it acts like a released library: it keeps its count, and names it only until it has joined.
+  bool fixedCount_ = false, joined_ = false;
   bool leaving_ = false, ended_ = false;
 };
 
