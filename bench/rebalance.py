@@ -51,7 +51,7 @@ class Cluster:
     def grow(self, count: int) -> None:
         """Starts the missing nodes at once, and returns when nothing is left to move."""
         ports = free_ports(3 * (count - len(self.nodes.http)))
-        self.nodes.settings.setdefault("cluster.seeds", f"127.0.0.1:{ports[0]}")
+        self.nodes.settings["cluster.seeds"] = f"127.0.0.1:{(self.nodes.http + ports)[0]}"
         with_stores = self.nodes.settings.get("rebalance.handoff") == "safe"
         for http, peers, store in zip(ports[::3], ports[1::3], ports[2::3]):
             if with_stores:
