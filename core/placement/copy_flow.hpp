@@ -5,9 +5,9 @@
 
 namespace clusterkit {
 
-// Returns owners that satisfy the rule of every partition, in no particular order. Among those it minimizes, in
-// this order: the distance of the loads from their shares, the pairs of owners in one zone, the new copies, and
-// the present primaries that lose their copy.
+// Returns owners that satisfy the rule of every partition, in no particular order. Among those it minimizes,
+// in this order: the distance of the loads from their shares, the pairs of owners in one zone, the new
+// copies, and the present primaries that lose their copy.
 OwnerTable cheapestCopies(const PlacementProblem& problem, const CopyRules& rules);
 
 }  // namespace clusterkit

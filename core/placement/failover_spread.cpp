@@ -26,7 +26,8 @@ std::int64_t FailoverSpread::rank(Succession before, Succession after) {
 }
 
 // Returns a weighted sum of the counters that include these owners. The first replica matters most, because
-// Heir::First promotes it. Heir::Even may promote any replica, and any other owner is a source for new copies.
+// Heir::First promotes it. Heir::Even may promote any replica, and any other owner is a source for new
+// copies.
 std::int64_t FailoverSpread::count(Succession owners, std::int32_t step) {
   if (!enabled()) return 0;
   const auto change = [&](std::int32_t Pair::*role, NodeNumber a, NodeNumber b) -> std::int64_t {

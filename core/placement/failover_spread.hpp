@@ -23,8 +23,8 @@ inline Succession successionOf(std::span<const NodeNumber> owners, NodeNumber pr
   return result;
 }
 
-// In a cluster of several hundred nodes it counts nothing, and every rank is 0. Chance alone spreads the pairs
-// there, and the counters would grow with the square of the nodes.
+// In a cluster of several hundred nodes it counts nothing, and every rank is 0. Chance alone spreads the
+// pairs there, and the counters would grow with the square of the nodes.
 class FailoverSpread {
  public:
   explicit FailoverSpread(const PlacementProblem& problem);

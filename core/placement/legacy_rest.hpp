@@ -1,8 +1,10 @@
-// Recognizes the maps that the planner of earlier versions accepted although their zones could be spread better.
+// Recognizes the maps that the planner of earlier versions accepted although their zones could be spread
+// better.
 //
-// That planner applied one cheapest chain of transfers at a time, and stopped for good when a chain did not pay
-// because it changed one partition twice. About 1 % of the clusters with zones have such a map. An upgrade must
-// not move their data, so this file repeats that planner's first search, with its costs and its order of ties.
+// That planner applied one cheapest chain of transfers at a time, and stopped for good when a chain did not
+// pay because it changed one partition twice. About 1 % of the clusters with zones have such a map. An
+// upgrade must not move their data, so this file repeats that planner's first search, with its costs and its
+// order of ties.
 #pragma once
 
 #include "placement/copy_rules.hpp"

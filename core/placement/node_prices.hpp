@@ -51,7 +51,8 @@ class NodePrices {
     distances_[to] = reduced(to, path);
     queue_.emplace(distances_[to], to);
   }
-  // Changes the prices so that the shortest paths to all visited nodes are tight. The last node keeps price 0.
+  // Changes the prices so that the shortest paths to all visited nodes are tight. The last node keeps price
+  // 0.
   void endSearch();
 
  private:
