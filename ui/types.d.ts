@@ -87,9 +87,9 @@ interface SimulatedNode { id: string; zone: string; weight: number; change: stri
 interface Simulation { summary: string; findings: string[]; copies_moved: number; moves: Move[]; nodes: SimulatedNode[]; offline: string[]; last_copies: string[] }
 
 interface Group { name: string; kind: string; state: string; partition_count: number; worker_count: number; without_worker: number; releasing: number; by_load: boolean; grace: string }
-interface GroupWorker { id: string; address: string; zone: string; status: string; drained: boolean; weight: number; ttl: string; grants: number }
+interface GroupWorker { id: string; address: string; zone: string; status: string; drained: boolean; weight: number; ttl: string; grants: number; unconfirmed?: boolean }
 interface Grant { partition: string; state: string; worker: string; epoch: number; next_worker?: string; pinned_to?: string }
-interface GroupMap extends Group { workers: GroupWorker[]; partitions: Grant[] }
+interface GroupMap extends Group { workers: GroupWorker[]; partitions: Grant[]; cursor?: string; splitting_from?: number }
 interface Loads { partitions: Record<string, number>; workers: Record<string, number> }
 
 interface Service { service: string; instances: number; passing: number; warning: number; critical: number; tags: string[] }

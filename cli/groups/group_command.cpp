@@ -142,6 +142,8 @@ void setGroup(const Session& session, const Arguments& arguments) {
   if (partitions.has_value() + tasks.has_value() + file.has_value() > 1)
     arguments.refuse("only one of --partitions, --tasks and --file is possible");
   if (withNames(arguments).inOrder().size() == 1) arguments.refuse("there is nothing to set");
+  const bool force = arguments.has("--force");
+  if (force && !partitions) arguments.refuse("--force needs --partitions");
   JsonText json;
   writeSettings(json.beginObject(), arguments);
   if (partitions) json.field("partitions", wholeNumber("--partitions", *partitions));
@@ -153,7 +155,8 @@ void setGroup(const Session& session, const Arguments& arguments) {
     writeTasks(json, "tasks", all);
     if (session.output == Output::Table) change = changeOfTasks(session, arguments.word(0), all);
   }
-  const auto group = shown(session, groupResponse(putJson(session, groupTarget(arguments.word(0)), json)));
+  const std::string target = groupTarget(arguments.word(0)) + (force ? "?force=true" : "");
+  const auto group = shown(session, groupResponse(putJson(session, target, json)));
   if (!group) return;
   if (!change.empty()) {
     session.out.line(change);

@@ -20,7 +20,8 @@ std::string loadCell(const LoadTexts& loads, const std::string& name) {
 }
 
 bool isUnusualWorker(const JsonBody& worker) {
-  return worker.text("status") != "active" || worker.flag("drained") == true;
+  return worker.text("status") != "active" || worker.flag("drained") == true ||
+         worker.flag("unconfirmed") == true;
 }
 
 bool isUnusualPartition(const JsonBody& partition) {
@@ -30,6 +31,7 @@ bool isUnusualPartition(const JsonBody& partition) {
 Spans workerCells(const JsonBody& worker, const LoadTexts& loads) {
   std::string status = cell(worker, "status");
   if (worker.flag("drained") == true) status = status == "active" ? "drained" : status + ", drained";
+  if (worker.flag("unconfirmed") == true) status += ", unconfirmed";
   return {nameCell(worker, "id"),      {status, isUnusualWorker(worker) ? Tone::Warning : Tone::Good},
           cell(worker, "grants"),      loadCell(loads, cell(worker, "id")),
           cell(worker, "weight"),      cell(worker, "ttl"),
@@ -92,6 +94,11 @@ void printGroupHead(Printer& out, const JsonBody& group) {
     text += " " + name + "=" + cell(group, name);
   out.line(text);
   if (group.flag("by_load") == true) out.line("shares follow the loads");
+  if (!group.has("splitting_from")) return;
+  const std::string former = cell(group, "splitting_from");
+  out.line("splitting from " + former +
+           " partitions: the new ones move once all workers have confirmed the count");
+  out.line("restart workers that specify " + former + " partitions with " + cell(group, "partition_count"));
 }
 
 void printGroup(Printer& out, const JsonBody& map, const JsonBody& loads, Rows rows) {

@@ -77,6 +77,8 @@ void PartitionCommands::start(Partition& partition, const std::string& node) {
   variables.push_back(variables::kAddress + ("=" + node));
   variables.push_back("CLUSTERKIT_PARTITION=" + grant.partition);
   variables.push_back("CLUSTERKIT_EPOCH=" + std::to_string(grant.epoch.value));
+  variables.push_back("CLUSTERKIT_PARTITION_COUNT=" +
+                      (grant.partitionCount != 0 ? std::to_string(grant.partitionCount) : std::string()));
   allowOpenFiles(partitions_.size() + kOtherDescriptors);
   partition.startsAt = bootNow();
   partition.command.emplace(parent_, plan_.command, std::move(variables), lastMoment(partition),

@@ -1,11 +1,12 @@
 package clusterkit
 
-// Who owns which key, computed from what GET /cluster says. Pure.
+// Who owns which key, computed from responses to GET /v1/map or GET /cluster. Pure.
 
 import (
 	"crypto/md5"
 	"encoding/binary"
 	"strconv"
+	"strings"
 )
 
 // A Node is a member of the cluster.
@@ -70,19 +71,13 @@ type ClusterConfig struct {
 	ReplicationFactor int    `json:"replication_factor"`
 }
 
+// clone leaves out the partitions.
 func (c Cluster) clone() *Cluster {
 	other := &Cluster{ID: c.ID, Name: c.Name, Nodes: make([]Node, len(c.Nodes)), NodeMap: map[string]*Node{}}
 	other.PartitionMap, other.Config = &PartitionMap{map[string]*Partition{}}, &ClusterConfig{}
 	for i, node := range c.Nodes {
 		other.Nodes[i] = *node.clone()
 		other.NodeMap[node.ID] = &other.Nodes[i]
-	}
-	if c.PartitionMap != nil {
-		for id, partition := range c.PartitionMap.Partitions {
-			if partition != nil {
-				other.PartitionMap.Partitions[id] = partition.clone()
-			}
-		}
 	}
 	if c.Config != nil {
 		*other.Config = *c.Config
@@ -103,8 +98,12 @@ func PartitionOf(key string, count int) string {
 	if count <= 0 {
 		panic("clusterkit: PartitionOf needs a positive count")
 	}
+	return "partition-" + strconv.Itoa(partitionNumber(key, count))
+}
+
+func partitionNumber(key string, count int) int {
 	digest := md5.Sum([]byte(key))
-	return "partition-" + decimal(uint64(binary.BigEndian.Uint32(digest[:]))%uint64(count))
+	return int(uint64(binary.BigEndian.Uint32(digest[:])) % uint64(count))
 }
 
 // A stamp orders the maps that nodes tell. A node may lag behind, or be left behind by a recovery of the cluster.
@@ -125,28 +124,81 @@ func (s stamp) isNewerThan(known stamp) bool {
 	return s.cluster>>32 != known.cluster>>32 || s.cluster>>16 >= known.cluster>>16
 }
 
-// A clusterMap never changes. All that it returns is a copy.
+func (s stamp) mayReplace(known stamp) bool { return s == known || s.isNewerThan(known) }
+
+const blockSize = 256 // This is the square root of the largest partition count.
+
+type partitionBlock [blockSize]*Partition
+
+// A clusterMap never changes. All that it returns is a copy. Its successor shares the unchanged blocks.
 type clusterMap struct {
-	stamp   // its version is an index of the log
-	etag    string
-	cluster *Cluster
+	stamp                 // its version is an index of the log
+	cursor, etag string   // A map from an older node has an ETag and no cursor.
+	cluster      *Cluster // Its partitions are in blocks.
+	blocks       []*partitionBlock
 }
 
-// newClusterMap returns nil for what no node tells.
-func newClusterMap(told Cluster, index uint64, etag string) *clusterMap {
-	cluster := told.clone()
-	stamp, ok := stampOf(cluster.ID, index)
-	for number := 0; ok && number < cluster.Config.PartitionCount; number++ {
-		_, ok = cluster.PartitionMap.Partitions["partition-"+strconv.Itoa(number)]
-	}
-	if !ok || cluster.Config.PartitionCount <= 0 {
+// A mapUpdate is a response with either the whole map or its changes.
+type mapUpdate struct {
+	Cluster Cluster
+	Cursor  string
+	Full    bool
+}
+
+// after returns the map after an update, or nil if the update is malformed. m is nil before the first update.
+func (m *clusterMap) after(update mapUpdate, index uint64, etag string) *clusterMap {
+	told, full := update.Cluster, update.Full || update.Cursor == ""
+	stamp, ok := stampOf(told.ID, index)
+	if !ok || told.Config == nil || told.PartitionMap == nil {
 		return nil
 	}
-	return &clusterMap{stamp, etag, cluster}
+	changes, count := told.PartitionMap.Partitions, told.Config.PartitionCount
+	next := &clusterMap{stamp: stamp, cursor: update.Cursor, etag: etag, cluster: told.clone()}
+	switch {
+	case full && count > 0 && count == len(changes):
+		next.blocks = make([]*partitionBlock, (count+blockSize-1)/blockSize)
+	case !full && m != nil && count == m.cluster.Config.PartitionCount:
+		next.blocks = append(next.blocks, m.blocks...)
+		if told.Nodes == nil {
+			next.cluster.Nodes, next.cluster.NodeMap = m.cluster.Nodes, m.cluster.NodeMap
+		}
+		if index < m.version {
+			next.version = m.version
+		}
+	default:
+		return nil
+	}
+	for id, partition := range changes {
+		number, _ := strconv.Atoi(strings.TrimPrefix(id, "partition-")) // The comparison below finds a failure.
+		if id != "partition-"+strconv.Itoa(number) || number < 0 || number >= count || partition == nil {
+			return nil
+		}
+		if at := number / blockSize; next.blocks[at] == nil {
+			next.blocks[at] = new(partitionBlock)
+		} else if !full && next.blocks[at] == m.blocks[at] {
+			block := *m.blocks[at]
+			next.blocks[at] = &block
+		}
+		next.blocks[number/blockSize][number%blockSize] = partition
+	}
+	return next
+}
+
+func (m *clusterMap) partition(number int) *Partition {
+	return m.blocks[number/blockSize][number%blockSize].clone()
 }
 
 func (m *clusterMap) partitionOf(key string) *Partition {
-	return m.cluster.PartitionMap.Partitions[PartitionOf(key, m.cluster.Config.PartitionCount)].clone()
+	return m.partition(partitionNumber(key, m.cluster.Config.PartitionCount))
+}
+
+func (m *clusterMap) wholeCluster() *Cluster {
+	whole := m.cluster.clone()
+	for number := 0; number < whole.Config.PartitionCount; number++ {
+		partition := m.partition(number)
+		whole.PartitionMap.Partitions[partition.ID] = partition
+	}
+	return whole
 }
 
 // node is nil for an unknown id.

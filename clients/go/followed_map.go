@@ -2,6 +2,7 @@ package clusterkit
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strconv"
 	"strings"
@@ -12,6 +13,8 @@ import (
 
 const (
 	longestSilence = 10 * time.Second // some changes have no event, such as the start of a drain
+	mapWait        = 5 * time.Second  // One poll waits this long.
+	mapGrace       = 3 * time.Second  // The response may take this much longer.
 	pauseAfterFail = time.Second
 )
 
@@ -21,7 +24,7 @@ var ownersChange = []string{
 }
 
 // Owners returns the nodes that have a key. Only the first call costs a request: from then on a goroutine follows
-// the events. While no node responds, Owners goes by the last map.
+// the changes. While no node responds, Owners goes by the last map.
 func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
 	known, err := c.owners.get(ctx)
 	if err != nil {
@@ -75,39 +78,60 @@ func (f *followedMap) atLeast(ctx context.Context, index uint64) (*clusterMap, e
 	return f.known.Load(), err
 }
 
+func changesSince(known *clusterMap, wait time.Duration, into *mapUpdate) request {
+	r := request{method: http.MethodGet, target: "/v1/map", into: into}
+	if known != nil && known.cursor != "" {
+		r.target += "?since=" + known.cursor + "&wait=" + durationText(wait)
+	}
+	return r
+}
+
+// refresh reads the changes without waiting, or at an older node the whole map.
 func (f *followedMap) refresh(ctx context.Context, atLeast uint64) error {
-	var body struct{ Cluster Cluster }
-	r := request{method: http.MethodGet, target: "/cluster", atLeast: atLeast, into: &body}
+	var update mapUpdate
 	known := f.known.Load()
-	if known != nil {
-		r.header = map[string]string{"If-None-Match": known.etag}
-	}
+	r := changesSince(known, 0, &update)
+	r.atLeast = atLeast
 	in, err := f.client.calls.send(ctx, r)
-	if err != nil {
-		return err
+	if errors.Is(err, ErrNotFound) {
+		r.target = "/cluster"
+		if known != nil && known.etag != "" {
+			r.header = map[string]string{"If-None-Match": known.etag}
+		}
+		in, err = f.client.calls.send(ctx, r)
 	}
+	if err == nil {
+		_, err = f.take(ctx, known, in, update)
+	}
+	return err
+}
+
+// take applies a response to the map for which it was requested. It returns false if the node has an older map.
+func (f *followedMap) take(ctx context.Context, known *clusterMap, in *response, update mapUpdate) (_ bool, err error) {
 	if in.status == http.StatusNotModified && known != nil {
-		f.offer(&clusterMap{stamp{known.stamp.cluster, in.index()}, known.etag, known.cluster})
-		return nil
+		same := *known
+		same.version = in.index()
+		f.offer(&same)
+		return true, nil
 	}
-	if nodes := body.Cluster.Nodes; len(nodes) > 0 && strings.HasPrefix(nodes[0].IP, ":") { // http.ip_format = port
-		if body.Cluster.Nodes, err = f.client.Nodes(ctx); err != nil {
-			return err
+	if nodes := update.Cluster.Nodes; len(nodes) > 0 && strings.HasPrefix(nodes[0].IP, ":") { // http.ip_format = port
+		if update.Cluster.Nodes, err = f.client.Nodes(ctx); err != nil {
+			return false, err
 		}
 	}
-	told := newClusterMap(body.Cluster, in.index(), in.header.Get("ETag"))
+	told := known.after(update, in.index(), in.header.Get("ETag"))
 	if told == nil {
-		return notFromANode(in, r)
+		return false, notFromANode(in, request{method: http.MethodGet})
 	}
 	f.offer(told)
-	return nil
+	return known == nil || told.mayReplace(known.stamp), nil
 }
 
 // offer never goes back to an older map.
 func (f *followedMap) offer(told *clusterMap) {
 	for {
 		known := f.known.Load()
-		if known != nil && !told.isNewerThan(known.stamp) || f.known.CompareAndSwap(known, told) {
+		if known != nil && !told.mayReplace(known.stamp) || f.known.CompareAndSwap(known, told) {
 			return
 		}
 	}
@@ -115,35 +139,63 @@ func (f *followedMap) offer(told *clusterMap) {
 
 func (f *followedMap) keepUp(ctx context.Context) {
 	trouble := complaint{log: f.client.log, what: "the partition map is not up to date"}
-	for ctx.Err() == nil {
-		err := f.followEvents(ctx, &trouble)
-		if trouble.note(err); err != nil && sleep(ctx, pauseAfterFail) {
-			_ = f.refresh(ctx, 0) // a token may lack the rule for events; the failure above is logged
+	for turn := f.client.calls.rotation(); ; {
+		known := f.known.Load()
+		isFresh, err := f.poll(ctx, turn.place, known)
+		if ctx.Err() != nil {
+			return
+		}
+		switch {
+		case err != nil:
+			trouble.note(err)
+			turn.failed(ctx, pauseAfterFail)
+		case !isFresh:
+			turn.failed(ctx, 0)
+		default:
+			trouble.note(nil)
+			turn.failures = 0
+			if now := f.known.Load(); now.cursor == known.cursor && now.etag == known.etag {
+				turn.place = (turn.place + 1) % len(f.client.calls.bases) // A node that lags has no changes either.
+			}
 		}
 	}
 }
 
-// followEvents returns nil when another cluster has responded, which has other events.
-func (f *followedMap) followEvents(ctx context.Context, trouble *complaint) error {
-	cluster := f.known.Load().stamp.cluster
+// poll returns false without an error if another node should be asked.
+func (f *followedMap) poll(ctx context.Context, place int, known *clusterMap) (bool, error) {
+	var update mapUpdate
+	in, failure := f.client.calls.ask(ctx, place, changesSince(known, mapWait, &update), mapWait+mapGrace)
+	switch {
+	case failure == nil:
+		return f.take(ctx, known, in, update)
+	case failure.Code == ErrNotFound:
+		return true, f.pollOlderNode(ctx)
+	case failure.passing:
+		sleep(ctx, failure.retryAfter)
+		return false, nil
+	}
+	return false, failure
+}
+
+// pollOlderNode reads the map, and waits for an event. The stream begins first, so that no change is missed.
+func (f *followedMap) pollOlderNode(ctx context.Context) error {
 	events, start, err := f.client.eventsFromNow(ctx, ownersChange)
 	if err != nil {
+		_ = f.refresh(ctx, 0) // A token may lack the permission for events. The caller logs that failure.
 		return err
 	}
 	defer events.Close()
-	silence := time.NewTicker(longestSilence)
-	defer silence.Stop()
-	for err = f.refresh(ctx, start); err == nil && f.known.Load().stamp.cluster == cluster; {
-		trouble.note(nil)
-		select {
-		case event, ok := <-events.C:
-			if !ok {
-				return events.Err()
-			}
-			_, err = f.atLeast(ctx, event.Index)
-		case <-silence.C:
-			err = f.refresh(ctx, 0)
-		}
+	if err := f.refresh(ctx, start); err != nil {
+		return err
 	}
-	return err
+	silence := time.NewTimer(longestSilence)
+	defer silence.Stop()
+	select {
+	case _, ok := <-events.C:
+		if !ok {
+			return events.Err()
+		}
+	case <-silence.C:
+	}
+	return nil
 }

@@ -16,6 +16,9 @@ type Grant struct {
 	Group     string
 	Partition string // such as "partition-7", or the name of a task
 	Epoch     uint64 // the fencing number: each later grant of the partition has a higher one
+	// PartitionCount is the count for [PartitionOf]. When the group's count changes, all grants are lost and gained
+	// again. It is 0 in a group of tasks, and if the node is too old to report it.
+	PartitionCount int
 
 	work    *lease.Context // ends when the work has to stop
 	lease   *lease.Context // ends when no work may run any more

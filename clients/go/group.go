@@ -2,9 +2,9 @@ package clusterkit
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -70,15 +70,11 @@ func (g *Group) Owner(ctx context.Context, key string) (Owner, error) {
 	if err != nil {
 		return Owner{}, err
 	}
-	partition := key
-	if known.numbered > 0 {
-		partition = PartitionOf(key, known.numbered)
-	}
-	owner, ok := known.owners[partition]
+	owner, ok := known.owner(key)
 	if !ok {
 		return Owner{}, newError(ErrNotFound, NoChange, "group %q has no task %q", g.name, key)
 	}
-	return owner.clone(), nil
+	return owner, nil
 }
 
 // Owners is [Group.Owner] for all partitions, by their names.
@@ -87,11 +83,7 @@ func (g *Group) Owners(ctx context.Context) (map[string]Owner, error) {
 	if err != nil {
 		return nil, err
 	}
-	owners := make(map[string]Owner, len(known.owners))
-	for partition, owner := range known.owners {
-		owners[partition] = owner.clone()
-	}
-	return owners, nil
+	return known.owners(), nil
 }
 
 // Problem says why the map may be old, or is nil.
@@ -152,16 +144,22 @@ func (g *Group) get(ctx context.Context) (*groupMap, error) {
 	}
 	if g.known.Load() == nil {
 		var told wireGroup
-		r := request{method: http.MethodGet, into: &told}
+		r := request{method: http.MethodGet, target: "/map", into: &told}
 		in, err := g.send(ctx, r)
+		if errors.Is(err, ErrNotFound) {
+			r.target = ""
+			in, err = g.send(ctx, r)
+		}
 		if err != nil {
 			return nil, err
 		}
-		first := newGroupMap(told, in.header.Get("ETag"))
-		if first == nil {
+		at, ok := groupStamp(told, in.header.Get("ETag"))
+		if !ok {
 			return nil, notFromANode(in, r)
 		}
 		g.follow.Do(func() {
+			first := new(groupMap)
+			first.apply(told, at, in.header.Get("ETag"))
 			g.known.Store(first)
 			life.spawn(context.Background(), g.keepUp)
 		})
@@ -202,74 +200,30 @@ func (g *Group) keepUp(ctx context.Context) {
 func (g *Group) poll(ctx context.Context, place int) (bool, *Error) {
 	var body wireGroup
 	known := g.known.Load()
-	r := request{method: http.MethodGet, target: groupPath(g.name) + "?wait=" + durationText(groupWait), into: &body}
-	r.header = map[string]string{"If-None-Match": known.etag}
+	wait := "?wait=" + durationText(groupWait)
+	r := request{method: http.MethodGet, target: groupPath(g.name) + "/map", into: &body}
+	if known.cursor != "" {
+		r.target += wait + "&since=" + known.cursor
+	}
 	in, failure := g.client.calls.ask(ctx, place, r, groupWait+groupGrace)
+	if failure != nil && failure.Code == ErrNotFound {
+		// The node is older, or the group is missing. The request for the whole map tells which.
+		r.target = groupPath(g.name)
+		if known.etag != "" {
+			r.target, r.header = r.target+wait, map[string]string{"If-None-Match": known.etag}
+		}
+		in, failure = g.client.calls.ask(ctx, place, r, groupWait+groupGrace)
+	}
 	if failure != nil || in.status == http.StatusNotModified {
 		return failure == nil, failure
 	}
-	told := newGroupMap(body, in.header.Get("ETag"))
-	if told == nil {
+	at, ok := groupStamp(body, in.header.Get("ETag"))
+	if !ok {
 		return false, notFromANode(in, r)
 	}
-	if !told.isNewerThan(known.stamp) {
+	if !at.mayReplace(known.stamp) {
 		return false, nil
 	}
-	g.known.Store(told)
+	known.apply(body, at, in.header.Get("ETag"))
 	return true, nil
-}
-
-func (o Owner) clone() Owner {
-	if o.Worker != nil {
-		worker := *o.Worker
-		o.Worker = &worker
-	}
-	return o
-}
-
-type wireGroup struct {
-	Kind           string
-	Version        uint64
-	PartitionCount int `json:"partition_count"`
-	Workers        []Holder
-	Partitions     []struct {
-		Partition, State, Worker string
-		Epoch                    uint64
-		Removed                  bool
-	}
-}
-
-// A groupMap never changes.
-type groupMap struct {
-	stamp
-	etag     string
-	numbered int // how many partitions there are; 0 in a group of tasks
-	owners   map[string]Owner
-}
-
-// newGroupMap returns nil for what no node tells. The ETag begins with the id of the cluster.
-func newGroupMap(told wireGroup, etag string) *groupMap {
-	cluster, _, _ := strings.Cut(strings.Trim(strings.TrimPrefix(etag, "W/"), `"`), "-")
-	stamp, ok := stampOf(cluster, told.Version)
-	if !ok {
-		return nil
-	}
-	made := &groupMap{stamp: stamp, etag: etag, owners: map[string]Owner{}}
-	if told.Kind != "tasks" {
-		made.numbered = told.PartitionCount
-	}
-	workers := map[string]*Holder{}
-	for i, worker := range told.Workers {
-		workers[worker.ID] = &told.Workers[i]
-	}
-	for _, one := range told.Partitions {
-		owner := Owner{Partition: one.Partition, Epoch: one.Epoch, State: one.State}
-		if one.State == "held" || one.State == "releasing" {
-			owner.Worker = workers[one.Worker]
-		}
-		if !one.Removed {
-			made.owners[one.Partition] = owner
-		}
-	}
-	return made
 }

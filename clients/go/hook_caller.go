@@ -2,7 +2,6 @@ package clusterkit
 
 import (
 	"context"
-	"strconv"
 	"time"
 )
 
@@ -182,7 +181,7 @@ func (h *hookCaller) lastOrders(ctx context.Context, upToIndex uint64) (map[stri
 func ownPartitions(known *clusterMap, me string, orders map[string][]string, now time.Time) []*PartitionChangeEvent {
 	var events []*PartitionChangeEvent
 	for number := 0; number < known.cluster.Config.PartitionCount; number++ {
-		partition := known.cluster.PartitionMap.Partitions["partition-"+strconv.Itoa(number)]
+		partition := known.partition(number)
 		if owners := partition.ownerIDs(); contains(owners, me) {
 			events = append(events, wireChange{
 				PartitionID: partition.ID, Epoch: partition.Epoch, Timestamp: now,

@@ -172,7 +172,7 @@ func (ck *ClusterKit) IsReplica(partition *Partition) bool {
 func (ck *ClusterKit) GetMyNodeID() string { return *ck.nodeID.Load() }
 
 // GetCluster returns all nodes and partitions, without a request. Before Start it has none.
-func (ck *ClusterKit) GetCluster() *Cluster { return ck.known().cluster.clone() }
+func (ck *ClusterKit) GetCluster() *Cluster { return ck.known().wholeCluster() }
 
 // RebalancePartitions starts a rebalance, if there is anything to move.
 // It fails with the code "conflict" while one is under way.

@@ -36,6 +36,21 @@ func TestCopiesFirstFromOwnersThatHadTheDataAndLastFromFormerOnes(t *testing.T) 
 	expect.Equal(t, pick("me", ""), "")
 }
 
+func TestAppliesChangesAndLeavesTheEarlierMapAlone(t *testing.T) {
+	update := func(full bool, primary string, numbers ...int) mapUpdate {
+		changes := &PartitionMap{map[string]*Partition{}}
+		for _, number := range numbers {
+			changes.Partitions["partition-"+strconv.Itoa(number)] = &Partition{PrimaryNode: primary}
+		}
+		return mapUpdate{Cluster{ID: "c1", PartitionMap: changes, Config: &ClusterConfig{PartitionCount: 2}}, "c", full}
+	}
+	first := new(clusterMap).after(update(true, "a", 0, 1), 1, "")
+	next := first.after(update(false, "b", 1), 2, "")
+	expect.Equal(t, first.partition(1).PrimaryNode+next.partition(0).PrimaryNode+next.partition(1).PrimaryNode, "aab")
+	expect.Equal(t, next.after(update(false, "b", 2), 3, "") == nil, true)
+	expect.Equal(t, next.after(update(true, "b", 1), 3, "") == nil, true)
+}
+
 // A fakeCluster has the nodes a and b, and one partition. The index of its log is the number of its events.
 type fakeCluster struct {
 	mutex   sync.Mutex
@@ -70,6 +85,8 @@ func (f *fakeCluster) handle(one call) {
 	switch {
 	case one.URL.Path == "/health/detailed":
 		one.respond(200, `{"node_id":"a"}`)
+	case one.URL.Path == "/v1/map": // The nodes are older.
+		one.refuse(404, ErrNotFound)
 	case one.URL.Path == "/cluster":
 		one.respond(200, fmt.Sprintf(`{"cluster":{"id":%q,"nodes":[{"id":"a","ip":"a:1"},{"id":"b","ip":"b:1"}],
 			"config":{"partition_count":1},"partition_map":{"partitions":{"partition-0":

@@ -51,9 +51,11 @@ type renewals struct {
 }
 
 func newRenewals(w *Worker) *renewals {
+	rules := lease.NewWorker(w.options.StopTime)
+	rules.FollowsCount = w.options.Partitions == 0
 	return &renewals{
 		Worker: w, calls: w.client.calls.apart(), clock: w.client.clock, runName: randomHex(16), makesGroup: true,
-		rules: lease.NewWorker(w.options.StopTime), exchanges: make(chan exchange, 2), ended: make(chan string),
+		rules: rules, exchanges: make(chan exchange, 2), ended: make(chan string),
 	}
 }
 
@@ -120,6 +122,7 @@ func (r *renewals) passOnLease(now time.Duration) {
 
 func (r *renewals) start(granted lease.Grant) {
 	grant := &Grant{Group: r.group, Partition: granted.Partition, Epoch: granted.Epoch, ordered: make(chan struct{})}
+	grant.PartitionCount = r.rules.PartitionCount()
 	grant.leaseEnd.Store(r.rules.LeaseEnd())
 	grant.work = lease.NewContext(r.clock, func() time.Duration { return grant.leaseEnd.Load() - r.options.StopTime })
 	grant.lease = lease.NewContext(r.clock, grant.leaseEnd.Load)
@@ -178,6 +181,7 @@ func (r *renewals) send(on *lane, now time.Duration) {
 		Version uint64
 		LeaseMs int64 `json:"lease_ms"`
 		Grants  []lease.Grant
+		Count   int `json:"partition_count"`
 	}
 	out := request{method: http.MethodPost, target: r.path() + "?wait=" + durationText(wait), into: &told}
 	out.json = r.body(done.report)
@@ -189,6 +193,7 @@ func (r *renewals) send(on *lane, now time.Duration) {
 		}
 		done.response = lease.Response{
 			Version: told.Version, Lease: time.Duration(told.LeaseMs) * time.Millisecond, Grants: told.Grants,
+			PartitionCount: told.Count,
 		}
 		r.exchanges <- done
 	})
@@ -210,7 +215,7 @@ func (r *renewals) body(report lease.Report) any {
 	}{
 		Run: r.runName, Version: report.Version, Released: report.Released, Leaving: report.Leaving,
 		TTL: wireDuration(r.options.TTL), Weight: r.options.Weight, Address: r.options.Address, Zone: r.options.Zone,
-		Load: map[string]float64{},
+		Load: map[string]float64{}, Partitions: report.ConfirmedCount,
 	}
 	for partition, grant := range r.grants {
 		if load := grant.load.Load(); load != nil {
@@ -278,6 +283,13 @@ func endsTheRun(code Code) bool { return isMendedByWaiting(code) || code == ErrN
 
 func (r *renewals) refused(done exchange) {
 	code := done.failure.Code
+	if code == "partitions_differ" && r.rules.FollowsCount && r.hasJoined {
+		if r.rules.CountRefused(done.report) {
+			r.runName = randomHex(16)
+		}
+		r.failed(done, 0)
+		return
+	}
 	if endsTheRun(code) {
 		r.rules.Ended(done.report)
 	}

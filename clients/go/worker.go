@@ -31,7 +31,8 @@ type WorkerOptions struct {
 	// OnError gets what goes wrong while the worker goes on, one error at a time. The default is Config.ErrorLog.
 	OnError func(error)
 
-	// Partitions makes the group if there is none. Leave it out for a group of tasks.
+	// Partitions makes the group if there is none. Leave it out for a group of tasks, and to follow when the
+	// partitions are multiplied; the work must then take the count from Grant.PartitionCount.
 	Partitions int
 	// ID should outlive restarts, for the group's grace, pins and drains. The default is the host's name with a
 	// random part.

@@ -196,10 +196,14 @@ func TestAWorkerRenewsWhileLostHoldsUpTheLeaveThatCloseHasBegun(t *testing.T) {
 
 func TestARouterNeverGoesBackToAnOlderMapAndAsksNoNodeForAnOwner(t *testing.T) {
 	node, calls := scriptedNode(t)
+	next := func() call { // The node is older, and lacks the route for changes.
+		expect.Receive(t, calls).refuse(404, ErrNotFound)
+		return expect.Receive(t, calls)
+	}
 	tell := func(version int, worker string) {
 		const format = `{"kind":"partitions","version":%d,"partition_count":64,"workers":[{"id":%[2]q,"address":"a:1"}],
 			"partitions":[{"partition":"partition-48","state":"held","worker":%[2]q,"epoch":3}]}`
-		expect.Receive(t, calls).respond(200, fmt.Sprintf(format, version, worker), "ETag", fmt.Sprintf(`"c1-%d"`, version))
+		next().respond(200, fmt.Sprintf(format, version, worker), "ETag", fmt.Sprintf(`"c1-%d"`, version))
 	}
 	group := newTestClient(t, time.Hour, node).Group("g")
 	first := inBackground(func() error { return expect.ErrorOf(group.Owners(background)) })
@@ -207,13 +211,13 @@ func TestARouterNeverGoesBackToAnOlderMapAndAsksNoNodeForAnOwner(t *testing.T) {
 	expect.NoError(t, expect.Receive(t, first))
 	tell(7, "bob")
 	tell(6, "cid")
-	poll := expect.Receive(t, calls)
+	poll := next()
 	expect.Equal(t, poll.Header.Get("If-None-Match"), `"c1-7"`)
 	wanted := Owner{"partition-48", 3, "held", &Holder{ID: "bob", Address: "a:1"}}
 	expect.Equal(t, expect.Must(group.Owner(background, "user:123")), wanted)
 
 	poll.refuse(503, ErrNoLeader)
-	poll = expect.Receive(t, calls)
+	poll = next()
 	expect.Error(t, group.Problem(), ErrNoLeader)
 	expect.Equal(t, expect.Must(group.Owner(background, "user:123")), wanted)
 	poll.refuse(404, ErrNotFound)

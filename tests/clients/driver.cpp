@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <clusterkit/client.hpp>
+#include <clusterkit/group_router.hpp>
 #include <clusterkit/lock.hpp>
 #include <clusterkit/services.hpp>
 #include <clusterkit/watch.hpp>
+#include <clusterkit/worker.hpp>
 #include <functional>
 #include <iostream>
 #include <map>
@@ -115,6 +117,9 @@ class Driver {
                                                     {"transact", &Driver::transact},
                                                     {"watch", &Driver::watch},
                                                     {"change", &Driver::change},
+                                                    {"work", &Driver::work},
+                                                    {"grants", &Driver::grants},
+                                                    {"route", &Driver::route},
                                                     {"quit", &Driver::quit}};
     return all;
   }
@@ -285,6 +290,25 @@ class Driver {
     return with("removed", services_->remove(request.getValue<std::string>("service")));
   }
 
+  Object work(const Object& request) {
+    worker_ = std::make_unique<clusterkit::Worker>(
+        addresses_, request.getValue<std::string>("group"),
+        clusterkit::WorkerOptions{.id = request.getValue<std::string>("id")}, options_);
+    return with("ok", true);
+  }
+  Object grants(const Object&) {
+    return with("grants", listOf(worker_->grants(), [](const clusterkit::Grant& grant) {
+                  return grant.partition + "/" + std::to_string(grant.partitionCount);
+                }));
+  }
+  Object route(const Object& request) {
+    if (!router_)
+      router_ = std::make_unique<clusterkit::GroupRouter>(addresses_, request.getValue<std::string>("group"),
+                                                          options_);
+    const auto owner = router_->owner(request.getValue<std::string>("key"));
+    return with("owner", owner ? owner->partition + " " + owner->worker : "");
+  }
+
   Object quit(const Object&) { return with("ok", true); }
 
   std::vector<std::string> addresses_;
@@ -294,6 +318,8 @@ class Driver {
   std::unique_ptr<clusterkit::EventReader> events_;
   std::unique_ptr<clusterkit::Lock> lock_;
   std::unique_ptr<clusterkit::Watch> watch_;
+  std::unique_ptr<clusterkit::Worker> worker_;
+  std::unique_ptr<clusterkit::GroupRouter> router_;
 };
 
 }  // namespace

@@ -129,6 +129,49 @@ TEST_P(Clients, KnowsTheOwnersOfAKeyWithoutARequest) {
   for (TestNode* node : cluster().running()) node->process().signal(SIGCONT);
 }
 
+int putDocument(const TestNode& node, const std::string& target, const std::string& json) {
+  return node.send({"PUT", target, json, {{"Content-Type", "application/json"}}}).status;
+}
+
+TEST_P(Clients, FollowsAChangeOfOnePartitionAndKeepsTheOthers) {
+  const TestNode& node = cluster().node(1);
+  const auto client = clientOfAll();
+  const auto owners = [&](const std::string& key) {
+    return client->ask(R"({"do":"owners","key":")" + key + "\"}");
+  };
+  const auto replica = owners("user:123")->getArray("replicas")->getElement<std::string>(0);
+  const std::string pin = "/v1/partitions/" + owners("user:123")->getValue<std::string>("partition") + "/pin";
+  ASSERT_EQ(putDocument(node, pin, R"({"node":")" + replica + "\"}"), 200);
+  EXPECT_TRUE(eventually([&] { return owners("user:123")->getValue<std::string>("primary") == replica; }));
+  EXPECT_TRUE(eventually([&] { return text(owners("user:124")) == ownersBy(node, "user:124"); }));
+  EXPECT_EQ(node.send({.method = "DELETE", .target = pin}).status, 200);
+}
+
+TEST_P(Clients, WorksAndRoutesWhileAGroupIsMultiplied) {
+  const TestNode& node = cluster().node(1);
+  const std::string name =
+      "split-" + versionOf(clientOfAll()->ask(R"({"do":"set","key":"split","value":""})"));
+  const std::string group = R"(,"group":")" + name + "\"}", target = "/v1/groups/" + name;
+  const std::string grants = R"({"do":"grants"})", route = R"({"do":"route","key":"ü")" + group;
+  const auto says = [](const auto& client, const std::string& request, const std::string& expected) {
+    return eventually([&] { return text(client->ask(request)) == expected; });
+  };
+  const auto ann = clientOfAll(), bob = clientBeginningWith(cluster().node(3));
+  ASSERT_EQ(putDocument(node, target, R"({"partitions":1})") / 100, 2);
+  EXPECT_ANSWER(ann, R"({"do":"work","id":"ann")" + group, R"({"ok":true})");
+  ASSERT_TRUE(says(ann, grants, R"({"grants":["partition-0/1"]})"));
+  EXPECT_ANSWER(bob, R"({"do":"work","id":"bob")" + group, R"({"ok":true})");
+  EXPECT_TRUE(says(bob, route, R"({"owner":"partition-0 ann"})"));
+
+  ASSERT_EQ(putDocument(node, target + "/partitions/partition-0/pin", R"({"worker":"ann"})"), 200);
+  ASSERT_EQ(putDocument(node, target, R"({"partitions":2})"), 200);
+  ASSERT_TRUE(eventually([&] { return !node.json(target)->has("splitting_from"); }));
+  ASSERT_EQ(putDocument(node, target + "/partitions/partition-1/pin", R"({"worker":"bob"})"), 200);
+  EXPECT_TRUE(says(bob, grants, R"({"grants":["partition-1/2"]})"));
+  EXPECT_TRUE(says(ann, grants, R"({"grants":["partition-0/2"]})"));
+  EXPECT_TRUE(says(bob, route, R"({"owner":"partition-1 bob"})"));
+}
+
 TEST_P(Clients, GoesOnWhenItsNodeIsKilledAndComesBack) {
   TestNode& dying = cluster().leader();
   const auto client = clientBeginningWith(dying), follower = clientBeginningWith(dying);

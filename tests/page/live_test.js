@@ -4,6 +4,17 @@ import { button, link, misses, row, sees, stories, visit } from './support/brows
 import { eventually } from './support/cluster.js';
 
 stories('Live', {
+  async SummarizesALargeMapAndThenReadsOnlyItsChanges({ cluster, window }) {
+    const nodes = await cluster({ cluster: { partition_count: 20000 } }).start(1);
+    const { open, urls } = await window();
+    const page = await open(`${nodes.url()}/ui/#/partitions`);
+    await sees(page, '20,000 primary of 20,000 copies');
+    await nodes.put('/v1/partitions/3/pin', { node: 'node-1' });
+    await sees(row(page, 'partition-3'), 'pinned to node-1');
+    assert.equal(await page.locator('.lane .cells').count(), 0);
+    assert.equal(urls.filter((url) => url.endsWith('/v1/map')).length, 1);
+  },
+
   async ShowsAJoinARebalanceAndAKillByTheirEvents({ cluster, window }) {
     const nodes = await cluster({ rebalance: { delay: '0s', grace: '1h' } }).start(3);
     await nodes.send('PATCH', '/v1/rebalance/settings', { handoff: 'acknowledged', handoff_timeout: '1h' });

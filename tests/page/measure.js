@@ -45,12 +45,12 @@ async function delays() {
 /** The partitions and instances are real. These responses are made up, as those of 100 nodes. */
 async function pretendNodes(context, nodes) {
   const ids = Array.from({ length: 100 }, (_, i) => `node-${i + 1}`);
-  const [list, map, check] = await Promise.all(['/nodes', '/partitions', '/v1/check'].map((target) => nodes.get(target)));
+  const [list, map, check] = await Promise.all(['/nodes', '/v1/map', '/v1/check'].map((target) => nodes.get(target)));
   const each = (n) => Object.fromEntries(ids.map((id) => [id, n]));
   const spread = (partition, p) => ({ ...partition, primary_node: ids[p % 100], replica_nodes: [ids[(p + 33) % 100], ids[(p + 67) % 100]] });
   const responses = {
     '/nodes?limit=1000': { nodes: ids.map((id, i) => ({ ...list.nodes[0], id, role: i === 0 ? 'leader' : i < 5 ? 'voter' : 'learner' })) },
-    '/partitions': { partitions: map.partitions.map(spread) },
+    '/v1/map': { ...map, cluster: { partition_map: { partitions: Object.values(map.cluster.partition_map.partitions).map(spread) } } },
     '/partitions/stats': { partitions_per_node: each(41), replicas_per_node: each(82) },
     '/v1/check': { ...check, nodes: ids.map((id) => ({ ...check.nodes[0], id })) },
   };

@@ -16,9 +16,6 @@ export const members = () => (may('nodes') ? read('nodes?limit=1000') : { at: 0 
 /** @returns {Resource<Shares>} */
 export const shares = () => read('partitions/stats');
 
-/** @returns {Resource<{ partitions: Partition[] }>} */
-export const partitions = () => read('partitions');
-
 /** @returns {Resource<Rebalance>} */
 export const rebalance = () => read('v1/rebalance');
 

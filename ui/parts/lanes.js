@@ -2,11 +2,12 @@
 import { h, memo } from '../lib/dom.js';
 import { go, href } from '../lib/route.js';
 import { compare, count, number, spoken } from '../lib/words.js';
-import { badge, faint, nodeLink } from './basics.js';
+import { badge, bar, faint, nodeLink } from './basics.js';
 
 /** @typedef {{ partition: Partition, kind: string, primary: boolean }} Copy */
 
 const MOST_NUMBERED = 800; // cells; more are drawn small
+const MAX_CELLS = 16384; // With more cells, each lane shows a bar and counts instead.
 const KINDS = { primary: 'primary', replica: 'replica', arriving: 'is being copied here', leaving: 'will leave', lost: 'its node is down', offline: 'nobody serves it' };
 
 /** @type {Map<string, Set<string>>} the cells of each lane when it was drawn last: new ones light up */
@@ -34,8 +35,19 @@ function copiesOf(nodes, partitions, handoffs) {
   return lanes;
 }
 
-/** @param {Member} node @param {Copy[]} copies @param {boolean} numbered */
-function lane(node, copies, numbered) {
+/** @param {Copy[]} copies @param {number} longest the number of copies in the fullest lane */
+function summary(copies, longest) {
+  /** @type {Record<string, number>} */
+  const counts = { primary: 0, replica: 0 };
+  for (const { kind } of copies) counts[kind] = (counts[kind] ?? 0) + 1;
+  const { primary, replica, ...unusual } = counts;
+  return h('div', {},
+    bar(longest, [primary, 'primary'], [replica, 'replica'], [copies.length - primary - replica, 'warn']),
+    faint(Object.entries(unusual).map(([kind, n]) => `${number(n)} ${kind}`).join(', ')));
+}
+
+/** @param {Member} node @param {Copy[]} copies @param {boolean} numbered @param {number} longest for a summary, otherwise 0 */
+function lane(node, copies, numbered, longest) {
   const known = before.get(node.id) ?? (before.size ? new Set() : undefined);
   const primaries = copies.filter((copy) => copy.primary);
   const cell = (/** @type {Copy} */ { partition: { id, state }, kind }) =>
@@ -45,7 +57,7 @@ function lane(node, copies, numbered) {
     h('div', {},
       h('div.row', {}, nodeLink(node.id), node.status !== 'active' && badge(node.status)),
       faint(`${number(primaries.length)} primary of ${count(copies.length, 'copy', 'copies')}`)),
-    h('div.cells', { 'aria-hidden': 'true' }, [...primaries, ...copies.filter((copy) => !copy.primary)].map(cell)));
+    longest ? summary(copies, longest) : h('div.cells', { 'aria-hidden': 'true' }, [...primaries, ...copies.filter((copy) => !copy.primary)].map(cell)));
 }
 
 /** @param {Event} event */
@@ -72,12 +84,13 @@ export const lanes = memo((
   const drawn = nodes.filter((node) => !only || node.id === only).sort((a, b) => compare(a.id, b.id));
   const cells = drawn.flatMap((node) => copies.get(node.id) ?? []);
   const numbered = cells.length <= MOST_NUMBERED;
-  const kinds = new Set(['primary', 'replica', ...cells.map((copy) => copy.kind)]);
+  const longest = cells.length > MAX_CELLS ? Math.max(...drawn.map((node) => copies.get(node.id)?.length ?? 0)) : 0;
+  const kinds = new Set(['primary', 'replica', ...(longest ? [] : cells.map((copy) => copy.kind))]);
   const picture = [
     h('div.lanes', { class: numbered && 'numbered', onclick: open, onmouseover: lightSiblings, onmouseleave: lightSiblings },
-      drawn.map((node) => lane(node, copies.get(node.id) ?? [], numbered))),
+      drawn.map((node) => lane(node, copies.get(node.id) ?? [], numbered, longest))),
     h('p.legend.padded', {}, Object.entries(KINDS).map(([kind, meaning]) => kinds.has(kind) && h('span.cells', {}, h('i', { class: kind }), meaning))),
   ];
-  before = new Map([...copies].map(([node, all]) => [node, new Set(all.map((copy) => copy.partition.id + copy.kind))]));
+  before = new Map((partitions.length > MAX_CELLS ? [] : [...copies]).map(([node, all]) => [node, new Set(all.map((copy) => copy.partition.id + copy.kind))]));
   return picture;
 });

@@ -3,6 +3,7 @@ import { may, readable } from '../lib/access.js';
 import { path, post } from '../lib/api.js';
 import { numberFor, wholeList } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
+import { groupMap } from '../lib/maps.js';
 import { read } from '../lib/store.js';
 import { count, exactly, number, rounded } from '../lib/words.js';
 import { badge, bar, button, card, code, empty, faint, heading, link, shown, urgency } from '../parts/basics.js';
@@ -66,7 +67,7 @@ function workerTable({ name, workers }, loads) {
     none: empty('No worker runs', 'Start one: ', code(`clusterkit work ${name} -- COMMAND`)),
     columns: [
       { title: 'Worker', cell: (worker) => link(['groups', name], worker.id, { q: exactly(worker.id) }), sort: (worker) => worker.id },
-      { title: 'State', cell: (worker) => badge(stateOf(worker)), sort: (worker) => urgency(stateOf(worker)) },
+      { title: 'State', cell: (worker) => [badge(stateOf(worker)), worker.unconfirmed && badge('unconfirmed', 'warn')], sort: (worker) => urgency(stateOf(worker)) },
       { title: 'Address', cell: (worker) => [worker.address && code(worker.address), ' ', faint(worker.zone)], style: 'wide' },
       { title: 'Weight', cell: (worker) => worker.weight, style: 'number wide' },
       { title: 'Holds', cell: (worker) => number(worker.grants), sort: (worker) => worker.grants, style: 'number' },
@@ -101,13 +102,13 @@ function grantTable({ name, partitions }, loads) {
 
 /** @param {string} name */
 function one(name) {
-  /** @type {Resource<GroupMap>} */
-  const found = read(path`v1/groups/${name}?consistency=local`);
+  const found = groupMap(name);
   const group = found.data;
   /** @type {Loads | undefined} only the leader knows them */
   const loads = group && read(path`v1/groups/${name}/load`).data;
   const below = group && [
     count(group.partition_count, group.kind === 'tasks' ? 'task' : 'partition'), ' on ', count(group.worker_count, 'worker'), `, spread by ${group.by_load ? 'load' : 'count'}.`,
+    group.splitting_from !== undefined && ` Splitting from ${count(group.splitting_from, 'partition')}: the new ones move once all workers have confirmed the count.`,
   ];
   return [
     heading(name, { above: [link(['groups'], 'Groups')], beside: group && badge(group.state), below }),

@@ -1,7 +1,8 @@
 // All nodes, and one of them.
 import { may } from '../lib/access.js';
 import { path } from '../lib/api.js';
-import { check, members, pageAt, partitions, rebalance, status, wholeList } from '../lib/cluster.js';
+import { check, members, pageAt, rebalance, status, wholeList } from '../lib/cluster.js';
+import { partitions } from '../lib/maps.js';
 import { h } from '../lib/dom.js';
 import { MAP_EVENTS, NODE_EVENTS } from '../lib/event_log.js';
 import { href, queryOf } from '../lib/route.js';

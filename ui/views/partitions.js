@@ -1,8 +1,9 @@
 // Where the partitions are, what moves, and why one is where it is.
 import { path } from '../lib/api.js';
-import { members, partitions as partitionMap, rebalance } from '../lib/cluster.js';
+import { members, rebalance } from '../lib/cluster.js';
 import { h, submitted, typed } from '../lib/dom.js';
 import { MAP_EVENTS } from '../lib/event_log.js';
+import { numberOf, partitions as partitionMap } from '../lib/maps.js';
 import { amend, param, queryOf } from '../lib/route.js';
 import { read } from '../lib/store.js';
 import { count, number, spoken } from '../lib/words.js';
@@ -12,9 +13,6 @@ import { explanation } from '../parts/explain.js';
 import { lanes } from '../parts/lanes.js';
 import { rebalanceButton, rebalanceCard } from '../parts/rebalance.js';
 import { filter, table } from '../parts/table.js';
-
-/** @param {Partition} partition */
-const numberOf = ({ id }) => Number(id.slice('partition-'.length));
 
 /** @param {Partition[]} all */
 function states(all) {

@@ -55,8 +55,8 @@ TransactionResult parseResult(const JsonBody& body) {
 }
 
 std::optional<ClusterNode> findNode(const Topology& map, const std::string& id) {
-  const auto found = map.nodes.find(id);
-  return found != map.nodes.end() ? std::optional(found->second) : std::nullopt;
+  const auto found = map.nodes->find(id);
+  return found != map.nodes->end() ? std::optional(found->second) : std::nullopt;
 }
 
 }  // namespace
@@ -126,7 +126,8 @@ std::vector<ClusterNode> Client::getReplicas(const Partition& partition) const {
 
 std::vector<ClusterNode> Client::getNodes() const {
   std::vector<ClusterNode> nodes;
-  for (const auto& [id, node] : parts_->map()->nodes) nodes.push_back(node);
+  const auto map = parts_->map();
+  for (const auto& [id, node] : *map->nodes) nodes.push_back(node);
   return nodes;
 }
 

@@ -9,12 +9,12 @@ using namespace std::chrono_literals;
 
 // After this long, a failure is recorded for the callers that wait for a map.
 constexpr Duration kTry = 3s;
-constexpr auto kPause = 100ms;    // This pause follows a failure.
-constexpr auto kLagPause = 20ms;  // This pause follows an outdated map.
+constexpr Duration kRetry = 30s;  // The next attempt has more time, because a large map may need it.
+constexpr auto kPause = 100ms;    // This pause follows a failure or an outdated map.
 
 }  // namespace
 
-// Follows the events that change the map, but not those of keys, which may change all the time.
+// The feed has the events that change the map, but not those of keys, which may change all the time.
 MapFollower::MapFollower(const std::vector<std::string>& addresses, Access access)
     : feed_(addresses,
             {"node_join", "node_rejoin", "node_leave", "partition_change", "partition_released",
@@ -45,16 +45,12 @@ std::shared_ptr<const Topology> MapFollower::mapThat(const Wanted& wanted, Durat
 }
 
 void MapFollower::follow() {
-  while (!feed_.connections().aborted()) {
+  for (Duration limit = kTry; !feed_.connections().aborted();) {
     try {
-      LogIndex least = feed_.beginNow(endOf(kTry));
-      // The map is refreshed after each page, even an empty one, because some changes have no event, such as
-      // the start of a drain.
-      while (refresh(least)) {
-        const std::vector<NodeEvent> events = feed_.next(endOf(EventFeed::kTurn));
-        least = events.empty() ? LogIndex() : events.back().index;
-      }
+      if (!pollChanges(limit)) pollWholeMap(limit);
+      limit = kTry;
     } catch (const ClientError& error) {
+      limit = kRetry;
       std::unique_lock lock(mutex_);
       problem_ = error;
       changed_.wait_for(lock, kPause, [this] { return feed_.connections().aborted(); });
@@ -62,36 +58,53 @@ void MapFollower::follow() {
   }
 }
 
-// Requests the map until it is at least as new as `least`, because the node may lag behind the one that
-// reported the event. Returns false if another cluster, with other events, now responds at these addresses.
-bool MapFollower::refresh(LogIndex least) {
-  const auto askFor = [this](const std::string& target, const std::vector<http::Header>& headers = {}) {
-    return ask(feed_.connections(), {.target = target, .headers = headers}, endOf(kTry), {304});
-  };
-  for (;; std::this_thread::sleep_for(kLagPause)) {
-    std::vector<http::Header> known;
-    if (!etag_.empty()) known.push_back({"If-None-Match", etag_});
-    const http::ClientAnswer answer = askFor("/cluster", known);
-    if (answer.status == 200) {
-      Topology told = read([&] { return parseTopology(answer, askFor); });
-      const bool isFirst = map_ == nullptr;
-      if (isFirst || isNewer(told, *map_)) {
-        const bool isOther = !isFirst && told.cluster != map_->cluster;
-        const std::string* etag = answer.headers.find("ETag");
-        etag_ = etag != nullptr ? *etag : "";
-        publish(std::move(told));
-        if (isOther) return false;
-      }
-    }
-    if (indexOf(answer) >= least) return true;
-    feed_.connections().moveOn();
-  }
+// Returns false if the node lacks the route.
+bool MapFollower::pollChanges(Duration limit) {
+  Connections& nodes = feed_.connections();
+  const std::string before = position_.cursor, target = position_.changesTarget();
+  const http::ClientAnswer answer = before.empty()
+                                        ? ask(nodes, {.target = target}, endOf(limit), {404})
+                                        : longPoll(nodes, target, endOf(EventFeed::kTurn + limit), {404});
+  if (answer.status == 404) return false;
+  if (!take(answer))
+    tryAnotherNode();
+  else if (position_.cursor == before)
+    nodes.moveOn();  // A node that lags has no changes either.
+  return true;
 }
 
-void MapFollower::publish(Topology map) {
+// The feed is positioned first, so that no change is missed. The wait is limited, because some changes have no event, such as the start of a drain.
+void MapFollower::pollWholeMap(Duration limit) {
+  const LogIndex least = feed_.beginNow(endOf(limit));
+  const http::ClientAnswer answer = ask(
+      feed_.connections(), {.target = "/cluster", .headers = position_.conditions()}, endOf(limit), {304});
+  if ((answer.status == 304 || take(answer)) && indexOf(answer) >= least)
+    feed_.next(endOf(EventFeed::kTurn));
+  else
+    tryAnotherNode();
+}
+
+// Returns false if the response is older than the known map.
+bool MapFollower::take(const http::ClientAnswer& answer) {
+  const auto askFor = [this](const std::string& target) {
+    return ask(feed_.connections(), {.target = target}, endOf(kTry));
+  };
+  // This reference also keeps the old map from being freed under the mutex.
+  const auto known = map_ ? map_ : std::make_shared<const Topology>();
+  const MapUpdate update =
+      read([&] { return parseMapUpdate(answer, JsonBody(answer.body), known->partitions.size(), askFor); });
+  auto next = std::make_shared<const Topology>(read([&] { return known->with(update); }));
+  if (map_ && !isNewer(*next, *known)) return false;
+  position_ = update.position;
   const std::lock_guard lock(mutex_);
-  map_ = std::make_shared<const Topology>(std::move(map));
+  map_ = std::move(next);
   changed_.notify_all();
+  return true;
+}
+
+void MapFollower::tryAnotherNode() {
+  feed_.connections().moveOn();
+  feed_.connections().pause(kPause);
 }
 
 }  // namespace clusterkit

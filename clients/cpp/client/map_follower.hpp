@@ -16,8 +16,7 @@
 
 namespace clusterkit {
 
-// MapFollower keeps the map current by following the cluster's events on a thread of its own, which starts on
-// first use. Any thread may use it.
+// MapFollower keeps the map current by long polls for its changes. At an older node, it reads the whole map after each event. Its thread starts on first use. Any thread may use it.
 class MapFollower {
  public:
   MapFollower(const std::vector<std::string>& addresses, Access access);
@@ -34,12 +33,14 @@ class MapFollower {
 
  private:
   void follow();
-  bool refresh(LogIndex least);
-  void publish(Topology map);
+  bool pollChanges(Duration limit);
+  void pollWholeMap(Duration limit);
+  bool take(const http::ClientAnswer& answer);
+  void tryAnotherNode();
 
-  // Only the thread uses feed_ and etag_, which is the ETag of map_. The destructor aborts the feed.
+  // Only the thread uses feed_ and position_, which belongs to map_. The destructor aborts the feed.
   EventFeed feed_;
-  std::string etag_;
+  MapPosition position_;
   // The mutex guards the members below.
   std::mutex mutex_;
   std::condition_variable changed_;

@@ -5,6 +5,7 @@
 
 #include "base/cluster_generation.hpp"
 #include "placement/partition_hash.hpp"
+#include "placement/partition_id.hpp"
 
 namespace clusterkit {
 namespace {
@@ -30,7 +31,7 @@ ClusterId parseClusterId(const std::string& text) {
   return ClusterId(id);
 }
 
-void takeAddresses(std::map<std::string, ClusterNode>& nodes, const AskNode& ask) {
+void takeAddresses(NodesById& nodes, const AskNode& ask) {
   for (std::uint64_t offset = 0, total = 1; offset < total;) {
     const JsonBody page(ask("/nodes?limit=1000&offset=" + std::to_string(offset)).body);
     for (const JsonBody& json : page.objects("nodes"))
@@ -41,42 +42,62 @@ void takeAddresses(std::map<std::string, ClusterNode>& nodes, const AskNode& ask
   }
 }
 
-}  // namespace
-
-JsonBody parsePartitions(const JsonBody& answer) {
-  return answer.requiredObject("cluster").requiredObject("partition_map").requiredObject("partitions");
+std::shared_ptr<const NodesById> parseNodesById(const JsonBody& cluster, const AskNode& ask) {
+  NodesById nodes;
+  for (const JsonBody& json : cluster.objects("nodes"))
+    nodes.emplace(json.requiredText("id"), parseClusterNode(json));
+  const auto hasPortOnly = [](const auto& node) { return node.second.ip.starts_with(':'); };
+  if (std::any_of(nodes.begin(), nodes.end(), hasPortOnly)) takeAddresses(nodes, ask);
+  return std::make_shared<const NodesById>(std::move(nodes));
 }
 
-Topology parseTopology(const http::ClientAnswer& answer, const AskNode& ask) {
-  const JsonBody body(answer.body);
+}  // namespace
+
+std::vector<http::Header> MapPosition::conditions() const {
+  std::vector<http::Header> headers;
+  if (!etag.empty()) headers.push_back({"If-None-Match", etag});
+  return headers;
+}
+
+MapUpdate parseMapUpdate(const http::ClientAnswer& answer, const JsonBody& body, std::size_t knownCount,
+                         const AskNode& ask) {
   const JsonBody cluster = body.requiredObject("cluster");
-  Topology topology{.cluster = parseClusterId(cluster.requiredText("id")),
-                    .index = LogIndex(answer.number(http::kIndexHeader).value_or(0)),
-                    .partitions = {},
-                    .nodes = {}};
-  for (const JsonBody& json : cluster.objects("nodes")) {
-    ClusterNode node = parseClusterNode(json);
-    topology.nodes.emplace(node.id, std::move(node));
+  MapUpdate update;
+  update.cluster = parseClusterId(cluster.requiredText("id"));
+  update.index = LogIndex(answer.number(http::kIndexHeader).value_or(0));
+  update.position.cursor = body.text("cursor").value_or("");
+  if (const std::string* etag = answer.headers.find("ETag")) update.position.etag = *etag;
+  update.full = body.flag("full").value_or(true);
+  if (update.full || cluster.has("nodes")) update.nodes = parseNodesById(cluster, ask);
+  const JsonBody partitions = cluster.requiredObject("partition_map").requiredObject("partitions");
+  const std::vector<std::string> names = partitions.names();
+  const std::size_t count = update.full ? names.size() : knownCount;
+  if (count == 0) throw JsonError("the response has no partitions");
+  for (const std::string& name : names) {
+    const auto id = parsePartitionId(name);
+    if (!id || id->value >= count ||
+        !update.partitions.emplace(id->value, partitions.requiredObject(name)).second)
+      throw JsonError("'" + name + "' is not one of " + std::to_string(count) + " partitions");
   }
-  const auto hasPortOnly = [](const auto& node) { return node.second.ip.starts_with(':'); };
-  if (std::any_of(topology.nodes.begin(), topology.nodes.end(), hasPortOnly))
-    takeAddresses(topology.nodes, ask);
-  const JsonBody partitions = parsePartitions(body);
-  for (std::uint32_t number = 0;; ++number) {
-    const auto json = partitions.object(toString(PartitionId(number)));
-    if (!json) break;
-    topology.partitions.push_back({.id = json->requiredText("id"),
-                                   .number = number,
-                                   .primary = json->text("primary_node").value_or(""),
-                                   .replicas = json->texts("replica_nodes"),
-                                   .epoch = Epoch(json->number("epoch").value_or(0))});
-  }
-  if (topology.partitions.empty()) throw JsonError("the response has no partitions");
-  return topology;
+  return update;
+}
+
+Topology Topology::with(const MapUpdate& update) const {
+  SharedArray<Partition>::Changes changes;
+  for (const auto& [number, json] : update.partitions)
+    changes[number] = {.id = json.requiredText("id"),
+                       .number = number,
+                       .primary = json.text("primary_node").value_or(""),
+                       .replicas = json.texts("replica_nodes"),
+                       .epoch = Epoch(json.number("epoch").value_or(0))};
+  if (update.full)
+    return {update.cluster, update.index, SharedArray<Partition>().with(std::move(changes)), update.nodes};
+  return {cluster, std::max(index, update.index), partitions.with(std::move(changes)),
+          update.nodes ? update.nodes : nodes};
 }
 
 bool isNewer(const Topology& told, const Topology& known) {
-  return told.cluster == known.cluster ? told.index > known.index : !supersedes(known.cluster, told.cluster);
+  return told.cluster == known.cluster ? told.index >= known.index : !supersedes(known.cluster, told.cluster);
 }
 
 const Partition& Topology::partitionOf(std::string_view key) const {

@@ -11,7 +11,7 @@
 namespace clusterkit {
 
 // WorkerState decides what a worker may work on, and what it must report to the cluster. It implements the
-// worker's four rules (core/groups/README.md). It does no I/O, and is not thread-safe. The caller passes
+// worker's rules (core/groups/README.md). It does no I/O, and is not thread-safe. The caller passes
 // times from a clock that advances during a suspend.
 class WorkerState {
  public:
@@ -28,11 +28,17 @@ class WorkerState {
     bool leaving = false;
     // The cluster may delay the response this long.
     Duration wait{};
+    // This is the group's partition count as last heard, or 0.
+    std::uint32_t partitionCount = 0;
+    // The request names that count, and so promises that no work uses another one.
+    bool confirms = false;
   };
   struct Response {
     std::uint64_t version = 0;
     Duration lease{};
     std::vector<Grant> grants;
+    // This is 0 in a group of tasks, and at an older node.
+    std::uint32_t partitionCount = 0;
   };
   struct Step {
     enum class Kind : std::uint8_t { Start, Stop };
@@ -41,18 +47,21 @@ class WorkerState {
     std::uint64_t epoch = 0;
   };
 
-  // Work is told to stop `stopTime` before the lease expires.
-  explicit WorkerState(Duration stopTime) : stopTime_(stopTime) {}
+  // Work is told to stop `stopTime` before the lease expires. `followsCount` means that the work takes the partition count from its grants.
+  explicit WorkerState(Duration stopTime, bool followsCount = false)
+      : stopTime_(stopTime), followsCount_(followsCount) {}
 
   // Builds the next request. Requests may overlap, because a release must not wait behind a long poll.
   Request request(MonotonicTime now);
-  // Returns true if a request would report a release or a leave that the last one did not.
+  // Returns true if a request would report a release, a leave or a count that the last one did not.
   bool hasNews() const;
   // Applies a response. Returns false if it is ignored, because it is too late or older than one already
   // applied.
   bool heard(const Request& request, const Response& response, MonotonicTime now);
   // Drops the lease, because the cluster has refused to renew it in response to `request`.
   void ended(const Request& request);
+  // Stops confirming the count until the next response, because the cluster has refused it.
+  void doubtCount() { doubtsCount_ = true; }
 
   // Returns the work to start and to stop now. After each Stop, the caller calls stopped() once that work has
   // ended.
@@ -61,6 +70,9 @@ class WorkerState {
   // Makes advance() stop all work, and start no more.
   void leave() { leaving_ = true; }
 
+  bool followsCount() const { return followsCount_; }
+  // Work that starts now uses this count.
+  std::uint32_t partitionCount() const { return count_; }
   bool isIdle() const { return work_.empty(); }
   // Returns the time at which advance() stops all work unless a response arrives. It is MonotonicTime::max()
   // without a lease.
@@ -71,13 +83,19 @@ class WorkerState {
  private:
   struct Work {
     std::uint64_t epoch = 0;
+    std::uint32_t count = 0;
     bool stopping = false;
   };
 
   bool isReleased(const Grant& grant) const;
+  bool usesOtherCount() const;
+  std::uint32_t countToConfirm() const;
   void lapse();
 
   const Duration stopTime_;
+  const bool followsCount_;
+  std::uint32_t count_ = 0, toldCount_ = 0;
+  bool doubtsCount_ = false;
   // These are the grants of the last applied response.
   std::map<std::string, Grant> grants_;
   std::map<std::string, Work> work_;

@@ -42,12 +42,14 @@ class Relay final : public ClusterObserver {
   void tell(const ClusterState& state) {
     if (state.topologyIndex <= told_ || !news_) return;
     told_ = state.topologyIndex;
-    news_(ownershipOf(state));
+    map_ = ownershipOf(state, map_);
+    news_(map_);
   }
 
   std::mutex mutex_;
   NodeLink::News news_;  // guarded by mutex_
   LogIndex told_;        // guarded by mutex_
+  OwnershipMap map_;     // guarded by mutex_
 };
 
 class LinkInside final : public NodeLink {

@@ -23,43 +23,61 @@ MemberId ClusterMapReader::memberOf(const std::string& nodeId) {
   return members_.try_emplace(nodeId, MemberId(members_.size() + 1)).first->second;
 }
 
-ClusterMap ClusterMapReader::read(const http::ClientAnswer& answer, http::HttpClient& client) {
-  if (const auto refusal = http::parseErrorResponse(answer)) throw std::runtime_error(refusal->message);
-  if (answer.status != 200) throw std::runtime_error("the node is not part of a cluster yet");
-  ClusterMap map;
-  try {
-    map.ownership.epoch = Epoch(answer.number(http::kEpochHeader).value_or(0));
-    const JsonBody body(answer.body);
-    const Topology told =
-        parseTopology(answer, [&](const std::string& target) { return client.get(target); });
-    map.ownership.cluster = told.cluster;
-    map.ownership.index = told.index;
-    for (const auto& [id, node] : told.nodes) {
-      map.nodes.emplace(memberOf(id), node);
-      map.ownership.nodes.emplace(memberOf(id), id);
-    }
-    map.ownership.tracksStores = body.has("stores");
-    for (const JsonBody& store : body.objects("stores"))
-      map.ownership.stores[memberOf(store.requiredText("node"))] = parseStanding(store);
-    const JsonBody partitions = parsePartitions(body);
-    for (const Partition& known : told.partitions)
-      if (const auto json = partitions.object(known.id))
-        map.ownership.partitions.push_back(ownershipOf(known, *json));
-  } catch (const JsonError& error) {
-    throw std::runtime_error(std::string("the node's response is not a cluster map: ") + error.what());
-  }
-  return map;
+std::optional<ClusterNode> ClusterMap::nodeOf(MemberId member) const {
+  const NodeId id = ownership.idOf(member);
+  return id.empty() ? std::nullopt : std::optional(nodes->at(id));
 }
 
-PartitionOwnership ClusterMapReader::ownershipOf(const Partition& known, const JsonBody& json) {
+bool ClusterMapReader::refresh(http::HttpClient& client) {
+  http::ClientAnswer answer = client.get(position_.changesTarget());
+  if (answer.status == 404) answer = client.get("/cluster", position_.conditions());
+  return answer.status != 304 && apply(answer, client);
+}
+
+bool ClusterMapReader::apply(const http::ClientAnswer& answer, http::HttpClient& client) try {
+  if (const auto refusal = http::parseErrorResponse(answer)) throw std::runtime_error(refusal->message);
+  if (answer.status != 200) throw std::runtime_error("the node is not part of a cluster yet");
+  const JsonBody body(answer.body);
+  const MapUpdate update = parseMapUpdate(answer, body, map_.ownership.partitions.size(),
+                                          [&](const std::string& target) { return client.get(target); });
+  if (!update.full && update.position.cursor == position_.cursor) return false;
+  ClusterMap next = update.full ? ClusterMap() : map_;
+  next.ownership.epoch = Epoch(answer.number(http::kEpochHeader).value_or(0));
+  next.ownership.cluster = update.cluster;
+  next.ownership.index = update.index;
+  if (update.nodes) takeNodes(next, update, body);
+  SharedArray<PartitionOwnership>::Changes changes;
+  for (const auto& [number, json] : update.partitions) changes[number] = ownershipOf(json);
+  next.ownership.partitions = next.ownership.partitions.with(std::move(changes));
+  map_ = std::move(next);
+  position_ = update.position;
+  return true;
+} catch (const JsonError& error) {
+  throw std::runtime_error(std::string("the node's response is not a cluster map: ") + error.what());
+}
+
+// A response that lists the nodes also lists the stores, if the cluster tracks them.
+void ClusterMapReader::takeNodes(ClusterMap& next, const MapUpdate& update, const JsonBody& body) {
+  next.nodes = update.nodes;
+  next.ownership.nodes.clear();
+  for (const auto& [id, node] : *update.nodes) next.ownership.nodes.emplace(memberOf(id), id);
+  next.ownership.tracksStores = body.has("stores");
+  next.ownership.stores.clear();
+  for (const JsonBody& store : body.objects("stores"))
+    next.ownership.stores[memberOf(store.requiredText("node"))] = parseStanding(store);
+}
+
+PartitionOwnership ClusterMapReader::ownershipOf(const JsonBody& json) {
   if (!json.has("whole"))
     throw std::runtime_error(
         "the cluster has no `handoff = safe`: clusterkit rebalance settings handoff=safe");
   PartitionOwnership partition;
-  partition.epoch = known.epoch;
-  if (!known.primary.empty()) partition.owners.push_back(memberOf(known.primary));
-  for (const std::string& replica : known.replicas) partition.owners.push_back(memberOf(replica));
-  if (!known.primary.empty() && !json.has("waits_for")) partition.primary = partition.owners.front();
+  partition.epoch = Epoch(json.number("epoch").value_or(0));
+  const std::string primary = json.text("primary_node").value_or("");
+  if (!primary.empty()) partition.owners.push_back(memberOf(primary));
+  for (const std::string& replica : json.texts("replica_nodes"))
+    partition.owners.push_back(memberOf(replica));
+  if (!primary.empty() && !json.has("waits_for")) partition.primary = partition.owners.front();
   for (const std::string& node : json.texts("whole")) partition.whole.push_back(memberOf(node));
   for (const JsonBody& copier : json.objects("filling"))
     partition.filling.push_back(

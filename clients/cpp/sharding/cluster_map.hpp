@@ -1,13 +1,15 @@
-// The ownership of partitions as GET /cluster reports it, for stores and clients outside a node's process.
+// The ownership of partitions as the HTTP API reports it, for stores and clients outside a node's process.
 #pragma once
 
-#include <clusterkit/answers.hpp>
 #include <clusterkit/cluster_node.hpp>
 
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
 
 #include "base/json_body.hpp"
+#include "clients/cpp/client/topology.hpp"
 #include "clients/cpp/sharding/ownership.hpp"
 #include "http/client/http_client.hpp"
 
@@ -15,22 +17,32 @@ namespace clusterkit {
 
 struct ClusterMap {
   OwnershipMap ownership;
-  std::map<MemberId, ClusterNode> nodes;
+  std::shared_ptr<const NodesById> nodes;
+
+  std::optional<ClusterNode> nodeOf(MemberId member) const;
 };
 
-// ClusterMapReader parses cluster maps. HTTP identifies nodes by id, so the reader assigns each one a
+// ClusterMapReader keeps a cluster map, and updates it from responses. HTTP identifies nodes by id, so the reader assigns each one a
 // MemberId of its own, which is the same in all maps that it returns. It is not thread-safe.
 class ClusterMapReader {
  public:
   MemberId memberOf(const std::string& nodeId);
-  // Parses a response to GET /cluster. `client` is the connection that got it, and fetches addresses that the
-  // response lacks. Throws std::runtime_error if the body is no cluster map, or if handoff is not safe.
-  ClusterMap read(const http::ClientAnswer& answer, http::HttpClient& client);
+  // The map has no partitions before the first update.
+  const ClusterMap& map() const { return map_; }
+  const MapPosition& position() const { return position_; }
+
+  // Requests and applies the changes, or at an older node the whole map. It returns and throws like apply().
+  bool refresh(http::HttpClient& client);
+  // Applies the response to a request for position(), and returns false if nothing has changed. `client` fetches addresses that the response lacks. Throws std::runtime_error, and keeps the map, if the body is no cluster map or if handoff is not safe.
+  bool apply(const http::ClientAnswer& answer, http::HttpClient& client);
 
  private:
-  PartitionOwnership ownershipOf(const Partition& known, const JsonBody& json);
+  void takeNodes(ClusterMap& next, const MapUpdate& update, const JsonBody& body);
+  PartitionOwnership ownershipOf(const JsonBody& json);
 
   std::map<std::string, MemberId> members_;
+  ClusterMap map_;
+  MapPosition position_;
 };
 
 }  // namespace clusterkit

@@ -71,8 +71,7 @@ class LinkBeside final : public NodeLink {
   }
   std::optional<ClusterNode> nodeOf(MemberId member) const override {
     const std::lock_guard lock(mutex_);
-    const auto found = nodes_.find(member);
-    return found != nodes_.end() ? std::optional(found->second) : std::nullopt;
+    return map_.nodeOf(member);
   }
 
   void report(StoreReport report, Told told) override {
@@ -170,38 +169,49 @@ class LinkBeside final : public NodeLink {
 
   void readMap(http::HttpClient& client) {
     const std::lock_guard order(refreshing_);  // Maps are delivered in order.
-    std::vector<http::Header> known;
-    if (!etag_.empty()) known.push_back({"If-None-Match", etag_});
-    const http::ClientAnswer answer = client.get("/cluster", known);
-    if (answer.status == 304) return;
-    ClusterMap map = reader_.read(answer, client);
-    const std::string* etag = answer.headers.find("ETag");
-    etag_ = etag != nullptr ? *etag : "";
-    {
-      const std::lock_guard lock(mutex_);
-      nodes_ = std::move(map.nodes);
-    }
-    news_(map.ownership);
+    if (reader_.refresh(client)) deliverMap();
   }
 
-  // Follows the events, because each change of owners has one.
+  // The caller holds refreshing_.
+  void deliverMap() {
+    {
+      const std::lock_guard lock(mutex_);
+      map_ = reader_.map();
+    }
+    news_(reader_.map().ownership);
+  }
+
+  // Waits for changes without blocking readMap(). If that has updated the map meanwhile, the response is dropped, and the next poll gets the rest. Returns false if the node lacks the route.
+  bool pollChanges(http::HttpClient& client) {
+    std::unique_lock order(refreshing_);
+    if (reader_.position().cursor.empty() && reader_.refresh(client)) deliverMap();
+    const MapPosition from = reader_.position();
+    if (from.cursor.empty()) return false;
+    order.unlock();
+    const http::ClientAnswer answer = client.get(from.changesTarget() + "&wait=30s");
+    order.lock();
+    if (reader_.position().cursor != from.cursor) return true;
+    if (answer.status == 404 ? reader_.refresh(client) : reader_.apply(answer, client)) deliverMap();
+    return true;
+  }
+
+  // Waits at an older node for an event after `since`, because each change of owners has one. Returns false if the node is stalled.
+  static bool pollEvents(http::HttpClient& client, std::string& since) {
+    const http::ClientAnswer events = client.get("/v1/events?types=partition_change&limit=1000" + since);
+    since.clear();
+    if (events.status == 200)
+      since = "&wait=30s&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
+    return events.status == 200 || events.status == 410;
+  }
+
   void watch() {
     http::HttpClient client(address_, kPollTimeouts, abort_, access_);
     std::string since;
     while (!abort_->aborted()) {
       try {
-        const http::ClientAnswer events =
-            client.get("/v1/events?types=partition_change&limit=1000&wait=30s" + since);
-        if (events.status == 410) {
-          since.clear();  // Events were lost, so begin again.
-          continue;
-        }
-        if (events.status == 200)
-          since = "&since=" + std::to_string(JsonBody(events.body).number("last_seq").value_or(0));
-        readMap(client);
-        if (events.status == 200) continue;  // A stalled node is asked again after the pause.
+        if (pollChanges(client) || pollEvents(client, since)) continue;
       } catch (const std::exception&) {
-        // The node is down or in no cluster. The store's own calls report that.
+        // The node is down, stalled or in no cluster. The store's own calls report that.
       }
       std::unique_lock lock(mutex_);
       changed_.wait_for(lock, kNodeAway, [this] { return ends_; });
@@ -216,13 +226,12 @@ class LinkBeside final : public NodeLink {
   News news_;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   std::mutex refreshing_;
-  std::string etag_;  // guarded by refreshing_
   StartKey startKey_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  bool ends_ = false;                      // guarded by mutex_
-  std::map<MemberId, ClusterNode> nodes_;  // guarded by mutex_
-  std::vector<Told> behind_;               // guarded by mutex_
+  bool ends_ = false;         // guarded by mutex_
+  ClusterMap map_;            // guarded by mutex_
+  std::vector<Told> behind_;  // guarded by mutex_
   LineLog log_{{}};
   // Only the thread of heart_ uses heartClient_ and lastBeat_.
   http::HttpClient heartClient_{address_, kHeartbeat, abort_, access_};

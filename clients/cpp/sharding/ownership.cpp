@@ -34,19 +34,27 @@ const StoreStanding* OwnershipMap::storeOf(MemberId member) const {
   return found != stores.end() ? &found->second : nullptr;
 }
 
-OwnershipMap ownershipOf(const ClusterState& state) {
+OwnershipMap ownershipOf(const ClusterState& state, const OwnershipMap& known) {
   OwnershipMap map{state.mapEpoch(), {}, state.facts->id, state.appliedIndex, {}, tracksStores(state)};
   const PartitionMap& partitions = *state.partitions;
-  map.partitions.reserve(partitions.partitionCount());
-  for (std::uint32_t p = 0; p < partitions.partitionCount(); ++p) {
-    const PartitionId id(p);
+  std::vector<PartitionId> changed;
+  if (!known.partitions.empty() && known.cluster == map.cluster && known.index <= map.index &&
+      state.mapChanges.reaches(known.index)) {
+    map.partitions = known.partitions;
+    changed = state.mapChanges.since(known.index);
+  } else {
+    for (std::uint32_t p = 0; p < partitions.partitionCount(); ++p) changed.emplace_back(p);
+  }
+  SharedArray<PartitionOwnership>::Changes changes;
+  for (const PartitionId id : changed) {
     const PartitionCopies copies = state.copiesOf(id);
     const bool isServed = state.holdsLiveCopy(partitions.primaryOf(id), id);
-    map.partitions.push_back({partitions.epochOf(id), isServed ? partitions.primaryOf(id) : MemberId(),
-                              copies.owners(), copies.whole(), copies.filling(), outOfSync(state, id),
-                              mergeSources(state, id),
-                              isServed ? std::vector<NodeId>() : waitsFor(state, id)});
+    changes[id.value] = {partitions.epochOf(id),  isServed ? partitions.primaryOf(id) : MemberId(),
+                         copies.owners(),         copies.whole(),
+                         copies.filling(),        outOfSync(state, id),
+                         mergeSources(state, id), isServed ? std::vector<NodeId>() : waitsFor(state, id)};
   }
+  map.partitions = map.partitions.with(std::move(changes));
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
     map.nodes.emplace(node.spec.member, node.spec.id);

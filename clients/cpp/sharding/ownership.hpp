@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/cpp/client/shared_array.hpp"
 #include "cluster/model/partition_copies.hpp"
 #include "cluster/model/stores.hpp"
 
@@ -30,6 +31,8 @@ struct PartitionOwnership {
   bool isOwner(MemberId member) const;
   // Returns the log index that ordered `member` to copy the partition, or 0 if it has no such order.
   LogIndex orderFor(MemberId member) const;
+
+  friend bool operator==(const PartitionOwnership&, const PartitionOwnership&) = default;
 };
 
 // StoreStanding is what the cluster knows about a store.
@@ -43,7 +46,7 @@ struct StoreStanding {
 struct OwnershipMap {
   // The epoch rises with every change of any partition.
   Epoch epoch;
-  std::vector<PartitionOwnership> partitions;
+  SharedArray<PartitionOwnership> partitions;
   ClusterId cluster = {};
   // This is the applied index of the state that the map was taken from.
   LogIndex index = {};
@@ -60,7 +63,7 @@ struct OwnershipMap {
   const StoreStanding* storeOf(MemberId member) const;
 };
 
-// Extracts the map from the state of an existing cluster.
-OwnershipMap ownershipOf(const ClusterState& state);
+// Extracts the map from the state of an existing cluster. If `known` is the result for an earlier state, only the partitions that have changed since are extracted.
+OwnershipMap ownershipOf(const ClusterState& state, const OwnershipMap& known = {});
 
 }  // namespace clusterkit

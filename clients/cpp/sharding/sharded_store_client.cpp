@@ -1,4 +1,4 @@
-// Implements the public ShardedStoreClient with ClientRules, the map of GET /cluster, and HTTP requests to
+// Implements the public ShardedStoreClient with ClientRules, the cluster map, and HTTP requests to
 // the stores.
 #include <clusterkit/sharded_store_client.hpp>
 
@@ -20,7 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto kPause = 50ms;  // This pause lies between two attempts.
-constexpr http::ClientTimeouts kAsk{.connect = 1000ms, .answer = 2000ms, .whole = 3000ms};
+constexpr http::ClientTimeouts kAsk{.connect = 1000ms, .answer = 2000ms, .whole = 15'000ms};
 
 // OwnersClient is the client of one process. It writes under a random name of its own.
 struct OwnersClient final : ClientPorts {
@@ -46,20 +46,22 @@ struct OwnersClient final : ClientPorts {
   // The map is requested again only after a failure.
   void ownersOf(const std::string& key, Owners told) override {
     const auto& partitions = map.ownership.partitions;
-    for (std::size_t i = 0; i < nodes.size() && partitions.empty(); ++i) {
+    for (std::size_t i = 0; i < nodes.size() && mapIsStale; ++i) {
       try {
-        map = reader.read(nodes[next]->get("/cluster"), *nodes[next]);
+        reader.refresh(*nodes[next]);
+        mapIsStale = false;
       } catch (const std::runtime_error& error) {
         lastProblem = std::string("; ") + error.what();
         next = (next + 1) % nodes.size();
       }
     }
-    if (partitions.empty()) return told(std::nullopt);
+    if (mapIsStale) return told(std::nullopt);
     const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(partitions.size()));
     const PartitionOwnership& known = partitions[partition.value];
     OwnersOfKey owners{partition, known.epoch, {}};
-    for (const MemberId member : known.whole) owners.nodes.push_back(map.nodes[member].id);
-    for (const FillingOwner& copier : known.filling) owners.nodes.push_back(map.nodes[copier.member].id);
+    for (const MemberId member : known.whole) owners.nodes.push_back(map.ownership.idOf(member));
+    for (const FillingOwner& copier : known.filling)
+      owners.nodes.push_back(map.ownership.idOf(copier.member));
     told(std::move(owners));
   }
 
@@ -71,7 +73,7 @@ struct OwnersClient final : ClientPorts {
     for (const std::string& owner : owners) {
       auto promise = std::make_shared<std::promise<std::optional<std::string>>>();
       answers.push_back(promise->get_future());
-      requests.send(map.nodes[reader.memberOf(owner)], bytes,
+      requests.send(map.nodeOf(reader.memberOf(owner)).value_or(ClusterNode()), bytes,
                     [promise](std::optional<std::string> answer) { promise->set_value(std::move(answer)); });
     }
     std::vector<std::optional<StoreReply>> replies;
@@ -92,7 +94,7 @@ struct OwnersClient final : ClientPorts {
     ClientRules::Result result;
     ask([&result](ClientRules::Result answer) { result = std::move(answer); });
     while (auto again = std::exchange(nextAttempt, nullptr)) {
-      map = {};
+      mapIsStale = true;
       next = (next + 1) % nodes.size();
       std::this_thread::sleep_for(kPause);
       again(std::chrono::steady_clock::now() < until);
@@ -107,7 +109,8 @@ struct OwnersClient final : ClientPorts {
   std::vector<std::unique_ptr<http::HttpClient>> nodes;
   std::size_t next = 0;  // This node is asked next.
   ClusterMapReader reader;
-  ClusterMap map;  // An empty map has to be requested.
+  const ClusterMap& map = reader.map();
+  bool mapIsStale = true;
   std::string lastProblem;
   // This continues the current call, and is empty once the call has ended.
   UniqueFunction<void(bool)> nextAttempt;

@@ -74,6 +74,30 @@ void StoreRules::endCopy(const Copy& copy, std::uint64_t run) {
 
 void StoreRules::reportCopy(const Copy& copy) {
   if (!tryToMark(copy.partition)) return copyAgain(copy);
+  unreported_.push_back(copy);
+  if (!reportsBatch_) reportBatch();
+}
+
+// One batch is in progress at a time. The copies that it has not settled are reported singly, which also serves clusters that accept no batches.
+void StoreRules::reportBatch() {
+  ReportPartitionsReady report{self_, {}};
+  std::vector<Copy> batch;
+  for (; !unreported_.empty() && batch.size() < kMaxReadyCopies; unreported_.pop_front()) {
+    const Copy& copy = unreported_.front();
+    if (!copies(copy)) continue;
+    report.copies.push_back({copy.partition, copy.order});
+    batch.push_back(copy);
+  }
+  reportsBatch_ = !batch.empty();
+  if (!reportsBatch_) return;
+  ports_.report(std::move(report), lifetime_.guard([this, sent = std::move(batch)](bool) {
+    for (const Copy& copy : sent)
+      if (copies(copy)) reportSingly(copy);
+    reportBatch();
+  }));
+}
+
+void StoreRules::reportSingly(const Copy& copy) {
   ports_.report(ReportPartitionReady{copy.partition, self_, copy.order},
                 lifetime_.guard([this, copy](bool accepted) {
                   if (copies(copy) && !accepted) copyAgain(copy);

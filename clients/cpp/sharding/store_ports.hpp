@@ -28,7 +28,8 @@ class StoreData {
 };
 
 // A StoreReport is a command that a store sends to the cluster.
-using StoreReport = std::variant<StartStore, ReportPartitionReady, ReportStoreFailure, ReportOwnerSync>;
+using StoreReport = std::variant<StartStore, ReportPartitionReady, ReportPartitionsReady, ReportStoreFailure,
+                                 ReportOwnerSync>;
 
 // StorePorts does a store's I/O. Each callback runs once, on the store's loop, and never inside the call. A
 // request that is lost completes with nothing or false.

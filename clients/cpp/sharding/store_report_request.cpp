@@ -42,6 +42,17 @@ StoreReportRequest requestOf(const ReportPartitionReady& ready, const IdOf& idOf
   return {"/v1/partitions/" + std::to_string(ready.partition.value) + "/ready", json.take()};
 }
 
+StoreReportRequest requestOf(const ReportPartitionsReady& batch, const IdOf& idOf) {
+  JsonText json;
+  json.beginObject().field("node", idOf(batch.member)).key("reports").beginArray();
+  for (const ReadyCopy& copy : batch.copies)
+    json.beginObject()
+        .field("partition", copy.partition.value)
+        .field("handoff", copy.handoff.value)
+        .endObject();
+  return {"/v1/partitions/ready", json.endArray().endObject().take()};
+}
+
 StoreReportRequest requestOf(const ReportStoreFailure& failure, const IdOf& idOf) {
   JsonText json;
   json.beginObject().field("run", hex64(failure.run)).field("problem", failure.problem).endObject();

@@ -61,6 +61,7 @@ void StoreRules::stopServing() {
 }
 
 void StoreRules::follow(OwnershipMap map) {
+  const SharedArray<PartitionOwnership> before = map_.partitions;
   // The map is a repetition, or outdated.
   if (map.partitions.empty() || !map.isNewerThan(map_)) return;
   if (registration_.isForgottenIn(map)) registration_.stopServing();  // rule ReportAgainWhenForgotten
@@ -68,7 +69,7 @@ void StoreRules::follow(OwnershipMap map) {
   behindFor_.reset();
   registration_.onMap();
   if (!started_) return;
-  for (std::uint32_t p = 0; p < shards_.size(); ++p)
+  for (const std::uint32_t p : map_.partitions.changedSince(before))
     if (shards_[p].epoch != map_.partitions[p].epoch) followOne(PartitionId(p));
   answerWaiting();
 }

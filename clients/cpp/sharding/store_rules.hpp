@@ -123,6 +123,8 @@ class StoreRules {
   void copyFromNext(Copy copy);
   void endCopy(const Copy& copy, std::uint64_t run);
   void reportCopy(const Copy& copy);
+  void reportBatch();
+  void reportSingly(const Copy& copy);
   bool tryToMark(PartitionId partition);
   void addChore(PartitionId partition);
   void doNextChore();
@@ -166,6 +168,9 @@ class StoreRules {
   std::uint64_t lastGeneration_ = 0;
   // These partitions have to be copied, marked or dropped.
   std::set<PartitionId> chores_;
+  // These copies are complete, and wait for the batch in progress.
+  std::deque<Copy> unreported_;
+  bool reportsBatch_ = false;
   std::vector<Shard> shards_;
   std::map<WriteId, Write> writes_;
   WriteId lastWrite_ = 0;

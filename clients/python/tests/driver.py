@@ -145,6 +145,18 @@ class Driver:
         self.held.release()
         return {"ok": True}
 
+    def work(self, asked: Words) -> Words:
+        self.worker = self.client.worker(asked["group"], id=asked["id"])
+        self.worker.join()
+        return {"ok": True}
+
+    def grants(self, _: Words) -> Words:
+        return {"grants": sorted(f"{name}/{g.partition_count}" for name, g in self.worker.grants().items())}
+
+    def route(self, asked: Words) -> Words:
+        owner = self.client.group(asked["group"]).owner(asked["key"])
+        return {"owner": f"{owner.partition} {owner.worker.id}" if owner.worker else ""}
+
     def quit(self, _: Words) -> Words:
         if hasattr(self, "services"):
             self.services.close()

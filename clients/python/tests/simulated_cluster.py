@@ -6,7 +6,8 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
 from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership, StoreStanding
-from clusterkit.sharding.reports import Copied, OwnerSync, Report, Start
+from clusterkit.sharding.reports import Copied, CopiedBatch, OwnerSync, Report, Start
+from clusterkit.shared_array import SharedArray
 
 
 @dataclass
@@ -122,6 +123,10 @@ class SimulatedCluster:
                 return True
             case Copied():
                 return self.report(report.partition, node, report.order)
+            case CopiedBatch() if self.index % 4:  # Some batches are refused, as by an older node.
+                for copied in report.copies:
+                    self.take(node, copied)
+                return True
             case OwnerSync():
                 self.sync(node, report)
                 return True
@@ -159,7 +164,7 @@ class SimulatedCluster:
         return all(len(p.whole) == len(p.owners) == self.copies for p in self.partitions)
 
     def ownership(self) -> OwnershipMap:
-        partitions = [self._ownership(partition) for partition in self.partitions]
+        partitions = SharedArray([self._ownership(partition) for partition in self.partitions])
         return OwnershipMap(self.index, partitions, 1 << 32, self.index, True, dict(self.stores))
 
     def _ownership(self, partition: Partition) -> PartitionOwnership:

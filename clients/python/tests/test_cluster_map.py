@@ -1,6 +1,7 @@
 import unittest
 
 from clusterkit.cluster_map import ClusterMap, node_of, partition_number
+from clusterkit.shared_array import SharedArray
 
 
 def cluster(primary: str, cluster_id: str = "c100010001") -> dict:
@@ -30,6 +31,12 @@ class ClusterMapTest(unittest.TestCase):
     def test_hashes_keys_as_the_nodes_do(self) -> None:
         self.assertEqual(partition_number("user:123", 64), 48)
         self.assertEqual(partition_number("ü", 64), 37)
+
+    def test_a_new_version_of_the_partitions_names_what_has_changed(self) -> None:
+        first = SharedArray(["a"] * 1000)
+        last = first.replaced({255: "b", 256: "c"}).replaced({999: "d"})
+        self.assertEqual(list(last.changed_since(first)), [255, 256, 999])
+        self.assertEqual((first[256], last[256]), ("a", "c"))
 
     def test_names_the_owners_with_their_addresses(self) -> None:
         owners = map_of(cluster(primary="a")).owners("any key")

@@ -1,19 +1,22 @@
 import unittest
 from unittest.mock import patch
 
-from fake_node import Asked, Reply
+from fake_node import Asked, Reply, refusal
 from story import Gate, Story
 from test_cluster_map import cluster
 
 
 class ChangingCluster:
-    """Its partition moves from node a to node b when the test opens the gate."""
+    """Its partition moves from node a to node b when the test opens the gate. Its nodes are older."""
 
     def __init__(self) -> None:
         self.moves, self.followed, self.end = Gate(), Gate(), Gate()
+        self.has_told = False
         self.behind = 0  # so many answers are still those of before the move
 
     def answer(self, asked: Asked) -> Reply:
+        if asked.path == "/v1/map":
+            return refusal(404, "not_found")
         if asked.path == "/v1/events":
             return self._events(asked.query.get("since"))
         moved = self.moves.is_open and self.behind == 0
@@ -21,10 +24,13 @@ class ChangingCluster:
         return Reply(cluster(primary="b" if moved else "a"), index=20 if moved else 10)
 
     def _events(self, since: str | None) -> Reply:
+        if since is None and self.has_told:
+            return Reply({"events": [], "last_seq": 2}, index=20)
         if since is None:
             return Reply({"events": [], "last_seq": 1}, index=10)
         if since == "1":
             self.moves.wait()
+            self.has_told = True
             return Reply({"events": [{"seq": 2, "type": "partition_change"}], "last_seq": 2}, index=20)
         self.followed.open()  # whoever asks for the next event has dealt with this one
         self.end.wait()
@@ -60,6 +66,26 @@ class FollowedMapTest(Story):
         self.assertEqual(self.primary(), "b")
 
 
+class ChangesTest(Story):
+    def test_continues_at_another_node_and_ignores_one_that_was_left_behind(self) -> None:
+        end = Gate()
+        self.addCleanup(end.open)
+        whole = Reply(cluster("a", "c100020001") | {"cursor": "one", "full": True})
+        change = cluster("b", "c100020001") | {"cursor": "two", "full": False}
+        del change["cluster"]["nodes"]
+
+        def answers(asked: Asked) -> Reply:
+            if asked.query["since"] != "one":
+                end.wait()
+            return Reply(change, index=2)
+
+        stalled = self.node(lambda asked: refusal(503, "no_leader") if asked.query else whole)
+        left_behind = self.node(lambda _: Reply(cluster("") | {"cursor": "old", "full": True}, index=900))
+        client = self.client(stalled.address, left_behind.address, self.node(answers).address)
+        self.eventually(lambda: getattr(client.owners("key").primary, "address", "") == "10.0.0.1:2")
+        self.assertEqual(len(left_behind.asked), 1)
+
+
 class NewClusterTest(Story):
     """Somebody has emptied the data folders and started the nodes again."""
 
@@ -68,6 +94,8 @@ class NewClusterTest(Story):
         founded, told, noticed = Gate(), Gate(), Gate()
 
         def answers(asked: Asked) -> Reply:
+            if asked.path == "/v1/map":
+                return refusal(404, "not_found")
             if asked.path == "/cluster" and founded.is_open:
                 told.open()
                 return Reply(cluster("b", "c200010001"), index=5)
@@ -96,12 +124,10 @@ class PortOnlyTest(Story):
                 )
             if "since" in asked.query:
                 gate.wait()
-            if asked.path == "/v1/events":
-                return Reply({"events": [], "last_seq": 1})
             told = cluster(primary="a")
             for node in told["cluster"]["nodes"]:
                 node["ip"] = ":8080"
-            return Reply(told)
+            return Reply(told | {"cursor": "one"})
 
         primary = self.client(self.node(answers).address).owners("key").primary
         self.assertEqual(primary and primary.address, "10.0.0.1:8080")

@@ -25,6 +25,8 @@ def map_of(version: int, worker: str, cluster: str = CLUSTER) -> Reply:
 class GroupTest(Story):
     def setUp(self) -> None:
         self.replies: queue.SimpleQueue[Reply | None] = queue.SimpleQueue()
+        self.polls: list[Asked] = []
+        self.is_older = True
         self.fake = self.node(self.answer)
         self.addCleanup(self.replies.put, None)
         self.cluster = self.client(self.fake.address)
@@ -33,14 +35,17 @@ class GroupTest(Story):
         self.group.owners()
 
     def answer(self, asked: Asked) -> Reply | None:
+        if self.is_older and asked.path.endswith("/map"):
+            return refusal(404, "not_found")
+        self.polls.append(asked)
         return self.replies.get(timeout=PATIENCE)
 
     def epoch_after(self, reply: Reply) -> int:
         self.eventually(self.replies.empty)
-        self.eventually(lambda: len(self.fake.asked) > 1)
-        seen = len(self.fake.asked)
+        self.eventually(lambda: len(self.polls) > 1)
+        seen = len(self.polls)
         self.replies.put(reply)
-        self.eventually(lambda: len(self.fake.asked) > seen)
+        self.eventually(lambda: len(self.polls) > seen)
         return self.group.owner("a").epoch
 
     def test_finds_the_worker_of_a_task_without_a_request(self) -> None:
@@ -48,10 +53,20 @@ class GroupTest(Story):
         self.assertEqual(owner, Owner("a", 10, "held", Holder("ann", "h:1", "z")))
         self.assertIsNone(self.group.owner("b").worker)
         self.assertEqual(self.refused(lambda: self.group.owner("c")).code, "not_found")
-        self.eventually(lambda: len(self.fake.asked) == 2)
-        waiting = self.fake.asked[1]
+        self.eventually(lambda: len(self.polls) == 2)
+        waiting = self.polls[1]
         self.assertEqual(waiting.headers["If-None-Match"], f'"{CLUSTER}-10"')
         self.assertEqual(waiting.query, {"wait": "5s"})
+
+    def test_applies_changes_once_the_node_is_upgraded(self) -> None:
+        self.is_older = False
+        self.epoch_after(Reply(status=304))
+        whole = map_of(10, "ann").body | {"cursor": f"{CLUSTER}-10-0", "full": True}
+        self.epoch_after(Reply(whole))
+        self.assertEqual(self.polls[-1].query["since"], whole["cursor"])
+        change = {"full": False, "version": 11, "partitions": [], "removed_partitions": ["b"]}
+        self.epoch_after(Reply(whole | change | {"workers": [{"id": "ann", "address": "h:2", "zone": "z"}]}))
+        self.assertEqual(self.group.owners(), {"a": Owner("a", 10, "held", Holder("ann", "h:2", "z"))})
 
     def test_never_goes_back_to_an_older_map_of_its_cluster(self) -> None:
         maps = [map_of(12, "bob"), map_of(11, "ann"), map_of(5, "cat", RECOVERED), map_of(13, "bob")]

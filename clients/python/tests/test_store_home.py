@@ -21,9 +21,9 @@ class StoreStartTest(Story):
         def answers(asked: Asked) -> Reply | None:
             if asked.method == "POST":
                 return Reply() if accepts.is_open else first
-            if "since" in asked.query:
+            if "wait" in asked.query:
                 end.wait()
-            return Reply({"node": {"id": "a"}, "events": [], "last_seq": 1} | told)
+            return Reply({"node": {"id": "a"}, "cursor": "one"} | told)
 
         node = self.node(answers)
         home = Home(node.address, 2.0, Access())

@@ -18,6 +18,17 @@ class WorkerStateTest(unittest.TestCase):
     def test_starts_a_grant_once(self) -> None:
         self.assertEqual([self.hear(0, 1, A), self.hear(1, 1, A)], [[START], []])
 
+    def test_starts_and_confirms_a_new_count_only_after_the_former_work_has_ended(self) -> None:
+        for follows in (True, False):
+            state = WorkerState(2, follows)
+            state.heard(state.request(0), Response(1, 10, [A], 1), 0)
+            state.advance(0)
+            state.heard(state.request(0), Response(2, 10, [Granted("a", 6), Granted("b", 6)], 2), 0)
+            self.assertEqual((state.advance(0), state.request(0).confirmed_count), ([STOP], 0))
+            state.stopped("a")
+            self.assertEqual((len(state.advance(0)), state.has_news()), (2, follows))
+            self.assertEqual(state.request(0).confirmed_count, 2 if follows else 0)
+
     def test_counts_the_lease_from_when_the_request_was_sent(self) -> None:
         self.state.heard(self.state.request(100), Response(1, 10, [A]), 103)
         self.assertEqual((self.state.stops_at, self.state.lease_end), (108, 110))

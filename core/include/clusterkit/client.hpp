@@ -85,7 +85,7 @@ class Client {
   Client& operator=(const Client&) = delete;
 
   // These functions read the cached cluster map. The first call fetches the map and starts a thread that
-  // follows the cluster's events. Later calls send no request, and use the last known map while no node
+  // follows the map's changes. Later calls send no request, and use the last known map while no node
   // responds. Owners can compare Partition::epoch to see whose map is newer.
   Partition getPartition(std::string_view key) const;
   std::optional<ClusterNode> getPrimary(const Partition& partition) const;

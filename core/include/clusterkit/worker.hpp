@@ -31,6 +31,8 @@ struct Grant {
   std::string partition;  // "partition-7", or the name of a task
   Epoch epoch;            // every later grant of the partition has a higher one
   std::shared_ptr<GrantLease> lease = {};
+  // Keys are hashed with this count. When the group's count changes, all grants are lost and gained again. It is 0 in a group of tasks, and if the node is too old to report it.
+  std::uint32_t partitionCount = 0;
 
   // Returns false as soon as the work must stop, and always after that. Reads the clock, and sends no
   // request.
@@ -44,7 +46,7 @@ struct Grant {
 
 struct WorkerOptions {
   // If the group does not exist, it is created with this many partitions. With 0 the group must exist, and
-  // may be a group of tasks.
+  // may be a group of tasks. With 0 the work must also take the count from Grant::partitionCount, because the worker follows when the partitions are multiplied. Otherwise, new partitions stay with their parents until the worker is restarted with the new count.
   std::uint32_t partitions = 0;
   std::string id = {};                      // if empty, an id is generated that begins with the host name
   Duration ttl = std::chrono::seconds(10);  // lease duration: 1s to the group's max_ttl

@@ -90,7 +90,8 @@ TEST_F(Workers, FollowAResizedGroupAsItsRouterDoes) {
       node.send({"PUT", "/v1/groups/mail", R"({"partitions":64})", {{"Content-Type", "application/json"}}})
           .status,
       200);
-  EXPECT_TRUE(eventually([&] { return gained_ == 64 && router.partitionOf("user:123") == "partition-48"; }));
+  EXPECT_TRUE(eventually(
+      [&] { return worker.grants().size() == 64 && router.partitionOf("user:123") == "partition-48"; }));
 }
 
 TEST_F(Workers, NeedOnlyTheirRuleInAClosedClusterOverTls) {

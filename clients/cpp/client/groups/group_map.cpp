@@ -10,11 +10,12 @@
 namespace clusterkit {
 namespace {
 
-// The ETag is "CLUSTER-VERSION". A proxy may put W/ before it.
-ClusterId clusterInEtag(std::string_view etag) {
-  etag.remove_prefix(etag.find('"') + 1);
-  if (const auto id = parseHex64(etag.substr(0, etag.find('-')))) return ClusterId(*id);
-  throw JsonError("the ETag names no cluster");
+// Cursors and ETags begin with "CLUSTER-". An ETag has quotes, and a proxy may put W/ before it.
+ClusterId clusterInPosition(std::string_view position) {
+  if (const std::size_t quote = position.find('"'); quote != std::string_view::npos)
+    position.remove_prefix(quote + 1);
+  if (const auto id = parseHex64(position.substr(0, position.find('-')))) return ClusterId(*id);
+  throw JsonError("the response names no cluster");
 }
 
 }  // namespace
@@ -23,26 +24,40 @@ GroupMap parseGroupMap(const http::ClientAnswer& answer) {
   const JsonBody body(answer.body);
   GroupMap map;
   if (const std::string* etag = answer.headers.find("ETag")) map.etag = *etag;
-  map.cluster = clusterInEtag(map.etag);
+  map.cursor = body.text("cursor").value_or("");
+  map.cluster = clusterInPosition(map.cursor.empty() ? map.etag : map.cursor);
+  map.full = body.flag("full").value_or(true);
+  map.removedPartitions = body.texts("removed_partitions");
+  map.removedWorkers = body.texts("removed_workers");
   map.version = body.requiredNumber("version");
   if (body.requiredText("kind") != "tasks")
     map.numbered = static_cast<std::uint32_t>(body.requiredNumber("partition_count"));
-  std::map<std::string, GroupOwner> workers;
   for (const JsonBody& json : body.objects("workers")) {
     const std::string id = json.requiredText("id");
-    workers[id] = {{}, {}, id, json.text("address").value_or(""), json.text("zone").value_or("")};
+    map.workers[id] = {{}, {}, id, json.text("address").value_or(""), json.text("zone").value_or("")};
   }
   for (const JsonBody& json : body.objects("partitions")) {
-    if (json.flag("removed") == true) continue;
     const std::string name = json.requiredText("partition"), state = json.requiredText("state");
-    std::optional<GroupOwner>& held = map.owners[name];
-    if (state != "held" && state != "releasing") continue;
-    GroupOwner owner = workers[json.requiredText("worker")];
-    owner.partition = name;
-    owner.epoch = Epoch(json.requiredNumber("epoch"));
-    held = std::move(owner);
+    if (json.flag("removed") == true)
+      map.removedPartitions.push_back(name);
+    else if (state == "held" || state == "releasing")
+      map.owners[name] =
+          GroupOwner{name, Epoch(json.requiredNumber("epoch")), json.requiredText("worker"), {}, {}};
+    else
+      map.owners[name] = std::nullopt;
   }
   return map;
+}
+
+void GroupMap::apply(GroupMap& update) {
+  if (update.full) return std::swap(*this, update);
+  version = update.version;
+  numbered = update.numbered;
+  cursor = update.cursor;
+  for (const std::string& name : update.removedPartitions) owners.erase(name);
+  for (const std::string& id : update.removedWorkers) workers.erase(id);
+  for (auto& [name, held] : update.owners) owners[name] = std::move(held);
+  for (auto& [id, worker] : update.workers) workers[id] = std::move(worker);
 }
 
 std::optional<std::string> GroupMap::partitionOf(std::string_view key) const {
@@ -52,7 +67,13 @@ std::optional<std::string> GroupMap::partitionOf(std::string_view key) const {
 
 std::optional<GroupOwner> GroupMap::owner(std::string_view key) const {
   const auto found = numbered != 0 ? owners.find(toString(partitionOfKey(key, numbered))) : owners.find(key);
-  return found != owners.end() ? found->second : std::nullopt;
+  if (found == owners.end() || !found->second) return std::nullopt;
+  GroupOwner held = *found->second;
+  if (const auto worker = workers.find(held.worker); worker != workers.end()) {
+    held.address = worker->second.address;
+    held.zone = worker->second.zone;
+  }
+  return held;
 }
 
 bool GroupMap::isOlderThan(const GroupMap& known) const {

@@ -51,16 +51,29 @@ struct FollowedGroup {
     }
   }
 
+  // A 404 for the changes means an older node or a missing group. The request for the whole map tells which.
+  http::ClientAnswer poll(MonotonicTime until) {
+    const std::string wait = "?wait=" + formatDuration(kMapWait);
+    NodeRequest changes{.target = path + "/map", .silence = kMapTimeout};
+    if (!map.cursor.empty()) {
+      changes.target += wait + "&since=" + map.cursor;
+      changes.silence += kMapWait;
+    }
+    if (http::ClientAnswer answer = ask(connections, changes, until, {404}); answer.status != 404)
+      return answer;
+    NodeRequest whole{.target = path, .silence = kMapTimeout};
+    if (!map.etag.empty()) {
+      whole.target += wait;
+      whole.headers = {{"If-None-Match", map.etag}};
+      whole.silence += kMapWait;
+    }
+    return ask(connections, whole, until, {304, 404});
+  }
+
   // Returns false if the next request would not wait at the node. Only the calling thread changes the map, so
   // it reads the map without the mutex.
   bool refresh(MonotonicTime until) {
-    NodeRequest request{.target = path, .silence = kMapTimeout};
-    if (!map.etag.empty()) {
-      request.target += "?wait=" + formatDuration(kMapWait);
-      request.headers = {{"If-None-Match", map.etag}};
-      request.silence += kMapWait;
-    }
-    const http::ClientAnswer answer = ask(connections, request, until, {304, 404});
+    const http::ClientAnswer answer = poll(until);
     if (answer.status == 404) {
       publish(GroupMap{map.cluster, map.version, {}, 0, {}}, Attempts(false).refused(answer));
       return false;
@@ -78,7 +91,7 @@ struct FollowedGroup {
   // The old map is freed after the mutex is released.
   void publish(std::optional<GroupMap> newer, std::optional<ClientError> error) {
     const std::lock_guard guard(mutex);
-    if (newer) std::swap(map, *newer);
+    if (newer) map.apply(*newer);
     problem = std::move(error);
     changed.notify_all();
   }

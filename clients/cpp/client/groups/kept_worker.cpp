@@ -36,6 +36,8 @@ std::string newWorkerId() {
   return id + "-" + std::to_string(::getpid()) + "-" + hex64(random64()).substr(0, 6);
 }
 
+std::string newRunName() { return hex64(random64()) + hex64(random64()); }
+
 WorkerOptions withId(WorkerOptions options, const std::string& id) {
   options.id = id;
   return options;
@@ -51,8 +53,8 @@ KeptWorker::KeptWorker(const std::vector<std::string>& addresses, std::string gr
       id_(options.id.empty() ? newWorkerId() : options.id),
       timeout_(timeout),
       connections_(addresses, std::move(access)),
-      state_(options.ttl / 5),
-      requests_(group_, withId(options, id_), hex64(random64()) + hex64(random64())),
+      state_(options.ttl / 5, options.partitions == 0),
+      requests_(group_, withId(options, id_), newRunName()),
       lastFailure_("unreachable", kNoResponse) {
   // An empty name would address another route.
   if (group_.empty()) throw ClientError("invalid", "a group's name must not be empty");
@@ -204,6 +206,14 @@ Duration KeptWorker::hear(const WorkerState::Request& request, const http::Clien
     }
   }
   const ClientError error = parseClientError(answer);
+  if (error.code() == "partitions_differ" && state_.followsCount() && start_ == Start::Answered) {
+    state_.doubtCount();
+    if (request.confirms) return {};
+    // The cluster ties an expired run to the count that it had then.
+    state_.ended(request);
+    requests_.setRun(newRunName());
+    return fail(Refusal::Outage, error);
+  }
   const Refusal refusal = WorkerRequests::refusalOf(answer, error);
   if (refusal == Refusal::Ended || refusal == Refusal::NoGroup) state_.ended(request);
   if (refusal == Refusal::NoGroup && requests_.groupIsMissing()) return {};
@@ -255,7 +265,8 @@ void KeptWorker::advance() {
       requests_.forgetLoad(step.partition);
     } else {
       work.grant = {group_, step.partition, Epoch(step.epoch),
-                    std::make_shared<GrantLease>(state_.stopsAt(), state_.leaseEnd())};
+                    std::make_shared<GrantLease>(state_.stopsAt(), state_.leaseEnd()),
+                    state_.partitionCount()};
     }
     news_.steps.push_back({!work.stopping, work.grant});
   }

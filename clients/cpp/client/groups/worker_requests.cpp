@@ -40,9 +40,12 @@ NodeRequest WorkerRequests::renewal(const WorkerState::Request& request) {
   json.field("ttl", formatDuration(options_.ttl)).field("weight", options_.weight);
   json.field("address", options_.address).field("zone", options_.zone);
   if (namesPartitions_ && !request.leaving) json.field("partitions", options_.partitions);
+  if (request.confirms) json.field("partitions", request.partitionCount);
   if (request.leaving) json.flag("leaving", true);
   json.key("released").beginArray();
-  for (std::size_t i = 0; i < std::min(request.released.size(), kMaxList); ++i) {
+  // Numbered partitions always fit. During a split, a parent and its children must be in one request.
+  const std::size_t limit = request.partitionCount != 0 ? request.released.size() : kMaxList;
+  for (std::size_t i = 0; i < std::min(request.released.size(), limit); ++i) {
     const WorkerState::Grant& grant = request.released[i];
     json.beginObject().field("partition", grant.partition).field("epoch", grant.epoch).endObject();
   }
@@ -82,6 +85,7 @@ WorkerState::Response WorkerRequests::parseResponse(const http::ClientAnswer& an
     for (const JsonBody& grant : body.objects("grants"))
       response.grants.push_back(
           {grant.requiredText("partition"), grant.requiredNumber("epoch"), grant.flag("release") == true});
+    response.partitionCount = static_cast<std::uint32_t>(body.number("partition_count").value_or(0));
     return response;
   });
 }

@@ -17,7 +17,7 @@ namespace clusterkit {
 // and is not thread-safe.
 class WorkerRequests {
  public:
-  // One request has at most this many releases, and this many loads. Even with the longest names, both fit
+  // One request has at most this many releases of tasks, and this many loads. Even with the longest names, both fit
   // into a body of 3 MiB.
   static constexpr std::size_t kMaxList = 4096;
 
@@ -44,6 +44,7 @@ class WorkerRequests {
   // the last one did not try to.
   bool groupIsMissing();
 
+  void setRun(const std::string& run) { run_ = run; }
   void setLoad(const std::string& partition, double load) { loads_[partition] = load; }
   void forgetLoad(const std::string& partition) { loads_.erase(partition); }
 
@@ -54,7 +55,8 @@ class WorkerRequests {
   Duration responseTimeout() const;
   void writeLoads(JsonText& json);
 
-  const std::string path_, run_;
+  const std::string path_;
+  std::string run_;
   const WorkerOptions options_;
   bool namesPartitions_;
   std::map<std::string, double> loads_;

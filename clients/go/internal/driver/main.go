@@ -40,6 +40,8 @@ type request struct {
 	Tags    []string
 	TTLs    int `json:"ttl_s"`
 	Well    bool
+
+	Group, ID string
 }
 
 type driver struct {
@@ -47,6 +49,7 @@ type driver struct {
 	events  *clusterkit.Stream[clusterkit.Event]
 	changes *clusterkit.Stream[clusterkit.Change]
 	held    *clusterkit.Lock
+	worker  *clusterkit.Worker
 }
 
 var (
@@ -62,6 +65,7 @@ func main() {
 		"delete_prefix": d.deletePrefix, "transact": d.transact, "watch": d.watch, "change": d.change,
 		"follow": d.follow, "next": d.next, "lock": d.lock, "release": d.release,
 		"offer": d.offer, "report": d.report, "find": d.find, "withdraw": d.withdraw,
+		"work": d.work, "grants": d.grants, "route": d.route,
 	}
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	in.DisallowUnknownFields()
@@ -122,6 +126,27 @@ func (d *driver) quit(request) (words, error) {
 		return ok, nil
 	}
 	return ok, d.client.Close()
+}
+
+func (d *driver) work(r request) (_ words, err error) {
+	d.worker, err = d.client.Join(ctx, r.Group, clusterkit.WorkerOptions{ID: r.ID})
+	return ok, err
+}
+
+func (d *driver) grants(request) (words, error) {
+	held := []string{}
+	for _, grant := range d.worker.Grants() {
+		held = append(held, fmt.Sprint(grant.Partition, "/", grant.PartitionCount))
+	}
+	return words{"grants": held}, nil
+}
+
+func (d *driver) route(r request) (words, error) {
+	owner, err := d.client.Group(r.Group).Owner(ctx, r.Key)
+	if owner.Worker == nil {
+		return words{"owner": ""}, err
+	}
+	return words{"owner": owner.Partition + " " + owner.Worker.ID}, nil
 }
 
 func (d *driver) owners(r request) (words, error) {

@@ -18,24 +18,32 @@ type Grant struct {
 
 // A Report is the part of a request that the rules decide.
 type Report struct {
-	Number   int
-	Sent     time.Duration
-	Version  uint64
-	Released []Grant
-	Leaving  bool
-	Wait     time.Duration // how long the cluster may hold the response back
+	Number         int
+	Sent           time.Duration
+	Version        uint64
+	Released       []Grant
+	Leaving        bool
+	Wait           time.Duration // how long the cluster may hold the response back
+	ConfirmedCount int           // Unless this is 0, no work uses another partition count.
 }
 
 // A Response renews the lease.
 type Response struct {
-	Version uint64
-	Lease   time.Duration
-	Grants  []Grant
+	Version        uint64
+	Lease          time.Duration
+	Grants         []Grant
+	PartitionCount int // This is 0 in a group of tasks, and at an older node.
 }
 
 // A Worker decides what a worker may work on, and what it has to tell the cluster. It is pure, and for one
 // goroutine. It is the twin of clients/cpp/client/worker_state.cpp; core/groups/README.md has the rules that comments name.
 type Worker struct {
+	// FollowsCount means that the work takes the partition count from its grants.
+	FollowsCount     bool
+	count, toldCount int
+	doubtsCount      bool
+	counts           map[string]int // This has the count that each partition's work uses.
+
 	stopTime time.Duration
 	lease    time.Duration
 	leaseEnd time.Duration
@@ -55,13 +63,15 @@ type Worker struct {
 
 // NewWorker returns a Worker whose work is told to stop stopTime before the lease ends.
 func NewWorker(stopTime time.Duration) *Worker {
-	return &Worker{stopTime: stopTime, work: map[string]uint64{}, stopping: map[string]bool{}}
+	return &Worker{stopTime: stopTime, work: map[string]uint64{}, stopping: map[string]bool{}, counts: map[string]int{}}
 }
 
 // Request is called for each request. Requests may overlap: a release must not wait behind a request that waits.
 func (w *Worker) Request(now time.Duration) Report {
 	w.lastRequest++
 	report := Report{Number: w.lastRequest, Sent: now, Version: w.version, Released: w.released(), Leaving: w.leaving}
+	w.toldCount = w.countToConfirm()
+	report.ConfirmedCount = w.toldCount
 	w.told, w.toldLeaving = map[Grant]bool{}, w.leaving
 	for _, grant := range sorted(report.Released) {
 		w.told[grant] = true
@@ -82,7 +92,8 @@ func (w *Worker) HasNews() bool {
 			return true
 		}
 	}
-	return w.leaving != w.toldLeaving
+	count := w.countToConfirm()
+	return w.leaving != w.toldLeaving || count != 0 && count != w.toldCount
 }
 
 // Heard returns false if the response is ignored.
@@ -95,6 +106,10 @@ func (w *Worker) Heard(request Report, response Response, now time.Duration) boo
 		return false
 	}
 	w.version, w.lease, w.hasLease = response.Version, response.Lease, true
+	w.doubtsCount = false
+	if response.PartitionCount != 0 {
+		w.count = response.PartitionCount
+	}
 	if end > w.leaseEnd {
 		w.leaseEnd = end
 	}
@@ -112,6 +127,36 @@ func (w *Worker) Ended(request Report) {
 	}
 }
 
+// CountRefused stops confirming the count until the next response. It returns true if the worker needs a new run,
+// because the cluster ties an expired run to the count that it had then.
+func (w *Worker) CountRefused(request Report) bool {
+	w.doubtsCount = true
+	if request.ConfirmedCount != 0 || request.Number <= w.lastIgnored {
+		return false
+	}
+	w.lapse()
+	return true
+}
+
+// PartitionCount returns the count for the work that starts now.
+func (w *Worker) PartitionCount() int { return w.count }
+
+func (w *Worker) usesOtherCount() bool {
+	for _, count := range w.counts {
+		if count != w.count {
+			return true
+		}
+	}
+	return false
+}
+
+func (w *Worker) countToConfirm() int {
+	if !w.FollowsCount || w.doubtsCount || w.leaving || w.usesOtherCount() {
+		return 0
+	}
+	return w.count
+}
+
 // Advance returns the work to end and the work to begin now. Stopped follows each stop when that work has ended.
 func (w *Worker) Advance(now time.Duration) (stop, start []Grant) {
 	if now >= w.StopsAt() {
@@ -119,14 +164,21 @@ func (w *Worker) Advance(now time.Duration) (stop, start []Grant) {
 	}
 	for partition, epoch := range w.work {
 		grant := Grant{Partition: partition, Epoch: epoch}
-		if (w.leaving || w.grants[partition] != grant) && !w.stopping[partition] {
+		continues := !w.leaving && w.grants[partition] == grant
+		if continues && w.counts[partition] == 0 { // The work began at an older node.
+			w.counts[partition] = w.count
+		}
+		if (!continues || w.counts[partition] != w.count) && !w.stopping[partition] {
 			w.stopping[partition] = true
 			stop = append(stop, grant)
 		}
 	}
+	if w.usesOtherCount() { // That work also covers the keys of the new partitions.
+		return sorted(stop), nil
+	}
 	for partition, grant := range w.grants {
 		if _, works := w.work[partition]; !works && !w.leaving && !grant.Release {
-			w.work[partition] = grant.Epoch
+			w.work[partition], w.counts[partition] = grant.Epoch, w.count
 			start = append(start, grant)
 		}
 	}
@@ -136,6 +188,7 @@ func (w *Worker) Advance(now time.Duration) (stop, start []Grant) {
 // Stopped is called when the work of a partition has ended. Work that has ended unasked begins again.
 func (w *Worker) Stopped(partition string) {
 	delete(w.work, partition)
+	delete(w.counts, partition)
 	delete(w.stopping, partition)
 }
 
@@ -174,7 +227,7 @@ func (w *Worker) released() (released []Grant) {
 
 // lapse forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void.
 func (w *Worker) lapse() {
-	w.hasLease, w.grants, w.version, w.lastIgnored = false, nil, 0, w.lastRequest
+	w.hasLease, w.grants, w.version, w.count, w.lastIgnored = false, nil, 0, 0, w.lastRequest
 }
 
 func sorted(grants []Grant) []Grant {

@@ -25,7 +25,24 @@ func advance(w *Worker, now time.Duration) (taken steps) {
 	return taken
 }
 
-func lease10(version uint64, grants ...Grant) Response { return Response{version, 10 * s, grants} }
+func lease10(version uint64, grants ...Grant) Response { return Response{version, 10 * s, grants, 0} }
+
+func TestStartsAndConfirmsANewCountOnlyAfterTheFormerWorkHasEnded(t *testing.T) {
+	for follows, confirmed := range map[bool]int{true: 2, false: 0} {
+		w := NewWorker(2 * s)
+		w.FollowsCount = follows
+		w.Heard(w.Request(0), Response{1, 10 * s, []Grant{{"parent", 1, false}}, 1}, 0)
+		w.Advance(0)
+		w.Heard(w.Request(0), Response{2, 10 * s, []Grant{{"parent", 2, false}, {"child", 2, false}}, 2}, 0)
+		stop, start := w.Advance(0)
+		expect.Equal(t, [3]int{len(stop), len(start), w.Request(0).ConfirmedCount}, [3]int{1, 0, 0})
+		w.Stopped("parent")
+		_, start = w.Advance(0)
+		expect.Equal(t, len(start), 2)
+		expect.Equal(t, w.HasNews(), follows)
+		expect.Equal(t, w.Request(0).ConfirmedCount, confirmed)
+	}
+}
 
 func hear(t *testing.T, w *Worker, now time.Duration, version uint64, grants ...Grant) steps {
 	t.Helper()

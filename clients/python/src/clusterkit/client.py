@@ -81,7 +81,7 @@ class Client(ClientBase[Worker]):
         return Watch(self._calls, WatchFeed(self._nodes, key, prefix))
 
     def owners(self, key: str) -> Owners:
-        """Without a request, but for the first time: from then on a thread follows the events."""
+        """Without a request, but for the first time: from then on a thread follows the map."""
         self._calls.follow(self._map)
         return self._map.get().owners(key)
 

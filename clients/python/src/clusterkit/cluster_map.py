@@ -1,11 +1,15 @@
-"""Who owns which key, computed from what GET /cluster says. Pure."""
+"""Who owns which key, computed from responses to GET /v1/map or GET /cluster. Pure."""
 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeVar
+
+from clusterkit.shared_array import SharedArray
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -42,15 +46,34 @@ def may_follow(cluster: int, known: int) -> bool:
     return not is_recovered or cluster >> 16 >= known >> 16
 
 
+def is_full(answer: Mapping[str, Any]) -> bool:
+    """Returns whether a response has a whole map, and not only its changes."""
+    return bool(answer.get("full", True))
+
+
+def partitions_after(
+    answer: Mapping[str, Any], known: SharedArray[T], parse: Callable[[Mapping[str, Any]], T]
+) -> SharedArray[T]:
+    """Applies a response to the known partitions."""
+    records = answer["cluster"]["partition_map"]["partitions"]
+    if is_full(answer):
+        return SharedArray([parse(records[f"partition-{number}"]) for number in range(len(records))])
+    return known.replaced({int(name.removeprefix("partition-")): parse(one) for name, one in records.items()})
+
+
 class ClusterMap:
     """The partition map as of the log's entry `index`."""
 
-    def __init__(self, answer: Mapping[str, Any], nodes: Sequence[Node], index: int) -> None:
-        self.index = index
+    def __init__(
+        self, answer: Mapping[str, Any], nodes: Sequence[Node], index: int, known: ClusterMap | None = None
+    ) -> None:
+        """A response with changes applies to `known`. Empty `nodes` then means that they are unchanged."""
+        base = None if is_full(answer) else known
+        self.index: int = max(index, base.index) if base else index
         self.cluster = int(answer["cluster"]["id"], 16)
-        self._count: int = answer["hash_config"]["modulo"]
-        self._partitions: Mapping[str, Any] = answer["cluster"]["partition_map"]["partitions"]
-        self._nodes = {node.id: node for node in nodes}
+        before: SharedArray[Mapping[str, Any]] = base._partitions if base else SharedArray()
+        self._partitions: SharedArray[Mapping[str, Any]] = partitions_after(answer, before, lambda one: one)
+        self._nodes: Mapping[str, Node] = base._nodes if base and not nodes else {n.id: n for n in nodes}
 
     def is_newer_than(self, known: ClusterMap) -> bool:
         """A node may lag behind, or be left behind by a recovery of the cluster."""
@@ -59,7 +82,7 @@ class ClusterMap:
         return may_follow(self.cluster, known.cluster)
 
     def owners(self, key: str) -> Owners:
-        partition = self._partitions[f"partition-{partition_number(key, self._count)}"]
+        partition = self._partitions[partition_number(key, len(self._partitions))]
         return Owners(
             partition["id"],
             partition["epoch"],

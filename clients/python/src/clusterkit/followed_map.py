@@ -1,16 +1,19 @@
-"""Plans that keep the partition map fresh by following the events."""
+"""Plans that keep the partition map fresh by long polls for its changes."""
 
 from __future__ import annotations
 
 import logging
+import random
 from collections.abc import Callable
+from dataclasses import dataclass
 
 from clusterkit.cluster_map import ClusterMap, Node, node_of
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.events import EventFeed
-from clusterkit.messages import Answer
+from clusterkit.messages import Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan
+from clusterkit.retrying import Refused, pause_before
 
 OWNERS_CHANGE = (
     "partition_change",
@@ -22,6 +25,8 @@ OWNERS_CHANGE = (
     "service_change",
 )
 LONGEST_SILENCE = 10.0  # seconds; some changes have no event, such as the start of a drain
+_WAIT = 5  # One poll waits for this many seconds.
+_GRACE = 3.0  # The response may take this many seconds longer.
 _PAUSE = 1.0  # after what should not happen
 
 _log = logging.getLogger("clusterkit")
@@ -37,23 +42,70 @@ def nodes_of(nodes: Nodes) -> Plan[list[Node]]:
             return found
 
 
-def keep_up(nodes: Nodes, refresh: Callable[[int], Plan[bool]]) -> Plan[None]:
-    """Runs `refresh` for a map of at least this index of the log: after each change, and now and then.
+@dataclass(frozen=True)
+class Position:
+    """Tells a node which map the client has. Older nodes lack GET /v1/map, and give an ETag but no cursor."""
 
-    It returns False when another cluster has answered, with other events. Ends when the client is closed.
-    """
+    cursor: str = ""
+    etag: str = ""
+
+
+# This applies the response to a request from that position. It returns False if the node has an older map.
+Take = Callable[[Position, Answer], Plan[bool]]
+
+
+def read_map(nodes: Nodes, since: Position, at_least: int = 0) -> Plan[Answer]:
+    """Reads the changes without waiting. An older node responds with the whole map, or with 304."""
+    try:
+        return (yield from nodes.read("/v1/map" + (since.cursor and f"?since={since.cursor}"), at_least))
+    except ClusterKitError as error:
+        if error.code != "not_found":
+            raise
+    return (yield from _read_whole_map(nodes, since, at_least))
+
+
+def _read_whole_map(nodes: Nodes, since: Position, at_least: int) -> Plan[Answer]:
+    return nodes.read("/cluster", at_least, {"If-None-Match": since.etag} if since.etag else {})
+
+
+def _poll(nodes: Nodes, place: int, since: Position, take: Take) -> Plan[bool]:
+    """Returns False if this node has failed, or has an older map."""
+    request = Request("GET", "/v1/map" + (since.cursor and f"?since={since.cursor}&wait={_WAIT}s"))
+    try:
+        return (yield from take(since, (yield from nodes.ask(place, request, _WAIT + _GRACE))))
+    except NoAnswer:
+        return False
+    except Refused as refusal:
+        if refusal.passing:
+            yield Pause(refusal.retry_after)
+            return False
+        if refusal.error.code != "not_found":
+            raise refusal.error from None
+    # The node is older. The feed begins before the map is read, so that no change is missed.
+    events = EventFeed(nodes, types=OWNERS_CHANGE)
+    yield from events.begin()
+    if not (yield from take(since, (yield from _read_whole_map(nodes, since, events.index)))):
+        return False
+    yield from events.next(LONGEST_SILENCE)
+    return True
+
+
+def keep_up(nodes: Nodes, position: Callable[[], Position], take: Take) -> Plan[None]:
+    """Passes each change of the map to `take`, until the client is closed."""
+    place, failures, count = nodes.preferred, 0, len(nodes.addresses)
     while True:
+        since = position()
         try:
-            events = EventFeed(nodes, types=OWNERS_CHANGE)
-            yield from events.begin()
-            least = events.index
-            while (yield from refresh(least)):
-                least = events.index if (yield from events.next(LONGEST_SILENCE)) else 0
+            failures = 0 if (yield from _poll(nodes, place, since, take)) else failures + 1
         except (Closed, Forked):
             return
         except ClusterKitError as error:
             _log.warning("the partition map is not up to date: %s", error)
             yield Pause(_PAUSE)
+        if position() == since:  # A node that lags has no changes either.
+            place = (place + 1) % count
+        if failures:
+            yield Pause(pause_before(failures, count, random.random()))
 
 
 class FollowedMap:
@@ -62,32 +114,27 @@ class FollowedMap:
     def __init__(self, nodes: Nodes) -> None:
         self._nodes = nodes
         self._map: ClusterMap | None = None
-        self._etag = ""  # of the map
+        self._position = Position()
 
     def get(self) -> ClusterMap:
         assert self._map is not None
         return self._map
 
     def read(self) -> Plan[None]:
-        yield from self._refresh(0)
+        yield from self._take(self._position, (yield from read_map(self._nodes, self._position)))
 
     def keep_up(self) -> Plan[None]:
-        return keep_up(self._nodes, self._refresh)
+        return keep_up(self._nodes, lambda: self._position, self._take)
 
-    def _refresh(self, at_least: int) -> Plan[bool]:
-        unless = {"If-None-Match": self._etag} if self._etag else {}
-        answer = yield from self._nodes.read("/cluster", at_least, unless)
+    def _take(self, _: Position, answer: Answer) -> Plan[bool]:
         if answer.status == 304:
             return True
-        known, told = self._map, (yield from self._map_in(answer))
-        if known is not None and not told.is_newer_than(known):
-            return True
-        self._map, self._etag = told, answer.headers.get("etag", "")
-        return known is None or known.cluster == told.cluster
-
-    def _map_in(self, answer: Answer) -> Plan[ClusterMap]:
-        told = answer.json()
-        nodes = [node_of(record) for record in told["cluster"]["nodes"]]
+        body = answer.json()
+        nodes = [node_of(record) for record in body["cluster"].get("nodes", ())]
         if any(node.address.startswith(":") for node in nodes):  # http.ip_format = port
             nodes = yield from nodes_of(self._nodes)
-        return ClusterMap(told, nodes, answer.index)
+        known, told = self._map, ClusterMap(body, nodes, answer.index, self._map)
+        if known is not None and known.is_newer_than(told) and not told.is_newer_than(known):
+            return False
+        self._map, self._position = told, Position(body.get("cursor", ""), answer.headers.get("etag", ""))
+        return True

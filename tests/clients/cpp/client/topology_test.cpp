@@ -2,7 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
+
 #include "base/cluster_generation.hpp"
+#include "clients/cpp/client/map_follower.hpp"
+#include "http/support/answering_server.hpp"
 
 namespace clusterkit {
 namespace {
@@ -16,6 +20,45 @@ TEST(Topology, GivesWayToALaterOneAndToAnotherCluster) {
   EXPECT_TRUE(isNewer(mapOf(cluster, 9), mapOf(cluster, 8)));
   EXPECT_FALSE(isNewer(mapOf(cluster, 8), mapOf(cluster, 9)));
   EXPECT_TRUE(isNewer(mapOf(founded, 1), mapOf(cluster, 9)));
+}
+
+TEST(SharedArray, NamesOnlyTheReplacedElementsAndKeepsEarlierVersions) {
+  SharedArray<int>::Changes all;
+  for (std::uint32_t i = 0; i < 1000; ++i) all[i] = 1;
+  const auto first = SharedArray<int>().with(all), last = first.with({{255, 2}, {256, 3}}).with({{999, 4}});
+  EXPECT_EQ(last.changedSince(first), (std::vector<std::uint32_t>{255, 256, 999}));
+  EXPECT_EQ(last.changedSince({}).size(), 1000U);
+  EXPECT_EQ(first[256], 1);
+  EXPECT_EQ(last[256], 3);
+}
+
+TEST(Topology, IsFollowedFromAnOlderNodeToItsChangesAfterAnUpgrade) {
+  std::atomic<bool> upgraded = false;
+  const auto map = [](const std::string& primary, const std::string& fields) {
+    return http::jsonResponse("{" + fields + R"("cluster":{"id":"c100010001","partition_map":{"partitions":{
+        "partition-0":{"id":"partition-0","primary_node":")" +
+                              primary + R"("}}}}})");
+  };
+  const http::test::AnsweringServer node([&](const http::Request& request) {
+    if (request.path == "/v1/events") return http::jsonResponse(R"({"events":[],"last_seq":1})");
+    if (request.path == "/cluster") return map("a", "");
+    if (!upgraded) return http::test::refusal(404, "not_found");
+    if (request.query.empty()) return map("a", R"("cursor":"one","full":true,)");
+    if (request.query.starts_with("since=one&")) return map("b", R"("cursor":"two","full":false,)");
+    return http::test::refusal(503, "no_leader");
+  });
+  MapFollower follower({node.address()}, nullptr);
+  const std::chrono::minutes limit(1);
+  EXPECT_EQ(follower.map(limit)->partitions[0].primary, "a");
+  upgraded = true;
+  EXPECT_TRUE(follower.mapThat([](const Topology& now) { return now.partitions[0].primary == "b"; }, limit));
+}
+
+TEST(Topology, RefusesAChangeOfAPartitionThatItLacks) {
+  const JsonBody body(
+      R"({"full":false,"cluster":{"id":"1","partition_map":{"partitions":{"partition-4":{}}}}})");
+  EXPECT_EQ(parseMapUpdate({}, body, 5, {}).partitions.size(), 1U);
+  EXPECT_THROW(parseMapUpdate({}, body, 4, {}), JsonError);
 }
 
 TEST(Topology, StaysWithTheRecoveredClusterWhenANodeWasLeftBehind) {

@@ -31,6 +31,30 @@ class WorkerRules : public testing::Test {
   WorkerState worker_{2s};
 };
 
+TEST_F(WorkerRules, StartAndConfirmANewCountOnlyAfterTheFormerWorkHasEnded) {
+  for (const bool follows : {true, false}) {
+    WorkerState worker(2s, follows);
+    worker.heard(worker.request(now_), {1, 10s, {{"partition-0", 1}}, 1}, now_);
+    worker.advance(now_);
+    worker.heard(worker.request(now_), {2, 10s, {{"partition-0", 2}, {"partition-1", 2}}, 2}, now_);
+    EXPECT_EQ(worker.advance(now_).size(), 1U) << "the parent stops, and the child waits";
+    EXPECT_FALSE(worker.request(now_).confirms);
+    worker.stopped("partition-0");
+    EXPECT_EQ(worker.advance(now_).size(), 2U);
+    EXPECT_EQ(worker.hasNews(), follows);
+    EXPECT_EQ(worker.request(now_).confirms, follows);
+  }
+}
+
+TEST_F(WorkerRules, KeepWorkingWhenOnlySomeNodesReportTheCount) {
+  ask(1, {{"partition-0", 1}});
+  EXPECT_EQ(steps(), "+partition-0");
+  for (const std::uint32_t count : {4U, 0U, 4U}) {
+    worker_.heard(worker_.request(now_), {1, 10s, {{"partition-0", 1}}, count}, now_);
+    EXPECT_EQ(steps(), "");
+  }
+}
+
 TEST_F(WorkerRules, CountTheLeaseFromTheRequest) {
   const WorkerState::Request slow = worker_.request(now_);
   now_ += 5s;

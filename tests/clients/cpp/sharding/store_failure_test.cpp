@@ -105,7 +105,9 @@ TEST_F(StoreFailureStory, OwnersMarkANewEpochBeforeTheyTakeAWriteOfIt) {
   const PartitionId partition(0);
   OwnershipMap map = world_.store(primary_).map();
   map.epoch.value += 100;
-  const Epoch epoch = map.partitions[0].epoch = map.epoch;  // with the same owners
+  PartitionOwnership sameOwners = map.partitions[0];
+  const Epoch epoch = sameOwners.epoch = map.epoch;
+  map.partitions = map.partitions.with({{0, sameOwners}});
   for (const MemberId owner : {primary_, replica_, third_}) world_.store(owner).hear(map);
   timeToWrite();
   for (const MemberId owner : {primary_, third_}) {
@@ -120,7 +122,7 @@ TEST_F(StoreFailureStory, AFormerOwnerDropsItsDataOnlyWhenAnotherOneServes) {
   OwnershipMap map = store.map();
   const auto hear = [&](MemberId primary, const Owners& whole) {
     map.epoch.value += 100;
-    map.partitions[0] = {map.epoch, primary, {primary_}, whole, {}};
+    map.partitions = map.partitions.with({{0, {map.epoch, primary, {primary_}, whole, {}}}});
     store.hear(map);
     world_.pass(10ms);
   };

@@ -87,10 +87,10 @@ TEST_F(MarksOfAStore, AreLeftOutByAnApplicationThatNeverTookOne) {
   EXPECT_TRUE(marks_.seesAgain()) << "it was out of order, and may have marks of another cluster";
   EXPECT_THROW(marks_.mark(kFirst), std::runtime_error);
   marks_.readAll();
-  map_.partitions[0].epoch = Epoch(4);
+  map_.partitions = {{Epoch(4), self_, {self_}, {self_}, {}}};
   marks_.mark(kFirst);
   refuses_ = true;
-  map_.partitions[0].epoch = Epoch(5);
+  map_.partitions = {{Epoch(5), self_, {self_}, {self_}, {}}};
   EXPECT_THROW(marks_.mark(kFirst), std::invalid_argument) << "an old mark would be taken for the newest";
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <stdexcept>
 
 #include "base/cluster_generation.hpp"
 
@@ -24,12 +25,15 @@ OwnershipMap mapByNames(const ClusterState& state) {
   const auto rename = [&state](MemberId& member) {
     member = member ? nameOf(state.nodeIdOf(member)) : member;
   };
-  for (PartitionOwnership& partition : map.partitions) {
+  SharedArray<PartitionOwnership>::Changes renamed;
+  for (std::uint32_t p = 0; p < map.partitions.size(); ++p) {
+    PartitionOwnership& partition = renamed[p] = map.partitions[p];
     rename(partition.primary);
     for (Owners* some : {&partition.owners, &partition.whole, &partition.outOfSync, &partition.mergeFrom})
       std::ranges::for_each(*some, rename);
     for (FillingOwner& copier : partition.filling) rename(copier.member);
   }
+  map.partitions = map.partitions.with(std::move(renamed));
   for (const auto& [member, store] : std::exchange(map.stores, {}))
     map.stores[nameOf(map.idOf(member))] = store;
   for (const auto& [member, id] : std::exchange(map.nodes, {})) map.nodes[nameOf(id)] = id;
@@ -46,7 +50,8 @@ void trace(MonotonicTime now, std::string_view command, const ClusterState& stat
     return text;
   };
   std::cout << now.time_since_epoch() / 1ms << "ms " << hex64(map.cluster.value) << " " << command;
-  for (const PartitionOwnership& partition : map.partitions) {
+  for (std::uint32_t p = 0; p < map.partitions.size(); ++p) {
+    const PartitionOwnership& partition = map.partitions[p];
     Owners filling;
     for (const FillingOwner& copier : partition.filling) filling.push_back(copier.member);
     std::cout << " | epoch " << partition.epoch.value << " owners " << names(partition.owners) << " whole "
@@ -127,6 +132,11 @@ Outcome StoreWorld::commit(CommandBody body) {
 }
 
 void StoreWorld::judge() {
+  followed_ = ownershipOf(state(), followed_);
+  const OwnershipMap whole = ownershipOf(state());
+  for (std::size_t p = 0; p < whole.partitions.size(); ++p)
+    if (followed_.partitions[p] != whole.partitions[p])
+      throw std::logic_error("a change of partition " + std::to_string(p) + " was not recorded");
   for (std::uint32_t p = 0; p < plan_.partitions; ++p) {
     const PartitionCopies copies = state().copiesOf(PartitionId(p));
     for (const auto& node : nodes_) {
@@ -187,6 +197,8 @@ void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told tol
   const auto command = [this, report, cluster = state().facts->id, boot = at(from).boot, from]() mutable {
     if (cluster != state().facts->id || boot != at(from).boot || !at(from).runs)
       return Outcome{OutcomeCode::NoCluster, {}, 0, {}};
+    if (std::holds_alternative<ReportPartitionsReady>(report) && state().level < ReportPartitionsReady::since)
+      return Outcome{OutcomeCode::InvalidArgument, {}, 0, {}};
     return std::visit(
         [this](auto body) {
           if constexpr (requires { body.member; }) body.member = at(body.member).member;

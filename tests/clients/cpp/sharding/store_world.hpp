@@ -119,6 +119,7 @@ class StoreWorld final : private StoreSurroundings {
   Scheduler scheduler_;
   StorePlan plan_;
   StateBuilder builder_{ClusterState()};
+  OwnershipMap followed_;  // This map is updated by changes, as an embedded store's is.
   std::uint64_t sequence_ = 0, lastMember_ = 100;
   std::vector<std::unique_ptr<Node>> nodes_;
   StoreClients clients_;

@@ -36,7 +36,13 @@ class FollowedGroup:
 
     def read(self) -> Plan[None]:
         try:
-            self._take(_map_in((yield from self.nodes.read(self.path))))
+            answer = yield from self.nodes.read(f"{self.path}/map")
+        except ClusterKitError as error:
+            if error.code != "not_found":
+                raise
+            answer = yield from self.nodes.read(self.path)
+        try:
+            self._take(answer)
         except Refused as refusal:
             raise refusal.error from None
         self.problem, self._is_deleted = None, False
@@ -62,18 +68,31 @@ class FollowedGroup:
     def _poll(self, place: int) -> Plan[bool]:
         """False: this node has an older map."""
         assert self._map is not None
-        request = Request("GET", f"{self.path}?wait={_WAIT}s", headers={"If-None-Match": self._map.etag})
-        answer = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
-        if answer.status != 304 and not self._take(_map_in(answer)):
+        cursor, etag = self._map.cursor, self._map.etag
+        try:
+            request = Request("GET", f"{self.path}/map" + (cursor and f"?since={cursor}&wait={_WAIT}s"))
+            answer = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
+        except Refused as refusal:
+            if refusal.error.code != "not_found":
+                raise
+            # The node is older, or the group is missing. The request for the whole map tells which.
+            known = {"If-None-Match": etag} if etag else {}
+            request = Request("GET", self.path + (etag and f"?wait={_WAIT}s"), headers=known)
+            answer = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
+        if answer.status != 304 and not self._take(answer):
             return False
         self.problem, self._is_deleted = None, False
         return True
 
-    def _take(self, told: GroupMap) -> bool:
-        is_newer = self._map is None or told.is_newer_than(self._map)
-        if is_newer:
-            self._map = told
-        return is_newer
+    def _take(self, answer: Answer) -> bool:
+        try:
+            told = GroupMap(answer.json(), answer.headers.get("etag", ""), self._map)
+        except (ValueError, KeyError, TypeError, AttributeError):
+            raise not_from_a_node(answer, False) from None
+        if self._map is not None and not told.may_replace(self._map):
+            return False
+        self._map = told
+        return True
 
     def _refused(self, refusal: Refused) -> None:
         known, self.problem = self.problem, refusal.error
@@ -81,10 +100,3 @@ class FollowedGroup:
             self._is_deleted = True
         elif not refusal.passing and (known is None or known.code != refusal.error.code):
             _log.warning("the map of group %s is not up to date: %s", self.name, refusal.error)
-
-
-def _map_in(answer: Answer) -> GroupMap:
-    try:
-        return GroupMap(answer.json(), answer.headers["etag"])
-    except (ValueError, KeyError, TypeError):
-        raise not_from_a_node(answer, False) from None

@@ -30,8 +30,12 @@ class GrantWith(ABC, Generic[F]):
     The child of a fork hears of no renewal: there `held` and `stopping` raise Forked, and fence() works.
     """
 
-    def __init__(self, group: str, partition: str, epoch: int, stops_at: Callable[[], float]) -> None:
+    def __init__(
+        self, group: str, partition: str, epoch: int, stops_at: Callable[[], float], partition_count: int = 0
+    ) -> None:
         self.group, self.partition, self.epoch = group, partition, epoch
+        # Keys are hashed with this count. It is 0 in a group of tasks, and at an older node.
+        self.partition_count = partition_count
         self.ran_out = False  # `held` has said so; a late renewal does not undo that
         self._stopping = self._new_flag()
         self._stops_at = stops_at

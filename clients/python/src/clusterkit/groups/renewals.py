@@ -6,6 +6,7 @@ import math
 import random
 from abc import ABC, abstractmethod
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from typing import Generic
 
@@ -14,7 +15,7 @@ from clusterkit.errors import Closed, ClusterKitError, Outcome, Unreachable
 from clusterkit.forks import Process
 from clusterkit.groups.callbacks import Callbacks, UserFunctions
 from clusterkit.groups.grant import Flag, G
-from clusterkit.groups.requests import LONGEST_WAIT, Run, response_in
+from clusterkit.groups.requests import LONGEST_WAIT, Run, new_run_name, response_in
 from clusterkit.groups.worker_state import Report, Response, WorkerState
 from clusterkit.messages import NoAnswer, Request
 from clusterkit.nodes import Nodes
@@ -58,7 +59,7 @@ class Renewals(ABC, Generic[G]):
         self._nodes = Nodes(nodes.addresses, nodes.timeout, nodes.preferred)
         self._grant: type[G] = grant
         self._stop_time = run.checked_stop_time(stop_time)
-        self._state = WorkerState(self._stop_time)
+        self._state = WorkerState(self._stop_time, follows_count=run.partitions is None)
         self._waiting, self._urgent = Lane(), Lane()
         self._stops_at = -math.inf  # for the grants
         self._makes_group = True
@@ -143,9 +144,10 @@ class Renewals(ABC, Generic[G]):
             if kind == "stop":
                 self.callbacks.stop(partition)
         self._stops_at = self._state.lease_end - self._stop_time
+        group, count = self.run.group, self._state.partition_count
         for kind, partition, epoch in steps:
             if kind == "start":
-                self.callbacks.start(self._grant(self.run.group, partition, epoch, lambda: self._stops_at))
+                self.callbacks.start(self._grant(group, partition, epoch, lambda: self._stops_at, count))
 
     def _time_to_sleep(self) -> float:
         now = lease_clock()
@@ -201,6 +203,10 @@ class Renewals(ABC, Generic[G]):
         self.was_answered |= error.code != "unexpected_answer"
         if refusal.passing:
             return self._failed(lane, place, error, refusal.retry_after)
+        if error.code == "partitions_differ" and self.run.partitions is None and self.reports:
+            if self._state.count_refused(report):
+                self.run = replace(self.run, name=new_run_name())
+            return self._failed(lane, place, error)
         if error.code in _RUN_IS_OVER:
             self._state.ended(report)
         if error.code == "not_found" and self.run.partitions is not None and not self._makes_group:

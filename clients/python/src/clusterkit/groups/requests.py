@@ -27,6 +27,10 @@ def new_id() -> str:
     return f"{re.sub(r'[^A-Za-z0-9._-]', '-', socket.gethostname())[:100]}-{secrets.token_hex(4)}"
 
 
+def new_run_name() -> str:
+    return secrets.token_hex(16)
+
+
 @dataclass(frozen=True)
 class Run:
     group: str
@@ -36,7 +40,7 @@ class Run:
     weight: int
     address: str
     zone: str
-    name: str = field(default_factory=lambda: secrets.token_hex(16))
+    name: str = field(default_factory=new_run_name)
 
     def __post_init__(self) -> None:
         group_path(self.group)
@@ -76,6 +80,7 @@ class Run:
             "released": [{"partition": one.partition, "epoch": one.epoch} for one in report.released],
             "load": loads,
             "leaving": report.leaving,
+            "partitions": report.confirmed_count,
         }
         body |= {name: value for name, value in optional.items() if value}
         if makes_group and self.partitions is not None:
@@ -90,6 +95,6 @@ def response_in(answer: Answer) -> Response:
         grants = [
             Granted(one["partition"], one["epoch"], one.get("release", False)) for one in told["grants"]
         ]
-        return Response(int(told["version"]), told["lease_ms"] / 1000, grants)
+        return Response(int(told["version"]), told["lease_ms"] / 1000, grants, told.get("partition_count", 0))
     except (ValueError, KeyError, TypeError):
         raise not_from_a_node(answer, True) from None

@@ -33,6 +33,7 @@ class Report:
     released: Sequence[Granted]
     leaving: bool
     wait: float  # how long the cluster may hold the response back
+    confirmed_count: int = 0  # Unless this is 0, no work uses another partition count.
 
 
 @dataclass(frozen=True)
@@ -40,13 +41,20 @@ class Response:
     version: int
     lease: float
     grants: Sequence[Granted]
+    partition_count: int = 0  # This is 0 in a group of tasks, and at an older node.
 
 
 class WorkerState:
     """Times are seconds of a clock that goes on during a suspend."""
 
-    def __init__(self, stop_time: float) -> None:
-        """Work is told to stop `stop_time` before the lease ends."""
+    def __init__(self, stop_time: float, follows_count: bool = False) -> None:
+        """Work is told to stop `stop_time` before the lease ends.
+
+        `follows_count` means that the work takes the partition count from its grants.
+        """
+        self.partition_count = 0  # Work that starts now uses this count.
+        self._follows_count, self._doubts_count, self._told_count = follows_count, False, 0
+        self._counts: dict[str, int] = {}  # This has the count that each partition's work uses.
         self.lease_end = -math.inf  # no work may run beyond it
         self._stop_time = stop_time
         self._grants: dict[str, Granted] = {}  # as last heard
@@ -64,10 +72,13 @@ class WorkerState:
         # Two waits pass from one request to the response of the next. Half the lease is left for other nodes.
         spare = self.lease_end - now - self._lease / 2
         wait = min(max(spare, 0.0), self._lease / 4) if self._has_lease else 0.0
-        return Report(self._last_request, now, self._version, sorted(self._told), self._leaving, wait)
+        count = self._told_count = self._count_to_confirm()
+        return Report(self._last_request, now, self._version, sorted(self._told), self._leaving, wait, count)
 
     def has_news(self) -> bool:
         """Whether a request would tell something that the last one did not."""
+        if self._count_to_confirm() not in (0, self._told_count):
+            return True
         return self._leaving != self._told_leaving or not self._released() <= self._told
 
     def heard(self, request: Report, response: Response, now: float) -> bool:
@@ -78,6 +89,7 @@ class WorkerState:
         if response.version < self._version:  # rule Order
             return False
         self._version, self._lease, self._has_lease = response.version, response.lease, True
+        self.partition_count, self._doubts_count = response.partition_count or self.partition_count, False
         self.lease_end = max(self.lease_end, end)
         self._grants = {grant.partition: grant for grant in response.grants}
         return True
@@ -87,6 +99,17 @@ class WorkerState:
         if request.number > self._last_ignored:
             self.lapse()
 
+    def count_refused(self, request: Report) -> bool:
+        """Stops confirming the count until the next response. Returns True if the worker needs a new run.
+
+        The cluster ties an expired run to the count that it had then.
+        """
+        self._doubts_count = True
+        if request.confirmed_count or request.number <= self._last_ignored:
+            return False
+        self.lapse()
+        return True
+
     def advance(self, now: float) -> list[Step]:
         """What to begin now, and what to end. stopped() follows each stop when that work has ended."""
         if now >= self.stops_at:
@@ -94,17 +117,22 @@ class WorkerState:
         steps = []
         for partition, epoch in self._work.items():
             goes_on = not self._leaving and self._grants.get(partition) == Granted(partition, epoch)
+            if goes_on and not self._counts[partition]:  # The work began at an older node.
+                self._counts[partition] = self.partition_count
+            goes_on &= self._counts[partition] == self.partition_count
             if not goes_on and partition not in self._stopping:
                 self._stopping.add(partition)
                 steps.append(Step("stop", partition, epoch))
+        if self._uses_other_count():  # That work also covers the keys of the new partitions.
+            return steps
         for partition, epoch, release in self._grants.values():
             if not self._leaving and not release and partition not in self._work:
-                self._work[partition] = epoch
+                self._work[partition], self._counts[partition] = epoch, self.partition_count
                 steps.append(Step("start", partition, epoch))
         return steps
 
     def stopped(self, partition: str) -> None:
-        del self._work[partition]
+        del self._work[partition], self._counts[partition]
         self._stopping.discard(partition)
 
     def leave(self) -> None:
@@ -121,6 +149,13 @@ class WorkerState:
         """When advance() stops all work unless a response comes. Infinite without a lease."""
         return self.lease_end - self._stop_time if self._has_lease else math.inf
 
+    def _uses_other_count(self) -> bool:
+        return not set(self._counts.values()) <= {self.partition_count}
+
+    def _count_to_confirm(self) -> int:
+        may_confirm = self._follows_count and not self._doubts_count and not self._leaving
+        return self.partition_count if may_confirm and not self._uses_other_count() else 0
+
     def _released(self) -> set[Granted]:
         """Rules Stop and Unseen."""
         return {
@@ -131,5 +166,5 @@ class WorkerState:
 
     def lapse(self) -> None:
         """Forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void."""
-        self._has_lease, self._grants, self._version = False, {}, 0
+        self._has_lease, self._grants, self._version, self.partition_count = False, {}, 0, 0
         self._last_ignored = self._last_request

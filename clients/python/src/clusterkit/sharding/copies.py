@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+from collections import OrderedDict, deque
 
 from clusterkit.sharding.marks import Marks
 from clusterkit.sharding.messages import Code, Kind
-from clusterkit.sharding.reports import Copied, Holding
+from clusterkit.sharding.reports import Copied, CopiedBatch, Holding
 from clusterkit.sharding.shards import RETRY, Shards, StorePorts
 from clusterkit.sharding.watched_data import WatchedData
+
+MAX_BATCH = 1024  # A node accepts this many reports in one request.
 
 
 class Copies:
@@ -18,9 +21,11 @@ class Copies:
         self._marks = marks
         self._data = data
         self._ports = ports
-        self._chores: dict[int, None] = {}  # partitions to mark or to drop
+        self._chores: OrderedDict[int, None] = OrderedDict()  # partitions to mark or to drop
         self._calls: set[asyncio.Task[bool]] = set()  # of the application's `copy`
         self._turn = asyncio.Lock()
+        self._unreported: deque[tuple[Copied, asyncio.Future[None]]] = deque()
+        self._reporting: asyncio.Task[None] | None = None
 
     async def copy(self, partition: int, order: int) -> None:
         """From one whole owner, or in a merge from everybody who has offered data. Until it is accepted."""
@@ -33,9 +38,29 @@ class Copies:
                 while sources and await self._has_copied(partition, sources[-1]):
                     sources.pop()
                 is_ready = not sources and self._marks.try_to_mark(partition)
-                if is_ready and await self._ports.report(Copied(partition, order)):
+                if is_ready and await self._report(Copied(partition, order)):
                     return
             await asyncio.sleep(RETRY)
+
+    async def _report(self, copied: Copied) -> bool:
+        """A batch that is accepted ends the order, which cancels this task. Otherwise it reports singly."""
+        sent: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self._unreported.append((copied, sent))
+        if self._reporting is None or self._reporting.done():
+            self._reporting = asyncio.create_task(self._report_batches())
+        await sent
+        return await self._ports.report(copied)
+
+    async def _report_batches(self) -> None:
+        while self._unreported:
+            batch = [self._unreported.popleft() for _ in range(min(len(self._unreported), MAX_BATCH))]
+            try:
+                if copies := [copied for copied, sent in batch if not sent.cancelled()]:
+                    await self._ports.report(CopiedBatch(copies))
+            finally:
+                for _, sent in batch:
+                    if not sent.cancelled():
+                        sent.set_result(None)
 
     async def _mark_in_turn(self, partition: int) -> bool:
         """One in each turn of the loop, as chores are."""
@@ -80,8 +105,7 @@ class Copies:
         self._chores[partition] = None
 
     def _do_next_chore(self) -> None:
-        partition = next(iter(self._chores))
-        del self._chores[partition]
+        partition = self._chores.popitem(last=False)[0]
         if self._chores:
             asyncio.get_running_loop().call_soon(self._do_next_chore)
         if not self._shards.started or partition >= len(self._shards.shards):

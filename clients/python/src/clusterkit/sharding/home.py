@@ -12,12 +12,12 @@ from clusterkit.addresses import checked_address
 from clusterkit.calls import Calls
 from clusterkit.cluster_map import Node, node_of
 from clusterkit.errors import ClusterKitError, Outcome
-from clusterkit.followed_map import keep_up
-from clusterkit.messages import JSON, NO_HEADERS, Answer, NoAnswer, Request
+from clusterkit.followed_map import Position, keep_up, read_map
+from clusterkit.messages import JSON, Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Call, Plan
 from clusterkit.retrying import Refused
-from clusterkit.sharding.ownership import OwnershipMap, ownership_of
+from clusterkit.sharding.ownership import NO_MAP, OwnershipMap, ownership_of
 from clusterkit.sharding.reports import Report, Start, store_path
 
 _HEARTBEAT_TIMEOUT = 1.0  # seconds
@@ -33,15 +33,14 @@ class Home:
         self._follow: Callable[[OwnershipMap], object]
         self._watcher: threading.Thread | None = None
         self._refreshing = threading.Lock()  # maps are told in their order
-        self._etag = ""
+        self._map, self._position = NO_MAP, Position()
         self._start = str(uuid.uuid4())  # names a start below feature level 2
-        self._cluster = 0
 
     def follow(self, follow: Callable[[OwnershipMap], object]) -> None:
         """Once, before the calls below. `follow` gets every map that is newer than the last one."""
         self._follow = follow
         self._refresh(0)
-        plan = keep_up(self._node, self._refresh_in_plan)
+        plan = keep_up(self._node, lambda: self._position, self._take_in_plan)
         self._watcher = threading.Thread(
             target=self._calls.run, args=(plan,), name="clusterkit-store-events", daemon=True
         )
@@ -76,14 +75,23 @@ class Home:
         if self._watcher:
             self._watcher.join()
 
-    def _read(self, target: str, at_least: int = 0, headers: Mapping[str, str] = NO_HEADERS) -> Answer:
-        return self._calls.run(self._node.read(target, at_least, headers))
+    def _read(self, target: str) -> Answer:
+        return self._calls.run(self._node.read(target))
 
     def _post(self, target: str, body: bytes | None, headers: Mapping[str, str]) -> Answer:
         return self._calls.run(self._node.change("POST", target, body, headers))
 
-    def _refresh_in_plan(self, at_least: int) -> Plan[bool]:
-        return bool((yield Call(lambda: self._refresh(at_least))))
+    def _take_in_plan(self, since: Position, answer: Answer) -> Plan[bool]:
+        yield Call(lambda: self._take_polled(since, answer))
+        return True
+
+    def _take_polled(self, since: Position, answer: Answer) -> None:
+        """A poll waits without the lock, so another request may have updated the map meanwhile."""
+        with self._refreshing:
+            if self._position == since:
+                return self._take(answer)
+        if not self._position.cursor:  # With a cursor, the next poll gets the rest.
+            self._refresh(0)
 
     def _start_untracked(self, target: str) -> None:
         """A start that is told a second time, maybe late, would make all copies begin anew."""
@@ -95,16 +103,18 @@ class Home:
             raise
         self._start = str(uuid.uuid4())
 
-    def _refresh(self, at_least: int) -> bool:
+    def _refresh(self, at_least: int) -> None:
         with self._refreshing:
-            known = {"If-None-Match": self._etag} if self._etag else {}
-            answer = self._read("/cluster", at_least, known)
-            if answer.status == 304:
-                return True
-            told = answer.json()
-            ownership = ownership_of(told, answer.number("x-clusterkit-epoch"), answer.index)
+            self._take(self._calls.run(read_map(self._node, self._position, at_least)))
+
+    def _take(self, answer: Answer) -> None:
+        if answer.status == 304:
+            return
+        told = answer.json()
+        if told.get("cursor") == self._position.cursor:
+            return
+        self._map = ownership_of(told, answer.number("x-clusterkit-epoch"), answer.index, self._map)
+        if "nodes" in told["cluster"]:
             self.nodes = {record["id"]: node_of(record) for record in told["cluster"]["nodes"]}
-            self._etag = answer.headers.get("etag", "")
-            self._follow(ownership)
-            before, self._cluster = self._cluster, ownership.cluster
-            return before in (0, ownership.cluster)
+        self._position = Position(told.get("cursor", ""), answer.headers.get("etag", ""))
+        self._follow(self._map)

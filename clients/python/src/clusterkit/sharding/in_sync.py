@@ -55,7 +55,8 @@ class InSyncWatch:
             owner.silent_ticks += 1
             if max(owner.silent_ticks, ticks) >= PATIENCE and not owner.is_busy:
                 owner.work = asyncio.create_task(self._report_lag(node))
-        for partition, ownership in enumerate(self._shards.map.partitions):
+        for partition in sorted(self._shards.out_of_sync):
+            ownership = self._shards.ownership(partition)
             for node in ownership.out_of_sync if ownership.primary == self._shards.node else ():
                 owner = self._owners[node]
                 if not owner.is_busy and owner.backoff.is_over():

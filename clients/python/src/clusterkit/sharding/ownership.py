@@ -1,12 +1,14 @@
-"""Who has what of every partition, as GET /cluster tells it with `handoff = safe`. Pure."""
+"""Who has what of every partition, as the map tells it with `handoff = safe`. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from clusterkit.cluster_map import partitions_after
 from clusterkit.errors import ClusterKitError
+from clusterkit.shared_array import SharedArray
 
 
 @dataclass(frozen=True)
@@ -44,7 +46,7 @@ class StoreStanding:
 @dataclass(frozen=True)
 class OwnershipMap:
     epoch: int  # rises with every change of any partition
-    partitions: Sequence[PartitionOwnership]
+    partitions: SharedArray[PartitionOwnership]
     cluster: int = 0
     index: int = 0  # of the state
     tracks_stores: bool = False  # the cluster has feature level 2
@@ -58,16 +60,17 @@ class OwnershipMap:
         return self.stores.get(node, StoreStanding())
 
 
-def ownership_of(answer: Mapping[str, Any], epoch: int, index: int = 0) -> OwnershipMap:
-    partitions = answer["cluster"]["partition_map"]["partitions"]
-    return OwnershipMap(
-        epoch,
-        [_partition(partitions[f"partition-{n}"]) for n in range(len(partitions))],
-        int(answer["cluster"]["id"], 16),
-        index,
-        "stores" in answer,
-        {store["node"]: _standing(store) for store in answer.get("stores", ())},
-    )
+NO_MAP = OwnershipMap(0, SharedArray())
+
+
+def ownership_of(answer: Mapping[str, Any], epoch: int, index: int, known: OwnershipMap) -> OwnershipMap:
+    """Applies a response to the known map. The stores are listed only together with the nodes."""
+    tracks_stores, stores = known.tracks_stores, known.stores
+    if "nodes" in answer["cluster"]:
+        tracks_stores = "stores" in answer
+        stores = {store["node"]: _standing(store) for store in answer.get("stores", ())}
+    partitions = partitions_after(answer, known.partitions, _partition)
+    return OwnershipMap(epoch, partitions, int(answer["cluster"]["id"], 16), index, tracks_stores, stores)
 
 
 def _standing(record: Mapping[str, Any]) -> StoreStanding:

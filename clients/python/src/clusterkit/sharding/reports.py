@@ -81,6 +81,17 @@ class Copied:
 
 
 @dataclass(frozen=True)
+class CopiedBatch:
+    """The cluster skips the copies that it does not wait for. Below feature level 3, it refuses batches."""
+
+    copies: Sequence[Copied]
+
+    def post(self, node: str) -> Post:
+        reports = [{"partition": one.partition, "handoff": one.order} for one in self.copies]
+        return "/v1/partitions/ready", {"node": node, "reports": reports}
+
+
+@dataclass(frozen=True)
 class Failure:
     run: int
     problem: str
@@ -100,4 +111,4 @@ class OwnerSync:
         return f"{store_path(self.owner)}/sync", {"primary": node, "in_sync": self.in_sync}
 
 
-Report = Start | Copied | Failure | OwnerSync
+Report = Start | Copied | CopiedBatch | Failure | OwnerSync

@@ -7,6 +7,7 @@ and does no I/O: StorePorts reaches the other stores and the cluster, StoreData 
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterable
 
 from clusterkit.sharding.copies import Copies
 from clusterkit.sharding.marks import Marks, mark_key
@@ -48,10 +49,11 @@ class StoreRules:
             return
         if self._registration.is_forgotten_in(ownership):
             self._stop_serving()
+        changed = ownership.partitions.changed_since(self._shards.map.partitions)
         self._shards.map = ownership
         self._writes.is_behind = False
         self._registration.on_map()
-        self._follow_changes()
+        self._follow_changes(changed if self._shards.started else ())
 
     def primary_of(self, key: str) -> str | None:
         shards = self._shards
@@ -147,18 +149,24 @@ class StoreRules:
         to_drop = (mark.has_data if mark else not self._marks.is_blind for mark in marks)
         shards.shards = [Shard(may_have_data=has_data, life=next(shards.lives)) for has_data in to_drop]
         shards.started = True
-        self._follow_changes()
+        self._follow_changes(range(len(shards.shards)))
 
     def _stop_serving(self) -> None:
         for shard in self._shards.shards:
             shard.end()
         self._shards.shards = []
+        self._shards.out_of_sync.clear()
         self._shards.started = False
         self._registration.start_over()
 
-    def _follow_changes(self) -> None:
-        for partition, shard in enumerate(self._shards.shards):
-            if shard.epoch != self._shards.ownership(partition).epoch:
+    def _follow_changes(self, partitions: Iterable[int]) -> None:
+        for partition in partitions:
+            shard, now = self._shards.shards[partition], self._shards.ownership(partition)
+            if now.out_of_sync:
+                self._shards.out_of_sync.add(partition)
+            else:
+                self._shards.out_of_sync.discard(partition)
+            if shard.epoch != now.epoch:
                 self._follow_one(partition, shard)
         self._news.set()
         self._news = asyncio.Event()

@@ -12,7 +12,7 @@ from weakref import WeakValueDictionary
 
 from clusterkit.cluster_map import partition_number
 from clusterkit.sharding.messages import Kind, StoreReply, StoreRequest, VersionedValue
-from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership
+from clusterkit.sharding.ownership import NO_MAP, PartitionOwnership
 from clusterkit.sharding.reports import Report
 
 RETRY = 0.1  # seconds; of a request that nobody answered, or that came too early
@@ -116,8 +116,9 @@ class Shards:
         self.run = run
         self.lives = itertools.count(1)
         self.started = False
-        self.map = OwnershipMap(0, ())
+        self.map = NO_MAP
         self.shards: list[Shard] = []
+        self.out_of_sync: set[int] = set()  # These partitions have an owner that is out of sync.
 
     def ownership(self, partition: int) -> PartitionOwnership:
         return self.map.partitions[partition]

@@ -25,14 +25,32 @@ http::Response tasksAt(const std::string& worker, int version) {
       .with("ETag", "\"" + hex64(kRoutedCluster.value) + "-" + number + "\"");
 }
 
+TEST(GroupRouters, ApplyChangesToTheMapTheyHave) {
+  const std::string cursor = hex64(kRoutedCluster.value) + "-1-0";
+  const http::test::AnsweringServer node([&](const http::Request& request) {
+    if (request.query.empty())
+      return http::jsonResponse(R"({"kind":"tasks","version":1,"full":true,"cursor":")" + cursor + R"(",
+          "workers":[{"id":"w","address":"h:1"}],"partitions":[{"partition":"gone","state":"free"},
+          {"partition":"acme","state":"held","epoch":1,"worker":"w"}]})");
+    if (!request.query.ends_with(cursor)) return http::test::refusal(503, "no_leader");
+    return http::jsonResponse(R"({"kind":"tasks","version":2,"full":false,"cursor":")" + cursor + R"(2",
+        "workers":[{"id":"w","address":"h:2"}],"partitions":[],"removed_partitions":["gone"]})");
+  });
+  const GroupRouter router({node.address()}, "tenants");
+  ASSERT_TRUE(test::eventually([&] { return !router.partitionOf("gone"); }));
+  EXPECT_EQ(router.owner("acme").value_or(GroupOwner{}).address, "h:2");
+}
+
 TEST(GroupRouters, KnowTheOwnersOfTasksAndNeverGoBackToAnOlderMap) {
   std::atomic<bool> told = false;
   const http::test::AnsweringServer first([&](const http::Request&) {
     return told.exchange(true) ? http::test::refusal(503, "no_leader") : tasksAt("new", 9);
   });
-  const http::test::AnsweringServer lagging([](const http::Request&) { return tasksAt("old", 8); });
+  const http::test::AnsweringServer lagging([](const http::Request& request) {
+    return request.path.ends_with("/map") ? http::test::refusal(404, "not_found") : tasksAt("old", 8);
+  });
   const GroupRouter router({first.address(), lagging.address()}, "tenants");
-  ASSERT_TRUE(test::eventually([&] { return lagging.asked().size() >= 2; }));
+  ASSERT_TRUE(test::eventually([&] { return lagging.asked().size() >= 3; }));
   const GroupOwner owner = router.owner("acme").value_or(GroupOwner{});
   EXPECT_EQ(owner.worker, "new");
   EXPECT_EQ(owner.address, "h:1");
@@ -40,7 +58,7 @@ TEST(GroupRouters, KnowTheOwnersOfTasksAndNeverGoBackToAnOlderMap) {
   EXPECT_FALSE(router.owner("kept"));
   EXPECT_EQ(router.partitionOf("kept"), "kept");
   EXPECT_FALSE(router.partitionOf("gone"));
-  EXPECT_EQ(lagging.asked().front().query, "wait=3s");
+  EXPECT_EQ(lagging.asked().at(1).query, "wait=3s");
 }
 
 TEST(GroupRouters, WaitForAGroupThatIsMissingAndThrowARefusal) {
