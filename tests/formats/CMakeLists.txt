@@ -1,4 +1,4 @@
-add_library(clusterkit_formats STATIC every_command.cpp every_event.cpp every_message.cpp history.cpp)
+add_library(clusterkit_formats STATIC every_command.cpp every_event.cpp every_message.cpp history.cpp later_commands.cpp)
 target_include_directories(clusterkit_formats PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(clusterkit_formats PUBLIC clusterkit_controller PRIVATE clusterkit_warnings)
 

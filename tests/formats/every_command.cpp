@@ -1,18 +1,12 @@
-#include <stdexcept>
-
 #include "base/cluster_generation.hpp"
-#include "formats/every_field.hpp"
+#include "formats/command_script.hpp"
 
 namespace clusterkit::formats {
 namespace {
 
 using namespace std::chrono_literals;
 
-MemberId memberOf(std::uint32_t node, std::uint32_t folder = 1) { return fullSpec(node, folder).member; }
-
-NodeId nameOf(std::uint32_t node) { return fullSpec(node).id; }
-
-class EveryCommand {
+class EveryCommand : public CommandScript {
  public:
   EveryCommand() {
     found();
@@ -27,46 +21,9 @@ class EveryCommand {
     lock();
     attachACheck();
     trackStores();
-    runGroups();
-    pinPrimaries();
-    serveConsulsClients();
-    transact();
-    holdBackAndAdjustTheClock();
-    splitAndReportInBatches();
   }
-  History take() { return std::move(history_); }
 
  private:
-  // With every field of a command. Throws unless it is applied: then the state shows what its fields were.
-  LogIndex run(const CommandBody& body) {
-    const Outcome outcome = history_.add(commandOf(body, "asked for, " + std::to_string(sequence_ + 1)));
-    if (!outcome.applied())
-      throw std::logic_error(std::string(commandName(body)) + " is not applied: " + outcome.message);
-    return outcome.index;
-  }
-
-  // Once more, known by its own fields, and then with the same key: a state keeps what became of each key.
-  LogIndex runThrice(const CommandBody& body) {
-    const LogIndex index = run(body);
-    Command again = commandOf(body, "");
-    history_.add(again);
-    ++again.origin.boot;
-    history_.add(again);
-    return index;
-  }
-
-  Command commandOf(const CommandBody& body, std::string request) {
-    ++sequence_;
-    now_ += 1'234'567'891ns;
-    const std::uint64_t known = history_.state().appliedIndex.value + 1;
-    return {{memberOf(1), 1'700'000'000'001, sequence_},
-            now_,
-            Idempotency{"key \xc3\xbc " + std::to_string(sequence_), LogIndex(known), std::move(request)},
-            body};
-  }
-
-  const ClusterState& state() const { return history_.state(); }
-
   void found() {
     ClusterFacts facts;
     facts.id = foundingId(0xfeedc0de0000beef);
@@ -89,11 +46,6 @@ class EveryCommand {
     }
     history_.beginTerm();
     runThrice(AnnounceLeader{memberOf(1)});
-  }
-
-  void activate(MemberId member) {
-    const std::uint64_t incarnation = state().findNode(member)->incarnation;
-    run(SetNodeStatus{member, incarnation, NodeStatus::Active, now_ - 1s, {}, state().mapEpoch()});
   }
 
   void moveAtOnce() {
@@ -331,144 +283,6 @@ class EveryCommand {
     const ClusterId second = *nextGeneration(from, 0xdcba);
     run(RecoverCluster{second, *nextGeneration(second, 0xbeef), b, 6'000'000, 90s, true});
   }
-
-  void runGroups() {
-    now_ += 1h;  // since the recovery
-    runThrice(SetGroup{"jobs", {}, TaskList{{"a", "task \xc3\xbc"}}, {}, {}, 30s, 1s, 2min, 3min, 15});
-    runThrice(SetGroup{"jobs", {}, {}, {"b", "c"}, {"a"}});
-    runThrice(SetGroup{"mail", 3});
-    runThrice(ResumeGrants{"mail"});
-    runThrice(ReportWorker{"mail", "pod-1", "7f3a", 3, 20s, "10.0.0.7:9000", "zone-a", 2});
-    for (const char* id : {"pod-1", "pod-2", "pod-3"}) run(ReportWorker{"jobs", id, "1"});
-    const LogIndex epoch =
-        runThrice(AssignPartitions{"jobs", {{"b", "pod-1"}, {"c", "pod-2"}}, LogIndex(7), true});
-    runThrice(SetValue{"offset", "1", {}, Fence{"jobs", "b", epoch}});
-    runThrice(DeleteValue{"offset", {}, Fence{"jobs", "b", epoch}});
-    runThrice(ReportWorker{"jobs", "pod-1", "1", {}, {}, {}, {}, {}, true, {{"b", epoch}}});
-    runThrice(EndWorker{"jobs", "pod-1", "1", state().findWorker("jobs", "pod-1")->incarnation});
-    runThrice(PinPartition{"jobs", "c", "pod-3"});
-    run(AssignPartitions{"jobs", {{"c", "pod-3"}}, {}, true});
-    runThrice(ControlWorker{"jobs", "pod-2", ControlWorker::Action::Drain,
-                            state().findWorker("jobs", "pod-2")->incarnation});
-    run(AssignPartitions{"mail", {{"partition-2", "pod-1"}}});
-    runThrice(DeleteGroup{"mail", true});
-  }
-
-  // One pin stays.
-  void pinPrimaries() {
-    runThrice(SetRebalancePolicy{{.evenAfter = 90s}, {kEvenAfterOption}});
-    NodeSpec spec = fullSpec(6);
-    spec.version = versionWithLevel("1.1.0", 2);
-    run(AddNode{spec, now_ - 5s});
-    activate(spec.member);
-    runThrice(PinPrimary{PartitionId(2), spec.id});
-    run(PinPrimary{PartitionId(3), spec.id});
-    runThrice(PinPrimary{PartitionId(3)});
-    run(StartRebalance{state().mapEpoch(),
-                       RebalanceTrigger::Pin,
-                       spec.id,
-                       HandoffMode::Safe,
-                       {{PartitionId(2), {spec.member}}}});
-    runThrice(SetNodeStatus{spec.member, 1, NodeStatus::Down, now_ - 1s, {}, Epoch(1), true});
-  }
-
-  // A query, an event and services with all that level 2 has added stay.
-  void serveConsulsClients() {
-    const std::string session = sessionId(state().facts->seed, run(CreateSession{}));
-    const PreparedQuery query{.id = "query-1",
-                              .name = "geo-",
-                              .session = session,
-                              .isTemplate = true,
-                              .regexp = "^geo-(.*)$",
-                              .removeEmptyTags = true,
-                              .service = "${match(1)}",
-                              .tags = {"eu", "!old"},
-                              .nodeMeta = {{"zone", "a"}},
-                              .serviceMeta = {{"shard", "1"}},
-                              .ignoredChecks = {"disk"},
-                              .onlyPassing = true,
-                              .near = "_agent",
-                              .dnsTtl = "10s",
-                              .nearestDatacenters = 2,
-                              .datacenters = {"dc2"}};
-    runThrice(SetQuery{query});
-    run(SetQuery{query, true});
-    run(SetQuery{{.id = "query-2", .service = "web"}});
-    runThrice(DeleteQuery{"query-2"});
-    runThrice(FireUserEvent{{"event-1", "deploy", "now", "^node", "^web$", "eu"}});
-
-    ServiceRecord node{.node = "outside", .spec = {}, .external = true, .nodeUuid = "a-uuid"};
-    ServiceRecord service{.node = "outside",
-                          .spec = {"rpc", "rpc-1", "", 9000, {std::string(1025, 't')}, {}},
-                          .external = true,
-                          .taggedAddresses = {{"wan", "192.0.2.1", 443}}};
-    CheckSpec check;
-    check.id = "serving";
-    check.kind = CheckKind::Grpc;
-    check.target = "10.0.0.9:9000/rpc";
-    check.interval = check.timeout = 5s;
-    check.tls = true;
-    check.successesBeforePassing = check.failuresBeforeWarning = 2;
-    check.failuresBeforeCritical = 3;
-    check.outputBytes = 100;
-    service.checks.push_back({check});
-    check.id = "page";
-    check.kind = CheckKind::Http;
-    check.target = "http://10.0.0.9/";
-    check.tls = false;
-    check.noRedirects = true;
-    service.checks.push_back({check});
-    runThrice(RegisterService{service, {}, node});
-  }
-
-  void transact() {
-    using Kind = ValueOperation::Kind;
-    const LogIndex brief = runThrice(SetValue{"brief", "1", 0, {}, 1500ms});
-    const LogIndex old = run(SetValue{"old/\xc3\xbc", "2", {}});
-    const ValueOperation put{Kind::Put, "lease", std::string("\x00\xff", 2), 90s};
-    runThrice(ChangeValues{
-        {{"old/\xc3\xbc", old.value}, {"brief"}, {"lease", 0}},
-        {put, {Kind::Get, "lease"}, {Kind::Delete, "none"}, {Kind::DeletePrefix, "old/", {}, {}, 7}}});
-    history_.add(commandOf(ChangeValues{{{{}, {}, Fence{"mail", "partition-1", old}}}, {put}}, ""));
-    runThrice(ExpireValues{{{"brief", brief.value}, {"lease", 1}}});
-  }
-
-  void holdBackAndAdjustTheClock() {
-    const auto nodes = state().nodes;
-    for (const auto& entry : nodes) {
-      NodeSpec spec = entry.value->spec;
-      spec.version = "0.4.0+level.3";
-      run(UpdateNode{spec});
-    }
-    run(RaiseLevel{3});
-    runThrice(SetRebalancePolicy{{.strictZones = true, .massFailureGrace = 90s},
-                                 {kStrictZonesOption, kMassFailureGraceOption}});
-    NodeSpec spec = state().nodes.first()->value->spec;
-    ++spec.boot;
-    run(AddNode{spec, now_ - 1s, true});
-    runThrice(ReadmitNode{spec.member, state().findNode(spec.member)->incarnation});
-    ++spec.boot;
-    run(RejoinNode{spec, now_ - 1s, true});
-    run(CreateToken{
-        "set-back", std::string(kSecretHashBytes, 'h'), {{AccessArea::Nodes, AccessRight::Read}}, 1h});
-    now_ -= 10s;
-    runThrice(AdjustClock{now_ + 10s, now_, now_ - 1min});
-  }
-
-  void splitAndReportInBatches() {
-    for (const char* id : {"pod-1", "pod-2"}) run(ReportWorker{"split", id, "1", 2});
-    run(ResumeGrants{"split"});
-    run(AssignPartitions{"split", {{"partition-0", "pod-1"}}});
-    runThrice(SetGroup{.group = "split", .partitions = 4, .force = true});
-    run(SetGroup{"split", 8});
-    run(EndWorker{"split", "pod-2", {}, state().findWorker("split", "pod-2")->incarnation});
-    runThrice(ReportPartitionsReady{state().nodes.first()->value->spec.member,
-                                    {{PartitionId(1), LogIndex(7)}, {PartitionId(2), LogIndex(8)}}});
-  }
-
-  History history_;
-  std::uint64_t sequence_ = 0;
-  WallTime now_{std::chrono::seconds(1'700'000'000)};
 };
 
 }  // namespace
@@ -492,6 +306,6 @@ NodeSpec fullSpec(std::uint32_t node, std::uint32_t folder) {
   return spec;
 }
 
-History everyCommand() { return EveryCommand().take(); }
+History everyCommand() { return withLaterCommands(EveryCommand()).take(); }
 
 }  // namespace clusterkit::formats
