@@ -103,6 +103,9 @@ struct DutyResult {
   std::vector<Move> moves;
   // Only a GroupLoadsDuty returns loads.
   std::vector<PartitionLoad> loads;
+  // If this is not empty, it is the encoding of the result, and the other fields are unset. A plan passes
+  // through the node loops in this form, because converting a large one would take them too long.
+  std::string encoded = {};
 };
 
 namespace fields {

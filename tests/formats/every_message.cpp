@@ -63,7 +63,12 @@ std::vector<std::string> everyNewPeerMessage() {
           full(OutcomeAnswer{1700000000007, 301, LogIndex(70001), 1, 13, {}, 0, {{70001, 2, text}, {}}}),
           full(LinkCheckRequest{Term(70004), true}),
           full(LinkEcho{309, true, text}),
-          full(LeadershipOffer{Term(70005)})};
+          full(LeadershipOffer{Term(70005)}),
+          full(LogStatus{1700000000007, 2, "raft", "etcd", 310, true}),
+          full(LogSnapshotRequest{2, 311}),
+          full(LogSnapshotPiece{2, 311, LogIndex(70006), 312, 313, 314, "config", text}),
+          full(TransportOffer{"tls", {MemberId(315), 316, "host:1", text, true}, 317, true}),
+          full(TransportPeers{"tls", 317, {{MemberId(315), 316, "host:1", text, true}}})};
 }
 
 std::vector<std::string> everyDuty() {

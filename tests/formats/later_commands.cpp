@@ -14,6 +14,7 @@ class LaterCommands : public CommandScript {
     transact();
     holdBackAndAdjustTheClock();
     splitAndReportInBatches();
+    changePlugins();
   }
 
  private:
@@ -138,6 +139,15 @@ class LaterCommands : public CommandScript {
         "set-back", std::string(kSecretHashBytes, 'h'), {{AccessArea::Nodes, AccessRight::Read}}, 1h});
     now_ -= 10s;
     runThrice(AdjustClock{now_ + 10s, now_, now_ - 1min});
+  }
+
+  void changePlugins() {
+    std::vector<SwapMember> members;
+    for (const auto& node : state().nodes)
+      members.push_back({node.value->spec.member, node.value->spec.boot, node.key + ":10080", "key", true});
+    runThrice(ExtendGrace{members.front().member});
+    runThrice(SwitchTransport{members});
+    runThrice(SealLog{"etcd", members, 7, true});
   }
 
   void splitAndReportInBatches() {

@@ -132,7 +132,8 @@ Outcome applyBody(ApplyStep& step, const StartRebalance& command) {
                               .partitionsToMove = static_cast<std::uint32_t>(command.moves.size()),
                               .partitionsMoved = 0,
                               .partitionsDropped = 0,
-                              .nodesAffected = nodesAffected(state, command.moves)};
+                              .nodesAffected = nodesAffected(state, command.moves),
+                              .partitionsDeferred = command.deferred};
   for (const auto& move : command.moves) put(state.pendingMoves, step.seed(), move);
   step.emit(startEvent(*state.rebalance));
   return {};

@@ -57,7 +57,7 @@ auto tableOf(Type<AnnounceLeader>) -> Table<Fixed64<1, &AnnounceLeader::leader>>
 auto tableOf(Type<StartRebalance>)
     -> Table<Varint<1, &StartRebalance::mapEpoch>, Word<2, &StartRebalance::trigger>,
              Data<3, &StartRebalance::triggerNode>, Word<4, &StartRebalance::handoff>,
-             Message<5, &StartRebalance::moves>>;
+             Message<5, &StartRebalance::moves>, Since<3, Varint<6, &StartRebalance::deferred>>>;
 auto tableOf(Type<BeginMoves>) -> Table<Varint<1, &BeginMoves::plan>, Varints<2, &BeginMoves::partitions>>;
 auto tableOf(Type<FinishHandoffs>)
     -> Table<Varint<1, &FinishHandoffs::plan>, Varints<2, &FinishHandoffs::partitions>>;

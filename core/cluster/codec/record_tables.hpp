@@ -49,7 +49,8 @@ auto tableOf(Type<Rebalance>)
     -> Table<Varint<1, &Rebalance::plan>, Word<2, &Rebalance::trigger>, Data<3, &Rebalance::triggerNode>,
              Word<4, &Rebalance::handoff>, Word<5, &Rebalance::phase>, Varint<6, &Rebalance::startedAt>,
              Varint<7, &Rebalance::partitionsToMove>, Varint<8, &Rebalance::partitionsMoved>,
-             Varint<9, &Rebalance::partitionsDropped>, Message<10, &Rebalance::nodesAffected>>;
+             Varint<9, &Rebalance::partitionsDropped>, Message<10, &Rebalance::nodesAffected>,
+             Since<3, Varint<11, &Rebalance::partitionsDeferred>>>;
 auto tableOf(Type<FinishedRebalance>)
     -> Table<Message<1, &FinishedRebalance::rebalance>, Word<2, &FinishedRebalance::outcome>,
              Varint<3, &FinishedRebalance::finishedAt>>;

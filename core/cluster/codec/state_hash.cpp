@@ -65,6 +65,7 @@ void add(HashChain& chain, const Rebalance& r) {
   chain.add(r.plan, r.trigger, r.triggerNode, r.handoff, r.phase, r.startedAt, r.partitionsToMove,
             r.partitionsMoved, r.partitionsDropped, r.nodesAffected.size());
   for (const NodeId& node : r.nodesAffected) chain.add(node);
+  if (r.partitionsDeferred > 0) chain.add(r.partitionsDeferred);
 }
 
 void add(HashChain& chain, const RebalancePolicy& p) {

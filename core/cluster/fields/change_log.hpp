@@ -12,7 +12,8 @@
 
 namespace clusterkit {
 
-// A ChangeLog is a value whose copies share their parts. It lives in the state, but is in neither snapshots nor the state hash. Nodes may therefore remember different spans, and apply must decide nothing by it.
+// A ChangeLog is a value whose copies share their parts. It lives in the state, but is in neither snapshots
+// nor the state hash. Nodes may therefore remember different spans, and apply must decide nothing by it.
 template <class Item>
 class ChangeLog {
  public:
@@ -24,7 +25,8 @@ class ChangeLog {
   // Returns whether all changes after `index` are remembered.
   bool reaches(LogIndex index) const { return index >= horizon_; }
 
-  // Records changes at `index`, which must not be below newest(). Forgets the oldest ones beyond about `capacity` items.
+  // Records changes at `index`, which must not be below newest(). Forgets the oldest ones beyond about
+  // `capacity` items.
   void add(LogIndex index, std::vector<Item> items, std::size_t capacity) {
     if (items.empty()) return;
     newest_ = index;

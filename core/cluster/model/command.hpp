@@ -34,6 +34,7 @@
 #include "cluster/model/session.hpp"
 #include "cluster/model/sink_cursor.hpp"
 #include "cluster/model/stores.hpp"
+#include "cluster/swap/swap_commands.hpp"
 #include "cluster/values/transaction.hpp"
 #include "cluster/values/value_ttl.hpp"
 #include "clusterkit/compiled_once.hpp"
@@ -167,6 +168,7 @@ struct StartRebalance {
   NodeId triggerNode;
   HandoffMode handoff = HandoffMode::Immediate;
   std::vector<OwnerChange> moves;
+  std::uint32_t deferred = 0;  // See Rebalance::partitionsDeferred.
 };
 
 // Runs these pending moves of the plan. Immediate mode: done with this entry. Acknowledged: hand-overs begin.
@@ -198,7 +200,8 @@ struct ReadyCopy {
 };
 inline constexpr std::size_t kMaxReadyCopies = 1024;  // This many fit the smallest `max_entry`.
 
-// ReportPartitionsReady is a batch of ReportPartitionReady. It skips the copies that nobody waits for. Outcome::version is the number of the others.
+// ReportPartitionsReady is a batch of ReportPartitionReady. It skips the copies that nobody waits for.
+// Outcome::version is the number of the others.
 struct ReportPartitionsReady {
   static constexpr std::string_view name = "partitions_ready";
   static constexpr std::uint32_t since = 3;
@@ -310,7 +313,7 @@ using CommandKinds =
                  ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
                  ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions,
                  PinPrimary, SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode,
-                 AdjustClock, ReportPartitionsReady>;
+                 AdjustClock, ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

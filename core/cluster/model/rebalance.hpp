@@ -45,6 +45,9 @@ struct Rebalance {
   std::uint32_t partitionsMoved = 0;    // done so far
   std::uint32_t partitionsDropped = 0;  // no longer possible: a target went away
   std::vector<NodeId> nodesAffected;    // ascending
+  // This many moves did not fit into the log entry, and are left to the next rebalance. It is 0 below feature
+  // level 3.
+  std::uint32_t partitionsDeferred = 0;
 
   friend bool operator==(const Rebalance&, const Rebalance&) = default;
 };

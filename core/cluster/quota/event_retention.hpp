@@ -1,5 +1,5 @@
-// Which events the state keeps. Beyond `events.retain`, it keeps the partition events that a working hook sink
-// still needs, because a missed order to copy loses data. The functions are pure.
+// Which events the state keeps. Beyond `events.retain`, it keeps the partition events that a working hook
+// sink still needs, because a missed order to copy loses data. The functions are pure.
 #pragma once
 
 #include <cstddef>

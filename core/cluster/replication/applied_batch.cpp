@@ -15,7 +15,7 @@ constexpr std::size_t kBytesPerWorkUnit = 4096;  // This covers decoding and has
 
 std::size_t AppliedBatch::apply(const ClusterState& base, std::span<const Committed> entries,
                                 WorkBudget& budget) {
-  if (entries.empty() || notUnderstood) return 0;
+  if (entries.empty() || notUnderstood || seal) return 0;
   StateBuilder builder(state ? *state : base);
   const std::size_t before = outcomes.size();
   try {
@@ -29,6 +29,10 @@ std::size_t AppliedBatch::apply(const ClusterState& base, std::span<const Commit
       }
       const Command& command = std::get<Command>(decoded);
       outcomes.push_back({command.origin, builder.apply(entry.index, entry.term, command, &budget)});
+      if (const auto* last = std::get_if<SealLog>(&command.body); last && outcomes.back().outcome.applied()) {
+        seal = *last;
+        break;
+      }
     }
   } catch (const WorkBudget::Exceeded&) {
     outcomes.resize(before);

@@ -38,6 +38,7 @@ struct AppliedBatch {
   std::vector<std::shared_ptr<const ClusterEvent>> events;
   std::vector<Resolved> outcomes;
   std::optional<NotUnderstood> notUnderstood;
+  std::optional<SealLog> seal;  // If this is set, it was the last applied entry, and apply() takes no more.
 };
 
 }  // namespace clusterkit

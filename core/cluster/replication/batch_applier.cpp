@@ -55,7 +55,7 @@ std::optional<BatchApplier::Result> BatchApplier::apply(const ClusterState& base
                                   entries.end());
   WorkBudget budget(workPerTurn_);
   rest = rest.subspan(batch.apply(base, rest, budget));
-  if (rest.empty() || batch.notUnderstood) return result;
+  if (rest.empty() || batch.notUnderstood || batch.seal) return result;
   continueInBackground(base, std::move(batch), rest);
   return std::nullopt;
 }

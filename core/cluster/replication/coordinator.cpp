@@ -89,6 +89,7 @@ void Coordinator::propose(CommandBody body, CommandRequest request, MonotonicTim
 
 bool Coordinator::commit(std::span<const Committed> entries) {
   if (broken_) return false;
+  if (closed_) return true;
   auto applied = applier_.apply(current_, entries);
   if (!applied) return false;
   AppliedBatch& batch = applied->batch;
@@ -98,12 +99,37 @@ bool Coordinator::commit(std::span<const Committed> entries) {
   }
   if (applied->usedBackground) retireCurrentState();
   if (batch.state) current_ = *std::move(batch.state);
+  seal_ = std::move(batch.seal);
   publish(batch.events);
   for (const auto& [origin, outcome] : batch.outcomes)
     if (leaderPath_->wants(origin)) leaderPath_->applied(origin, outcome);
   if (applied->usedBackground) background_.destroy(std::move(batch));
-  leaderPath_->committed(entries.back().term);
+  if (seal_)
+    closeLog();
+  else
+    leaderPath_->committed(entries.back().term);
   return true;
+}
+
+void Coordinator::closeLog() {
+  if (std::exchange(closed_, true)) return;
+  applier_.abandon();
+  // The results of the old log's snapshots that are being read or written go away with their owner.
+  snapshots_ = std::make_unique<Snapshotter>(loop_, background_, stack_->store(), consensus(), log_);
+  reads_->hold();
+  leaderPath_->hold();
+  if (seal_) leaderPath_->sealed();
+  takeRole(Role::Follower, membership()->term, MemberId());
+}
+
+void Coordinator::openLog(std::uint64_t log) {
+  closed_ = false;
+  origin_ = LogIndex(seal_ ? current_.appliedIndex.value + 1 : 0);
+  seal_.reset();
+  Membership next = *membership();
+  next.log = log;
+  next.quorumOutside = consensus().quorumOutside();
+  membership_.publish(shared(std::move(next)));
 }
 
 // A command that cannot be understood stops the node at that entry: to skip it would let the states part.
@@ -133,6 +159,12 @@ void Coordinator::publish(std::span<const std::shared_ptr<const ClusterEvent>> e
 }
 
 void Coordinator::role(Role role, Term term, MemberId leader) {
+  if (closed_) return;
+  if (leader) reads_->resume();
+  takeRole(role, term, leader);
+}
+
+void Coordinator::takeRole(Role role, Term term, MemberId leader) {
   auto next = std::make_unique<Membership>(*membership());
   if (leader && (leader != next->leader || term != next->term)) next->leaderSince = loop_.wall();
   next->role = role;
@@ -146,6 +178,7 @@ void Coordinator::role(Role role, Term term, MemberId leader) {
 }
 
 void Coordinator::members(std::span<const Member> members, LogIndex index) {
+  if (closed_) return;
   auto next = std::make_unique<Membership>(*membership());
   next->members.assign(members.begin(), members.end());
   next->configIndex = index;
@@ -154,10 +187,11 @@ void Coordinator::members(std::span<const Member> members, LogIndex index) {
 }
 
 void Coordinator::snapshot(const SnapshotMeta& meta) {
-  if (!broken_) snapshots_->write(meta, current());
+  if (!broken_ && !closed_) snapshots_->write(meta, current());
 }
 
 void Coordinator::restore(const SnapshotMeta& meta, Restored restored) {
+  if (closed_ || (origin_ && std::exchange(origin_, {}) == meta.index)) return restored({});
   applier_.abandon();
   snapshots_->read(
       [this, index = meta.index, restored = std::move(restored)](Result<ClusterState> state) mutable {

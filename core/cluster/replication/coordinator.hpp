@@ -82,6 +82,14 @@ class Coordinator final : public ConsensusListener {
   // A linearizable read point: when it comes, state() contains every write acknowledged before the call.
   void readBarrier(MonotonicTime deadline, ReadHandler done) { reads_->barrier(deadline, std::move(done)); }
 
+  // Returns the seal that has ended the log, or null. current() is then the first state of the next log.
+  const SealLog* seal() const { return seal_ ? &*seal_ : nullptr; }
+  // Ignores the running consensus from now on. Writes and linearizable reads wait for a leader of the next
+  // log. A seal does this by itself.
+  void closeLog();
+  // Follows the consensus again. Call it just before the plugin starts with the log of this number.
+  void openLog(std::uint64_t log);
+
   // ConsensusListener
   bool commit(std::span<const Committed> entries) override;
   void role(Role role, Term term, MemberId leader) override;
@@ -92,6 +100,7 @@ class Coordinator final : public ConsensusListener {
  private:
   void stopAt(const AppliedBatch::NotUnderstood& entry);
   void replaceState(ClusterState state);
+  void takeRole(Role role, Term term, MemberId leader);
   void retireCurrentState();
   void publish(std::span<const std::shared_ptr<const ClusterEvent>> events);
 
@@ -117,6 +126,10 @@ class Coordinator final : public ConsensusListener {
   Published<std::shared_ptr<const Membership>> membership_;
   RecentStates recent_;
   bool broken_ = false;
+  bool closed_ = false;
+  std::optional<SealLog> seal_;
+  LogIndex
+      origin_;  // current_ equals the snapshot at this index, so that one need not be read. 0 means none.
   Lifetime lifetime_;
 };
 

@@ -15,6 +15,7 @@ using Fate = WriteResult::Fate;
 
 // How long a ticket waits for a leader: a little over two elections with the default timeouts.
 constexpr Duration kLeaderWait = 1500ms;
+constexpr Duration kNextLogWait = 1min;    // This exceeds the deadlines of requests.
 constexpr Duration kSweep = 25ms;          // The tickets are checked at this interval.
 constexpr Duration kOutcomePause = 100ms;  // Outcomes are requested at this interval.
 
@@ -94,7 +95,9 @@ void LeaderForwarder::submit(std::uint64_t id) {
     send(id, ticket);
 }
 
-Duration LeaderForwarder::leaderWait() const { return kLeaderWait + consensus_.failover(); }
+Duration LeaderForwarder::leaderWait() const {
+  return held_ ? kNextLogWait : kLeaderWait + consensus_.failover();
+}
 
 // Returns a failure if the engine's problem means that this node would not learn the outcome, or that no
 // leader will come. If the engine is full, a known leader still gets to try the write.
@@ -199,6 +202,7 @@ void LeaderForwarder::lost(Tickets::iterator ticket) {
 void LeaderForwarder::settle(Tickets::iterator ticket, Role role) {
   Ticket& t = ticket->second;
   if (t.stage != Stage::Sent || t.asked == leader_) return;
+  if (held_) return;  // The leader of the old log still responds.
   if (t.asked == std::get<Request>(t.what).neverDoneBy) {
     requests_.erase(t.attempt);
     t.stage = Stage::Waiting;
@@ -241,6 +245,7 @@ void LeaderForwarder::roleChanged(Role role, Term term, MemberId leader) {
   term_ = term;
   leading_ = role == Role::Leader;
   leader_ = leader;
+  held_ = held_ && !leader;
   for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
     const auto present = ticket++;
     if (std::holds_alternative<Request>(present->second.what))
@@ -249,6 +254,19 @@ void LeaderForwarder::roleChanged(Role role, Term term, MemberId leader) {
       doubt(present);  // It may be in the old leader's log, and may or may not survive.
   }
   submitWaiting();
+}
+
+void LeaderForwarder::hold() {
+  held_ = true;
+  for (auto& [id, ticket] : tickets_) ticket.waitsUntil = ticket.deadline;
+}
+
+void LeaderForwarder::sealed() {
+  committedTerm_ = Term(term_.value + 1);  // The terms of the next log are higher than all of this one.
+  for (auto ticket = tickets_.begin(); ticket != tickets_.end();) {
+    const auto present = ticket++;
+    if (std::holds_alternative<Write>(present->second.what)) lost(present);
+  }
 }
 
 void LeaderForwarder::stateReplaced() {

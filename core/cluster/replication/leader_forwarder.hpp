@@ -88,6 +88,10 @@ class LeaderForwarder {
   // Reports that a snapshot has replaced the state. Writes in progress complete as Unknown, because the
   // snapshot may or may not contain them.
   void stateReplaced();
+  // Reports that the log has ended. Until a leader is known again, tickets wait up to their deadlines.
+  void hold();
+  // Reports, after hold(), that the whole log was applied. The writes in progress are therefore lost.
+  void sealed();
   // Fails every ticket, and from now on every new call. Nothing is sent or accepted afterwards.
   void stop();
 
@@ -170,6 +174,7 @@ class LeaderForwarder {
   OutcomeExchange outcomes_;
   Gauge& waitingWrites_;
   bool stopped_ = false;
+  bool held_ = false;
   bool leading_ = false;
   MemberId leader_;
   Term term_;

@@ -17,6 +17,7 @@ struct Membership {
   LogIndex configIndex;    // of the configuration in force
   std::vector<Member> members;
   bool quorumOutside = false;  // an engine has the quorum: nobody votes, and every member may lead
+  std::uint64_t log = 0;       // The consensus plugin has been changed this many times.
 
   std::vector<MemberId> all(MemberKind kind) const {
     std::vector<MemberId> out;

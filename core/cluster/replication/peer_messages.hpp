@@ -6,6 +6,7 @@
 #include "cluster/quota/event_retention.hpp"
 #include "cluster/replication/forward_intake.hpp"
 #include "cluster/replication/node_conditions.hpp"
+#include "cluster/swap/swap_messages.hpp"
 #include "cluster/values/operation_result.hpp"
 
 namespace clusterkit {
@@ -111,7 +112,8 @@ struct LeadershipOffer {
 // New kinds go at the end. Older versions drop them.
 using PeerMessage = std::variant<ForwardCommand, CommandRefused, LeaderRequest, LeaderAnswer, Probe,
                                  ProbeAnswer, IndirectProbe, IndirectAnswer, OutcomeQuestion, OutcomeAnswer,
-                                 LinkCheckRequest, LinkEcho, LeadershipOffer>;
+                                 LinkCheckRequest, LinkEcho, LeadershipOffer, LogStatus, LogSnapshotRequest,
+                                 LogSnapshotPiece, TransportOffer, TransportPeers>;
 struct PeerHead {
   ClusterId cluster;  // Messages from another cluster are dropped.
 };

@@ -36,8 +36,26 @@ void ReadPath::barrier(MonotonicTime deadline, ReadHandler handler) {
 void ReadPath::ask() {
   const SharedGroup group = std::exchange(gathering_, nullptr);
   watch(group);
+  send(group);
+}
+
+void ReadPath::resume() {
+  if (!std::exchange(held_, false)) return;
+  loop_.post(lifetime_.guard([this] {
+    for (const auto& parked : std::exchange(parked_, {}))
+      if (const SharedGroup group = parked.lock()) send(group);
+  }));
+}
+
+void ReadPath::send(const SharedGroup& group) {
+  if (held_) {
+    if (parked_.size() == parked_.capacity())
+      std::erase_if(parked_, [](const auto& parked) { return parked.expired(); });
+    return parked_.push_back(group);
+  }
   consensus_.barrier(
       [this, alive = lifetime_.watch(), group, asked = loop_.now()](const CallOutcome& outcome) {
+        if (!alive.expired() && held_) return send(group);
         if (!alive.expired()) loop_.cancel(group->timer);
         // A read that takes as long as a stall does not show that the node serves: most clients have given up.
         const bool inTime = !alive.expired() && loop_.now() - asked <= StallDetector::kStallAfter;

@@ -23,6 +23,11 @@ class ReadPath {
   // When the handler gets an index, this node has applied every write acknowledged before the call. It runs
   // once, never inside this call, and no later than the deadline, then with Timeout.
   void barrier(MonotonicTime deadline, ReadHandler handler);
+  // From hold() until resume(), no result of the consensus counts, because its log has ended. The reads wait,
+  // and then get a new barrier.
+  void hold() { held_ = true; }
+  void resume();
+
   // How many barriers have completed within StallDetector::kStallAfter, while a reader was still waiting.
   std::uint64_t completed() const { return completed_; }
 
@@ -39,6 +44,7 @@ class ReadPath {
   using SharedGroup = std::shared_ptr<Group>;
 
   void ask();
+  void send(const SharedGroup& group);
   void watch(const SharedGroup& group);
   void expire(const SharedGroup& group);
 
@@ -46,6 +52,8 @@ class ReadPath {
   ConsensusPort& consensus_;
   SharedGroup gathering_;  // of this turn; null: nobody has come yet
   std::uint64_t completed_ = 0;
+  bool held_ = false;
+  std::vector<std::weak_ptr<Group>> parked_;  // The timer of a group keeps it alive.
   Lifetime lifetime_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "host/instance/plugin_call.hpp"
 #include "host/ports/consensus_meters.hpp"
+#include "host/ports/consensus_plugin.hpp"
 #include "host/ports/consensus_upcalls.hpp"
 #include "host/ports/engine_port.hpp"
 
@@ -55,15 +56,42 @@ ConsensusPort::ConsensusPort(const ck_component& component, const ck_config& con
       transport_(transport),
       listener_(listener),
       onBroken_(std::move(onBroken)),
-      needs_(component.flags),
-      host_(std::make_unique<HostServices>(nameOf(component, config), parts, std::move(onFatal))) {
-  host_->offer(CK_CONSENSUS_HOST, &ConsensusUpcalls::table, this);
-  host_->offer(CK_CONSENSUS_ENGINE_HOST, &ConsensusUpcalls::engineTable, this);
-  instance_ = std::make_unique<PluginInstance>(component, config, *host_, parts_.log);
-  table_ = static_cast<const ck_consensus_1*>(instance_->table(CK_CONSENSUS_KIND, sizeof(ck_consensus_1)));
+      onFatal_(std::move(onFatal)),
+      plugin_(create(component, config)) {
+  usePlugin();
+}
+
+std::unique_ptr<ConsensusPlugin> ConsensusPort::create(const ck_component& component,
+                                                       const ck_config& config) {
+  return std::make_unique<ConsensusPlugin>(component, config, parts_, this,
+                                           [this, id = std::string(component.id)](Failure why) {
+                                             if (id != plugin_->id())
+                                               why.text = "its successor " + id + ": " + why.text;
+                                             if (onFatal_) onFatal_(why);
+                                           });
+}
+
+void ConsensusPort::addStandby(const ck_component& component, const ck_config& config) {
+  standby_ = create(component, config);
+}
+
+void ConsensusPort::exchange() {
+  if (phase_ == Phase::Stopped)
+    host_->close(Duration(0));  // Its late calls must not pass for the successor's.
+  std::swap(plugin_, standby_);
+  phase_ = Phase::Created;
+  lastCommitted_ = {};
+  usePlugin();
+}
+
+void ConsensusPort::usePlugin() {
+  needs_ = plugin_->needs_;
+  host_ = &plugin_->host_;
+  instance_ = &plugin_->instance_;
+  table_ = plugin_->table_;
   self_ = instance_->self();
-  meters_ = std::make_unique<ConsensusMeters>(*host_, parts_);
-  engine_ = EnginePort::of(*instance_, parts_);
+  meters_ = &plugin_->meters_;
+  engine_ = plugin_->engine_.get();
   quorumOutside_ = engine_ && engine_->last()->quorumOutside;
   store_.attach(*this, host_->name());
   transport_.attach(*this, host_->name());

@@ -22,6 +22,7 @@
 
 namespace clusterkit {
 
+class ConsensusPlugin;
 class EnginePort;
 struct ConsensusMeters;
 
@@ -141,6 +142,13 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   void poison();
   PluginInstance& instance() { return *instance_; }
 
+  // Creates a second plugin, which does not run. Throws PluginError. [ctl]
+  void addStandby(const ck_component& component, const ck_config& config);
+  ConsensusPlugin* standby() { return standby_.get(); }  // Returns null if there is none.
+  // Lets the two plugins change places, before start() or after stop() has succeeded. start() may follow. A
+  // plugin that has run cannot run again.
+  void exchange();
+
  private:
   friend struct ConsensusUpcalls;
   enum class Phase { Created, StartFailed, Running, Stopping, Stopped };
@@ -159,6 +167,8 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   bool usable() const { return phase_ == Phase::Running && !failed_; }
   // Store, transport and upcalls still serve a consensus that is being stopped.
   bool alive() const { return (phase_ == Phase::Running || phase_ == Phase::Stopping) && !failed_; }
+  std::unique_ptr<ConsensusPlugin> create(const ck_component& component, const ck_config& config);
+  void usePlugin();
   Role roleOf(std::uint32_t role) const;
   bool refusesAsTooLarge(const std::string& command, CallHandler& done);
   void flushProposals();
@@ -182,14 +192,17 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   TransportPort& transport_;
   ConsensusListener& listener_;
   Broken onBroken_;
-  std::uint32_t needs_;  // CK_COMPONENT_NEEDS_*
+  HostServices::FatalHandler onFatal_;
+  std::uint32_t needs_ = 0;  // CK_COMPONENT_NEEDS_*
   Lifetime lifetime_;
-  std::unique_ptr<HostServices> host_;
-  std::unique_ptr<PluginInstance> instance_;
+  std::unique_ptr<ConsensusPlugin> plugin_, standby_;
+  // The following pointers lead into plugin_.
+  HostServices* host_ = nullptr;
+  PluginInstance* instance_ = nullptr;
   const ck_consensus_1* table_ = nullptr;
   void* self_ = nullptr;
-  std::unique_ptr<ConsensusMeters> meters_;
-  std::unique_ptr<EnginePort> engine_;
+  ConsensusMeters* meters_ = nullptr;
+  EnginePort* engine_ = nullptr;
   bool quorumOutside_ = false;
   ClusterBoot boot_;
 

@@ -117,8 +117,8 @@ void ConsensusPort::restore(const ck_snap_meta* meta, ck_token token) {
 
 ck_token ConsensusPort::expect(void (*done)(void* arg, const ck_result* result) noexcept, void* arg) {
   if (!require(done != nullptr, "expect", "done is null")) return 0;
-  return parts_.tokens.issue({}, lifetime_.guard([this, done, arg](CallOutcome outcome) {
-    if (!alive()) return;  // the payload is dropped with the outcome
+  return parts_.tokens.issue({}, lifetime_.guard([this, caller = self_, done, arg](CallOutcome outcome) {
+    if (!alive() || caller != self_) return;  // the payload is dropped with the outcome
     ck_result result{};
     result.size = sizeof result;
     result.status = toAbi(outcome.status);

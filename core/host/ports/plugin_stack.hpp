@@ -66,9 +66,12 @@ class PluginStack {
   TransportAddress startTransport(MemberId local);  // throws PluginError
   void startConsensus(const ClusterBoot& boot);     // throws PluginError
 
-  // The consensus alone, for good; the node goes on without taking part. After startConsensus. A stop() that
+  // The consensus alone; the node goes on without taking part. After startConsensus. A stop() that
   // comes before the answer waits for it.
   void stopConsensus(CallHandler done);
+  bool consensusRuns() const { return step_ == Step::ConsensusRunning && !stopping_; }
+  // Sets what the next startConsensus() tells the plugin about the store, after the host has replaced the log.
+  void setImage(StoreImage image) { image_ = std::move(image); }
 
   // Stops what was started, in reverse; a plugin that does not answer is passed over at its share of the time
   // and abandoned. After any failed start, too. A second call gets its report with the first.

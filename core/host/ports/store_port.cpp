@@ -158,6 +158,10 @@ void StorePort::putMeta(std::string name, std::string value, CallHandler done) {
 
 void StorePort::eraseMeta(std::string name, CallHandler done) { put({std::move(name), {}, std::move(done)}); }
 
+void StorePort::putMetaAndTerm(std::string name, std::string value, std::uint64_t term, CallHandler done) {
+  put({std::move(name), std::move(value), std::move(done), ck_hard_state{term, 0, 0}});
+}
+
 void StorePort::put(MetaPut put) {
   if (!usable()) return answerLater(std::move(put.done), Status::Unavailable, "the store is not open");
   if (put.name.empty() || put.name.size() > maxNameBytes || put.name.find('\0') != std::string::npos ||
@@ -178,6 +182,7 @@ ck_status StorePort::submitPut(MetaPut& put) {
   ck_store_batch batch{};
   batch.size = sizeof batch;
   batch.flags = CK_BATCH_SYNC;
+  batch.hard = put.hard ? &*put.hard : nullptr;
   batch.meta = &value;
   batch.meta_count = 1;
   const ck_status status = submit(batch);

@@ -60,6 +60,9 @@ class StorePort {
   void getMeta(std::string name, UniqueFunction<void(Result<std::optional<std::string>>)> done);
   void putMeta(std::string name, std::string value, CallHandler done);
   void eraseMeta(std::string name, CallHandler done);
+  // Works like putMeta(), and in the same step sets the hard state to `term`, without a vote or a commit index.
+  // No consensus may be running.
+  void putMetaAndTerm(std::string name, std::string value, std::uint64_t term, CallHandler done);
 
   // Entries first <= index < end of the log, at least one if there is any, up to maxBytes of them. NotFound:
   // none of them is there. For tools; a running node's log is read by its consensus.
@@ -67,7 +70,7 @@ class StorePort {
                UniqueFunction<void(Result<std::vector<StoredEntry>>)> done);
 
   // The newest snapshot: its bytes go to the sink, in order. NotFound when there is none; Corrupt when its
-  // checksum fails, and what the sink got is worth nothing.
+  // checksum fails, and what the sink got is worth nothing. With an empty sink, only the meta is read.
   void readSnapshot(SnapshotSink sink, UniqueFunction<void(Result<SnapshotMeta>)> done);
   // The same as a whole.
   void readSnapshot(UniqueFunction<void(Result<Snapshot>)> done);
@@ -112,6 +115,7 @@ class StorePort {
     std::string name;
     std::optional<std::string> value;  // nothing = erase
     CallHandler done;
+    std::optional<ck_hard_state> hard = {};
   };
   struct SubmittedPut {
     std::uint64_t seq;

@@ -24,6 +24,8 @@ void StoreProxy::attach(StoreClient* client, const PluginName* user) {
   client_ = client;
   incoming_ = 0;
   user_ = user;
+  batches_.clear();
+  lastClientSeq_ = durableClientSeq_ = 0;
 }
 
 bool StoreProxy::require(bool condition, const char* function, const char* rule) {

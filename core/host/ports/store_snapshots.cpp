@@ -46,6 +46,7 @@ class StorePort::SnapshotRead : public std::enable_shared_from_this<SnapshotRead
       return finish(Failure{Status::Internal, "the snapshot's meta is too short"});
     std::memcpy(&meta, bytes.data(), sizeof meta);
     meta_ = SnapshotMeta::fromAbi(meta);
+    if (!sink_) return finish(std::move(meta_));
     readOn();
   }
 

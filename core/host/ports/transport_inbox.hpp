@@ -23,6 +23,7 @@ struct TransportPort::Inbox {
     Lane lane = Lane::Control;
     Buffer message;
     std::unique_ptr<const std::string> why;  // rare, and every message would carry the room for it
+    const Plugin* source = nullptr;
     std::string_view reason() const { return why ? std::string_view(*why) : std::string_view(); }
   };
   // While the loop stands still messages pile up here only this far; more are lost, which datagrams may be.
@@ -56,7 +57,7 @@ struct TransportUpcalls {
   static void writable(void* cx, std::uint64_t member, std::uint32_t lane) noexcept;
 
  private:
-  static void add(TransportPort& port, TransportPort::Inbox::Item&& item);
+  static void add(TransportPort::Plugin& plugin, TransportPort::Inbox::Item&& item);
 };
 
 }  // namespace clusterkit

@@ -6,68 +6,45 @@
 
 #include "host/instance/plugin_call.hpp"
 #include "host/ports/transport_inbox.hpp"
-#include "host/ports/transport_meters.hpp"
+#include "host/ports/transport_plugin.hpp"
 #include "host/ports/transport_proxy.hpp"
 
 namespace clusterkit {
 
 namespace {
 constexpr std::uint8_t coreByte = static_cast<std::uint8_t>(Channel::Core);
-constexpr std::size_t endpointBytes = 128;
 }  // namespace
 
 TransportPort::TransportPort(const ck_component& component, const ck_config& config, HostParts parts,
                              HostServices::FatalHandler onFatal)
     : parts_(parts),
-      host_(std::make_unique<HostServices>(nameOf(component, config), parts, std::move(onFatal))),
+      onFatal_(std::move(onFatal)),
       inbox_(std::make_unique<Inbox>(parts_.metrics)),
-      farewell_(parts_.loop, [this] { dropLeavers(); }) {
-  host_->offer(CK_TRANSPORT_HOST, &TransportUpcalls::table, this);
-  instance_ = std::make_unique<PluginInstance>(component, config, *host_, parts_.log);
-  table_ = static_cast<const ck_transport_1*>(instance_->table(CK_TRANSPORT_KIND, sizeof(ck_transport_1)));
-  self_ = instance_->self();
-  meters_ = std::make_unique<TransportMeters>(*host_, parts_);
-  proxy_ = std::make_unique<TransportProxy>(*this);
-}
+      plugin_(std::make_unique<Plugin>(*this, component, config)),
+      active_(plugin_.get()),
+      proxy_(std::make_unique<TransportProxy>(*this)),
+      farewell_(parts_.loop, [this] { dropLeavers(); }) {}
 
-TransportPort::~TransportPort() {
-  const bool idle = phase_ == Phase::Created || phase_ == Phase::StartFailed || phase_ == Phase::Stopped;
-  if (!idle) instance_->abandon();
-}
+TransportPort::~TransportPort() = default;
+
+PluginInstance& TransportPort::instance() { return plugin_->instance; }
+
+bool TransportPort::usable() const { return plugin_->phase == Plugin::Phase::Running && !failed_; }
 
 TransportAddress TransportPort::start(MemberId local) {
   local_ = local;
-  phase_ = Phase::StartFailed;
-  char endpoint[endpointBytes + 1] = {};  // one more, so that it ends even if the plugin forgot to
-  ck_span key{};
-  ck_error error = makeError(CK_OK, "");
-  ck_status status = CK_OK;
-  {
-    PluginCall call(meters_->start);
-    status = table_->start(self_, local.value, endpoint, &key, &error);
-  }
-  if (status != CK_OK) throw PluginError(host_->name(), "start", toStatus(status), textOf(error));
-  phase_ = Phase::Running;
+  TransportAddress address = plugin_->start(local);
   declarePeers();  // those that were named before
-  return {endpoint, std::string(view(key))};
+  return address;
 }
 
 void TransportPort::stop(CallHandler done) {
-  phase_ = Phase::Stopping;
-  const ck_token token = parts_.tokens.issue({&host_->name(), Status::Unavailable},
-                                             [this, done = std::move(done)](CallOutcome outcome) mutable {
-                                               if (outcome.ok()) phase_ = Phase::Stopped;
-                                               parts_.tokens.cancelAll(host_->name());
-                                               done(std::move(outcome));
-                                             });
-  if (token == 0) return;
-  PluginCall call(meters_->stop);
-  table_->stop(self_, token);
+  stopStandby([this, done = std::move(done)]() mutable { plugin_->stop(std::move(done)); });
 }
 
 Status TransportPort::send(const OutgoingMessage& message) {
   if (!usable()) return Status::Unavailable;
-  if (message.to == local_ || !declared_.contains(message.to)) return Status::NotFound;
+  if (message.to == local_ || !plugin_->declared.contains(message.to)) return Status::NotFound;
   if (message.bytes.size() > maxMessage()) return Status::Invalid;
   const ck_span parts[] = {span(message.bytes), {&coreByte, 1}};
   ck_message out{};
@@ -78,33 +55,29 @@ Status TransportPort::send(const OutgoingMessage& message) {
   out.parts_in = parts;
   out.part_count = std::size(parts);
   std::uint64_t accepted = 0;
-  PluginCall call(meters_->send);
-  const ck_status status = table_->send(self_, &out, 1, &accepted);
+  PluginCall call(plugin_->meters.send);
+  const ck_status status = plugin_->table->send(plugin_->self, &out, 1, &accepted);
   if (accepted > 0) return Status::Ok;
   return status == CK_OK ? Status::Again : toStatus(status);
 }
 
 void TransportPort::onMessage(MessageHandler handler) { onMessage_ = std::move(handler); }
 void TransportPort::onPeer(PeerHandler handler) { onPeer_ = std::move(handler); }
-bool TransportPort::isUp(MemberId member) const { return up_.contains(member); }
+bool TransportPort::isUp(MemberId member) const { return plugin_->up.contains(member); }
 
 std::string TransportPort::whyDown(MemberId member) const {
-  const auto found = whyDown_.find(member);
-  return found != whyDown_.end() ? found->second : std::string();
+  const auto found = plugin_->whyDown.find(member);
+  return found != plugin_->whyDown.end() ? found->second : std::string();
 }
 
-std::uint64_t TransportPort::maxMessage() const {
-  const OnPluginStack onStack(host_->label(), "max_message");
-  const std::uint64_t whole = table_->max_message(self_);
-  return whole > 0 ? whole - 1 : 0;
-}
+std::uint64_t TransportPort::maxMessage() const { return active().maxMessage(); }
 
 Result<ck_peer_stats> TransportPort::stats(MemberId member) const {
   if (!usable()) return Failure{Status::Unavailable, "the transport does not run"};
   ck_peer_stats out{};
   out.size = sizeof out;
-  const OnPluginStack onStack(host_->label(), "stats");
-  const ck_status status = table_->stats(self_, member.value, &out);
+  const OnPluginStack onStack(plugin_->host.label(), "stats");
+  const ck_status status = plugin_->table->stats(plugin_->self, member.value, &out);
   if (status != CK_OK) return Failure{toStatus(status), "the transport knows no such peer"};
   return out;
 }
@@ -168,30 +141,18 @@ void TransportPort::declarePeers() {
     wanted.emplace(member, DeclaredPeer{peer, !votes || learners_.contains(member)});
   // This node is no peer of its own, but a transport may want to know what the members know of it.
   if (!members_.contains(local_)) wanted.erase(local_);
-  if (wanted == declared_) return;
-  std::vector<ck_peer> peers;
-  peers.reserve(wanted.size());
-  for (const auto& [member, declared] : wanted) {
-    peers.push_back(toAbi(declared.peer));
-    if (declared.onDemand) peers.back().flags = CK_PEER_ON_DEMAND;
-  }
-  ck_status status = CK_OK;
-  {
-    PluginCall call(meters_->setPeers);
-    status = table_->set_peers(self_, peers.data(), peers.size());
-  }
-  if (status != CK_OK) {
-    // The next change declares everything anew; until then the old peers stay.
-    parts_.log.error("peers_refused",
-                     {{"plugin", host_->label()}, {"status", clusterkit::name(toStatus(status))}});
-    return;
-  }
-  const std::map<MemberId, DeclaredPeer> before = std::exchange(declared_, std::move(wanted));
+  for (const auto& [member, addresses] : translations_)
+    if (const auto found = wanted.find(member);
+        found != wanted.end() && found->second.peer == addresses.first)
+      found->second.peer = addresses.second;
+  // After a refusal, the next change declares everything anew; until then the old peers stay.
+  if (wanted == plugin_->declared || !plugin_->setPeers(wanted)) return;
+  const std::map<MemberId, DeclaredPeer> before = std::exchange(plugin_->declared, std::move(wanted));
   // A transport need not report the end of a peer that it was told to drop.
   for (const auto& [member, peer] : before) {
-    if (declared_.contains(member)) continue;
+    if (plugin_->declared.contains(member)) continue;
     peerChanged(member, false, "no peer any more");
-    whyDown_.erase(member);
+    plugin_->whyDown.erase(member);
   }
 }
 
@@ -204,7 +165,7 @@ void* TransportPort::proxySelf() { return proxy_.get(); }
 
 void TransportPort::poison() {
   failed_ = true;
-  parts_.tokens.cancelAll(host_->name());
+  parts_.tokens.cancelAll(plugin_->host.name());
 }
 
 void TransportPort::takeInbox() {
@@ -213,6 +174,11 @@ void TransportPort::takeInbox() {
   inbox_->take(items);
   for (Inbox::Item& item : items) {
     if (!usable()) break;
+    if (item.source != plugin_.get() && item.what != Inbox::What::Message) {
+      if (item.what != Inbox::What::Writable)
+        standbyPeerChanged(item.member, item.what == Inbox::What::Up, item.reason());
+      continue;
+    }
     switch (item.what) {
       case Inbox::What::Message: deliver(item.member, item.lane, std::move(item.message)); break;
       case Inbox::What::Up: peerChanged(item.member, true, item.reason()); break;
@@ -254,15 +220,19 @@ void TransportPort::logUnreachable(MemberId member, std::string_view why) {
 // A reason may come for a peer that was never up: a key that does not fit, an address that is none. Nobody
 // else would say so.
 void TransportPort::peerChanged(MemberId member, bool up, std::string_view why) {
-  const bool changed = up ? up_.insert(member).second : up_.erase(member) > 0;
-  const bool news = !up && !why.empty() && declared_.contains(member) && whyDown(member) != why;
+  const bool changed = up ? plugin_->up.insert(member).second : plugin_->up.erase(member) > 0;
+  const bool news = !up && !why.empty() && plugin_->declared.contains(member) && whyDown(member) != why;
   if (up)
-    whyDown_.erase(member);
+    plugin_->whyDown.erase(member);
   else if (news)
-    whyDown_[member] = why;
+    plugin_->whyDown[member] = why;
   if (!changed && news) logUnreachable(member, why);
   if (!changed) return;
   parts_.log.info(up ? "peer_up" : "peer_down", {{"member", member}, {"why", why}});
+  tellPeer(member, up);
+}
+
+void TransportPort::tellPeer(MemberId member, bool up) {
   if (proxy_->client() != nullptr) proxy_->client()->peer(member, up);
   if (onPeer_) onPeer_(member, up);
 }

@@ -13,6 +13,8 @@
 #include <string_view>
 #include <vector>
 
+#include <atomic>
+#include <optional>
 #include "base/cluster_types.hpp"
 #include "base/lifetime.hpp"
 #include "host/instance/plugin_instance.hpp"
@@ -21,7 +23,6 @@
 namespace clusterkit {
 
 class TransportProxy;
-struct TransportMeters;
 
 // Hears what the transport brings; the consensus.
 class TransportClient {
@@ -92,13 +93,28 @@ class TransportPort {
 
   // The plugin is of no more use: every call but stop() is refused from now on.
   void poison();
-  PluginInstance& instance() { return *instance_; }
+  PluginInstance& instance();
+
+  // Creates a second plugin. The port receives messages from a standby, but sends none by it. Throws
+  // PluginError. [ctl]
+  void addStandby(const ck_component& component, const ck_config& config);
+  TransportAddress startStandby(MemberId local);  // Throws PluginError.
+  // Declares the standby's peers. It connects at once to those in `connected`.
+  void setStandbyPeers(std::span<const Peer> peers, const std::set<MemberId>& connected);
+  // Returns nothing if the standby is connected to `member`, and otherwise its reason, which may be empty.
+  std::optional<std::string> whyStandbyIsDown(MemberId member) const;
+  std::uint64_t standbyMaxMessage() const;
+  // Lets the two plugins change places. Each of `addresses` stands in for the address that its member has now,
+  // for as long as the consensus reports that one.
+  void exchange(std::span<const Peer> addresses = {});
+  // Stops the standby if one is running, and calls `then`. stop() does this, too.
+  void stopStandby(Task then);
 
  private:
   friend class TransportProxy;
   friend struct TransportUpcalls;
   struct Inbox;  // what came from the plugin's threads and has not been seen by the loop
-  enum class Phase { Created, Running, StartFailed, Stopping, Stopped };
+  struct Plugin;
 
   // Voters may have to reach each other within an election timeout. Who does not vote talks with the leader alone: then
   // a connection waits for the first message, and their number does not grow with the square of the nodes.
@@ -113,26 +129,25 @@ class TransportPort {
     MonotonicTime until;
   };
 
-  bool usable() const { return phase_ == Phase::Running && !failed_; }
+  Plugin& active() const { return *active_; }  // [any]
+  bool usable() const;
   void declarePeers();
   void dropLeavers();
   void takeInbox();
   void deliver(MemberId from, Lane lane, Buffer message);
   void peerChanged(MemberId member, bool up, std::string_view why);
+  void standbyPeerChanged(MemberId member, bool up, std::string_view why);
+  void tellPeer(MemberId member, bool up);
   void logUnreachable(MemberId member, std::string_view why);
 
   HostParts parts_;
-  Lifetime
-      lifetime_;  // with host_ and inbox_ before the instance: its threads use them until it is destroyed
-  std::unique_ptr<HostServices> host_;
+  HostServices::FatalHandler onFatal_;
+  Lifetime lifetime_;  // with inbox_ before the plugins: their threads use both until they are destroyed
   std::unique_ptr<Inbox> inbox_;
-  std::unique_ptr<PluginInstance> instance_;
-  const ck_transport_1* table_ = nullptr;
-  void* self_ = nullptr;
-  std::unique_ptr<TransportMeters> meters_;
+  std::unique_ptr<Plugin> plugin_, standby_;
+  std::atomic<Plugin*> active_;  // This is plugin_, for any thread.
   std::unique_ptr<TransportProxy> proxy_;
 
-  Phase phase_ = Phase::Created;
   bool failed_ = false;
   MemberId local_;
   std::map<MemberId, Peer> members_;
@@ -140,10 +155,8 @@ class TransportPort {
   std::map<MemberId, DeclaredPeer> candidates_;
   std::map<MemberId, Leaver> leavers_;
   LoopTimer farewell_;
-  std::map<MemberId, DeclaredPeer> declared_;
-  std::set<MemberId> up_;
-  std::map<MemberId, std::string> whyDown_;
-  std::pair<MemberId, std::string> loggedLast_;  // as unreachable
+  std::map<MemberId, std::pair<Peer, Peer>> translations_;  // See exchange().
+  std::pair<MemberId, std::string> loggedLast_;             // as unreachable
   MessageHandler onMessage_;
   PeerHandler onPeer_;
 };

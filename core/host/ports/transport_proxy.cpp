@@ -3,6 +3,7 @@
 #include "host/instance/plugin_call.hpp"
 #include "host/ports/transport_inbox.hpp"
 #include "host/ports/transport_meters.hpp"
+#include "host/ports/transport_plugin.hpp"
 
 namespace clusterkit {
 
@@ -59,11 +60,12 @@ ck_status TransportProxy::send(const ck_message* messages, std::uint64_t count, 
   mark(messages, count);
   ck_status status = CK_OK;
   {
-    PluginCall call(port_.meters_->send);
-    status = port_.table_->send(port_.self_, messages_.data(), count, accepted);
+    PluginCall call(port_.plugin_->meters.send);
+    status = port_.plugin_->table->send(port_.plugin_->self, messages_.data(), count, accepted);
   }
   if (*accepted > count) {
-    port_.parts_.faults.report(port_.host_->name(), "send", "accepted more messages than it was given");
+    port_.parts_.faults.report(port_.plugin_->host.name(), "send",
+                               "accepted more messages than it was given");
     *accepted = count;
   }
   return status;
@@ -88,8 +90,9 @@ struct TransportProxy::Calls {
   static ck_status stats(void* self, std::uint64_t member, ck_peer_stats* out) noexcept {
     TransportProxy& p = of(self);
     if (!p.require(out != nullptr, "stats", "out is null")) return CK_INVALID;
-    const OnPluginStack onStack(p.port_.host_->label(), "stats");
-    return p.port_.table_->stats(p.port_.self_, member, out);
+    const auto& plugin = p.port_.active();
+    const OnPluginStack onStack(plugin.host.label(), "stats");
+    return plugin.table->stats(plugin.self, member, out);
   }
   static std::uint64_t maxMessage(void* self) noexcept { return of(self).port_.maxMessage(); }
   static void stop(void* self, ck_token token) noexcept {

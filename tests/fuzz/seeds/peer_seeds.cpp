@@ -33,7 +33,12 @@ std::vector<PeerMessage> everyPeerMessage() {
           OutcomeAnswer{1, 1, LogIndex(1), 1, 0, {}},
           LinkCheckRequest{Term(1), true},
           LinkEcho{1, false, "-"},
-          LeadershipOffer{Term(1)}};
+          LeadershipOffer{Term(1)},
+          LogStatus{1, 1, "raft", "etcd", 1, true},
+          LogSnapshotRequest{1, 1},
+          LogSnapshotPiece{1, 1, LogIndex(1), 1, 2, 1, "c", "b"},
+          TransportOffer{"tls", {MemberId(2), 1, "host:1", "key"}, 1, true},
+          TransportPeers{"tls", 1, {{MemberId(2), 1, "host:1", "key"}}}};
 }
 
 }  // namespace

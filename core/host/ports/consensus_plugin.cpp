@@ -1,0 +1,83 @@
+#include "host/ports/consensus_plugin.hpp"
+#include <vector>
+#include "host/instance/plugin_call.hpp"
+#include "host/ports/consensus_upcalls.hpp"
+
+namespace clusterkit {
+
+namespace {
+
+HostServices& withConsensusUpcalls(HostServices& host, ConsensusPort* port) {
+  host.offer(CK_CONSENSUS_HOST, &ConsensusUpcalls::table, port);
+  host.offer(CK_CONSENSUS_ENGINE_HOST, &ConsensusUpcalls::engineTable, port);
+  return host;
+}
+
+constexpr const char* kCannotBeginLog =
+    "the plugin cannot take over a running cluster, because it lacks " CK_CONSENSUS_SWAP;
+
+}  // namespace
+
+ConsensusPlugin::ConsensusPlugin(const ck_component& component, const ck_config& config, HostParts parts,
+                                 ConsensusPort* port, HostServices::FatalHandler onFatal)
+    : parts_(parts),
+      needs_(component.flags),
+      host_(nameOf(component, config), parts, std::move(onFatal)),
+      instance_(component, config, withConsensusUpcalls(host_, port), parts.log),
+      table_(static_cast<const ck_consensus_1*>(instance_.table(CK_CONSENSUS_KIND, sizeof(ck_consensus_1)))),
+      swap_(static_cast<const ck_consensus_swap_1*>(
+          instance_.tableIfOffered(CK_CONSENSUS_SWAP, sizeof(ck_consensus_swap_1)))),
+      meters_(host_, parts_),
+      engine_(EnginePort::of(instance_, parts_)) {}
+
+const ck_consensus_recovery_1* ConsensusPlugin::recovery() const {
+  return static_cast<const ck_consensus_recovery_1*>(
+      instance_.tableIfOffered(CK_CONSENSUS_RECOVERY, sizeof(ck_consensus_recovery_1)));
+}
+
+void ConsensusPlugin::probe(ClusterId log, std::uint64_t maxMessage, CallHandler done) {
+  if (swap_ == nullptr) {
+    // Nothing would show whether the nodes reach an engine, and whether it is the same one.
+    if (engine_)
+      return parts_.tokens.answerLater(std::move(done), failed(Status::Unsupported, kCannotBeginLog));
+    const Result<std::string> config = soleConfig(LogIndex(1), {MemberId(1), "localhost:1", ""});
+    return parts_.tokens.answerLater(
+        std::move(done), config ? CallOutcome() : failed(config.failure().status, config.failure().text));
+  }
+  const ck_token token = parts_.tokens.issue({&host_.name(), Status::Unavailable}, std::move(done));
+  if (token == 0) return;
+  const ck_swap_probe request{sizeof(ck_swap_probe), 0, log.value, maxMessage};
+  const OnPluginStack onStack(host_.label(), "probe");
+  swap_->probe(instance_.self(), &request, token);
+}
+
+Result<std::string> ConsensusPlugin::firstConfig(LogIndex index, std::uint64_t ticket,
+                                                 std::span<const Member> members) {
+  if (swap_ == nullptr) return Failure{Status::Unsupported, kCannotBeginLog};
+  std::vector<ck_member> all;
+  for (const Member& member : members)
+    all.push_back({sizeof(ck_member), static_cast<std::uint32_t>(member.kind), toAbi(member.peer)});
+  const ck_log_origin origin{sizeof(ck_log_origin), 0, index.value, ticket, all.data(), all.size()};
+  ck_span config{};
+  ck_error error = makeError(CK_OK, "");
+  const OnPluginStack onStack(host_.label(), "first_config");
+  const ck_status status = swap_->first_config(instance_.self(), &origin, &config, &error);
+  if (status != CK_OK) return Failure{toStatus(status), textOf(error)};
+  return std::string(view(config));
+}
+
+Result<std::string> ConsensusPlugin::soleConfig(LogIndex index, const Peer& founder) try {
+  const ck_consensus_recovery_1* table = recovery();
+  if (table == nullptr) return Failure{Status::Unsupported, kCannotBeginLog};
+  const ck_peer peer = toAbi(founder);
+  ck_span config{};
+  ck_error error = makeError(CK_OK, "");
+  const OnPluginStack onStack(host_.label(), "sole_config");
+  const ck_status status = table->sole_config(instance_.self(), index.value, &peer, &config, &error);
+  if (status != CK_OK) return Failure{toStatus(status), textOf(error)};
+  return std::string(view(config));
+} catch (const PluginError& invalid) {
+  return Failure{invalid.status(), invalid.what()};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,51 @@
+// One instance of a consensus plugin, and what can be asked of it before it is started.
+#pragma once
+
+#include <clusterkit/consensus_swap.h>
+#include <memory>
+#include <span>
+#include <string>
+#include "base/cluster_types.hpp"
+#include "host/instance/plugin_instance.hpp"
+#include "host/ports/consensus_meters.hpp"
+#include "host/ports/engine_port.hpp"
+
+namespace clusterkit {
+
+class ConsensusPort;
+
+// ConsensusPlugin is created and destroyed on the control thread, and used on the loop. Only a ConsensusPort
+// starts it.
+class ConsensusPlugin {
+ public:
+  // `port` receives the upcalls, and is null for an instance that is never started. Throws PluginError.
+  ConsensusPlugin(const ck_component& component, const ck_config& config, HostParts parts,
+                  ConsensusPort* port, HostServices::FatalHandler onFatal);
+
+  PluginInstance& instance() { return instance_; }
+  const std::string& id() const { return instance_.name().id; }
+  // Returns true if a log of this plugin can only begin with a single member.
+  bool needsSoleFounder() const { return swap_ == nullptr; }
+
+  // Checks whether a log could begin; see ck_consensus_swap_1. `done` gets the ticket as value0, and never
+  // runs inside this call.
+  void probe(ClusterId log, std::uint64_t maxMessage, CallHandler done);
+  // These return SnapshotMeta::config for the snapshot at `index` with which a log begins.
+  Result<std::string> firstConfig(LogIndex index, std::uint64_t ticket, std::span<const Member> members);
+  Result<std::string> soleConfig(LogIndex index, const Peer& founder);
+
+ private:
+  friend class ConsensusPort;
+  const ck_consensus_recovery_1* recovery() const;
+
+  const HostParts parts_;
+  const std::uint32_t needs_;  // These are the flags CK_COMPONENT_NEEDS_*.
+  HostServices host_;
+  PluginInstance instance_;
+  const ck_consensus_1* const table_;
+  const ck_consensus_swap_1* const swap_;
+  ConsensusMeters meters_;
+  const std::unique_ptr<EnginePort> engine_;
+};
+
+}  // namespace clusterkit
